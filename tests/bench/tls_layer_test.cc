@@ -7,6 +7,7 @@
 #include <string>
 
 #include "tests/bench/load/websocket_layer.h"
+#include "tests/bench/test_bytes.h"
 #include "tests/bench/tls_peer.h"
 
 namespace godwit::bench {
@@ -18,9 +19,6 @@ const TlsIdentity& identity() {
   static const TlsIdentity kIdentity("127.0.0.1");
   return kIdentity;
 }
-
-Buffer bytes_of(std::string_view text) { return {text.begin(), text.end()}; }
-std::string text_of(Bytes bytes) { return {bytes.begin(), bytes.end()}; }
 
 // How many TLS records lie one behind the other; 0 when the last is not whole.
 std::size_t records_in(Bytes bytes) {

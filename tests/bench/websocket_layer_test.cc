@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 #include <vector>
+#include "tests/bench/test_bytes.h"
 
 namespace godwit::bench {
 namespace {
@@ -18,9 +19,6 @@ constexpr std::uint8_t kEnds = 0x80;
 constexpr std::uint8_t kClose = 0x88;
 constexpr std::uint8_t kPing = 0x89;
 constexpr std::uint8_t kPong = 0x8A;
-
-Buffer bytes_of(std::string_view text) { return {text.begin(), text.end()}; }
-std::string text_of(Bytes bytes) { return {bytes.begin(), bytes.end()}; }
 
 // A frame as a server sends it.
 Buffer frame(std::uint8_t first, std::string_view payload) {

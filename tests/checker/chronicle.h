@@ -47,4 +47,6 @@ class Chronicle {
   std::vector<Event> events_;
 };
 
+inline constexpr Event kPublisher{.node = 1, .client = 0, .connection = 1};
+
 }  // namespace godwit::checker

@@ -9,7 +9,6 @@ namespace godwit::checker {
 namespace {
 
 constexpr std::uint64_t kHealed = 5'000;
-constexpr Event kPublisher{.node = 1, .client = 0, .connection = 1};
 constexpr Event kTries{.node = 2, .client = 1, .connection = 1};
 constexpr Event kTriesAgain{.node = 3, .client = 1, .connection = 2};
 constexpr Event kIsOutside{.what = What::kConnecting, .node = 2, .client = 1, .connection = 1};

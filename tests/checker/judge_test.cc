@@ -14,7 +14,6 @@ namespace {
 
 constexpr Topic kLive{TopicKind::kLive, 1};
 constexpr Topic kKept{TopicKind::kKept, 1};
-constexpr Event kPublisher{.node = 1, .client = 0, .connection = 1};
 constexpr Event kListener{.qos = 2, .node = 2, .client = 1, .connection = 1, .kept_seconds = 3600};
 // Back on another connection, and hears again what it may have missed.
 constexpr Event kListenerAgain{.qos = 2,

@@ -9,7 +9,6 @@ namespace godwit::checker {
 namespace {
 
 constexpr Topic kBrief{TopicKind::kBrief, 0};
-constexpr Event kPublisher{.node = 1, .client = 0, .connection = 1};
 constexpr Event kReader{.qos = 2, .node = 2, .client = 1, .connection = 1, .kept_seconds = 3600};
 constexpr Event kMessage{
     .qos = 1, .node = 1, .client = 0, .connection = 1, .sequence = 1, .value = 1, .topic = kBrief};

@@ -10,19 +10,21 @@ namespace {
 
 constexpr Topic kPassing{TopicKind::kPassing, 0};
 constexpr Topic kCommon{TopicKind::kCommon, 0};
-constexpr Event kPublisher{.node = 1, .client = 0, .connection = 1};
 // With a new session each time, and what it gets was there before.
-constexpr Event kReader{.qos = 1, .node = 1, .client = 1, .connection = 1, .retain = true};
+constexpr Event kRetainedReader{.qos = 1, .node = 1, .client = 1, .connection = 1, .retain = true};
 
 TEST(Retained, stays_cleared) {
   const Event first = message(1, 1, kPassing);
   Event second = message(2, 1, kPassing);
   second.clears = true;
   Chronicle chronicle;
-  chronicle.connect(0, kPublisher).connect(0, kReader).publish(10, first).publish(20, second);
+  chronicle.connect(0, kPublisher)
+      .connect(0, kRetainedReader)
+      .publish(10, first)
+      .publish(20, second);
   chronicle.subscribe(30, {.qos = 1, .client = 1, .connection = 1, .topic = first.topic});
   EXPECT_EQ(Chronicle(chronicle).end(100).told(), "") << "nothing is there";
-  EXPECT_EQ(chronicle.deliver(40, first, kReader).end(100).count(Invariant::kRetained), 1U);
+  EXPECT_EQ(chronicle.deliver(40, first, kRetainedReader).end(100).count(Invariant::kRetained), 1U);
 }
 
 // Two messages of a topic that several publish to; what a reader gets at the first and at the
@@ -31,7 +33,7 @@ Chronicle tour(std::uint32_t at_first, std::uint32_t at_second) {
   Chronicle chronicle;
   chronicle.connect(0, kPublisher);
   chronicle.publish(10, message(1, 1, kCommon)).publish(20, message(2, 1, kCommon));
-  Event reader = kReader;
+  Event reader = kRetainedReader;
   for (const std::uint32_t found : {at_first, at_second}) {
     const std::uint64_t begin = 100 * reader.connection;
     chronicle.add(begin, {.what = What::kTour, .node = reader.node}).connect(begin + 1, reader);

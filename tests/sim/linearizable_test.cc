@@ -271,7 +271,7 @@ History nearly_real_history(Chance& chance, bool queue) {
   return history;
 }
 
-std::string text_of(const History& history) {
+std::string history_text(const History& history) {
   std::string text;
   for (const Operation& one : history) {
     const auto at = [](Instant instant) {
@@ -293,7 +293,7 @@ void compare_with_all_orders(bool queue, int rounds) {
     const bool expected = some_order(history, done, {});
     good += expected ? 1 : 0;
     const auto wrong = check_linearizable(history);
-    ASSERT_EQ(!wrong, expected) << wrong.value_or("nothing wrong") << text_of(history);
+    ASSERT_EQ(!wrong, expected) << wrong.value_or("nothing wrong") << history_text(history);
   }
   EXPECT_GT(good, rounds / 4);
   EXPECT_GT(rounds - good, rounds / 5);

@@ -9,7 +9,7 @@
 namespace godwit::bench {
 namespace {
 
-constexpr std::uint64_t kTurnNs = 50'000'000;
+constexpr std::uint64_t kConnectTurnNs = 50'000'000;
 
 }  // namespace
 
@@ -49,7 +49,7 @@ bool ConnectRate::run() {
       connection.index = static_cast<std::uint32_t>(started++);
       fleet_.start(connection);
     }
-    fleet_.poll(kTurnNs);
+    fleet_.poll(kConnectTurnNs);
     fleet_.flush();
     for (Connection* connection : up_) {
       fleet_.stop(*connection);

@@ -5,18 +5,12 @@
 
 #include "tests/bench/load/filler.h"
 #include "tests/bench/load/json_line.h"
+#include "tests/bench/load/pace.h"
 #include "tests/bench/load/process_cpu.h"
 #include "tests/bench/load/standard_input.h"
 
 namespace godwit::bench {
 namespace {
-
-constexpr std::uint64_t kTurnNs = 20'000'000;
-// After everything came, so long is listened for what must not come.
-constexpr std::uint64_t kQuietNs = 50'000'000;
-constexpr std::size_t kGatheredBytesMax = std::size_t{256} * 1024;
-
-std::uint64_t to_ns(double seconds) { return static_cast<std::uint64_t>(seconds * 1e9); }
 
 std::uint16_t short_of(std::uint32_t index) { return static_cast<std::uint16_t>(index); }
 

@@ -8,7 +8,7 @@
 namespace godwit::bench {
 namespace {
 
-double per(double value, std::uint64_t count) {
+double per_count(double value, std::uint64_t count) {
   return count > 0 ? value / static_cast<double>(count) : 0;
 }
 
@@ -72,10 +72,10 @@ void Durable::report(End end) {
   line.number("elapsed_s", elapsed);
   line.number("answered_per_s", elapsed > 0 ? static_cast<double>(found.answered) / elapsed : 0);
   line.number("delivered_per_s", elapsed > 0 ? static_cast<double>(found.delivered) / elapsed : 0);
-  line.number("broker_cpu_us_per_publish", per(broker_us, found.answered));
-  line.number("broker_cpu_us_per_delivery", per(broker_us, found.delivered));
-  line.number("load_cpu_us_per_publish", per(own_us, found.published));
-  line.number("load_cpu_us_per_delivery", per(own_us, found.delivered));
+  line.number("broker_cpu_us_per_publish", per_count(broker_us, found.answered));
+  line.number("broker_cpu_us_per_delivery", per_count(broker_us, found.delivered));
+  line.number("load_cpu_us_per_publish", per_count(own_us, found.published));
+  line.number("load_cpu_us_per_delivery", per_count(own_us, found.delivered));
   line.number("answer_p50_us", answer_time_.percentile_us(0.5));
   line.number("answer_p99_us", answer_time_.percentile_us(0.99));
   line.number("answer_max_us", answer_time_.max_us());

@@ -8,7 +8,7 @@
 namespace godwit::bench {
 namespace {
 
-constexpr std::uint64_t kTurnNs = 50'000'000;
+constexpr std::uint64_t kIdleTurnNs = 50'000'000;
 
 }  // namespace
 
@@ -56,7 +56,7 @@ bool Idle::run() {
 void Idle::hold(std::uint64_t until_ns) {
   const bool watch_input = options_.hold_seconds <= 0;
   while (now_ns() < until_ns && !(watch_input && input_ended())) {
-    fleet_.poll(kTurnNs);
+    fleet_.poll(kIdleTurnNs);
     fleet_.flush();
   }
 }

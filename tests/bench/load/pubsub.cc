@@ -3,21 +3,17 @@
 #include <algorithm>
 
 #include "tests/bench/load/json_line.h"
+#include "tests/bench/load/pace.h"
 #include "tests/bench/load/process_cpu.h"
 #include "tests/bench/load/standard_input.h"
 
 namespace godwit::bench {
 namespace {
 
-// How long a closed loop sleeps when it waits for deliveries: they wake it, so this only bounds
-// how late the end of an interval is noticed.
-constexpr std::uint64_t kIdleWaitNs = 20'000'000;
 // After everything came, so long is listened for duplicates.
-constexpr std::uint64_t kQuietNs = 20'000'000;
+constexpr std::uint64_t kDuplicatesWaitNs = 20'000'000;
 // A publisher of the open loop gives up its turn when so many answers are missing.
 constexpr std::uint32_t kOpenLoopInFlight = 8192;
-
-std::uint64_t to_ns(double seconds) { return static_cast<std::uint64_t>(seconds * 1e9); }
 
 }  // namespace
 
@@ -98,7 +94,8 @@ void PubSub::advance(std::uint64_t now) {
       break;
     case Stage::kDrain: {
       const std::uint64_t silence = now - progress_ns_;
-      if (everything_arrived() ? silence > kQuietNs : silence > to_ns(options_.drain_seconds)) {
+      if (everything_arrived() ? silence > kDuplicatesWaitNs
+                               : silence > to_ns(options_.drain_seconds)) {
         stage_ = Stage::kDone;
       }
       break;

@@ -1,17 +1,10 @@
 // When PubSub publishes: as often as the window allows, or at fixed times.
 #include <algorithm>
 
+#include "tests/bench/load/pace.h"
 #include "tests/bench/load/pubsub.h"
 
 namespace godwit::bench {
-namespace {
-
-constexpr std::uint64_t kIdleWaitNs = 20'000'000;
-// What one turn may gather for one connection. Only reached where deliveries do not bound a
-// publisher, as with topics that nobody subscribed to.
-constexpr std::size_t kGatheredBytesMax = std::size_t{256} * 1024;
-
-}  // namespace
 
 std::uint64_t PubSub::publish_some(std::uint64_t now) {
   const std::uint64_t sent_before = totals_.sent;

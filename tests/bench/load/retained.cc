@@ -3,17 +3,13 @@
 #include <algorithm>
 
 #include "tests/bench/load/json_line.h"
+#include "tests/bench/load/pace.h"
 #include "tests/bench/load/process_cpu.h"
 
 namespace godwit::bench {
 namespace {
 
-constexpr std::uint64_t kTurnNs = 20'000'000;
-constexpr std::uint64_t kQuietNs = 50'000'000;
-constexpr std::size_t kGatheredBytesMax = std::size_t{256} * 1024;
 constexpr std::uint64_t kTopicsPerLevel = 1000;
-
-std::uint64_t to_ns(double seconds) { return static_cast<std::uint64_t>(seconds * 1e9); }
 
 }  // namespace
 

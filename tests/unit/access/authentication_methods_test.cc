@@ -3,17 +3,13 @@
 #include <gtest/gtest.h>
 
 #include "tests/testkit/two_step_method.h"
+#include "tests/unit/access/values.h"
 
 namespace godwit::access {
 namespace {
 
 using enum AuthenticationVerdict;
 using testkit::TwoStepMethod;
-
-Bytes bytes(std::string_view text) {
-  const ByteView view = as_bytes(text);
-  return {view.begin(), view.end()};
-}
 
 TEST(AuthenticationMethods, an_exchange_travels_with_its_steps) {
   const AuthenticationMethods methods = TwoStepMethod::alone();

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "broker/crypto/sha256.h"
+#include "tests/unit/access/values.h"
 
 namespace godwit::access {
 namespace {
@@ -31,13 +32,6 @@ class FakeHasher final : public PasswordHasher {
  private:
   mutable std::vector<std::string> verified_;
 };
-
-const crypto::OpensslSha256 kSha256;
-
-Bytes bytes(std::string_view text) {
-  const ByteView view = as_bytes(text);
-  return {view.begin(), view.end()};
-}
 
 class PasswordAuthenticatorTest : public ::testing::Test {
  protected:

@@ -33,7 +33,7 @@ FilterAccess access(std::string_view rules, const Subject& subject, std::string_
   return parsed(rules)->authorize_filter(subject, mqtt::TopicFilter::from_checked(filter));
 }
 
-std::vector<std::string> mistakes(std::string_view text) {
+std::vector<std::string> rule_mistakes(std::string_view text) {
   const auto policy = Policy::parse(text, "rules");
   std::vector<std::string> texts;
   if (!policy) {
@@ -212,18 +212,18 @@ TEST(Policy, blanks_quotes_and_line_ends_are_read) {
 
 TEST(Policy, all_mistakes_are_listed_with_file_and_line) {
   EXPECT_THAT(
-      mistakes("alow everyone any #\n"
-               "# fine\n"
-               "allow all any #\n"
-               "allow user\n"
-               "allow everyone read #\n"
-               "allow everyone any\n"
-               "allow everyone any a#\n"
-               "allow everyone any dev-%c/#\n"
-               "allow everyone any $share/g/a\n"
-               "allow everyone any a b\n"
-               "allow everyone any \"a\n"
-               "allow everyone any ok\n"),
+      rule_mistakes("alow everyone any #\n"
+                    "# fine\n"
+                    "allow all any #\n"
+                    "allow user\n"
+                    "allow everyone read #\n"
+                    "allow everyone any\n"
+                    "allow everyone any a#\n"
+                    "allow everyone any dev-%c/#\n"
+                    "allow everyone any $share/g/a\n"
+                    "allow everyone any a b\n"
+                    "allow everyone any \"a\n"
+                    "allow everyone any ok\n"),
       ElementsAre("rules:1: a rule begins with allow or deny, not with \"alow\"",
                   "rules:3: expected user NAME, client ID, anonymous, authenticated or everyone, "
                   "not \"all\"",

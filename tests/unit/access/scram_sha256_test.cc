@@ -7,13 +7,12 @@
 
 #include "base/base64.h"
 #include "broker/crypto/sha256.h"
+#include "tests/unit/access/values.h"
 
 namespace godwit::access {
 namespace {
 
 using enum AuthenticationVerdict;
-
-const crypto::OpensslSha256 kSha256;
 
 void fill_with_seven(std::span<std::byte> bytes) { std::ranges::fill(bytes, std::byte{7}); }
 

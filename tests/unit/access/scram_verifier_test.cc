@@ -6,11 +6,10 @@
 
 #include "base/base64.h"
 #include "broker/crypto/sha256.h"
+#include "tests/unit/access/values.h"
 
 namespace godwit::access {
 namespace {
-
-const crypto::OpensslSha256 kSha256;
 
 // The password, salt and iterations of RFC 7677, section 3.
 constexpr std::string_view kPencil =

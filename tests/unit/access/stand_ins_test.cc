@@ -6,11 +6,10 @@
 #include <string>
 
 #include "broker/crypto/sha256.h"
+#include "tests/unit/access/values.h"
 
 namespace godwit::access {
 namespace {
-
-const crypto::OpensslSha256 kSha256;
 
 ScramVerifier verifier(std::uint32_t iterations, std::size_t salt_size) {
   return {.iterations = iterations, .salt = Bytes(salt_size), .stored_key = {}, .server_key = {}};

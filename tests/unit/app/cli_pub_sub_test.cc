@@ -6,15 +6,11 @@
 
 #include "broker/app/cli.h"
 #include "broker/app/exit_code.h"
+#include "tests/unit/app/inputs.h"
 #include "tests/unit/app/temporary_folder.h"
 
 namespace godwit::app {
 namespace {
-
-Command parse(std::vector<const char*> arguments) {
-  arguments.insert(arguments.begin(), "godwit");
-  return parse_command_line(static_cast<int>(arguments.size()), arguments.data(), {});
-}
 
 PubCommand pub(const std::vector<const char*>& arguments) {
   std::vector<const char*> all{"pub"};

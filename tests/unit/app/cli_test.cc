@@ -7,17 +7,12 @@
 #include <vector>
 
 #include "broker/app/config_table.h"
+#include "tests/unit/app/inputs.h"
 
 namespace godwit::app {
 namespace {
 
 using ::testing::HasSubstr;
-
-Command parse(std::initializer_list<const char*> arguments) {
-  std::vector<const char*> argv{"godwit"};
-  argv.insert(argv.end(), arguments.begin(), arguments.end());
-  return parse_command_line(static_cast<int>(argv.size()), argv.data(), {});
-}
 
 // The configuration that `serve` would use.
 Config served(std::initializer_list<const char*> arguments) {

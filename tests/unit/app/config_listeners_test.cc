@@ -9,6 +9,7 @@
 #include "broker/app/listener_kind.h"
 #include "broker/app/listeners.h"
 #include "broker/app/setting.h"
+#include "tests/unit/app/inputs.h"
 
 namespace godwit::app {
 namespace {
@@ -18,14 +19,6 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 using ::testing::StartsWith;
-
-std::vector<std::string> texts(const Problems& problems) {
-  std::vector<std::string> all;
-  for (const Error& problem : problems) {
-    all.push_back(problem.text);
-  }
-  return all;
-}
 
 // A file named g.toml whose combinations are checked too; whoever is anonymous may connect.
 struct Checked {

@@ -9,6 +9,7 @@
 #include "broker/app/config_load.h"
 #include "broker/app/config_reference.h"
 #include "broker/app/config_table.h"
+#include "tests/unit/app/inputs.h"
 #include "tests/unit/app/temporary_folder.h"
 
 namespace godwit::app {
@@ -17,14 +18,6 @@ namespace {
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
-
-std::vector<std::string> texts(const Problems& problems) {
-  std::vector<std::string> all;
-  for (const Error& problem : problems) {
-    all.push_back(problem.text);
-  }
-  return all;
-}
 
 // What a file alone makes of the defaults.
 struct FromToml {

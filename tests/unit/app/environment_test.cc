@@ -26,7 +26,7 @@ ConfigSources sources_of(Environment environment) {
   return sources;
 }
 
-std::vector<std::string> problems_of(const Environment& environment) {
+std::vector<std::string> variable_problems(const Environment& environment) {
   std::vector<std::string> all;
   if (const auto config = load_config(sources_of(environment)); !config) {
     for (const Error& problem : config.error()) {
@@ -102,16 +102,17 @@ TEST(Environment, names_the_file_unless_the_command_line_does) {
   sources.file = folder.write("three.toml", "io_threads = 3\n");
   EXPECT_EQ(load_config(sources)->io_threads, 3);
   EXPECT_EQ(load_config(sources_of({"GODWIT_CONFIG="}))->io_threads, 1) << "empty: no file";
-  EXPECT_THAT(problems_of({"GODWIT_CONFIG=/nonexistent/g.toml"}),
+  EXPECT_THAT(variable_problems({"GODWIT_CONFIG=/nonexistent/g.toml"}),
               ElementsAre(HasSubstr("/nonexistent/g.toml: cannot open")));
 }
 
 TEST(Environment, tells_all_mistakes) {
   EXPECT_THAT(
-      problems_of({"GODWIT_IO_THREAD=2", "GODWIT_LIMITS_QUEUE_MESSAGES_MAX=2",
-                   "GODWIT_LISTENER__TLS__1__BNID=2", "GODWIT_io_threads=2", "GODWIT_COLOUR=grey",
-                   "GODWIT_=1", "GODWIT_LISTENER__TCP__64__BIND=127.0.0.1:1", "GODWIT_IO_THREADS=x",
-                   "GODWIT_LISTENER__TCP__-1__BIND=127.0.0.1:1", "GODWIT_DRAIN_SECONDS"}),
+      variable_problems({"GODWIT_IO_THREAD=2", "GODWIT_LIMITS_QUEUE_MESSAGES_MAX=2",
+                         "GODWIT_LISTENER__TLS__1__BNID=2", "GODWIT_io_threads=2",
+                         "GODWIT_COLOUR=grey", "GODWIT_=1",
+                         "GODWIT_LISTENER__TCP__64__BIND=127.0.0.1:1", "GODWIT_IO_THREADS=x",
+                         "GODWIT_LISTENER__TCP__-1__BIND=127.0.0.1:1", "GODWIT_DRAIN_SECONDS"}),
       ElementsAre("GODWIT_IO_THREAD: unknown variable; did you mean GODWIT_IO_THREADS?",
                   HasSubstr("did you mean GODWIT_LIMITS__QUEUE_MESSAGES_MAX?"),
                   HasSubstr("did you mean GODWIT_LISTENER__TLS__1__BIND?"),
@@ -127,15 +128,15 @@ TEST(Environment, tells_all_mistakes) {
 TEST(Environment, passes_over_what_kubernetes_sets_for_services_of_that_name) {
   for (const std::string service : {"GODWIT", "GODWIT_METRICS", "GODWIT_A_SERVICE_PORT"}) {
     EXPECT_THAT(
-        problems_of({service + "_SERVICE_HOST=10.96.0.1", service + "_SERVICE_PORT=1883",
-                     service + "_SERVICE_PORT_MQTT=1883", service + "_SERVICE_PORT_MQTT_TLS=8883",
-                     service + "_PORT=tcp://10.96.0.1:1883",
-                     service + "_PORT_1883_TCP=tcp://10.96.0.1:1883",
-                     service + "_PORT_1883_TCP_PROTO=tcp", service + "_PORT_1883_TCP_PORT=1883",
-                     service + "_PORT_1883_TCP_ADDR=10.96.0.1",
-                     service + "_PORT_14567_UDP=udp://[fd00::1]:14567",
-                     service + "_PORT_14567_UDP_PROTO=udp", service + "_PORT_14567_UDP_PORT=14567",
-                     service + "_PORT_14567_UDP_ADDR=fd00::1"}),
+        variable_problems(
+            {service + "_SERVICE_HOST=10.96.0.1", service + "_SERVICE_PORT=1883",
+             service + "_SERVICE_PORT_MQTT=1883", service + "_SERVICE_PORT_MQTT_TLS=8883",
+             service + "_PORT=tcp://10.96.0.1:1883",
+             service + "_PORT_1883_TCP=tcp://10.96.0.1:1883", service + "_PORT_1883_TCP_PROTO=tcp",
+             service + "_PORT_1883_TCP_PORT=1883", service + "_PORT_1883_TCP_ADDR=10.96.0.1",
+             service + "_PORT_14567_UDP=udp://[fd00::1]:14567",
+             service + "_PORT_14567_UDP_PROTO=udp", service + "_PORT_14567_UDP_PORT=14567",
+             service + "_PORT_14567_UDP_ADDR=fd00::1"}),
         IsEmpty())
         << service;
   }
@@ -149,13 +150,14 @@ TEST(Environment, takes_no_other_variable_for_one_of_kubernetes) {
         "GODWIT_PORT_1883_HTTP=tcp://1:1", "GODWIT_PORT_1883=1883", "GODWIT_PORT_1883_TCP=1883",
         "GODWIT_PORT_1883_TCP_PROTO=1883", "GODWIT_PORT_1883_TCP_NAME=mqtt",
         "GODWIT_service_host=10.96.0.1", "GODWIT_PORT_123456_TCP_PROTO=tcp"}) {
-    EXPECT_THAT(problems_of({variable}), ElementsAre(HasSubstr("unknown variable"))) << variable;
+    EXPECT_THAT(variable_problems({variable}), ElementsAre(HasSubstr("unknown variable")))
+        << variable;
   }
 }
 
 TEST(Environment, bears_hostile_names_and_values) {
   const std::string long_name(std::size_t{1} << 20U, 'A');
-  std::vector<std::string> problems = problems_of(
+  std::vector<std::string> problems = variable_problems(
       {"GODWIT_" + long_name + "=1", "GODWIT_ACCESS__RULES_FILE=" + std::string("/etc\0x", 6),
        "GODWIT_HTTP__BIND=" + std::string("127.0.0.1\0:80", 13),
        "GODWIT_MQTT__SERVER_REFERENCE=" + std::string("a\0b", 3),

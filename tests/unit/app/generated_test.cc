@@ -19,7 +19,7 @@ using ::testing::AllOf;
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-std::string printed(std::initializer_list<const char*> arguments) {
+std::string output_of(std::initializer_list<const char*> arguments) {
   std::vector<const char*> argv{"godwit"};
   argv.insert(argv.end(), arguments.begin(), arguments.end());
   const Command command = parse_command_line(static_cast<int>(argv.size()), argv.data(), {});
@@ -42,7 +42,7 @@ std::string with_escaped_dashes(std::string_view text) {
 }
 
 TEST(ManPage, names_each_command_flag_option_and_profile) {
-  const std::string page = printed({"man"});
+  const std::string page = output_of({"man"});
   for (const std::string_view command :
        {"serve", "config check", "config show", "config sample", "config reference", "passwd",
         "recover", "completion", "man"}) {
@@ -61,7 +61,7 @@ TEST(ManPage, names_each_command_flag_option_and_profile) {
 }
 
 TEST(ManPage, describes_shared_flags_once) {
-  const std::string page = printed({"man"});
+  const std::string page = output_of({"man"});
   const std::size_t first = page.find("\\fB\\-\\-rules\\-file\\fR");
   ASSERT_NE(first, std::string::npos);
   EXPECT_EQ(page.find("\\fB\\-\\-rules\\-file\\fR", first + 1), std::string::npos);
@@ -69,7 +69,7 @@ TEST(ManPage, describes_shared_flags_once) {
 }
 
 TEST(ManPage, is_ascii_and_no_line_of_text_is_taken_for_a_request) {
-  const std::string page = printed({"man"});
+  const std::string page = output_of({"man"});
   EXPECT_TRUE(
       std::ranges::all_of(page, [](char c) { return c == '\n' || (c >= ' ' && c < 0x7f); }));
   CommandInfo root{
@@ -85,7 +85,7 @@ TEST(ManPage, is_ascii_and_no_line_of_text_is_taken_for_a_request) {
 }
 
 TEST(Completion, knows_flags_their_values_and_options) {
-  const std::string script = printed({"completion", "bash"});
+  const std::string script = output_of({"completion", "bash"});
   EXPECT_THAT(script, HasSubstr("['godwit config']='check show sample reference'"));
   EXPECT_THAT(script, HasSubstr("['godwit serve --config']='<files>'"));
   EXPECT_THAT(script, HasSubstr("['godwit recover --directory']='<folders>'"));

@@ -18,7 +18,7 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::StartsWith;
 
-std::vector<std::string> problems_of(const ConfigSources& sources) {
+std::vector<std::string> profile_problems(const ConfigSources& sources) {
   std::vector<std::string> all;
   if (const auto config = load_config(sources); !config) {
     for (const Error& problem : config.error()) {
@@ -75,15 +75,15 @@ TEST(Profiles, are_chosen_by_flag_then_by_variable) {
   ASSERT_TRUE(load_config(sources));
   EXPECT_EQ(load_config(sources)->profile, Profile::kDevelopment);
   sources.profile = "default";
-  EXPECT_THAT(problems_of(sources), ElementsAre(HasSubstr("nobody could connect")));
+  EXPECT_THAT(profile_problems(sources), ElementsAre(HasSubstr("nobody could connect")));
 
   sources.profile = "harder";
-  EXPECT_THAT(problems_of(sources),
+  EXPECT_THAT(profile_problems(sources),
               ElementsAre("--profile: must be one of development, default, hardened, not "
                           "\"harder\""));
   sources.profile = {};
   sources.environment = {"GODWIT_PROFILE=dev"};
-  EXPECT_THAT(problems_of(sources), ElementsAre(StartsWith("GODWIT_PROFILE: must be one of")));
+  EXPECT_THAT(profile_problems(sources), ElementsAre(StartsWith("GODWIT_PROFILE: must be one of")));
   sources.environment = {"GODWIT_PROFILE=", "GODWIT_ACCESS__ALLOW_ANONYMOUS=true"};
   EXPECT_EQ(load_config(sources)->profile, Profile::kDefault);
 }
@@ -98,7 +98,7 @@ TEST(ProfileHardened, forbids_what_lets_strangers_in_or_shows_what_they_say) {
                               .profile = "hardened"};
   const std::string file = folder.path("g.toml");
   EXPECT_THAT(
-      problems_of(sources),
+      profile_problems(sources),
       ElementsAre(
           StartsWith(file + ":2: access.allow_anonymous: the profile hardened lets nobody in"),
           StartsWith("access.rules_file: the profile hardened needs rules"),
@@ -115,7 +115,7 @@ TEST(ProfileHardened, allows_plain_listeners_on_loopback_for_a_proxy_on_this_mac
                                          "[[listener.ws]]\nbind = \"localhost:8083\"\n"
                                          "[http]\nbind = \"off\"\n"),
       .profile = "hardened"};
-  EXPECT_THAT(problems_of(sources), ElementsAre());
+  EXPECT_THAT(profile_problems(sources), ElementsAre());
 }
 
 TEST(ProfileDevelopment, lets_everybody_in_unless_that_is_set_otherwise) {
@@ -123,7 +123,7 @@ TEST(ProfileDevelopment, lets_everybody_in_unless_that_is_set_otherwise) {
   ConfigSources sources{.profile = "development"};
   EXPECT_TRUE(load_config(sources)->access.allow_anonymous);
   sources.file = folder.write("g.toml", "[access]\nallow_anonymous = false\n");
-  EXPECT_THAT(problems_of(sources),
+  EXPECT_THAT(profile_problems(sources),
               ElementsAre(HasSubstr("g.toml:2: access.allow_anonymous: nobody could connect")));
 }
 

@@ -13,16 +13,16 @@ struct Pair {
 };
 
 // RFC 4648, section 10.
-constexpr Pair kVectors[] = {{"", ""},
-                             {"f", "Zg=="},
-                             {"fo", "Zm8="},
-                             {"foo", "Zm9v"},
-                             {"foob", "Zm9vYg=="},
-                             {"fooba", "Zm9vYmE="},
-                             {"foobar", "Zm9vYmFy"}};
+constexpr Pair kPairs[] = {{"", ""},
+                           {"f", "Zg=="},
+                           {"fo", "Zm8="},
+                           {"foo", "Zm9v"},
+                           {"foob", "Zm9vYg=="},
+                           {"fooba", "Zm9vYmE="},
+                           {"foobar", "Zm9vYmFy"}};
 
 TEST(Base64, agrees_with_the_published_vectors) {
-  for (const Pair& pair : kVectors) {
+  for (const Pair& pair : kPairs) {
     EXPECT_EQ(to_base64(as_bytes(pair.bytes)), pair.text);
     const auto bytes = from_base64(pair.text);
     ASSERT_TRUE(bytes) << pair.text;

@@ -9,12 +9,12 @@
 namespace godwit::client::test {
 namespace {
 
-struct BadRow {
+struct BadSetting {
   const char* name;
   std::function<void(ClientSettings&)> spoil;
 };
 
-const BadRow kBadRows[] = {
+const BadSetting kBadSettings[] = {
     {"version 3.1", [](ClientSettings& s) { s.version = mqtt::ProtocolVersion::k3_1; }},
     {"client id", [](ClientSettings& s) { s.client_id = "\xFF"; }},
     {"long client id", [](ClientSettings& s) { s.client_id = std::string(65'536, 'c'); }},
@@ -57,7 +57,7 @@ const BadRow kBadRows[] = {
 };
 
 TEST(Settings, refuses_what_no_connect_can_say) {
-  for (const BadRow& row : kBadRows) {
+  for (const BadSetting& row : kBadSettings) {
     SCOPED_TRACE(row.name);
     ClientSettings settings;
     row.spoil(settings);

@@ -3,14 +3,13 @@
 #include <gtest/gtest.h>
 
 #include <utility>
+#include "tests/unit/host/values.h"
 
 namespace godwit::host {
 namespace {
 
 constexpr NodeId kHere{1};
 constexpr NodeId kThere{2};
-
-records::LaneId process(std::uint8_t number) { return {{std::byte{number}}}; }
 
 class CorrespondenceTest : public testing::Test {
  protected:

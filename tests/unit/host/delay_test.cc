@@ -2,13 +2,12 @@
 #include "broker/host/delay.h"
 
 #include <gtest/gtest.h>
+#include "tests/unit/host/values.h"
 
 namespace godwit::host {
 namespace {
 
 using std::chrono::milliseconds;
-
-constexpr Instant kStart{std::chrono::hours(1)};
 
 TEST(Delay, is_what_a_letter_took_longer_than_the_quickest) {
   Delay delay;

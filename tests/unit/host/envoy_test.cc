@@ -1,13 +1,10 @@
 #include "broker/host/envoy.h"
 
 #include <gtest/gtest.h>
+#include "tests/unit/host/values.h"
 
 namespace godwit::host {
 namespace {
-
-constexpr NodeId kLeader{2};
-constexpr ShardId kShard{0};
-constexpr Instant kStart{std::chrono::hours(1)};
 
 class EnvoyTest : public testing::Test {
  protected:

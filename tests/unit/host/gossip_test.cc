@@ -1,6 +1,7 @@
 #include "broker/host/gossip.h"
 
 #include <gtest/gtest.h>
+#include "tests/unit/host/values.h"
 
 namespace godwit::host {
 namespace {
@@ -12,7 +13,6 @@ using std::chrono::seconds;
 constexpr NodeId kSelf{1};
 constexpr NodeId kOther{2};
 constexpr NodeId kThird{3};
-constexpr Instant kStart{hours(1)};
 
 class GossipTest : public testing::Test {
  protected:

@@ -1,22 +1,21 @@
 #include "broker/host/guests.h"
 
 #include <gtest/gtest.h>
+#include "tests/unit/host/values.h"
 
 namespace godwit::host {
 namespace {
 
 constexpr NodeId kNode{2};
-constexpr records::Attachment kFirst{5};
-
-records::LaneId process(std::uint8_t number) { return {{std::byte{number}}}; }
+constexpr records::Attachment kFirstAttachment{5};
 
 TEST(Guests, are_welcome_by_their_attachment) {
   Guests guests;
   guests.greet(kNode, process(1), {});
   EXPECT_EQ(guests.attachment_of(kNode), records::Attachment());
   ASSERT_EQ(guests.next_new(), guests.find(process(1)));
-  guests.find(process(1))->attachment = kFirst;
-  EXPECT_EQ(guests.attachment_of(kNode), kFirst);
+  guests.find(process(1))->attachment = kFirstAttachment;
+  EXPECT_EQ(guests.attachment_of(kNode), kFirstAttachment);
   EXPECT_EQ(guests.next_new(), nullptr);
 }
 
@@ -43,9 +42,9 @@ TEST(Guests, begin_another_visit_with_each_greeting) {
 TEST(Guests, are_not_sent_away_with_their_former_selves) {
   Guests guests;
   guests.greet(kNode, process(1), {});
-  guests.find(process(1))->attachment = kFirst;
+  guests.find(process(1))->attachment = kFirstAttachment;
   guests.greet(kNode, process(1), {});
-  guests.leave(kFirst);
+  guests.leave(kFirstAttachment);
   EXPECT_NE(guests.find(process(1)), nullptr);
   guests.find(process(1))->attachment = records::Attachment(9);
   guests.leave(records::Attachment(9));

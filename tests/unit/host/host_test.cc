@@ -16,8 +16,8 @@ using testing::ElementsAre;
 using testing::IsEmpty;
 using testing::SizeIs;
 
-constexpr ShardId kShard{1};
-constexpr ThreadIndex kThread{2};
+constexpr ShardId kHostedShard{1};
+constexpr ThreadIndex kClientThread{2};
 
 class HostTest : public testing::Test {
  protected:
@@ -30,7 +30,7 @@ class HostTest : public testing::Test {
   static records::Open open(const std::string& client) {
     return {.client_id = client,
             .client_hash = std::hash<std::string>()(client),
-            .connection = connection_number(kThread, 5),
+            .connection = connection_number(kClientThread, 5),
             .expiry_interval_seconds = 100,
             .receive_maximum = 10,
             .queue_messages_max = 100,
@@ -47,7 +47,7 @@ class HostTest : public testing::Test {
     node_.turn();
     node_.cycle();
     node_.turn();
-    return node_.host().seat(kShard).saved_index();
+    return node_.host().seat(kHostedShard).saved_index();
   }
   // "thread +filter", for each that was told.
   static std::vector<std::string> routes_in(const std::vector<Answers::One>& answers) {
@@ -61,10 +61,11 @@ class HostTest : public testing::Test {
     return routes;
   }
   void request(records::Command command, std::uint64_t token = 1) {
-    node_.host().request({kThread, kShard, Token(token), std::move(command)});
+    node_.host().request({kClientThread, kHostedShard, Token(token), std::move(command)});
   }
   void publish(std::string_view payload, std::uint64_t token, mqtt::Qos qos) {
-    node_.host().publish({kThread, kShard, Token(token), make_record("t", payload, qos)});
+    node_.host().publish(
+        {kClientThread, kHostedShard, Token(token), make_record("t", payload, qos)});
   }
   // Opens the session and returns by what it is owned.
   Owned opened(records::Open command) {
@@ -99,7 +100,7 @@ TEST_F(HostTest, answers_when_the_disk_has_it_and_not_before) {
   node_.turn();
   const auto answers = node_.answers();
   ASSERT_THAT(answers, SizeIs(2));
-  EXPECT_EQ(answers[0].to, kThread);
+  EXPECT_EQ(answers[0].to, kClientThread);
   EXPECT_TRUE(std::holds_alternative<Told>(answers[0].answer));
   EXPECT_EQ(std::get<Done>(answers[1].answer).token, Token(7));
 }
@@ -139,7 +140,7 @@ TEST_F(HostTest, knows_its_routes_after_a_start) {
   NodeKit again(disk_, 2, node_.now() + std::chrono::seconds(5));
   std::vector<std::string> routes;
   again.host().for_each_route([&](const RouteTold& route) {
-    EXPECT_EQ(route.shard, kShard);
+    EXPECT_EQ(route.shard, kHostedShard);
     EXPECT_TRUE(route.add);
     routes.push_back(route.filter);
   });
@@ -156,7 +157,7 @@ TEST_F(HostTest, answers_a_clean_client_without_an_entry) {
   ASSERT_THAT(answers, SizeIs(2));
   const auto& opened = std::get<shard::Opened>(std::get<Told>(answers[0].answer).event);
   EXPECT_EQ(opened.owner.session, records::SessionNumber());
-  EXPECT_EQ(opened.owner.connection, connection_number(kThread, 5));
+  EXPECT_EQ(opened.owner.connection, connection_number(kClientThread, 5));
   EXPECT_FALSE(opened.session_present);
   EXPECT_EQ(std::get<Done>(answers[1].answer).token, Token(7));
   static_cast<void>(node_.round());
@@ -208,7 +209,7 @@ TEST_F(HostTest, delivers_to_the_thread_of_the_connection) {
   const auto answers = node_.round();
   ASSERT_THAT(answers, SizeIs(2));
   const auto& delivered = std::get<Delivered>(answers[1].answer);
-  EXPECT_EQ(answers[1].to, kThread);
+  EXPECT_EQ(answers[1].to, kClientThread);
   EXPECT_EQ(delivered.delivery.owner.session, by.session);
   EXPECT_EQ(payload_of(delivered.record), "hello");
 }
@@ -220,7 +221,7 @@ TEST_F(HostTest, refuses_what_is_too_much) {
   small.settle();
   static_cast<void>(small.answers());
   for (std::uint64_t token = 1; token <= 3; ++token) {
-    small.host().publish({kThread, kShard, Token(token), std::string(60, 'x')});
+    small.host().publish({kClientThread, kHostedShard, Token(token), std::string(60, 'x')});
   }
   std::vector<std::uint64_t> busy;
   for (const Answers::One& one : small.answers()) {
@@ -235,8 +236,8 @@ TEST_F(HostTest, refuses_what_no_entry_can_hold) {
   NodeKit small(disk, 1, Instant(std::chrono::hours(1)), {.record_bytes_max = 100});
   small.settle();
   static_cast<void>(small.answers());
-  small.host().publish({kThread, kShard, Token(1), std::string(101, 'x')});
-  small.host().request({kThread, kShard, Token(2),
+  small.host().publish({kClientThread, kHostedShard, Token(1), std::string(101, 'x')});
+  small.host().request({kClientThread, kHostedShard, Token(2),
                         records::Qos2Receive{{}, mqtt::PacketId(1), std::string(101, 'x'), {}}});
   for (const Answers::One& one : small.answers()) {
     EXPECT_EQ(std::get<Refused>(one.answer).reason, Refusal::kTooLarge);
@@ -251,7 +252,7 @@ TEST_F(HostTest, makes_as_many_entries_as_requests_need) {
   static_cast<void>(small.answers());
   std::vector<std::uint64_t> expected;
   for (std::uint64_t token = 1; token <= 9; ++token) {
-    small.host().request({kThread, kShard, Token(token),
+    small.host().request({kClientThread, kHostedShard, Token(token),
                           records::Qos2Receive{{}, mqtt::PacketId(1), std::string(90, 'x'), {}}});
     expected.push_back(token);
   }
@@ -276,7 +277,7 @@ TEST_F(HostTest, saves_all_at_any_time) {
 TEST_F(HostTest, refuses_before_the_shard_is_led) {
   Disk disk;
   NodeKit node(disk, 1, Instant(std::chrono::hours(1)));
-  node.host().request({kThread, kShard, Token(4), open("a")});
+  node.host().request({kClientThread, kHostedShard, Token(4), open("a")});
   const auto answers = node.answers();
   ASSERT_THAT(answers, SizeIs(1));
   EXPECT_EQ(std::get<Refused>(answers[0].answer).reason, Refusal::kUnavailable);
@@ -300,8 +301,11 @@ TEST_F(HostTest, passes_on_qos_2_to_other_shards_and_completes_when_they_have_it
   }
   EXPECT_THAT(told, ElementsAre("pubrec", "pubcomp"));
   bool left = false;
-  node_.host().seat(kShard).shard().outboxes().for_each(
-      [&](const auto&, const auto&, const auto&) { left = true; });
+  node_.host()
+      .seat(kHostedShard)
+      .shard()
+      .outboxes()
+      .for_each([&](const auto&, const auto&, const auto&) { left = true; });
   EXPECT_FALSE(left);
 }
 
@@ -311,7 +315,7 @@ TEST_F(HostTest, closes_a_gap_between_shards_once) {
   for (std::uint64_t early = 10; early < 30; ++early) {
     node_.host()
         .seat(ShardId(2))
-        .take_from_lane({records::lane_of(kShard), records::LaneSequence(early),
+        .take_from_lane({records::lane_of(kHostedShard), records::LaneSequence(early),
                          make_record("t", "early", mqtt::Qos::kAtLeastOnce)});
   }
   request(records::Qos2Receive{by,
@@ -342,7 +346,7 @@ TEST_F(HostTest, asks_for_a_match_of_a_will_and_brings_it_to_clean_sessions) {
   EXPECT_EQ(payload_of(message.record), "gone");
   request(records::OutboxDone{records::Destination(NodeId(1)), message.sequence});
   static_cast<void>(node_.round());
-  EXPECT_EQ(node_.host().seat(kShard).shard().outboxes().bytes(), 0);
+  EXPECT_EQ(node_.host().seat(kHostedShard).shard().outboxes().bytes(), 0);
 }
 
 TEST_F(HostTest, writes_an_entry_when_a_session_expires) {
@@ -351,11 +355,11 @@ TEST_F(HostTest, writes_an_entry_when_a_session_expires) {
   static_cast<void>(node_.round());
   node_.pass(std::chrono::seconds(99));
   settle();
-  EXPECT_EQ(node_.host().seat(kShard).shard().sessions().size(), 1);
+  EXPECT_EQ(node_.host().seat(kHostedShard).shard().sessions().size(), 1);
   EXPECT_LE(node_.host().next_deadline(), node_.now() + std::chrono::seconds(1));
   node_.pass(std::chrono::seconds(1));
   settle();
-  EXPECT_EQ(node_.host().seat(kShard).shard().sessions().size(), 0);
+  EXPECT_EQ(node_.host().seat(kHostedShard).shard().sessions().size(), 0);
 }
 
 // A process that starts again on the disk of the last one, whose connections had the same numbers.
@@ -369,7 +373,7 @@ TEST_F(HostTest, tells_nobody_what_it_reads_back_from_the_log) {
   for (const Answers::One& one : again.answers()) {
     EXPECT_TRUE(std::holds_alternative<RouteTold>(one.answer));
   }
-  EXPECT_EQ(again.host().seat(kShard).shard().sessions().size(), 1);
+  EXPECT_EQ(again.host().seat(kHostedShard).shard().sessions().size(), 1);
 }
 
 // What is in the saved state, so that no entry is read back that would send it.
@@ -380,14 +384,14 @@ TEST_F(HostTest, sends_on_after_a_start_what_other_shards_do_not_have) {
                                make_record("t", "x", mqtt::Qos::kExactlyOnce),
                                {{ShardId(2)}, {}, {}}});
   static_cast<void>(node_.round());
-  ASSERT_GT(node_.host().seat(kShard).shard().outboxes().bytes(), 0);
+  ASSERT_GT(node_.host().seat(kHostedShard).shard().outboxes().bytes(), 0);
   node_.host().save_all();
   node_.turn();
   node_.cycle();
   NodeKit again(disk_, 2, node_.now() + std::chrono::seconds(5));
   EXPECT_EQ(again.problem(), "");
   again.settle();
-  EXPECT_EQ(again.host().seat(kShard).shard().outboxes().bytes(), 0);
+  EXPECT_EQ(again.host().seat(kHostedShard).shard().outboxes().bytes(), 0);
 }
 
 // P-10: else who subscribes then would read what is older than what was acknowledged.
@@ -406,22 +410,23 @@ TEST_F(HostTest, has_settled_when_every_shard_has_what_is_retained) {
 TEST_F(HostTest, writes_state_a_second_later) {
   subscriber();
   static_cast<void>(node_.round());
-  const raft::LogIndex before = node_.host().seat(kShard).saved_index();
+  const raft::LogIndex before = node_.host().seat(kHostedShard).saved_index();
   node_.pass(std::chrono::seconds(1));
   node_.turn();
   node_.cycle();
   node_.turn();
-  EXPECT_GT(node_.host().seat(kShard).saved_index(), before);
+  EXPECT_GT(node_.host().seat(kHostedShard).saved_index(), before);
 }
 
 TEST_F(HostTest, writes_the_state_of_one_shard_a_turn) {
   constexpr ShardId kOther{2};
   const auto saved = [this] {
-    return std::array{node_.host().seat(kShard).saved_index(),
+    return std::array{node_.host().seat(kHostedShard).saved_index(),
                       node_.host().seat(kOther).saved_index()};
   };
   subscriber();
-  node_.host().publish({kThread, kOther, Token(7), make_record("t", "x", mqtt::Qos::kAtLeastOnce)});
+  node_.host().publish(
+      {kClientThread, kOther, Token(7), make_record("t", "x", mqtt::Qos::kAtLeastOnce)});
   static_cast<void>(node_.round());
   const auto before = saved();
   node_.pass(std::chrono::seconds(1));

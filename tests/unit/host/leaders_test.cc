@@ -4,11 +4,10 @@
 #include <set>
 
 #include "tests/testkit/host_cluster.h"
+#include "tests/unit/host/values.h"
 
 namespace godwit::host {
 namespace {
-
-constexpr int kRoundsOfTenSeconds = 500;
 
 class LeadersTest : public testing::Test {
  protected:

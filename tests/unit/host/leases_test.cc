@@ -1,15 +1,12 @@
 #include "broker/host/leases.h"
 
 #include <gtest/gtest.h>
+#include "tests/unit/host/values.h"
 
 namespace godwit::host {
 namespace {
 
 using std::chrono::seconds;
-
-constexpr NodeId kLeader{2};
-constexpr ShardId kShard{0};
-constexpr Instant kStart{std::chrono::hours(1)};
 
 // P-7.
 class LeasesTest : public testing::Test {

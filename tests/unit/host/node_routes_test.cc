@@ -4,14 +4,13 @@
 
 #include <algorithm>
 #include <string>
+#include "tests/unit/host/values.h"
 
 namespace godwit::host {
 namespace {
 
 constexpr NodeId kFirst{1};
 constexpr NodeId kSecond{2};
-
-records::LaneId process(std::uint8_t number) { return {{std::byte{number}}}; }
 
 // A node's side: what it writes is read by the other one.
 struct Side {

@@ -9,15 +9,15 @@ namespace {
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-constexpr ShardId kFirst{0};
-constexpr ShardId kSecond{1};
+constexpr ShardId kFirstShard{0};
+constexpr ShardId kSecondShard{1};
 
 class ReadsTest : public testing::Test {
  protected:
   void wait(std::uint64_t token, std::optional<ShardId> of = {}, bool is_second = true) {
     reads_.wait({{ThreadIndex(0), Token(token), of}, is_second});
   }
-  std::vector<ShardId> to_ask() { return reads_.to_ask({kFirst, kSecond}, now_); }
+  std::vector<ShardId> to_ask() { return reads_.to_ask({kFirstShard, kSecondShard}, now_); }
   void answer(ShardId shard, std::uint64_t index) {
     reads_.answered({shard, reads_.number(), index});
   }
@@ -37,10 +37,10 @@ class ReadsTest : public testing::Test {
 
 TEST_F(ReadsTest, end_when_what_every_leader_says_is_applied_here) {
   wait(1);
-  EXPECT_THAT(to_ask(), ElementsAre(kFirst, kSecond));
-  answer(kFirst, 5);
+  EXPECT_THAT(to_ask(), ElementsAre(kFirstShard, kSecondShard));
+  answer(kFirstShard, 5);
   EXPECT_THAT(done(9), IsEmpty());
-  answer(kSecond, 7);
+  answer(kSecondShard, 7);
   EXPECT_THAT(done(6), IsEmpty());
   EXPECT_THAT(done(7), ElementsAre(1));
   EXPECT_EQ(reads_.next_deadline(), kNever);
@@ -48,41 +48,41 @@ TEST_F(ReadsTest, end_when_what_every_leader_says_is_applied_here) {
 
 // What is said of one topic is in one shard, but may still be on its way there from any other.
 TEST_F(ReadsTest, ask_no_more_shards_than_they_have_to) {
-  wait(1, kSecond, false);
-  EXPECT_THAT(to_ask(), ElementsAre(kFirst, kSecond));
-  answer(kFirst, 1);
-  answer(kSecond, 1);
+  wait(1, kSecondShard, false);
+  EXPECT_THAT(to_ask(), ElementsAre(kFirstShard, kSecondShard));
+  answer(kFirstShard, 1);
+  answer(kSecondShard, 1);
   EXPECT_THAT(done(1), ElementsAre(1));
-  wait(1, kSecond);
-  EXPECT_THAT(to_ask(), ElementsAre(kSecond));
-  answer(kSecond, 1);
+  wait(1, kSecondShard);
+  EXPECT_THAT(to_ask(), ElementsAre(kSecondShard));
+  answer(kSecondShard, 1);
   EXPECT_THAT(done(1), ElementsAre(1));
 }
 
 // An answer to the first says nothing of what came behind its question.
 TEST_F(ReadsTest, go_one_round_after_the_other) {
-  wait(1, kFirst);
-  EXPECT_THAT(to_ask(), ElementsAre(kFirst));
+  wait(1, kFirstShard);
+  EXPECT_THAT(to_ask(), ElementsAre(kFirstShard));
   const std::uint64_t first = reads_.number();
-  wait(2, kFirst);
-  wait(3, kFirst);
+  wait(2, kFirstShard);
+  wait(3, kFirstShard);
   EXPECT_THAT(to_ask(), IsEmpty());
-  answer(kFirst, 1);
+  answer(kFirstShard, 1);
   EXPECT_THAT(done(9), ElementsAre(1));
-  EXPECT_THAT(to_ask(), ElementsAre(kFirst));
-  reads_.answered({kFirst, first, 1});
+  EXPECT_THAT(to_ask(), ElementsAre(kFirstShard));
+  reads_.answered({kFirstShard, first, 1});
   EXPECT_THAT(done(9), IsEmpty());
-  answer(kFirst, 2);
+  answer(kFirstShard, 2);
   EXPECT_THAT(done(9), ElementsAre(2, 3));
 }
 
 TEST_F(ReadsTest, ask_again_whoever_has_not_answered) {
   wait(1);
-  EXPECT_THAT(to_ask(), ElementsAre(kFirst, kSecond));
-  answer(kFirst, 1);
+  EXPECT_THAT(to_ask(), ElementsAre(kFirstShard, kSecondShard));
+  answer(kFirstShard, 1);
   EXPECT_THAT(to_ask(), IsEmpty());
   now_ = reads_.next_deadline();
-  EXPECT_THAT(to_ask(), ElementsAre(kSecond));
+  EXPECT_THAT(to_ask(), ElementsAre(kSecondShard));
 }
 
 }  // namespace

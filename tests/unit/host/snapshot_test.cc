@@ -14,7 +14,7 @@ namespace {
 
 using replica::SnapshotRefusal;
 
-constexpr ShardId kShard{1};
+constexpr ShardId kCopiedShard{1};
 
 HostLimits quick_limits() {
   HostLimits limits;
@@ -34,23 +34,25 @@ class SnapshotTest : public testing::Test {
   void be_busy(int rounds) {
     for (int round = 0; round < rounds; ++round) {
       const auto client = static_cast<std::size_t>(round % 3);
-      traffic_.open(cluster_, kShard, client);
-      traffic_.subscribe(cluster_, kShard, client, static_cast<std::size_t>(round % 4));
-      traffic_.publish(cluster_, kShard);
+      traffic_.open(cluster_, kCopiedShard, client);
+      traffic_.subscribe(cluster_, kCopiedShard, client, static_cast<std::size_t>(round % 4));
+      traffic_.publish(cluster_, kCopiedShard);
       if (round % 7 == 0) {
-        traffic_.end(cluster_, kShard, client);
+        traffic_.end(cluster_, kCopiedShard, client);
       }
       cluster_.round();
     }
   }
-  StateRows leaders_state() { return state_rows(cluster_.disk(*cluster_.leader(kShard)), kShard); }
-  std::size_t a_follower() { return (cluster_.leader(kShard).value() + 1) % kNodes; }
+  StateRows leaders_state() {
+    return state_rows(cluster_.disk(*cluster_.leader(kCopiedShard)), kCopiedShard);
+  }
+  std::size_t a_follower() { return (cluster_.leader(kCopiedShard).value() + 1) % kNodes; }
   // It lacks more than the log of the others still has.
   std::size_t lose_a_follower() {
     be_busy(30);
     const std::size_t away = a_follower();
     cluster_.cut_off(away, true);
-    cluster_.until([&] { return cluster_.leader(kShard).has_value(); });
+    cluster_.until([&] { return cluster_.leader(kCopiedShard).has_value(); });
     be_busy(60);
     cluster_.rounds(100);
     return away;
@@ -71,7 +73,7 @@ TEST_F(SnapshotTest, brings_back_who_was_away_for_longer_than_the_log) {
   ASSERT_TRUE(agree()) << cluster_.problem();
   EXPECT_GT(installed(away), 0);
   EXPECT_EQ(cluster_.compare_all(), "");
-  EXPECT_GE(state_rows(cluster_.disk(away), kShard).size(), 90u);
+  EXPECT_GE(state_rows(cluster_.disk(away), kCopiedShard).size(), 90u);
   // And it goes on.
   be_busy(10);
   ASSERT_TRUE(agree());
@@ -94,12 +96,12 @@ TEST_F(SnapshotTest, needs_no_second_one_while_others_publish_on) {
 // the unsynced writes there, some, or none.
 TEST_F(SnapshotTest, leaves_the_old_state_or_the_new_one_whenever_power_fails) {
   const std::size_t away = lose_a_follower();
-  const StateRows before = state_rows(cluster_.disk(away), kShard);
+  const StateRows before = state_rows(cluster_.disk(away), kCopiedShard);
   int olds = 0;
   int news = 0;
   for (int crash = 0; crash < 90; ++crash) {
     cluster_.disk(away).store.write({}, storage::Sync::kYes);
-    const StateRows last = state_rows(cluster_.disk(away), kShard);
+    const StateRows last = state_rows(cluster_.disk(away), kCopiedShard);
     // Its own process attaches meanwhile, which changes the state of the others too.
     std::vector<StateRows> afters{leaders_state()};
     cluster_.cut_off(away, false);
@@ -109,7 +111,7 @@ TEST_F(SnapshotTest, leaves_the_old_state_or_the_new_one_whenever_power_fails) {
     }
     const std::size_t unsynced = cluster_.disk(away).store.unsynced();
     cluster_.crash(away, unsynced * static_cast<std::size_t>(crash % 3) / 2);
-    const StateRows now = state_rows(cluster_.disk(away), kShard);
+    const StateRows now = state_rows(cluster_.disk(away), kCopiedShard);
     const bool is_new = std::ranges::find(afters, now) != afters.end();
     ASSERT_TRUE(now == last || is_new) << "crash " << crash << ": " << difference(now, afters[0]);
     olds += now == before ? 1 : 0;
@@ -118,7 +120,7 @@ TEST_F(SnapshotTest, leaves_the_old_state_or_the_new_one_whenever_power_fails) {
     ASSERT_EQ(cluster_.problem(), "");
     cluster_.cut_off(away, true);
     cluster_.rounds(1);
-    ASSERT_EQ(leftover_rows(cluster_.disk(away), kShard), 0u) << "crash " << crash;
+    ASSERT_EQ(leftover_rows(cluster_.disk(away), kCopiedShard), 0u) << "crash " << crash;
   }
   EXPECT_GT(olds, 0);
   EXPECT_GT(news, 0);
@@ -148,10 +150,10 @@ class ArrivalTest : public SnapshotTest {
   }
   // Of the shard's leader, about a state that is newer than the follower's.
   raft::Message message() {
-    const std::size_t leader = cluster_.leader(kShard).value();
-    const raft::Raft& core = cluster_.host(leader).core(kShard);
-    return {group_of(kShard), raft::ReplicaId(leader + 1), raft::ReplicaId(away_ + 1), core.term(),
-            raft::InstallSnapshot{.meta = {core.log().last(), core.configuration()}}};
+    const std::size_t leader = cluster_.leader(kCopiedShard).value();
+    const raft::Raft& core = cluster_.host(leader).core(kCopiedShard);
+    return {group_of(kCopiedShard), raft::ReplicaId(leader + 1), raft::ReplicaId(away_ + 1),
+            core.term(), raft::InstallSnapshot{.meta = {core.log().last(), core.configuration()}}};
   }
   // "" if it was taken.
   std::string receive(const Bytes& chunk, std::uint64_t from = 9) {
@@ -178,7 +180,7 @@ TEST_F(ArrivalTest, refuses_what_is_older_than_what_is_here) {
   EXPECT_EQ(receive(beginning(old)), "not_needed");
   old = message();
   std::get<raft::InstallSnapshot>(old.body).meta.last.index =
-      cluster_.host(away_).core(kShard).commit();
+      cluster_.host(away_).core(kCopiedShard).commit();
   EXPECT_EQ(receive(beginning(old)), "not_needed");
 }
 
@@ -193,7 +195,7 @@ TEST_F(ArrivalTest, refuses_chunks_of_nobodys_snapshot) {
 
 // All of a snapshot is there, and its sender leads no more.
 TEST_F(ArrivalTest, removes_what_the_core_does_not_need) {
-  const StateRows before = state_rows(cluster_.disk(away_), kShard);
+  const StateRows before = state_rows(cluster_.disk(away_), kCopiedShard);
   raft::Message message = this->message();
   message.to = raft::ReplicaId(away_ + 1);
   ASSERT_EQ(receive(beginning(message)), "");
@@ -207,8 +209,8 @@ TEST_F(ArrivalTest, removes_what_the_core_does_not_need) {
   EXPECT_EQ(receive(end()), "");
   cluster_.rounds(3);
   EXPECT_EQ(installed(away_), 0);
-  EXPECT_EQ(state_rows(cluster_.disk(away_), kShard), before);
-  EXPECT_EQ(leftover_rows(cluster_.disk(away_), kShard), 0u);
+  EXPECT_EQ(state_rows(cluster_.disk(away_), kCopiedShard), before);
+  EXPECT_EQ(leftover_rows(cluster_.disk(away_), kCopiedShard), 0u);
 }
 
 }  // namespace

@@ -2,13 +2,12 @@
 #include "broker/host/speakers.h"
 
 #include <gtest/gtest.h>
+#include "tests/unit/host/values.h"
 
 namespace godwit::host {
 namespace {
 
 using records::Epoch;
-
-constexpr Instant kStart{std::chrono::hours(1)};
 
 TEST(Speakers, are_heard_until_they_speak_elsewhere) {
   Speakers speakers;

@@ -5,11 +5,11 @@
 #include <vector>
 
 #include "tests/testkit/host_cluster.h"
+#include "tests/unit/host/values.h"
 
 namespace godwit::host {
 namespace {
 
-constexpr int kRoundsOfTenSeconds = 500;
 constexpr ShardId kOfSession{0};
 constexpr ShardId kOfGroup{1};
 

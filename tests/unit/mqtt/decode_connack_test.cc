@@ -6,7 +6,7 @@
 namespace godwit::mqtt::test {
 namespace {
 
-const GoodRow kRows[] = {
+const GoodRow kGoodConnackRows[] = {
     {"3.1: accepted", k3_1, kServer,
      "20 02"  // CONNACK, remaining length 2
      "00"     // reserved
@@ -77,10 +77,10 @@ const GoodRow kRows[] = {
 
 }  // namespace
 
-std::span<const GoodRow> connack_rows() { return kRows; }
+std::span<const GoodRow> connack_rows() { return kGoodConnackRows; }
 
 TEST(DecodeConnack, reads_every_field) {
-  for (const GoodRow& row : kRows) {
+  for (const GoodRow& row : kGoodConnackRows) {
     expect_decoded(row);
   }
 }

@@ -6,7 +6,7 @@
 namespace godwit::mqtt::test {
 namespace {
 
-const GoodRow kRows[] = {
+const GoodRow kGoodConnectRows[] = {
     {"3.1: the least", k3_1, kClient,
      "10 10"              // CONNECT, remaining length 16
      "00 06 'MQIsdp' 03"  // protocol name and level
@@ -147,12 +147,12 @@ void expect_connects_refused(std::span<const BadRow> rows) {
 
 }  // namespace
 
-std::span<const GoodRow> connect_rows() { return kRows; }
+std::span<const GoodRow> connect_rows() { return kGoodConnectRows; }
 
 // MQTT-3.1.3-1: in this order.
 // MQTT311-3.1.3-1, -3: the fields of the payload in their order, each with a text of its own.
 TEST(DecodeConnect, reads_every_field) {
-  for (const GoodRow& row : kRows) {
+  for (const GoodRow& row : kGoodConnectRows) {
     expect_decoded(row);
   }
 }

@@ -6,7 +6,7 @@
 namespace godwit::mqtt::test {
 namespace {
 
-const GoodRow kRows[] = {
+const GoodRow kGoodDisconnectRows[] = {
     {"3.1: PINGREQ", k3_1, kClient, "C0 00", "PINGREQ"},
     {"3.1.1: PINGREQ", k3_1_1, kClient, "C0 00", "PINGREQ"},
     {"5.0: PINGREQ", k5_0, kClient, "C0 00", "PINGREQ"},
@@ -69,10 +69,10 @@ const GoodRow kRows[] = {
 
 }  // namespace
 
-std::span<const GoodRow> disconnect_rows() { return kRows; }
+std::span<const GoodRow> disconnect_rows() { return kGoodDisconnectRows; }
 
 TEST(DecodeSmallPackets, reads_every_field) {
-  for (const GoodRow& row : kRows) {
+  for (const GoodRow& row : kGoodDisconnectRows) {
     expect_decoded(row);
   }
 }

@@ -6,7 +6,7 @@
 namespace godwit::mqtt::test {
 namespace {
 
-const GoodRow kRows[] = {
+const GoodRow kGoodPublishAckRows[] = {
     {"3.1: PUBREL", k3_1, kClient,
      "62 02"   // PUBREL, remaining length 2
      "00 01",  // packet identifier
@@ -55,10 +55,10 @@ const GoodRow kRows[] = {
 
 }  // namespace
 
-std::span<const GoodRow> publish_ack_rows() { return kRows; }
+std::span<const GoodRow> publish_ack_rows() { return kGoodPublishAckRows; }
 
 TEST(DecodePublishAck, reads_every_field) {
-  for (const GoodRow& row : kRows) {
+  for (const GoodRow& row : kGoodPublishAckRows) {
     expect_decoded(row);
   }
 }

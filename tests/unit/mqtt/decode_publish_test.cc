@@ -9,7 +9,7 @@
 namespace godwit::mqtt::test {
 namespace {
 
-const GoodRow kRows[] = {
+const GoodRow kGoodPublishRows[] = {
     {"3.1: QoS 1", k3_1, kClient,
      "32 08"        // PUBLISH at QoS 1, remaining length 8
      "00 03 'a/b'"  // topic name
@@ -102,7 +102,7 @@ const GoodRow kRows[] = {
 };
 
 // PUBLISH at QoS 0 of 3.1.1 with this topic and no payload.
-Bytes publish_to(const std::string& topic) {
+Bytes publish_bytes(const std::string& topic) {
   Bytes body{static_cast<std::byte>(topic.size() >> 8U),
              static_cast<std::byte>(topic.size() & 0xFFU)};
   append(body, as_bytes(topic));
@@ -113,11 +113,11 @@ std::string levels(std::size_t count) { return std::string(count - 1, '/'); }
 
 }  // namespace
 
-std::span<const GoodRow> publish_rows() { return kRows; }
+std::span<const GoodRow> publish_rows() { return kGoodPublishRows; }
 
 // MQTT311-2.3.1-5: at QoS 0 the payload begins behind the topic name.
 TEST(DecodePublish, reads_every_field) {
-  for (const GoodRow& row : kRows) {
+  for (const GoodRow& row : kGoodPublishRows) {
     expect_decoded(row);
   }
 }
@@ -220,18 +220,18 @@ TEST(DecodePublish, refuses_a_response_topic_that_is_no_topic_name) {
 // E-093
 TEST(DecodePublish, bounds_the_levels_of_the_topic_name) {
   const DecodeContext context = client_of(k3_1_1);
-  EXPECT_TRUE(decode(publish_to(levels(128)), context).has_value());
-  const auto refused = decode(publish_to(levels(129)), context);
+  EXPECT_TRUE(decode(publish_bytes(levels(128)), context).has_value());
+  const auto refused = decode(publish_bytes(levels(129)), context);
   ASSERT_FALSE(refused.has_value());
   EXPECT_EQ(refused.error().reason, ReasonCode::kTopicNameInvalid);
   EXPECT_EQ(refused.error().offset, 5U + 127U);
-  EXPECT_FALSE(decode(publish_to(levels(65'535)), context).has_value());
+  EXPECT_FALSE(decode(publish_bytes(levels(65'535)), context).has_value());
 }
 
 // MQTT-4.7.3-3, MQTT311-4.7.3-3
 TEST(DecodePublish, takes_a_topic_name_of_65535_bytes) {
   const std::string topic(65'535, 't');
-  const Bytes bytes = publish_to(topic);
+  const Bytes bytes = publish_bytes(topic);
   const auto decoded = decode(bytes, client_of(k3_1_1));
   ASSERT_TRUE(decoded.has_value());
   EXPECT_EQ(std::get<Publish>(*decoded).topic.text(), topic);

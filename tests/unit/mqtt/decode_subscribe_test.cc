@@ -10,7 +10,7 @@
 namespace godwit::mqtt::test {
 namespace {
 
-const GoodRow kRows[] = {
+const GoodRow kGoodSubscribeRows[] = {
     {"3.1: SUBSCRIBE", k3_1, kClient,
      "82 06"          // SUBSCRIBE, remaining length 6
      "00 01"          // packet identifier
@@ -82,10 +82,10 @@ Bytes subscribe_to(const std::string& filter) {
 
 }  // namespace
 
-std::span<const GoodRow> subscribe_rows() { return kRows; }
+std::span<const GoodRow> subscribe_rows() { return kGoodSubscribeRows; }
 
 TEST(DecodeSubscribe, reads_every_field) {
-  for (const GoodRow& row : kRows) {
+  for (const GoodRow& row : kGoodSubscribeRows) {
     expect_decoded(row);
   }
 }

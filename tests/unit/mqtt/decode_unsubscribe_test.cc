@@ -6,7 +6,7 @@
 namespace godwit::mqtt::test {
 namespace {
 
-const GoodRow kRows[] = {
+const GoodRow kGoodUnsubscribeRows[] = {
     {"3.1: UNSUBSCRIBE repeated (E-098)", k3_1, kClient,
      "AA 05"  // UNSUBSCRIBE with DUP, remaining length 5
      "00 01"
@@ -52,10 +52,10 @@ const GoodRow kRows[] = {
 
 }  // namespace
 
-std::span<const GoodRow> unsubscribe_rows() { return kRows; }
+std::span<const GoodRow> unsubscribe_rows() { return kGoodUnsubscribeRows; }
 
 TEST(DecodeUnsubscribe, reads_every_field) {
-  for (const GoodRow& row : kRows) {
+  for (const GoodRow& row : kGoodUnsubscribeRows) {
     expect_decoded(row);
   }
 }

@@ -15,14 +15,14 @@ using std::chrono::seconds;
 
 constexpr Instant kStart = Instant(seconds(1'000));
 
-Publish publish_to(std::string_view topic) {
+Publish message_to(std::string_view topic) {
   Publish publish;
   publish.topic = TopicName::from_checked(topic);
   return publish;
 }
 
 MessageRef message_expiring_after(std::uint32_t interval) {
-  Publish publish = publish_to("a");
+  Publish publish = message_to("a");
   publish.message_expiry_interval = interval;
   return MessageRef::make(publish, kStart);
 }
@@ -34,7 +34,7 @@ TEST(Message, outlives_the_packet_it_was_made_of) {
   {
     const HeapCopy topic(wire("'a/b'"));
     const HeapCopy payload(wire("'hello'"));
-    Publish publish = publish_to(as_text(topic.view()));
+    Publish publish = message_to(as_text(topic.view()));
     publish.payload = payload.view();
     publish.qos = Qos::kExactlyOnce;
     publish.retain = true;
@@ -50,7 +50,7 @@ TEST(Message, outlives_the_packet_it_was_made_of) {
 }
 
 TEST(Message, lives_as_long_as_one_of_its_references) {
-  MessageRef first = MessageRef::make(publish_to("a"), kStart);
+  MessageRef first = MessageRef::make(message_to("a"), kStart);
   const MessageRef second = first;
   MessageRef third = std::move(first);
   EXPECT_FALSE(first);  // NOLINT(bugprone-use-after-move): empty is what it must be.
@@ -68,7 +68,7 @@ TEST(Message, keeps_the_properties_that_are_passed_on) {
       "18 00 00 00 05"          // will delay interval 5
       "26 00 01 'k' 00 01 'w'"  // user property
       "01 01");                 // payload format indicator
-  Publish publish = publish_to("a");
+  Publish publish = message_to("a");
   publish.properties = PropertiesView::from_checked(list);
   const MessageRef message = MessageRef::make(publish, kStart);
   EXPECT_EQ(to_hex(message->properties().raw()),
@@ -77,7 +77,7 @@ TEST(Message, keeps_the_properties_that_are_passed_on) {
 
 // E-074
 TEST(Message, never_expires_without_an_interval) {
-  const MessageRef message = MessageRef::make(publish_to("a"), kStart);
+  const MessageRef message = MessageRef::make(message_to("a"), kStart);
   EXPECT_EQ(message->deadline(), kNever);
   EXPECT_FALSE(message->expired(kStart + std::chrono::hours(1'000'000)));
   EXPECT_EQ(to_publish(*message, kStart).message_expiry_interval, std::nullopt);
@@ -114,7 +114,7 @@ TEST(Message, does_not_overflow_at_the_longest_interval) {
 }
 
 TEST(Message, is_sent_as_it_was_published) {
-  Publish publish = publish_to("a/b");
+  Publish publish = message_to("a/b");
   const Bytes payload = wire("'x'");
   publish.payload = payload;
   publish.qos = Qos::kAtLeastOnce;

@@ -16,7 +16,7 @@ std::optional<std::size_t> find_in(const std::string& text) {
 }
 
 // The well-formed encoding of a code point, straight from RFC 3629.
-std::string encoded(std::uint32_t point) {
+std::string utf8_of(std::uint32_t point) {
   const auto byte = [](std::uint32_t value) { return static_cast<char>(value); };
   if (point < 0x80) {
     return {byte(point)};
@@ -37,7 +37,7 @@ std::string encoded(std::uint32_t point) {
 TEST(Utf8, accepts_every_character_but_nul_and_surrogates) {
   for (std::uint32_t point = 1; point <= 0x10FFFF; ++point) {
     const bool is_surrogate = point >= 0xD800 && point <= 0xDFFF;
-    const std::string text = encoded(point);
+    const std::string text = utf8_of(point);
     ASSERT_EQ(find_invalid_utf8(text).has_value(), is_surrogate) << "U+" << std::hex << point;
   }
 }
@@ -95,7 +95,7 @@ TEST(Utf8, accepts_exactly_the_well_formed_sequences_of_three_bytes) {
       const std::uint32_t point =
           (first & 0x0FU) << 12U | (rest >> 8U & 0x3FU) << 6U | (rest & 0x3FU);
       const bool is_surrogate = point >= 0xD800 && point <= 0xDFFF;
-      const bool is_good = encoded(point) == text && !is_surrogate;
+      const bool is_good = utf8_of(point) == text && !is_surrogate;
       ASSERT_EQ(!find_invalid_utf8(text).has_value(), is_good) << to_hex(as_bytes(text));
     }
   }
@@ -111,7 +111,7 @@ TEST(Utf8, accepts_exactly_the_well_formed_sequences_of_four_bytes) {
                   static_cast<char>(fourth)};
           const std::uint32_t point = (first & 0x07U) << 18U | (second & 0x3FU) << 12U |
                                       (third & 0x3FU) << 6U | (fourth & 0x3FU);
-          const bool is_good = first < 0xF8 && point <= 0x10FFFF && encoded(point) == text;
+          const bool is_good = first < 0xF8 && point <= 0x10FFFF && utf8_of(point) == text;
           ASSERT_EQ(!find_invalid_utf8(text).has_value(), is_good) << to_hex(as_bytes(text));
         }
       }

@@ -35,7 +35,7 @@ struct Good {
   const char* address;
 };
 
-const Good kGood[] = {
+const Good kGoodHeaders[] = {
     {"TCP4", "PROXY TCP4 192.0.2.7 198.51.100.1 40320 1883\r\n", "192.0.2.7:40320"},
     {"TCP6", "PROXY TCP6 2001:db8::7 2001:db8::1 40320 1883\r\n", "[2001:db8::7]:40320"},
     {"unknown", "PROXY UNKNOWN\r\n", ""},
@@ -51,7 +51,7 @@ const Good kGood[] = {
 };
 
 TEST(ProxyHeader, good_headers_tell_the_client) {
-  for (const Good& row : kGood) {
+  for (const Good& row : kGoodHeaders) {
     const std::string bytes = row.header + "\x10rest";
     const auto header = parse_proxy_header(as_bytes(bytes));
     ASSERT_TRUE(header && header->has_value()) << row.what;
@@ -61,7 +61,7 @@ TEST(ProxyHeader, good_headers_tell_the_client) {
 }
 
 TEST(ProxyHeader, every_beginning_of_a_good_header_waits_for_more) {
-  for (const Good& row : kGood) {
+  for (const Good& row : kGoodHeaders) {
     for (std::size_t size = 0; size < row.header.size(); ++size) {
       const auto header = parse_proxy_header(as_bytes(row.header).first(size));
       EXPECT_TRUE(header && !header->has_value()) << row.what << " cut to " << size;
@@ -101,7 +101,7 @@ TEST(ProxyHeader, bad_headers_are_refused) {
 }
 
 TEST(ProxyTransform, passes_on_what_follows_and_leaves_the_chain) {
-  const std::string wire = kGood[0].header + "\x10packets";
+  const std::string wire = kGoodHeaders[0].header + "\x10packets";
   for (std::size_t cut = 0; cut <= wire.size(); ++cut) {
     StreamEnd end(stream_of(std::make_unique<ProxyTransform>()));
     Bytes bytes(as_bytes(wire).begin(), as_bytes(wire).end());

@@ -7,17 +7,17 @@
 namespace godwit::peer {
 namespace {
 
-Id id(std::uint8_t value) {
+Id filled_id(std::uint8_t value) {
   Id id{};
   id.back() = std::byte{value};
   return id;
 }
 
 Hello hello() {
-  return {.identity = {.cluster = id(1),
+  return {.identity = {.cluster = filled_id(1),
                        .node = NodeId(2),
-                       .disk = id(3),
-                       .process = id(4),
+                       .disk = filled_id(3),
+                       .process = filled_id(4),
                        .features = {1, 2},
                        .address = "a:7"},
           .credit_bytes = 5};

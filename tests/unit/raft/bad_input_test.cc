@@ -78,15 +78,15 @@ Seen look(const ReplicaKit& kit) {
 }
 
 // Each is told in a later term, which must not be entered either, unless it is about this one.
-struct Row {
+struct BadInputRow {
   Refusal refusal;
   std::uint64_t term;
   MessageBody body;
   std::uint64_t from = 3;
 };
 
-void expect_refused(ReplicaKit& kit, const std::vector<Row>& rows) {
-  for (const Row& row : rows) {
+void expect_refused(ReplicaKit& kit, const std::vector<BadInputRow>& rows) {
+  for (const BadInputRow& row : rows) {
     const Seen before = look(kit);
     const auto counted = kit.probe.refused(row.refusal);
     const auto result = kit.step(row.from, row.term, row.body);

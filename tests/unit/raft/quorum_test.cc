@@ -7,7 +7,7 @@
 namespace godwit::raft {
 namespace {
 
-std::vector<Member> members(std::initializer_list<std::uint64_t> ids) {
+std::vector<Member> members_of(std::initializer_list<std::uint64_t> ids) {
   std::vector<Member> list;
   for (const std::uint64_t id : ids) {
     list.push_back({ReplicaId(id), NodeId(id)});
@@ -40,9 +40,14 @@ TEST(Quorum, is_more_than_half) {
 
 // All values 0 to 3 of five replicas, under every pair of halves of these.
 TEST(Quorum, value_is_the_greatest_that_both_halves_have_reached) {
-  const std::vector<std::vector<Member>> halves = {
-      members({1}),       members({2}),          members({1, 2}),          members({1, 2, 3}),
-      members({3, 4, 5}), members({1, 2, 3, 4}), members({1, 2, 3, 4, 5}), {}};
+  const std::vector<std::vector<Member>> halves = {members_of({1}),
+                                                   members_of({2}),
+                                                   members_of({1, 2}),
+                                                   members_of({1, 2, 3}),
+                                                   members_of({3, 4, 5}),
+                                                   members_of({1, 2, 3, 4}),
+                                                   members_of({1, 2, 3, 4, 5}),
+                                                   {}};
   for (std::uint64_t code = 0; code < 1024; ++code) {
     std::map<ReplicaId, std::uint64_t> reached;
     for (std::uint64_t id = 1; id <= 5; ++id) {
@@ -68,8 +73,8 @@ TEST(Quorum, value_is_the_greatest_that_both_halves_have_reached) {
 
 // All answers of four voters, alone and with a second half.
 TEST(Quorum, election_is_open_until_one_half_cannot_be_won_or_both_are) {
-  for (const auto& outgoing : {std::vector<Member>(), members({1, 4}), members({4})}) {
-    const Configuration configuration = joint(members({1, 2, 3}), outgoing);
+  for (const auto& outgoing : {std::vector<Member>(), members_of({1, 4}), members_of({4})}) {
+    const Configuration configuration = joint(members_of({1, 2, 3}), outgoing);
     for (std::uint64_t code = 0; code < 256; ++code) {
       const auto vote_of = [&](ReplicaId replica) {
         return static_cast<Vote>((code >> (2 * (replica.value() - 1)) & 3) % 3);

@@ -18,7 +18,7 @@ using raft::LogIndex;
 using raft::ReplicaId;
 using raft::Term;
 
-constexpr GroupId kGroup = DurableNode::kGroup;
+constexpr GroupId kCycleGroup = DurableNode::kGroup;
 
 std::size_t rows_of_log(const Disk& disk) {
   const auto cursor = disk.store.scan(storage::Table::kLog, {});
@@ -122,17 +122,17 @@ TEST(CommitCycle, drops_the_log_behind_the_saved_state) {
 TEST(CommitCycle, puts_a_shorter_log_in_place_of_a_longer_one) {
   Disk disk;
   CommitCycle cycle(disk.store, disk.markers);
-  cycle.create(kGroup, ReplicaId(5),
+  cycle.create(kCycleGroup, ReplicaId(5),
                raft::Configuration::make({.voters = {{ReplicaId(5), NodeId(1)}}}).value());
   const auto work = [](std::uint64_t term, std::uint64_t first, std::uint64_t last) {
-    GroupWrite write{.group = kGroup, .replica = ReplicaId(5)};
+    GroupWrite write{.group = kCycleGroup, .replica = ReplicaId(5)};
     for (std::uint64_t index = first; index <= last; ++index) {
       write.persist.entries.push_back({Term(term), LogIndex(index)});
     }
     return CommitWork{.number = WriteNumber(1), .writes = {std::move(write)}};
   };
   cycle.run(std::array{work(1, 1, 9), work(2, 4, 5)});
-  const auto found = recover(disk.store, disk.markers, kGroup).value();
+  const auto found = recover(disk.store, disk.markers, kCycleGroup).value();
   ASSERT_TRUE(found);
   ASSERT_EQ(found->recovered.entries.size(), 5);
   EXPECT_EQ(found->recovered.entries.back().position(), (raft::LogPosition{Term(2), LogIndex(5)}));

@@ -16,29 +16,30 @@ using raft::LogPosition;
 using raft::ReplicaId;
 using raft::Term;
 
-constexpr GroupId kGroup{1};
+constexpr GroupId kInstalledGroup{1};
 
 class InstallTest : public testing::Test {
  protected:
   // A follower with entries 1 to 9 of term 3, of which it has applied 4.
   InstallTest() : cycle_(store_, markers_) {
-    cycle_.create(kGroup, ReplicaId(5), members_);
+    cycle_.create(kInstalledGroup, ReplicaId(5), members_);
     CommitWork work = write({});
     for (std::uint64_t index = 1; index <= 9; ++index) {
       work.writes[0].persist.entries.push_back({Term(3), LogIndex(index)});
     }
     cycle_.run(std::array{work});
     cycle_.run(std::array{state(0, {Term(3), LogIndex(4)}, "old"),
-                          CommitWork{.marks = {{kGroup, {Term(3), LogIndex(9)}}}}});
+                          CommitWork{.marks = {{kInstalledGroup, {Term(3), LogIndex(9)}}}}});
   }
 
   static CommitWork write(raft::Persist persist) {
-    return {.number = WriteNumber(1), .writes = {{kGroup, ReplicaId(5), std::move(persist)}}};
+    return {.number = WriteNumber(1),
+            .writes = {{kInstalledGroup, ReplicaId(5), std::move(persist)}}};
   }
   CommitWork state(std::uint32_t generation, LogPosition applied, std::string_view text) {
     saved_.clear();
     saved_.put(storage::Table::kShard, as_bytes("state"), as_bytes(text));
-    return {.states = {{kGroup, generation, {applied, members_}, &saved_}}};
+    return {.states = {{kInstalledGroup, generation, {applied, members_}, &saved_}}};
   }
   CommitWork install(LogPosition last) const {
     return write({.snapshot = raft::InstallSnapshot{{last, members_}, name_generation(1)}});
@@ -47,7 +48,7 @@ class InstallTest : public testing::Test {
     return std::string(
         as_text(store_.get(storage::Table::kShard, as_bytes("state")).value().value()));
   }
-  Recovery recovery() const { return recover(store_, markers_, kGroup).value().value(); }
+  Recovery recovery() const { return recover(store_, markers_, kInstalledGroup).value().value(); }
 
   const raft::Configuration members_ =
       raft::Configuration::make({.voters = {{ReplicaId(5), NodeId(1)}}}).value();
@@ -96,7 +97,7 @@ TEST_F(InstallTest, forgets_an_end_of_the_log_that_lost) {
 
 // Staged rows are no reason for a sync, and there before what refers to them.
 TEST_F(InstallTest, stages_rows_without_a_sync) {
-  CommitWork staged{.staged = {{kGroup, {}}}};
+  CommitWork staged{.staged = {{kInstalledGroup, {}}}};
   staged.staged[0].rows.put(storage::Table::kShard, as_bytes("staged"), as_bytes("x"));
   EXPECT_FALSE(cycle_.run(std::array{staged}).synced);
   EXPECT_GT(store_.unsynced(), 0u);

@@ -6,6 +6,7 @@
 
 #include "storage/memory_marker_store.h"
 #include "storage/memory_store.h"
+#include "tests/unit/replica/values.h"
 
 namespace godwit::replica {
 namespace {
@@ -17,12 +18,6 @@ using raft::ReplicaId;
 using raft::Term;
 using storage::Batch;
 using storage::Table;
-
-constexpr GroupId kGroup{7};
-
-raft::Configuration one_voter() {
-  return raft::Configuration::make({.voters = {{ReplicaId(9), NodeId(3)}}}).value();
-}
 
 class RecoveryTest : public testing::Test {
  protected:

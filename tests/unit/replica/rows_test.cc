@@ -6,6 +6,7 @@
 
 #include "base/hex.h"
 #include "storage/seal.h"
+#include "tests/unit/replica/values.h"
 
 namespace godwit::replica {
 namespace {
@@ -33,10 +34,6 @@ std::pair<Bytes, Bytes> row_of(const Batch& batch) {
            Bytes(change.value.begin(), change.value.end())};
   });
   return row;
-}
-
-raft::Configuration one_voter() {
-  return raft::Configuration::make({.voters = {{ReplicaId(9), NodeId(3)}}}).value();
 }
 
 StateRow some_state() {

@@ -8,6 +8,7 @@
 #include "cluster/replica/snapshot_intake.h"
 #include "storage/memory_store.h"
 #include "storage/seal.h"
+#include "tests/unit/replica/values.h"
 
 namespace godwit::replica {
 namespace {
@@ -18,7 +19,6 @@ using raft::ReplicaId;
 using raft::Term;
 using storage::Table;
 
-constexpr GroupId kGroup{7};
 constexpr SnapshotId kSnapshot{0x0102030405060708};
 
 Bytes prefix_of(GroupId group, std::uint32_t generation) {

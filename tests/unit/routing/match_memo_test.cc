@@ -6,11 +6,10 @@
 #include <string>
 
 #include "broker/routing/topic_index.h"
+#include "tests/unit/routing/values.h"
 
 namespace godwit::routing {
 namespace {
-
-constexpr TenantId kTenant{0};
 
 class Remembered : public testing::Test {
  protected:

@@ -31,8 +31,8 @@ RetainedStore store_of(const std::vector<std::string>& topics) {
   return store;
 }
 
-std::vector<std::string> read_all(RetainedStore& store, const std::string& text,
-                                  std::size_t slice) {
+std::vector<std::string> read_in_slices(RetainedStore& store, const std::string& text,
+                                        std::size_t slice) {
   std::vector<std::string> topics;
   std::vector<mqtt::MessageRef> out;
   std::string after;
@@ -63,7 +63,7 @@ void expect_agreement(std::vector<std::string> topics, const std::vector<std::st
   for (const std::string& text : filters) {
     const std::vector<std::string> expected = naive(topics, text);
     for (const std::size_t slice : slices) {
-      ASSERT_EQ(read_all(store, text, slice), expected) << text << " by " << slice;
+      ASSERT_EQ(read_in_slices(store, text, slice), expected) << text << " by " << slice;
     }
   }
 }

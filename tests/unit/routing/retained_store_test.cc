@@ -9,6 +9,7 @@
 
 #include "broker/routing/topic_order.h"
 #include "tests/unit/routing/small_topics.h"
+#include "tests/unit/routing/values.h"
 
 namespace godwit::routing {
 namespace {
@@ -18,7 +19,6 @@ using testing::filter;
 using ::testing::IsEmpty;
 using testing::name;
 
-constexpr TenantId kTenant{0};
 constexpr RetainedLimits kNoLimits;
 
 Instant at_seconds(int seconds) { return Instant{} + std::chrono::seconds(seconds); }

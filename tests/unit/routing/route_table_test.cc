@@ -9,6 +9,7 @@
 
 #include "tests/unit/routing/allocation_count.h"
 #include "tests/unit/routing/small_topics.h"
+#include "tests/unit/routing/values.h"
 
 namespace godwit::routing {
 namespace {
@@ -22,8 +23,7 @@ using testing::small_filters;
 using testing::small_topics;
 using ::testing::UnorderedElementsAre;
 
-constexpr TenantId kTenant{0};
-constexpr HashKey kKey{1, 2};
+constexpr HashKey kTableKey{1, 2};
 const Destination kThread = Destination::of(ThreadIndex{1});
 const Destination kNode = Destination::of(NodeId{1}, true);
 const Destination kShard = Destination::of(ShardId{1});
@@ -37,7 +37,7 @@ std::vector<Destination> lookup(const RouteTable& table, std::string_view topic)
 TEST(RouteTable, agrees_with_the_naive_matcher_on_all_small_filters_and_topics) {
   constexpr std::uint16_t kDestinations = 7;
   const std::vector<std::string> filters = small_filters(4);
-  RouteTable table(kKey);
+  RouteTable table(kTableKey);
   for (std::size_t i = 0; i < filters.size(); ++i) {
     const auto shard = Destination::of(ShardId(static_cast<std::uint16_t>(i % kDestinations)));
     ASSERT_TRUE(table.add(kTenant, filter(filters[i]), shard));
@@ -61,7 +61,7 @@ TEST(RouteTable, agrees_with_the_naive_matcher_on_all_small_filters_and_topics) 
 
 // One destination for each: so none hides behind another that leads to the same place.
 TEST(RouteTable, agrees_with_the_naive_matcher_for_each_small_filter_alone) {
-  RouteTable table(kKey);
+  RouteTable table(kTableKey);
   for (const std::string& text : small_filters(3)) {
     ASSERT_TRUE(table.add(kTenant, filter(text), kNode));
     for (const std::string& topic : small_topics(4)) {
@@ -86,7 +86,7 @@ TEST(RouteTable, agrees_with_the_naive_matcher_on_filters_of_many_shapes) {
     filters.push_back(text);
     filters.push_back(text + "/#");
   }
-  RouteTable table(kKey);
+  RouteTable table(kTableKey);
   const auto shard = [](std::size_t i) {
     return Destination::of(ShardId(static_cast<std::uint16_t>(i)));
   };
@@ -124,7 +124,7 @@ TEST(RouteTable, a_plus_behind_level_64_counts) {
   for (int level = 0; level < 70; ++level) {
     deep += "a/";
   }
-  RouteTable table(kKey);
+  RouteTable table(kTableKey);
   table.add(kTenant, filter(deep + "+"), kThread);
   EXPECT_THAT(lookup(table, deep + "b"), ElementsAre(kThread));
   EXPECT_THAT(lookup(table, deep + "b/c"), IsEmpty());
@@ -133,7 +133,7 @@ TEST(RouteTable, a_plus_behind_level_64_counts) {
 }
 
 TEST(RouteTable, the_first_add_and_the_last_remove_say_so) {
-  RouteTable table(kKey);
+  RouteTable table(kTableKey);
   EXPECT_TRUE(table.empty());
   EXPECT_TRUE(table.add(kTenant, filter("a/#"), kThread));
   EXPECT_FALSE(table.add(kTenant, filter("a/#"), kThread));
@@ -148,7 +148,7 @@ TEST(RouteTable, the_first_add_and_the_last_remove_say_so) {
 }
 
 TEST(RouteTable, the_same_topic_again_gets_what_is_true_by_then) {
-  RouteTable table(kKey);
+  RouteTable table(kTableKey);
   EXPECT_THAT(lookup(table, "a"), IsEmpty());
   table.add(kTenant, filter("+"), kThread);
   EXPECT_THAT(lookup(table, "a"), ElementsAre(kThread));
@@ -162,7 +162,7 @@ TEST(RouteTable, the_same_topic_again_gets_what_is_true_by_then) {
 }
 
 TEST(RouteTable, the_same_topic_of_another_tenant_is_another) {
-  RouteTable table(kKey);
+  RouteTable table(kTableKey);
   table.add(kTenant, filter("a"), kThread);
   EXPECT_THAT(lookup(table, "a"), ElementsAre(kThread));
   std::vector<Destination> found;
@@ -171,7 +171,7 @@ TEST(RouteTable, the_same_topic_of_another_tenant_is_another) {
 }
 
 TEST(RouteTable, adds_to_what_is_there) {
-  RouteTable table(kKey);
+  RouteTable table(kTableKey);
   table.add(kTenant, filter("a"), kThread);
   std::vector<Destination> found{kNode};
   table.lookup(kTenant, name("a"), found);
@@ -180,7 +180,7 @@ TEST(RouteTable, adds_to_what_is_there) {
 }
 
 TEST(RouteTable, counts_each_filter_and_each_destination_apart) {
-  RouteTable table(kKey);
+  RouteTable table(kTableKey);
   EXPECT_TRUE(table.add(kTenant, filter("a"), kThread));
   EXPECT_TRUE(table.add(kTenant, filter("+"), kThread));
   EXPECT_TRUE(table.add(kTenant, filter("a"), kNode));
@@ -191,7 +191,7 @@ TEST(RouteTable, counts_each_filter_and_each_destination_apart) {
 }
 
 TEST(RouteTable, kinds_of_destinations_with_the_same_number_are_different) {
-  RouteTable table(kKey);
+  RouteTable table(kTableKey);
   table.add(kTenant, filter("a"), kThread);
   table.add(kTenant, filter("a"), kNode);
   table.add(kTenant, filter("a"), kShard);
@@ -199,7 +199,7 @@ TEST(RouteTable, kinds_of_destinations_with_the_same_number_are_different) {
 }
 
 TEST(RouteTable, a_destination_with_several_matching_filters_comes_once) {
-  RouteTable table(kKey);
+  RouteTable table(kTableKey);
   for (const char* text : {"a/b", "a/+", "+/b", "a/#", "#"}) {
     table.add(kTenant, filter(text), kThread);
     table.add(kTenant, filter(text), kShard);
@@ -212,7 +212,7 @@ TEST(RouteTable, a_destination_with_several_matching_filters_comes_once) {
 }
 
 TEST(RouteTable, removing_what_was_never_added_changes_nothing) {
-  RouteTable table(kKey);
+  RouteTable table(kTableKey);
   EXPECT_FALSE(table.remove(kTenant, filter("a"), kThread));
   table.add(kTenant, filter("a"), kThread);
   EXPECT_FALSE(table.remove(kTenant, filter("a"), kNode));
@@ -222,13 +222,13 @@ TEST(RouteTable, removing_what_was_never_added_changes_nothing) {
 }
 
 TEST(RouteTable, tenants_do_not_see_each_other) {
-  RouteTable table(kKey);
+  RouteTable table(kTableKey);
   table.add(TenantId{1}, filter("#"), kThread);
   EXPECT_THAT(lookup(table, "a"), IsEmpty());
 }
 
 TEST(RouteTable, the_place_of_a_destination_that_left_serves_the_next) {
-  RouteTable table(kKey);
+  RouteTable table(kTableKey);
   for (std::uint16_t i = 0; i < 1000; ++i) {
     const Destination shard = Destination::of(ShardId{i});
     ASSERT_TRUE(table.add(kTenant, filter("a"), shard));
@@ -239,7 +239,7 @@ TEST(RouteTable, the_place_of_a_destination_that_left_serves_the_next) {
 }
 
 TEST(RouteTable, lookup_allocates_nothing_once_it_is_warm) {
-  RouteTable table(kKey);
+  RouteTable table(kTableKey);
   for (std::uint16_t i = 0; i < 64; ++i) {
     table.add(kTenant, filter("a/+/c"), Destination::of(ShardId{i}));
     table.add(kTenant, filter("a/#"), Destination::of(ShardId{i}));

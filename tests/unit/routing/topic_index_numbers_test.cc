@@ -9,21 +9,13 @@
 #include "broker/routing/filter_tree.h"
 #include "broker/routing/topic_index.h"
 #include "tests/unit/routing/small_topics.h"
+#include "tests/unit/routing/values.h"
 
 namespace godwit::routing {
 namespace {
 
 using testing::filter;
 using testing::small_filters;
-
-constexpr TenantId kTenant{0};
-constexpr HashKey kKey{0x0123456789ABCDEF, 0xFEDCBA9876543210};
-
-SubscriptionBits bits_of(std::uint8_t qos) {
-  SubscriptionBits bits;
-  bits.qos = qos & 3U;
-  return bits;
-}
 
 TEST(TopicIndex, a_filter_has_one_number_as_long_as_anybody_subscribes_to_it) {
   TopicIndex index(kKey);

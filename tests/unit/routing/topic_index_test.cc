@@ -12,6 +12,7 @@
 #include "broker/routing/filter_tree.h"
 #include "tests/unit/routing/allocation_count.h"
 #include "tests/unit/routing/small_topics.h"
+#include "tests/unit/routing/values.h"
 
 namespace godwit::routing {
 namespace {
@@ -24,15 +25,6 @@ using testing::name;
 using testing::small_filters;
 using testing::small_topics;
 using ::testing::UnorderedElementsAre;
-
-constexpr TenantId kTenant{0};
-constexpr HashKey kKey{0x0123456789ABCDEF, 0xFEDCBA9876543210};
-
-SubscriptionBits bits_of(std::uint8_t qos) {
-  SubscriptionBits bits;
-  bits.qos = qos & 3U;
-  return bits;
-}
 
 // True if the subscription is new.
 bool insert(TopicIndex& index, TenantId tenant, mqtt::TopicFilter filter, Subscriber subscriber,

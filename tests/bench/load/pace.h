@@ -1,0 +1,24 @@
+// The modes of the load generator share these waits and bounds.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+namespace godwit::bench {
+
+inline constexpr std::uint64_t kTurnNs = 20'000'000;
+
+// How long a closed loop sleeps when it waits for deliveries: they wake it, so this only bounds
+// how late the end of an interval is noticed.
+inline constexpr std::uint64_t kIdleWaitNs = 20'000'000;
+
+// After everything came, so long is listened for what must not come.
+inline constexpr std::uint64_t kQuietNs = 50'000'000;
+
+// What one turn may gather for one connection. Only reached where deliveries do not bound a
+// publisher, as with topics that nobody subscribed to.
+inline constexpr std::size_t kGatheredBytesMax = std::size_t{256} * 1024;
+
+inline std::uint64_t to_ns(double seconds) { return static_cast<std::uint64_t>(seconds * 1e9); }
+
+}  // namespace godwit::bench

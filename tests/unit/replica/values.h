@@ -1,0 +1,15 @@
+// Several tests of the room use these values.
+#pragma once
+
+#include "base/ids.h"
+#include "cluster/raft/configuration.h"
+
+namespace godwit::replica {
+
+inline constexpr GroupId kGroup{7};
+
+inline raft::Configuration one_voter() {
+  return raft::Configuration::make({.voters = {{ReplicaId(9), NodeId(3)}}}).value();
+}
+
+}  // namespace godwit::replica
