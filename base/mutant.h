@@ -13,12 +13,15 @@ namespace godwit {
 
 #ifdef GODWIT_MUTANTS
 // The number that is on; 0: none. Thread: any, but it is switched while nothing else runs.
-[[nodiscard]] std::uint32_t planted_mutant();
-void plant_mutant(std::uint32_t number);
+// It is the one global of the tree, because a planted bug has to be reachable from any line.
+// NOLINTNEXTLINE(cppcoreguidelines-avoid-non-const-global-variables)
+inline std::uint32_t planted_mutant = 0;
+
+inline void plant_mutant(std::uint32_t number) { planted_mutant = number; }
 
 template <class Mutant>
 [[nodiscard]] bool planted(Mutant mutant) {
-  return planted_mutant() == static_cast<std::uint32_t>(mutant);
+  return planted_mutant == static_cast<std::uint32_t>(mutant);
 }
 #else
 template <class Mutant>

@@ -1,23 +1,35 @@
 # Language, warnings, tools and the kinds of build. Presets choose through GODWIT_SANITIZE,
 # GODWIT_HARDEN, GODWIT_FUZZ, GODWIT_MUTANTS and CMAKE_BUILD_TYPE; nothing else sets compiler flags.
+# The defaults suit somebody who only wants the program. No setting reaches a parent project.
 
 set(GODWIT_SANITIZE "" CACHE STRING "Sanitizers for -fsanitize=, for example address,undefined")
-option(GODWIT_HARDEN "Hardening flags for binaries that face a network" OFF)
+option(GODWIT_HARDEN "Hardening flags for binaries that face a network" ON)
 option(GODWIT_FUZZ "Build the fuzz targets as libFuzzer binaries (needs clang)" OFF)
 option(GODWIT_MUTANTS "Planted bugs that can be switched on (base/mutant.h); never for use" OFF)
-option(GODWIT_UNITY "Compile several sources of a room at once: quick from scratch, slow after a change" OFF)
-set(GODWIT_UNITY_BUT "" CACHE STRING "Rooms whose sources are compiled one by one all the same")
-option(GODWIT_WERROR "Treat warnings as errors" ON)
+option(GODWIT_UNITY "Compile sources in batches: quick from scratch, slower after a change" ON)
+option(GODWIT_WERROR "Treat warnings as errors" OFF)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
-set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
-set(CMAKE_VERIFY_INTERFACE_HEADER_SETS ON)
-set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
+set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/bin")
 
-if(NOT CMAKE_BUILD_TYPE)
-  set(CMAKE_BUILD_TYPE Debug)
+if(NOT CMAKE_BUILD_TYPE AND PROJECT_IS_TOP_LEVEL)
+  set(CMAKE_BUILD_TYPE Release)
+  set(CMAKE_CXX_FLAGS_RELEASE "-O2 -g1 -DNDEBUG")
+elseif(NOT CMAKE_BUILD_TYPE)
+  add_compile_options(-O2 -g1 -DNDEBUG) # The build type belongs to the parent project.
+endif()
+
+set(oldest_GNU 12)
+set(oldest_Clang 14)
+if(CMAKE_CXX_COMPILER_VERSION VERSION_LESS "${oldest_${CMAKE_CXX_COMPILER_ID}}")
+  message(
+    FATAL_ERROR
+      "${CMAKE_CXX_COMPILER} is version ${CMAKE_CXX_COMPILER_VERSION}, and Godwit needs g++ "
+      "${oldest_GNU} or clang ${oldest_Clang} at least. Remove the build folder and name another "
+      "compiler with -DCMAKE_CXX_COMPILER=PATH."
+  )
 endif()
 
 find_program(CCACHE_PROGRAM ccache)
@@ -25,7 +37,7 @@ if(CCACHE_PROGRAM AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   # Paths below this folder are told relative to the build, so that another checkout finds what this
   # one has compiled.
   set(CMAKE_CXX_COMPILER_LAUNCHER
-      env "CCACHE_BASEDIR=${CMAKE_SOURCE_DIR}" CCACHE_NOHASHDIR=1 CCACHE_COMPILERCHECK=content
+      env "CCACHE_BASEDIR=${PROJECT_SOURCE_DIR}" CCACHE_NOHASHDIR=1 CCACHE_COMPILERCHECK=content
       "${CCACHE_PROGRAM}"
   )
 endif()
@@ -38,7 +50,8 @@ endif()
 add_compile_options(-Wall -Wextra -Wconversion -Wshadow -Wpedantic)
 # A designated initializer names what it sets; the rest has its default, and that is the point.
 add_compile_options(-Wno-missing-field-initializers)
-if(GODWIT_WERROR)
+# A newer compiler knows further warnings, which must not keep its user from building.
+if(GODWIT_WERROR AND CMAKE_CXX_COMPILER_VERSION MATCHES "^${oldest_${CMAKE_CXX_COMPILER_ID}}\\.")
   add_compile_options(-Werror)
 endif()
 
@@ -59,9 +72,9 @@ add_compile_options(-fPIE)
 add_link_options(-pie)
 
 # __FILE__ in assertions and logs names the path inside the tree, on every machine alike.
-add_compile_options("-fmacro-prefix-map=${CMAKE_SOURCE_DIR}/=")
+add_compile_options("-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=")
 
-if(GODWIT_UNITY)
+if(GODWIT_UNITY AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # A class of one source that has something of its anonymous namespace looks like one of a header.
   add_compile_options(-Wno-subobject-linkage)
 endif()
@@ -93,7 +106,7 @@ endif()
 
 if(GODWIT_HARDEN)
   add_compile_options(-fstack-protector-strong -fstack-clash-protection)
-  add_compile_options(-U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2)
+  add_compile_options(-U_FORTIFY_SOURCE $<$<NOT:$<CONFIG:Debug>>:-D_FORTIFY_SOURCE=2>)
   if(CMAKE_SYSTEM_PROCESSOR MATCHES "x86_64|AMD64")
     add_compile_options(-fcf-protection)
   endif()

@@ -9,23 +9,26 @@
 #   add_room_test(<room> SOURCES … MAY_USE <rooms> PACKAGES <targets>)
 #   add_test_suite(<name> SOURCES … MAY_USE <rooms> PACKAGES <targets>)
 #   add_testkit(<name> SOURCES … HEADERS … MAY_USE <rooms> PACKAGES <targets>)
+#   add_simulator(<name> SOURCES … MAY_USE <rooms> PACKAGES <targets> TEST <test> SEEDS <count>)
 #   add_fuzz_target(<name> SOURCES … MAY_USE <rooms>)
 #
 # A room is the static library room_<room>. What it may use is checked three times: its `#include`s
 # against the table in tools/check_layers.py, its symbols by link_<room> (the whole room in an empty
 # program with nothing but its declared dependencies; all of them: target link_tests), its headers
-# by all_verify_interface_header_sets (each must compile alone).
+# by tools/check_headers.py (each must compile alone).
+
+include("${CMAKE_CURRENT_LIST_DIR}/unity.cmake")
 
 # Rooms whose unit tests also run under the thread sanitizer in ./dev test.
 set(GODWIT_THREADED_ROOMS base net)
 
-# Rooms whose unit tests are compiled together, because there are many of them.
-set(GODWIT_UNITY_TESTS front shard)
-
-add_custom_target(link_tests)
-add_custom_target(unit_tests)
-add_custom_target(threaded_tests)
-add_custom_target(fuzz_targets)
+# A parent project may have targets of these names, and does not build Godwit's tests.
+if(PROJECT_IS_TOP_LEVEL)
+  add_custom_target(link_tests)
+  add_custom_target(unit_tests)
+  add_custom_target(threaded_tests)
+  add_custom_target(fuzz_targets)
+endif()
 
 # Sets `out` to the targets of the named rooms and testkits. A missing one ends up in `out_missing`.
 function(_godwit_resolve out out_missing)
@@ -68,10 +71,7 @@ function(_godwit_add_library target)
     add_library(${target} STATIC ${arg_SOURCES})
     set(visibility PUBLIC)
     target_link_libraries(${target} PRIVATE ${arg_PRIVATE_LINKS})
-    string(REGEX REPLACE "^room_" "" room "${target}")
-    if(GODWIT_UNITY AND NOT room IN_LIST GODWIT_UNITY_BUT)
-      set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 10)
-    endif()
+    compile_in_batches(${target})
   else()
     add_library(${target} INTERFACE)
     set(visibility INTERFACE)
@@ -107,7 +107,7 @@ function(add_room room)
     PUBLIC_LINKS ${rooms} ${arg_PUBLIC_PACKAGES}
     PRIVATE_LINKS ${arg_PACKAGES}
   )
-  if(arg_SOURCES)
+  if(arg_SOURCES AND PROJECT_IS_TOP_LEVEL)
     set(main "${CMAKE_CURRENT_BINARY_DIR}/link_${room}.cc")
     file(CONFIGURE OUTPUT "${main}" CONTENT "int main() {}\n" @ONLY)
     add_executable(link_${room} EXCLUDE_FROM_ALL "${main}")
@@ -125,6 +125,7 @@ function(add_room_executable name)
     return()
   endif()
   add_executable(${name} ${arg_SOURCES})
+  compile_in_batches(${name})
   target_include_directories(${name} PRIVATE "${PROJECT_SOURCE_DIR}")
   target_link_libraries(${name} PRIVATE ${rooms} ${arg_PACKAGES})
 endfunction()
@@ -132,10 +133,6 @@ endfunction()
 function(add_testkit name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "SOURCES;HEADERS;MAY_USE;PACKAGES")
   _godwit_reject_unknown("add_testkit(${name})" "${arg_UNPARSED_ARGUMENTS}")
-  # Testkits speak GoogleTest; a machine that only runs the broker has none.
-  if(NOT GTest_FOUND)
-    return()
-  endif()
   _godwit_resolve(rooms missing ${arg_MAY_USE})
   if(missing)
     _godwit_skip("testkit ${name}" "${missing}")
@@ -149,12 +146,29 @@ function(add_testkit name)
   )
 endfunction()
 
+# A program that searches seeds. The CTest test plays a few, so that the sanitizers see them too.
+function(add_simulator name)
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "TEST;SEEDS" "")
+  add_room_executable(${name} ${arg_UNPARSED_ARGUMENTS} PACKAGES fmt::fmt Threads::Threads)
+  if(NOT TARGET ${name})
+    return()
+  endif()
+  if(NOT GODWIT_SANITIZE)
+    target_link_libraries(${name} PRIVATE PkgConfig::jemalloc)
+  endif()
+  if(arg_TEST)
+    add_test(NAME ${arg_TEST} COMMAND ${name} --count ${arg_SEEDS})
+    set_tests_properties(${arg_TEST} PROPERTIES LABELS suite)
+    add_dependencies(unit_tests ${name})
+  endif()
+endfunction()
+
 # One GoogleTest program and one CTest test: starting a sanitized program once is cheap, once per
 # test is not. The names are printed by the program; the report file lets ./dev count them.
 function(_godwit_add_gtest name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "SOURCES;MAY_USE;PACKAGES;LABELS")
   _godwit_reject_unknown("test ${name}" "${arg_UNPARSED_ARGUMENTS}")
-  if(NOT GTest_FOUND OR GODWIT_FUZZ)
+  if(GODWIT_FUZZ)
     return()
   endif()
   _godwit_resolve(rooms missing ${arg_MAY_USE})
@@ -163,6 +177,7 @@ function(_godwit_add_gtest name)
     return()
   endif()
   add_executable(${name} EXCLUDE_FROM_ALL ${arg_SOURCES})
+  compile_in_batches(${name})
   target_include_directories(${name} PRIVATE "${PROJECT_SOURCE_DIR}")
   target_link_libraries(${name} PRIVATE ${rooms} ${arg_PACKAGES} GTest::gmock_main)
   target_compile_definitions(${name} PRIVATE GODWIT_TEST_DATA="${PROJECT_SOURCE_DIR}/tests/data")
@@ -174,7 +189,7 @@ function(_godwit_add_gtest name)
   set_tests_properties(
     ${name}
     PROPERTIES LABELS "${arg_LABELS}" ENVIRONMENT
-               "GTEST_OUTPUT=xml:${CMAKE_BINARY_DIR}/gtest/${name}.xml"
+               "GTEST_OUTPUT=xml:${PROJECT_BINARY_DIR}/gtest/${name}.xml"
   )
 endfunction()
 
@@ -186,11 +201,6 @@ function(add_room_test room)
   endif()
   # Keywords and their values are passed on; the room itself comes last, as one more of MAY_USE.
   _godwit_add_gtest(unit_${room} LABELS ${labels} ${ARGN} MAY_USE ${room})
-  if(TARGET unit_${room} AND room IN_LIST GODWIT_UNITY_TESTS)
-    set_target_properties(
-      unit_${room} PROPERTIES UNITY_BUILD ${GODWIT_UNITY} UNITY_BUILD_BATCH_SIZE 8
-    )
-  endif()
 endfunction()
 
 # Tests of more than one room, such as tests/conformance: the program <name>.
@@ -215,7 +225,7 @@ function(add_fuzz_target name)
   if(GODWIT_FUZZ)
     target_link_options(fuzz_${name} PRIVATE -fsanitize=fuzzer)
   else()
-    target_sources(fuzz_${name} PRIVATE "${PROJECT_SOURCE_DIR}/tests/fuzz/replay_main.cc")
+    target_link_libraries(fuzz_${name} PRIVATE fuzz_replay_main)
     add_test(NAME fuzz_${name} COMMAND fuzz_${name} "${PROJECT_SOURCE_DIR}/tests/data/fuzz/${name}")
     set_tests_properties(fuzz_${name} PROPERTIES LABELS fuzz)
   endif()

@@ -6,19 +6,20 @@ set(sources "")
 set(headers "")
 foreach(schema IN LISTS schemas)
   string(REGEX REPLACE "\\.proto$" ".pb" stem "${schema}")
-  list(APPEND sources "${CMAKE_BINARY_DIR}/${stem}.cc")
-  list(APPEND headers "${CMAKE_BINARY_DIR}/${stem}.h")
+  list(APPEND sources "${PROJECT_BINARY_DIR}/${stem}.cc")
+  list(APPEND headers "${PROJECT_BINARY_DIR}/${stem}.h")
 endforeach()
 list(TRANSFORM schemas PREPEND "${PROJECT_SOURCE_DIR}/" OUTPUT_VARIABLE files)
 add_custom_command(
   OUTPUT ${sources} ${headers}
-  COMMAND protobuf::protoc "--proto_path=${PROJECT_SOURCE_DIR}" "--cpp_out=${CMAKE_BINARY_DIR}" ${schemas}
+  COMMAND protobuf::protoc "--proto_path=${PROJECT_SOURCE_DIR}" "--cpp_out=${PROJECT_BINARY_DIR}" ${schemas}
   DEPENDS ${files}
   COMMENT "protoc ${schemas}"
   VERBATIM
 )
 add_library(room_proto STATIC ${sources})
+set_target_properties(room_proto PROPERTIES UNITY_BUILD ${GODWIT_UNITY})
 # Generated code keeps no rule of ours.
 target_compile_options(room_proto PRIVATE -w)
-target_include_directories(room_proto SYSTEM PUBLIC "${CMAKE_BINARY_DIR}")
+target_include_directories(room_proto SYSTEM PUBLIC "${PROJECT_BINARY_DIR}")
 target_link_libraries(room_proto PUBLIC protobuf::libprotobuf-lite)

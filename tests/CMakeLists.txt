@@ -1,6 +1,11 @@
 # Every folder below that has a CMakeLists.txt takes part; tests/unit/<room> and tests/fuzz/<room>
 # need no entry here.
 
+# A machine that only builds the broker has no GoogleTest.
+if(NOT GTest_FOUND)
+  return()
+endif()
+
 # In this order: later ones may use what earlier ones define.
 foreach(folder testkit conformance model scenarios sim session_sim host_sim node_sim cluster_sim bench faults checker)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt")

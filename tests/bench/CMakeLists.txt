@@ -36,6 +36,7 @@ target_sources(
     load/wild_table.cc
     load/wire.cc
 )
+compile_in_batches(bench_load)
 target_include_directories(bench_load PUBLIC "${PROJECT_SOURCE_DIR}")
 target_link_libraries(bench_load PUBLIC OpenSSL::SSL OpenSSL::Crypto)
 

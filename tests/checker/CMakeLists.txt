@@ -34,6 +34,7 @@ target_sources(
     recovery.cc
     show.cc
 )
+compile_in_batches(checker)
 target_link_libraries(checker PUBLIC bench_load)
 
 add_executable(godwit_checker main.cc)

@@ -3,7 +3,7 @@
 
   mutants.py [--build DIR] [--traces N] [--jobs N] [name ...]
 
-A mutant is one source file changed in one place, compiled as the build DIR (build/release) compiles
+A mutant is one source file changed in one place, compiled as the build DIR (build/mutants) compiles
 it and linked before the room's archive, so nothing else is built. Fails if a mutant survives its traces
 (200,000 at a front, 20,000 at a node with a store, or N), if its text is no longer in the source, or if
 it does not compile.
@@ -15,6 +15,7 @@ import json
 import os
 import pathlib
 import shlex
+import shutil
 import subprocess
 import sys
 import tomllib
@@ -74,7 +75,10 @@ def build_mutant(mutant, build, link, folder):
     words, directory = compile_command(build, mutant["file"])
     words[words.index(str(TOP / mutant["file"]))] = str(source)
     made = source.with_suffix(".o")
-    done = run([*words, "-w", "-o", str(made)], cwd=directory)
+    # A mutant is found within few traces, so compiling it quickly saves more than optimising it.
+    cache = ["ccache"] if shutil.which("ccache") else []
+    done = run([*cache, *words, "-w", "-Og", "-g0", "-o", str(made)], cwd=directory,
+               env={**os.environ, "CCACHE_BASEDIR": str(TOP), "CCACHE_NOHASHDIR": "1"})
     if done.returncode != 0:
         raise Broken(f"does not compile:\n{done.stderr}")
     program = folder / mutant["name"]
@@ -95,12 +99,13 @@ def try_mutant(mutant, options, links, folder):
         return str(error)
     option, enough = PROGRAMS[program_of(mutant)]
     done = run([str(program), option, str(options.traces or enough), "--jobs", "1"])
+    program.unlink()
     return "survives" if done.returncode == 0 else None
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
-    parser.add_argument("--build", type=pathlib.Path, default=TOP / "build" / "release")
+    parser.add_argument("--build", type=pathlib.Path, default=TOP / "build" / "mutants")
     parser.add_argument("--traces", type=int)
     parser.add_argument("--jobs", type=int, default=os.cpu_count())
     parser.add_argument("names", nargs="*", metavar="name")

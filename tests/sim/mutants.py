@@ -14,6 +14,7 @@ import concurrent.futures
 import os
 import pathlib
 import re
+import signal
 import subprocess
 import sys
 from dataclasses import dataclass
@@ -22,6 +23,7 @@ TOP = pathlib.Path(__file__).resolve().parent.parent.parent
 ROW = re.compile(r"^\s*k(\w+) = (\d+),\s*// (.*)$", re.MULTILINE)
 SECONDS_MAX = 300
 SESSION_SECONDS_MAX = 60
+NOT_STARTED = (126, 127)  # prlimit ends with these if it cannot run the program.
 OF_THE_BROKER = 300  # Numbers from here on: consensus is not concerned.
 OF_SNAPSHOTS = {211, 359, 360, 361}  # Of states; only godwit_host_sim has replicas of them.
 OF_THE_CLUSTER = {*range(332, 337), 340, 341, *range(362, 400), *range(412, 430)}  # They take several brokers.
@@ -50,12 +52,16 @@ def read_mutants(top=TOP):
 
 
 def run(words, seconds_max=SECONDS_MAX):
-    """(finished well, output); a program that hangs has not finished well."""
-    try:
-        done = subprocess.run(words, capture_output=True, text=True, check=False,
-                              timeout=seconds_max, cwd=TOP)
-    except subprocess.TimeoutExpired:
+    """(finished well, output). A program that hangs has not finished well.
+
+    The bound is processor time: a program that only waits for a processor has found nothing.
+    """
+    done = subprocess.run(["prlimit", f"--cpu={seconds_max}", "--core=0", *words],
+                          capture_output=True, text=True, check=False, cwd=TOP)
+    if done.returncode == -signal.SIGKILL:
         return False, "hangs"
+    if done.returncode in NOT_STARTED:
+        raise OSError(done.stderr)
     return done.returncode == 0, done.stdout + done.stderr
 
 

@@ -1,16 +1,37 @@
+# Several programs share each of these libraries, so that no source is compiled twice.
+
+add_testkit(host_testkit
+  SOURCES cluster_traffic.cc host_cluster.cc host_network.cc node_kit.cc state_rows.cc
+  HEADERS cluster_traffic.h host_cluster.h host_network.h node_kit.h
+  MAY_USE base mqtt session routing records storage shard raft replica host
+  PACKAGES fmt::fmt)
+
 add_testkit(testkit
-  SOURCES broker_cluster.cc cluster_traffic.cc connect_spec.cc front_world.cc front_world_turn.cc host_cluster.cc host_network.cc node_kit.cc shorthand.cc state_rows.cc test_client.cc world_shards.cc
-  HEADERS broker_cluster.h cluster_traffic.h connect_spec.h front_world.h host_cluster.h host_network.h node_kit.h shorthand.h test_client.h two_step_method.h world_shards.h
-  MAY_USE base mqtt access records storage shard raft replica front host
+  SOURCES broker_cluster.cc connect_spec.cc front_world.cc front_world_turn.cc shorthand.cc
+          test_client.cc world_shards.cc
+  HEADERS broker_cluster.h connect_spec.h front_world.h shorthand.h test_client.h two_step_method.h
+          world_shards.h
+  MAY_USE access front host_testkit
   PACKAGES GTest::gtest)
 
-# Apart, because it needs the storage room only.
 add_testkit(store_testkit
   SOURCES store_files.cc store_script.cc
   HEADERS store_files.h store_script.h
   MAY_USE base storage
   PACKAGES fmt::fmt)
-if(TARGET store_testkit)
-  target_compile_definitions(store_testkit PRIVATE
-    GODWIT_STORAGE_SCRIPTS="${PROJECT_SOURCE_DIR}/tests/data/storage")
-endif()
+target_compile_definitions(store_testkit PRIVATE
+  GODWIT_STORAGE_SCRIPTS="${PROJECT_SOURCE_DIR}/tests/data/storage")
+
+add_testkit(seeds_testkit
+  SOURCES seeds.cc
+  HEADERS seeds.h
+  MAY_USE base
+  PACKAGES fmt::fmt CLI11::CLI11 Threads::Threads)
+
+add_testkit(layers_testkit
+  SOURCES ../unit/net/stream_pair.cc ../unit/net/test_certificates.cc
+  MAY_USE base net
+  PACKAGES OpenSSL::SSL OpenSSL::Crypto)
+
+add_testkit(fuzz_testkit SOURCES ../fuzz/script.cc MAY_USE base mqtt)
+add_testkit(fuzz_replay_main SOURCES ../fuzz/replay_main.cc)

@@ -4,6 +4,9 @@ if(NOT benchmark_FOUND OR GODWIT_FUZZ)
   return()
 endif()
 
+# Each benchmark is compiled alone, so that a new one does not change what is inlined in the others.
+set(GODWIT_UNITY OFF)
+
 set(rooms base mqtt routing access front raft replica storage records shard)
 add_room_executable(
   godwit_micro

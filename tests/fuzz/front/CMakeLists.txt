@@ -1,3 +1,3 @@
 add_fuzz_target(front
-  SOURCES fuzz_front.cc ../script.cc
-  MAY_USE base mqtt testkit)
+  SOURCES fuzz_front.cc
+  MAY_USE base mqtt testkit fuzz_testkit)

@@ -1,20 +1,14 @@
 add_room_test(app
   SOURCES address_test.cc cli_pub_sub_test.cc cli_test.cc cluster_test.cc config_changes_test.cc
           config_hostile_test.cc config_listeners_test.cc config_sample_test.cc config_show_test.cc
-          commit_thread_test.cc config_test.cc environment_test.cc file_test.cc generated_test.cc log_sink_test.cc
+          config_test.cc environment_test.cc file_test.cc generated_test.cc log_sink_test.cc
           node_store_test.cc node_time_test.cc open_files_test.cc operations_test.cc passwd_test.cc profile_test.cc
           recover_test.cc store_kit.h
           pub_sub_format_test.cc pub_sub_lines_test.cc pub_sub_url_test.cc sys_topics_test.cc)
 
-# The threads of a node together, with the few files of the room that they need.
-set(app "${PROJECT_SOURCE_DIR}/broker/app")
+# The threads of a node together.
 add_test_suite(threaded_node
   SOURCES commit_thread_test.cc node_threads_test.cc ../net/loopback.cc
-          "${app}/address.cc" "${app}/clocks.cc" "${app}/cluster_plan.cc" "${app}/cluster_view.cc" "${app}/commit_thread.cc"
-          "${app}/companions.cc" "${app}/disk_failure.cc" "${app}/file.cc" "${app}/node_peers.cc"
-          "${app}/node_shards.cc" "${app}/node_store.cc" "${app}/node_time.cc" "${app}/pem_file.cc"
-          "${app}/shard_ports.cc" "${app}/storage_probe.cc" "${app}/stored_shards.cc"
-  MAY_USE base mqtt session routing access crypto front client net admin storage rocksdb raft replica
-          records shard host peer post
+  MAY_USE app
   PACKAGES fmt::fmt
   LABELS unit)

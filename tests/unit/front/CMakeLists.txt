@@ -1,7 +1,3 @@
-# The compiler must not see the new `operator new` and its callers at once.
-set_source_files_properties(
-  ../routing/allocation_count.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
-)
 add_room_test(front
   SOURCES ../routing/allocation_count.cc access_test.cc auth_test.cc backpressure_test.cc bad_input_test.cc
           cluster_bounds_test.cc cluster_clean_test.cc cluster_groups_test.cc cluster_loss_test.cc cluster_retained_limit_test.cc cluster_retained_test.cc cluster_rights_test.cc cluster_start_test.cc cluster_test.cc connect_refused_test.cc connect_test.cc durable_test.cc forwarding_test.cc gauges_test.cc ids_test.cc

@@ -1,5 +1,3 @@
 add_room_test(host
-  SOURCES changed_letters_test.cc correspondence_test.cc delay_test.cc envoy_test.cc gossip_test.cc guests_test.cc host_test.cc lane_test.cc leaders_test.cc leases_test.cc letter_pieces_test.cc node_routes_test.cc reads_test.cc shard_clock_test.cc snapshot_test.cc speakers_test.cc subscriptions_test.cc ../../testkit/cluster_traffic.cc ../../testkit/host_cluster.cc
-          ../../testkit/host_network.cc ../../testkit/node_kit.cc ../../testkit/state_rows.cc
-  MAY_USE base mqtt session routing records storage shard raft replica
-  PACKAGES fmt::fmt)
+  SOURCES changed_letters_test.cc correspondence_test.cc delay_test.cc envoy_test.cc gossip_test.cc guests_test.cc host_test.cc lane_test.cc leaders_test.cc leases_test.cc letter_pieces_test.cc node_routes_test.cc reads_test.cc shard_clock_test.cc snapshot_test.cc speakers_test.cc subscriptions_test.cc
+  MAY_USE host_testkit)

@@ -3,8 +3,7 @@ add_room_test(net
           distributor_test.cc
           handshakes_test.cc http_message_test.cc http_server_test.cc io_thread_test.cc
           listener_test.cc loopback.cc placement_test.cc poller_test.cc proxy_header_test.cc rest_test.cc
-          service_thread_test.cc several_threads_test.cc stream_io_test.cc
-          stream_pair.cc stream_test.cc test_certificates.cc test_transforms.cc
+          service_thread_test.cc several_threads_test.cc stream_io_test.cc stream_test.cc test_transforms.cc
           tls_test.cc websocket_io_test.cc websocket_test.cc
-  MAY_USE base mqtt access crypto front client testkit
+  MAY_USE base mqtt access crypto front client testkit layers_testkit
   PACKAGES OpenSSL::SSL OpenSSL::Crypto)

@@ -3,11 +3,9 @@ set(sources credit_test.cc frame_test.cc hello_test.cc raft_messages_test.cc ros
 if(NOT GODWIT_SANITIZE MATCHES "thread")
   list(APPEND sources hostile_test.cc leaks.cc peers_test.cc raw_stream.cc relay.cc test_node.cc
        tls_test.cc)
-  # Certificates are made as for the tests of broker/net.
-  list(APPEND sources ../net/test_certificates.cc)
 endif()
 
 add_room_test(peer
   SOURCES ${sources}
-  MAY_USE base raft replica net
+  MAY_USE base raft replica layers_testkit
   PACKAGES gRPC::grpc++ OpenSSL::SSL OpenSSL::Crypto)
