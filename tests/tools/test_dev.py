@@ -1,24 +1,158 @@
-"""./dev has every verb that its help lists."""
+"""./dev has the verbs of its help, judges its stages rightly, and explains a bad machine."""
 
+import os
 import pathlib
 import re
+import shutil
 import subprocess
 import unittest
 
-DEV = pathlib.Path(__file__).resolve().parents[2] / "dev"
+from planted_tree import PlantedTree
+
+TOP = pathlib.Path(__file__).resolve().parents[2]
+NOBODY = 65534
+
+
+def run(*words, **settings):
+    return subprocess.run(words, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True,
+                          stderr=subprocess.STDOUT, check=False, timeout=300, **settings)
+
+
+def functions(prefix):
+    source = "".join(part.read_text() for part in (TOP / "tools" / "dev").glob("*.sh"))
+    return set(re.findall(rf"^{prefix}_([\w-]+)\(\)", source, re.MULTILINE))
+
+
+needs_namespaces = unittest.skipIf(run("unshare", "--mount", "--net", "true").returncode != 0,
+                                   "needs the right to make namespaces")
 
 
 class Help(unittest.TestCase):
     def test_lists_verbs_that_are_there(self):
-        usage = subprocess.run([DEV, "help"], capture_output=True, text=True, check=True).stdout
-        listed = set(re.findall(r"^  ([\w-]+) ", usage, re.MULTILINE)) - {"help"}
-        there = set(re.findall(r"^verb_([\w-]+)\(\)", DEV.read_text(), re.MULTILINE))
-        self.assertEqual(listed, there)
+        listed = set(re.findall(r"^  ([\w-]+) ", run(TOP / "dev", "help").stdout, re.MULTILINE))
+        self.assertEqual(listed - {"help"}, functions("verb"))
+
+    def test_lists_stages_that_are_there(self):
+        listed = re.findall(r"^ {27}([\w-]+) ", run(TOP / "dev", "help").stdout, re.MULTILINE)
+        self.assertCountEqual(listed, functions("stage"))
 
     def test_says_which_verb_there_is_not(self):
-        done = subprocess.run([DEV, "nonsense"], capture_output=True, text=True, check=False)
+        done = run(TOP / "dev", "nonsense")
         self.assertEqual(done.returncode, 1)
-        self.assertIn("no verb `nonsense`", done.stderr)
+        self.assertIn("no verb `nonsense`", done.stdout)
+
+
+class CopyOfDev(PlantedTree):
+    """The real script in a tree that needs no packages."""
+
+    def setUp(self):
+        super().setUp()
+        self.dev = shutil.copy(TOP / "dev", self.top)
+        shutil.copytree(TOP / "tools" / "dev", self.top / "tools" / "dev")
+        self.write("deploy/packages.txt", "[build]\nbash\n")
+
+    def assert_stops(self, done, *parts):
+        self.assertNotEqual(done.returncode, 0, done.stdout)
+        for part in parts:
+            self.assertIn(part, done.stdout)
+
+
+class Stages(CopyOfDev):
+    def run_all(self, more="", **bodies):
+        """Each stage is one test that passes, unless it is given a body."""
+        stages = (f"stage_{name}() {{ {bodies.get(name, f'checked {name} true')}; }}\n"
+                  for name in functions("stage"))
+        self.write("tools/dev/stages.sh", "".join(stages) + more)
+        return run(self.dev, "test")
+
+    def test_each_runs_once(self):
+        done = self.run_all()
+        self.assertEqual(done.returncode, 0, done.stdout)
+        self.assertEqual(done.stdout.splitlines()[-1], f"{len(functions('stage'))} passed, 0 failed")
+        self.assertNotIn("WARNING", done.stdout)
+
+    def test_a_failure_in_any_lane_fails_the_run_and_is_repeated_at_the_end(self):
+        for stage in ("release", "sim", "faults"):
+            with self.subTest(stage):
+                done = self.run_all(**{stage: "echo seed 17; checked search false"})
+                self.assert_stops(done, f"{stage}.log\nseed 17\nFAILED: search\n", ", 1 failed",
+                                  f"failed stages: {stage} (")
+
+    def test_stages_of_a_lane_that_died_have_not_passed(self):
+        self.run_all()
+        self.assert_stops(self.run_all(model='kill -KILL "$PPID"'), "failed stages: model sim ")
+
+    def test_the_lanes_run_at_once_and_quiet_stages_after_both(self):
+        os.mkfifo(self.top / "meeting")
+        done = self.run_all(release="cat meeting", sim="echo >meeting",
+                            asan="test -e build/test/bench-counts.passed")
+        self.assertEqual(done.returncode, 0, done.stdout)
+
+    def test_a_run_of_over_an_hour_ends_with_a_warning(self):
+        done = self.run_all(more="packages() { SECONDS=$((SECONDS + 3601)); }\n")
+        self.assertEqual(done.returncode, 0, done.stdout)
+        self.assertIn("longer than an hour", done.stdout.splitlines()[-2])
+
+
+class FirstRun(CopyOfDev):
+    """The program of this tree prints its arguments."""
+
+    def setUp(self):
+        super().setUp()
+        shutil.copy(TOP / "CMakePresets.json", self.top)
+        self.write("CMakeLists.txt", """\
+            cmake_minimum_required(VERSION 3.25)
+            project(small CXX)
+            set(CMAKE_RUNTIME_OUTPUT_DIRECTORY bin)
+            add_executable(godwit main.cc)
+            """)
+        self.write("main.cc", """\
+            #include <cstdio>
+            char large[4 << 20] = {1};
+            int main(int, char** words) { while (*++words) std::puts(*words); }
+            """)
+
+    def test_tells_how_far_it_is_and_starts_the_program(self):
+        done = run(self.dev, "run", "--bind", "127.0.0.1:1884")
+        self.assertRegex(done.stdout, r"100 %  \d+:\d\d gone, about 0:00 left")
+        self.assertTrue(done.stdout.endswith("serve\n--development\n--bind\n127.0.0.1:1884\n"))
+
+    def test_shows_the_errors_of_the_compiler(self):
+        self.write("main.cc", "#error planted\n\n")
+        self.assert_stops(run(self.dev, "run"), "error: #error planted", "FAILED after")
+
+    def test_names_another_compiler_in_the_path(self):
+        (self.top / "other").mkdir()
+        shutil.copy("/bin/false", self.top / "other" / "g++")
+        done = run(self.dev, "run", env={**os.environ, "PATH": f"{self.top}/other:/usr/bin:/bin"})
+        self.assert_stops(done, f"used {self.top}/other/g++", "export PATH=/usr/bin:$PATH")
+
+    @needs_namespaces
+    def test_names_a_disk_that_filled_up(self):
+        script = "mkdir build && mount -t tmpfs -o size=2m none build && ./dev run"
+        done = run("unshare", "--mount", "sh", "-c", script, cwd=self.top)
+        self.assert_stops(done, f"the disk of {self.top}/build is full", "Make room")
+
+    @unittest.skipUnless(os.getuid() == 0, "needs the right to become another user")
+    def test_gives_a_user_without_rights_the_command_for_the_administrator(self):
+        self.write("deploy/packages.txt", "[build]\nbash\nlibgodwit-missing\n")
+        self.top.chmod(0o755)
+        done = run(self.dev, "run", user=NOBODY, start_new_session=True)
+        self.assert_stops(done, "cannot use sudo", "apt-get install libgodwit-missing")
+
+    @needs_namespaces
+    def test_says_what_to_do_without_a_network(self):
+        self.write("deploy/packages.txt", "[build]\nlibgodwit-missing\n")
+        # This apt has a root of its own, and one source on a loopback that is down.
+        self.write("apt/etc/apt/sources.list", "deb http://127.0.0.1/debian stable main\n")
+        self.write("apt/var/lib/dpkg/status")
+        for folder in ("var/lib/apt/lists/partial", "var/cache/apt/archives/partial"):
+            (self.top / "apt" / folder).mkdir(parents=True)
+        self.write("apt.conf", f'Dir "{self.top}/apt"; Acquire::Retries "0";\n')
+        script = "mount -t tmpfs none /usr/sbin && ./dev run"
+        done = run("unshare", "--mount", "--net", "sh", "-c", script, cwd=self.top,
+                   env={"PATH": "/usr/bin:/bin", "APT_CONFIG": str(self.top / "apt.conf")})
+        self.assert_stops(done, "Network is unreachable", "connect to the network")
 
 
 if __name__ == "__main__":

@@ -60,8 +60,8 @@ install_missing() {
   # shellcheck disable=SC2086  # a list of words
   install_quietly $missing && return
   stop_if_disk_is_full /var /usr
-  die "apt could not install the packages. If the lines above say \"Failed to fetch\", connect" \
-    "to the network or give apt a proxy, and start again. These are missing: $missing"
+  die "apt could not install the packages. If the lines above say that it cannot reach a server," \
+    "connect to the network or give apt a proxy, and start again. These are missing: $missing"
 }
 
 packages() {

@@ -38,8 +38,13 @@ timed_stage() {
   say "==== $stage: $outcome in $(clock $((SECONDS - start)))" | tee "$RESULTS/$stage.$outcome"
 }
 
+# set_session_niceness PID NICENESS: where the kernel shares time among sessions first, only this
+# makes a process yield to the brokers of the tests, which have sessions of their own.
+set_session_niceness() { { say "$2" >"/proc/$1/autogroup"; } 2>/dev/null || true; }
+
 run_background() {
   local stage
+  set_session_niceness $$ 19
   for stage in $(among "$*" "$BACKGROUND_STAGES"); do
     timed_stage "$stage" silent
   done
@@ -54,15 +59,13 @@ run_background() {
 
 BACKGROUND=""
 
-# The lane is a process group, so that all of it ends with this script.
+# The lane is a session of its own, so that all of it ends with this script.
 start_background() {
   local -a yielding=(chrt --idle 0)
   "${yielding[@]}" true 2>/dev/null || yielding=(nice -n 19)
   say "==== in the background: $(among "$1" "$BACKGROUND_STAGES")(output in build/test)"
-  set -m
-  "${yielding[@]}" "$TOP/dev" run-background "$1" </dev/null &
+  setsid "${yielding[@]}" "$TOP/dev" run-background "$1" </dev/null &
   BACKGROUND=$!
-  set +m
   trap 'kill -- "-$BACKGROUND" 2>/dev/null' EXIT
 }
 
@@ -75,6 +78,7 @@ run_stages() {
   start_background "$1"
   for stage in $(among "$1" "$WAITING_STAGES"); do timed_stage "$stage"; done
   say "==== waiting for the background"
+  set_session_niceness "$BACKGROUND" 0
   wait "$BACKGROUND" || true
   trap - EXIT
   for stage in $(among "$1" "$QUIET_STAGES"); do timed_stage "$stage"; done
