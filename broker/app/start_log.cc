@@ -4,6 +4,8 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cctype>
+#include <cerrno>
 #include <string>
 
 #include "broker/app/address.h"
@@ -43,6 +45,22 @@ void log_access(const Log& log, const Config& config, const Access& access) {
   }
 }
 
+// Quotes the text unless a shell takes it for one word as it is.
+std::string shell_word(std::string_view text) {
+  const auto is_plain = [](unsigned char c) {
+    return std::isalnum(c) != 0 || c == '/' || c == '.' || c == '_' || c == '-';
+  };
+  if (std::ranges::all_of(text, is_plain)) {
+    return std::string(text);
+  }
+  std::string word = "'";
+  for (const char c : text) {
+    word += c == '\'' ? std::string(R"('\'')") : std::string(1, c);
+  }
+  return word + "'";
+}
+
+// The commands name the program as it was started, because it need not be in PATH.
 void log_hints(const Log& log, const Node& node) {
   const auto tcp = std::ranges::find(node.bound(), "tcp", &BoundAddress::kind);
   if (tcp == node.bound().end()) {
@@ -52,10 +70,10 @@ void log_hints(const Log& log, const Node& node) {
   std::string host = tcp->address.substr(0, colon);
   std::erase_if(host, [](char c) { return c == '[' || c == ']'; });
   const std::string port = tcp->address.substr(colon + 1);
-  log.info("hint",
-           {{"subscribe", fmt::format("mosquitto_sub -h {} -p {} -t 'demo/#' -v", host, port)}});
-  log.info("hint", {{"publish",
-                     fmt::format("mosquitto_pub -h {} -p {} -t demo/hello -m hello", host, port)}});
+  const std::string program = shell_word(program_invocation_name);
+  const std::string broker = fmt::format("-h {} -p {}", host, port);
+  log.info("hint", {{"subscribe", fmt::format("{} sub {} -t 'demo/#' -v", program, broker)}});
+  log.info("hint", {{"publish", fmt::format("{} pub {} -t demo/hello -m hello", program, broker)}});
 }
 
 void log_cluster(const Log& log, const Config& config) {

@@ -146,7 +146,7 @@ class StartUpLog(BrokerTest):
         self.assertEqual(broker.events("starting")[0]["mode"], "development")
         self.assertIn("lost", broker.events("sessions_in_memory")[0]["detail"])
         self.assertEqual(broker.events("access")[0]["anonymous"], "allowed")
-        self.assertIn("mosquitto_sub", broker.wait_for_event("hint")["subscribe"])
+        self.assertIn(" sub -h ", broker.wait_for_event("hint")["subscribe"])
 
     def test_several_listeners_from_the_file(self):
         config = '[access]\nallow_anonymous = true\n[[listener.tcp]]\nbind = "127.0.0.1:0"\n'

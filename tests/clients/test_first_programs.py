@@ -1,4 +1,4 @@
-"""The beginner's programs of the README work as printed."""
+"""The beginner's programs of docs/first-steps.md work as printed."""
 
 import re
 import shlex
@@ -12,12 +12,12 @@ from broker import TOP, BrokerTest, wait_until
 from raw_client import RawClient
 
 
-class Readme(unittest.TestCase):
+class Page(unittest.TestCase):
     def test_prints_the_examples_as_they_stand(self):
-        readme = (TOP / "README.md").read_text(encoding="utf-8")
+        page = (TOP / "docs" / "first-steps.md").read_text(encoding="utf-8")
         for name in ("subscriber.py", "publish_single.py", "subscribe.sh", "publish.sh", "tls.sh"):
             with self.subTest(name):
-                self.assertIn((programs.EXAMPLES / name).read_text(encoding="utf-8"), readme)
+                self.assertIn((programs.EXAMPLES / name).read_text(encoding="utf-8"), page)
 
 
 class FirstPrograms(BrokerTest):
@@ -35,6 +35,24 @@ class FirstPrograms(BrokerTest):
         wait_until(
             lambda: self.broker.metric("godwit_subscriptions") >= count, f"{count} subscriptions"
         )
+
+    def test_the_two_hints_of_the_log_send_a_message(self):
+        wait_until(lambda: len(self.broker.events("hint")) == 2, "both hints")
+        first, second = self.broker.events("hint")
+        self.send_hello(first["subscribe"], second["publish"])
+
+    def test_the_two_commands_of_the_readme_send_a_message(self):
+        readme = (TOP / "README.md").read_text(encoding="utf-8")
+        commands = re.findall(r"^build/release/bin/godwit ([sp]ub .*)$", readme, re.MULTILINE)
+        program = shlex.quote(str(self.broker.process.args[0]))
+        self.send_hello(*(f"{program} {words} -p {self.broker.port}" for words in commands))
+
+    def send_hello(self, subscribe, publish):
+        subscriber = programs.shell(subscribe)
+        self.addCleanup(subscriber.kill)
+        self.wait_for_subscriptions(1)
+        self.assertEqual(programs.shell(publish).end(), (0, []))
+        subscriber.wait_for_line("demo/hello hello")
 
     def test_paho_publisher_reaches_paho_subscriber(self):
         subscriber = self.start_subscriber()
