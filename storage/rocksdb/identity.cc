@@ -25,10 +25,10 @@ std::optional<unsigned> digit(char letter) {
 }
 
 Error damaged_identity(const std::string& path) {
-  return Error{fmt::format(
-      "{}: the file is damaged_identity, so nobody can say whose data lies beside it. Put the "
-      "file back from a backup; it never changes.",
-      path)};
+  return Error{
+      fmt::format("{}: the file is damaged, so nobody can say whose data lies beside it. Put the "
+                  "file back from a backup; it never changes.",
+                  path)};
 }
 
 // Takes `name value\n` from the front of `text`.
@@ -48,7 +48,7 @@ std::string checksum_line(std::string_view text) {
 }
 
 // Everything before the last line, if that is its checksum. In every version of the format, so that
-// a damaged_identity number of the version is not taken for another version.
+// a damaged number of the version is not taken for another version.
 std::optional<std::string_view> checked(std::string_view text) {
   constexpr std::size_t kLineBytes = 16;
   if (text.size() < kLineBytes || !text.starts_with(kTitle)) {

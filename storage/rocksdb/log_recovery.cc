@@ -61,9 +61,9 @@ bool was_not_synced(const LogFile& log, const LogEnd& end, const std::optional<S
 }
 
 Error damaged_log(const LogFile& log, const LogEnd& end) {
-  return Error{fmt::format(
-      "{}: the log is damaged_log at byte {}: whole records follow behind what is none. {}",
-      log.path, end.whole_bytes, kWhatToDo)};
+  return Error{
+      fmt::format("{}: the log is damaged at byte {}: whole records follow behind what is none. {}",
+                  log.path, end.whole_bytes, kWhatToDo)};
 }
 
 }  // namespace

@@ -140,9 +140,9 @@ TEST_F(Directory, with_a_damaged_format_is_refused) {
   const std::string whole = content_of(file("FORMAT"));
   for (std::size_t at = 0; at < whole.size(); ++at) {
     flip_bit(file("FORMAT"), at, at % 8);
-    EXPECT_THAT(error_of_open(), HasSubstr("FORMAT: the file is damaged")) << at;
+    EXPECT_THAT(error_of_open(), HasSubstr("FORMAT: the file is damaged, so")) << at;
     set_content(file("FORMAT"), whole.substr(0, at));
-    EXPECT_THAT(error_of_open(), HasSubstr("FORMAT: the file is damaged")) << at;
+    EXPECT_THAT(error_of_open(), HasSubstr("FORMAT: the file is damaged, so")) << at;
     set_content(file("FORMAT"), whole);
   }
   EXPECT_EQ(error_of_open(), "");
