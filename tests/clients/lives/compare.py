@@ -20,8 +20,7 @@ IN_ORDER = ("PUBACK", "PUBREC")
 class Judge:
     """One for each time that a life is played: it remembers what came before."""
 
-    def __init__(self, life: Life, expected: Sequence[Window], may_come_as_retained_too: bool) -> None:
-        self._may_come_as_retained_too = may_come_as_retained_too
+    def __init__(self, life: Life, expected: Sequence[Window]) -> None:
         self._bursts = bursts(life.steps)
         self._expected = expected
         self._published = {step.serial: step for step in life.steps if isinstance(step, Publish)}
@@ -55,11 +54,6 @@ class Judge:
     def _differences(self, place: int, name: str, heard: list[Heard]) -> Iterator[str]:
         expected, got = self._both(place, name, heard)
         missing, more = Counter(expected) - Counter(got), Counter(got) - Counter(expected)
-        if self._may_come_as_retained_too:
-            copies = Counter(one.payload for one in got if isinstance(one, Message))
-            for one in list(more):
-                if isinstance(one, Message) and one.retain and copies[one.payload] > 1:
-                    del more[one]
         yield from (f"did not get: {one}" for one in missing.elements())
         yield from (f"got: {one}" for one in more.elements())
         if not missing and not more and self._in_order(expected) != self._in_order(got):

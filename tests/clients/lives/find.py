@@ -52,7 +52,7 @@ class Finder:
 
     def of_life(self, life: Life, seconds: float = WAITS_SECONDS) -> Difference | None:
         expected = record(life, self._reference)
-        judge = Judge(life, expected, self._broker.may_come_as_retained_too)
+        judge = Judge(life, expected)
         got: list[Window] = []
         with Stage(life, self._broker) as stage:
             for place, burst in enumerate(bursts(life.steps)):

@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 from broker import DEADLINE_SECONDS
 from lives.client import LifeClient
 from lives.heard import Answer, Heard
-from lives.life import Life, Step, bursts
+from lives.life import Life, Step, Subscribe, bursts
 from lives.servers import Served
 
 Window = dict[str, list[Heard]]  # By client: what came between a burst and the next.
@@ -35,6 +35,8 @@ class Stage:
         speaker = self._clients[burst[0].client]
         speaker.say(burst)
         speaker.listen()
+        if any(isinstance(step, Subscribe) for step in burst):
+            self._server.finish_retained_reads()
         missing = [will for will in self._due_wills(speaker)
                    if not self._server.has_published_will(will, self._seconds)]
         window = self.listen()

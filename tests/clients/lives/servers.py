@@ -6,13 +6,14 @@ import time
 from collections.abc import Iterator
 
 import mqtt_packets as mqtt
-from broker import Broker
+from broker import Broker, wait_until
 from broker_cluster import BrokerCluster
 from matrix import servers
 from raw_client import RawClient
 
 MARKERS = "$witness/all"
 WILLS = "+/t/will/+"
+NO_RETAINED_READS = "\ngodwit_retained_read_bytes 0\n"
 SETTINGS = "allow_duplicate_messages true\nmax_inflight_messages 0\nsys_interval 0\n"
 
 
@@ -23,8 +24,6 @@ class Served:
     """
 
     publishes_wills_at_takeover = True
-    # A message that is published while a client still reads retained ones may come to it as both.
-    may_come_as_retained_too = False
 
     def __init__(self, ports: list[int]) -> None:
         self._ports = ports
@@ -51,6 +50,9 @@ class Served:
         for witness in self._witnesses:
             for _ in self._witnesses:
                 self._wills |= set(_topics_before_marker(witness))
+
+    def finish_retained_reads(self) -> None:
+        """Waits until no subscription reads retained messages. One node reads them at once."""
 
     def has_published_will(self, topic: str, seconds: float) -> bool:
         """Waits for it, but no longer than that."""
@@ -82,11 +84,16 @@ class Node(Served):
 
 
 class Cluster(Served):
-    may_come_as_retained_too = True
-
     def __init__(self) -> None:
         self._cluster = BrokerCluster().start()
         super().__init__(self._cluster.ports["tcp"])
+
+    def finish_retained_reads(self) -> None:
+        """A node asks all leaders before it reads. A read that finds nothing ends without a packet,
+        so only the node can tell."""
+        for node in self._cluster.nodes:
+            wait_until(lambda: NO_RETAINED_READS in node.page("metrics"),
+                       f"the end of the retained reads at node {node.number}")
 
     def stop(self) -> None:
         super().stop()
