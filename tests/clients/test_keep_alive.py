@@ -17,8 +17,8 @@ class KeepAlive(BrokerTest):
         with RawClient(broker.port) as watcher, RawClient(broker.port) as silent:
             watcher.connect("watcher")
             watcher.subscribe("will")
+            began = time.monotonic()  # The broker's interval cannot begin earlier.
             silent.connect("silent", keep_alive=1, will=Will("will", b"silent"))
-            began = time.monotonic()
             farewell = silent.expect_closed()
             waited = time.monotonic() - began
             self.assertEqual([packet.reason for packet in farewell], [KEEP_ALIVE_TIMEOUT])

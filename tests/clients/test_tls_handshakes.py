@@ -135,7 +135,8 @@ class Bounds(TlsTest):
         last.close()
 
     def test_a_stop_does_not_wait_for_them(self):
-        grace_seconds = 2
+        # A broker that waited for them would stay until the grace or the drain is over.
+        grace_seconds = 8  # The drain takes 10.
         self.start(handshake_deadline_seconds=3600, close_grace_seconds=grace_seconds)
         silent, half = self.begin(0), self.begin(50)
         began = time.monotonic()
