@@ -6,27 +6,16 @@
 """
 
 import pathlib
-import socket
 import sys
 import tempfile
 
 from broker import BROKEN, TOP, parse_logfmt, program
+from reserved_ports import reserve_ports
 
 sys.path.append(str(TOP / "tools"))
 from local_cluster import NODES, LocalCluster, Ports  # noqa: E402
 
-HOST = "127.0.0.1"
-STARTS_MAX = 5
 TRANSPORTS = ("tcp", "tls", "ws", "wss")
-
-
-def free_ports(count):
-    """All held at once, or two could be the same."""
-    taken = [socket.create_server((HOST, 0)) for _ in range(count)]
-    ports = [listener.getsockname()[1] for listener in taken]
-    for listener in taken:
-        listener.close()
-    return ports
 
 
 class BrokerCluster:
@@ -37,39 +26,32 @@ class BrokerCluster:
         self._prepare = prepare
         self._folder = tempfile.TemporaryDirectory(prefix="godwit-cluster-")
 
-    def start(self):
-        for attempt in range(STARTS_MAX):
-            self.folder = pathlib.Path(self._folder.name) / str(attempt)
-            self.folder.mkdir()
-            self._prepare(self.folder)
-            if self._started_in(self.folder):
-                return self
-        raise AssertionError("three nodes do not start")
-
     @property
     def nodes(self):
         return self._cluster.nodes
 
-    def _started_in(self, folder):
-        """False if somebody else took a port meanwhile."""
+    def start(self):
+        self.folder = folder = pathlib.Path(self._folder.name)
+        self._prepare(folder)
         config = folder / "godwit.toml"
         config.write_text(self._config, encoding="utf-8")
-        numbers = iter(free_ports(3 * NODES))
+        numbers = iter(reserve_ports(3 * NODES))
         ports = [Ports(next(numbers), next(numbers), next(numbers)) for _ in range(NODES)]
         self._cluster = LocalCluster(program(), folder, ports, ["--config", str(config)])
         self._cluster.start()
         try:
             self._cluster.wait_until_ready()
-        except RuntimeError:
+        except RuntimeError as error:
             self._cluster.stop()
-            return False
+            logs = "\n".join(node.log.read_text(errors="replace") for node in self.nodes)
+            raise AssertionError(f"three nodes do not start:\n{logs}") from error
         ready = [self._events(node, "listener_ready") for node in self._cluster.nodes]
         self.ports = {
             kind: [int(event["address"].rsplit(":", 1)[1])
                    for events in ready for event in events if event["kind"] == kind]
             for kind in TRANSPORTS
         }
-        return True
+        return self
 
     @staticmethod
     def _events(node, name):

@@ -11,8 +11,9 @@ import time
 import unittest
 
 from broker import TOP, program
-from broker_cluster import HOST, STARTS_MAX, BrokerCluster, free_ports
+from broker_cluster import BrokerCluster
 from raw_client import RawClient
+from reserved_ports import HOST, reserve_row
 
 SECONDS_MAX = 60
 GIBIBYTE = 2**30
@@ -34,18 +35,17 @@ class LocalCluster(unittest.TestCase):
                         socket.create_connection((HOST, port), SECONDS_MAX)
 
     def _started_in(self, folder):
-        """The command, and the ports that it told. Again if somebody else took one meanwhile."""
-        for _ in range(STARTS_MAX):
-            first = free_ports(1)[0] - 6
-            words = [sys.executable, str(TOP / "tools" / "local_cluster.py"), "--godwit", program(),
-                     "--folder", folder, "--port", str(first), "--http-port", str(first + 3),
-                     "--cluster-port", str(first + 6)]
-            command = subprocess.Popen(words, stdout=subprocess.PIPE, text=True,
-                                       preexec_fn=ignore_interrupts)
-            told = [command.stdout.readline() for _ in range(4)]
-            if told[3]:
-                return command, [int(line.split()[2].rsplit(":", 1)[1]) for line in told[:3]]
-            command.communicate()
+        """The command, and the ports that it told."""
+        first = reserve_row(9)
+        words = [sys.executable, str(TOP / "tools" / "local_cluster.py"), "--godwit", program(),
+                 "--folder", folder, "--port", str(first), "--http-port", str(first + 3),
+                 "--cluster-port", str(first + 6)]
+        command = subprocess.Popen(words, stdout=subprocess.PIPE, text=True,
+                                   preexec_fn=ignore_interrupts)
+        told = [command.stdout.readline() for _ in range(4)]
+        if told[3]:
+            return command, [int(line.split()[2].rsplit(":", 1)[1]) for line in told[:3]]
+        command.communicate()
         raise AssertionError("three nodes do not start")
 
 

@@ -9,14 +9,14 @@ import time
 from dataclasses import dataclass
 
 from broker import DEADLINE_SECONDS, Broker
-from broker_cluster import BrokerCluster, free_ports
+from broker_cluster import BrokerCluster
 from matrix import certificates
+from reserved_ports import reserve_ports
 from spreader import Spreader
 
 HOST = "127.0.0.1"
 TRANSPORTS = ("tcp", "tls", "ws", "wss")
 MOSQUITTO = "/usr/sbin/mosquitto"
-MOSQUITTO_STARTS_MAX = 5
 
 GODWIT_LISTENER = '[[listener.{kind}]]\nbind = "127.0.0.1:0"\n'
 GODWIT_CERTIFICATE = 'certificate_file = "{folder}/server.pem"\nkey_file = "{folder}/server.key"\n'
@@ -110,10 +110,9 @@ class Mosquitto(Server):
     name = "Mosquitto"
 
     def start(self, transports=TRANSPORTS):
-        for _ in range(MOSQUITTO_STARTS_MAX):
-            ports = dict(zip(transports, free_ports(len(transports))))
-            if self._started_on(ports):
-                return self.doors(ports)
+        ports = dict(zip(transports, reserve_ports(len(transports))))
+        if self._started_on(ports):
+            return self.doors(ports)
         raise AssertionError("mosquitto does not start")
 
     def _config(self, ports):
@@ -128,7 +127,6 @@ class Mosquitto(Server):
         return text
 
     def _started_on(self, ports):
-        """False if somebody else took a port meanwhile."""
         config = self.folder / "mosquitto.conf"
         config.write_text(self._config(ports), encoding="ascii")
         with (self.folder / "mosquitto.log").open("w", encoding="ascii") as log:

@@ -14,7 +14,8 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "clients"))
 
 import mqtt_packets as mqtt  # noqa: E402
 from broker import DEADLINE_SECONDS, Broker  # noqa: E402
-from broker_cluster import BrokerCluster, free_ports  # noqa: E402
+from broker_cluster import BrokerCluster  # noqa: E402
+from reserved_ports import reserve_ports  # noqa: E402
 from wire_client import WireClient  # noqa: E402
 
 MOSQUITTO = "/usr/sbin/mosquitto"
@@ -169,13 +170,11 @@ class Mosquitto:
 
     def start(self):
         self._folder = tempfile.TemporaryDirectory(prefix="godwit-mosquitto-")
-        for _ in range(5):
-            if self._started_on(free_ports(1)[0]):
-                return self
+        if self._started_on(reserve_ports(1)[0]):
+            return self
         raise AssertionError("mosquitto does not start")
 
     def _started_on(self, port):
-        """False if somebody else took the port meanwhile."""
         self.port = port
         config = pathlib.Path(self._folder.name) / "mosquitto.conf"
         config.write_text(MOSQUITTO_CONFIG.format(port=port), encoding="ascii")
