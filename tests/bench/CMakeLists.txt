@@ -67,7 +67,7 @@ add_test_suite(
 
 find_program(GODWIT_PYTHON NAMES python3)
 if(GODWIT_PYTHON AND NOT GODWIT_FUZZ)
-  foreach(part IN ITEMS harness measure durable targets counts)
+  foreach(part IN ITEMS harness measure durable targets counts peers)
     add_test(NAME bench_${part} COMMAND "${GODWIT_PYTHON}" -B
                                         "${CMAKE_CURRENT_SOURCE_DIR}/test_${part}.py")
     set_tests_properties(bench_${part} PROPERTIES LABELS suite)

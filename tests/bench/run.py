@@ -4,6 +4,7 @@
   run.py smoke    about a minute: many scenarios short; fails on loss, duplicates, wrong order
   run.py quick    ten minutes: the scenarios a change is judged by, all that have a target
   run.py full     an hour: the table of docs/performance.md
+  run.py --peer NAME=PROGRAM,FILE    quick, with one more broker
 
 Exit status: 0 fine, also when a target is missed; 1 a judged broker had faults or failed; 2 it
 could not begin. The settings and targets are in bench.toml beside this file; README.md says how to
@@ -24,19 +25,23 @@ HERE = pathlib.Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE))
 
 from harness import (  # noqa: E402
-    certificates, differences, procfs, programs, report, runner, scenarios, settings, targets)
+    certificates, differences, peers, procfs, programs, report, runner, scenarios, settings,
+    targets)
 
 
-def parse_arguments():
+def parse_arguments(words: list[str] | None = None) -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("depth", choices=["smoke", "quick", "full"])
+    parser.add_argument("depth", choices=["smoke", "quick", "full"], nargs="?", default="quick")
     parser.add_argument("--godwit", metavar="PATH", help="the broker; else that of ./dev build")
     parser.add_argument("--brokers", metavar="A,B", help="of bench.toml; else those of the depth")
+    parser.add_argument("--peer", metavar=peers.FORM, action="append", default=[],
+                        help="one more broker, started as PROGRAM -c FILE; FILE says @PORT@ for "
+                             "its port; may be repeated")
     parser.add_argument("--scenarios", metavar="A,B", help="by name, `list` prints them")
     parser.add_argument("--reps", type=int, metavar="N", help="runs of each timed scenario")
     parser.add_argument("--out", metavar="FILE", help="append every run as a line of JSON")
     parser.add_argument("--markdown", metavar="FILE", help="write the table for the docs")
-    return parser.parse_args()
+    return parser.parse_args(words)
 
 
 def fail(text: str):
@@ -91,7 +96,7 @@ def extra_words(arguments) -> list:
         value = getattr(arguments, name)
         if value:
             words += [f"--{name}", str(value)]
-    return words
+    return words + [word for peer in arguments.peer for word in ("--peer", peer)]
 
 
 def judge(rows: list, judged: set) -> list:
@@ -118,7 +123,12 @@ def main() -> int:
     depth = configured.depths[arguments.depth]
     godwit = programs.find_godwit(arguments.godwit)
     names = arguments.brokers.split(",") if arguments.brokers else depth.brokers
-    specs = choose_brokers(names, configured.brokers, godwit)
+    try:
+        others = peers.specs(arguments.peer, configured.brokers)
+    except peers.Invalid as invalid:
+        fail(str(invalid))
+    ours = [name for name in names if name not in others]
+    specs = [*choose_brokers(ours, configured.brokers, godwit), *others.values()]
     try:
         wanted = arguments.scenarios.split(",") if arguments.scenarios else []
         chosen = runner.leave_out_untraceable(scenarios.choose(arguments.depth, wanted))
@@ -142,9 +152,11 @@ def main() -> int:
         out.write(json.dumps({"about": about}) + "\n")
     try:
         with certificates.made(specs) as files:
+            for spec in others.values():
+                peers.try_start(spec, files)
             runs = runner.Runner(depth, {**places, **files}, out)
             rows = runs.run(chosen, specs, arguments.reps or depth.repetitions)
-    except certificates.Failed as failed:
+    except (certificates.Failed, peers.Invalid) as failed:
         fail(str(failed))
     if out:
         out.close()

@@ -85,7 +85,7 @@ class Broker:
         self._command = self._wrapper + [fill(word, places) for word in self.spec.command]
         try:
             self.start()
-        except BrokerFailed:
+        except (BrokerFailed, OSError):
             self.stop()
             raise
         return self

@@ -16,7 +16,8 @@ class Failed(Exception):
 
 
 def needed(specs: list) -> bool:
-    return any("@CERT@" in text for spec in specs for text in spec.files.values())
+    told = [text for spec in specs for text in (*spec.command, *spec.files.values())]
+    return any(place in text for text in told for place in ("@CA@", "@CERT@", "@KEY@"))
 
 
 @contextlib.contextmanager

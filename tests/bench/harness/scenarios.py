@@ -26,7 +26,7 @@ class Scenario:
 
 
 # What a transport asks of a broker, and what it adds to a title. To a name it adds its own.
-NEEDS = {"tcp": (), "tls": ("tls",), "ws": ("websocket",), "wss": ("tls", "websocket")}
+NEEDS = {"tcp": (), "tls": ("tls",), "ws": ("websocket",), "wss": ("tls", "websocket", "wss")}
 IN_TITLE = {"tcp": "", "tls": ", TLS", "ws": ", WebSocket", "wss": ", WebSocket over TLS"}
 
 
