@@ -8,8 +8,8 @@ namespace godwit::checker {
 namespace {
 
 constexpr std::string_view kPrefix = "check/";
-constexpr std::array<std::string_view, 8> kNames{"none",   "live",  "kept",    "will",
-                                                 "shared", "brief", "passing", "common"};
+constexpr std::array<std::string_view, 8> kTopicNames{"none",   "live",  "kept",    "will",
+                                                      "shared", "brief", "passing", "common"};
 constexpr std::uint32_t kChecksumBytes = 4;
 
 // CRC-32C, bit by bit for the table. Not that of base: the broker uses it, and a mistake in it must
@@ -39,7 +39,7 @@ std::uint32_t checksum(bench::Bytes bytes) {
 
 std::string text_of(const Topic& topic) {
   std::string text(kPrefix);
-  text += kNames[static_cast<std::size_t>(topic.kind)];
+  text += kTopicNames[static_cast<std::size_t>(topic.kind)];
   return text + "/" + (topic.number == kEveryNumber ? "+" : std::to_string(topic.number));
 }
 
@@ -48,8 +48,8 @@ std::optional<Topic> topic_of(std::string_view text) {
     return std::nullopt;
   }
   text.remove_prefix(kPrefix.size());
-  for (std::size_t kind = 1; kind < kNames.size(); ++kind) {
-    const std::string_view name = kNames[kind];
+  for (std::size_t kind = 1; kind < kTopicNames.size(); ++kind) {
+    const std::string_view name = kTopicNames[kind];
     if (!text.starts_with(name) || text.size() <= name.size() || text[name.size()] != '/') {
       continue;
     }

@@ -7,20 +7,20 @@
 namespace godwit {
 namespace {
 
-struct Item {
+struct BlockItem {
   std::uint64_t value = 7;
   std::uint64_t more = 0;
 };
 
 TEST(GrowingBlocks, keeps_every_item_in_its_place) {
   constexpr std::size_t kItems = 600'000;  // More than the first blocks of the largest size.
-  GrowingBlocks<Item> blocks;
+  GrowingBlocks<BlockItem> blocks;
   for (std::size_t i = 0; i < kItems; ++i) {
     blocks.push_back();
     ASSERT_EQ(blocks[i].value, 7U) << i;
     blocks[i].value = i;
   }
-  const Item* const first = &blocks[0];
+  const BlockItem* const first = &blocks[0];
   for (std::size_t i = 0; i < kItems; ++i) {
     ASSERT_EQ(blocks[i].value, i);
   }
@@ -32,7 +32,7 @@ TEST(GrowingBlocks, keeps_every_item_in_its_place) {
 }
 
 TEST(GrowingBlocks, gives_back_a_clean_place) {
-  GrowingBlocks<Item> blocks;
+  GrowingBlocks<BlockItem> blocks;
   blocks.push_back();
   blocks.push_back();
   blocks[1].value = 1;

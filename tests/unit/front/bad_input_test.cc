@@ -90,14 +90,14 @@ void expect_refused(const Bytes& input, ReasonCode reason, ProtocolVersion versi
   all.expect_undisturbed();
 }
 
-struct Row {
+struct BadInputRow {
   const char* what;
   Bytes input;
   ReasonCode reason;
 };
 
 // Wrong for 5.0 only, or in another way than for 3.x.
-std::vector<Row> rows_of_5_0() {
+std::vector<BadInputRow> rows_of_5_0() {
   return {
       {"PUBLISH with a subscription id", bytes({0x30, 6, 0, 1, 't', 2, 0x0B, 1}),
        ReasonCode::kProtocolError},
@@ -131,7 +131,7 @@ std::vector<Row> rows_of_5_0() {
 }
 
 // Wrong for every version. `p`: the length of properties, where 5.0 has some.
-std::vector<Row> rows_of_all(ProtocolVersion version) {
+std::vector<BadInputRow> rows_of_all(ProtocolVersion version) {
   const bool v5 = mqtt::is_v5(version);
   const auto with = [&](std::initializer_list<int> head, std::initializer_list<int> tail) {
     Bytes body = bytes(head);
@@ -181,16 +181,16 @@ std::vector<Row> rows_of_all(ProtocolVersion version) {
 TEST(BadInput, ends_its_own_connection_with_the_right_code) {
   for (const auto version :
        {ProtocolVersion::k3_1, ProtocolVersion::k3_1_1, ProtocolVersion::k5_0}) {
-    std::vector<Row> rows = rows_of_all(version);
+    std::vector<BadInputRow> rows = rows_of_all(version);
     if (mqtt::is_v5(version)) {
-      for (Row& row : rows_of_5_0()) {
+      for (BadInputRow& row : rows_of_5_0()) {
         rows.push_back(std::move(row));
       }
     } else {
       rows.push_back({"AUTH", bytes({0xF0, 0}), ReasonCode::kMalformedPacket});
       rows.push_back({"DISCONNECT with a body", bytes({0xE0, 1, 0}), ReasonCode::kMalformedPacket});
     }
-    for (const Row& row : rows) {
+    for (const BadInputRow& row : rows) {
       SCOPED_TRACE(std::string(row.what) + " in version " +
                    std::to_string(static_cast<int>(version)));
       expect_refused(row.input, row.reason, version);

@@ -25,7 +25,7 @@ using routing::testing::allocation_count;
 using testkit::make_ack;
 using testkit::make_publish;
 
-constexpr std::uint16_t kMessages = 20;
+constexpr std::uint16_t kSteadyMessages = 20;
 
 class SteadyPath : public testing::TestWithParam<int> {
  protected:
@@ -58,11 +58,11 @@ class SteadyPath : public testing::TestWithParam<int> {
     front::Turn turn{now_};
     EXPECT_EQ(front_.receive(client, bytes, turn), bytes.size());
   }
-  // What subscribers answer to kMessages messages from `first_id` on.
+  // What subscribers answer to kSteadyMessages messages from `first_id` on.
   void acknowledge(const std::vector<ConnectionIndex>& clients, PacketType type,
                    std::uint16_t first_id) {
     acks_.clear();
-    for (std::uint16_t i = 0; i < kMessages; ++i) {
+    for (std::uint16_t i = 0; i < kSteadyMessages; ++i) {
       mqtt::encode(make_ack(type, PacketId(static_cast<std::uint16_t>(first_id + i))),
                    ProtocolVersion::k3_1_1, acks_);
     }
@@ -112,7 +112,7 @@ TEST_P(SteadyPath, allocates_nothing) {
     }
     Bytes publishes;
     Bytes releases;
-    for (std::uint16_t id = 1; id <= kMessages; ++id) {
+    for (std::uint16_t id = 1; id <= kSteadyMessages; ++id) {
       const bool has_id = qos != Qos::kAtMostOnce;
       mqtt::encode(make_publish("t", std::string(100, 'x'), qos, has_id ? id : 0),
                    ProtocolVersion::k3_1_1, publishes);
@@ -131,7 +131,7 @@ TEST_P(SteadyPath, allocates_nothing) {
         acknowledge(subscribers, PacketType::kPubrec, next_id);
         acknowledge(subscribers, PacketType::kPubcomp, next_id);
       }
-      next_id = static_cast<std::uint16_t>(next_id + kMessages);
+      next_id = static_cast<std::uint16_t>(next_id + kSteadyMessages);
     };
     for (int i = 0; i < 20; ++i) {
       round();  // Buffers grow to what they need.
@@ -140,7 +140,8 @@ TEST_P(SteadyPath, allocates_nothing) {
     const std::size_t written_before = written_;
     round();
     EXPECT_EQ(allocation_count(), before) << receivers << " receivers";
-    EXPECT_GT(written_, written_before + static_cast<std::size_t>(receivers) * kMessages * 100);
+    EXPECT_GT(written_,
+              written_before + static_cast<std::size_t>(receivers) * kSteadyMessages * 100);
     for (const ConnectionIndex client : subscribers) {
       front::Turn turn{now_};
       front_.lost(client, turn);

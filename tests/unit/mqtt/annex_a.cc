@@ -6,47 +6,47 @@ namespace godwit::mqtt::test {
 namespace {
 
 constexpr std::string_view kNowhere = "";
-constexpr std::string_view kPublish = "PUBLISH ";
-constexpr std::string_view kMessage = "PUBLISH WILL ";
-constexpr std::string_view kConnect = "CONNECT ";
-constexpr std::string_view kConnack = "CONNACK ";
-constexpr std::string_view kAcks = "PUBACK PUBREC PUBREL PUBCOMP DISCONNECT AUTH ";
-constexpr std::string_view kServerAcks =
+constexpr std::string_view kInPublish = "PUBLISH ";
+constexpr std::string_view kInMessage = "PUBLISH WILL ";
+constexpr std::string_view kInConnect = "CONNECT ";
+constexpr std::string_view kInConnack = "CONNACK ";
+constexpr std::string_view kInAcks = "PUBACK PUBREC PUBREL PUBCOMP DISCONNECT AUTH ";
+constexpr std::string_view kInServerAcks =
     "PUBACK PUBREC PUBREL PUBCOMP DISCONNECT AUTH CONNACK SUBACK UNSUBACK ";
 
 using enum PropertyType;
 
 const AnnexRow kAnnexA[] = {
-    {0x01, kByte, "Payload Format Indicator", kMessage, kPublish, "01"},
-    {0x02, kU32, "Message Expiry Interval", kMessage, kPublish, "00 00 00 0A"},
-    {0x03, kString, "Content Type", kMessage, kPublish, "00 04 'text'"},
-    {0x08, kString, "Response Topic", kMessage, kPublish, "00 03 'r/t'"},
-    {0x09, kBinary, "Correlation Data", kMessage, kPublish, "00 02 00 FF"},
-    {0x0B, kVarint, "Subscription Identifier", "SUBSCRIBE ", kPublish, "80 80 01"},
-    {0x11, kU32, "Session Expiry Interval", "CONNECT DISCONNECT ", kConnack, "FF FF FF FF"},
-    {0x12, kString, "Assigned Client Identifier", kNowhere, kConnack, "00 02 'id'"},
-    {0x13, kU16, "Server Keep Alive", kNowhere, kConnack, "00 00"},
+    {0x01, kByte, "Payload Format Indicator", kInMessage, kInPublish, "01"},
+    {0x02, kU32, "Message Expiry Interval", kInMessage, kInPublish, "00 00 00 0A"},
+    {0x03, kString, "Content Type", kInMessage, kInPublish, "00 04 'text'"},
+    {0x08, kString, "Response Topic", kInMessage, kInPublish, "00 03 'r/t'"},
+    {0x09, kBinary, "Correlation Data", kInMessage, kInPublish, "00 02 00 FF"},
+    {0x0B, kVarint, "Subscription Identifier", "SUBSCRIBE ", kInPublish, "80 80 01"},
+    {0x11, kU32, "Session Expiry Interval", "CONNECT DISCONNECT ", kInConnack, "FF FF FF FF"},
+    {0x12, kString, "Assigned Client Identifier", kNowhere, kInConnack, "00 02 'id'"},
+    {0x13, kU16, "Server Keep Alive", kNowhere, kInConnack, "00 00"},
     {0x15, kString, "Authentication Method", "CONNECT AUTH ", "CONNACK AUTH ", "00 01 'm'"},
     {0x16, kBinary, "Authentication Data", "CONNECT AUTH ", "CONNACK AUTH ", "00 01 00"},
-    {0x17, kByte, "Request Problem Information", kConnect, kNowhere, "00"},
+    {0x17, kByte, "Request Problem Information", kInConnect, kNowhere, "00"},
     {0x18, kU32, "Will Delay Interval", "WILL ", kNowhere, "00 00 00 00"},
-    {0x19, kByte, "Request Response Information", kConnect, kNowhere, "01"},
-    {0x1A, kString, "Response Information", kNowhere, kConnack, "00 02 'r/'"},
+    {0x19, kByte, "Request Response Information", kInConnect, kNowhere, "01"},
+    {0x1A, kString, "Response Information", kNowhere, kInConnack, "00 02 'r/'"},
     {0x1C, kString, "Server Reference", kNowhere, "CONNACK DISCONNECT ", "00 03 'b:1'"},
-    {0x1F, kString, "Reason String", kAcks, kServerAcks, "00 03 'why'"},
-    {0x21, kU16, "Receive Maximum", kConnect, kConnack, "00 01"},
-    {0x22, kU16, "Topic Alias Maximum", kConnect, kConnack, "00 00"},
-    {0x23, kU16, "Topic Alias", kPublish, kPublish, "FF FF"},
-    {0x24, kByte, "Maximum QoS", kNowhere, kConnack, "00"},
-    {0x25, kByte, "Retain Available", kNowhere, kConnack, "01"},
+    {0x1F, kString, "Reason String", kInAcks, kInServerAcks, "00 03 'why'"},
+    {0x21, kU16, "Receive Maximum", kInConnect, kInConnack, "00 01"},
+    {0x22, kU16, "Topic Alias Maximum", kInConnect, kInConnack, "00 00"},
+    {0x23, kU16, "Topic Alias", kInPublish, kInPublish, "FF FF"},
+    {0x24, kByte, "Maximum QoS", kNowhere, kInConnack, "00"},
+    {0x25, kByte, "Retain Available", kNowhere, kInConnack, "01"},
     {0x26, kStringPair, "User Property",
      "CONNECT WILL PUBLISH PUBACK PUBREC PUBREL PUBCOMP SUBSCRIBE UNSUBSCRIBE DISCONNECT AUTH ",
      "CONNACK PUBLISH PUBACK PUBREC PUBREL PUBCOMP SUBACK UNSUBACK DISCONNECT AUTH ",
      "00 01 'k' 00 01 'v'"},
-    {0x27, kU32, "Maximum Packet Size", kConnect, kConnack, "00 00 00 01"},
-    {0x28, kByte, "Wildcard Subscription Available", kNowhere, kConnack, "00"},
-    {0x29, kByte, "Subscription Identifier Available", kNowhere, kConnack, "00"},
-    {0x2A, kByte, "Shared Subscription Available", kNowhere, kConnack, "01"},
+    {0x27, kU32, "Maximum Packet Size", kInConnect, kInConnack, "00 00 00 01"},
+    {0x28, kByte, "Wildcard Subscription Available", kNowhere, kInConnack, "00"},
+    {0x29, kByte, "Subscription Identifier Available", kNowhere, kInConnack, "00"},
+    {0x2A, kByte, "Shared Subscription Available", kNowhere, kInConnack, "01"},
 };
 
 const Place kPlaces[] = {

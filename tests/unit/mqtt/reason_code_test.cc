@@ -13,7 +13,7 @@ namespace godwit::mqtt::test {
 namespace {
 
 // Annex B of the conformance list, written down once more; and a packet for each row.
-struct AnnexRow {
+struct ReasonRow {
   PacketType type;
   Sender sender;
   const char* codes;
@@ -23,7 +23,7 @@ struct AnnexRow {
 
 using enum PacketType;
 
-const AnnexRow kAnnexB[] = {
+const ReasonRow kAnnexB[] = {
     {kConnack, kServer, "00 80 81 82 83 84 85 86 87 88 89 8A 8C 90 95 97 99 9A 9B 9C 9D 9F",
      "20 03 00", "00"},
     {kPuback, kServer, "00 10 80 83 87 90 91 97 99", "40 03 00 01", ""},
@@ -45,7 +45,7 @@ const AnnexRow kAnnexB[] = {
 };
 
 bool annex_allows(std::uint8_t code, PacketType type, Sender sender) {
-  for (const AnnexRow& row : kAnnexB) {
+  for (const ReasonRow& row : kAnnexB) {
     if (row.type == type && row.sender == sender) {
       for (const std::byte allowed : wire(row.codes)) {
         if (allowed == std::byte{code}) {
@@ -77,7 +77,7 @@ TEST(ReasonCode, is_allowed_exactly_as_the_annex_says) {
 
 // The same statements, as the decoders hold them.
 TEST(ReasonCode, is_refused_by_decoders_when_not_allowed) {
-  for (const AnnexRow& row : kAnnexB) {
+  for (const ReasonRow& row : kAnnexB) {
     SCOPED_TRACE(packet_type_name(row.type));
     for (unsigned code = 0; code <= 0xFF; ++code) {
       Bytes bytes = wire(row.before);
@@ -99,7 +99,7 @@ TEST(ReasonCode, has_a_name_of_its_own_when_a_packet_may_carry_it) {
   std::set<std::string_view> names;
   for (unsigned code = 0; code <= 0xFF; ++code) {
     bool is_used = false;
-    for (const AnnexRow& row : kAnnexB) {
+    for (const ReasonRow& row : kAnnexB) {
       is_used |= annex_allows(static_cast<std::uint8_t>(code), row.type, row.sender);
     }
     const std::string_view name = reason_code_name(static_cast<ReasonCode>(code));

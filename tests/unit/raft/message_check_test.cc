@@ -28,14 +28,14 @@ std::optional<Refusal> refusal_of(const Message& checked) {
   return result ? std::nullopt : std::optional(result.error());
 }
 
-struct Row {
+struct MessageRow {
   std::string_view what;
   MessageBody body;
   std::optional<Refusal> refusal;
 };
 
-void expect(const std::vector<Row>& rows) {
-  for (const Row& row : rows) {
+void expect(const std::vector<MessageRow>& rows) {
+  for (const MessageRow& row : rows) {
     EXPECT_EQ(refusal_of(message(row.body)), row.refusal) << row.what;
   }
 }

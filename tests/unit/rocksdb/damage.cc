@@ -9,7 +9,7 @@
 namespace godwit::storage::rocks {
 namespace {
 
-constexpr std::size_t kBlockBytes = 32768;
+constexpr std::size_t kLogBlockBytes = 32768;
 constexpr std::size_t kHeadBytes = 7;
 
 }  // namespace
@@ -53,7 +53,7 @@ std::vector<std::size_t> records_of(const std::string& log) {
   const auto byte = [&](std::size_t at) { return static_cast<unsigned char>(content.at(at)); };
   std::vector<std::size_t> records;
   for (std::size_t at = 0; at + kHeadBytes <= content.size();) {
-    const std::size_t left = kBlockBytes - at % kBlockBytes;
+    const std::size_t left = kLogBlockBytes - at % kLogBlockBytes;
     if (left < kHeadBytes) {
       at += left;
       continue;

@@ -18,15 +18,16 @@ using testing::HasSubstr;
 
 constexpr std::size_t kRowsOfTable = 1000;  // In a table file, by the first restart,
 constexpr std::size_t kRowsOfLog = 1000;    // and in the log, synced.
-constexpr std::size_t kRows = kRowsOfTable + kRowsOfLog;
+constexpr std::size_t kDamagedStoreRows = kRowsOfTable + kRowsOfLog;
 
 class Damage : public testing::Test {
  protected:
   Damage() {
     put_rows(rows_.store(), 0, kRowsOfTable, Sync::kNo);
     rows_.reopen();
-    put_rows(rows_.store(), kRowsOfTable, kRows - 1, Sync::kNo);
-    put_rows(rows_.store(), kRows - 1, kRows, Sync::kYes);  // And all before it.
+    put_rows(rows_.store(), kRowsOfTable, kDamagedStoreRows - 1, Sync::kNo);
+    put_rows(rows_.store(), kDamagedStoreRows - 1, kDamagedStoreRows,
+             Sync::kYes);  // And all before it.
     rows_.close();
   }
   [[nodiscard]] std::string only(std::string_view begins, std::string_view ends) const {
@@ -57,7 +58,7 @@ class Damage : public testing::Test {
 };
 
 TEST_F(Damage, none_is_told_of_a_whole_store) {
-  expect_rows(kRows);
+  expect_rows(kDamagedStoreRows);
   EXPECT_EQ(rows_.recovery().unfinished_bytes, 0);
   EXPECT_FALSE(rows_.recovery().dropped);
   EXPECT_TRUE(rows_.recovery().lines.empty());
@@ -68,7 +69,7 @@ TEST_F(Damage, none_is_told_of_a_whole_store) {
 
 TEST_F(Damage, a_torn_end_of_the_log_is_dropped_and_told) {
   cut(log(), 3);
-  expect_rows(kRows - 1);
+  expect_rows(kDamagedStoreRows - 1);
   EXPECT_GT(rows_.recovery().unfinished_bytes, 0);
   EXPECT_THAT(rows_.recovery().lines.front(), HasSubstr(".log"));
 }
@@ -76,7 +77,7 @@ TEST_F(Damage, a_torn_end_of_the_log_is_dropped_and_told) {
 TEST_F(Damage, rubbish_behind_the_log_is_told) {
   const std::string file = log();
   set_content(file, content_of(file) + std::string(300, 'x'));
-  expect_rows(kRows);
+  expect_rows(kDamagedStoreRows);
   expect_unfinished(300, file);
 }
 
@@ -108,7 +109,7 @@ TEST_F(Damage, a_flipped_bit_in_the_log_is_refused) {
       set_content(file, whole);
     }
   }
-  expect_rows(kRows);
+  expect_rows(kDamagedStoreRows);
 }
 
 // RocksDB alone would open it without the rows behind: the record seems to reach behind the file.
@@ -248,7 +249,7 @@ TEST_F(Damage, a_flipped_bit_in_the_manifest_is_refused) {
 TEST_F(Damage, a_torn_end_of_the_manifest_is_told) {
   cut(manifest(), 1);
   const std::string file = manifest();
-  expect_rows(kRows);
+  expect_rows(kDamagedStoreRows);
   EXPECT_GT(rows_.recovery().unfinished_bytes, 0);
   EXPECT_THAT(rows_.recovery().lines.front(), HasSubstr(file));
 }
@@ -281,7 +282,7 @@ TEST_F(Damage, of_identity_and_options_loses_nothing) {
   for (const std::string& file : files_of(rows_.path(), "OPTIONS", "")) {
     std::filesystem::remove(file);
   }
-  expect_rows(kRows);
+  expect_rows(kDamagedStoreRows);
 }
 
 }  // namespace
