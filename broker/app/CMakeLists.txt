@@ -21,6 +21,8 @@ add_room(app
           cli_recover.cc cluster_plan.cc cluster_view.cc commit_thread.cc companions.cc config_check_cluster.cc disk_failure.cc early_signals.cc node_peers.cc node_shards.cc node_store.cc node_time.cc
           option_rows_cluster.cc option_rows_storage.cc
           recover.cc shard_ports.cc storage_probe.cc stored_shards.cc
+          completion_fish.cc completion_values.cc completion_zsh.cc listen_problem.cc
+          service_manager.cc
   HEADERS access_load.h address.h ask_password.h cli.h cli_connection_flags.h cli_source_flags.h
           cli_subcommand.h cli_tree.h clocks.h completion.h config.h config_changes.h
           config_check.h config_load.h config_reference.h config_sample.h config_show.h
@@ -32,6 +34,7 @@ add_room(app
           report.h run.h serve.h setting.h start_log.h stop_request.h sys_topics.h
           tls_load.h version.h
           cluster_plan.h cluster_view.h commit_thread.h companions.h config_check_cluster.h disk_failure.h early_signals.h node_peers.h node_shards.h node_store.h node_time.h recover.h storage_probe.h stored_shards.h
+          completion_values.h listen_problem.h service_manager.h
   MAY_USE base mqtt session routing access crypto front client net admin storage rocksdb raft replica
           records shard host peer post
   PACKAGES CLI11::CLI11 fmt::fmt nlohmann_json::nlohmann_json tomlplusplus::tomlplusplus)
@@ -39,6 +42,9 @@ add_room(app
 if(TARGET room_app)
   add_dependencies(room_app app_revision)
   string(TOLOWER "${CMAKE_BUILD_TYPE}" build)
+  if(NOT build)
+    set(build release) # A parent project without a build type gets an optimised program.
+  endif()
   if(GODWIT_SANITIZE)
     string(APPEND build "-${GODWIT_SANITIZE}")
   endif()

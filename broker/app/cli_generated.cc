@@ -21,21 +21,24 @@ class Completion final : public Subcommand {
  public:
   explicit Completion(CLI::App& root)
       : root_(root), app_(*root.add_subcommand("completion", "Print the completion of a shell")) {
-    app_.footer(std::string("For this shell: source <(godwit completion bash). For all of a user: "
-                            "godwit completion bash > "
-                            "~/.local/share/bash-completion/completions/godwit\n\n") +
+    app_.footer(std::string("In bash: source <(godwit completion bash). In zsh: source <(godwit "
+                            "completion zsh). In fish: godwit completion fish | source. The "
+                            "package and `cmake --install` install all three.\n\n") +
                 kExitCodes);
     app_.add_option("SHELL", shell_, "The shell")
         ->required()
-        ->type_name("bash")
-        ->check(CLI::IsMember({"bash"}));
+        ->type_name("bash|zsh|fish")
+        ->check(CLI::IsMember({"bash", "zsh", "fish"}));
   }
 
   [[nodiscard]] std::optional<Command> chosen() const override {
     if (!app_.parsed()) {
       return std::nullopt;
     }
-    return PrintCommand{bash_completion(read_command(root_)), kExitOk};
+    const auto script_of = shell_ == "zsh"    ? zsh_completion
+                           : shell_ == "fish" ? fish_completion
+                                              : bash_completion;
+    return PrintCommand{script_of(read_command(root_)), kExitOk};
   }
 
  private:

@@ -2,11 +2,10 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <iterator>
 #include <string_view>
 
-#include "broker/app/config_table.h"
+#include "broker/app/completion_values.h"
 
 namespace godwit::app {
 namespace {
@@ -72,27 +71,20 @@ _godwit() {
 complete -F _godwit godwit
 )";
 
-std::string joined(const std::vector<std::string>& words) {
-  std::string text;
-  for (const std::string& word : words) {
-    text += (text.empty() ? "" : " ") + word;
-  }
-  return text;
-}
-
 std::string values_of(const ArgumentInfo& argument) {
-  if (!argument.choices.empty()) {
-    return joined(argument.choices);
+  switch (completed_by(argument)) {
+    case CompletedBy::kChoices:
+      return word_list(argument.choices);
+    case CompletedBy::kFiles:
+      return std::string(kFiles);
+    case CompletedBy::kFolders:
+      return std::string(kFolders);
+    case CompletedBy::kOptionNames:
+      return std::string(kOptionNames);
+    case CompletedBy::kNothing:
+      break;
   }
-  if (std::ranges::find(argument.names, "--set") != argument.names.end()) {
-    return std::string(kOptionNames);
-  }
-  if (argument.placeholder == "FOLDER") {
-    return std::string(kFolders);
-  }
-  const bool file = argument.placeholder == "FILE" ||
-                    std::ranges::find(argument.names, "FILE") != argument.names.end();
-  return file ? std::string(kFiles) : "";
+  return "";
 }
 
 // The script's tables, whose keys are commands or a command and a flag.
@@ -114,7 +106,7 @@ void add_command(const CommandInfo& command, Tables& tables) {
     add_command(below, tables);
   }
   if (!words.empty()) {
-    add_row(tables.subcommands, command.name, joined(words));
+    add_row(tables.subcommands, command.name, word_list(words));
   }
   std::vector<std::string> flags;
   for (const ArgumentInfo& flag : command.flags) {
@@ -125,7 +117,7 @@ void add_command(const CommandInfo& command, Tables& tables) {
       }
     }
   }
-  add_row(tables.flags, command.name, joined(flags));
+  add_row(tables.flags, command.name, word_list(flags));
   // Where files and choices may both stand, files win: there are more of them.
   std::string arguments;
   for (const ArgumentInfo& argument : command.arguments) {
@@ -142,17 +134,13 @@ void add_command(const CommandInfo& command, Tables& tables) {
 std::string bash_completion(const CommandInfo& root) {
   Tables tables;
   add_command(root, tables);
-  std::vector<std::string> names;
-  for (const Option& option : options()) {
-    names.emplace_back(option.name);
-  }
   return fmt::format(
              "# Completion of godwit in bash. Made by `godwit completion bash`.\n\n"
              "declare -gA _godwit_subcommands=(\n{})\ndeclare -gA _godwit_flags=(\n{})\n"
              "declare -gA _godwit_flag_values=(\n{})\ndeclare -gA _godwit_arguments=(\n{})\n"
              "declare -g _godwit_options='{}'\n",
              tables.subcommands, tables.flags, tables.flag_values, tables.arguments,
-             joined(names)) +
+             word_list(completed_option_names())) +
          std::string(kFunctions);
 }
 

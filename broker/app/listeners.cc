@@ -36,8 +36,13 @@ void Listeners::bind(const Config& config, const TlsContexts& contexts,
                      const net::Listener::Needs& needs, Problems& problems) {
   std::size_t number = 0;
   for (const ListenerKind& kind : kListenerKinds) {
-    for (const ListenerConfig& one : config.listeners.*kind.list) {
-      bind_one({number, kind, one, contexts[number]}, needs, problems);
+    const std::vector<ListenerConfig>& list = config.listeners.*kind.list;
+    // `--bind` takes the place of all plain listeners.
+    const std::string_view flag = kind.name == "tcp" && list.size() == 1 ? "--bind" : "";
+    for (std::size_t i = 0; i < list.size(); ++i) {
+      const BindOption option{
+          .section = kind.section, .instance = i, .flag = flag, .value = list[i].bind};
+      bind_one({number, kind, list[i], contexts[number], option}, needs, problems);
       ++number;
     }
   }
@@ -56,7 +61,8 @@ void Listeners::bind_one(const Door& door, const net::Listener::Needs& needs, Pr
       bound_.push_back({std::string(door.kind.name), (*listener)->address()});
       listeners_.push_back({door.number, std::move(*listener)});
     } else if (!address.optional || !listener.error().no_such_address) {
-      problems.push_back(Error{listener.error().text});
+      problems.push_back(listen_problem(listener.error(), door.option));
+      return;
     }
   }
 }

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "broker/app/config.h"
+#include "broker/app/listen_problem.h"
 #include "broker/app/listener_kind.h"
 #include "broker/app/setting.h"
 #include "broker/app/tls_load.h"
@@ -43,6 +44,7 @@ class Listeners {
     const ListenerKind& kind;
     const ListenerConfig& config;
     const std::shared_ptr<const net::TlsContext>& context;
+    BindOption option;
   };
   struct Numbered {
     std::size_t number;

@@ -7,6 +7,7 @@
 
 #include "broker/app/address.h"
 #include "broker/app/exit_code.h"
+#include "broker/app/listen_problem.h"
 #include "broker/app/open_files.h"
 #include "storage/rocksdb/rocks_store.h"
 
@@ -248,6 +249,10 @@ void Node::build_service() {
     service_.every(std::chrono::seconds(config_.sys_interval_seconds),
                    [this] { publish_sys_topics(); });
   }
+  // This thread also answers /livez, so the watchdog is fed for exactly as long as that says yes.
+  if (const std::optional<Duration> period = needs_.manager.alive_period()) {
+    service_.every(*period, [this] { needs_.manager.alive(); });
+  }
 }
 
 void Node::build_http() {
@@ -277,7 +282,9 @@ void Node::bind_http(Problems& problems) {
     if (bound) {
       bound_.push_back({"http", *bound});
     } else if (!address.optional || !bound.error().no_such_address) {
-      problems.push_back(Error{bound.error().text});
+      problems.push_back(listen_problem(
+          bound.error(), {.section = "http", .flag = "--http-bind", .value = config_.http.bind}));
+      return;
     }
   }
 }
@@ -299,7 +306,9 @@ void Node::publish_sys_topics() {
 void Node::take_signal(int signal) {
   // Whoever tries it out in a terminal and closes that means it to end.
   if (signal == SIGHUP && config_.profile != Profile::kDevelopment) {
+    needs_.manager.reloading();
     reload_->everything();
+    needs_.manager.ready();
     return;
   }
   const std::string_view name = signal_name(signal);

@@ -22,6 +22,7 @@
 #include "broker/app/node_store.h"
 #include "broker/app/operations.h"
 #include "broker/app/reload.h"
+#include "broker/app/service_manager.h"
 #include "broker/app/stop_request.h"
 #include "broker/app/sys_topics.h"
 #include "broker/crypto/password_hasher.h"
@@ -41,6 +42,7 @@ class Node {
     StopRequest& stop;             // Asked by signals.
     const ConfigSources& sources;  // Read again by SIGHUP.
     const net::TlsTicketKey& ticket_key;
+    const ServiceManager& manager;
   };
 
   // Builds everything and binds all addresses, so that whatever can be wrong is known before a

@@ -2,16 +2,15 @@
 # cmake -DTOP=… -DOUT=… -P revision.cmake
 cmake_minimum_required(VERSION 3.25)
 
+# `git archive` fills in the stamp. A tree without a .git of its own may lie in the repository of
+# another project, whose revision is not ours.
+file(READ "${TOP}/cmake/archive_stamp.txt" found)
+if(EXISTS "${TOP}/.git")
+  execute_process(COMMAND git -C "${TOP}" rev-parse HEAD OUTPUT_VARIABLE found ERROR_QUIET)
+endif()
 set(revision "unknown")
-execute_process(
-  COMMAND git -C "${TOP}" rev-parse --short=12 HEAD
-  OUTPUT_VARIABLE found
-  OUTPUT_STRIP_TRAILING_WHITESPACE
-  RESULT_VARIABLE failed
-  ERROR_QUIET
-)
-if(NOT failed)
-  set(revision "${found}")
+if(found MATCHES "^[0-9a-f]+")
+  string(SUBSTRING "${found}" 0 12 revision)
 endif()
 set(text
     [=[

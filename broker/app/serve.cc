@@ -15,6 +15,7 @@
 #include "broker/app/node.h"
 #include "broker/app/open_files.h"
 #include "broker/app/report.h"
+#include "broker/app/service_manager.h"
 #include "broker/app/start_log.h"
 #include "broker/app/stop_request.h"
 #include "broker/crypto/kernel_random.h"
@@ -32,19 +33,26 @@ int run(const ConfigSources& sources, Loaded loaded, const net::TlsTicketKey& ti
   hear_early_signals(config.profile == Profile::kDevelopment);
   log_start(log, config, loaded.files.access);
 
+  const ServiceManager manager(sources.environment, log);
+  manager.opening_store();
   StopRequest stop;
-  auto node = Node::build(
-      std::move(loaded),
-      {.clock = clock, .sink = sink, .stop = stop, .sources = sources, .ticket_key = ticket_key});
+  auto node = Node::build(std::move(loaded), {.clock = clock,
+                                              .sink = sink,
+                                              .stop = stop,
+                                              .sources = sources,
+                                              .ticket_key = ticket_key,
+                                              .manager = manager});
   if (!node) {
     return report(node.error());
   }
   (*node)->start();
   log_ready(log, config, **node);
+  manager.ready();
   pass_on_early_signals();
 
   const std::string_view why = stop.wait();
   log.info("stopping", {{"signal", why}});
+  manager.stopping(std::chrono::seconds(config.drain_seconds));
   (*node)->stop();
   log.info("stopped");
   return kExitOk;

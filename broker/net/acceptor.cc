@@ -51,7 +51,8 @@ Result<tcp::acceptor, ListenError> open_acceptor(asio::io_context& context, cons
     const int number = error.value();
     return fail(
         ListenError{.text = "cannot listen on " + endpoint_text(endpoint) + ": " + error.message(),
-                    .no_such_address = number == EADDRNOTAVAIL || number == EAFNOSUPPORT});
+                    .no_such_address = number == EADDRNOTAVAIL || number == EAFNOSUPPORT,
+                    .taken = number == EADDRINUSE});
   }
   return acceptor;
 }

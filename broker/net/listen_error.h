@@ -10,6 +10,7 @@ struct ListenError {
   // The machine does not have this address, or not its family: fine where the address is one of
   // several that a name stands for.
   bool no_such_address = false;
+  bool taken = false;  // Somebody else listens there.
 };
 
 }  // namespace godwit::net

@@ -59,7 +59,7 @@ class Completion(unittest.TestCase):
             self.complete("serve", "--set", "limits.queue_m"), ["limits.queue_messages_max="]
         )
         self.assertEqual(self.complete("serve", "--io-threads", ""), [])
-        self.assertEqual(self.complete("completion", ""), ["bash"])
+        self.assertEqual(self.complete("completion", ""), ["bash", "zsh", "fish"])
 
     def test_files(self):
         for words in (["serve", "--config"], ["serve", "-c"], ["passwd"]):

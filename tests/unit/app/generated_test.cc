@@ -94,7 +94,7 @@ TEST(Completion, knows_flags_their_values_and_options) {
   EXPECT_THAT(script, HasSubstr("['godwit config show --set']='<options>'"));
   EXPECT_THAT(script, HasSubstr("['godwit serve --bind']=''"));
   EXPECT_THAT(script, Not(HasSubstr("['godwit serve --allow-anonymous']")));
-  EXPECT_THAT(script, HasSubstr("['godwit completion']='bash'"));
+  EXPECT_THAT(script, HasSubstr("['godwit completion']='bash zsh fish'"));
   for (const Option& option : options()) {
     EXPECT_THAT(script, HasSubstr(std::string(option.name)));
   }
