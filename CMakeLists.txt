@@ -1,11 +1,22 @@
 cmake_minimum_required(VERSION 3.25)
-project(godwit VERSION 0.1.0 DESCRIPTION "A clustered MQTT broker" LANGUAGES CXX)
+# project() would make this version that of a parent project that has none.
+set(parent_version "${CMAKE_PROJECT_VERSION}")
+# Between two releases this is the number of the next one (docs/operations/releases.md).
+project(godwit VERSION 0.2.0 DESCRIPTION "A clustered MQTT broker" LANGUAGES CXX)
+if(NOT PROJECT_IS_TOP_LEVEL AND parent_version STREQUAL "")
+  foreach(part "" _MAJOR _MINOR _PATCH _TWEAK)
+    unset(CMAKE_PROJECT_VERSION${part} CACHE)
+  endforeach()
+endif()
 
-if(CMAKE_SOURCE_DIR STREQUAL CMAKE_BINARY_DIR)
+if(PROJECT_SOURCE_DIR STREQUAL PROJECT_BINARY_DIR)
   message(FATAL_ERROR "Build outside the source tree: cmake --preset debug, or ./dev build")
 endif()
 
-enable_testing()
+# The presets ask for -Werror and get the tests with it. Any other build makes only the program.
+option(GODWIT_TESTS "Configure Godwit's own tests, simulators and benchmarks" ${GODWIT_WERROR})
+option(GODWIT_INSTALL "Let `cmake --install` install Godwit" ${PROJECT_IS_TOP_LEVEL})
+
 include(cmake/compiler.cmake)
 include(cmake/packages.cmake)
 include(cmake/rooms.cmake)
@@ -36,9 +47,18 @@ foreach(
   broker/post
   storage/rocksdb
   broker/app
-  tests
 )
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt")
     add_subdirectory(${folder})
   endif()
 endforeach()
+
+add_executable(godwit::godwit ALIAS godwit)
+include(cmake/godwit_add_test.cmake)
+if(GODWIT_INSTALL)
+  include(cmake/install.cmake)
+endif()
+if(GODWIT_TESTS AND PROJECT_IS_TOP_LEVEL)
+  enable_testing()
+  add_subdirectory(tests)
+endif()

@@ -20,7 +20,11 @@ find_package(spdlog REQUIRED)
 find_package(nlohmann_json REQUIRED)
 find_package(Protobuf 3.21 REQUIRED)
 # Debian builds it for the configuration "None" alone, with assertions; any of ours links it.
-find_package(RocksDB 7.8 REQUIRED)
+# Its package accepts only its own major version, so the least version is checked here.
+find_package(RocksDB REQUIRED)
+if(RocksDB_VERSION VERSION_LESS 7.8)
+  message(FATAL_ERROR "Godwit needs RocksDB 7.8 or later, and ${RocksDB_DIR} has ${RocksDB_VERSION}")
+endif()
 pkg_check_modules(argon2 REQUIRED IMPORTED_TARGET libargon2)
 pkg_check_modules(jemalloc REQUIRED IMPORTED_TARGET jemalloc)
 
@@ -45,6 +49,9 @@ target_link_libraries(
             "${ABSL_SYNCHRONIZATION_LIBRARY}" Threads::Threads
 )
 
+if(NOT GODWIT_TESTS)
+  return()
+endif()
 # Without the test packages the broker still builds, so that trying it out needs less.
 find_package(GTest QUIET)
 if(NOT GTest_FOUND)

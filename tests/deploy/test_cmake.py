@@ -1,0 +1,114 @@
+"""CMake installs Godwit, and other projects take it. Only from_outside.sh compiles it for that."""
+
+import json
+import pathlib
+import subprocess
+import sys
+import tempfile
+import unittest
+
+HERE = pathlib.Path(__file__).resolve().parent
+TOP = HERE.parent.parent
+sys.path[:0] = [str(HERE), str(TOP / "tests" / "clients")]
+
+from broker import environment, program  # noqa: E402
+from built import build_folder, output_of  # noqa: E402
+
+
+class InFolder(unittest.TestCase):
+    def setUp(self):
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.build = self.folder / "build"
+
+    def configure(self, source, *flags):
+        output_of("cmake", "-S", source, "-B", self.build, "-GNinja",
+                  "-DCMAKE_EXPORT_COMPILE_COMMANDS=ON", *flags, CXXFLAGS="", CMAKE_BUILD_TYPE="")
+
+
+class Install(InFolder):
+    def install(self):
+        prefix = self.folder / "a prefix"
+        output_of("cmake", "--install", build_folder(), "--prefix", prefix)
+        return prefix
+
+    def test_everything_lies_below_the_prefix(self):
+        prefix = self.install()
+        for name in ("man/man1/godwit.1", "bash-completion/completions/godwit", "doc/godwit/LICENSE",
+                     "zsh/site-functions/_godwit", "fish/vendor_completions.d/godwit.fish"):
+            self.assertTrue((prefix / "share" / name).read_bytes(), name)
+        config = prefix / "etc/godwit/godwit.toml"
+        self.assertIn(f'ExecStart="{prefix}/bin/godwit" serve --config "{config}"',
+                      (prefix / "lib/systemd/system/godwit.service").read_text())
+        output_of(prefix / "bin/godwit", "config", "check", "--config", config)
+
+    def test_the_operators_files_are_not_replaced(self):
+        files = list((self.install() / "etc/godwit").iterdir())
+        for file in files:
+            file.write_text("mine")
+        self.install()
+        self.assertEqual([file.read_text() for file in files], ["mine", "mine"])
+
+    def test_another_project_finds_it_and_tests_with_a_broker(self):
+        self.configure(HERE / "consumer", f"-DCMAKE_PREFIX_PATH={self.install()}")
+        output_of("cmake", "--build", self.build)
+        output_of("ctest", "--test-dir", self.build, "--output-on-failure", "--no-tests=error")
+
+
+class Configured(InFolder):
+    def check_only_the_program_is_built(self):
+        entries = json.loads((self.build / "compile_commands.json").read_text())
+        flags = {entry["file"]: set(entry["command"].split()) for entry in entries}
+        self.assertEqual([name for name in flags if f"{TOP}/tests/" in name], [])
+        self.assertTrue(any("/Unity/" in name for name in flags))
+        main = flags[f"{TOP}/broker/app/main.cc"]
+        self.assertLessEqual({"-O2", "-fstack-protector-strong"}, main)
+        self.assertNotIn("-Werror", main)
+        return flags
+
+    def test_without_a_preset(self):
+        self.configure(TOP)
+        self.check_only_the_program_is_built()
+
+    def test_a_parent_project_stays_as_it_is(self):
+        self.configure(HERE / "consumer", "-DWAY=FetchContent", f"-DURL={TOP}", "-DTAG=HEAD",
+                       f"-DFETCHCONTENT_SOURCE_DIR_GODWIT={TOP}")
+        parent = self.check_only_the_program_is_built()[f"{self.build}/client.cc"]
+        self.assertEqual({flag for flag in parent if flag.startswith("-")}, {"-o", "-c"})
+        self.assertIn("Total Tests: 1\n", output_of("ctest", "--test-dir", self.build, "-N"))
+        output_of("cmake", "--install", self.build, "--prefix", self.folder / "prefix")
+        self.assertFalse((self.folder / "prefix").exists())
+
+    @unittest.skipUnless((TOP / ".git").exists(), "this tree is no git checkout")
+    def test_an_archive_knows_its_commit_inside_another_repository(self):
+        output_of("git", "init", self.folder)
+        output_of("git", "-C", self.folder, "-c", "user.name=a", "-c", "user.email=a@example.org",
+                  "commit", "--allow-empty", "--no-gpg-sign", "--message=other")
+        archive, written = self.folder / "source.tar", self.folder / "revision.cc"
+        output_of("git", "-C", TOP, "archive", "--prefix=godwit/", "-o", archive, "HEAD", "cmake")
+        output_of("tar", "-C", self.folder, "-xf", archive)
+        output_of("cmake", f"-DTOP={self.folder}/godwit", f"-DOUT={written}", "-P",
+                  TOP / "broker/app/revision.cmake")
+        commit = output_of("git", "-C", TOP, "rev-parse", "HEAD")
+        self.assertIn(f'"{commit[:12]}"', written.read_text())
+
+
+class WithBroker(InFolder):
+    def with_broker(self, *words):
+        done = subprocess.run([TOP / "cmake/with-broker", program(), *words], capture_output=True,
+                              env=environment(TMPDIR=str(self.folder)), text=True, check=False)
+        self.assertEqual(list(self.folder.iterdir()), [])
+        return done
+
+    def test_a_command_that_fails_gives_its_code_and_shows_the_log(self):
+        done = self.with_broker("--", "sh", "-c", "exit 7")
+        self.assertEqual(done.returncode, 7)
+        self.assertIn("event=stopped", done.stderr)
+
+    def test_a_broker_that_does_not_start_says_why(self):
+        done = self.with_broker("--set", "colour=1", "--", "echo", "ran")
+        self.assertEqual((done.returncode, done.stdout), (125, ""))
+        self.assertIn("unknown option `colour`", done.stderr)
+
+
+if __name__ == "__main__":
+    unittest.main()
