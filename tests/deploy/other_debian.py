@@ -1,0 +1,68 @@
+#!/usr/bin/python3
+"""Builds the package from source in a chroot of another Debian release, and tries it there.
+
+    tests/deploy/other_debian.py [SUITE]      trixie (Debian 13) unless told
+
+It needs root and debootstrap. build/debian/SUITE keeps the chroot and the packages.
+"""
+
+import os
+import pathlib
+import shutil
+import subprocess
+import sys
+
+HERE = pathlib.Path(__file__).resolve().parent
+sys.path.insert(0, str(HERE.parent.parent / "tools"))
+
+import source_tree  # noqa: E402
+
+# The mounts and whatever a package starts end with the namespaces.
+ENTER = 'mount -t proc proc "$0/proc" && exec chroot "$0" bash -euc "$1"'
+INSIDE = """
+cd /source
+export CCACHE_DIR=/var/cache/ccache DEBIAN_FRONTEND=noninteractive
+./dev deb --from-source
+apt-get update -q
+# Every name of the list has to exist in this release.
+apt-get install --simulate $(sed 's/#.*//; /^\\[/d' deploy/packages.txt) >/dev/null
+apt-get install -y -q --no-install-recommends lintian systemd adduser curl python3-paho-mqtt openssl
+lintian --fail-on error,warning build/deb/*.changes
+dpkg-deb --extract build/deb/godwit_*.deb build/unpacked
+cd tests/clients
+GODWIT_BIN=/source/build/unpacked/usr/bin/godwit python3 -m unittest \\
+  test_golden_store test_golden_files test_configuration test_pub_sub test_http
+"""
+
+
+def main(suite: str = "trixie") -> int:
+    if os.geteuid() != 0:
+        print("other_debian: debootstrap and chroot need root", file=sys.stderr)
+        return 2
+    place = source_tree.TOP / "build" / "debian" / suite
+    root = place / "root"
+    if not root.exists():
+        unfinished = place / "unfinished"
+        shutil.rmtree(unfinished, ignore_errors=True)
+        unfinished.mkdir(parents=True)
+        subprocess.run(["unshare", "--mount", "debootstrap", "--variant=minbase", suite, unfinished],
+                       check=True)
+        unfinished.rename(root)
+    (root / "etc" / "hosts").write_text("127.0.0.1 localhost\n::1 localhost\n")
+    shutil.rmtree(root / "source", ignore_errors=True)
+    source_tree.copy(root / "source")
+    proxies = {name: value for name, value in os.environ.items() if name.endswith("_proxy")}
+    built = subprocess.run(["unshare", "--mount", "--pid", "--kill-child", "sh", "-c", ENTER, root, INSIDE],
+                           env={"PATH": "/usr/sbin:/usr/bin", "LANG": "C.UTF-8", **proxies}, check=False)
+    if built.returncode != 0:
+        return built.returncode
+    shutil.rmtree(place / "deb", ignore_errors=True)
+    packages = shutil.copytree(root / "source" / "build" / "deb", place / "deb")
+    environment = {**os.environ, "GODWIT_SYSTEM_ROOT": str(root),
+                   "GODWIT_PACKAGE": str(next(packages.glob("godwit_*.deb")))}
+    return subprocess.run([sys.executable, HERE / "test_package.py", "-v", "Installed"],
+                          env=environment, check=False).returncode
+
+
+if __name__ == "__main__":
+    sys.exit(main(*sys.argv[1:2]))
