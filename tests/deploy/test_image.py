@@ -1,5 +1,6 @@
 """The image, where it can be built without more ado. `./dev image` does it anywhere."""
 
+import os
 import pathlib
 import sys
 import unittest
@@ -7,13 +8,14 @@ import unittest
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
 
 import image  # noqa: E402
+import image_builder  # noqa: E402
 
 
 class Image(unittest.TestCase):
-    @unittest.skipUnless(image.find_engine(),
+    @unittest.skipUnless(image_builder.find_engine(),
                          "neither docker nor podman works here; `./dev image` needs none of them")
     def test_runs_as_the_manifest_wants(self):
-        self.assertEqual(image.main(), 0)
+        self.assertEqual(image.main(os.environ.get("GODWIT_BIN", "")), 0)
 
 
 if __name__ == "__main__":
