@@ -30,7 +30,7 @@ def write_changelog(debian: pathlib.Path) -> None:
     suite = platform.freedesktop_os_release().get("VERSION_CODENAME", "unstable")
     (debian / "changelog").write_text(
         f"godwit ({package_version()}) {suite}; urgency=medium\n\n"
-        "  * CHANGELOG.md in /usr/share/doc/godwit lists the changes.\n\n"
+        "  * /usr/share/doc/godwit/NEWS.gz lists the changes.\n\n"
         f" -- {maintainer}  {date}\n", encoding="utf-8")
 
 

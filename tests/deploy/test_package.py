@@ -140,8 +140,8 @@ class Installed(unittest.TestCase):
         self.assertEqual(self.ready_version(), "0.1.0")
         self.add_user()
         self.sh(f"echo '# mine' >>{CONFIG}; godwit pub {LOGIN} -t kept -m old -q 1 -r")
-        session = f"godwit sub {LOGIN} -i device -c -q 1 -C 1 -t queue"
-        self.sh(f"godwit pub {LOGIN} -t queue -m first -q 1 -r; {session}")
+        session = f"godwit sub {LOGIN} -i device -c -q 1 -C 1"
+        self.sh(f"godwit pub {LOGIN} -t queue -m first -r; {session} -t queue")
         self.sh(f"godwit pub {LOGIN} -t queue -m waits -q 1")
         self.sh("systemctl stop godwit; cp -a /var/lib/godwit /srv/copy; systemctl start godwit")
 
@@ -149,8 +149,7 @@ class Installed(unittest.TestCase):
         self.assertEqual(self.ready_version(), changelog.newest(TOP).version)
         self.assertEqual((self.unit("Type"), self.sh(f"tail -n 1 {CONFIG}")), ("notify", "# mine"))
         self.assertEqual(self.retained(), "old")
-        # The retained message comes too, before or after the one that has waited.
-        self.assertIn("waits", self.sh(session.replace("-C 1", "-C 2")))
+        self.assertEqual(self.sh(f"{session} -t other"), "waits")
         self.sh(f"godwit pub {LOGIN} -t kept -m new -q 1 -r")
 
         self.sh("systemctl stop godwit; mv /var/lib/godwit /srv/new; cp -a /srv/copy /var/lib/godwit")
