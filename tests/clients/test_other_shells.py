@@ -26,21 +26,16 @@ CASES = {
     "completion z": "zsh",
 }
 
-# zsh completes only in its line editor, so a second zsh runs on a terminal. It is given each line
+# zsh completes only in its line editor, so it runs on a terminal. It is given each line
 # and presses the keys itself, so that nothing is typed before it listens.
 ZSH_EDITOR = r"""
 autoload compinit
 eval $LOAD
-zle-line-init() { zle complete-word; print -r -- $BUFFER >>lines; zle accept-line }
+compdef _normal -vared-
+zle-line-init() { zle complete-word; finished+=("$BUFFER"); zle accept-line }
 zle -N zle-line-init
 for typed in "${(@f)TYPED}"; do vared typed; done
-"""
-ZSH_TERMINAL = r"""
-zmodload zsh/zpty
-: >lines
-zpty editor zsh -fi editor.zsh
-zpty -r editor >/dev/null
-cat lines
+print -rl -- $finished
 """
 
 
@@ -50,22 +45,22 @@ class Completion(unittest.TestCase):
         (self.folder / "some-file").touch()
         (self.folder / "some-folder").mkdir()
 
-    def shell(self, *command, **variables):
+    def shell(self, *command, stdin=subprocess.DEVNULL, **variables):
         path = os.pathsep.join([os.path.dirname(program()), os.environ["PATH"]])
         done = subprocess.run(command, cwd=self.folder, capture_output=True, text=True, check=False,
-                              env={"HOME": self.folder, "PATH": path, "TERM": "vt100", **variables},
-                              timeout=DEADLINE_SECONDS)
+                              env={"HOME": self.folder, "PATH": path, "TERM": "dumb", **variables},
+                              stdin=stdin, start_new_session=True, timeout=DEADLINE_SECONDS)
         self.assertEqual((done.returncode, done.stderr), (0, ""))
         return done.stdout.splitlines()
 
     @unittest.skipUnless(shutil.which("zsh"), "zsh is not installed")
     def test_zsh(self):
         (self.folder / "_godwit").write_text(run("completion", "zsh").stdout)
-        (self.folder / "editor.zsh").write_text(ZSH_EDITOR)
-        for load in ("fpath=($PWD $fpath); compinit -uD", "compinit -uD; source ./_godwit"):
-            with self.subTest(load):
-                # vared would otherwise complete the value of a variable, and not a command.
-                lines = self.shell("zsh", "-fc", ZSH_TERMINAL, LOAD=load + "; compdef _normal -vared-",
+        for load in ("fpath=($PWD $fpath); compinit -u -D", "compinit -u -D; source ./_godwit"):
+            # The little that the editor draws fits into the terminal's buffer.
+            screen, terminal = os.openpty()
+            with self.subTest(load), open(screen), open(terminal):
+                lines = self.shell("zsh", "-fic", ZSH_EDITOR, stdin=terminal, LOAD=load,
                                    TYPED="\n".join(f"godwit {typed}" for typed in CASES))
                 self.assertEqual([line.split()[-1] for line in lines], list(CASES.values()))
 
