@@ -4,6 +4,10 @@
 #include <rocksdb/experimental.h>
 #include <rocksdb/statistics.h>
 #include <rocksdb/transaction_log.h>
+// RocksDB 8 and later define the class Cache in a header of its own.
+#if __has_include(<rocksdb/advanced_cache.h>)
+#include <rocksdb/advanced_cache.h>
+#endif
 
 #include <compare>
 #include <utility>
