@@ -17,8 +17,14 @@ sys.path.insert(0, str(HERE.parent.parent / "tools"))
 
 import source_tree  # noqa: E402
 
-# The mounts and whatever a package starts end with the namespaces.
-ENTER = 'mount -t proc proc "$0/proc" && exec chroot "$0" bash -euc "$1"'
+# The mounts and whatever a package starts end with the namespaces. Packages cannot tell that this is
+# a chroot, and some would change the kernel's settings, so these cannot be written.
+ENTER = """
+set -e
+mount -t proc proc "$0/proc"
+mount --bind -o ro "$0/proc/sys" "$0/proc/sys"
+exec env container=godwit-test chroot "$0" bash -euc "$1"
+"""
 INSIDE = """
 cd /source
 export CCACHE_DIR=/var/cache/ccache DEBIAN_FRONTEND=noninteractive
