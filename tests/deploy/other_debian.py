@@ -32,12 +32,13 @@ export CCACHE_DIR=/var/cache/ccache DEBIAN_FRONTEND=noninteractive
 apt-get update -q
 # Every name of the list has to exist in this release.
 apt-get install --simulate $(sed 's/#.*//; /^\\[/d' deploy/packages.txt) >/dev/null
-apt-get install -y -q --no-install-recommends lintian systemd adduser curl python3-paho-mqtt openssl
+apt-get install -y -q --no-install-recommends lintian systemd adduser curl procps openssl \\
+  python3-paho-mqtt mosquitto-clients
 lintian --fail-on error,warning build/deb/*.changes
 dpkg-deb --extract build/deb/godwit_*.deb build/unpacked
 cd tests/clients
 GODWIT_BIN=/source/build/unpacked/usr/bin/godwit python3 -m unittest \\
-  test_golden_store test_golden_files test_configuration test_pub_sub test_http
+  test_golden_store test_golden_files test_configuration test_pub_sub test_kept_sessions
 """
 
 
