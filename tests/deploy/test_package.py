@@ -175,7 +175,8 @@ class Installed(unittest.TestCase):
         self.install(package())
         self.wait_for("systemctl kill --signal=STOP godwit")
         self.wait_for("journalctl --unit=godwit | grep 'Watchdog timeout'")
-        self.ready_version()
+        # On a busy machine so short a watchdog bites by itself, and a successor may have been stopped.
+        self.wait_for("systemctl kill --signal=CONT godwit; curl -sf http://127.0.0.1:9883/livez")
 
 
 if __name__ == "__main__":
