@@ -11,6 +11,7 @@
 
 #include <compare>
 #include <utility>
+#include <vector>
 
 #include "base/check.h"
 #include "storage/rocksdb/engine.h"
@@ -50,12 +51,13 @@ std::uint64_t sum_of(const Engine& engine, const std::string& property) {
   return sum;
 }
 
+// This reads the folder, because GetSortedWalFiles of RocksDB 7.8 can sleep until the next flush.
 std::uint64_t log_file_bytes(const Engine& engine) {
-  rocksdb::VectorLogPtr files;
+  std::vector<rocksdb::Env::FileAttributes> files;
   std::uint64_t sum = 0;
-  if (engine.db->GetSortedWalFiles(files).ok()) {
+  if (engine.db->GetEnv()->GetChildrenFileAttributes(engine.db->GetName(), &files).ok()) {
     for (const auto& file : files) {
-      sum += file->SizeFileBytes();
+      sum += file.name.ends_with(".log") ? file.size_bytes : 0;
     }
   }
   return sum;
@@ -146,6 +148,7 @@ void RocksStore::tidy(bool is_urgent) {
     } else {
       rocksdb::FlushOptions options;
       options.wait = false;
+      options.allow_write_stall = true;  // Otherwise the call waits while compactions are behind.
       ignore_busy(engine_->db->Flush(options, table));
     }
   }

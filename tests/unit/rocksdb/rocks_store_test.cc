@@ -122,6 +122,47 @@ TEST(RocksStore, keeps_within_its_memory_and_log) {
   EXPECT_TRUE(rows.store().verify_checksums());
 }
 
+// Runs a task on the one thread that RocksDB has for flushes (HIGH) or compactions (LOW).
+std::future<void> run_in_pool(rocksdb::Env::Priority pool, std::packaged_task<void()> task) {
+  using Task = std::packaged_task<void()>;
+  std::future<void> done = task.get_future();
+  rocksdb::Env::Default()->Schedule(
+      [](void* owned) { (*std::unique_ptr<Task>(static_cast<Task*>(owned)))(); },
+      std::make_unique<Task>(std::move(task)).release(), pool);
+  return done;
+}
+
+// The thread that tidies also accepts clients, answers /livez and feeds the watchdog.
+TEST(RocksStore, tidies_without_waiting_for_compactions_that_are_behind) {
+  constexpr int kTablesThatSlowWrites = 20;
+  Rows rows;
+  std::promise<void> release;
+  std::packaged_task<void()> stall([until = release.get_future()] { until.wait(); });
+  const auto stalled = run_in_pool(rocksdb::Env::LOW, std::move(stall));
+  Batch batch;
+  for (int change = 0; change < 10'000; ++change) {
+    batch.put(Table::kQueue, as_bytes("key"), as_bytes("value"));
+  }
+  const auto tidied = std::async(std::launch::async, [&] {
+    for (int table = 0; table < kTablesThatSlowWrites; ++table) {
+      rows.store().write(batch, Sync::kNo);
+      rows.store().tidy(false);
+      rows.store().tidy(false);  // Nothing was written since the first call, so this one flushes.
+      run_in_pool(rocksdb::Env::HIGH, std::packaged_task<void()>([] {})).wait();
+    }
+  });
+  EXPECT_EQ(tidied.wait_for(std::chrono::seconds(60)), std::future_status::ready);
+  EXPECT_GT(rows.store().stats().slowdowns, 0);
+  release.set_value();
+  stalled.wait();
+}
+
+TEST(RocksStore, tells_the_size_of_its_log) {
+  Rows rows;
+  put_rows(rows.store(), 0, 10, Sync::kYes);
+  EXPECT_EQ(rows.store().stats().log_file_bytes, rows.store().synced_end().log_bytes);
+}
+
 // Found by R41: a filter that did not fit into the cache was read again for each row.
 TEST(RocksStore, reads_little_for_a_row_even_with_little_memory) {
   constexpr std::size_t kRows = 400'000;
