@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <functional>
+#include <queue>
 #include <vector>
 
 #include "base/time.h"
@@ -18,24 +19,32 @@ class Scheduler {
   [[nodiscard]] std::uint64_t steps() const { return steps_; }
 
   void at(Instant when, Action action) {
-    events_.push_back({std::max(when, now_), next_number_++, std::move(action)});
-    std::push_heap(events_.begin(), events_.end(), later);
+    std::size_t slot = actions_.size();
+    if (free_slots_.empty()) {
+      actions_.push_back(std::move(action));
+    } else {
+      slot = free_slots_.back();
+      free_slots_.pop_back();
+      actions_[slot].swap(action);
+    }
+    events_.push({std::max(when, now_), next_number_++, slot});
   }
   void after(Duration delay, Action action) { at(now_ + delay, std::move(action)); }
 
   // The next event that is due by `end`; false: none. Events of one instant run in the order in
   // which they were asked for.
   bool step(Instant end) {
-    if (events_.empty() || events_.front().when > end) {
+    if (events_.empty() || events_.top().when > end) {
       now_ = std::max(now_, end);
       return false;
     }
-    std::pop_heap(events_.begin(), events_.end(), later);
-    Event event = std::move(events_.back());
-    events_.pop_back();
+    const Event event = events_.top();
+    events_.pop();
+    const Action action = std::move(actions_[event.slot]);
+    free_slots_.push_back(event.slot);
     now_ = event.when;
     ++steps_;
-    event.action();
+    action();
     return true;
   }
 
@@ -43,13 +52,17 @@ class Scheduler {
   struct Event {
     Instant when;
     std::uint64_t number;
-    Action action;
-  };
-  static bool later(const Event& a, const Event& b) {
-    return a.when != b.when ? a.when > b.when : a.number > b.number;
-  }
+    std::size_t slot;
 
-  std::vector<Event> events_;  // A heap.
+    bool operator>(const Event& other) const {
+      return when != other.when ? when > other.when : number > other.number;
+    }
+  };
+
+  // The actions stand beside the heap, because moving them through it is slow.
+  std::priority_queue<Event, std::vector<Event>, std::greater<>> events_;
+  std::vector<Action> actions_;
+  std::vector<std::size_t> free_slots_;
   Instant now_{};
   std::uint64_t next_number_ = 0;
   std::uint64_t steps_ = 0;
