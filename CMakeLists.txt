@@ -13,8 +13,7 @@ if(PROJECT_SOURCE_DIR STREQUAL PROJECT_BINARY_DIR)
   message(FATAL_ERROR "Build outside the source tree: cmake --preset debug, or ./dev build")
 endif()
 
-# The presets ask for -Werror and get the tests with it. Any other build makes only the program.
-option(GODWIT_TESTS "Configure Godwit's own tests, simulators and benchmarks" ${GODWIT_WERROR})
+option(GODWIT_TESTS "Configure Godwit's own tests, simulators and benchmarks" OFF)
 option(GODWIT_INSTALL "Let `cmake --install` install Godwit" ${PROJECT_IS_TOP_LEVEL})
 
 include(cmake/compiler.cmake)

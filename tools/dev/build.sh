@@ -110,11 +110,15 @@ compile_broker() {
   fi
 }
 
+build_broker() {
+  step "configure build/release" "$CONFIGURE_HINT" configure release
+  step "compile the broker" "$BUILD_HINT" compile_broker
+}
+
 prepare_broker() {
   STEPS=3
   step "install the Debian packages that are missing" "$PACKAGES_HINT" packages build run
-  step "configure build/release" "$CONFIGURE_HINT" configure release
-  step "compile the broker" "$BUILD_HINT" compile_broker
+  build_broker
 }
 
 verb_run() {

@@ -15,7 +15,10 @@ check_format() {
 }
 
 # The files of tools/dev share their variables, so each is read together with the others.
-check_shell() { cat dev tools/dev/*.sh | shellcheck - .ci/run; }
+check_shell() {
+  cat dev tools/dev/*.sh |
+    shellcheck - .ci/run cmake/with-broker deploy/*.sh deploy/debian/godwit.post* tests/deploy/*.sh
+}
 
 # With the headers that are made of schemas.
 configure_tidy() { configure tidy && compile tidy room_proto >/dev/null; }

@@ -35,7 +35,7 @@ deep_sim() {
 deep_tidy() { source_files | for_clang_tidy | clang_tidy; }
 
 verb_deep() {
-  STEPS=17
+  STEPS=19
   step "packages" "$PACKAGES_HINT" packages build run test image
   configure_and_compile tsan unit_tests godwit
   step "unit tests under TSan" "the report above names both threads" deep_tsan
@@ -50,6 +50,8 @@ verb_deep() {
   step "faults: half an hour" "$FAULTS_HINT" faults --hours 0.5
   step "a cluster under attack: half an hour" "$CHECKER_HINT" check_cluster --seconds 1800
   step "the image" "$IMAGE_HINT" tests/deploy/image.py
+  step "builds in another project" "$BUILD_HINT" tests/deploy/from_outside.sh
+  step "Debian 13 in a chroot" "$BUILD_HINT" as_root tests/deploy/other_debian.py
   step "configure tidy" "$CONFIGURE_HINT" configure_tidy
   step "clang-tidy on the whole tree" "the checks and names are in .clang-tidy" deep_tidy
 }

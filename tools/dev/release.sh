@@ -11,7 +11,7 @@ verb_deb() {
     *) die "deb takes --from-source or nothing" ;;
   esac
   step "packages" "$PACKAGES_HINT" packages build package
-  [ "${#prebuilt[@]}" -eq 0 ] || configure_and_compile release godwit
+  [ "${#prebuilt[@]}" -eq 0 ] || build_broker
   rm -rf build/deb
   step "make the packages in build/deb" "$RELEASE_HINT" \
     "$PYTHON" tools/deb.py --output build/deb "${prebuilt[@]}"
@@ -27,6 +27,6 @@ verb_release() {
   STEPS=5
   step "packages" "$PACKAGES_HINT" packages "${needed[@]}"
   step "check commit and version" "$RELEASE_HINT" "$PYTHON" tools/release.py --check "$@"
-  configure_and_compile release godwit
+  build_broker
   step "make the files in build/dist" "$RELEASE_HINT" "$PYTHON" tools/release.py "$@"
 }

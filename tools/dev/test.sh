@@ -96,7 +96,11 @@ show_failures() {
 summarise() {
   local stage failed=""
   for stage in $1; do
-    cat "$RESULTS/$stage.passed" 2>/dev/null || failed="$failed $stage"
+    if [ ! -e "$RESULTS/$stage.passed" ]; then
+      failed="$failed $stage"
+    elif [ "$stage" != "$1" ]; then
+      cat "$RESULTS/$stage.passed"
+    fi
   done
   for stage in $failed; do show_failures "$stage"; done
   say "==== $(clock "$2") in all"
