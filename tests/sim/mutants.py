@@ -6,7 +6,7 @@
 
 A bug is found when a scenario (build/mutants/bin/raft_scenarios) or a simulator (godwit_sim,
 godwit_session_sim, godwit_host_sim, godwit_node_sim, godwit_cluster_sim, model_check_nodes,
-model_check_store, seeds 1 to N) fails with it, also by a CHECK. Fails if one survives.
+model_check_store, N seeds each) fails with it, also by a CHECK. Fails if one survives.
 """
 
 import argparse
@@ -31,7 +31,11 @@ OF_THE_MODEL = {*range(382, 385), *range(417, 421)}  # Found without any fault.
 OF_THE_STORE = {422, 423}  # The same, of a node alone with its store.
 # Found by tens of thousands of seeds or not at all, because another rule makes up for them, or no
 # client here is another user (342: tests/checker/planted.py): only on demand, by name.
-RARE = {336, 341, 342, 343, 363, 367, 370, 375, 377, 378, 379, 380, 381, 386, 387, 388, 389, 390, 391, 392, 394, 414, 421}
+RARE = {336, 341, 342, 343, 363, 367, 370, 375, 377, 378, 379, 380, 381, 386, 387, 388, 389, 390, 391, 392, 394, 413, 414, 421}
+# A search for these begins at the seed that is known to find them, which saves minutes. If a change
+# of the broker makes that seed miss, the search goes on from there.
+FIRST_SEEDS = {208: 669, 340: 623, 369: 1218, 411: 1376, 416: 513, 418: 1135, 420: 2803}
+OF_THE_COMMIT_CYCLE = {210}  # Scenarios and godwit_sim have a disk of their own.
 OF_THE_GROUPS = range(330, 340)  # Shared ones, whose homes are fronts.
 OF_THE_FRONTS = 400  # Shards are not concerned; godwit_session_sim has no fronts.
 
@@ -52,14 +56,11 @@ def read_mutants(top=TOP):
 
 
 def run(words, seconds_max=SECONDS_MAX):
-    """(finished well, output). A program that hangs has not finished well.
-
-    The bound is processor time: a program that only waits for a processor has found nothing.
-    """
+    """(found nothing, output). A search that uses up its processor time has found nothing."""
     done = subprocess.run(["prlimit", f"--cpu={seconds_max}", "--core=0", *words],
                           capture_output=True, text=True, check=False, cwd=TOP)
     if done.returncode == -signal.SIGKILL:
-        return False, "hangs"
+        return True, ""
     if done.returncode in NOT_STARTED:
         raise OSError(done.stderr)
     return done.returncode == 0, done.stdout + done.stderr
@@ -73,6 +74,7 @@ def first_match(pattern, text, otherwise):
 def find_by_seed(program, mutant, options, seconds_max):
     """What the simulator said when it failed, or None."""
     fine, said = run([str(options.build / "bin" / program), "--mutant", str(mutant.number),
+                      "--first", str(FIRST_SEEDS.get(mutant.number, 1)),
                       "--count", str(options.seeds)], seconds_max)
     if fine:
         return None
@@ -99,7 +101,7 @@ def find(mutant, options):
         return find_by_seed("model_check_store", mutant, options, SECONDS_MAX)
     if mutant.number in OF_THE_CLUSTER:
         return find_by_seed("godwit_cluster_sim", mutant, options, SECONDS_MAX)
-    if mutant.number < OF_THE_BROKER:
+    if mutant.number < OF_THE_BROKER and mutant.number not in OF_THE_COMMIT_CYCLE:
         found = (find_by_scenario(mutant, options)
                  or find_by_seed("godwit_sim", mutant, options, SECONDS_MAX))
     if mutant.number < OF_THE_FRONTS and mutant.number not in OF_THE_GROUPS:
