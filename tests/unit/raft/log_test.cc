@@ -7,7 +7,7 @@
 namespace godwit::raft {
 namespace {
 
-Entry entry(std::uint64_t term, std::uint64_t index, std::size_t size = 1) {
+Entry log_entry(std::uint64_t term, std::uint64_t index, std::size_t size = 1) {
   return {Term(term), LogIndex(index), EntryKind::kCommand,
           std::make_shared<const Bytes>(size, std::byte{7})};
 }
@@ -15,7 +15,7 @@ Entry entry(std::uint64_t term, std::uint64_t index, std::size_t size = 1) {
 Log log_of(std::initializer_list<std::uint64_t> terms) {
   Log log({}, LogIndex(1), {});
   for (const std::uint64_t term : terms) {
-    log.append(entry(term, log.last().index.value() + 1));
+    log.append(log_entry(term, log.last().index.value() + 1));
   }
   return log;
 }
@@ -54,7 +54,7 @@ TEST(Log, gives_at_least_one_entry_and_keeps_to_the_limits) {
 TEST(Log, counts_as_durable_what_a_finished_request_reaches) {
   Log log = log_of({1, 1});
   ask(log, 1);
-  log.append(entry(1, 3));
+  log.append(log_entry(1, 3));
   ask(log, 2);
   EXPECT_FALSE(log.has_unasked());
   EXPECT_TRUE(log.persisted(PersistNumber(1)));
@@ -69,10 +69,10 @@ TEST(Log, does_not_count_a_write_that_was_overtaken) {
   Log log = log_of({1, 1});
   ask(log, 1);
   log.truncate_from(LogIndex(2));
-  log.append(entry(2, 2));
+  log.append(log_entry(2, 2));
   ask(log, 2);
   log.truncate_from(LogIndex(2));
-  log.append(entry(3, 2));
+  log.append(log_entry(3, 2));
   ask(log, 3);
   EXPECT_TRUE(log.persisted(PersistNumber(1)));
   EXPECT_EQ(log.durable(), LogIndex(1));
@@ -101,7 +101,7 @@ TEST(Log, is_nothing_but_the_snapshot_after_a_reset) {
   EXPECT_EQ(log.first_on_disk(), LogIndex(10));
   EXPECT_EQ(log.uncommitted_bytes(), 0u);
   // The old write says nothing; the one with the snapshot does.
-  log.append(entry(4, 10));
+  log.append(log_entry(4, 10));
   log.commit_to(LogIndex(10));
   EXPECT_FALSE(log.persisted(PersistNumber(1)));
   ask(log, 2);
