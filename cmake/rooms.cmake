@@ -22,6 +22,9 @@ include("${CMAKE_CURRENT_LIST_DIR}/unity.cmake")
 # Rooms whose unit tests also run under the thread sanitizer in ./dev test.
 set(GODWIT_THREADED_ROOMS base net)
 
+# The tests of these rooms take longest, so they start first and do not end up running alone.
+set(GODWIT_SLOW_ROOMS front shard rocksdb routing)
+
 # A parent project may have targets of these names, and does not build Godwit's tests.
 if(PROJECT_IS_TOP_LEVEL)
   add_custom_target(link_tests)
@@ -201,6 +204,9 @@ function(add_room_test room)
   endif()
   # Keywords and their values are passed on; the room itself comes last, as one more of MAY_USE.
   _godwit_add_gtest(unit_${room} LABELS ${labels} ${ARGN} MAY_USE ${room})
+  if(TEST unit_${room} AND room IN_LIST GODWIT_SLOW_ROOMS)
+    set_tests_properties(unit_${room} PROPERTIES COST 100)
+  endif()
 endfunction()
 
 # Tests of more than one room, such as tests/conformance: the program <name>.

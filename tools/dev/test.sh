@@ -2,12 +2,12 @@
 # `./dev test` runs its stages in two lanes, so that no processor idles while a test waits.
 
 # These stages wait for real clients and timers most of the time.
-readonly WAITING_STAGES="layers release"
+readonly WAITING_STAGES="layers release bench-smoke"
 # These know no real clock. They run meanwhile, on processor time that nothing else wants.
 readonly BACKGROUND_STAGES="model sim mutants headers bench-counts"
 # These come last and have the machine to themselves, because they make load or judge times. The
 # background lane compiles them beforehand.
-readonly QUIET_STAGES="asan tsan faults conformance bench-smoke"
+readonly QUIET_STAGES="asan tsan faults conformance"
 readonly STAGES="$WAITING_STAGES $BACKGROUND_STAGES $QUIET_STAGES"
 
 readonly TEST_SECONDS_WARNED=3600
