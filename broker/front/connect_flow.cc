@@ -95,9 +95,6 @@ ReasonCode ConnectFlow::check(const mqtt::Connect& packet) const {
   if (packet.will && packet.will->retain && !offers.retained_messages) {
     return ReasonCode::kRetainNotSupported;  // MQTT-3.2.2-13
   }
-  if (packet.will && is_broker_topic(packet.will->topic)) {
-    return ReasonCode::kNotAuthorized;  // E-089
-  }
   return ReasonCode::kSuccess;
 }
 
@@ -136,6 +133,15 @@ void ConnectFlow::authenticated(Connection& connection, access::AuthenticationRe
   pending->key.tenant = result.principal.tenant;
   pending->principal = std::move(result.principal);
   pending->authentication_data = std::move(result.data);
+  // E-089: a PUBLISH below $SYS is dropped too. Bridges leave such a will unless told otherwise.
+  if (pending->will && is_broker_topic(pending->will->message->topic())) {
+    needs_.probe.denied(DeniedAction::kWill);
+    needs_.log.client_event(LogLevel::kInfo, "will_dropped",
+                            {{"peer", connection.address},
+                             {"client", pending->key.client_id},
+                             {"detail", "only the broker publishes below $SYS"}});
+    pending->will.reset();
+  }
   if (pending->will &&
       !needs_.policy.authorize({pending->principal, pending->key.client_id},
                                access::Action::kPublish, pending->will->message->topic())) {
@@ -387,6 +393,7 @@ void ConnectFlow::begin(Connection& connection, const PendingConnect& connect, S
     slot.will = connect.will;
   }
   connection.qos2_ids_before = static_cast<std::uint16_t>(slot.session.received_qos2.size());
+  connection.is_bridge = connect.is_bridge;
   connection.keep_alive_seconds = connect.keep_alive_seconds;
   connection.maximum_packet_size = connect.maximum_packet_size;
   const std::uint16_t alias_maximum =

@@ -49,14 +49,15 @@ mqtt::ProtocolVersion version_of_refusal(const mqtt::Frame& frame) {
   if (frame.body.size() <= 2 + name_size) {
     return mqtt::ProtocolVersion::k3_1_1;
   }
-  return std::to_integer<unsigned>(frame.body[2 + name_size]) >= 5 ? mqtt::ProtocolVersion::k5_0
-                                                                   : mqtt::ProtocolVersion::k3_1_1;
+  const unsigned level = std::to_integer<unsigned>(frame.body[2 + name_size]) & ~mqtt::kBridgeBit;
+  return level >= 5 ? mqtt::ProtocolVersion::k5_0 : mqtt::ProtocolVersion::k3_1_1;
 }
 
 std::unique_ptr<PendingConnect> take_connect(const mqtt::Connect& packet,
                                              const session::SessionLimits& limits, Instant now) {
   auto pending = std::make_unique<PendingConnect>();
   pending->version = packet.version;
+  pending->is_bridge = packet.is_bridge;
   pending->key.client_id = packet.client_id;
   pending->clean_start = packet.clean_start;
   pending->keep_alive_seconds = keep_alive_granted(packet, limits);

@@ -40,6 +40,7 @@ void ConnectionTable::remove(Connection& connection) {
   connection.id = id;
   connection.version = mqtt::ProtocolVersion::k5_0;
   connection.answered_early = false;
+  connection.is_bridge = false;
   connection.fanning_out = false;
   connection.had_its_turn = false;
   connection.waits_for_shards = false;

@@ -79,10 +79,11 @@ struct Connection {
   Outbox outbox;
 
   mqtt::ProtocolVersion version = mqtt::ProtocolVersion::k5_0;
-  bool dirty = false;           // In the front's list of connections to flush.
-  bool answered_early = false;  // PeerInfo's.
-  bool fanning_out = false;     // Its publish needs several turns; its input waits.
-  bool had_its_turn = false;    // No more of its input is looked at in this turn.
+  bool dirty = false;               // In the front's list of connections to flush.
+  bool answered_early : 1 = false;  // PeerInfo's.
+  bool is_bridge : 1 = false;       // Its CONNECT had mqtt::kBridgeBit.
+  bool fanning_out = false;         // Its publish needs several turns; its input waits.
+  bool had_its_turn = false;        // No more of its input is looked at in this turn.
   // No more is read from this client before shards have answered: about routes, its session, an
   // earlier packet, or a place (route_wait.h, entrance.h, subscribe_order.h, places.h).
   bool waits_for_shards = false;

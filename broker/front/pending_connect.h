@@ -27,6 +27,7 @@ struct PendingConnect {
   PeerIdentity peer;            // Of its connection, while it moves to another front.
   access::Principal principal;  // Set once authenticated.
   mqtt::ProtocolVersion version{};
+  bool is_bridge = false;
   bool clean_start = false;
   bool client_id_assigned = false;
   bool request_response_information = false;

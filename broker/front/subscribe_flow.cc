@@ -55,6 +55,10 @@ void SubscribeFlow::subscribe(Connection& connection, const mqtt::Frame& frame, 
   for (mqtt::FilterRequests rest = packet->requests; rest.next(request);) {
     // MQTT-3.2.2-10: granted, though less than asked for.
     request.options.qos = mqtt::lower(request.options.qos, needs_.settings.offers.maximum_qos);
+    if (connection.is_bridge) {
+      request.options.no_local = !request.filter.is_shared();  // MQTT-3.8.3-4
+      request.options.retain_as_published = true;
+    }
     const bool is_too_many = waiting.reason_codes.size() >= asked_max;
     const ReasonCode code = is_too_many ? ReasonCode::kQuotaExceeded
                                         : subscribe_one(*connection.slot(), request, waiting);

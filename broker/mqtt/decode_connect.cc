@@ -15,20 +15,22 @@ struct ConnectFlags {
   bool user_name = false;
 };
 
-ProtocolVersion read_version(Cursor& cursor) {
+void read_protocol(Cursor& cursor, Connect& packet) {
   const std::size_t name_at = cursor.offset();
   const std::string_view name = cursor.unchecked_text("protocol name is cut off");
   if (name != "MQTT" && name != "MQIsdp") {  // MQTT-3.1.2-1
     cursor.refuse(ReasonCode::kUnsupportedProtocolVersion, name_at, "protocol name is unknown");
   }
   const std::size_t level_at = cursor.offset();
-  const std::uint8_t level = cursor.u8("protocol level is cut off");
-  const bool is_served = name == "MQTT" ? level == 4 || level == 5 : level == 3;  // E-094
-  if (!is_served) {                                                               // MQTT-3.1.2-2
+  const std::uint8_t byte = cursor.u8("protocol level is cut off");
+  const unsigned level = byte & ~kBridgeBit;
+  const bool is_served = name == "MQTT" ? level == 4 || byte == 5 : level == 3;  // E-094
+  if (!is_served) {                                                              // MQTT-3.1.2-2
     cursor.refuse(ReasonCode::kUnsupportedProtocolVersion, level_at,
                   "protocol level is not served");
   }
-  return static_cast<ProtocolVersion>(level);
+  packet.version = static_cast<ProtocolVersion>(level);
+  packet.is_bridge = (byte & kBridgeBit) != 0;
 }
 
 ConnectFlags read_connect_flags(Cursor& cursor, ProtocolVersion version) {
@@ -100,7 +102,7 @@ DecodeResult<Connect> decode_connect(const Frame& frame, const CodecLimits& limi
   DecodeContext context{.sender = Sender::kClient, .limits = limits};
   refuse_wrong_flags(cursor, frame, context.version);
   Connect packet;
-  packet.version = read_version(cursor);
+  read_protocol(cursor, packet);
   context.version = packet.version;
   const ConnectFlags flags = read_connect_flags(cursor, packet.version);
   packet.clean_start = flags.clean_start;

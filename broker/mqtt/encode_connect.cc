@@ -11,6 +11,12 @@ std::string_view protocol_name(ProtocolVersion version) {
   return version == ProtocolVersion::k3_1 ? "MQIsdp" : "MQTT";
 }
 
+std::uint8_t protocol_level(const Connect& packet) {
+  CHECK(!packet.is_bridge || !is_v5(packet.version));
+  const auto level = static_cast<unsigned>(packet.version);
+  return static_cast<std::uint8_t>(packet.is_bridge ? level | kBridgeBit : level);
+}
+
 std::uint8_t connect_flags(const Connect& packet) {
   unsigned flags = packet.clean_start ? 1U << 1U : 0U;
   if (packet.will) {
@@ -43,7 +49,7 @@ void encode(const Connect& packet, Bytes& out) {
 
   PacketWriter writer(out, {.type = PacketType::kConnect, .remaining_length = size});
   writer.text(name);
-  writer.u8(static_cast<std::uint8_t>(packet.version));
+  writer.u8(protocol_level(packet));
   writer.u8(connect_flags(packet));
   writer.u16(packet.keep_alive_seconds);
   writer.properties(packet.properties, packet.version);

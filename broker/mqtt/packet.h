@@ -39,7 +39,12 @@ struct Connect {
   std::optional<std::string_view> user_name;
   std::optional<ByteView> password;
   PropertiesView properties;
+  bool is_bridge = false;  // The protocol level has kBridgeBit.
 };
+
+// A broker that connects as a bridge sets this bit in the protocol level of 3.1 or 3.1.1. It stands
+// for No Local and Retain As Published, which these versions lack. No standard has it (E-094).
+inline constexpr unsigned kBridgeBit = 0x80;
 
 struct Connack {
   bool session_present = false;

@@ -66,10 +66,10 @@ Bytes v5_refusal(ReasonCode code) { return bytes({0x20, 3, 0, static_cast<int>(c
 // MQTT-3.1.2-1, MQTT-3.1.2-2, MQTT311-3.1.2-1, -2, E-094.
 TEST(ConnectRefused, for_a_protocol_that_is_not_served) {
   const Bytes v5 = v5_refusal(ReasonCode::kUnsupportedProtocolVersion);
-  for (const int level : {0, 1, 2, 3}) {
+  for (const int level : {0, 1, 2, 3, 0x80, 0x83}) {
     EXPECT_EQ(refusal_of(raw_connect("MQTT", level), ProtocolVersion::k3_1_1), kReturnCode1);
   }
-  for (const int level : {6, 127, 0x83, 0x84, 255}) {
+  for (const int level : {6, 127, 0x85, 255}) {
     EXPECT_EQ(refusal_of(raw_connect("MQTT", level), ProtocolVersion::k5_0), v5);
   }
   EXPECT_EQ(refusal_of(raw_connect("MQIsdp", 4), ProtocolVersion::k3_1_1), kReturnCode1);

@@ -221,7 +221,7 @@ TEST(Will, that_the_rules_do_not_allow_keeps_its_client_out) {
       "rules");
   FrontWorld world({.policy = policy});
   ConnectSpec spec;
-  for (const char* topic : {"forbidden/t", "$SYS/x", "$SYS"}) {
+  for (const char* topic : {"forbidden/t", "$other/x"}) {
     spec.will = WillSpec{.topic = topic};
     spec.version = ProtocolVersion::k5_0;
     TestClient& young = world.open();

@@ -14,6 +14,10 @@ const GoodRow kGoodConnectRows[] = {
      "00 3C"              // keep alive 60
      "00 02 'c1'",        // client identifier
      "CONNECT 3.1 clean_start=1 keep_alive=60 client_id='c1'"},
+    {"3.1: a bridge", k3_1, kClient, "10 10 00 06 'MQIsdp' 83 02 00 3C 00 02 'c1'",
+     "CONNECT 3.1 bridge clean_start=1 keep_alive=60 client_id='c1'"},
+    {"3.1.1: a bridge", k3_1_1, kClient, "10 0E 00 04 'MQTT' 84 02 00 3C 00 02 'c1'",
+     "CONNECT 3.1.1 bridge clean_start=1 keep_alive=60 client_id='c1'"},
     {"3.1: everything", k3_1, kClient,
      "10 1A"
      "00 06 'MQIsdp' 03"
@@ -183,11 +187,11 @@ TEST(DecodeConnect, refuses_levels_that_are_not_served) {
       {"MQTT 3", "10 0D 00 04 'MQTT' 03 02 00 00 00 00 00", kVersion, 8},
       {"MQTT 6", "10 0D 00 04 'MQTT' 06 02 00 00 00 00 00", kVersion, 8},
       {"MQTT 127", "10 0D 00 04 'MQTT' 7F 02 00 00 00 00 00", kVersion, 8},
-      {"MQTT 4 of a bridge", "10 0C 00 04 'MQTT' 84 02 00 00 00 00", kVersion, 8},
+      {"MQTT 5 of a bridge", "10 0D 00 04 'MQTT' 85 02 00 00 00 00 00", kVersion, 8},
       {"MQTT 255", "10 0D 00 04 'MQTT' FF 02 00 00 00 00 00", kVersion, 8},
       {"MQIsdp 4", "10 0E 00 06 'MQIsdp' 04 02 00 00 00 00", kVersion, 10},
       {"MQIsdp 5", "10 0F 00 06 'MQIsdp' 05 02 00 00 00 00 00", kVersion, 10},
-      {"MQIsdp 3 of a bridge", "10 0E 00 06 'MQIsdp' 83 02 00 00 00 00", kVersion, 10},
+      {"MQIsdp 4 of a bridge", "10 0E 00 06 'MQIsdp' 84 02 00 00 00 00", kVersion, 10},
   };
   expect_connects_refused(rows);
 }

@@ -126,6 +126,7 @@ std::string describe_requests(FilterRequests requests, bool with_options) {
 struct Describe {
   std::string operator()(const Connect& packet) const {
     std::string out = "CONNECT" + describe_version(packet.version);
+    out += packet.is_bridge ? " bridge" : "";
     out += flag("clean_start", packet.clean_start);
     out += field("keep_alive", number(packet.keep_alive_seconds));
     out += field("client_id", quoted(packet.client_id));
