@@ -20,20 +20,20 @@ AuthenticationResult by_certificate(const std::string& name, std::string_view us
 }  // namespace
 
 PasswordAuthenticator::PasswordAuthenticator(PasswordFile file, const Ports& ports,
-                                             bool allow_anonymous)
+                                             Anonymous anonymous)
     : file_(std::move(file)),
       stand_ins_(file_, ports.sha256),
       ports_(ports),
-      allow_anonymous_(allow_anonymous) {}
+      anonymous_(anonymous) {}
 
 bool PasswordAuthenticator::verify(std::string_view hash, std::string_view password) const {
   const auto verifier = ScramVerifier::parse(hash);
   return verifier ? verifier->fits(password, ports_.sha256) : ports_.hasher.verify(hash, password);
 }
 
-bool PasswordAuthenticator::is_slow(const Credentials& credentials) {
-  return credentials.certificate_name.empty() && !user_name_of(credentials).empty() &&
-         credentials.password;
+bool PasswordAuthenticator::is_slow(const Credentials& credentials) const {
+  return anonymous_ != Anonymous::kEverybody && credentials.certificate_name.empty() &&
+         !user_name_of(credentials).empty() && credentials.password;
 }
 
 AuthenticationResult PasswordAuthenticator::authenticate(const Credentials& credentials) const {
@@ -41,12 +41,16 @@ AuthenticationResult PasswordAuthenticator::authenticate(const Credentials& cred
   if (!credentials.certificate_name.empty()) {
     return by_certificate(credentials.certificate_name, user_name);
   }
+  if (anonymous_ == Anonymous::kEverybody) {
+    return {.verdict = AuthenticationVerdict::kAccepted};
+  }
   if (user_name.empty()) {
     if (credentials.password) {
       return {.verdict = AuthenticationVerdict::kBadCredentials};
     }
-    return {.verdict = allow_anonymous_ ? AuthenticationVerdict::kAccepted
-                                        : AuthenticationVerdict::kNotAuthorized};
+    return {.verdict = anonymous_ == Anonymous::kWithoutName
+                           ? AuthenticationVerdict::kAccepted
+                           : AuthenticationVerdict::kNotAuthorized};
   }
   if (!credentials.password) {
     return {.verdict = AuthenticationVerdict::kBadCredentials};

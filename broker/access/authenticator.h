@@ -4,6 +4,7 @@
 // I/O thread. The answer goes back as a value. Every doubt is a refusal.
 #pragma once
 
+#include <cstdint>
 #include <string_view>
 
 #include "broker/access/authentication.h"
@@ -13,6 +14,13 @@
 
 namespace godwit::access {
 
+// Says which clients are let in without proving who they are.
+enum class Anonymous : std::uint8_t {
+  kNobody,
+  kWithoutName,  // A client that sends a user name has to prove it.
+  kEverybody,    // There is no password file, so user name and password are ignored.
+};
+
 // Against a password file. Immutable, so one serves all threads; a new file is a new object.
 class PasswordAuthenticator {
  public:
@@ -21,15 +29,15 @@ class PasswordAuthenticator {
     const Sha256& sha256;
   };
   // What `ports` names outlives the authenticator.
-  PasswordAuthenticator(PasswordFile file, const Ports& ports, bool allow_anonymous);
+  PasswordAuthenticator(PasswordFile file, const Ports& ports, Anonymous anonymous);
 
   // A client with a certificate is whom that names; it may leave its user name out, but not give
-  // another, and its password is not looked at. Else no user name or an empty one is anonymous, and
-  // then a password is a mistake and refused. The password of an unknown user is verified too, so
-  // that time does not tell who exists.
+  // another, and its password is not looked at. Where there is a password file, no user name or an
+  // empty one is anonymous, and then a password is a mistake and refused. The password of an
+  // unknown user is verified too, so that time does not tell who exists.
   [[nodiscard]] AuthenticationResult authenticate(const Credentials& credentials) const;
   // Whether that takes a password hash, and so milliseconds.
-  [[nodiscard]] static bool is_slow(const Credentials& credentials);
+  [[nodiscard]] bool is_slow(const Credentials& credentials) const;
 
  private:
   [[nodiscard]] bool verify(std::string_view hash, std::string_view password) const;
@@ -37,7 +45,7 @@ class PasswordAuthenticator {
   PasswordFile file_;
   StandIns stand_ins_;
   Ports ports_;
-  bool allow_anonymous_;
+  Anonymous anonymous_;
 };
 
 }  // namespace godwit::access

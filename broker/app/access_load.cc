@@ -55,13 +55,21 @@ access::AuthenticationMethods make_methods(const access::PasswordFile& users,
   return access::AuthenticationMethods(std::move(methods));
 }
 
+access::Anonymous anonymous_of(const AccessConfig& config) {
+  if (!config.allow_anonymous) {
+    return access::Anonymous::kNobody;
+  }
+  return config.password_file.empty() ? access::Anonymous::kEverybody
+                                      : access::Anonymous::kWithoutName;
+}
+
 }  // namespace
 
 std::shared_ptr<const access::Authenticators> make_authenticators(const Access& access,
-                                                                  bool allow_anonymous,
+                                                                  const AccessConfig& config,
                                                                   const AuthenticatorPorts& ports) {
   return std::make_shared<const access::Authenticators>(access::Authenticators{
-      .passwords = {access.users, {ports.hasher, ports.sha256}, allow_anonymous},
+      .passwords = {access.users, {ports.hasher, ports.sha256}, anonymous_of(config)},
       .methods = make_methods(access.users, ports)});
 }
 

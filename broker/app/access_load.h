@@ -35,6 +35,6 @@ struct AuthenticatorPorts {
 
 // SCRAM is offered as soon as one user has a verifier.
 [[nodiscard]] std::shared_ptr<const access::Authenticators> make_authenticators(
-    const Access& access, bool allow_anonymous, const AuthenticatorPorts& ports);
+    const Access& access, const AccessConfig& config, const AuthenticatorPorts& ports);
 
 }  // namespace godwit::app

@@ -113,8 +113,7 @@ void Reload::refuse(const Problems& problems) {
 void Reload::apply(const Config& wanted, const LoadedFiles& files) {
   running_ = wanted;
   needs_.sink.set_level(wanted.log.level);
-  needs_.pool.replace(
-      make_authenticators(files.access, wanted.access.allow_anonymous, needs_.ports));
+  needs_.pool.replace(make_authenticators(files.access, wanted.access, needs_.ports));
   // Every subscription is looked at again then.
   if (std::exchange(rules_, files.access.rules) != files.access.rules) {
     for (net::IoMailbox* mailbox : needs_.mailboxes) {

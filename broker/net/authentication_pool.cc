@@ -49,8 +49,8 @@ std::optional<access::AuthenticationResult> AuthenticationPool::request(
     return current()->methods.step(std::move(*step));
   }
   auto& credentials = std::get<access::Credentials>(question.question);
-  if (!access::PasswordAuthenticator::is_slow(credentials)) {
-    return current()->passwords.authenticate(credentials);
+  if (const auto authenticators = current(); !authenticators->passwords.is_slow(credentials)) {
+    return authenticators->passwords.authenticate(credentials);
   }
   {
     const std::lock_guard lock(mutex_);

@@ -25,6 +25,28 @@ allow user alice any users/%u/#
 """
 
 
+class WithoutPasswordFile(BrokerTest):
+    def test_any_name_and_password_get_in(self):
+        for flag in ("--development", "--allow-anonymous"):
+            broker = self.start_broker(flags=[flag])
+            for user, password in (("alice", b"x"), ("alice", None), ("", b""), (None, b"x")):
+                with self.subTest(flag, user=user), RawClient(broker.port) as client:
+                    self.assertEqual(client.connect(user_name=user, password=password).reason, 0)
+
+    def test_a_name_that_is_not_proven_gives_no_right(self):
+        broker = self.make_broker(config='[access]\nallow_anonymous = true\nrules_file = "rules"\n')
+        broker.write("rules", RULES)
+        with RawClient(broker.start().port) as client:
+            client.connect("c", user_name="alice", password=b"x")
+            self.assertEqual(client.subscribe("users/alice/#", "devices/c/#"), [NOT_AUTHORIZED, 0])
+
+    def test_an_empty_file_is_a_password_file(self):
+        broker = self.make_broker(config='[access]\nallow_anonymous = true\npassword_file = "none"\n')
+        broker.write("none", "")
+        with RawClient(broker.start().port) as client:
+            self.assertEqual(client.connect(user_name="a", password=b"x").reason, BAD_CREDENTIALS)
+
+
 class Passwords(BrokerTest):
     def start(self, config="", **settings):
         broker = self.make_broker(

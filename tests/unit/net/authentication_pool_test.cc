@@ -69,7 +69,10 @@ class AuthenticationPoolTest : public testing::Test {
  protected:
   std::shared_ptr<const access::Authenticators> authenticators(bool allow_anonymous = true) const {
     return std::make_shared<const access::Authenticators>(
-        access::Authenticators{.passwords = {file(), {hasher_, sha256_}, allow_anonymous},
+        access::Authenticators{.passwords = {file(),
+                                             {hasher_, sha256_},
+                                             allow_anonymous ? access::Anonymous::kWithoutName
+                                                             : access::Anonymous::kNobody},
                                .methods = testkit::TwoStepMethod::alone()});
   }
 
