@@ -58,7 +58,8 @@ void ConnectFlow::connect(Connection& connection, const mqtt::Frame& frame, Inst
   }
   const ReasonCode refusal = check(*packet);
   if (refusal != ReasonCode::kSuccess) {
-    needs_.lifecycle.refuse(connection, refusal);
+    const std::size_t logged_bytes = needs_.settings.limits.client_id_bytes_max;
+    needs_.lifecycle.refuse(connection, packet->client_id.substr(0, logged_bytes), refusal);
     return;
   }
   auto pending = take_connect(*packet, needs_.settings.limits, now);
@@ -122,10 +123,6 @@ void ConnectFlow::authenticated(Connection& connection, access::AuthenticationRe
     refusal = ReasonCode::kBadUserNameOrPassword;
   }
   if (refusal != ReasonCode::kSuccess) {
-    needs_.log.client_event(LogLevel::kInfo, "connect_refused",
-                            {{"peer", connection.address},
-                             {"client", waiting->connect->key.client_id},
-                             {"reason", mqtt::reason_code_name(refusal)}});
     needs_.lifecycle.refuse(connection, refusal);
     return;
   }
@@ -146,7 +143,7 @@ void ConnectFlow::authenticated(Connection& connection, access::AuthenticationRe
       !needs_.policy.authorize({pending->principal, pending->key.client_id},
                                access::Action::kPublish, pending->will->message->topic())) {
     needs_.probe.denied(DeniedAction::kWill);
-    needs_.lifecycle.refuse(connection, ReasonCode::kNotAuthorized);
+    needs_.lifecycle.refuse(connection, pending->key.client_id.view(), ReasonCode::kNotAuthorized);
     return;
   }
   ask_owner(connection, std::move(pending), now);
@@ -235,7 +232,8 @@ void ConnectFlow::attach(Connection& connection, std::unique_ptr<PendingConnect>
     slot->session.epoch = epoch;
     if (slot->session.principal != connect->principal) {
       // P-17: somebody else's session is not touched.
-      needs_.lifecycle.refuse(connection, ReasonCode::kClientIdentifierNotValid);
+      needs_.lifecycle.refuse(connection, connect->key.client_id.view(),
+                              ReasonCode::kClientIdentifierNotValid);
       return;
     }
     const bool goes_on = !connect->clean_start && slot->session.kept();

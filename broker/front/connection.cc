@@ -1,8 +1,24 @@
 #include "broker/front/connection.h"
 
 #include "base/check.h"
+#include "broker/front/session_table.h"
 
 namespace godwit::front {
+
+std::string_view client_id_of(const Connection& connection) {
+  if (const SessionSlot* slot = connection.slot()) {
+    return slot->session.key.client_id.view();
+  }
+  const auto of_connect = [](const auto& state) -> std::string_view {
+    if constexpr (requires { state.connect; }) {
+      if (state.connect != nullptr) {
+        return state.connect->key.client_id.view();
+      }
+    }
+    return {};
+  };
+  return std::visit(of_connect, connection.state);
+}
 
 mqtt::DecodeContext decode_context(const Connection& connection, const mqtt::CodecLimits& limits) {
   return {.version = connection.version, .sender = mqtt::Sender::kClient, .limits = limits};

@@ -9,6 +9,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <variant>
 #include <vector>
 
@@ -124,6 +125,9 @@ struct Connection {
 // Of the 700 bytes an idle connection may cost (session_table.h has the sum): ids 8, state 24,
 // outbox 24, small values 16, rare parts 32, times 16, address 32.
 static_assert(sizeof(Connection) <= 152);
+
+// The id is empty before the CONNECT has been read, and after the connection was closed.
+[[nodiscard]] std::string_view client_id_of(const Connection& connection);
 
 // How the packets of this client are to be read.
 [[nodiscard]] mqtt::DecodeContext decode_context(const Connection& connection,

@@ -29,6 +29,16 @@ void Lifecycle::send_with(Connection& connection, Packet packet, mqtt::PropertyI
 }
 
 void Lifecycle::refuse(Connection& connection, ReasonCode reason, std::string_view explanation) {
+  refuse(connection, client_id_of(connection), reason, explanation);
+}
+
+void Lifecycle::refuse(Connection& connection, std::string_view client_id, ReasonCode reason,
+                       std::string_view explanation) {
+  needs_.log.client_event(LogLevel::kInfo, "connect_refused",
+                          {{"peer", connection.address},
+                           {"client", client_id},
+                           {"reason", mqtt::reason_code_name(reason)},
+                           {"detail", explanation}});
   needs_.probe.connect_refused(reason);
   if (mqtt::is_v5(connection.version) || mqtt::connack_return_code(reason)) {
     send_with(connection, mqtt::Connack{.reason_code = reason}, mqtt::PropertyId::kReasonString,
@@ -51,6 +61,7 @@ void Lifecycle::redirect(Connection& connection) {
 
 void Lifecycle::disconnect(Connection& connection, ReasonCode reason, Instant now,
                            std::string_view explanation) {
+  log_disconnect(connection, reason, explanation);
   // E-116: 3.x clients never get a DISCONNECT. MQTT-3.14.0-1: nobody before the CONNACK.
   if (connection.is<Open>() && mqtt::is_v5(connection.version)) {
     send_with(connection, mqtt::Disconnect{.reason_code = reason}, mqtt::PropertyId::kReasonString,
@@ -76,6 +87,7 @@ void Lifecycle::malformed(Connection& connection, const mqtt::DecodeError& error
 }
 
 void Lifecycle::close_silently(Connection& connection, ReasonCode reason, Instant now) {
+  log_disconnect(connection, reason);
   detach(connection, now);
   finish(connection, reason);
 }
@@ -127,6 +139,18 @@ void Lifecycle::lost(Connection& connection, Instant now) {
   detach(connection, now);
   needs_.probe.connection_closed(ReasonCode::kUnspecifiedError);
   connection.state = Closed{};
+}
+
+void Lifecycle::log_disconnect(const Connection& connection, ReasonCode reason,
+                               std::string_view explanation) const {
+  if (reason == ReasonCode::kServerShuttingDown) {
+    return;  // The event `stopping` says that once for all clients.
+  }
+  needs_.log.client_event(LogLevel::kInfo, "client_disconnected",
+                          {{"peer", connection.address},
+                           {"client", client_id_of(connection)},
+                           {"reason", mqtt::reason_code_name(reason)},
+                           {"detail", explanation}});
 }
 
 void Lifecycle::finish(Connection& connection, ReasonCode reason) {
@@ -232,6 +256,7 @@ void Lifecycle::say_taken_over(SessionSlot& slot) {
   if (mqtt::is_v5(old->version)) {
     needs_.wire.send(*old, mqtt::Disconnect{.reason_code = ReasonCode::kSessionTakenOver});
   }
+  log_disconnect(*old, ReasonCode::kSessionTakenOver);
   finish(*old, ReasonCode::kSessionTakenOver);
   needs_.receipts.forget_fanout(*old);
 }

@@ -50,6 +50,10 @@ class Lifecycle {
   // (MQTT-3.1.4-1, -2, MQTT-3.2.2-7).
   // `explanation`: a Reason String for 5.0 clients, if it fits; empty: none.
   void refuse(Connection& connection, mqtt::ReasonCode reason, std::string_view explanation = {});
+  // This form is for a caller that holds the CONNECT, so that the connection cannot name its
+  // client.
+  void refuse(Connection& connection, std::string_view client_id, mqtt::ReasonCode reason,
+              std::string_view explanation = {});
   // Ends a connection for a reason of ours: DISCONNECT where there is one to send, and close. The
   // will is published by its rules (MQTT-3.1.2-8).
   void disconnect(Connection& connection, mqtt::ReasonCode reason, Instant now,
@@ -109,6 +113,8 @@ class Lifecycle {
   void publish_will(SessionSlot& slot, Instant now);
   // `is_in_shards`: as in PublishSource.
   void publish(SessionSlot& slot, const mqtt::Message& will, Instant now, bool is_in_shards);
+  void log_disconnect(const Connection& connection, mqtt::ReasonCode reason,
+                      std::string_view explanation = {}) const;
   void finish(Connection& connection, mqtt::ReasonCode reason);
   // The packet with one text property, if the client takes it so large; else without.
   template <class Packet>
