@@ -66,7 +66,7 @@ everything as it was (`reload_refused` in the log, `godwit_config_reload_failed`
 options hold at once, and for each other one that has changed the log says `restart_needed`.
 Connections stay; new rules hold for those that are there, users and certificates for new ones.
 Certificate files are also looked at without a signal, see `tls.reload_check_seconds`. In development
-mode SIGHUP ends the broker, as the closing of a terminal should.
+mode SIGHUP ends the broker, as the closing of a terminal should, unless `nohup` has started it.
 
 Exit codes of `godwit`: 0 done, or stopped as asked (SIGTERM, SIGINT); 1 something failed while
 running, or a second signal cut a stop short; 2 the command line, the configuration or the start is

@@ -17,6 +17,11 @@ void keep(int /*signal*/) { hung_up = 1; }
 
 }  // namespace
 
+bool hang_up_is_ignored() {
+  struct sigaction action {};
+  return ::sigaction(SIGHUP, nullptr, &action) == 0 && action.sa_handler == SIG_IGN;
+}
+
 void hear_early_signals(bool hang_up_ends) {
   std::signal(SIGTERM, &end);
   std::signal(SIGINT, &end);

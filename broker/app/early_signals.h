@@ -9,6 +9,9 @@
 
 namespace godwit::app {
 
+// `nohup` starts a program so. Ask this before a handler is installed.
+[[nodiscard]] bool hang_up_is_ignored();
+
 void hear_early_signals(bool hang_up_ends);
 // The node hears signals by now, and is sent the SIGHUP that came before.
 void pass_on_early_signals();

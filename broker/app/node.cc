@@ -303,8 +303,7 @@ void Node::publish_sys_topics() {
 }
 
 void Node::take_signal(int signal) {
-  // Whoever tries it out in a terminal and closes that means it to end.
-  if (signal == SIGHUP && config_.profile != Profile::kDevelopment) {
+  if (signal == SIGHUP && !needs_.hang_up_ends) {
     needs_.manager.reloading();
     reload_->everything();
     needs_.manager.ready();

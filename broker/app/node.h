@@ -43,6 +43,7 @@ class Node {
     const ConfigSources& sources;  // Read again by SIGHUP.
     const net::TlsTicketKey& ticket_key;
     const ServiceManager& manager;
+    bool hang_up_ends = false;  // Otherwise SIGHUP reloads.
   };
 
   // Builds everything and binds all addresses, so that whatever can be wrong is known before a

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "broker/app/early_signals.h"
 #include "broker/app/pub_sub_stream.h"
 
 namespace godwit::app {
@@ -83,8 +84,10 @@ bool PubSubSession::connect(Instant deadline) {
   }
   sigset_t ending;
   sigemptyset(&ending);
-  for (const int signal : {SIGINT, SIGTERM, SIGHUP}) {
-    sigaddset(&ending, signal);
+  sigaddset(&ending, SIGINT);
+  sigaddset(&ending, SIGTERM);
+  if (!hang_up_is_ignored()) {
+    sigaddset(&ending, SIGHUP);
   }
   ::pthread_sigmask(SIG_BLOCK, &ending, nullptr);
   signals_ = ::signalfd(-1, &ending, SFD_CLOEXEC | SFD_NONBLOCK);

@@ -23,14 +23,17 @@
 namespace godwit::app {
 namespace {
 
-int run(const ConfigSources& sources, Loaded loaded, const net::TlsTicketKey& ticket_key) {
+int run(const ConfigSources& sources, Loaded loaded, const net::TlsTicketKey& ticket_key,
+        bool is_under_nohup) {
   const Config config = loaded.config;
   const BootClock clock;
   const SystemWallClock wall_clock;
   DescriptorOutput output(STDERR_FILENO);
   LogfmtSink sink(output, clock, wall_clock, config.log.level);
   const Log log(sink);
-  hear_early_signals(config.profile == Profile::kDevelopment);
+  // A broker that is only tried out ends with its terminal.
+  const bool hang_up_ends = config.profile == Profile::kDevelopment && !is_under_nohup;
+  hear_early_signals(hang_up_ends);
   log_start(log, config, loaded.files.access);
 
   const ServiceManager manager(sources.environment, log);
@@ -41,7 +44,8 @@ int run(const ConfigSources& sources, Loaded loaded, const net::TlsTicketKey& ti
                                               .stop = stop,
                                               .sources = sources,
                                               .ticket_key = ticket_key,
-                                              .manager = manager});
+                                              .manager = manager,
+                                              .hang_up_ends = hang_up_ends});
   if (!node) {
     return report(node.error());
   }
@@ -61,6 +65,7 @@ int run(const ConfigSources& sources, Loaded loaded, const net::TlsTicketKey& ti
 }  // namespace
 
 int run_serve(const ServeCommand& command) {
+  const bool is_under_nohup = hang_up_is_ignored();
   hear_early_signals(/*hang_up_ends=*/false);
   // A peer or a reader of the log that has gone is an error value of the call.
   std::signal(SIGPIPE, SIG_IGN);
@@ -73,7 +78,7 @@ int run_serve(const ServeCommand& command) {
   if (!loaded) {
     return report(loaded.error());
   }
-  return run(command.sources, std::move(*loaded), ticket_key);
+  return run(command.sources, std::move(*loaded), ticket_key, is_under_nohup);
 }
 
 int run_config_check(const ConfigCheckCommand& command) {

@@ -24,6 +24,10 @@ DEADLINE_SECONDS = float(os.environ.get("GODWIT_TEST_DEADLINE", "30"))
 FIELD = re.compile(r'([a-z_]+)=("(?:\\.|[^"\\])*"|[^" ]*)(?: |$)')
 BROKEN = ("Sanitizer", "runtime error:", "CHECK", "terminate called")
 
+# Programs inherit an ignored SIGHUP but no handler, so the tests also hold under nohup.
+if signal.getsignal(signal.SIGHUP) == signal.SIG_IGN:
+    signal.signal(signal.SIGHUP, lambda *_: None)
+
 
 def program():
     """The path of the broker under test."""
@@ -126,11 +130,11 @@ class Broker:
         path.write_text(text, encoding="utf-8")
         return str(path)
 
-    def launch(self):
-        """It may not be ready yet."""
+    def launch(self, wrapper=()):
+        """It may not be ready yet. `wrapper` is a command that starts it."""
         config = self.configure(self._config)
         self.process = subprocess.Popen(
-            [program(), "serve", "--config", config, *self._flags],
+            [*wrapper, program(), "serve", "--config", config, *self._flags],
             cwd=self.folder,
             env=environment(),
             stdin=subprocess.DEVNULL,
@@ -142,8 +146,8 @@ class Broker:
         self._reader = threading.Thread(target=self._read_log, daemon=True)
         self._reader.start()
 
-    def start(self):
-        self.launch()
+    def start(self, wrapper=()):
+        self.launch(wrapper)
         self.wait_for_event("ready")
         self.ports = self.ports_of("tcp")
         self.port = self.ports[0] if self.ports else None
