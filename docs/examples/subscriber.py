@@ -13,7 +13,7 @@ def on_message(client, userdata, message):
     print(message.topic, message.payload.decode())
 
 
-client = mqtt.Client("dashboard")
+client = mqtt.Client(client_id="dashboard")
 client.on_connect = on_connect
 client.on_message = on_message
 client.will_set("home/dashboard", "offline", qos=2)
