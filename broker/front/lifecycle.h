@@ -50,8 +50,7 @@ class Lifecycle {
   // (MQTT-3.1.4-1, -2, MQTT-3.2.2-7).
   // `explanation`: a Reason String for 5.0 clients, if it fits; empty: none.
   void refuse(Connection& connection, mqtt::ReasonCode reason, std::string_view explanation = {});
-  // This form is for a caller that holds the CONNECT, so that the connection cannot name its
-  // client.
+  // A caller names the client itself if the connection's state does not hold the CONNECT.
   void refuse(Connection& connection, std::string_view client_id, mqtt::ReasonCode reason,
               std::string_view explanation = {});
   // Ends a connection for a reason of ours: DISCONNECT where there is one to send, and close. The

@@ -9,7 +9,7 @@ import unittest
 
 from broker import DEADLINE_SECONDS, program, run
 
-# What is typed, and what the last word becomes.
+# Each case maps a typed line to the completion of its last word.
 CASES = {
     "se": "serve",
     "config sh": "show",

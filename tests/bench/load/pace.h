@@ -15,8 +15,8 @@ inline constexpr std::uint64_t kIdleWaitNs = 20'000'000;
 // After everything came, so long is listened for what must not come.
 inline constexpr std::uint64_t kQuietNs = 50'000'000;
 
-// What one turn may gather for one connection. Only reached where deliveries do not bound a
-// publisher, as with topics that nobody subscribed to.
+// One turn gathers at most this much for one connection. A publisher reaches it only where no
+// delivery holds it back, as with topics that nobody subscribed to.
 inline constexpr std::size_t kGatheredBytesMax = std::size_t{256} * 1024;
 
 inline std::uint64_t to_ns(double seconds) { return static_cast<std::uint64_t>(seconds * 1e9); }

@@ -58,7 +58,7 @@ class SteadyPath : public testing::TestWithParam<int> {
     front::Turn turn{now_};
     EXPECT_EQ(front_.receive(client, bytes, turn), bytes.size());
   }
-  // What subscribers answer to kSteadyMessages messages from `first_id` on.
+  // The subscribers acknowledge kSteadyMessages messages from `first_id` on.
   void acknowledge(const std::vector<ConnectionIndex>& clients, PacketType type,
                    std::uint16_t first_id) {
     acks_.clear();
