@@ -35,6 +35,7 @@ class Keeps {
 
   // Calls it when all are kept that have begun by now; at once if there are none.
   void then(std::function<void()> next);
+  [[nodiscard]] bool empty() const { return under_way_.empty(); }
 
  private:
   std::uint64_t last_ = 0;

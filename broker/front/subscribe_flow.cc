@@ -108,19 +108,24 @@ void SubscribeFlow::not_committed(std::uint64_t barrier, Instant now) {
 void SubscribeFlow::confirm_routes(Waiting waiting) {
   const std::vector<std::uint64_t> groups = std::exchange(waiting.kept_groups, {});
   const bool has_nodes = needs_.settings.shards.is_clustered;
-  if ((needs_.settings.thread_count == 1 && groups.empty() && !has_nodes) || waiting.unsubscribes) {
+  // This front too may have routed a retained message without the subscription (keeps.h).
+  const bool asks_itself = has_nodes || (waiting.is_asked && !needs_.keeps.empty());
+  if ((needs_.settings.thread_count == 1 && groups.empty() && !asks_itself) ||
+      waiting.unsubscribes) {
     finish(waiting);
     return;
   }
   // P-1: also if every filter is known already. The RouteChange of an earlier SUBSCRIBE may still
   // be under way, and so may a retained message that this subscriber has seen live.
   waiting.confirmations = needs_.settings.thread_count - 1U +
-                          static_cast<std::uint32_t>(groups.size()) + (has_nodes ? 2U : 0U);
+                          static_cast<std::uint32_t>(groups.size()) + (has_nodes ? 1U : 0U) +
+                          (asks_itself ? 1U : 0U);
   needs_.mailroom.control_to_others(
       [&] { return RouteBarrier{.from = needs_.settings.self, .barrier = next_barrier_}; });
   if (has_nodes) {
     needs_.link.await_nodes({ShardWaiter::Kind::kRoutes, next_barrier_});
-    // Here too something may have been routed without it.
+  }
+  if (asks_itself) {
     needs_.mailroom.control(needs_.settings.self,
                             RouteBarrier{.from = needs_.settings.self, .barrier = next_barrier_});
   }

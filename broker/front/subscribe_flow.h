@@ -13,6 +13,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "broker/front/keeps.h"
 #include "broker/front/lifecycle.h"
 #include "broker/front/subscribe_order.h"
 
@@ -28,6 +29,7 @@ class SubscribeFlow {
     Delivery& delivery;
     Retained& retained;
     const LongFanouts& long_fanouts;
+    const Keeps& keeps;
     Mailroom& mailroom;
     Lifecycle& lifecycle;
     ShardLink& link;

@@ -40,6 +40,13 @@ class Lane {
   void rewind() { sent_ = 0; }
 
   [[nodiscard]] bool has_unsent() const { return sent_ < waiting_.size(); }
+  // The sequence number that the next message gets.
+  [[nodiscard]] records::LaneSequence end() const {
+    return records::after(first_, waiting_.size());
+  }
+  [[nodiscard]] bool has_unsent_before(records::LaneSequence end) const {
+    return has_unsent() && records::after(first_, sent_) < end;
+  }
   [[nodiscard]] std::size_t bytes() const { return bytes_; }
   [[nodiscard]] const records::LaneId& id() const { return id_; }
 

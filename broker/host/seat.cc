@@ -98,8 +98,11 @@ void Seat::take(Request request, bool is_asked_again, Answers& answers, NodeId a
   }
   waiting_bytes_ += bytes;
   const Goal goal = goal_of(request.command, asker);
+  // A retained batch may hold a message that is still in the lane. The shard leaves it out only if
+  // the live copy comes first (P-10).
+  const records::LaneSequence lane_end = goal.fills ? lane_.end() : records::LaneSequence();
   waiting_.push_back({Asker{asker, request.from, guests_.visit_of(asker)}, request.token,
-                      std::move(request.command), opens, goal});
+                      std::move(request.command), opens, goal, lane_end});
 }
 
 // Its front may not know it, and could not close what it is refused.
@@ -266,7 +269,7 @@ void Seat::fill_attachment(records::Command& command) const {
 
 void Seat::take_waiting(records::Entry& entry) {
   std::size_t bytes = 0;
-  while (!waiting_.empty()) {
+  while (!waiting_.empty() && !lane_.has_unsent_before(waiting_.front().lane_end)) {
     Waiting& one = waiting_.front();
     const std::size_t its_bytes = bytes_of(one.command);
     if (bytes + its_bytes > limits_.entry_bytes_max && bytes > 0) {

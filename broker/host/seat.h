@@ -225,6 +225,8 @@ class Seat {
     records::Command command;
     std::optional<std::uint64_t> opens;  // The client's hash, if it is an Open.
     Goal goal;
+    records::LaneSequence lane_end =
+        {};  // The lane's messages before this one enter the log first.
   };
   struct InFlight {
     raft::LogPosition at;
