@@ -1,9 +1,10 @@
 """The brokers that a life is played to, each on free ports of the loopback interface."""
 
 import contextlib
+import functools
 import itertools
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 import mqtt_packets as mqtt
 from broker import Broker, wait_until
@@ -52,7 +53,7 @@ class Served:
                 self._wills |= set(_topics_before_marker(witness))
 
     def finish_retained_reads(self) -> None:
-        """Waits until no subscription reads retained messages. One node reads them at once."""
+        """Waits until no subscription reads retained messages. Mosquitto reads them at once."""
 
     def has_published_will(self, topic: str, seconds: float) -> bool:
         """Waits for it, but no longer than that."""
@@ -71,10 +72,18 @@ def _topics_before_marker(witness: RawClient) -> Iterator[str]:
         yield topic
 
 
+def _wait_for_retained_reads(metrics: Callable[[], str]) -> None:
+    """A read that finds nothing ends without a packet, so only the node can tell."""
+    wait_until(lambda: NO_RETAINED_READS in metrics(), "the end of the retained reads")
+
+
 class Node(Served):
     def __init__(self, *flags: str) -> None:
         self._broker = Broker(flags=["--allow-anonymous", *flags]).start()
         super().__init__([self._broker.port])
+
+    def finish_retained_reads(self) -> None:
+        _wait_for_retained_reads(lambda: self._broker.http("/metrics")[1])
 
     def stop(self) -> None:
         super().stop()
@@ -89,11 +98,8 @@ class Cluster(Served):
         super().__init__(self._cluster.ports["tcp"])
 
     def finish_retained_reads(self) -> None:
-        """A node asks all leaders before it reads. A read that finds nothing ends without a packet,
-        so only the node can tell."""
         for node in self._cluster.nodes:
-            wait_until(lambda: NO_RETAINED_READS in node.page("metrics"),
-                       f"the end of the retained reads at node {node.number}")
+            _wait_for_retained_reads(functools.partial(node.page, "metrics"))
 
     def stop(self) -> None:
         super().stop()
