@@ -155,6 +155,8 @@ bool Front::awaits_authentication(ConnectionId id) const {
   return connection != nullptr && connection->is<Authenticating>();
 }
 
+ConnectionId Front::id_of(ConnectionIndex index) const { return parts_->connections.at(index).id; }
+
 void Front::authenticated(ConnectionId id, access::AuthenticationResult result, Turn& turn) {
   Connection* connection = parts_->connections.find(id);
   if (connection != nullptr) {

@@ -90,6 +90,7 @@ class Front {
 
   // Its password is being looked at, or the like.
   [[nodiscard]] bool awaits_authentication(ConnectionId connection) const;
+  [[nodiscard]] ConnectionId id_of(ConnectionIndex connection) const;
   // Answers an Authenticate effect. Ignored if that connection has gone.
   void authenticated(ConnectionId connection, access::AuthenticationResult result, Turn& turn);
   // Takes a connection from another thread's HandOver; its CONNECT goes on here.

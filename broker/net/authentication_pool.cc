@@ -1,5 +1,6 @@
 #include "broker/net/authentication_pool.h"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -65,8 +66,22 @@ std::optional<access::AuthenticationResult> AuthenticationPool::request(
   return std::nullopt;
 }
 
-// Of a long queue the last to come: those in front may have given up, and if everybody is served
-// too late, nobody gets in.
+// Clients give up in about the order in which they came, so the search usually ends early.
+void AuthenticationPool::withdraw(front::ConnectionId connection,
+                                  const AuthenticationReply& later) {
+  const std::lock_guard lock(mutex_);
+  const auto found = std::ranges::find_if(queue_, [&](const Question& question) {
+    return question.connection == connection && question.later == &later;
+  });
+  if (found != queue_.end()) {
+    queue_.erase(found);
+    probe_.queued(queue_.size());
+    probe_.abandoned();
+  }
+}
+
+// A long queue is served from its end: the clients in front are about to give up, and if everybody
+// is served too late, nobody gets in.
 AuthenticationPool::Question AuthenticationPool::take_next() {
   const bool is_long = queue_.size() > kPatientQuestions * settings_.threads;
   const auto next = is_long ? std::prev(queue_.end()) : queue_.begin();

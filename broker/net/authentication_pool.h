@@ -48,6 +48,7 @@ class AuthenticationPool final : public AuthenticationService {
 
   [[nodiscard]] std::optional<access::AuthenticationResult> request(
       front::Authenticate&& question, AuthenticationReply& later) override;
+  void withdraw(front::ConnectionId connection, const AuthenticationReply& later) override;
 
  private:
   struct Question {

@@ -21,10 +21,12 @@ class AuthenticationService {
  public:
   virtual ~AuthenticationService() = default;
   // An answer that takes no work is returned at once. Else none is, and exactly one goes to
-  // `later`, from another thread, unless the service is stopped first. `later` outlives the
-  // service's work.
+  // `later`, from another thread, unless the service is stopped or the question is withdrawn
+  // first. `later` outlives the service's work.
   [[nodiscard]] virtual std::optional<access::AuthenticationResult> request(
       front::Authenticate&& question, AuthenticationReply& later) = 0;
+  // The client has hung up. Its question is dropped unless the work on it has begun.
+  virtual void withdraw(front::ConnectionId connection, const AuthenticationReply& later) = 0;
 };
 
 }  // namespace godwit::net

@@ -178,6 +178,8 @@ void IoThread::handle_readable(ConnectionIndex index, bool hung_up, front::Turn&
     }
   } else if (needs_.front.waits_for_turn(index)) {
     // It is looked at in one of the next turns, which come without a wait; then it may hang up.
+  } else if (!stream_full && needs_.front.awaits_authentication(needs_.front.id_of(index))) {
+    watch_login(index, hung_up, turn);
   } else if (hung_up) {
     closer_.failed(index);
   } else {
@@ -191,6 +193,27 @@ void IoThread::read(ConnectionIndex index, front::Turn& turn) {
   const Socket& socket = sockets_.at(index);
   if (socket.stream != nullptr && !socket.stream->unsent().empty()) {
     flush_answer_of_stream(index, turn);
+  }
+}
+
+// A client that has sent a PUBLISH behind its CONNECT need not wait for an answer, so it is served
+// although it has closed the connection.
+void IoThread::watch_login(ConnectionIndex index, bool hung_up, front::Turn& turn) {
+  const Socket& socket = sockets_.at(index);
+  const auto has_said_more = [&] { return socket.rest.size() > kDisconnectBytes; };
+  const front::ConnectionId id = needs_.front.id_of(index);
+  if (!hung_up && !has_said_more() && !socket.stream_over) {
+    read(index, turn);
+  }
+  if (hung_up) {
+    closer_.failed(index);
+  } else if (socket.stream_over && !has_said_more()) {
+    closer_.stream_ended(index);
+  }
+  if (socket.state != SocketState::kOpen) {
+    needs_.authentication.withdraw(id, *this);
+  } else if (has_said_more()) {
+    sockets_.set_reading(index, false);
   }
 }
 

@@ -115,6 +115,8 @@ class IoThread final : public AuthenticationReply {
   void handle(const Poller::Event& event, front::Turn& turn);
   void handle_readable(front::ConnectionIndex index, bool hung_up, front::Turn& turn);
   void read(front::ConnectionIndex index, front::Turn& turn);
+  // Reads far enough to see whether a client that waits for its password check has hung up.
+  void watch_login(front::ConnectionIndex index, bool hung_up, front::Turn& turn);
   void shake_hands(front::ConnectionIndex index, front::Turn& turn);
   void shake_hands_put_off(front::Turn& turn);
   // False: nothing was.
@@ -140,6 +142,8 @@ class IoThread final : public AuthenticationReply {
   void carry_out(front::HandOver& effect, front::Turn& turn);
   void carry_out(front::ResumeInput& effect, front::Turn& turn);
 
+  // A DISCONNECT fits into so many bytes, and every PUBLISH is longer.
+  static constexpr std::size_t kDisconnectBytes = 4;
   [[nodiscard]] bool has_given_up(front::ConnectionIndex index) const;
   void take(front::MailBatch& batch, front::Turn& turn);
   void take(NewSocket& fresh, front::Turn& turn);

@@ -129,12 +129,11 @@ void IoThread::take(HandedOver& moved, front::Turn& turn) {
 // Its peer has closed it, and nothing is behind its CONNECT but a goodbye: it would only take the
 // session from whom the same client has sent since.
 bool IoThread::has_given_up(ConnectionIndex index) const {
-  constexpr int kDisconnectBytes = 4;  // Every PUBLISH is longer.
   const Socket& socket = sockets_.at(index);
   pollfd look{.fd = socket.handle.descriptor(), .events = POLLRDHUP, .revents = 0};
   int unread = 0;
-  return socket.rest.empty() && poll(&look, 1, 0) == 1 && ioctl(look.fd, FIONREAD, &unread) == 0 &&
-         unread <= kDisconnectBytes;
+  return poll(&look, 1, 0) == 1 && ioctl(look.fd, FIONREAD, &unread) == 0 &&
+         socket.rest.size() + static_cast<std::size_t>(unread) <= kDisconnectBytes;
 }
 
 void IoThread::take(AuthenticationDone& done, front::Turn& turn) {

@@ -124,7 +124,9 @@ AuthenticationProbe::AuthenticationProbe(MetricSheet& sheet)
     : waiting_(&sheet.add({kGauge, "godwit_authentication_waiting",
                            "Clients that wait for their password to be checked."})),
       busy_(&sheet.add({kCounter, "godwit_authentication_busy_total",
-                        "Clients refused because too many waited for authentication."})) {}
+                        "Clients refused because too many waited for authentication."})),
+      abandoned_(&sheet.add({kCounter, "godwit_authentication_abandoned_total",
+                             "Clients that hung up before their password was checked."})) {}
 
 HttpProbe::HttpProbe(MetricSheet& sheet)
     : open_(&sheet.add({kGauge, "godwit_http_connections", "HTTP connections now open."})),

@@ -115,10 +115,12 @@ class AuthenticationProbe {
 
   void queued(std::size_t waiting) { waiting_->set(static_cast<std::int64_t>(waiting)); }
   void refused_busy() { busy_->increment(); }
+  void abandoned() { abandoned_->increment(); }
 
  private:
   Metric* waiting_;
   Metric* busy_;
+  Metric* abandoned_;
 };
 
 class HttpProbe {

@@ -26,6 +26,8 @@ class EverybodyIsLetIn final : public net::AuthenticationService {
       front::Authenticate&& /*question*/, net::AuthenticationReply& /*later*/) override {
     return access::AuthenticationResult{.verdict = access::AuthenticationVerdict::kAccepted};
   }
+  void withdraw(front::ConnectionId /*connection*/,
+                const net::AuthenticationReply& /*later*/) override {}
 };
 
 class RunningNode {

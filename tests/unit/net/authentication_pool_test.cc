@@ -104,6 +104,24 @@ TEST_F(AuthenticationPoolTest, answers_later_from_a_thread_of_its_own) {
   EXPECT_EQ(answers[1].result.verdict, AuthenticationVerdict::kBadCredentials);
 }
 
+TEST_F(AuthenticationPoolTest, a_withdrawn_question_costs_no_hash) {
+  AuthenticationPool pool({}, {authenticators(), metrics_});
+  const CollectingReply of_another_thread;
+  EXPECT_FALSE(pool.request(question(1, "ann", "secret"), reply_));
+  EXPECT_FALSE(pool.request(question(2, "ann", "secret"), reply_));
+  pool.withdraw({front::ConnectionIndex(1), 9}, reply_);
+  pool.withdraw({front::ConnectionIndex(2), 9}, of_another_thread);
+  ASSERT_EQ(metric_of(metrics_, "godwit_authentication_waiting"), 1);
+  EXPECT_EQ(metric_of(metrics_, "godwit_authentication_abandoned_total"), 1);
+  hasher_.go.release(2);
+  pool.start();
+  reply_.answered.acquire();
+  pool.stop();
+  const auto answers = reply_.answers();
+  ASSERT_EQ(answers.size(), 1U);
+  EXPECT_EQ(answers[0].connection.index, front::ConnectionIndex(2));
+}
+
 TEST_F(AuthenticationPoolTest, what_needs_no_hash_is_answered_at_once) {
   AuthenticationPool pool({}, {authenticators(), metrics_});
   const auto anonymous =

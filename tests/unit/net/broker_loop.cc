@@ -33,6 +33,12 @@ std::optional<access::AuthenticationResult> ScriptedAuthentication::request(
   return std::nullopt;
 }
 
+void ScriptedAuthentication::withdraw(front::ConnectionId connection,
+                                      const AuthenticationReply& later) {
+  std::erase_if(held_,
+                [&](const auto& one) { return one.first == connection && one.second == &later; });
+}
+
 void ScriptedAuthentication::answer_all() {
   for (const auto& [connection, reply] : held_) {
     reply->authenticated(connection, accepted());

@@ -46,7 +46,9 @@ class ScriptedAuthentication final : public AuthenticationService {
  public:
   [[nodiscard]] std::optional<access::AuthenticationResult> request(
       front::Authenticate&& question, AuthenticationReply& later) override;
+  void withdraw(front::ConnectionId connection, const AuthenticationReply& later) override;
   void answer_all();
+  [[nodiscard]] std::size_t waiting() const { return held_.size(); }
   bool hold = false;
 
  private:

@@ -126,6 +126,42 @@ TEST(IoThread, a_client_that_has_given_up_waiting_takes_nothing_from_the_next) {
   next.expect(PacketType::kPingresp);
 }
 
+TEST(IoThread, the_login_of_a_client_that_hangs_up_is_withdrawn) {
+  const std::function<void(Peer&)> endings[] = {[](Peer& peer) { peer.close(); },
+                                                [](Peer& peer) { peer.reset(); },
+                                                [](Peer& peer) {
+                                                  peer.send(testkit::bytes({0xE0, 0x00}));
+                                                  peer.close();
+                                                }};
+  for (const auto& hang_up : endings) {
+    BrokerLoop loop;
+    loop.authentication.hold = true;
+    Peer peer = loop.connect();
+    peer.send(testkit::connect_bytes("c", {}));
+    ASSERT_TRUE(loop.run_until([&] { return loop.authentication.waiting() == 1; }));
+    hang_up(peer);
+    EXPECT_TRUE(loop.run_until([&] { return loop.sockets() == 0; }));
+    EXPECT_EQ(loop.authentication.waiting(), 0U);
+  }
+}
+
+TEST(IoThread, a_client_that_publishes_and_closes_during_its_login_is_served) {
+  BrokerLoop loop;
+  LoopClient subscriber(loop, "s");
+  subscriber.subscribe("t");
+  loop.authentication.hold = true;
+  Peer peer = loop.connect();
+  peer.send(testkit::connect_bytes("c", {}));
+  ASSERT_TRUE(loop.run_until([&] { return loop.authentication.waiting() == 1; }));
+  peer.send(publish_bytes("t", "one"));
+  peer.shutdown_write();
+  for (int turn = 0; turn < 5; ++turn) {
+    loop.turn();
+  }
+  loop.authentication.answer_all();
+  EXPECT_EQ(subscriber.expect_publish(), "one");
+}
+
 TEST(IoThread, packets_may_come_byte_by_byte) {
   BrokerLoop loop;
   LoopClient subscriber(loop, "s");

@@ -154,6 +154,18 @@ TEST(StreamIo, an_end_said_by_the_peer_closes_the_connection) {
   EXPECT_TRUE(loop.run_until([&] { return loop.sockets() == 0; }));
 }
 
+TEST(StreamIo, an_end_said_during_the_login_withdraws_it) {
+  for (const Bytes& last_packet : {Bytes(), testkit::bytes({0xE0, 0x00})}) {
+    BrokerLoop loop;
+    loop.authentication.hold = true;
+    ChainedClient client(loop);
+    client.send(testkit::connect_bytes("c", {}));
+    ASSERT_TRUE(loop.run_until([&] { return loop.authentication.waiting() == 1; }));
+    client.send_and_end(last_packet);
+    EXPECT_TRUE(loop.run_until([&] { return loop.authentication.waiting() == 0; }));
+  }
+}
+
 // Everything in one read: more than a turn's share, and the stream's end behind it.
 TEST(StreamIo, what_came_in_front_of_the_end_is_not_thrown_away) {
   LoopOptions options;
