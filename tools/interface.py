@@ -91,9 +91,9 @@ def events_of(code: str) -> Iterator[str]:
         yield from (f"{name.group(1)} {field}" for field in FIELD.findall(inside))
     for field in OF_EVERY_LINE.findall(code):
         yield f"* {field}"
-    for name, fields in WRITTEN_BY_HAND.findall(code):
-        yield name
-        yield from (f"{name} {field}" for field in re.findall(r"(\w+)=", fields))
+    for event, fields in WRITTEN_BY_HAND.findall(code):
+        yield event
+        yield from (f"{event} {field}" for field in re.findall(r"(\w+)=", fields))
 
 
 def log_events(top: pathlib.Path = TOP) -> set[str]:

@@ -23,7 +23,7 @@ FILE_LINES_MAX = 500
 FUNCTION_LINES_MAX = 70
 
 # Files that may be longer, with their limit and the reason. Limits only ever go down.
-LONGER_FILES = {}
+LONGER_FILES: dict[str, tuple[int, str]] = {}
 
 # Not written by hand, or bytes that must stay as they are.
 UNCHECKED = ("LICENSE", "tests/data/", "build/")
@@ -33,7 +33,7 @@ IN_ROOMS = tuple(folder + "/" for folder in ROOM_FOLDERS)
 EVERYWHERE = ("",)
 
 # (where, file ending, what, the replacement)
-BANNED = (
+BANNED_TEXTS = (
     (IN_TESTS, (".h", ".cc"), r"\bsleep_(for|until)\b|\b(u|nano)?sleep\s*\(",
      "no sleeping in tests; use ManualClock, or wait for the event itself"),
     (EVERYWHERE, (".h", ".cc"), r"(?<![\w.>])s?rand\s*\(", "use the Random port of base"),
@@ -44,7 +44,8 @@ BANNED = (
     (EVERYWHERE, (".h",), r"\busing\s+namespace\b", "no `using namespace` in headers"),
     (IN_ROOMS, (".h", ".cc"), r"\bstd::(cout|cerr|clog)\b", "use base/log.h"),
 )
-BANNED = tuple((where, ends, re.compile(what), instead) for where, ends, what, instead in BANNED)
+BANNED = tuple((where, ends, re.compile(what), instead)
+               for where, ends, what, instead in BANNED_TEXTS)
 
 TODO = re.compile(r"\b(TODO|FIXME|XXX)\b(?!\(#\d+\))")
 METRIC_IN_CODE = re.compile(r'"(godwit_[a-z0-9_]+)"')

@@ -1,7 +1,6 @@
 """Certificates of clients: who is let in, and under which name."""
 
 import pathlib
-import ssl
 import unittest
 
 import certificates

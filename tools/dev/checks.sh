@@ -1,11 +1,14 @@
 # shellcheck shell=bash
 # These checks read the source and run none of it: format, rules and linters.
 
-source_files() {
-  git ls-files -co --exclude-standard -- '*.h' '*.cc' | while read -r file; do
+# files_like PATTERN...
+files_like() {
+  git ls-files -co --exclude-standard -- "$@" | while read -r file; do
     [ ! -f "$file" ] || printf '%s\n' "$file"
   done
 }
+
+source_files() { files_like '*.h' '*.cc'; }
 
 check_format() {
   local found
@@ -18,6 +21,12 @@ check_format() {
 check_shell() {
   cat dev tools/dev/*.sh |
     shellcheck - .ci/run cmake/with-broker deploy/*.sh deploy/debian/godwit.post* tests/deploy/*.sh
+}
+
+# flake8 looks for mistakes in all Python and leaves its layout alone. mypy reads the tools.
+check_python() {
+  files_like '*.py' | xargs -r -d '\n' "$PYTHON" -m flake8 --select=F,E7,E9,W6 &&
+    "$PYTHON" -m mypy --cache-dir=build/mypy --no-error-summary tools
 }
 
 # With the headers that are made of schemas.

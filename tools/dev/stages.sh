@@ -17,6 +17,7 @@ stage_layers() {
   checked "tidy rules" tools/tidy.py
   checked "format (./dev format repairs it)" check_format
   checked "shellcheck" check_shell
+  checked "flake8 and mypy" check_python
   run_unittest tests/tools
 }
 
