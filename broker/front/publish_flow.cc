@@ -215,7 +215,8 @@ bool PublishFlow::note_qos2(Connection& connection, mqtt::PacketId id, Instant n
   const std::size_t most =
       std::size_t{needs_.settings.limits.receive_maximum} + connection.qos2_ids_before;
   if (mqtt::is_v5(connection.version) && received.size() >= most) {
-    needs_.lifecycle.disconnect(connection, ReasonCode::kReceiveMaximumExceeded, now);
+    needs_.lifecycle.disconnect(connection, ReasonCode::kReceiveMaximumExceeded, now,
+                                "more unfinished QoS 2 publishes than limits.receive_maximum");
     return false;
   }
   received.insert(id);

@@ -46,6 +46,8 @@ class WithStore(BrokerTest):
         self.connect("hasty").send(b"".join(
             mqtt.packet(mqtt.PUBLISH, 4, body + number.to_bytes(2) + b"\0") for number in range(1, 200)))
         self.assert_logged("client_disconnected", "hasty", "receive_maximum_exceeded")
+        self.assertIn("limits.receive_maximum",
+                      self.broker.wait_for_event("client_disconnected", client="hasty")["detail"])
         self.assert_logged("client_disconnected", "silent", "keep_alive_timeout")
 
     def test_a_client_id_cannot_forge_a_line_or_fill_the_log(self):
