@@ -24,7 +24,7 @@ NodePeers::NodePeers(Companions companions, const Self& self, const Needs& needs
     : plan_(self.plan),
       log_(needs.sink),
       companions_(std::move(companions)),
-      grpc_log_(needs.sink, log_metrics_),
+      grpc_log_(needs.sink, log_metrics_, clock_),
       post_({needs.news, clock_, metrics_, needs.sink}, {.shard_count = self.shard_count}) {}
 
 Result<std::unique_ptr<NodePeers>, Problems> NodePeers::listen(

@@ -2,6 +2,7 @@ add_room(peer
   SOURCES
     buffers.cc
     certificates.cc
+    certified_name.cc
     common.cc
     credentials.cc
     frame.cc
@@ -15,6 +16,7 @@ add_room(peer
     probe.cc
     raft_messages.cc
     refusal.cc
+    repeat_filter.cc
     roster.cc
     send_queue.cc
     # Private, because they show gRPC.
@@ -22,5 +24,7 @@ add_room(peer
   HEADERS
     backoff.h frame.h grpc_log.h hello.h peers.h probe.h raft_messages.h receive_window.h receiver.h refusal.h
     roster.h send_queue.h sender.h settings.h
+    certified_name.h
+    repeat_filter.h
   MAY_USE base raft replica proto
   PACKAGES gRPC::grpc++ fmt::fmt)

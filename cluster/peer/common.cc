@@ -1,11 +1,18 @@
 #include "cluster/peer/common.h"
 
+#include <string>
+
 namespace godwit::peer {
 
 void Common::refused(Refusal why, std::string_view address, StreamKind stream) {
   probe.refused(why);
-  log.client_event(LogLevel::kWarn, "peer_refused",
-                   {{"reason", name_of(why)}, {"address", address}, {"stream", name_of(stream)}});
+  if (const auto count = refusals.admit(std::string(name_of(why)).append(address), clock.now())) {
+    log.client_event(LogLevel::kWarn, "peer_refused",
+                     {{"reason", name_of(why)},
+                      {"address", address},
+                      {"stream", name_of(stream)},
+                      {"count", std::to_string(*count)}});
+  }
 }
 
 void Common::ended(NodeId to, StreamKind stream, std::span<const SendToken> tokens,

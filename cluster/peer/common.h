@@ -8,6 +8,7 @@
 #include "cluster/peer/certificates.h"
 #include "cluster/peer/peers.h"
 #include "cluster/peer/probe.h"
+#include "cluster/peer/repeat_filter.h"
 #include "cluster/peer/roster.h"
 
 namespace godwit::peer {
@@ -36,6 +37,11 @@ struct Common {
   const Log log;
   Probe probe;
   Roster roster;
+  RepeatFilter refusals;
+
+  [[nodiscard]] bool has_pulses_with(const Identity& other) const {
+    return std::min(settings.self.features.max, other.features.max) >= kPulseLevel;
+  }
 
   // Everybody is asked to look at his deadlines at this time.
   Instant next_look = kNever;

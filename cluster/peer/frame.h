@@ -6,6 +6,7 @@
 //   batch    format u8 = 1, number u64, one frame or more
 //   frame    group u32, term u64, kind u16, length u32, body
 //   receipt  number u64
+//   pulse    u8 = 0
 //
 // Batches of a stream are numbered from 1. A receipt says that the receiver has taken all batches
 // up to that number. Pure; thread: any.
@@ -73,5 +74,13 @@ struct Batch {
 
 [[nodiscard]] Bytes encode_receipt(BatchNumber number);
 [[nodiscard]] Result<BatchNumber, Refusal> decode_receipt(ByteView bytes);
+
+// Both ends of a stream send pulses, so that gRPC keeps reading bytes and has no reason to ping. A
+// ping, or its answer, would wait behind a large batch, and on a slow link it would miss its
+// deadline although the other node is alive.
+[[nodiscard]] inline Bytes encode_pulse() { return {std::byte{0}}; }
+[[nodiscard]] inline bool is_pulse(ByteView bytes) {
+  return bytes.size() == 1 && bytes.front() == std::byte{0};
+}
 
 }  // namespace godwit::peer

@@ -4,6 +4,7 @@
 
 #include <atomic>
 #include <cstdlib>
+#include <string>
 
 #include "base/check.h"
 
@@ -21,8 +22,9 @@ void write_line(gpr_log_func_args* line) {
 
 }  // namespace
 
-GrpcLog::GrpcLog(LogSink& sink, MetricSheet& metrics)
+GrpcLog::GrpcLog(LogSink& sink, MetricSheet& metrics, const Clock& clock)
     : log_(sink),
+      clock_(clock),
       handshakes_failed_(&metrics.add({MetricKind::kCounter, "godwit_peer_handshakes_failed_total",
                                        "TLS handshakes between nodes that failed."})) {
   CHECK(current.exchange(this) == nullptr);
@@ -35,11 +37,16 @@ GrpcLog::~GrpcLog() {
 }
 
 void GrpcLog::write(std::string_view file, std::string_view message) {
+  std::unique_lock lock(mutex_);
   if (file.ends_with("ssl_transport_security.cc")) {
-    const std::lock_guard lock(mutex_);
     handshakes_failed_->increment();
   }
-  log_.client_event(LogLevel::kWarn, "grpc_error", {{"what", message}});
+  const auto count = errors_.admit(without_digits(message), clock_.now());
+  lock.unlock();
+  if (count) {
+    log_.client_event(LogLevel::kWarn, "grpc_error",
+                      {{"what", message}, {"count", std::to_string(*count)}});
+  }
   if (file.ends_with("tcp_server_posix.cc") && message.starts_with("Failed accept")) {
     // This version of gRPC listens no more then (grpc/grpc 33656): no other node would ever get in.
     log_.error("cluster_port_lost", {{"what", message}});

@@ -4,7 +4,7 @@
 // certificate of the cluster is counted here.
 //
 // Owner: the application, before and after all Peers. One a process, because there is one gRPC in
-// it. Thread: gRPC calls it on any; a lock guards the counter, at the rate of errors.
+// it. Thread: gRPC calls it on any; a lock guards its state, at the rate of errors.
 #pragma once
 
 #include <mutex>
@@ -12,13 +12,15 @@
 
 #include "base/log.h"
 #include "base/metrics.h"
+#include "base/time.h"
+#include "cluster/peer/repeat_filter.h"
 
 namespace godwit::peer {
 
 class GrpcLog {
  public:
-  // `metrics` belongs to this object alone.
-  GrpcLog(LogSink& sink, MetricSheet& metrics);
+  // `metrics` belongs to this object alone. The clock outlives it.
+  GrpcLog(LogSink& sink, MetricSheet& metrics, const Clock& clock);
   ~GrpcLog();
   GrpcLog(const GrpcLog&) = delete;
   GrpcLog& operator=(const GrpcLog&) = delete;
@@ -28,7 +30,9 @@ class GrpcLog {
 
  private:
   const Log log_;
+  const Clock& clock_;
   std::mutex mutex_;
+  RepeatFilter errors_;        // Guarded by mutex_.
   Metric* handshakes_failed_;  // Guarded by mutex_.
 };
 

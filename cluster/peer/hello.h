@@ -20,10 +20,15 @@ namespace godwit::peer {
 // 128 random bits.
 using Id = std::array<std::byte, 16>;
 
+// The feature levels from which streams carry pulses (frame.h) and nodes send progress notes
+// (broker/post). A node of level 1 would refuse both.
+inline constexpr std::uint32_t kPulseLevel = 2;
+inline constexpr std::uint32_t kProgressLevel = 2;
+
 // What a version of Godwit can speak, from the lowest level to the highest.
 struct FeatureRange {
   std::uint32_t min = 1;
-  std::uint32_t max = 1;
+  std::uint32_t max = 2;
   friend bool operator==(const FeatureRange&, const FeatureRange&) = default;
 };
 

@@ -70,6 +70,10 @@ Result<void, Refusal> IncomingStream::take(Bytes message) {
   if (state_ == State::kGreeting) {
     return greet(message);
   }
+  if (is_pulse(message) && common_.has_pulses_with(peer_)) {
+    read();
+    return {};
+  }
   if (message.size() > common_.settings.batch_bytes_max + kBatchHeadBytes) {
     return fail(Refusal::kOversizeBatch);
   }
@@ -113,9 +117,13 @@ std::optional<std::vector<std::string>> IncomingStream::certified_names() const 
   if (!common_.settings.tls) {
     return std::nullopt;
   }
+  auto found = context_.auth_context()->FindPropertyValues("x509_subject_alternative_name");
+  if (found.empty()) {
+    // gRPC falls back to the common name too when this node dials.
+    found = context_.auth_context()->FindPropertyValues("x509_common_name");
+  }
   std::vector<std::string> names;
-  for (const grpc::string_ref& name :
-       context_.auth_context()->FindPropertyValues("x509_subject_alternative_name")) {
+  for (const grpc::string_ref& name : found) {
     names.emplace_back(name.data(), name.size());
   }
   return names;
@@ -148,6 +156,12 @@ void IncomingStream::confirm() {
   }
 }
 
+void IncomingStream::pulse() {
+  if (state_ == State::kOpen && !writing_ && common_.has_pulses_with(peer_)) {
+    write(encode_pulse());
+  }
+}
+
 void IncomingStream::look_after(Duration delay) {
   deadline_ = std::min(deadline_, common_.look_after(delay));
 }
@@ -161,6 +175,8 @@ void IncomingStream::has_written(bool ok) {
   writing_ = false;
   if (!ok) {
     close();
+  } else if (state_ == State::kOpen && window_.owes_much()) {
+    confirm();  // The sender may be out of credit, so the receipt does not wait for its timer.
   }
   finish_if_idle();
 }

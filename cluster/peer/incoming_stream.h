@@ -33,6 +33,8 @@ class IncomingStream {
   IncomingStream(Common& common, Owner& owner, grpc::AsyncGenericService& service);
 
   void look(Instant now);
+  // Sends a pulse if the stream is open, is not writing, and the other side knows pulses.
+  void pulse();
   void close();
 
   [[nodiscard]] bool is_waiting() const { return state_ == State::kWaiting; }

@@ -1,6 +1,7 @@
 #include "cluster/peer/link.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/check.h"
 #include "cluster/peer/credentials.h"
@@ -47,6 +48,14 @@ void Link::look(Instant now) {
   }
 }
 
+void Link::pulse() {
+  if (state_ == State::kUp) {
+    for (const auto& stream : streams_) {
+      stream->pulse();
+    }
+  }
+}
+
 void Link::dial() {
   state_ = State::kDialing;
   deadline_ = common_.look_after(common_.settings.hello_deadline);
@@ -75,6 +84,8 @@ Result<void, Refusal> Link::greeted(const Hello& hello) {
     state_ = State::kUp;
     was_up_ = true;
     backoff_.reset();
+    failed_dials_ = {};
+    set_refused(false);
     common_.probe.peer_is_up();
     common_.log.info("peer_up", {{"address", address_}});
     common_.receiver.peer_up(*peer_, *level);
@@ -84,6 +95,7 @@ Result<void, Refusal> Link::greeted(const Hello& hello) {
 
 void Link::close() {
   closed_ = true;
+  set_refused(false);
   common_.something_over = true;
   close_streams();
 }
@@ -113,6 +125,23 @@ std::string Link::why() const {
   return "no answer in time";
 }
 
+void Link::set_refused(bool is_refused) {
+  if (std::exchange(is_refused_, is_refused) != is_refused) {
+    common_.probe.peers_refusing(is_refused ? 1 : -1);
+  }
+}
+
+void Link::report_failed_dial() {
+  set_refused(std::ranges::any_of(streams_, &OutgoingStream::was_refused));
+  common_.probe.dial_failed();
+  const std::string reason = why();
+  if (const auto count = failed_dials_.admit(without_digits(reason), common_.clock.now())) {
+    common_.log.client_event(
+        LogLevel::kWarn, "peer_unreachable",
+        {{"address", address_}, {"why", reason}, {"count", std::to_string(*count)}});
+  }
+}
+
 void Link::rest() {
   for (std::size_t i = 0; i < kStreams; ++i) {
     std::vector<SendToken> lost;
@@ -126,9 +155,7 @@ void Link::rest() {
     common_.log.info("peer_down", {{"address", address_}});
     common_.receiver.peer_down(*peer_);
   } else if (!closed_) {
-    common_.probe.dial_failed();
-    common_.log.client_event(LogLevel::kWarn, "peer_unreachable",
-                             {{"address", address_}, {"why", why()}});
+    report_failed_dial();
   }
   was_up_ = false;
   peer_.reset();

@@ -27,6 +27,7 @@ class Link final : public OutgoingStream::Owner {
   void send(StreamKind stream, SendToken token, Bytes frames);
 
   void look(Instant now);
+  void pulse();
   // For good: from here on it does not dial again.
   void close();
   [[nodiscard]] bool is_closed() const { return closed_; }
@@ -42,6 +43,8 @@ class Link final : public OutgoingStream::Owner {
   void dial();
   void close_streams();
   void rest();
+  void report_failed_dial();
+  void set_refused(bool is_refused);
   [[nodiscard]] std::string why() const;
 
   Common& common_;
@@ -50,6 +53,8 @@ class Link final : public OutgoingStream::Owner {
   State state_ = State::kResting;
   bool closed_ = false;
   bool was_up_ = false;
+  bool is_refused_ = false;  // The other node refused the last dial.
+  RepeatFilter failed_dials_;
   // Resting: when to dial. Dialing: when to give up.
   Instant deadline_;
   std::array<std::unique_ptr<OutgoingStream>, kStreams> streams_;

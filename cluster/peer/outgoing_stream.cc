@@ -38,6 +38,13 @@ void OutgoingStream::send(NodeId to, SendToken token, Bytes frames) {
   write_next();
 }
 
+void OutgoingStream::pulse() {
+  if (is_open() && has_pulses_ && !writing_) {
+    writing_ = true;
+    stream_->Write(to_buffer(encode_pulse()), written_.tag());
+  }
+}
+
 void OutgoingStream::close() {
   if (state_ < State::kClosing) {
     state_ = State::kClosing;
@@ -52,6 +59,11 @@ std::string OutgoingStream::why() const {
   }
   const bool closed = status_.error_code() == grpc::StatusCode::CANCELLED;
   return closed ? std::string() : status_.error_message();
+}
+
+bool OutgoingStream::was_refused() const {
+  return status_.error_code() == grpc::StatusCode::FAILED_PRECONDITION &&
+         status_.error_message() != name_of(Refusal::kStopping);
 }
 
 void OutgoingStream::started(bool ok) {
@@ -96,8 +108,12 @@ Result<void, Refusal> OutgoingStream::take(ByteView message) {
     }
     credit_bytes_ = hello->credit_bytes;
     to_ = hello->identity.node;
+    has_pulses_ = common_.has_pulses_with(hello->identity);
     state_ = State::kOpen;
     return owner_.greeted(*hello);
+  }
+  if (has_pulses_ && is_pulse(message)) {
+    return {};
   }
   const auto number = decode_receipt(message);
   if (!number) {

@@ -36,6 +36,8 @@ class OutgoingStream {
 
   // Only while open.
   void send(NodeId to, SendToken token, Bytes frames);
+  // Sends a pulse if the stream is open, is not writing, and the other side knows pulses.
+  void pulse();
   void close();
 
   [[nodiscard]] bool is_open() const { return state_ == State::kOpen; }
@@ -44,6 +46,8 @@ class OutgoingStream {
   void lose_all(std::vector<SendToken>& lost) { queue_.lose_all(lost); }
   // Why it ended, in the other side's words or gRPC's; empty: it was closed with the others.
   [[nodiscard]] std::string why() const;
+  // The other node has ended the stream with a refusal, and not because it stops.
+  [[nodiscard]] bool was_refused() const;
 
  private:
   enum class State : std::uint8_t { kCalling, kGreeting, kOpen, kClosing, kOver };
@@ -81,6 +85,7 @@ class OutgoingStream {
 
   std::optional<Refusal> refusal_;  // This side's.
   NodeId to_;
+  bool has_pulses_ = false;
   std::size_t credit_bytes_ = 0;
   SendQueue queue_;
 };

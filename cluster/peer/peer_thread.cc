@@ -112,6 +112,20 @@ void PeerThread::look(Instant now) {
   for (const auto& stream : incoming_) {
     stream->look(now);
   }
+  if (now >= next_pulse_) {
+    pulse(now);
+  }
+  common_->look_at(next_pulse_);
+}
+
+void PeerThread::pulse(Instant now) {
+  next_pulse_ = now + common_->settings.pulse_interval();
+  for (const auto& link : links_) {
+    link->pulse();
+  }
+  for (const auto& stream : incoming_) {
+    stream->pulse();
+  }
 }
 
 void PeerThread::sweep() {

@@ -70,6 +70,7 @@ class PeerThread final : public Waker, public IncomingStream::Owner {
   void take(const Stop& stop);
   [[nodiscard]] bool may_know(const std::string& address) const;
   void look(Instant now);
+  void pulse(Instant now);
   void sweep();
   void wait_for_call();
 
@@ -92,6 +93,7 @@ class PeerThread final : public Waker, public IncomingStream::Owner {
 
   std::vector<std::unique_ptr<Link>> links_;
   std::vector<std::unique_ptr<IncomingStream>> incoming_;
+  Instant next_pulse_ = Instant::min();
   bool stopping_ = false;
   bool bell_pending_ = false;  // While stopping: somebody is about to ring.
   // Kept when all streams are over but the one that waits for a call.

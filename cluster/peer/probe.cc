@@ -25,6 +25,8 @@ auto stream_rows(MetricSheet& sheet, std::string_view name, std::string_view hel
 
 Probe::Probe(MetricSheet& sheet)
     : up_(&sheet.add({MetricKind::kGauge, "godwit_peers_up", "Nodes that can be sent to."})),
+      refusing_(&sheet.add({MetricKind::kGauge, "godwit_peers_refusing",
+                            "Nodes that refused the last attempt of this node to connect."})),
       failed_dials_(&sheet.add({kCounter, "godwit_peer_dials_failed_total",
                                 "Attempts to reach a node that did not get all streams."})),
       receiver_full_(&sheet.add({kCounter, "godwit_peer_receiver_full_total",

@@ -17,6 +17,7 @@ class Probe {
 
   void peer_is_up() { up_->increment(); }
   void peer_is_down() { up_->decrement(); }
+  void peers_refusing(std::int64_t more) { refusing_->add(more); }
   void dial_failed() { failed_dials_->increment(); }
   void refused(Refusal why) { refused_[static_cast<std::size_t>(why)]->increment(); }
   void ended(Outcome how) { sends_[static_cast<std::size_t>(how)]->increment(); }
@@ -32,6 +33,7 @@ class Probe {
 
  private:
   Metric* up_;
+  Metric* refusing_;
   Metric* failed_dials_;
   Metric* receiver_full_;
   std::array<Metric*, kRefusals> refused_{};

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/check.h"
+#include "cluster/peer/certified_name.h"
 
 namespace godwit::peer {
 
@@ -18,7 +19,10 @@ Result<std::uint32_t, Refusal> Roster::judge(
   if (std::ranges::find(addresses_, other.address) == addresses_.end()) {
     return fail(Refusal::kWrongAddress);
   }
-  if (certified && std::ranges::find(*certified, host_of(other.address)) == certified->end()) {
+  const auto is_its_name = [&](const std::string& name) {
+    return certifies(name, host_of(other.address));
+  };
+  if (certified && std::ranges::none_of(*certified, is_its_name)) {
     return fail(Refusal::kWrongCertificate);
   }
   const auto present = present_.find(other.node);

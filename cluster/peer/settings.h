@@ -41,6 +41,8 @@ struct Settings {
   // A connection on which nothing comes is asked, and given up when no answer comes.
   Duration ping_interval = std::chrono::seconds(3);
   Duration ping_deadline = std::chrono::seconds(3);
+  // Pulses are sent so often that one may be late without causing a ping.
+  [[nodiscard]] Duration pulse_interval() const { return ping_interval / 3; }
 };
 
 }  // namespace godwit::peer

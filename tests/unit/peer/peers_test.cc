@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "cluster/peer/repeat_filter.h"
 #include "tests/unit/peer/relay.h"
 #include "tests/unit/peer/test_node.h"
 
@@ -142,6 +143,65 @@ TEST(Peers, a_cut_wire_is_noticed_and_mended) {
   one.wait_for_peer(two.id());
 }
 
+// Node `number` speaks all that this version can, and gives a silent connection up after 1.8 s.
+Settings with_pulses(std::uint64_t number) {
+  Settings settings = settings_of(number);
+  settings.self.features = {};
+  settings.ping_interval = std::chrono::milliseconds(900);
+  settings.ping_deadline = std::chrono::milliseconds(900);
+  return settings;
+}
+
+TEST(Peers, a_batch_may_take_longer_than_a_ping_is_waited_for) {
+  TestNode one(with_pulses(1));
+  Relay relay;
+  Settings settings = with_pulses(2);
+  settings.self.address = relay.address();
+  TestNode two(settings);
+  relay.lead_to(two.port());
+  introduce({&one, &two});
+
+  relay.narrow();
+  const std::string chunk(std::size_t{1} << 20U, 'x');  // It takes 2.5 s or more.
+  // A machine that stands still may cost an attempt. Without pulses every attempt is lost.
+  Outcome outcome = Outcome::kLost;
+  for (int attempt = 0; attempt < 10 && outcome != Outcome::kDelivered; ++attempt) {
+    one.wait_for_peer(two.id());
+    outcome = one.wait_for_outcome(one.send(two.id(), StreamKind::kSnapshot, chunk));
+  }
+  EXPECT_EQ(outcome, Outcome::kDelivered);
+
+  relay.cut(true);
+  one.wait_for_peer_gone(two.id());  // Pulses do not hide a cable that is pulled.
+  relay.cut(false);
+}
+
+TEST(Peers, a_node_of_the_first_feature_level_gets_no_pulses) {
+  TestNode current(with_pulses(1));
+  TestNode earlier(settings_of(2));
+  introduce({&current, &earlier});
+  // Each receipt takes half a second, in which a pulse is due.
+  for (const auto& [from, to] : {std::pair(&current, &earlier), std::pair(&earlier, &current)}) {
+    static_cast<void>(from->wait_for_outcome(from->send(to->id(), StreamKind::kData, "x")));
+  }
+  EXPECT_EQ(earlier.metric("godwit_peer_refused_total", "malformed_batch"), 0);
+  EXPECT_EQ(earlier.metric("godwit_peer_refused_total", "malformed_receipt"), 0);
+}
+
+TEST(Peers, a_node_that_stays_away_is_logged_once_for_each_cause) {
+  TestNode one(settings_of(1));
+  Relay relay;  // It keeps the port, and closes every connection because it leads nowhere.
+  one.connect({relay.address()});
+  one.wait_for_failed_dial(12);
+  // A connection may be closed or reset, which are different causes.
+  std::set<std::string> causes;
+  for (const std::string& line : one.lines_with("event=peer_unreachable")) {
+    EXPECT_TRUE(causes.insert(without_digits(line)).second) << line;
+  }
+  EXPECT_FALSE(causes.empty());
+  EXPECT_EQ(one.metric("godwit_peers_refusing"), 0);
+}
+
 // --- who is refused ------------------------------------------------------------------------------
 
 // Both nodes see it: who dials reads what the other says of itself.
@@ -160,6 +220,20 @@ TEST(Peers, another_cluster_is_refused) {
   Settings settings = settings_of(2);
   settings.self.cluster.front() = std::byte{1};
   expect_refused(settings, Refusal::kWrongCluster);
+}
+
+TEST(Peers, a_refusal_that_lasts_is_logged_once_and_both_sides_know_of_it) {
+  TestNode one(settings_of(1));
+  TestNode stranger(settings_of(2));
+  stranger.connect({one.address()});
+  one.wait_for_refusal(Refusal::kWrongAddress);
+  stranger.wait_for_failed_dial(stranger.metric("godwit_peer_dials_failed_total") + 5);
+  EXPECT_EQ(one.lines_with("reason=wrong_address").size(), 1U);
+  EXPECT_EQ(stranger.lines_with("why=wrong_address").size(), 1U);
+  EXPECT_EQ(stranger.metric("godwit_peers_refusing"), 1);
+
+  introduce({&one, &stranger});
+  EXPECT_EQ(stranger.metric("godwit_peers_refusing"), 0);
 }
 
 TEST(Peers, a_version_too_far_away_is_refused) {

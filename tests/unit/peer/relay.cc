@@ -14,6 +14,7 @@ namespace godwit::peer::test {
 namespace {
 
 constexpr int kTurnMilliseconds = 20;
+constexpr std::size_t kNarrowBytesATurn = 8'192;
 
 sockaddr_in loopback(int port) {
   sockaddr_in address{};
@@ -48,6 +49,9 @@ Relay::~Relay() {
 
 void Relay::run() {
   while (!stop_) {
+    if (is_narrow_) {
+      ::poll(nullptr, 0, kTurnMilliseconds);
+    }
     std::vector<pollfd> polled;
     if (!cut_) {
       polled.push_back({listener_, POLLIN, 0});
@@ -87,9 +91,10 @@ void Relay::accept_one() {
   wires_.push_back({to, from});
 }
 
-bool Relay::carry(const Wire& wire) {
+bool Relay::carry(const Wire& wire) const {
   std::array<char, 65'536> buffer;  // NOLINT: filled by recv.
-  const ssize_t size = ::recv(wire.from, buffer.data(), buffer.size(), 0);
+  const ssize_t size =
+      ::recv(wire.from, buffer.data(), is_narrow_ ? kNarrowBytesATurn : buffer.size(), 0);
   return size > 0 &&
          ::send(wire.to, buffer.data(), static_cast<std::size_t>(size), MSG_NOSIGNAL) == size;
 }

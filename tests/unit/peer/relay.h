@@ -20,6 +20,8 @@ class Relay {
   void lead_to(int port) { target_port_ = port; }
   // Cut: nothing gets through, and nothing is closed.
   void cut(bool is_cut) { cut_ = is_cut; }
+  // From now on every connection carries at most 400 KiB a second in each direction.
+  void narrow() { is_narrow_ = true; }
 
  private:
   struct Wire {
@@ -29,12 +31,13 @@ class Relay {
   void run();
   void accept_one();
   // False: one end has closed.
-  static bool carry(const Wire& wire);
+  [[nodiscard]] bool carry(const Wire& wire) const;
 
   int listener_ = -1;
   int port_ = 0;
   std::atomic<int> target_port_ = 0;
   std::atomic<bool> cut_ = false;
+  std::atomic<bool> is_narrow_ = false;
   std::atomic<bool> stop_ = false;
   std::vector<Wire> wires_;  // Two a connection, one after the other.
   ThreadRunner runner_;

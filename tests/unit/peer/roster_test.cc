@@ -44,6 +44,7 @@ TEST_F(RosterTest, refuses_another_cluster_and_strangers) {
 TEST_F(RosterTest, asks_for_the_name_in_the_certificate) {
   using Names = std::vector<std::string>;
   EXPECT_EQ(roster_.judge(node(2, 1), Names{"localhost", "node-2"}), 3U);
+  EXPECT_EQ(roster_.judge(node(2, 1), Names{"Node-2"}), 3U);
   EXPECT_EQ(roster_.judge(node(2, 1), Names{"node-3"}), fail(Refusal::kWrongCertificate));
   EXPECT_EQ(roster_.judge(node(2, 1), Names{}), fail(Refusal::kWrongCertificate));
 }

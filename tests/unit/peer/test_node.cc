@@ -69,8 +69,13 @@ void TestNode::take_nothing(bool stopped) {
 
 void TestNode::wait_until(const char* what, const std::function<bool()>& condition) {
   std::unique_lock lock(mutex_);
-  if (!changed_.wait_for(lock, kPatience, condition)) {
-    ADD_FAILURE() << "node " << id_.value() << " waits in vain for " << what;
+  const auto deadline = std::chrono::steady_clock::now() + kPatience;
+  // A metric changes without a notification, so the condition is also polled.
+  while (!changed_.wait_for(lock, std::chrono::milliseconds(10), condition)) {
+    if (std::chrono::steady_clock::now() > deadline) {
+      ADD_FAILURE() << "node " << id_.value() << " waits in vain for " << what;
+      return;
+    }
   }
 }
 
@@ -102,8 +107,8 @@ void TestNode::wait_for_refusal(Refusal why) {
   wait_until("a refusal", [&] { return metric("godwit_peer_refused_total", name_of(why)) > 0; });
 }
 
-void TestNode::wait_for_failed_dial() {
-  wait_until("a dial in vain", [&] { return metric("godwit_peer_dials_failed_total") > 0; });
+void TestNode::wait_for_failed_dial(std::int64_t count) {
+  wait_until("a dial in vain", [&] { return metric("godwit_peer_dials_failed_total") >= count; });
 }
 
 void TestNode::wait_for_event(std::string_view event) {
@@ -117,6 +122,13 @@ void TestNode::wait_for_event(std::string_view event) {
 std::vector<Message> TestNode::messages() {
   const std::lock_guard lock(mutex_);
   return messages_;
+}
+
+std::vector<std::string> TestNode::lines_with(std::string_view text) {
+  const std::lock_guard lock(mutex_);
+  std::vector<std::string> lines = log_;
+  std::erase_if(lines, [&](const std::string& line) { return line.find(text) == line.npos; });
+  return lines;
 }
 
 std::vector<Id> TestNode::processes(NodeId peer) {
@@ -177,7 +189,6 @@ Instant TestNode::now() const {
   return Instant(std::chrono::steady_clock::now().time_since_epoch());
 }
 
-// Refusals are counted before they are logged.
 void TestNode::write(LogLevel /*level*/, std::string_view line, std::string_view /*event*/,
                      bool /*rate_limited*/) {
   const std::lock_guard lock(mutex_);

@@ -47,10 +47,12 @@ class TestNode final : Receiver, Clock, Random, LogSink {
   void wait_for_messages(std::size_t count);
   [[nodiscard]] Outcome wait_for_outcome(SendToken token);
   void wait_for_refusal(Refusal why);
-  void wait_for_failed_dial();
+  void wait_for_failed_dial(std::int64_t count = 1);
   void wait_for_event(std::string_view event);  // A line of its log.
 
   [[nodiscard]] std::vector<Message> messages();
+  // Returns the lines of its log that contain `text`.
+  [[nodiscard]] std::vector<std::string> lines_with(std::string_view text);
   [[nodiscard]] std::int64_t metric(std::string_view name, std::string_view label_value = {}) const;
   // Process ids under which a peer came up, in order.
   [[nodiscard]] std::vector<Id> processes(NodeId peer);

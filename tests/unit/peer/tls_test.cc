@@ -1,6 +1,8 @@
 // Who may speak with a node that has certificates.
 #include <gtest/gtest.h>
 
+#include <atomic>
+
 #include "cluster/peer/grpc_log.h"
 #include "tests/unit/net/test_certificates.h"
 #include "tests/unit/peer/raw_stream.h"
@@ -33,13 +35,22 @@ class PeerTls : public testing::Test {
     return stream.end();
   }
 
-  class Quiet final : public LogSink {
+  // It counts lines, and its time stands still.
+  class CountingSink final : public LogSink, public Clock {
+   public:
+    [[nodiscard]] int lines() const { return lines_; }
+
+   private:
     void write(LogLevel /*level*/, std::string_view /*line*/, std::string_view /*event*/,
-               bool /*rate_limited*/) override {}
+               bool /*rate_limited*/) override {
+      ++lines_;
+    }
     [[nodiscard]] LogLevel level() const override { return LogLevel::kWarn; }
+    [[nodiscard]] Instant now() const override { return {}; }
+    std::atomic<int> lines_ = 0;
   } sink_;
   MetricSheet metrics_;
-  GrpcLog grpc_log_{sink_, metrics_};
+  GrpcLog grpc_log_{sink_, metrics_, sink_};
   TestCa ca_;
   TestNode node_{settings_with(1, certified(ca_, "localhost"))};
 };
@@ -49,6 +60,33 @@ TEST_F(PeerTls, nodes_of_one_ca_speak_with_each_other) {
   introduce({&node_, &other});
   EXPECT_EQ(node_.wait_for_outcome(node_.send(other.id(), StreamKind::kRaft, "x")),
             Outcome::kDelivered);
+}
+
+TEST_F(PeerTls, a_name_that_is_accepted_when_dialing_is_accepted_when_dialed) {
+  TestNode capitals(settings_with(2, certified(ca_, "LocalHost")));
+  const auto issued = ca_.issue({.common_name = "localhost"});
+  TestNode common_name_only(settings_with(3, {.cluster_ca = ca_.certificate().pem,
+                                              .certificate = issued.chain.pem,
+                                              .key = issued.key.pem}));
+  introduce({&node_, &capitals, &common_name_only});
+}
+
+TEST_F(PeerTls, a_common_name_does_not_count_beside_alternative_names) {
+  const auto issued = ca_.issue({.common_name = "localhost", .alternative_names = "DNS:elsewhere"});
+  Settings other = settings_with(2, {.cluster_ca = ca_.certificate().pem,
+                                     .certificate = issued.chain.pem,
+                                     .key = issued.key.pem});
+  other.self.address = "localhost:1";
+  EXPECT_EQ(call_of(other), name_of(Refusal::kWrongCertificate));
+}
+
+TEST_F(PeerTls, an_error_of_grpc_that_repeats_is_logged_once_and_counted_each_time) {
+  const int before = sink_.lines();
+  for (int port = 40'000; port < 40'010; ++port) {
+    grpc_log_.write("ssl_transport_security.cc", "Handshake failed: " + std::to_string(port));
+  }
+  EXPECT_EQ(sink_.lines(), before + 1);
+  EXPECT_EQ(metrics_.rows().front().metric.read(), 10);
 }
 
 TEST_F(PeerTls, certificates_are_renewed_while_a_node_runs) {
