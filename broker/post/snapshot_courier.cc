@@ -1,5 +1,6 @@
 #include "broker/post/snapshot_courier.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace godwit::post {
@@ -102,10 +103,27 @@ void SnapshotCourier::give_up_late() {
   end_those([now = clock_.now()](const Transfer& one) { return now >= one.deadline; });
 }
 
+// The chunks of all shards for one node wait in one queue. On a slow link the last one waits for
+// many minutes, so no transfer is late as long as the queue moves.
+void SnapshotCourier::renew_deadlines(NodeId to) {
+  std::size_t largest = replica::kChunkBytes;
+  for (const Transfer& one : transfers_) {
+    largest = std::max(largest, one.snapshot.to == to ? one.chunk_bytes : 0);
+  }
+  const auto times = static_cast<Duration::rep>(largest / replica::kChunkBytes);
+  const Instant deadline = clock_.now() + times * word_deadline_;
+  for (Transfer& one : transfers_) {
+    if (one.snapshot.to == to) {
+      one.deadline = deadline;
+    }
+  }
+}
+
 // An error of this node's disk ends the transfer only.
 void SnapshotCourier::send_next(Transfers::iterator transfer) {
   const auto chunk = transfer->snapshot.chunks->next();
-  transfer->deadline = clock_.now() + word_deadline_;
+  transfer->chunk_bytes = chunk && *chunk ? (*chunk)->size() : 0;
+  renew_deadlines(transfer->snapshot.to);
   if (!chunk) {
     way_.unreadable(chunk.error());
   }

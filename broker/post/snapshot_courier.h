@@ -39,7 +39,8 @@ class SnapshotCourier {
   };
 
   // Both outlive it. `word_deadline`: from a chunk to the word that it is written; the two ways
-  // between nodes end apart, so the word may be lost and the chunk not.
+  // between nodes end apart, so the word may be lost and the chunk not. The time is counted from
+  // the last chunk for that node, and is a multiple for a chunk of several times the usual size.
   SnapshotCourier(Way& way, const Clock& clock, Duration word_deadline)
       : way_(way), clock_(clock), word_deadline_(word_deadline) {}
   ~SnapshotCourier() { stop(); }
@@ -69,6 +70,7 @@ class SnapshotCourier {
   struct Transfer {
     host::SnapshotToSend snapshot;
     Instant deadline;
+    std::size_t chunk_bytes = 0;  // The size of the chunk that is on its way.
   };
   using Transfers = std::list<Transfer>;
 
@@ -81,6 +83,7 @@ class SnapshotCourier {
   void handle(const Heard& heard);
   void handle(const Lost& lost);
   void give_up_late();
+  void renew_deadlines(NodeId to);
   void send_next(Transfers::iterator transfer);
   void end(Transfers::iterator transfer, bool arrived);
   // Those that did not arrive.
