@@ -1,5 +1,6 @@
 #include "broker/admin/handlers.h"
 
+#include <algorithm>
 #include <array>
 #include <nlohmann/json.hpp>
 #include <utility>
@@ -18,17 +19,33 @@ Response text(unsigned status, std::string body) { return {status, kText, std::m
 
 Response json(const Json& value) { return {200, "application/json", value.dump() + '\n'}; }
 
+void add_readiness(Readiness readiness, MetricSheet& sheet) {
+  sheet.add({MetricKind::kGauge, "godwit_ready", "1 while /readyz answers 200."})
+      .set(readiness == Readiness::kReady ? 1 : 0);
+  for (const NotReady& one : kNotReady) {
+    sheet
+        .add({MetricKind::kGauge, "godwit_not_ready",
+              "1 for the reason for which /readyz answers 503.", "reason", one.label})
+        .set(readiness == one.readiness ? 1 : 0);
+  }
+}
+
 Response metrics(const Operations& operations) {
+  MetricSheet readiness;
+  add_readiness(operations.readiness(), readiness);
+  std::vector<const MetricSheet*> sheets = operations.sheets();
+  sheets.push_back(&readiness);
   // The version of the exposition format, as Prometheus asks for it.
   return {200, "text/plain; version=0.0.4; charset=utf-8",
-          metrics_text(operations.sheets(), read_process_metrics(), operations.version())};
+          metrics_text(sheets, read_process_metrics(), operations.version())};
 }
 
 Response livez(const Operations& /*operations*/) { return text(200, "ok"); }
 
 Response readyz(const Operations& operations) {
-  const Readiness readiness = operations.readiness();
-  return readiness.ready ? text(200, "ok") : text(503, "not ready: " + readiness.reason);
+  const auto* why = std::ranges::find(kNotReady, operations.readiness(), &NotReady::readiness);
+  return why == kNotReady.end() ? text(200, "ok")
+                                : text(503, "not ready: " + std::string(why->text));
 }
 
 Response version(const Operations& operations) {

@@ -8,13 +8,9 @@
 #include <vector>
 
 #include "base/metrics.h"
+#include "broker/admin/readiness.h"
 
 namespace godwit::admin {
-
-struct Readiness {
-  bool ready = false;
-  std::string reason;  // Why not: "starting", "waiting for other nodes", "stopping".
-};
 
 struct Version {
   std::string version;   // "0.1.0"
@@ -29,6 +25,7 @@ struct ClusterNode {
   // "up"; "waits for its disk"; "lacks space": there; "leaving": it will stop; "unreachable":
   // others reach it, this one does not; "down".
   std::string state;
+  // The rest is empty or 0 for a node that is down.
   std::vector<std::uint64_t> reaches;  // Other nodes.
   std::uint64_t clients = 0;
   std::uint64_t shards_led = 0;

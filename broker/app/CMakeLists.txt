@@ -22,6 +22,7 @@ add_room(app
           option_rows_cluster.cc option_rows_storage.cc
           recover.cc shard_ports.cc storage_probe.cc stored_shards.cc
           completion_fish.cc completion_values.cc completion_zsh.cc listen_problem.cc
+          old_copy_watch.cc progress_ledger.cc
           service_manager.cc
   HEADERS access_load.h address.h ask_password.h cli.h cli_connection_flags.h cli_source_flags.h
           cli_subcommand.h cli_tree.h clocks.h completion.h config.h config_changes.h
@@ -33,6 +34,7 @@ add_room(app
           pub_sub_lines.h pub_sub_session.h pub_sub_stream.h pub_sub_url.h reload.h
           report.h run.h serve.h setting.h start_log.h stop_request.h sys_topics.h
           tls_load.h version.h
+          old_copy_watch.h progress_ledger.h
           cluster_plan.h cluster_view.h commit_thread.h companions.h config_check_cluster.h disk_failure.h early_signals.h node_peers.h node_shards.h node_store.h node_time.h recover.h storage_probe.h stored_shards.h
           completion_values.h listen_problem.h service_manager.h
   MAY_USE base mqtt session routing access crypto front client net admin storage rocksdb raft replica

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "base/big_endian.h"
+#include "base/hex.h"
 #include "base/siphash.h"
 
 namespace godwit::app {
@@ -36,6 +37,12 @@ std::array<std::byte, 16> agreement_of(const ClusterPlan& plan, std::uint16_t sh
   std::array<std::byte, 16> agreement{};
   std::ranges::copy(hashes, agreement.begin());
   return agreement;
+}
+
+std::string fingerprint_of(const ClusterPlan& plan, const storage::rocks::Id& id) {
+  // No store has 0 shards, so this is no part of what nodes show each other to be let in.
+  const auto hash = agreement_of({.members = plan.members, .cluster = id}, 0);
+  return to_hex(ByteView(hash).first(4));
 }
 
 std::vector<std::string> members_of(const ClusterConfig& config) {

@@ -36,6 +36,10 @@ struct ClusterPlan {
 [[nodiscard]] std::array<std::byte, 16> agreement_of(const ClusterPlan& plan,
                                                      std::uint16_t shard_count);
 
+// Returns eight hexadecimal digits by which metrics of two clusters are told apart. `id` is that of
+// the store's cluster, and cannot be guessed from the result.
+[[nodiscard]] std::string fingerprint_of(const ClusterPlan& plan, const storage::rocks::Id& id);
+
 // The members of a configuration that lists them parted by blanks.
 [[nodiscard]] std::vector<std::string> members_of(const ClusterConfig& config);
 // Of a configuration without mistakes (config_check.h).

@@ -25,6 +25,27 @@ const char* state_of(const host::Gossip& gossip, const host::Gossip::Member& mem
 
 }  // namespace
 
+std::vector<admin::ClusterNode> describe_nodes(const host::Gossip& gossip,
+                                               const std::vector<std::string>& addresses,
+                                               Instant now) {
+  std::vector<admin::ClusterNode> nodes;
+  for (const auto& [node, member] : gossip.members()) {
+    admin::ClusterNode& one = nodes.emplace_back();
+    one.node = node.value();
+    one.address = addresses.at(node.value() - 1);
+    one.state = state_of(gossip, member, now);
+    if (!gossip.runs(node, now)) {
+      continue;  // Its clients and shards have gone to the others, who count them.
+    }
+    one.clients = member.status.clients;
+    one.shards_led = member.status.shards_led;
+    for (const NodeId reached : member.status.reached) {
+      one.reaches.push_back(reached.value());
+    }
+  }
+  return nodes;
+}
+
 void ClusterView::exchange(host::Host& host, Instant now) {
   if (now < next_) {
     return;
@@ -33,20 +54,8 @@ void ClusterView::exchange(host::Host& host, Instant now) {
   host.has_clients(clients_);
   host.lacks_space(lacks_space_);
   is_full_ = host.gossip().is_full(now);
-  std::vector<admin::ClusterNode> nodes;
-  for (const auto& [node, member] : host.gossip().members()) {
-    const records::NodeStatus& status = member.status;
-    admin::ClusterNode& one = nodes.emplace_back();
-    one = {.node = node.value(),
-           .address = addresses_.at(node.value() - 1),
-           .state = state_of(host.gossip(), member, now),
-           .reaches = {},
-           .clients = status.clients,
-           .shards_led = status.shards_led};
-    for (const NodeId reached : status.reached) {
-      one.reaches.push_back(reached.value());
-    }
-  }
+  others_have_space_ = host.gossip().others_have_space(now);
+  std::vector<admin::ClusterNode> nodes = describe_nodes(host.gossip(), addresses_, now);
   const std::lock_guard lock(mutex_);
   nodes_ = std::move(nodes);
 }

@@ -15,9 +15,14 @@
 
 namespace godwit::app {
 
+// Returns what /cluster says. `addresses` are those of the members in their order.
+[[nodiscard]] std::vector<admin::ClusterNode> describe_nodes(
+    const host::Gossip& gossip, const std::vector<std::string>& addresses, Instant now);
+
 class ClusterView {
  public:
-  explicit ClusterView(const ClusterPlan& plan) : addresses_(plan.members) {}
+  explicit ClusterView(const ClusterPlan& plan)
+      : addresses_(plan.members), others_have_space_(!plan.is_alone()) {}
 
   // Thread: the host's.
   void exchange(host::Host& host, Instant now);
@@ -30,12 +35,15 @@ class ClusterView {
   void lacks_space(bool lacks) { lacks_space_ = lacks; }
   // No majority could keep what is published (Gossip).
   [[nodiscard]] bool is_full() const { return is_full_; }
+  // The other nodes would take what this one refuses for lack of space (Gossip).
+  [[nodiscard]] bool others_have_space() const { return others_have_space_; }
 
  private:
   const std::vector<std::string> addresses_;
   std::atomic<std::uint64_t> clients_ = 0;
   std::atomic<bool> lacks_space_ = false;
   std::atomic<bool> is_full_ = false;
+  std::atomic<bool> others_have_space_;
   Instant next_ = Instant::min();  // The host's thread.
 
   mutable std::mutex mutex_;

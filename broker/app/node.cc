@@ -224,9 +224,30 @@ std::vector<const MetricSheet*> Node::sheets() const {
   return all;
 }
 
+NodeOperations::Health Node::health() const {
+  if (shards_ == nullptr) {
+    return {};
+  }
+  NodePeers* peers = shards_->peers();
+  return {.shards = shards_->readiness(),
+          .is_old_copy = peers != nullptr && peers->old_copies().is_old_copy(),
+          .lacks_space = store_->lacks_space(),
+          .others_have_space = shards_->cluster().others_have_space()};
+}
+
+void Node::keep_progress() {
+  if (shards_ != nullptr && shards_->peers() != nullptr) {
+    shards_->peers()->old_copies().keep();
+  }
+}
+
 void Node::build_service() {
+  service_metrics_
+      .add({MetricKind::kGauge, "godwit_memory_budget_bytes",
+            "The option limits.memory_budget_bytes."})
+      .set(static_cast<std::int64_t>(config_.limits.memory_budget_bytes));
   operations_ = std::make_unique<NodeOperations>(
-      sheets(), [this] { return shards_ == nullptr ? std::string_view() : shards_->waits_for(); },
+      sheets(), [this] { return health(); },
       [this] {
         return shards_ == nullptr ? std::vector<admin::ClusterNode>() : shards_->cluster().nodes();
       });
@@ -243,6 +264,7 @@ void Node::build_service() {
       cluster.lacks_space(store_->lacks_space());
       cluster.has_clients(connection_limit_.taken());
     }
+    keep_progress();
   });
   if (config_.sys_interval_seconds > 0) {
     service_.every(std::chrono::seconds(config_.sys_interval_seconds),

@@ -74,6 +74,9 @@ class Node {
   // By thread.
   [[nodiscard]] std::vector<net::IoMailbox*> mailboxes() const;
   [[nodiscard]] std::vector<const MetricSheet*> sheets() const;
+  [[nodiscard]] NodeOperations::Health health() const;
+  // Writes down how far the other nodes are, if there are any.
+  void keep_progress();
   void bind_http(Problems& problems);
   void publish_sys_topics();
   void take_signal(int signal);

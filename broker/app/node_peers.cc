@@ -1,5 +1,6 @@
 #include "broker/app/node_peers.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "broker/app/address.h"
@@ -10,6 +11,8 @@ namespace {
 
 // One letter may carry a batch for every shard.
 constexpr std::size_t kQueueBytesMax = std::size_t{128} << 20U;
+// A copy of a store that lacks no more than this much time may go unnoticed.
+constexpr Duration kProgressInterval = std::chrono::milliseconds(200);
 
 std::string listen_address(const std::string& bind) {
   const auto addresses = parse_bind(bind).value();
@@ -23,7 +26,13 @@ std::string listen_address(const std::string& bind) {
 NodePeers::NodePeers(Companions companions, const Self& self, const Needs& needs)
     : plan_(self.plan),
       log_(needs.sink),
+      shard_count_(self.shard_count),
       companions_(std::move(companions)),
+      old_copies_({.directory = self.directory,
+                   .members = self.plan.members,
+                   .process = self.process,
+                   .entries_at_start = self.entries_at_start},
+                  log_),
       grpc_log_(needs.sink, log_metrics_, clock_),
       post_({needs.news, clock_, metrics_, needs.sink}, {.shard_count = self.shard_count}) {}
 
@@ -73,7 +82,27 @@ void NodePeers::stop() {
   post_.close();
 }
 
-void NodePeers::meet(const peer::Identity& peer) {
+void NodePeers::tell_progress(const host::Host& host, Instant now) {
+  if (now < next_progress_) {
+    return;
+  }
+  next_progress_ = now + kProgressInterval;
+  std::uint64_t committed = 0;
+  for (std::uint16_t shard = 0; shard < shard_count_; ++shard) {
+    const raft::Raft& core = host.core(ShardId(shard));
+    committed += std::min(core.commit(), core.log().durable()).value();
+    if (core.hard_state().amnesiac) {
+      old_copies_.was_cast_out();
+    }
+  }
+  old_copies_.tell(committed, [this](NodeId to, const post::ProgressNote& note) {
+    return post_.send_progress(to, note);
+  });
+}
+
+void NodePeers::meet(const post::Met& met) {
+  const peer::Identity& peer = met.peer;
+  old_copies_.meet(peer.node, met.level);
   const bool knew_all = has_met_all();
   if (const auto kept = companions_.meet(peer.node, peer.disk); !kept) {
     log_.error("companions_not_kept", {{"what", kept.error().text}});

@@ -15,9 +15,11 @@
 #include "broker/app/clocks.h"
 #include "broker/app/cluster_plan.h"
 #include "broker/app/companions.h"
+#include "broker/app/old_copy_watch.h"
 #include "broker/app/setting.h"
 #include "broker/app/tls_load.h"
 #include "broker/crypto/kernel_random.h"
+#include "broker/host/host.h"
 #include "broker/post/post_office.h"
 #include "cluster/peer/grpc_log.h"
 #include "cluster/peer/peers.h"
@@ -37,6 +39,7 @@ class NodePeers {
     peer::Id process;
     std::string directory;  // Of the store.
     std::uint16_t shard_count = 0;
+    std::uint64_t entries_at_start = 0;  // As NodeStore counts them.
   };
   // Listens, and speaks with nobody yet. All problems.
   [[nodiscard]] static Result<std::unique_ptr<NodePeers>, Problems> listen(
@@ -55,12 +58,17 @@ class NodePeers {
 
   void send(host::ToPeers to_peers) { post_.send(std::move(to_peers)); }
   void refuse(const post::ChunkFrom& chunk) { post_.refuse(chunk); }
-  void meet(const peer::Identity& peer);
+  void meet(const post::Met& met);
+  // Tells the other nodes a few times a second how much is committed here, if that has changed.
+  void tell_progress(const host::Host& host, Instant now);
   // Else this node must not take part in anything yet.
   [[nodiscard]] bool has_met_all() const { return companions_.knows_all(); }
 
+  // Its methods say which thread may call them.
+  [[nodiscard]] OldCopyWatch& old_copies() { return old_copies_; }
+
   [[nodiscard]] std::vector<const MetricSheet*> sheets() const {
-    return {&metrics_, &log_metrics_};
+    return {&metrics_, &log_metrics_, &old_copies_.metrics()};
   }
 
  private:
@@ -68,7 +76,10 @@ class NodePeers {
 
   const ClusterPlan plan_;
   const Log log_;
+  const std::uint16_t shard_count_;
   Companions companions_;
+  OldCopyWatch old_copies_;
+  Instant next_progress_ = Instant::min();
   BootClock clock_;
   crypto::KernelRandom random_;
   MetricSheet metrics_;  // The peer thread's.

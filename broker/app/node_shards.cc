@@ -188,13 +188,14 @@ Result<void, Problems> NodeShards::listen(const ClusterConfig& config,
                              .disk = store_.identity().disk.bytes,
                              .process = identity_.process.bytes,
                              .directory = store_.directory(),
-                             .shard_count = store_.shard_count()};
+                             .shard_count = store_.shard_count(),
+                             .entries_at_start = store_.entries_at_start()};
   auto peers = NodePeers::listen(config, certificate, self, {*this, sink});
   if (!peers) {
     return fail(std::move(peers.error()));
   }
   peers_ = std::move(*peers);
-  waits_for_ = "other nodes";
+  readiness_ = admin::Readiness::kOtherNodes;
   return {};
 }
 

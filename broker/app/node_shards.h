@@ -65,10 +65,12 @@ class NodeShards final : private CommitReceiver, private post::NewsReceiver {
 
   // After `listen`.
   [[nodiscard]] std::vector<const MetricSheet*> sheets() const;
-  // What clients wait for; empty: nothing. Thread: any.
-  [[nodiscard]] std::string_view waits_for() const {
-    return waits_for_.load(std::memory_order_relaxed);
+  // Tells whether clients have to wait for the shards, and why. Thread: any.
+  [[nodiscard]] admin::Readiness readiness() const {
+    return readiness_.load(std::memory_order_relaxed);
   }
+  // Returns null for a node that is alone.
+  [[nodiscard]] NodePeers* peers() { return peers_.get(); }
   [[nodiscard]] ClusterView& cluster() { return cluster_; }
 
  private:
@@ -107,7 +109,7 @@ class NodeShards final : private CommitReceiver, private post::NewsReceiver {
   std::vector<net::IoMailbox*> mailboxes_;
   std::vector<std::unique_ptr<front::ShardPort>> ports_;
   std::atomic<std::size_t> news_waiting_ = 0;
-  std::atomic<const char*> waits_for_ = "";
+  std::atomic<admin::Readiness> readiness_ = admin::Readiness::kReady;
   std::atomic<bool> is_over_ = false;  // The host has nothing more to do for anybody.
   ClusterView cluster_;
   std::unique_ptr<NodePeers> peers_;  // Null: this node is alone.

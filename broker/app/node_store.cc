@@ -3,11 +3,14 @@
 #include <fmt/format.h>
 
 #include <string>
+#include <string_view>
 #include <utility>
 
+#include "broker/app/companions.h"
 #include "broker/app/stored_shards.h"
 #include "broker/crypto/kernel_random.h"
 #include "broker/host/seat.h"
+#include "cluster/replica/end_marker.h"
 
 namespace godwit::app {
 namespace {
@@ -66,6 +69,28 @@ Error loss_text(const std::string& directory, bool is_alone) {
       directory, way_on)};
 }
 
+// Returns the last sentence of a message about a store that does not fit the configuration.
+std::string_view advice_on_new_store(const std::string& directory) {
+  return Companions::are_in(directory)
+             ? "Do not empty or replace this directory: the other nodes refuse a member that comes "
+               "back without its data."
+             : "This store has never been part of a running cluster, so you may also name another "
+               "directory for a new store, which will have none of its sessions and messages.";
+}
+
+Error wrong_cluster_text(const std::string& directory, const rocks::Id& found,
+                         const rocks::Id& configured) {
+  return Error{fmt::format(
+      "{}: this store is of the cluster {}, but cluster.id is {}. {} {}", directory,
+      rocks::beginning_of(found), rocks::beginning_of(configured),
+      Companions::are_in(directory)
+          ? "Set cluster.id as on the other nodes; the line \"cluster\" of the file FORMAT in this "
+            "directory has the whole id. If cluster.id is right, a wrong volume is mounted here."
+          : "It was made by a node alone, or at a first start with another cluster.id; compare "
+            "cluster.id with that of the other nodes.",
+      advice_on_new_store(directory))};
+}
+
 }  // namespace
 
 NodeStore::NodeStore(std::unique_ptr<Ground> ground, rocks::NodeDirectory directory,
@@ -76,7 +101,13 @@ NodeStore::NodeStore(std::unique_ptr<Ground> ground, rocks::NodeDirectory direct
       directory_(std::move(directory)),
       opened_(std::move(opened)),
       cycle_(*opened_.rows.store, *opened_.markers.file),
-      time_(path, ground_->clock, ground_->wall_clock) {}
+      time_(path, ground_->clock, ground_->wall_clock),
+      fingerprint_(fingerprint_of(plan_, identity().cluster)) {
+  metrics_
+      .add({MetricKind::kGauge, "godwit_cluster_nodes", "Nodes that this node's cluster has.",
+            "fingerprint", fingerprint_})
+      .set(static_cast<std::int64_t>(plan_.replicas().members().size()));
+}
 
 Result<std::unique_ptr<NodeStore>, Problems> NodeStore::open(const StorageConfig& config,
                                                              const Log& log, ClusterPlan plan) {
@@ -91,6 +122,10 @@ Result<std::unique_ptr<NodeStore>, Problems> NodeStore::open(const StorageConfig
     if (auto founded = directory->found(identity, ground->disk_failure); !founded) {
       return refuse_store(std::move(founded.error().text));
     }
+  }
+  if (const rocks::Id& found = directory->identity()->cluster;
+      plan.cluster && *plan.cluster != found) {
+    return fail(Problems{wrong_cluster_text(config.directory, found, *plan.cluster)});
   }
   rocks::RowsOptions options;
   options.memory_bytes = config.memory_bytes;
@@ -129,8 +164,9 @@ Result<void, Problems> NodeStore::load_shards(const StorageConfig& config) {
   if (shard_count_ != config.shards) {
     return refuse_store(
         fmt::format("{}: the store was made with {} shards, and their number cannot change. Set "
-                    "storage.shards = {} instead of {}, or name another directory for a new store.",
-                    config.directory, shard_count_, shard_count_, config.shards));
+                    "storage.shards = {} instead of {}. {}",
+                    config.directory, shard_count_, shard_count_, config.shards,
+                    advice_on_new_store(config.directory)));
   }
   return check_members(config.directory);
 }
@@ -139,10 +175,10 @@ Result<void, Problems> NodeStore::check_members(const std::string& directory) co
   const FoundShard& found = shards_.front();
   const std::size_t nodes = found.recovered.applied.configuration.members().size();
   if (nodes != plan_.replicas().members().size()) {
-    return refuse_store(fmt::format(
-        "{}: the store was made by {}. Name the members that it had, or another directory for a "
-        "new store.",
-        directory, nodes == 1 ? "a node alone" : fmt::format("a cluster of {} nodes", nodes)));
+    return refuse_store(
+        fmt::format("{}: the store was made by {}. Name the members that it had. {}", directory,
+                    nodes == 1 ? "a node alone" : fmt::format("a cluster of {} nodes", nodes),
+                    advice_on_new_store(directory)));
   }
   if (found.replica.value() != plan_.self.value()) {
     return refuse_store(fmt::format(
@@ -184,6 +220,7 @@ Result<void, Problems> NodeStore::load_found_shards(const std::string& directory
           Error{fmt::format("{}: shard {}: {}", directory, stored.shard.value(), stored.missing)});
       continue;
     }
+    entries_at_start_ += replica::end_of(stored.recovery->recovered).index.value();
     cycle_.add(host::group_of(stored.shard), *stored.recovery);
     shards_.push_back({stored.shard, stored.recovery->replica,
                        std::move(stored.recovery->recovered), stored.recovery->state.generation});

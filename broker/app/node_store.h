@@ -47,6 +47,8 @@ class NodeStore final : public EndKeeper {
   // Once, for the host.
   [[nodiscard]] std::vector<FoundShard> take_shards() { return std::move(shards_); }
   [[nodiscard]] std::uint16_t shard_count() const { return shard_count_; }
+  // Returns the sum of the last log indexes of all shards, as they were found.
+  [[nodiscard]] std::uint64_t entries_at_start() const { return entries_at_start_; }
   [[nodiscard]] const ClusterPlan& plan() const { return plan_; }
   [[nodiscard]] const std::string& directory() const { return path_; }
   [[nodiscard]] const storage::rocks::Identity& identity() const { return *directory_.identity(); }
@@ -102,7 +104,9 @@ class NodeStore final : public EndKeeper {
   NodeTime time_;
   std::vector<FoundShard> shards_;
   std::uint16_t shard_count_ = 0;
+  std::uint64_t entries_at_start_ = 0;
 
+  const std::string fingerprint_;  // A label of the metrics points into it.
   MetricSheet metrics_;
   StoreProbe probe_{metrics_};
   std::uint32_t looks_ = 0;  // The service thread's, as the next two.

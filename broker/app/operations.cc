@@ -1,7 +1,5 @@
 #include "broker/app/operations.h"
 
-#include <fmt/format.h>
-
 #include <string>
 
 #include "broker/app/version.h"
@@ -9,19 +7,16 @@
 namespace godwit::app {
 
 admin::Readiness NodeOperations::readiness() const {
-  switch (phase_.load(std::memory_order_acquire)) {
-    case Phase::kReady: {
-      const std::string_view waits_for = waits_for_();
-      return waits_for.empty()
-                 ? admin::Readiness{.ready = true, .reason = {}}
-                 : admin::Readiness{.reason = fmt::format("waiting for {}", waits_for)};
-    }
-    case Phase::kStopping:
-      return {.ready = false, .reason = "stopping"};
-    case Phase::kStarting:
-      break;
+  using admin::Readiness;
+  if (const Phase phase = phase_.load(std::memory_order_acquire); phase != Phase::kReady) {
+    return phase == Phase::kStarting ? Readiness::kStarting : Readiness::kStopping;
   }
-  return {.ready = false, .reason = "starting"};
+  const Health health = health_();
+  if (health.shards != Readiness::kReady) {
+    return health.is_old_copy ? Readiness::kOldCopy : health.shards;
+  }
+  // If no node takes publishes, all stay ready: subscribers have to fetch what fills the disks.
+  return health.lacks_space && health.others_have_space ? Readiness::kDiskSpace : Readiness::kReady;
 }
 
 admin::Version NodeOperations::version() const {

@@ -6,7 +6,6 @@
 #include <atomic>
 #include <cstdint>
 #include <functional>
-#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -18,17 +17,18 @@ class NodeOperations final : public admin::Operations {
  public:
   enum class Phase : std::uint8_t { kStarting, kReady, kStopping };
 
-  // What a node that runs still waits for; empty: nothing.
-  using WaitsFor = std::function<std::string_view()>;
+  // These facts decide whether a node that runs is ready.
+  struct Health {
+    admin::Readiness shards = admin::Readiness::kReady;
+    bool is_old_copy = false;
+    bool lacks_space = false;
+    bool others_have_space = false;
+  };
+  using HealthNow = std::function<Health()>;
   using Cluster = std::function<std::vector<admin::ClusterNode>()>;
   // The sheets outlive it.
-  explicit NodeOperations(
-      std::vector<const MetricSheet*> sheets,
-      WaitsFor waits_for = [] { return std::string_view(); },
-      Cluster cluster = [] { return std::vector<admin::ClusterNode>(); })
-      : sheets_(std::move(sheets)),
-        waits_for_(std::move(waits_for)),
-        cluster_(std::move(cluster)) {}
+  NodeOperations(std::vector<const MetricSheet*> sheets, HealthNow health, Cluster cluster)
+      : sheets_(std::move(sheets)), health_(std::move(health)), cluster_(std::move(cluster)) {}
 
   void set_phase(Phase phase) { phase_.store(phase, std::memory_order_release); }
 
@@ -39,7 +39,7 @@ class NodeOperations final : public admin::Operations {
 
  private:
   const std::vector<const MetricSheet*> sheets_;
-  const WaitsFor waits_for_;
+  const HealthNow health_;
   const Cluster cluster_;
   std::atomic<Phase> phase_{Phase::kStarting};
 };

@@ -31,7 +31,9 @@ class NodeShards::Here final : public front::ShardPort {
     if (shards_.peers_ != nullptr) {
       shards_.peers_->send(shards_.host_.take_to_peers());
       shards_.cluster_.exchange(shards_.host_, now);
-      shards_.waits_for_ = shards_.host_.is_ready() ? "" : "leaders of shards";
+      shards_.peers_->tell_progress(shards_.host_, now);
+      shards_.readiness_ =
+          shards_.host_.is_ready() ? admin::Readiness::kReady : admin::Readiness::kLeaders;
     }
     hand_out(answers);
     deadline_ = shards_.host_.next_deadline();
@@ -105,7 +107,8 @@ class NodeShards::Here final : public front::ShardPort {
       shards_.peers_->refuse(from);
     }
   }
-  void take(const post::Met& met) { shards_.peers_->meet(met.peer); }
+  void take(const post::Met& met) { shards_.peers_->meet(met); }
+  void take(const post::ProgressFrom& from) { shards_.peers_->old_copies().hear(from); }
   void take(const post::Unreachable& lost) { shards_.host_.unreachable(lost.node); }
   void take(const post::SnapshotSent& snapshot) {
     shards_.host_.snapshot_sent(snapshot.id, snapshot.group, snapshot.to, snapshot.sent);

@@ -50,6 +50,7 @@ void Node::stop() {
   pool_.stop();
   // 5. Health and a second signal were served until here.
   service_.stop();
+  keep_progress();
 }
 
 Node::~Node() {

@@ -90,11 +90,23 @@ bool Gossip::is_full(Instant now) const {
   std::size_t with_space = 0;
   bool lacks_space = false;
   for (const auto& [node, member] : members_) {
-    const bool is_there = runs(node, now) || now < *member.lost_at + kPatience;
-    lacks_space = lacks_space || (is_there && member.status.lacks_space);
-    with_space += is_there && !member.status.lacks_space ? 1 : 0;
+    if (is_there(node, now)) {
+      lacks_space = lacks_space || member.status.lacks_space;
+      with_space += member.status.lacks_space ? 0 : 1;
+    }
   }
   return lacks_space && with_space <= members_.size() / 2;
+}
+
+bool Gossip::others_have_space(Instant now) const {
+  const auto with_space = std::ranges::count_if(members_, [&](const auto& one) {
+    return one.first != self_ && is_there(one.first, now) && !one.second.status.lacks_space;
+  });
+  return static_cast<std::size_t>(with_space) > members_.size() / 2;
+}
+
+bool Gossip::is_there(NodeId node, Instant now) const {
+  return runs(node, now) || now < *members_.at(node).lost_at + kPatience;
 }
 
 bool Gossip::says_it_reaches(NodeId node, NodeId other) const {

@@ -51,6 +51,8 @@ class Gossip {
   // Some lack space on their disks, and the others are no majority that could keep what is
   // published (P-6).
   [[nodiscard]] bool is_full(Instant now) const;
+  // The other nodes that are there and have space are a majority without this one.
+  [[nodiscard]] bool others_have_space(Instant now) const;
   // It neither stops nor waits for its disk.
   [[nodiscard]] bool may_lead(NodeId node) const {
     const records::NodeStatus& status = members_.at(node).status;
@@ -58,6 +60,8 @@ class Gossip {
   }
 
  private:
+  // It runs, or was lost only a moment ago.
+  [[nodiscard]] bool is_there(NodeId node, Instant now) const;
   [[nodiscard]] bool says_it_reaches(NodeId node, NodeId other) const;
 
   const NodeId self_;

@@ -2,10 +2,12 @@
 // thread. Each is for the function of host::Host that stands beside it.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <variant>
 #include <vector>
 
+#include "broker/post/progress_note.h"
 #include "broker/records/letter.h"
 #include "cluster/peer/hello.h"
 #include "cluster/raft/ids.h"
@@ -28,6 +30,12 @@ struct ChunkFrom {  // receive_chunk; if that refuses it: PostOffice::refuse
 };
 struct Met {  // For whoever keeps account of the nodes: the streams to it are there.
   peer::Identity peer;
+  std::uint32_t level = 0;  // The feature level that both nodes speak.
+};
+struct ProgressFrom {  // This goes to whoever keeps account of the nodes too.
+  NodeId node;
+  peer::Id process{};
+  ProgressNote note;
 };
 struct Unreachable {  // unreachable
   NodeId node;
@@ -38,7 +46,8 @@ struct SnapshotSent {  // snapshot_sent
   raft::ReplicaId to;
   std::optional<raft::LogPosition> sent;  // Nothing: it did not arrive.
 };
-using News = std::variant<FrameFrom, LetterFrom, ChunkFrom, Met, Unreachable, SnapshotSent>;
+using News =
+    std::variant<FrameFrom, LetterFrom, ChunkFrom, Met, ProgressFrom, Unreachable, SnapshotSent>;
 
 // Thread: the peer thread's, the courier's and the host's; must not block.
 class NewsReceiver {

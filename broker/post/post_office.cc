@@ -19,6 +19,7 @@ namespace {
 // Kinds of frames on the snapshot and the status stream.
 constexpr std::uint16_t kChunk = 1;
 constexpr std::uint16_t kChunkWord = 1;
+constexpr std::uint16_t kProgressNote = 2;
 
 // Outcomes name the node and the stream, and more is not asked for.
 constexpr peer::SendToken kNoToken;
@@ -73,6 +74,10 @@ void PostOffice::refuse(const ChunkFrom& chunk) {
   if (!send_word(chunk.node, snapshot, ChunkWord::kRefused)) {
     tell_unreachable({chunk.node}, news_);
   }
+}
+
+bool PostOffice::send_progress(NodeId to, const ProgressNote& note) {
+  return post(to, StreamKind::kStatus, kProgressNote, encode(note));
 }
 
 bool PostOffice::post(NodeId to, StreamKind stream, std::uint16_t kind, ByteView body) {
@@ -173,7 +178,7 @@ bool PostOffice::read(const peer::Received& received, std::vector<News>& news) {
       return read_letter(received.from, frame, news);
     }
     if (received.stream == StreamKind::kStatus) {
-      return read_word(received.from, frame);
+      return read_status(received, frame, news);
     }
     news.emplace_back(ChunkFrom{received.from, Bytes(frame.body.begin(), frame.body.end())});
     return frame.header.kind == kChunk;
@@ -194,6 +199,18 @@ bool PostOffice::read_letter(NodeId from, const peer::Frame& frame, std::vector<
   return true;
 }
 
+bool PostOffice::read_status(const peer::Received& received, const peer::Frame& frame,
+                             std::vector<News>& news) {
+  if (frame.header.kind != kProgressNote) {
+    return read_word(received.from, frame);
+  }
+  const auto note = decode_progress_note(frame.body);
+  if (note) {
+    news.emplace_back(ProgressFrom{received.from, received.process, *note});
+  }
+  return note.has_value();
+}
+
 bool PostOffice::read_word(NodeId from, const peer::Frame& frame) {
   BigEndianReader reader(frame.body);
   const replica::SnapshotId snapshot(reader.number(8));
@@ -207,9 +224,9 @@ bool PostOffice::read_word(NodeId from, const peer::Frame& frame) {
   return is_word;
 }
 
-void PostOffice::peer_up(const peer::Identity& peer, std::uint32_t /*level*/) {
+void PostOffice::peer_up(const peer::Identity& peer, std::uint32_t level) {
   std::vector<News> news;
-  news.emplace_back(Met{peer});
+  news.emplace_back(Met{peer, level});
   news_.hear(std::move(news));
 }
 

@@ -52,6 +52,8 @@ class PostOffice final : public peer::Receiver, private SnapshotCourier::Way {
   void send(host::ToPeers to_peers);
   // The host has refused this chunk: its snapshot is over.
   void refuse(const ChunkFrom& chunk);
+  // The receiver has to speak peer::kProgressLevel. Returns false if the note does not go out.
+  [[nodiscard]] bool send_progress(NodeId to, const ProgressNote& note);
 
  private:
   // Receiver.
@@ -73,6 +75,8 @@ class PostOffice final : public peer::Receiver, private SnapshotCourier::Way {
   // Each false: it cannot be read.
   [[nodiscard]] bool read(const peer::Received& received, std::vector<News>& news);
   [[nodiscard]] bool read_letter(NodeId from, const peer::Frame& frame, std::vector<News>& news);
+  [[nodiscard]] bool read_status(const peer::Received& received, const peer::Frame& frame,
+                                 std::vector<News>& news);
   [[nodiscard]] bool read_word(NodeId from, const peer::Frame& frame);
 
   NewsReceiver& news_;

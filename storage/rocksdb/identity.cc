@@ -63,9 +63,6 @@ std::optional<Id> take_id(std::string_view& text, std::string_view name) {
   return value ? id_from_text(*value) : std::nullopt;
 }
 
-// Enough to tell two apart: the whole id of a cluster is a secret.
-std::string beginning_of(const Id& id) { return to_text(id).substr(0, 8) + "…"; }
-
 Result<void> compare_one(const std::string& path, std::string_view what, const Id& found,
                          const std::optional<Id>& expected) {
   if (!expected || *expected == found) {
@@ -73,13 +70,15 @@ Result<void> compare_one(const std::string& path, std::string_view what, const I
   }
   return fail(Error{fmt::format(
       "{}: this store is of the {} {}, but {} was expected. Give this node its own directory (a "
-      "volume may be mounted in the wrong place), or an empty one to begin anew.",
+      "volume may be mounted in the wrong place).",
       path, what, beginning_of(found), beginning_of(*expected))});
 }
 
 }  // namespace
 
 std::string to_text(const Id& id) { return to_hex(id.bytes); }
+
+std::string beginning_of(const Id& id) { return to_text(id).substr(0, 8) + "…"; }
 
 std::optional<Id> id_from_text(std::string_view text) {
   Id id;

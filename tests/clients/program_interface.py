@@ -147,7 +147,7 @@ def keys(value, path=""):
             yield from keys(inner, path.removesuffix(".") + "[].")
 
 
-OPEN_LABELS = ("build", "revision", "thread", "version")  # Their values are nobody's promise.
+OPEN_LABELS = ("build", "fingerprint", "revision", "thread", "version")  # Their values are no promise.
 
 
 def metrics(page):

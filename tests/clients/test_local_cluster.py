@@ -87,7 +87,8 @@ class ClusterPage(unittest.TestCase):
                        and [node["reaches"] for node in nodes] == [[2, 3], [1, 3], [1, 2]]
                        and sum(node["shards_led"] for node in nodes) == 64)
         third.kill()
-        self._wait_for(first, lambda nodes: [node["state"] for node in nodes] == ["up", "up", "down"])
+        self._wait_for(first, lambda nodes: [node["state"] for node in nodes] == ["up", "up", "down"]
+                       and [nodes[2][name] for name in ("clients", "shards_led", "reaches")] == [0, 0, []])
 
     def _wait_for(self, node, holds):
         deadline = time.monotonic() + SECONDS_MAX
@@ -107,21 +108,30 @@ class FullDisks(unittest.TestCase):
         first, *others = cluster.nodes
         usual = others[0].command
         self._wait_for_answer(first, SUCCESS)
-        for node in others:
-            self._restart(node, [*node.command, "--set", "storage.space_reserve_percent=50",
-                                 "--set", f"storage.space_reserve_bytes_max={1024 * GIBIBYTE}"])
+        full = ["--set", "storage.space_reserve_percent=50",
+                "--set", f"storage.space_reserve_bytes_max={1024 * GIBIBYTE}"]
+        self._restart(others[0], [*usual, *full])
+        # While the others have room, it leaves the load balancer.
+        self._wait_until(lambda: 'godwit_not_ready{reason="disk_space"} 1' in others[0].page("metrics")
+                         and not others[0].is_ready())
+        self._restart(others[1], [*others[1].command, *full])
+        # When all refuse, all stay in it, so that subscribers can empty their queues.
+        self._wait_until(lambda: all(node.is_ready() for node in cluster.nodes))
         self._wait_for_answer(first, QUOTA_EXCEEDED)
-        states = [node["state"] for node in json.loads(first.page("cluster"))["nodes"]]
-        self.assertEqual(states, ["up", "lacks space", "lacks space"])
+        self._wait_until(lambda: [node["state"] for node in json.loads(first.page("cluster"))["nodes"]]
+                         == ["up", "lacks space", "lacks space"])
         self._restart(others[0], usual)
+        self._wait_until(others[0].is_ready)
         self._wait_for_answer(first, SUCCESS)
 
     def _restart(self, node, command):
         node.kill()
         node.command = command
         node.start()
+
+    def _wait_until(self, condition):
         deadline = time.monotonic() + SECONDS_MAX
-        while not node.is_ready():
+        while not condition():
             self.assertLess(time.monotonic(), deadline)
             time.sleep(0.1)
 

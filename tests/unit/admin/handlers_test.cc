@@ -15,7 +15,7 @@ class FakeOperations final : public Operations {
   [[nodiscard]] std::vector<ClusterNode> cluster() const override { return nodes; }
   [[nodiscard]] const std::vector<const MetricSheet*>& sheets() const override { return all; }
 
-  Readiness state{.ready = true, .reason = {}};
+  Readiness state = Readiness::kReady;
   std::vector<ClusterNode> nodes;
   std::vector<const MetricSheet*> all;
 };
@@ -29,16 +29,32 @@ class HandlersTest : public testing::Test {
 };
 
 TEST_F(HandlersTest, is_alive_whatever_the_state) {
-  operations_.state = {.ready = false, .reason = "starting"};
+  operations_.state = Readiness::kStarting;
   EXPECT_EQ(get("/livez").status, 200U);
 }
 
 TEST_F(HandlersTest, is_ready_only_while_clients_are_taken) {
   EXPECT_EQ(get("/readyz").status, 200U);
-  operations_.state = {.ready = false, .reason = "stopping"};
+  operations_.state = Readiness::kStopping;
   const Response response = get("/readyz");
   EXPECT_EQ(response.status, 503U);
   EXPECT_EQ(response.body, "not ready: stopping\n");
+}
+
+TEST_F(HandlersTest, metrics_say_whether_it_is_ready_and_why_not) {
+  const auto has = [&](const std::string& line) {
+    return get("/metrics").body.find('\n' + line + '\n') != std::string::npos;
+  };
+  EXPECT_TRUE(has("godwit_ready 1"));
+  for (const NotReady& now : kNotReady) {
+    operations_.state = now.readiness;
+    EXPECT_EQ(get("/readyz").status, 503U);
+    EXPECT_TRUE(has("godwit_ready 0"));
+    for (const NotReady& one : kNotReady) {
+      EXPECT_TRUE(has("godwit_not_ready{reason=\"" + std::string(one.label) + "\"} " +
+                      (one.readiness == now.readiness ? "1" : "0")));
+    }
+  }
 }
 
 TEST_F(HandlersTest, version_is_json) {

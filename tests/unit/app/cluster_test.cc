@@ -101,6 +101,27 @@ TEST_F(ClusterStore, of_a_node_alone_stays_alone) {
   EXPECT_THAT(start(local_cluster()), HasSubstr("this store is of the cluster"));
 }
 
+TEST_F(ClusterStore, of_a_member_is_never_told_to_begin_anew) {
+  EXPECT_EQ(start(local_cluster()), "");
+  ClusterConfig mistyped = local_cluster();
+  mistyped.id.front() = 'f';
+  // Before it has met anybody, the id in the store may be the wrong one.
+  EXPECT_THAT(start(mistyped), HasSubstr("name another directory"));
+
+  ASSERT_TRUE(Companions::load(config_.directory, 2)->meet(NodeId(2), {}));
+  const auto keeps_it = AllOf(HasSubstr("Do not empty"), Not(HasSubstr("another directory")));
+  EXPECT_THAT(start(mistyped), AllOf(keeps_it, HasSubstr("Set cluster.id as on the other nodes"),
+                                     Not(HasSubstr(std::string(kId)))));
+  EXPECT_THAT(start({}), keeps_it);
+  ++config_.shards;
+  EXPECT_THAT(start(local_cluster()), keeps_it);
+}
+
+TEST_F(ClusterStore, counts_the_entries_that_it_starts_with) {
+  write_entries(**NodeStore::open(config_, log_, plan_of(local_cluster())), 1);
+  EXPECT_EQ((*NodeStore::open(config_, log_, plan_of(local_cluster())))->entries_at_start(), 4U);
+}
+
 TEST_F(ClusterStore, is_not_told_to_accept_a_loss) {
   write_entries(**NodeStore::open(config_, log_, plan_of(local_cluster())), 1);
   std::filesystem::remove(folder_.path("node/markers"));
@@ -149,6 +170,15 @@ TEST(ClusterPlanTest, agrees_only_with_the_same) {
   other = plan;
   other.cluster->bytes[0] = std::byte{1};
   EXPECT_NE(agreement_of(plan, 64), agreement_of(other, 64));
+}
+
+TEST(ClusterPlanTest, has_a_fingerprint_that_its_nodes_share_and_other_clusters_do_not) {
+  const ClusterPlan plan = plan_of(local_cluster(1));
+  const std::string fingerprint = fingerprint_of(plan, *plan.cluster);
+  EXPECT_EQ(fingerprint.size(), 8U);
+  EXPECT_EQ(fingerprint, fingerprint_of(plan_of(local_cluster(2)), *plan.cluster));
+  EXPECT_NE(fingerprint, fingerprint_of(plan, {}));
+  EXPECT_NE(fingerprint, fingerprint_of({.members = {"a:1", "b:1", "c:1"}}, *plan.cluster));
 }
 
 }  // namespace

@@ -7,36 +7,52 @@
 namespace godwit::app {
 namespace {
 
-TEST(NodeOperations, is_ready_between_start_and_stop_and_says_why_not) {
-  NodeOperations operations({});
-  EXPECT_FALSE(operations.readiness().ready);
-  EXPECT_EQ(operations.readiness().reason, "starting");
-  operations.set_phase(NodeOperations::Phase::kReady);
-  EXPECT_TRUE(operations.readiness().ready);
-  operations.set_phase(NodeOperations::Phase::kStopping);
-  EXPECT_FALSE(operations.readiness().ready);
-  EXPECT_EQ(operations.readiness().reason, "stopping");
+using admin::Readiness;
+
+class NodeOperationsTest : public testing::Test {
+ protected:
+  Readiness readiness_with(const NodeOperations::Health& health) {
+    health_ = health;
+    operations_.set_phase(NodeOperations::Phase::kReady);
+    return operations_.readiness();
+  }
+
+  NodeOperations::Health health_;
+  NodeOperations operations_{
+      {}, [this] { return health_; }, [] { return std::vector<admin::ClusterNode>(); }};
+};
+
+TEST_F(NodeOperationsTest, is_ready_between_start_and_stop_and_says_why_not) {
+  EXPECT_EQ(operations_.readiness(), Readiness::kStarting);
+  operations_.set_phase(NodeOperations::Phase::kReady);
+  EXPECT_EQ(operations_.readiness(), Readiness::kReady);
+  operations_.set_phase(NodeOperations::Phase::kStopping);
+  EXPECT_EQ(operations_.readiness(), Readiness::kStopping);
 }
 
-TEST(NodeOperations, is_not_ready_while_the_node_waits_for_others) {
-  std::string_view waits_for = "other nodes";
-  NodeOperations operations({}, [&] { return waits_for; });
-  operations.set_phase(NodeOperations::Phase::kReady);
-  EXPECT_FALSE(operations.readiness().ready);
-  EXPECT_EQ(operations.readiness().reason, "waiting for other nodes");
-  waits_for = "";
-  EXPECT_TRUE(operations.readiness().ready);
+TEST_F(NodeOperationsTest, is_not_ready_while_the_node_waits_for_others) {
+  EXPECT_EQ(readiness_with({.shards = Readiness::kOtherNodes}), Readiness::kOtherNodes);
+  EXPECT_EQ(readiness_with({.shards = Readiness::kLeaders}), Readiness::kLeaders);
+  EXPECT_EQ(readiness_with({}), Readiness::kReady);
 }
 
-TEST(NodeOperations, has_no_cluster_if_it_is_alone) {
-  EXPECT_TRUE(NodeOperations({}).cluster().empty());
+TEST_F(NodeOperationsTest, is_not_ready_with_a_full_disk_as_long_as_others_have_room) {
+  EXPECT_EQ(readiness_with({.lacks_space = true, .others_have_space = true}),
+            Readiness::kDiskSpace);
+  EXPECT_EQ(readiness_with({.lacks_space = true}), Readiness::kReady);
+  EXPECT_EQ(readiness_with({.others_have_space = true}), Readiness::kReady);
 }
 
-TEST(NodeOperations, names_the_build) {
-  const NodeOperations operations({});
-  EXPECT_EQ(operations.version().version, kVersion);
-  EXPECT_FALSE(operations.version().revision.empty());
-  EXPECT_FALSE(operations.version().build.empty());
+TEST_F(NodeOperationsTest, names_an_old_copy_as_the_reason_until_the_node_has_caught_up) {
+  EXPECT_EQ(readiness_with({.shards = Readiness::kLeaders, .is_old_copy = true}),
+            Readiness::kOldCopy);
+  EXPECT_EQ(readiness_with({.is_old_copy = true}), Readiness::kReady);
+}
+
+TEST_F(NodeOperationsTest, names_the_build) {
+  EXPECT_EQ(operations_.version().version, kVersion);
+  EXPECT_FALSE(operations_.version().revision.empty());
+  EXPECT_FALSE(operations_.version().build.empty());
 }
 
 }  // namespace

@@ -209,6 +209,24 @@ TEST_F(PostOfficeTest, brings_messages_of_groups) {
   }
 }
 
+TEST_F(PostOfficeTest, brings_a_progress_note_with_the_process_of_its_sender) {
+  const ProgressNote note{
+      .at_start = 1, .committed = 2, .old_process = {std::byte{3}}, .old_had = 4};
+  ASSERT_TRUE(one_.post().send_progress(other_.id(), note));
+  const auto heard = other_.wait_for<ProgressFrom>();
+  EXPECT_EQ(heard.node, one_.id());
+  EXPECT_EQ(heard.process, settings_of(1).self.process);
+  EXPECT_EQ(heard.note, note);
+}
+
+TEST(ProgressNote, is_refused_if_it_is_too_short_or_too_long) {
+  Bytes bytes = encode(ProgressNote());
+  EXPECT_EQ(decode_progress_note(ByteView(bytes).first(bytes.size() - 1)), std::nullopt);
+  EXPECT_EQ(decode_progress_note({}), std::nullopt);
+  bytes.push_back({});
+  EXPECT_EQ(decode_progress_note(bytes), std::nullopt);
+}
+
 TEST_F(PostOfficeTest, tells_who_cannot_be_reached) {
   host::ToPeers said;
   said.letters.push_back({NodeId(9), {.number = 1}});
@@ -226,9 +244,8 @@ class SnapshotPostTest : public PostOfficeTest {
                        {.generation = 1, .applied = meta(), .log_first = kLast.index});
     store_.write(batch, storage::Sync::kYes);
   }
-  void send_state() {
+  void send_state(replica::SnapshotId id = replica::SnapshotId(5)) {
     auto state = replica::open_state(store_, kGroup).value();
-    const replica::SnapshotId id(5);
     const raft::Message begins{kGroup, raft::ReplicaId(1), kReplica, kLast.term,
                                raft::InstallSnapshot{.meta = state->state.applied}};
     host::ToPeers said;
@@ -272,6 +289,23 @@ TEST_F(SnapshotPostTest, ends_a_snapshot_of_which_nobody_says_a_word) {
   static_cast<void>(other_.wait_for<ChunkFrom>());
   one_.let_pass(PostSettings().chunk_deadline);
   EXPECT_EQ(one_.wait_for<SnapshotSent>().sent, std::nullopt);
+}
+
+// On a slow link the chunks of many shards wait behind each other.
+TEST_F(SnapshotPostTest, keeps_a_snapshot_that_waits_while_another_one_moves) {
+  const Duration most = PostSettings().chunk_deadline * 2 / 3;
+  send_state(replica::SnapshotId(5));
+  const auto moving = other_.wait_for<ChunkFrom>();
+  send_state(replica::SnapshotId(6));
+  const auto waiting = other_.wait_for<ChunkFrom>();
+  one_.let_pass(most);
+  answer(moving, false);
+  const auto end_of_moving = other_.wait_for<ChunkFrom>();
+  one_.let_pass(2 * most);
+  answer(end_of_moving, true);
+  EXPECT_EQ(one_.wait_for<SnapshotSent>().sent, kLast);
+  answer(waiting, true);
+  EXPECT_EQ(one_.wait_for<SnapshotSent>().sent, kLast);
 }
 
 TEST_F(SnapshotPostTest, ends_a_snapshot_whose_chunk_could_not_be_read) {

@@ -1,0 +1,37 @@
+// Whether a node takes clients, and why not. /readyz and the metrics tell it from the same table.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string_view>
+
+namespace godwit::admin {
+
+enum class Readiness : std::uint8_t {
+  kReady,
+  kStarting,
+  kOtherNodes,  // A new node has not met all others yet.
+  kLeaders,     // Some shard has no leader that this node follows.
+  kOldCopy,     // The same, and the store lacks entries that this node had acknowledged.
+  kDiskSpace,   // This node refuses publishes that the others would take.
+  kStopping,
+};
+
+struct NotReady {
+  Readiness readiness;
+  std::string_view label;  // The value of the metric's label `reason`.
+  std::string_view text;   // What /readyz says.
+};
+
+inline constexpr std::array kNotReady{
+    NotReady{Readiness::kStarting, "starting", "starting"},
+    NotReady{Readiness::kOtherNodes, "other_nodes", "waiting for other nodes"},
+    NotReady{Readiness::kLeaders, "leaders", "waiting for leaders of shards"},
+    NotReady{Readiness::kOldCopy, "old_copy",
+             "waiting for leaders of shards, and the store is an old copy"},
+    NotReady{Readiness::kDiskSpace, "disk_space",
+             "the disk is nearly full, and other nodes have room"},
+    NotReady{Readiness::kStopping, "stopping", "stopping"},
+};
+
+}  // namespace godwit::admin

@@ -1,0 +1,40 @@
+// Remembers how many committed entries each other node has reported, and notices when a later
+// process of that node starts with fewer. A node reports only what is committed and synced. No
+// crash and no loss of power takes that away, so the store must be an older copy.
+//
+// As bytes it has, for each node: node u64, process 16 bytes, committed u64, had u64.
+//
+// The class is pure, and its owner's thread uses it.
+#pragma once
+
+#include <cstdint>
+#include <map>
+
+#include "base/bytes.h"
+#include "base/ids.h"
+#include "broker/post/news.h"
+
+namespace godwit::app {
+
+class ProgressLedger {
+ public:
+  struct Entry {
+    peer::Id process{};  // The last process of that node that has reported.
+    std::uint64_t committed = 0;
+    // If this process started on an old copy, this is what the node had before. Else it is 0.
+    std::uint64_t had = 0;
+  };
+
+  // An incomplete entry at the end of the bytes is left out.
+  [[nodiscard]] static ProgressLedger decode(ByteView bytes);
+  [[nodiscard]] Bytes encode() const;
+
+  // Returns true for the first note of a process that started on an old copy.
+  [[nodiscard]] bool hear(const post::ProgressFrom& from);
+  [[nodiscard]] Entry of(NodeId node) const;
+
+ private:
+  std::map<NodeId, Entry> entries_;
+};
+
+}  // namespace godwit::app

@@ -1,0 +1,28 @@
+#include "broker/post/progress_note.h"
+
+#include <algorithm>
+
+#include "base/big_endian.h"
+
+namespace godwit::post {
+
+Bytes encode(const ProgressNote& note) {
+  Bytes bytes;
+  put_big_endian(bytes, note.at_start, 8);
+  put_big_endian(bytes, note.committed, 8);
+  append(bytes, note.old_process);
+  put_big_endian(bytes, note.old_had, 8);
+  return bytes;
+}
+
+std::optional<ProgressNote> decode_progress_note(ByteView bytes) {
+  BigEndianReader reader(bytes);
+  ProgressNote note;
+  note.at_start = reader.number(8);
+  note.committed = reader.number(8);
+  std::ranges::copy(reader.run(note.old_process.size()), note.old_process.begin());
+  note.old_had = reader.number(8);
+  return reader.ok() && reader.left() == 0 ? std::optional(note) : std::nullopt;
+}
+
+}  // namespace godwit::post

@@ -1,0 +1,31 @@
+// Nodes tell each other how much their disks hold, so that a store which was replaced by an older
+// copy is noticed (broker/app/old_copy_watch.h). Each figure is a sum of log indexes over all
+// shards.
+//
+// A note is a frame on the status stream: at_start u64, committed u64, old_process 16 bytes,
+// old_had u64, all big-endian. The functions are pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "base/bytes.h"
+#include "cluster/peer/hello.h"
+
+namespace godwit::post {
+
+struct ProgressNote {
+  std::uint64_t at_start = 0;   // The sender's logs had this many entries when its process started.
+  std::uint64_t committed = 0;  // This many are committed and synced there now.
+  // The sender has found that this process of the receiver started with fewer entries than the
+  // `old_had` that an earlier process had reported. `old_had` is 0 if it has found nothing.
+  peer::Id old_process{};
+  std::uint64_t old_had = 0;
+  friend bool operator==(const ProgressNote&, const ProgressNote&) = default;
+};
+
+[[nodiscard]] Bytes encode(const ProgressNote& note);
+// Returns nothing if the bytes are not a note.
+[[nodiscard]] std::optional<ProgressNote> decode_progress_note(ByteView bytes);
+
+}  // namespace godwit::post
