@@ -1,29 +1,68 @@
-# Alert rules for three nodes of Godwit; for one that is alone leave out GodwitNodeDown. Each says what to do;
-# docs/operations/metrics.md explains the metrics.
+# These are the alert rules for Godwit. Each says what to do, and docs/operations/metrics.md explains the metrics.
+#
+# Several clusters may share one Prometheus, even in one job. Rules about a whole cluster group its nodes by the label
+# `fingerprint` of godwit_cluster_nodes, and by the target labels job, namespace and cluster where these exist. Nodes of
+# version 0.1.0 have no fingerprint and are grouped by the target labels alone, so upgrade all nodes of a cluster before
+# you load these rules.
+#
+# Rules about counters look at the last two samples (irate), so that they end with their cause at any scrape interval.
 groups:
   - name: godwit
     rules:
       - alert: GodwitDown
-        expr: absent(godwit_shards)
+        expr: |
+          (
+              group by (job, namespace, cluster, fingerprint) (last_over_time(godwit_cluster_nodes[1d]))
+            unless
+              group by (job, namespace, cluster, fingerprint) (godwit_cluster_nodes)
+          )
+          or on (job, namespace, cluster) (
+              group by (job, namespace, cluster) (last_over_time(godwit_shards[1d]))
+            unless
+              group by (job, namespace, cluster) (godwit_shards)
+          )
+          or on () absent(godwit_shards)
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "No node answers"
-          action: "No client is served, or nobody scrapes port 9883. Look at the nodes' logs; two have to run."
+          summary: "No node answers: {{ $labels.job }} {{ $labels.fingerprint }}"
+          action: "No client is served, or nobody scrapes port 9883. Look at the nodes' logs; two have to run. If you have removed this cluster, silence the alert for a day."
       - alert: GodwitNodeDown
-        expr: count(godwit_shards) < 3
+        expr: |
+          count by (job, namespace, cluster, fingerprint) (godwit_cluster_nodes)
+            < max by (job, namespace, cluster, fingerprint) (godwit_cluster_nodes)
+          or
+          count by (job, namespace, cluster) (godwit_shards unless ignoring (fingerprint) godwit_cluster_nodes) < 3
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} of three nodes answer"
+          summary: "{{ $value }} of three nodes answer: {{ $labels.job }} {{ $labels.fingerprint }}"
           action: "Clients go on with the other two. Bring it back before another one fails: then nothing is acknowledged."
       - alert: GodwitShardsWithoutLeader
-        expr: sum(godwit_shards_led) < max(godwit_shards)
+        expr: |
+          sum by (job, namespace, cluster, fingerprint) (
+              godwit_shards_led + ignoring (fingerprint) group_left (fingerprint) 0 * godwit_cluster_nodes
+            or ignoring (fingerprint)
+              godwit_shards_led
+          )
+          <
+          max by (job, namespace, cluster, fingerprint) (
+              godwit_shards + ignoring (fingerprint) group_left (fingerprint) 0 * godwit_cluster_nodes
+            or ignoring (fingerprint)
+              godwit_shards
+          )
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} shards have a leader, not all"
+          summary: "Only {{ $value }} shards have a leader: {{ $labels.job }} {{ $labels.fingerprint }}"
           action: "Their clients wait. A majority of the nodes has to run and reach each other: see peer_unreachable in the logs."
+      - alert: GodwitNodeNotReady
+        expr: max without (reason) (godwit_not_ready) == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} runs but is not ready for clients"
+          action: "Its /readyz and godwit_not_ready say why. docs/clustering.md explains each reason."
       - alert: GodwitNodesCutOff
         expr: godwit_peers_up < 2
         for: 1m
@@ -31,13 +70,33 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} reaches {{ $value }} of two other nodes"
           action: "Look at the other nodes and the network between them; the log says peer_unreachable and why."
+      - alert: GodwitNodeRefused
+        expr: godwit_peers_refusing > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} is refused by {{ $value }} other nodes"
+          action: "Its log has the reason in peer_unreachable. Do not empty its directory; see docs/clustering.md."
       - alert: GodwitPeerRefused
-        expr: sum by (instance, reason) (rate(godwit_peer_refused_total{reason!="stopping"}[5m])) > 0
-        for: 5m
+        expr: irate(godwit_peer_refused_total{reason!="stopping"}[5m]) > 0 and godwit_peer_refused_total
+        for: 2m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} refuses another node: {{ $labels.reason }}"
           action: "other_disk: a node has lost its disk and must not come back as it is; see docs/clustering.md."
+      - alert: GodwitPeerHandshakesFail
+        expr: irate(godwit_peer_handshakes_failed_total[5m]) > 0 and godwit_peer_handshakes_failed_total
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "TLS handshakes between {{ $labels.instance }} and another node fail"
+          action: "A certificate has expired or is not signed by the cluster's authority. The log says which in grpc_error."
+      - alert: GodwitStoreIsOldCopy
+        expr: godwit_store_old_copy == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has started with an older copy of its store"
+          action: "Acknowledged messages may be lost. Read Backup in docs/operations/storage.md before you restart the node."
       - alert: GodwitStoreSpaceLow
         expr: godwit_store_space_low == 1
         labels: {severity: critical}
@@ -57,14 +116,21 @@ groups:
           summary: "{{ $labels.instance }} has refused its new configuration or certificates"
           action: "It goes on with the old ones, and would not start again. The log says why: reload_refused, certificates_refused."
       - alert: GodwitMessagesDropped
-        expr: sum by (reason) (rate(godwit_messages_dropped_total[5m])) > 1
+        # Drops come in bursts, so the alert lasts until a whole minute has had none.
+        expr: |
+          sum by (job, namespace, cluster, reason) (rate(godwit_messages_dropped_total[5m])) > 1
+          and on (job, namespace, cluster, reason) (
+            (rate(godwit_messages_dropped_total[1m]) > 0 or irate(godwit_messages_dropped_total[5m]) > 0)
+            and godwit_messages_dropped_total
+          )
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} messages a second do not reach a subscriber: {{ $labels.reason }}"
           action: "queue_full: clients are away for long, or slow. docs/operations/metrics.md has the others."
       - alert: GodwitLaneLost
-        expr: increase(godwit_lanes_lost_total[1h]) > 0
+        # The lane stays lost for as long as the process runs, and the counter ends with the process.
+        expr: godwit_lanes_lost_total > 0
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} cannot publish to a shard that was recovered with a loss"

@@ -23,8 +23,8 @@ from local_cluster import LocalCluster, Ports  # noqa: E402
 ALERTS = TOP / "deploy" / "prometheus" / "alerts.yaml"
 DASHBOARD = TOP / "deploy" / "grafana" / "godwit.json"
 ANSWER_SECONDS = 30
-# What there is only when something goes wrong.
-MAY_BE_EMPTY = ("godwit_connects_refused_total", "godwit_messages_dropped_total")
+# Panels leave out what is 0. That nothing is left does not show that the metric exists.
+ONLY_POSITIVE = " > 0"
 
 
 class Prometheus:
@@ -93,10 +93,10 @@ class Dashboards(unittest.TestCase):
         self.assertGreater(len(asked), 15)
         for expression in asked:
             with self.subTest(expression):
-                if any(name in expression for name in MAY_BE_EMPTY):
-                    self.prometheus.ask(expression)
-                else:
-                    self.prometheus.wait_for(expression)
+                self.prometheus.ask(expression)
+                self.prometheus.wait_for(expression.replace(ONLY_POSITIVE, ""))
+                # No panel draws a line for each of the dozens of reasons that do not occur.
+                self.assertLess(len(self.prometheus.ask(expression)), 10)
 
     def test_alerts_are_silent_until_a_node_is_gone(self):
         self.prometheus.wait_for("sum(up) == 3")
@@ -104,7 +104,7 @@ class Dashboards(unittest.TestCase):
         rules = yaml.safe_load(ALERTS.read_text())["groups"][0]["rules"]
         for rule in rules:
             with self.subTest(rule["alert"]):
-                self.assertEqual(self.prometheus.ask(rule["expr"]), [])
+                self.prometheus.wait_for(f"absent({rule['expr']})")
         self.cluster.nodes[2].kill()
         by_name = {rule["alert"]: rule["expr"] for rule in rules}
         self.prometheus.wait_for(by_name["GodwitNodeDown"])

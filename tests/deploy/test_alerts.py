@@ -1,0 +1,176 @@
+"""promtool plays made-up metrics to the alert rules, and each story says which alerts ring when."""
+
+import pathlib
+import shutil
+import subprocess
+import tempfile
+import unittest
+
+import yaml
+
+ALERTS = pathlib.Path(__file__).resolve().parents[2] / "deploy" / "prometheus" / "alerts.yaml"
+MINUTES = 40
+# The metrics of a node that is well, with the labels that they have beside those of the target.
+WELL = {
+    "godwit_shards": 64,
+    "godwit_peers_up": 2,
+    "godwit_peers_refusing": 0,
+    "godwit_not_ready reason=leaders": 0,
+    "godwit_not_ready reason=other_nodes": 0,
+    "godwit_peer_refused_total reason=other_disk": 0,
+    "godwit_peer_refused_total reason=stopping": 0,
+    "godwit_peer_handshakes_failed_total": 0,
+    "godwit_messages_dropped_total reason=queue_full": 0,
+    "godwit_store_old_copy": 0,
+    "godwit_store_space_low": 0,
+    "godwit_lanes_lost_total": 0,
+    "godwit_config_reload_failed": 0,
+    "godwit_tls_certificate_expiry_timestamp_seconds": 0,
+}
+
+
+def during(begin, end, value, otherwise=0):
+    """Returns a gauge as a function of the minute."""
+    return lambda minute: value if begin <= minute < end else otherwise
+
+
+def rising(begin, end, a_minute):
+    """Returns a counter as a function of the minute."""
+    return lambda minute: a_minute * (min(max(minute, begin), end) - begin)
+
+
+class Fleet:
+    """Holds the nodes that one Prometheus scrapes."""
+
+    def __init__(self, scrape_seconds=15):
+        self.scrape_seconds = scrape_seconds
+        self.nodes = {}
+        self._jobs = {}
+        self._gone_at = {}
+
+    def add(self, name, job="godwit", has_fingerprint=True, leads=(22, 21, 21)):
+        for number, led in enumerate(leads, start=1):
+            metrics = {**WELL, "godwit_shards_led": led}
+            if has_fingerprint:
+                metrics[f"godwit_cluster_nodes fingerprint={name}"] = len(leads)
+            if len(leads) == 1:
+                del metrics["godwit_peers_up"]
+            self.nodes[f"{name}{number}"] = metrics
+            self._jobs[f"{name}{number}"] = job
+        return self
+
+    def lose(self, minute, *instances):
+        self._gone_at.update(dict.fromkeys(instances, minute))
+
+    def series(self):
+        minutes = [second / 60 for second in range(0, 60 * MINUTES, self.scrape_seconds)]
+        for instance, metrics in self.nodes.items():
+            alive = [one for one in minutes if one < self._gone_at.get(instance, MINUTES)]
+            for metric, value in metrics.items():
+                name, *labels = metric.split()
+                labels += [f"job={self._jobs[instance]}", f"instance={instance}"]
+                text = ",".join('{}="{}"'.format(*label.split("=")) for label in labels)
+                values = [str(value(one) if callable(value) else value) for one in alive]
+                yield {"series": f"{name}{{{text}}}", "values": " ".join([*values, "stale"])}
+
+
+@unittest.skipIf(shutil.which("promtool") is None, "there is no promtool")
+class Alerts(unittest.TestCase):
+    def expect(self, fleet, ringing):
+        """`ringing` maps a minute to all alerts that fire then, each as "Name label=value"."""
+        checks = []
+        for minute, alerts in ringing.items():
+            samples = []
+            for name, *labels in map(str.split, alerts):
+                text = "".join(',{}="{}"'.format(*label.split("=")) for label in labels)
+                samples.append({"labels": f'{{alertname="Godwit{name}"{text}}}', "value": 1})
+            checks.append({
+                "expr": 'count by (alertname, job, instance, fingerprint) (ALERTS{alertstate="firing"})',
+                "eval_time": f"{int(60 * minute)}s",
+                "exp_samples": samples,
+            })
+        story = {"interval": f"{fleet.scrape_seconds}s", "input_series": list(fleet.series()),
+                 "promql_expr_test": checks}
+        with tempfile.NamedTemporaryFile("w", suffix=".yaml") as file:
+            yaml.safe_dump({"rule_files": [str(ALERTS)], "evaluation_interval": "30s", "tests": [story]}, file)
+            file.flush()
+            done = subprocess.run(["promtool", "test", "rules", file.name], capture_output=True, text=True)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
+    def test_clusters_that_are_well_and_a_node_alone_are_silent(self):
+        fleet = Fleet().add("a").add("b").add("old", "other", has_fingerprint=False).add("alone", leads=[64])
+        fleet.nodes["a1"]["godwit_peer_refused_total reason=stopping"] = rising(0, 10, 60)
+        fleet.nodes["a2"]["godwit_peer_refused_total reason=other_disk"] = rising(1, 1.5, 60)
+        fleet.nodes["a3"]["godwit_not_ready reason=leaders"] = during(2, 3, 1)
+        self.expect(fleet, {minute / 2: [] for minute in range(20)})
+
+    def test_no_metrics_at_all(self):
+        self.expect(Fleet(), {0.5: [], 2: ["Down"]})
+
+    def test_a_cluster_that_is_well_does_not_hide_another_one(self):
+        for labels, fleet in (
+            ("job=godwit fingerprint=b", Fleet().add("a").add("b")),
+            ("job=two fingerprint=b", Fleet().add("a", "one").add("b", "two")),
+            ("job=two", Fleet().add("a", "one", False).add("b", "two", False)),
+        ):
+            with self.subTest(labels):
+                fleet.lose(2, "b3")
+                fleet.nodes["b2"]["godwit_shards_led"] = during(2, 5, 42, otherwise=21)
+                fleet.lose(8, "b1", "b2")
+                self.expect(fleet, {
+                    1.5: [],
+                    4: [f"NodeDown {labels}"],
+                    7: [f"NodeDown {labels}", f"ShardsWithoutLeader {labels}"],
+                    10: [f"Down {labels}"],
+                    30: [f"Down {labels}"],
+                })
+
+    def test_the_only_cluster_is_down_once(self):
+        fleet = Fleet().add("a")
+        fleet.lose(1, "a1", "a2", "a3")
+        self.expect(fleet, {3: ["Down job=godwit fingerprint=a"]})
+
+    def test_a_node_that_waits_rings_even_if_its_reason_changes(self):
+        fleet = Fleet().add("a")
+        fleet.nodes["a1"]["godwit_not_ready reason=other_nodes"] = during(1, 2, 1)
+        fleet.nodes["a1"]["godwit_not_ready reason=leaders"] = during(2, 6, 1)
+        self.expect(fleet, {2.5: [], 3.5: ["NodeNotReady job=godwit instance=a1"], 6.5: []})
+
+    def test_a_refused_node_rings_on_both_sides_and_no_longer_than_it_is_refused(self):
+        for scrape_seconds in (15, 60):
+            with self.subTest(scrape_seconds):
+                fleet = Fleet(scrape_seconds).add("a")
+                fleet.nodes["a3"]["godwit_peers_refusing"] = during(1, 10, 2)
+                fleet.nodes["a3"]["godwit_peers_up"] = during(1, 10, 0, otherwise=2)
+                fleet.nodes["a1"]["godwit_peer_refused_total reason=other_disk"] = rising(1, 10, 300)
+                fleet.nodes["a2"]["godwit_peer_handshakes_failed_total"] = rising(1, 10, 300)
+                self.expect(fleet, {
+                    5: ["NodeRefused job=godwit instance=a3", "NodesCutOff job=godwit instance=a3",
+                        "PeerRefused job=godwit instance=a1", "PeerHandshakesFail job=godwit instance=a2"],
+                    11: [],
+                })
+
+    def test_a_node_that_is_gone_refuses_nobody(self):
+        fleet = Fleet().add("a")
+        fleet.nodes["a1"]["godwit_peer_refused_total reason=other_disk"] = rising(0, 10, 300)
+        fleet.lose(5, "a1")
+        self.expect(fleet, {4: ["PeerRefused job=godwit instance=a1"], 5: []})
+
+    def test_dropped_messages_ring_until_a_minute_after_the_last(self):
+        fleet = Fleet().add("a", "one").add("b", "two")
+        fleet.nodes["a1"]["godwit_messages_dropped_total reason=queue_full"] = rising(1, 20, 6000)
+        fleet.nodes["b1"]["godwit_messages_dropped_total reason=queue_full"] = rising(1, 20, 30)
+        self.expect(fleet, {10: [], 13: ["MessagesDropped job=one"], 21.5: []})
+
+    def test_the_state_of_a_node_rings_for_as_long_as_it_lasts(self):
+        fleet = Fleet().add("a")
+        states = {"godwit_lanes_lost_total": "LaneLost", "godwit_store_old_copy": "StoreIsOldCopy",
+                  "godwit_store_space_low": "StoreSpaceLow", "godwit_config_reload_failed": "ReloadFailed",
+                  "godwit_tls_certificate_expiry_timestamp_seconds": "CertificateExpires"}
+        for metric in states:
+            fleet.nodes["a2"][metric] = during(1, 5, 1)
+        self.expect(fleet, {0.5: [], 4: [f"{name} job=godwit instance=a2" for name in states.values()], 5: []})
+
+
+if __name__ == "__main__":
+    unittest.main()
