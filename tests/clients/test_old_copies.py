@@ -66,8 +66,8 @@ class OldCopies(unittest.TestCase):
             node.start()
         self.wait_until(lambda: all(node.metric("godwit_store_old_copy") for node in (first, second)))
         addresses = {node: f"127.0.0.1:{node.ports.cluster}" for node in nodes}
-        self.assertEqual({event.get("address") for event in findings(witness)},
-                         {addresses[first], addresses[second]})
+        self.wait_until(lambda: {event.get("address") for event in findings(witness)}
+                        == {addresses[first], addresses[second]})
         self.assertEqual(witness.metric("godwit_store_old_copy"), 0)
         for node in nodes:
             node.kill()  # An orderly stop would wait for leaders that the witness may not have.
