@@ -24,6 +24,7 @@ add_room(app
           completion_fish.cc completion_values.cc completion_zsh.cc listen_problem.cc
           old_copy_watch.cc progress_ledger.cc
           service_manager.cc
+          text_decode.cc
   HEADERS access_load.h address.h ask_password.h cli.h cli_connection_flags.h cli_source_flags.h
           cli_subcommand.h cli_tree.h clocks.h completion.h config.h config_changes.h
           config_check.h config_load.h config_reference.h config_sample.h config_show.h
@@ -37,6 +38,7 @@ add_room(app
           old_copy_watch.h progress_ledger.h
           cluster_plan.h cluster_view.h commit_thread.h companions.h config_check_cluster.h disk_failure.h early_signals.h node_peers.h node_shards.h node_store.h node_time.h recover.h storage_probe.h stored_shards.h
           completion_values.h listen_problem.h service_manager.h
+          text_decode.h
   MAY_USE base mqtt session routing access crypto front client net admin storage rocksdb raft replica
           records shard host peer post
   PACKAGES CLI11::CLI11 fmt::fmt nlohmann_json::nlohmann_json tomlplusplus::tomlplusplus)

@@ -13,6 +13,7 @@
 #include <string_view>
 
 #include "broker/app/passwd.h"
+#include "broker/app/text_decode.h"
 
 namespace godwit::app {
 namespace {
@@ -102,9 +103,12 @@ Result<access::SecretBytes> ask(const Terminal& terminal, std::string_view quest
 }  // namespace
 
 Result<access::SecretBytes> read_password_line(int descriptor) {
-  Bytes line;
-  line.reserve(kPasswordBytesMax + 1);  // So that no growing leaves a copy behind.
-  while (line.size() <= kPasswordBytesMax) {
+  // In UTF-32 the longest password, its mark and its line end take four bytes a character.
+  constexpr std::size_t kInputBytesMax = 4 * (kPasswordBytesMax + 3);
+  Bytes input;
+  input.reserve(kInputBytesMax);  // So that no growing leaves a copy behind.
+  bool is_wide = false;
+  while (input.size() < kInputBytesMax) {
     char byte = 0;
     const ssize_t count = ::read(descriptor, &byte, 1);
     if (count < 0 && errno == EINTR) {
@@ -113,15 +117,20 @@ Result<access::SecretBytes> read_password_line(int descriptor) {
     if (count < 0) {
       return fail(Error{"cannot read the password"});
     }
-    if (count == 0 || byte == '\n') {
+    if (count == 0) {
       break;
     }
-    line.push_back(static_cast<std::byte>(byte));
+    input.push_back(static_cast<std::byte>(byte));
+    // In UTF-16 this byte may be half of any character, so such input is read to its end.
+    if (byte == '\n' && !is_wide) {
+      is_wide = is_wide_text(as_text(input));
+      if (!is_wide) {
+        break;
+      }
+    }
   }
-  if (!line.empty() && line.back() == std::byte{'\r'}) {
-    line.pop_back();
-  }
-  return access::SecretBytes(std::move(line));
+  const access::SecretBytes wiped(std::move(input));
+  return first_line_of_secret(as_text(wiped.view()));
 }
 
 Result<access::SecretBytes> ask_password_twice() {

@@ -6,7 +6,7 @@
 
 namespace godwit::app {
 
-// The first line of `descriptor`, without its end.
+// The first line of `descriptor`, without its end and as UTF-8 (text_decode.h).
 [[nodiscard]] Result<access::SecretBytes> read_password_line(int descriptor);
 
 // Asks on the terminal without echo, and once more, until a line is given or the answers differ.

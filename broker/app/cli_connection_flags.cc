@@ -8,6 +8,7 @@
 #include "broker/app/file.h"
 #include "broker/app/passwd.h"
 #include "broker/app/pub_sub_url.h"
+#include "broker/app/text_decode.h"
 
 namespace godwit::app {
 namespace {
@@ -20,15 +21,11 @@ tl::unexpected<Error> misuse(std::string text) { return fail(Error{std::move(tex
 
 // The first line.
 Result<std::string> read_password(const std::string& path) {
-  auto text = read_whole_file(path, kPasswordFileMax);
+  auto text = read_file_bytes(path, kPasswordFileMax);
   if (!text) {
     return text;
   }
-  text->resize(std::min(text->find('\n'), text->size()));
-  if (text->ends_with('\r')) {
-    text->pop_back();
-  }
-  return text;
+  return std::string(as_text(first_line_of_secret(*text).view()));
 }
 
 }  // namespace

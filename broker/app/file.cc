@@ -11,6 +11,8 @@
 #include <system_error>
 #include <utility>
 
+#include "broker/app/text_decode.h"
+
 namespace godwit::app {
 namespace {
 
@@ -53,6 +55,18 @@ std::string folder_of(const std::string& path) {
 }  // namespace
 
 Result<std::string> read_whole_file(const std::string& path, std::size_t bytes_max) {
+  Result<std::string> bytes = read_file_bytes(path, bytes_max);
+  if (!bytes) {
+    return bytes;
+  }
+  Result<std::string> text = decode_text(*bytes);
+  if (!text) {
+    return fail(Error{path + ": " + text.error().text});
+  }
+  return text;
+}
+
+Result<std::string> read_file_bytes(const std::string& path, std::size_t bytes_max) {
   return storage::rocks::read_file(path, bytes_max);
 }
 

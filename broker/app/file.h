@@ -10,8 +10,11 @@
 
 namespace godwit::app {
 
-// The whole file, at most `bytes_max`. Errors begin with the file's name.
+// Reads a text file of at most `bytes_max` as UTF-8 with line feeds, however it was saved
+// (text_decode.h). Errors begin with the file's name.
 [[nodiscard]] Result<std::string> read_whole_file(const std::string& path, std::size_t bytes_max);
+// Reads a file that need not be text, such as a payload, and changes no byte.
+[[nodiscard]] Result<std::string> read_file_bytes(const std::string& path, std::size_t bytes_max);
 
 [[nodiscard]] bool file_exists(const std::string& path);
 // True if others may read it, or its group, unless somebody else has made it readable for ours.

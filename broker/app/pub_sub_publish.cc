@@ -53,7 +53,7 @@ class Publisher final : public PubSubSession {
       return text->text;
     }
     if (const auto* file = std::get_if<FilePayload>(&command_.payload)) {
-      return read_whole_file(file->path, kPayloadBytesMax);
+      return read_file_bytes(file->path, kPayloadBytesMax);
     }
     if (std::holds_alternative<StandardInputPayload>(command_.payload)) {
       return read_to_end(STDIN_FILENO, kPayloadBytesMax);

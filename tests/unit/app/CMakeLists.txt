@@ -5,6 +5,7 @@ add_room_test(app
           node_store_test.cc node_time_test.cc open_files_test.cc operations_test.cc passwd_test.cc profile_test.cc
           recover_test.cc store_kit.h
           cluster_view_test.cc old_copy_watch_test.cc
+          text_decode_test.cc
           pub_sub_format_test.cc pub_sub_lines_test.cc pub_sub_url_test.cc sys_topics_test.cc)
 
 # The threads of a node together.
