@@ -2,6 +2,8 @@
 
 #include <array>
 
+#include "base/plain_text.h"
+
 namespace godwit {
 namespace {
 
@@ -9,29 +11,32 @@ bool needs_quotes(std::string_view value) {
   if (value.empty()) {
     return true;
   }
-  for (char c : value) {
-    const auto u = static_cast<unsigned char>(c);
-    if (u <= ' ' || u == '"' || u == '=' || u == '\\' || u == 0x7F) {
+  while (!value.empty()) {
+    const char c = value.front();
+    const std::size_t length = printable_length(value);
+    if (length == 0 || c == ' ' || c == '"' || c == '=' || c == '\\') {
       return true;
     }
+    value.remove_prefix(length);
   }
   return false;
 }
 
 void append_escaped(std::string& line, std::string_view value) {
   constexpr std::string_view kHex = "0123456789abcdef";
-  for (char c : value) {
-    const auto u = static_cast<unsigned char>(c);
-    if (c == '"' || c == '\\') {
+  while (!value.empty()) {
+    const auto u = static_cast<unsigned char>(value.front());
+    const std::size_t length = printable_length(value);
+    if (u == '"' || u == '\\') {
       line += '\\';
-      line += c;
-    } else if (u < ' ' || u == 0x7F) {
+    }
+    if (length == 0) {
       line += "\\x";
       line += kHex[u >> 4U];
       line += kHex[u & 0xFU];
-    } else {
-      line += c;
     }
+    line += value.substr(0, length);
+    value.remove_prefix(length == 0 ? 1 : length);
   }
 }
 

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <vector>
 
+#include "base/plain_text.h"
 #include "broker/app/config_table.h"
 #include "broker/app/profile.h"
 
@@ -130,7 +131,7 @@ std::string show_toml(const LoadedConfig& loaded, Shown shown) {
       text += '\n';
     }
     for (const Row& row : table.rows) {
-      text += in_one_line(line_of(row)) + '\n';
+      text += printable(in_one_line(line_of(row))) + '\n';
     }
   }
   return text;
@@ -146,8 +147,8 @@ std::string show_json(const LoadedConfig& loaded, Shown shown) {
   nlohmann::ordered_json shown_config;
   shown_config["profile"] = description_of(loaded.config.profile).name;
   shown_config["options"] = std::move(list);
-  // A path need not be UTF-8; what is not is replaced.
-  return shown_config.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace) + '\n';
+  // A path need not be UTF-8; what is not is replaced. ASCII keeps C1 controls from a terminal.
+  return shown_config.dump(2, ' ', true, nlohmann::ordered_json::error_handler_t::replace) + '\n';
 }
 
 }  // namespace godwit::app

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/plain_text.h"
 #include "broker/app/early_signals.h"
 #include "broker/app/pub_sub_stream.h"
 
@@ -57,7 +58,7 @@ PubSubSession::~PubSubSession() {
 }
 
 void PubSubSession::report(std::string_view text) {
-  fmt::print(stderr, "godwit {}: {}\n", name_, text);
+  fmt::print(stderr, "godwit {}: {}\n", name_, printable(text));
   exit_code_ = kExitFailure;
 }
 

@@ -4,13 +4,14 @@
 
 #include <cstdio>
 
+#include "base/plain_text.h"
 #include "broker/app/exit_code.h"
 
 namespace godwit::app {
 
 int report(const Problems& problems) {
   for (const Error& problem : problems) {
-    fmt::print(stderr, "godwit: {}\n", problem.text);
+    fmt::print(stderr, "godwit: {}\n", printable(problem.text));
   }
   return kExitUsage;
 }

@@ -50,6 +50,8 @@ const ValueRow kValues[] = {
     {"tab\t", "event=e key=\"tab\\x09\""},
     {"\x1B[31mred", "event=e key=\"\\x1b[31mred\""},
     {"del\x7F", "event=e key=\"del\\x7f\""},
+    {"csi\xC2\x9B", "event=e key=\"csi\\xc2\\x9b\""},
+    {"raw\x9B", "event=e key=\"raw\\x9b\""},
     // Bytes of UTF-8 stay as they are.
     {"Gr\xC3\xB6\xC3\x9F"
      "e",
