@@ -2,7 +2,10 @@ add_room(access
   SOURCES
     authentication_methods.cc
     authenticator.cc
+    mosquitto_hash.cc
+    password_edit.cc
     password_file.cc
+    password_line.cc
     policy.cc
     rule.cc
     rule_parser.cc
@@ -17,7 +20,10 @@ add_room(access
     authenticator.h
     authenticators.h
     lines.h
+    mosquitto_hash.h
+    password_edit.h
     password_file.h
+    password_line.h
     policy.h
     principal.h
     rule.h

@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/plain_text.h"
 #include "base/result.h"
 
 namespace godwit::access {
@@ -40,6 +41,14 @@ class Lines {
   std::string text(file_name);
   text.append(":").append(std::to_string(line)).append(": ").append(sentence);
   return {std::move(text)};
+}
+
+// Adds the likely cause to the sentence about a line that was refused.
+[[nodiscard]] inline std::string with_odd_character(std::string sentence, std::string_view line) {
+  if (const std::string_view odd = odd_character_in(line); !odd.empty()) {
+    sentence.append("; ").append(odd);
+  }
+  return sentence;
 }
 
 }  // namespace godwit::access

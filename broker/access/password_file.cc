@@ -1,86 +1,58 @@
 #include "broker/access/password_file.h"
 
 #include <algorithm>
-#include <charconv>
-#include <cstdint>
 #include <optional>
 #include <utility>
 
 #include "base/check.h"
+#include "base/plain_text.h"
 #include "broker/access/lines.h"
-#include "broker/access/scram_verifier.h"
+#include "broker/access/mosquitto_hash.h"
+#include "broker/access/password_line.h"
 
 namespace godwit::access {
 namespace {
 
 constexpr std::size_t kUserNameBytesMax = 256;
-
-// What a hash may ask of us when it is verified. A file that asks for more was not meant.
-constexpr std::uint32_t kMemoryKibMin = 8;
-constexpr std::uint32_t kMemoryKibMax = 1U << 20U;
-constexpr std::uint32_t kPassesMax = 64;
-constexpr std::uint32_t kLanesMax = 16;
-// In base64 without padding: salts of 8 to 64 bytes, hashes of 16 to 64.
-constexpr std::size_t kSaltTextMin = 11;
-constexpr std::size_t kHashTextMin = 22;
-constexpr std::size_t kBase64TextMax = 86;
+constexpr std::size_t kPasswordWarningsMax = 20;
 
 // Nobody's: salt and digest are made up, so no password is known to fit. Today's default cost.
 constexpr std::string_view kDummyHash =
     "$argon2id$v=19$m=19456,t=2,p=1$Z29kd2l0LWR1bW15LXNhbA$"
     "R09EV0lUIERVTU1ZIEhBU0ggT0YgTk8gUEFTU1dPUkQ";
 
-bool take(std::string_view& text, std::string_view expected) {
-  if (!text.starts_with(expected)) {
-    return false;
-  }
-  text.remove_prefix(expected.size());
-  return true;
-}
-
-bool take_number(std::string_view& text, std::uint32_t min, std::uint32_t max) {
-  std::uint32_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc{} || value < min || value > max) {
-    return false;
-  }
-  text.remove_prefix(static_cast<std::size_t>(end - text.data()));
-  return true;
-}
-
-bool is_base64(char c) {
-  return (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '+' ||
-         c == '/';
-}
-
-bool take_base64(std::string_view& text, std::size_t min, std::size_t max) {
-  const auto size =
-      static_cast<std::size_t>(std::ranges::find_if_not(text, is_base64) - text.begin());
-  if (size < min || size > max) {
-    return false;
-  }
-  text.remove_prefix(size);
-  return true;
-}
-
-// The PHC string form, with bounds on what it costs.
-bool is_argon2id(std::string_view hash) {
-  return take(hash, "$argon2id$v=19$m=") && take_number(hash, kMemoryKibMin, kMemoryKibMax) &&
-         take(hash, ",t=") && take_number(hash, 1, kPassesMax) && take(hash, ",p=") &&
-         take_number(hash, 1, kLanesMax) && take(hash, "$") &&
-         take_base64(hash, kSaltTextMin, kBase64TextMax) && take(hash, "$") &&
-         take_base64(hash, kHashTextMin, kBase64TextMax) && hash.empty();
-}
-
 // Says what is wrong with a line, if anything is. Never repeats a hash.
-std::optional<std::string> find_fault(std::string_view user_name, std::string_view hash) {
-  if (!PasswordFile::valid_user_name(user_name)) {
+std::optional<std::string> find_fault(const PasswordLine& line) {
+  if (!line.is_well_formed) {
+    return "a line is name:hash, and nothing else";
+  }
+  if (!PasswordFile::valid_user_name(line.name)) {
     return "the user name is empty, over 256 bytes long, or has a control character";
   }
-  if (!is_argon2id(hash) && !ScramVerifier::parse(hash)) {
-    return "the password hash of \"" + std::string(user_name) +
-           "\" is neither a valid $argon2id$v=19$m=…,t=…,p=…$salt$hash nor a valid "
-           "SCRAM-SHA-256$iterations:salt$key:key; set it with godwit passwd";
+  if (is_own_hash(line.hash) || MosquittoHash::parse(line.hash)) {
+    return std::nullopt;
+  }
+  const std::string subject = "the password hash of \"" + std::string(line.name) + "\" is ";
+  if (MosquittoHash::is_form(line.hash)) {
+    return subject + "not a whole $6$ or $7$ hash of mosquitto_passwd with at most " +
+           std::to_string(kMosquittoIterationsMax) + " iterations; set it with godwit passwd";
+  }
+  const bool may_be_plain = line.hash.find('$') == std::string_view::npos;
+  return subject +
+         "neither a valid $argon2id$v=19$m=…,t=…,p=…$salt$hash, a valid "
+         "SCRAM-SHA-256$iterations:salt$key:key nor one of Mosquitto" +
+         (may_be_plain ? " (a password in plain text cannot stand here)" : "") +
+         "; remove the line and set it with godwit passwd";
+}
+
+// Says why the name may not be what its writer meant.
+std::optional<std::string> find_doubt(std::string_view user_name) {
+  const std::string name = "\"" + std::string(user_name) + "\"";
+  if (user_name.starts_with('#')) {
+    return name + " is a user who can log in; to make the line a comment, put a space behind #";
+  }
+  if (const std::string_view odd = odd_character_in(user_name); !odd.empty()) {
+    return "a client has to send exactly the name " + name + ", but " + std::string(odd);
   }
   return std::nullopt;
 }
@@ -92,35 +64,44 @@ Result<PasswordFile, std::vector<Error>> PasswordFile::parse(std::string_view te
   PasswordFile file;
   std::vector<Error> errors;
   std::map<std::string_view, std::size_t> first_line;
+  std::vector<PasswordLine> padded;
   Lines lines(text);
-  std::string_view line;
-  while (lines.next(line)) {
-    if (line.empty()) {
+  for (std::string_view line; lines.next(line);) {
+    const std::optional<PasswordLine> user = PasswordLine::parse(line);
+    if (!user) {
       continue;
     }
-    const std::size_t colon = line.find(':');
-    if (colon == std::string_view::npos) {
-      errors.push_back(
-          error_at(file_name, lines.number(), "a line is name:hash, and nothing else"));
+    if (auto fault = find_fault(*user)) {
+      errors.push_back(error_at(file_name, lines.number(), with_odd_character(*fault, line)));
       continue;
     }
-    const std::string_view user_name = line.substr(0, colon);
-    const std::string_view hash = line.substr(colon + 1);
-    if (auto fault = find_fault(user_name, hash)) {
-      errors.push_back(error_at(file_name, lines.number(), *fault));
-      continue;
+    const auto [first, is_new] = first_line.try_emplace(user->name, lines.number());
+    if (!is_new && user->name.starts_with('#')) {
+      continue;  // Somebody has commented out two lines of one user.
     }
-    const auto [first, is_new] = first_line.try_emplace(user_name, lines.number());
     if (!is_new) {
       errors.push_back(error_at(file_name, lines.number(),
-                                "\"" + std::string(user_name) + "\" stands in line " +
+                                "\"" + std::string(user->name) + "\" stands in line " +
                                     std::to_string(first->second) + " already"));
       continue;
     }
-    file.set(user_name, hash);
+    const auto doubt = find_doubt(user->name);
+    if (doubt && file.warnings_.size() < kPasswordWarningsMax) {
+      file.warnings_.push_back(error_at(file_name, lines.number(), *doubt).text);
+    }
+    file.set(user->name, user->hash);
+    if (without_blanks(user->name) != user->name) {
+      padded.push_back(*user);
+    }
   }
   if (!errors.empty()) {
     return fail(std::move(errors));
+  }
+  for (const PasswordLine& user : padded) {
+    const std::string_view name = without_blanks(user.name);
+    if (!name.empty() && file.hashes_.emplace(name, user.hash).second) {
+      file.second_names_.emplace(name);
+    }
   }
   return file;
 }
@@ -143,6 +124,7 @@ bool PasswordFile::erase(std::string_view user_name) {
   if (found == hashes_.end()) {
     return false;
   }
+  second_names_.erase(found->first);
   hashes_.erase(found);
   return true;
 }
@@ -153,6 +135,13 @@ std::string PasswordFile::text() const {
     text.append(user_name).append(":").append(hash).append("\n");
   }
   return text;
+}
+
+bool PasswordFile::can_be_added(std::string_view user_name) {
+  const bool is_comment =
+      user_name.starts_with("# ") ||
+      (user_name.starts_with(' ') && without_blanks(user_name).starts_with('#'));
+  return valid_user_name(user_name) && !is_comment;
 }
 
 bool PasswordFile::valid_user_name(std::string_view user_name) {

@@ -1,9 +1,12 @@
 // User names and password hashes, a user a line: `name:$argon2id$v=19$m=…,t=…,p=…$salt$hash`, or
 // `name:SCRAM-SHA-256$…` for whoever may prove the password without sending it (scram_verifier.h).
+// Mosquitto's hashes are read too (mosquitto_hash.h). Comments and blank lines are skipped. A name
+// with spaces around it counts as it is written, and also without them unless that is another user.
 // `godwit passwd` writes it. Pure: text in, text out; hashing is behind the port below.
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -40,14 +43,24 @@ class PasswordFile {
   bool erase(std::string_view user_name);
   // Sorted by name, as written to disk.
   [[nodiscard]] std::string text() const;
-  [[nodiscard]] std::size_t size() const { return hashes_.size(); }
+  [[nodiscard]] std::size_t size() const { return hashes_.size() - second_names_.size(); }
+  // Says whether `hashes` has this name only because a line has it with spaces around it.
+  [[nodiscard]] bool is_second_name(const std::string& user_name) const {
+    return second_names_.contains(user_name);
+  }
+  // Names lines that were accepted but may not mean what their writer meant, with file and line.
+  [[nodiscard]] const std::vector<std::string>& warnings() const { return warnings_; }
 
   // A user name that can stand in the file: not empty, no `:`, no control character, at most 256
   // bytes.
   [[nodiscard]] static bool valid_user_name(std::string_view user_name);
+  // Says whether the name is valid and its line would not be read as a comment.
+  [[nodiscard]] static bool can_be_added(std::string_view user_name);
 
  private:
   Hashes hashes_;
+  std::set<std::string> second_names_;  // These are in `hashes_` with spaces around them too.
+  std::vector<std::string> warnings_;
 };
 
 }  // namespace godwit::access

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "base/plain_text.h"
 #include "broker/access/lines.h"
 #include "broker/mqtt/limits.h"
 
@@ -12,7 +13,11 @@ namespace {
 
 using RuleOrSentence = Result<Rule, std::string>;
 
-std::string quoted(std::string_view text) { return "\"" + std::string(text) + "\""; }
+std::string quoted(std::string_view text) {
+  constexpr std::size_t kShownBytesMax = 200;
+  return "\"" + std::string(text.substr(0, kShownBytesMax)) +
+         (text.size() > kShownBytesMax ? "…\"" : "\"");
+}
 
 // The words of one line. A text in double quotes is one word; in it \" and \\ stand for themselves.
 class Words {
@@ -21,6 +26,7 @@ class Words {
 
   [[nodiscard]] bool empty() const { return rest_.empty(); }
   [[nodiscard]] bool at_comment() const { return rest_.starts_with('#'); }
+  [[nodiscard]] std::string_view rest() const { return without_blanks(rest_); }
 
   // Nothing if there is no word left or a quote is not closed.
   std::optional<std::string> next() {
@@ -65,16 +71,20 @@ class Words {
 };
 
 std::optional<std::string> parse_verdict(Words& words, Rule& rule) {
-  const std::string word = words.next().value_or("");
+  const std::string written = words.next().value_or("");
+  const std::string word = in_lower_case(written);
   rule.allow = word == "allow";
   if (rule.allow || word == "deny") {
     return std::nullopt;
   }
-  return "a rule begins with allow or deny, not with " + quoted(word);
+  const bool is_other_comment = word.starts_with(';') || word.starts_with("//");
+  return "a rule begins with allow or deny, not with " + quoted(written) +
+         (is_other_comment ? " (a comment begins with #)" : "");
 }
 
 std::optional<std::string> parse_who(Words& words, Rule& rule) {
-  const std::string word = words.next().value_or("");
+  const std::string written = words.next().value_or("");
+  const std::string word = in_lower_case(written);
   if (word == "anonymous") {
     rule.who = Rule::Who::kAnonymous;
   } else if (word == "authenticated") {
@@ -89,19 +99,21 @@ std::optional<std::string> parse_who(Words& words, Rule& rule) {
     }
   } else {
     return "expected user NAME, client ID, anonymous, authenticated or everyone, not " +
-           quoted(word);
+           quoted(written);
   }
   return std::nullopt;
 }
 
 std::optional<std::string> parse_what(Words& words, Rule& rule) {
-  const std::string word = words.next().value_or("");
+  const std::string written = words.next().value_or("");
+  const std::string word = in_lower_case(written);
   rule.publish = word == "publish" || word == "any";
   rule.subscribe = word == "subscribe" || word == "any";
   if (rule.publish || rule.subscribe) {
     return std::nullopt;
   }
-  return "expected publish, subscribe or any, not " + quoted(word);
+  return "expected publish, subscribe or any, not " + quoted(written) +
+         (rule.name.empty() ? "" : " (a name with spaces stands in double quotes)");
 }
 
 std::string_view explain(mqtt::TopicError error) {
@@ -164,7 +176,11 @@ std::optional<std::string> parse_topics(Words& words, Rule& rule) {
     }
     rule.pattern.push_back(std::move(*parsed));
   }
-  if (!words.empty()) {
+  // Taken as a comment, this slip would leave a rule that denies less than was meant.
+  if (text->ends_with('/') && words.rest() == "#") {
+    return "there is a space in front of the # of the topics";
+  }
+  if (!words.empty() && !words.at_comment()) {
     return "there is more behind the topics (topics with spaces stand in double quotes)";
   }
   return std::nullopt;
@@ -197,7 +213,7 @@ Result<std::vector<Rule>, std::vector<Error>> parse_rules(std::string_view text,
     if (rule) {
       rules.push_back(std::move(*rule));
     } else {
-      errors.push_back(error_at(file_name, lines.number(), rule.error()));
+      errors.push_back(error_at(file_name, lines.number(), with_odd_character(rule.error(), line)));
     }
   }
   if (!errors.empty()) {

@@ -6,6 +6,7 @@
 #include <cstddef>
 
 #include "broker/crypto/kernel_random.h"
+#include "broker/crypto/mosquitto_password.h"
 
 namespace godwit::crypto {
 namespace {
@@ -33,6 +34,9 @@ Result<std::string> Argon2PasswordHasher::hash(std::string_view password) const 
 }
 
 bool Argon2PasswordHasher::verify(std::string_view encoded_hash, std::string_view password) const {
+  if (const auto hash = access::MosquittoHash::parse(encoded_hash)) {
+    return fits_mosquitto_hash(*hash, password);
+  }
   // The library reads up to a zero; one inside the text would hide what follows it.
   if (encoded_hash.find('\0') != std::string_view::npos) {
     return false;

@@ -26,7 +26,7 @@ class Argon2PasswordHasher final : public access::PasswordHasher {
 
   // In PHC form: $argon2id$v=19$m=…,t=…,p=…$salt$hash.
   [[nodiscard]] Result<std::string> hash(std::string_view password) const override;
-  // Uses the cost that is written in the hash.
+  // Uses the cost that is written in the hash. Verifies Mosquitto's hashes too.
   [[nodiscard]] bool verify(std::string_view encoded_hash,
                             std::string_view password) const override;
 

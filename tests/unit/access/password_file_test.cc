@@ -6,6 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "broker/access/password_edit.h"
+#include "tests/unit/access/mosquitto_hashes.h"
+
 namespace godwit::access {
 namespace {
 
@@ -60,7 +63,7 @@ TEST(PasswordFile, is_written_sorted_and_read_back) {
 
 TEST(PasswordFile, all_mistakes_are_listed_with_file_and_line) {
   const std::string text = "no colon\nada:" + kHash + "\n:" + kHash + "\nbob:plain\nada:" + kHash +
-                           "\n# a comment: would be lost\n";
+                           "\neve:" + kHash + " more\n";
   EXPECT_THAT(
       mistakes(text),
       ElementsAre("users:1: a line is name:hash, and nothing else",
@@ -68,7 +71,7 @@ TEST(PasswordFile, all_mistakes_are_listed_with_file_and_line) {
                   "character",
                   HasSubstr("users:4: the password hash of \"bob\" is neither a valid $argon2id$"),
                   "users:5: \"ada\" stands in line 2 already",
-                  HasSubstr("users:6: the password hash of \"# a comment\"")));
+                  "users:6: a line is name:hash, and nothing else"));
 }
 
 // What was meant as a password must not end up in a log.
@@ -102,7 +105,7 @@ TEST(PasswordFile, a_hash_has_the_form_and_a_bounded_cost) {
   const std::string too_long(87, 'A');
   for (const std::string& wrong_tail :
        {std::string(), std::string("$c29tZXNhbHRzb21lc2FsdA"), "$short" + tail.substr(23),
-        tail.substr(0, 24) + "short", tail + "=", tail + " ", tail.substr(0, 24) + too_long}) {
+        tail.substr(0, 24) + "short", tail + "=", tail + " x", tail.substr(0, 24) + too_long}) {
     std::string line = "a:$argon2id$v=19$m=19456,t=2,p=1";
     EXPECT_EQ(mistakes(line.append(wrong_tail)).size(), 1U) << line;
   }
@@ -122,6 +125,58 @@ TEST(PasswordFile, user_names_that_can_stand_in_the_file) {
   EXPECT_FALSE(PasswordFile::valid_user_name("a\nb"));
   EXPECT_FALSE(PasswordFile::valid_user_name("a\x7F"));
   EXPECT_FALSE(PasswordFile::valid_user_name(std::string_view("a\0", 2)));
+}
+
+TEST(PasswordFile, comments_and_blanks_are_skipped) {
+  const auto file = PasswordFile::parse(
+      "# users: all\n \t\n\tada : " + kHash + " # her\n# bob:" + kHash + "\n  #eve:" + kHash +
+          "\n#joe:" + kMosquittoPbkdf2 + "\n bob :" + kHash + " \n",
+      "users");
+  ASSERT_TRUE(file.has_value());
+  EXPECT_EQ(file->size(), 2U);
+  EXPECT_NE(file->find("ada"), nullptr);
+  EXPECT_NE(file->find("bob"), nullptr);
+  EXPECT_THAT(file->warnings(), ElementsAre());
+}
+
+// `godwit passwd` has always taken these names.
+TEST(PasswordFile, names_with_spaces_around_them_or_a_hash_sign_stay_users) {
+  const std::string other(PasswordFile::dummy_hash());
+  const auto file =
+      PasswordFile::parse(" ada:" + other + "\nada:" + kHash + "\n#7:" + kHash, "users");
+  ASSERT_TRUE(file.has_value());
+  EXPECT_EQ(*file->find(" ada"), other);
+  EXPECT_EQ(*file->find("ada"), kHash);
+  EXPECT_NE(file->find("#7"), nullptr);
+  EXPECT_THAT(file->warnings(), ElementsAre(HasSubstr("users:3: \"#7\" is a user")));
+}
+
+TEST(PasswordFile, a_name_that_no_client_can_send_is_a_warning) {
+  EXPECT_THAT(PasswordFile::parse("jos\xE9:" + kHash, "users")->warnings(),
+              ElementsAre(HasSubstr("not UTF-8")));
+}
+
+TEST(PasswordFile, hashes_of_mosquitto_are_whole_and_have_a_bounded_cost) {
+  const std::string sha512 = kMosquittoSha512;
+  const std::string tail = std::string(kMosquittoPbkdf2).substr(6);
+  EXPECT_THAT(mistakes("a:" + sha512 + "\nb:$7$1" + tail + "\nc:$7$1000000" + tail), ElementsAre());
+  for (const std::string& hash :
+       {"$7$0" + tail, "$7$1000001" + tail, "$7$4294967397" + tail, "$7$-1" + tail, "$7" + tail,
+        sha512.substr(0, sha512.size() - 4), "$6$" + sha512.substr(19), std::string("$6$")}) {
+    EXPECT_THAT(mistakes("a:" + hash), ElementsAre(HasSubstr("of mosquitto_passwd"))) << hash;
+  }
+}
+
+TEST(PasswordEdit, keeps_comments_and_the_order) {
+  EXPECT_EQ(with_user("a:1\nc:3", "b", "2"), "a:1\nb:2\nc:3\n");
+  EXPECT_EQ(with_user("# c\nc:3\n", "b", "2"), "# c\nc:3\nb:2\n");
+  EXPECT_EQ(with_user("# a:0\n a: 1 # her\n", "a", "22"), "# a:0\n a: 22 # her\n");
+  EXPECT_EQ(with_user(" a:1\na:2\n", "a", "3"), " a:1\na:3\n");
+}
+
+// Otherwise the line with the space would let the user in again.
+TEST(PasswordEdit, removes_every_line_of_a_user) {
+  EXPECT_EQ(without_user(" a:1\n# a:0\na:2\nb:3\n", "a"), "# a:0\nb:3\n");
 }
 
 }  // namespace

@@ -240,5 +240,26 @@ TEST(Policy, all_mistakes_are_listed_with_file_and_line) {
                   "rules:11: the topics are missing, or a quote is not closed"));
 }
 
+TEST(Policy, keywords_take_any_letter_case_and_a_comment_may_follow) {
+  const char* rules = "Allow USER ada Publish A/#   # all of it\n";
+  EXPECT_TRUE(may_publish(rules, {kAda, "c"}, "A/b"));
+  EXPECT_FALSE(may_publish(rules, {kAda, "c"}, "a/b"));
+  EXPECT_FALSE(may_publish("allow user ADA any # # all\n", {kAda, "c"}, "a"));
+}
+
+TEST(Policy, usual_slips_are_named) {
+  using ::testing::HasSubstr;
+  EXPECT_THAT(rule_mistakes("allow user Ann Lee any a\n"
+                            "allow user \u201CAnn Lee\u201D any a\n"
+                            "allow\u00A0everyone any a\n"
+                            "deny everyone any secret/ #\n"
+                            "allow everyone any # the topics are missing\n"
+                            "// comment\n"),
+              ElementsAre(HasSubstr("a name with spaces stands in double quotes"),
+                          HasSubstr("curly quotes"), HasSubstr("non-breaking"),
+                          HasSubstr("a space in front of the #"), HasSubstr("more behind"),
+                          HasSubstr("a comment begins with #")));
+}
+
 }  // namespace
 }  // namespace godwit::access

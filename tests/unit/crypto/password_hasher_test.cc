@@ -7,6 +7,7 @@
 #include <string>
 
 #include "broker/access/password_file.h"
+#include "tests/unit/access/mosquitto_hashes.h"
 
 namespace godwit::crypto {
 namespace {
@@ -79,6 +80,15 @@ TEST(Argon2PasswordHasher, the_dummy_hash_is_worked_on_and_fits_nothing) {
 TEST(Argon2PasswordHasher, an_impossible_cost_is_an_error) {
   const Argon2PasswordHasher hasher({.memory_kib = 1, .passes = 1, .lanes = 1});
   EXPECT_FALSE(hasher.hash("x").has_value());
+}
+
+TEST(Argon2PasswordHasher, verifies_the_hashes_of_mosquitto) {
+  const Argon2PasswordHasher hasher(kCheap);
+  for (const char* hash : {access::kMosquittoSha512, access::kMosquittoPbkdf2}) {
+    EXPECT_TRUE(hasher.verify(hash, access::kMosquittoPassword));
+    EXPECT_FALSE(hasher.verify(hash, "open sesamE"));
+    EXPECT_FALSE(hasher.verify(hash, {}));
+  }
 }
 
 }  // namespace

@@ -1,0 +1,24 @@
+// Cuts one line of a password file into its parts. Private to the room; pure.
+#pragma once
+
+#include <optional>
+#include <string_view>
+
+namespace godwit::access {
+
+// All parts are views into the line.
+struct PasswordLine {
+  // As it is written. Earlier versions took spaces around a name for a part of it.
+  std::string_view name;
+  std::string_view hash;
+  bool is_well_formed = false;  // It has a colon, and at most a comment follows the hash.
+
+  // Returns nothing for a comment and for a line of blanks. `#name:hash` with a hash that Godwit
+  // writes is no comment, because `godwit passwd` takes such names.
+  [[nodiscard]] static std::optional<PasswordLine> parse(std::string_view line);
+};
+
+// Says whether `godwit passwd` writes hashes of this form, and whether the cost is within bounds.
+[[nodiscard]] bool is_own_hash(std::string_view hash);
+
+}  // namespace godwit::access
