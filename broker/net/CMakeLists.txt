@@ -6,6 +6,7 @@ add_room(net
           proxy_header.cc proxy_transform.cc reader.cc rest.cc server_layers.cc
           service_thread.cc socket_table.cc stream.cc tls_context.cc tls_identity.cc
           tls_identity.h tls_io.cc tls_io.h tls_pem.cc tls_pem.h tls_transform.cc
+          tls_anchor.cc tls_anchor.h tls_file.cc
           websocket.cc websocket_frame.cc websocket_handshake.cc
   HEADERS address.h authentication_pool.h authentication_service.h client_connection.h
           client_layers.h client_socket.h closer.h distributor.h flusher.h handshakes.h
@@ -13,9 +14,10 @@ add_room(net
           owned_socket.h packet_borders.h placement.h poll_timeout.h poller.h probe.h proxy_header.h
           proxy_transform.h reader.h rest.h server_layers.h service_thread.h
           socket_table.h stream.h tls_context.h tls_settings.h tls_transform.h
+          tls_file.h
           transform.h websocket.h websocket_frame.h websocket_handshake.h
   MAY_USE base mqtt access front client
-  PACKAGES asio::asio OpenSSL::SSL OpenSSL::Crypto)
+  PACKAGES asio::asio OpenSSL::SSL OpenSSL::Crypto fmt::fmt)
 
 if(TARGET room_net)
   # Asio 1.22 takes aligned_alloc if a header of the standard library happened to come before it, and

@@ -12,6 +12,7 @@
 
 #include "base/check.h"
 #include "broker/net/openssl_pointers.h"
+#include "broker/net/tls_anchor.h"
 #include "broker/net/tls_io.h"
 #include "broker/net/tls_pem.h"
 
@@ -61,6 +62,7 @@ void use_certificate(SSL_CTX* context, const TlsCertificate& settings, Problems&
   if (!chain || !key) {
     return;
   }
+  put_leaf_first(*chain, key->get());
   const OpensslPointer<STACK_OF(X509)> others(sk_X509_new_null());
   for (std::size_t i = 1; i < chain->size(); ++i) {
     CHECK(sk_X509_push(others.get(), (*chain)[i].release()) > 0);
@@ -73,18 +75,19 @@ void use_certificate(SSL_CTX* context, const TlsCertificate& settings, Problems&
   }
 }
 
-void trust(SSL_CTX* context, const TlsText& ca, bool tell_names, Problems& problems) {
+void trust(SSL_CTX* context, const TlsText& ca, bool for_clients, Problems& problems) {
   auto certificates = parse_certificates(ca);
   if (!certificates) {
     note(problems, certificates.error());
     return;
   }
+  mark_issuing_cas(*certificates, for_clients);
   X509_STORE* store = SSL_CTX_get_cert_store(context);
   for (const OpensslPointer<X509>& certificate : *certificates) {
     if (X509_STORE_add_cert(store, certificate.get()) != 1) {
       note(problems, Error{ca.name + ": a certificate cannot be used: " + take_openssl_error()});
     }
-    if (tell_names) {
+    if (for_clients) {
       SSL_CTX_add_client_CA(context, certificate.get());
     }
   }
@@ -212,7 +215,7 @@ void TlsContext::set_up_server(const TlsServerSettings& settings, Problems& prob
       use_crl(context, *settings.crl, problems);
     }
   }
-  SSL_CTX_set_verify(context, verify_mode(settings.client_certificates), nullptr);
+  SSL_CTX_set_verify(context, verify_mode(settings.client_certificates), &verify_with_issuing_cas);
   SSL_CTX_set_verify_depth(context, kClientChainDepthMax);
   SSL_CTX_set_max_cert_list(context, kClientChainBytesMax);
   set_tickets(context, settings);
@@ -247,7 +250,8 @@ void TlsContext::set_up_client(const TlsClientSettings& settings, Problems& prob
   if (settings.certificate) {
     use_certificate(context, *settings.certificate, problems);
   }
-  SSL_CTX_set_verify(context, verify_ ? SSL_VERIFY_PEER : SSL_VERIFY_NONE, nullptr);
+  SSL_CTX_set_verify(context, verify_ ? SSL_VERIFY_PEER : SSL_VERIFY_NONE,
+                     settings.ca ? &verify_with_issuing_cas : nullptr);
   if (!settings.application_protocol.empty()) {
     const std::string form = in_alpn_form(settings.application_protocol);
     CHECK(SSL_CTX_set_alpn_protos(context, reinterpret_cast<const unsigned char*>(form.data()),

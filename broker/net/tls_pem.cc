@@ -17,6 +17,24 @@ Error problem(const TlsText& text, std::string_view what) {
   return Error{text.name + ": " + std::string(what)};
 }
 
+// Ends the sentence about a text that lacks what it should hold.
+std::string what_it_holds(std::string_view pem) {
+  constexpr std::string_view kBegin = "-----BEGIN ";
+  constexpr std::size_t kLabelBytesMax = 40;
+  const std::size_t at = pem.find(kBegin);
+  if (at == std::string_view::npos) {
+    return pem.empty() ? "; the file is empty" : "; it has no line -----BEGIN and is not DER";
+  }
+  std::string_view line = pem.substr(at + kBegin.size());
+  line = line.substr(0, line.find('\n'));
+  if (line.find("-----END") != std::string_view::npos) {
+    return "; its line ends are lost, for BEGIN and END stand in one line";
+  }
+  const std::string label(line.substr(0, std::min(line.find('-'), kLabelBytesMax)));
+  return "; it begins with a block of the kind " + label +
+         (label == "PKCS7" ? ", which `openssl pkcs7 -print_certs -in FILE` converts" : "");
+}
+
 // For PEM_read_*: never asks the terminal, which is what OpenSSL does without it.
 int give_password(char* buffer, int size, int /*writing*/, void* password) {
   const auto& text = *static_cast<const std::string*>(password);
@@ -48,7 +66,8 @@ Result<std::vector<OpensslPointer<Object>>> parse_all(const TlsText& text, std::
   }
   ERR_clear_error();
   if (found.empty()) {
-    return fail(problem(text, "holds no " + std::string(kind) + " in PEM"));
+    return fail(
+        problem(text, "holds no " + std::string(kind) + " in PEM" + what_it_holds(text.pem)));
   }
   return found;
 }
@@ -70,6 +89,26 @@ Result<std::vector<OpensslPointer<X509_CRL>>> parse_crls(const TlsText& text) {
   return parse_all<X509_CRL>(text, "revocation list", PEM_read_bio_X509_CRL);
 }
 
+bool put_leaf_first(std::vector<OpensslPointer<X509>>& chain, EVP_PKEY* key) {
+  const auto leaf = std::ranges::find_if(
+      chain, [&](const auto& one) { return X509_check_private_key(one.get(), key) == 1; });
+  ERR_clear_error();
+  if (leaf == chain.begin() || leaf == chain.end()) {
+    return false;
+  }
+  std::iter_swap(chain.begin(), leaf);
+  for (auto at = chain.begin(); at + 1 != chain.end(); ++at) {
+    const auto issuer = std::find_if(at + 1, chain.end(), [&](const auto& one) {
+      return X509_check_issued(one.get(), at->get()) == X509_V_OK;
+    });
+    if (issuer == chain.end()) {
+      break;
+    }
+    std::iter_swap(at + 1, issuer);
+  }
+  return true;
+}
+
 Result<OpensslPointer<EVP_PKEY>> parse_key(const TlsText& text, const std::string& password) {
   const OpensslPointer<BIO> reader = reader_of(text.pem);
   std::string its_password = password;
@@ -87,7 +126,8 @@ Result<OpensslPointer<EVP_PKEY>> parse_key(const TlsText& text, const std::strin
     return fail(problem(text, password.empty() ? "the key is encrypted; give its key_password"
                                                : "the key does not open with this key_password"));
   }
-  return fail(problem(text, "holds no private key in PEM that can be used: " + why));
+  return fail(problem(
+      text, "holds no private key in PEM that can be used: " + why + what_it_holds(text.pem)));
 }
 
 }  // namespace godwit::net

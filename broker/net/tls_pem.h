@@ -19,6 +19,10 @@ namespace godwit::net {
 [[nodiscard]] Result<OpensslPointer<EVP_PKEY>> parse_key(const TlsText& text,
                                                          const std::string& password);
 
+// Moves the key's certificate to the front and each issuer behind what it has signed. Returns false
+// and changes nothing if that certificate is first already or is not there.
+bool put_leaf_first(std::vector<OpensslPointer<X509>>& chain, EVP_PKEY* key);
+
 // What OpenSSL has to say about its last failure, and forgets it.
 [[nodiscard]] std::string take_openssl_error();
 

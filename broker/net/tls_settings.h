@@ -17,7 +17,7 @@ struct TlsText {
 };
 
 struct TlsCertificate {
-  TlsText chain;  // The certificate first, then those that lead to a root.
+  TlsText chain;  // The certificate and those that lead to a root, in any order.
   TlsText key;
   std::string key_password;  // Empty: the key is not encrypted.
 };

@@ -74,6 +74,17 @@ TestCa::TestCa(const std::string& name) : key_(new_key()) {
   CHECK(X509_sign(self, key_.get(), EVP_sha256()) > 0);
 }
 
+TestCa::TestCa(const CertificateSpec& spec, TestCa& issuer) : key_(new_key()) {
+  certificate_.reset(new_certificate(spec, issuer.serial_++, key_.get()));
+  X509* self = certificate_.get();
+  X509* above = issuer.certificate_.get();
+  X509_set_issuer_name(self, X509_get_subject_name(above));
+  add_extension(self, above, NID_basic_constraints, "critical,CA:TRUE");
+  add_extension(self, above, NID_key_usage, "critical,keyCertSign,cRLSign");
+  add_extension(self, above, NID_ext_key_usage, spec.extended_key_usage);
+  CHECK(X509_sign(self, issuer.key_.get(), EVP_sha256()) > 0);
+}
+
 TestCa::~TestCa() = default;
 
 TlsText TestCa::certificate() const { return {pem_of(certificate_.get()), "ca.pem"}; }

@@ -23,6 +23,8 @@ struct CertificateSpec {
 class TestCa {
  public:
   explicit TestCa(const std::string& name = "test CA");
+  // Makes an intermediate CA.
+  TestCa(const CertificateSpec& spec, TestCa& issuer);
   ~TestCa();
 
   [[nodiscard]] TlsText certificate() const;

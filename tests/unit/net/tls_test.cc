@@ -233,6 +233,86 @@ TEST_F(Tls, a_revoked_certificate_is_refused) {
   EXPECT_EQ(failure_of_server(pair), "certificate revoked");
 }
 
+class TlsIssuingCa : public Tls {
+ protected:
+  // Returns why the server refuses the client, or nothing.
+  std::string refusal(const std::string& ca_file, const TlsCertificate& client) {
+    server_settings.client_certificates = ClientCertificates::kRequired;
+    server_settings.client_ca = {ca_file, "clients.pem"};
+    client_settings.certificate = client;
+    StreamPair pair = connected();
+    return pair.server.times_ready == 1 ? "" : failure_of_server(pair);
+  }
+
+  TestCa issuing{{.common_name = "issuing"}, ca};
+  const std::string root_pem = ca.certificate().pem;
+  const std::string issuing_pem = issuing.certificate().pem;
+};
+
+TEST_F(TlsIssuingCa, is_enough_for_its_own_clients_only) {
+  TlsCertificate client = issuing.issue({});
+  EXPECT_EQ(refusal(issuing_pem, client), "");
+  client.chain.pem += issuing_pem + root_pem;
+  EXPECT_EQ(refusal(issuing_pem, client), "");
+
+  for (const char* name : {"sibling", "issuing"}) {
+    TestCa other({.common_name = name}, ca);
+    client = other.issue({});
+    client.chain.pem += other.certificate().pem + root_pem;
+    EXPECT_NE(refusal(issuing_pem, client), "") << name;
+  }
+  EXPECT_NE(refusal(issuing_pem, ca.issue({})), "");
+  EXPECT_EQ(refusal(issuing_pem, issuing.issue({.valid_to_seconds = -10})),
+            "certificate has expired");
+}
+
+TEST_F(TlsIssuingCa, a_client_in_the_ca_file_is_not_trusted_for_that) {
+  const TlsCertificate client = issuing.issue({});
+  EXPECT_EQ(refusal(client.chain.pem, client), "unable to get local issuer certificate");
+}
+
+TEST_F(TlsIssuingCa, its_dates_and_its_purpose_count) {
+  const std::pair<CertificateSpec, const char*> rows[] = {
+      {{.common_name = "late", .valid_to_seconds = -10}, "certificate has expired"},
+      {{.common_name = "early", .valid_from_seconds = 80'000}, "certificate is not yet valid"},
+      {{.common_name = "servers", .extended_key_usage = "serverAuth"},
+       "unsuitable certificate purpose"}};
+  for (const auto& [spec, what] : rows) {
+    TestCa other(spec, ca);
+    EXPECT_EQ(refusal(other.certificate().pem, other.issue({})), what);
+  }
+}
+
+TEST_F(TlsIssuingCa, its_own_revocation_list_is_needed_and_enough) {
+  const TlsCertificate revoked = issuing.issue({});
+  server_settings.crl = issuing.crl({revoked});
+  EXPECT_EQ(refusal(issuing_pem, issuing.issue({})), "");
+  EXPECT_EQ(refusal(issuing_pem, revoked), "certificate revoked");
+  EXPECT_EQ(refusal(root_pem + issuing_pem, issuing.issue({})), "unable to get certificate CRL");
+  server_settings.crl->pem += ca.crl({}).pem;
+  EXPECT_EQ(refusal(issuing_pem, issuing.issue({})), "");
+  server_settings.crl = ca.crl({});
+  EXPECT_EQ(refusal(issuing_pem, issuing.issue({})), "unable to get certificate CRL");
+}
+
+TEST_F(TlsIssuingCa, is_refused_once_its_root_has_revoked_it) {
+  server_settings.crl = issuing.crl({});
+  server_settings.crl->pem += ca.crl({{issuing.certificate(), {}, {}}}).pem;
+  TlsCertificate client = issuing.issue({});
+  client.chain.pem += issuing_pem;
+  for (const std::string& ca_file : {issuing_pem, root_pem, issuing_pem + root_pem}) {
+    EXPECT_EQ(refusal(ca_file, client), "certificate revoked");
+  }
+}
+
+TEST_F(TlsIssuingCa, is_enough_for_a_client_to_trust_its_server) {
+  server_settings.certificate = issue_for_server(issuing);
+  client_settings.ca = issuing.certificate();
+  EXPECT_TRUE(connected().client.stream().ready());
+  client_settings.host = "other.example";
+  EXPECT_FALSE(connected().client.stream().ready());
+}
+
 TEST_F(Tls, names_come_from_where_the_settings_say) {
   ask_for_client_certificates(ClientCertificates::kRequired);
   client_settings.certificate =
