@@ -1,7 +1,9 @@
 #include "storage/rocksdb/node_directory.h"
 
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -58,6 +60,42 @@ Result<std::optional<std::string>> first_file(const std::string& path) {
   return first;
 }
 
+// Returns nothing for a directory that is empty, or whose founding was cut off.
+Result<std::optional<Identity>> identity_in(const std::string& folder) {
+  const std::string path = fmt::format("{}/{}", folder, kFormat);
+  if (exists(path)) {
+    const auto text = read_file(path, kFormatBytesMax);
+    if (!text) {
+      return fail(text.error());
+    }
+    auto parsed = parse_format(path, *text);
+    if (!parsed) {
+      return fail(std::move(parsed.error()));
+    }
+    return *parsed;
+  }
+  if (exists(fmt::format("{}/{}", folder, kFormatUnfinished))) {
+    return std::nullopt;  // What lies beside it was never used; found() begins again.
+  }
+  const auto first = first_file(folder);
+  if (!first) {
+    return fail(first.error());
+  }
+  if (*first) {
+    return fail(Error{fmt::format(
+        "{}: the folder is not empty (it has \"{}\"), but the file FORMAT, which says whose store "
+        "it is, is missing. If this is the store of a node, put FORMAT back from a backup; if not, "
+        "give the node a folder of its own.",
+        folder, **first)});
+  }
+  return std::nullopt;
+}
+
+// Leaves the reason in errno.
+bool may_use(const std::string& folder) {
+  return ::faccessat(AT_FDCWD, folder.c_str(), R_OK | W_OK | X_OK, AT_EACCESS) == 0;
+}
+
 }  // namespace
 
 void OpenedStore::keep_synced_end(Sync sync) const {
@@ -102,34 +140,37 @@ Result<NodeDirectory> NodeDirectory::open(const std::string& path,
   return directory;
 }
 
-Result<void> NodeDirectory::read_identity() {
-  const std::string path = file(kFormat);
-  if (exists(path)) {
-    const auto text = read_file(path, kFormatBytesMax);
-    if (!text) {
-      return fail(text.error());
+Result<void> NodeDirectory::check(const std::string& path, const ExpectedIdentity& expected) {
+  if (!exists(path)) {
+    const fs::path normal = path.substr(0, path.find_last_not_of('/') + 1);
+    const std::string parent = normal.has_parent_path() ? normal.parent_path().string() : ".";
+    if (!may_use(parent + "/.")) {
+      return fail(system_error(path, "cannot make the folder"));
     }
-    auto parsed = parse_format(path, *text);
-    if (!parsed) {
-      return fail(std::move(parsed.error()));
-    }
-    identity_ = *parsed;
     return {};
   }
-  if (exists(file(kFormatUnfinished))) {
-    return {};  // What lies beside it was never used; found() begins again.
+  if (!may_use(path + "/.")) {
+    return fail(system_error(path, "cannot write into the folder"));
   }
-  const auto first = first_file(path_);
-  if (!first) {
-    return fail(first.error());
+  for (const std::string_view name : {kLock, kMarkers, kRows}) {
+    const std::string inner = fmt::format("{}/{}", path, name);
+    if (exists(inner) && ::faccessat(AT_FDCWD, inner.c_str(), R_OK | W_OK, AT_EACCESS) != 0) {
+      return fail(system_error(inner, "cannot write"));
+    }
   }
-  if (*first) {
-    return fail(Error{fmt::format(
-        "{}: the folder is not empty (it has \"{}\"), but the file FORMAT, which says whose store "
-        "it is, is missing. If this is the store of a node, put FORMAT back from a backup; if not, "
-        "give the node a folder of its own.",
-        path_, **first)});
+  const auto identity = identity_in(path);
+  if (!identity) {
+    return fail(identity.error());
   }
+  return *identity ? compare(path, **identity, expected) : Result<void>();
+}
+
+Result<void> NodeDirectory::read_identity() {
+  auto identity = identity_in(path_);
+  if (!identity) {
+    return fail(std::move(identity.error()));
+  }
+  identity_ = *identity;
   return {};
 }
 

@@ -47,6 +47,11 @@ class NodeDirectory {
   [[nodiscard]] static Result<NodeDirectory> open(const std::string& path,
                                                   const DirectoryOptions& options);
 
+  // Says what would stop `open` and `open_store` before they read rows. It changes nothing and
+  // takes no lock, so a node may be running there.
+  [[nodiscard]] static Result<void> check(const std::string& path,
+                                          const ExpectedIdentity& expected);
+
   // Nothing: the directory is empty, or its founding was cut off.
   [[nodiscard]] const std::optional<Identity>& identity() const { return identity_; }
   // Makes an empty store of this identity. All of it is there afterwards or, after a crash, nothing
