@@ -25,6 +25,7 @@ add_room(app
           old_copy_watch.cc progress_ledger.cc
           service_manager.cc
           text_decode.cc
+          config_toml_cause.cc hash_renewal.cc mosquitto_hint.cc warnings.cc
   HEADERS access_load.h address.h ask_password.h cli.h cli_connection_flags.h cli_source_flags.h
           cli_subcommand.h cli_tree.h clocks.h completion.h config.h config_changes.h
           config_check.h config_load.h config_reference.h config_sample.h config_show.h
@@ -39,6 +40,7 @@ add_room(app
           cluster_plan.h cluster_view.h commit_thread.h companions.h config_check_cluster.h disk_failure.h early_signals.h node_peers.h node_shards.h node_store.h node_time.h recover.h storage_probe.h stored_shards.h
           completion_values.h listen_problem.h service_manager.h
           text_decode.h
+          config_toml_cause.h hash_renewal.h mosquitto_hint.h warnings.h
   MAY_USE base mqtt session routing access crypto front client net admin storage rocksdb raft replica
           records shard host peer post
   PACKAGES CLI11::CLI11 fmt::fmt nlohmann_json::nlohmann_json tomlplusplus::tomlplusplus)

@@ -5,6 +5,8 @@
 
 #include "broker/access/scram_sha256.h"
 #include "broker/app/file.h"
+#include "broker/app/hash_renewal.h"
+#include "broker/app/mosquitto_hint.h"
 #include "broker/app/passwd.h"
 
 namespace godwit::app {
@@ -20,7 +22,7 @@ void load_users(const std::string& file, Access& access, Problems& problems) {
   }
   auto users = access::PasswordFile::parse(*text, file);
   if (!users) {
-    add_problems(users.error(), problems);
+    add_problems(or_mosquitto_hint(users.error(), *text, file), problems);
     return;
   }
   access.users = std::move(*users);
@@ -35,7 +37,7 @@ void load_rules(const std::string& file, Access& access, Problems& problems) {
   }
   auto policy = access::Policy::parse(*text, file);
   if (!policy) {
-    add_problems(policy.error(), problems);
+    add_problems(or_mosquitto_hint(policy.error(), *text, file), problems);
     return;
   }
   access.policy = std::move(*policy);
@@ -68,9 +70,13 @@ access::Anonymous anonymous_of(const AccessConfig& config) {
 std::shared_ptr<const access::Authenticators> make_authenticators(const Access& access,
                                                                   const AccessConfig& config,
                                                                   const AuthenticatorPorts& ports) {
-  return std::make_shared<const access::Authenticators>(access::Authenticators{
-      .passwords = {access.users, {ports.hasher, ports.sha256}, anonymous_of(config)},
+  const auto hasher =
+      std::make_shared<RenewingHasher>(ports.hasher, config.password_file, access.users, ports.log);
+  auto made = std::make_shared<const access::Authenticators>(access::Authenticators{
+      .passwords = {access.users, {*hasher, ports.sha256}, anonymous_of(config)},
       .methods = make_methods(access.users, ports)});
+  // The hasher lives as long as the authenticators that use it.
+  return {std::make_shared<std::pair<decltype(hasher), decltype(made)>>(hasher, made), made.get()};
 }
 
 Result<Access, Problems> load_access(const AccessConfig& config) {

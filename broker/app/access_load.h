@@ -7,6 +7,7 @@
 #include <span>
 #include <string>
 
+#include "base/log.h"
 #include "broker/access/authenticators.h"
 #include "broker/access/password_file.h"
 #include "broker/access/policy.h"
@@ -31,6 +32,7 @@ struct AuthenticatorPorts {
   const access::PasswordHasher& hasher;
   const access::Sha256& sha256;
   std::function<void(std::span<std::byte>)> fill_random;
+  const Log& log;
 };
 
 // SCRAM is offered as soon as one user has a verifier.

@@ -14,8 +14,12 @@ constexpr const char* kConfigFooter =
     "Exit codes: 0 done, 1 the output could not be written, 2 the command line is wrong.";
 
 constexpr const char* kCheckFooter =
-    "Says what `godwit serve` would say with the same flags, all of it at once, without starting."
-    "\n\nExit codes: 0 the broker would start with it, 2 the command line, the configuration or a "
+    "Takes the flags of `godwit serve`. Reads the configuration, passwords, rules and "
+    "certificates, "
+    "and checks that this user can use the data folder. It changes nothing and may run beside the "
+    "broker. It does not bind addresses, open the store or reach other nodes, so a start can still "
+    "fail there."
+    "\n\nExit codes: 0 no mistake was found, 2 the command line, the configuration or a "
     "file that it names is wrong.";
 
 constexpr const char* kShowFooter =

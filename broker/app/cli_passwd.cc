@@ -10,7 +10,8 @@ namespace godwit::app {
 namespace {
 
 constexpr const char* kPasswdFooter =
-    "The file is replaced in one step.\n\n"
+    "The file is replaced in one step, and its comments stay. A file that is mounted by itself is "
+    "written in place.\n\n"
     "Exit codes: 0 done, 2 the command line, the password or the file is wrong.";
 
 class Passwd final : public Subcommand {

@@ -6,6 +6,7 @@
 #include <numeric>
 #include <optional>
 
+#include "base/plain_text.h"
 #include "broker/app/config_table.h"
 #include "broker/app/config_value.h"
 #include "broker/app/listener_kind.h"
@@ -76,24 +77,39 @@ std::string problem_text(const Option& option, const Setting& setting, const Err
                      described(setting.value));
 }
 
+// Finds the option whose key is right and whose section is left out, cut short or wrong.
+const Option* option_in_another_section(std::string_view name, bool any_section) {
+  const std::size_t key_at = name.rfind('.') + 1;
+  for (const Option& option : options()) {
+    if (key_of(option) == name.substr(key_at) &&
+        (any_section || option.name.starts_with(name.substr(0, key_at)))) {
+      return &option;
+    }
+  }
+  return nullptr;
+}
+
 }  // namespace
 
-const Option* nearest_option(std::string_view name) {
-  constexpr std::size_t kEditsMax = 4;  // Further away it is no slip of the finger.
+const Option* nearest_option(std::string_view name, std::size_t edits_max) {
+  const std::string lower = in_lower_case(name);
+  if (const Option* option = option_in_another_section(lower, false)) {
+    return option;
+  }
   const Option* nearest = nullptr;
-  std::size_t best = kEditsMax + 1;
+  std::size_t best = edits_max + 1;
   for (const Option& option : options()) {
     if (std::max(name.size(), option.name.size()) - std::min(name.size(), option.name.size()) >
-        kEditsMax) {
+        edits_max) {
       continue;
     }
-    const std::size_t edits = distance(name, option.name);
+    const std::size_t edits = distance(lower, option.name);
     if (edits < best) {
       best = edits;
       nearest = &option;
     }
   }
-  return nearest;
+  return nearest != nullptr ? nearest : option_in_another_section(lower, true);
 }
 
 std::string unknown_option_text(std::string_view name) {
@@ -101,6 +117,13 @@ std::string unknown_option_text(std::string_view name) {
   if (name.size() > kNameShownMax) {
     return fmt::format("unknown option `{}…`, a name of {} bytes", name.substr(0, kNameShownMax),
                        name.size());
+  }
+  const std::string lower = in_lower_case(name);
+  const bool is_section = std::ranges::any_of(sections(), [&](const Section& section) {
+    return section.name == lower || section.name.starts_with(lower + '.');
+  });
+  if (lower != name && (is_section || find_option(lower) != nullptr)) {
+    return fmt::format("unknown option `{}`; names are written in lower case: `{}`", name, lower);
   }
   const Option* nearest = nearest_option(name);
   if (nearest == nullptr) {

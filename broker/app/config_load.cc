@@ -7,6 +7,7 @@
 #include "broker/app/config_check.h"
 #include "broker/app/config_value.h"
 #include "broker/app/file.h"
+#include "broker/app/mosquitto_hint.h"
 #include "broker/app/profile.h"
 
 namespace godwit::app {
@@ -21,7 +22,11 @@ void read_file_settings(const std::string& file, std::vector<Setting>& settings,
     problems.push_back(text.error());
     return;
   }
-  read_toml(*text, file, settings, problems);
+  Problems found;
+  read_toml(*text, file, settings, found);
+  if (!found.empty()) {
+    add_problems(or_mosquitto_hint(std::move(found), *text, file), problems);
+  }
 }
 
 // `--bind` names all plain listeners: those of file and environment go.
@@ -75,8 +80,13 @@ Result<LoadedConfig, Problems> load_config_with_origins(const ConfigSources& sou
     check_combinations(config, loaded.origins, problems);
   }
   if (!problems.empty()) {
+    // A variable that was ignored may be why something is missing.
+    for (const std::string& warning : environment.ignored) {
+      problems.push_back(Error{"warning: " + warning});
+    }
     return fail(std::move(problems));
   }
+  loaded.ignored_variables = environment.ignored;
   return loaded;
 }
 

@@ -25,6 +25,7 @@ struct ConfigSources {
 struct LoadedConfig {
   Config config;
   Origins origins;
+  std::vector<std::string> ignored_variables = {};  // A sentence for each.
 };
 
 [[nodiscard]] Result<LoadedConfig, Problems> load_config_with_origins(const ConfigSources& sources);

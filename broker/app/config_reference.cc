@@ -39,7 +39,13 @@ queue_bytes_max = "256 MiB"
 
 An unknown option, a value of the wrong type or out of its bounds, or a combination that cannot be
 meant stops the start: all of them are listed, each with file and line, and the exit code is 2.
-`godwit config check --config FILE` does the same without starting.
+`godwit config check --config FILE` does the same without starting. It also reads passwords, rules
+and certificates, and checks that its user can make or write the data folder and that the folder is
+empty or a store of this cluster. It does not bind addresses, open the store or reach other nodes.
+
+Every text file may be UTF-8, UTF-16 or UTF-32, with or without a byte order mark, and its lines may
+end with LF, CRLF or CR. Names of options are lower case; choices and units take any letter case.
+Messages show control characters of a file as `\u001B`.
 
 `godwit config sample` prints a file with every option commented out, to begin with. `godwit config
 show` takes the flags of `serve` and prints what it would start with, and for each value where it
@@ -55,7 +61,9 @@ that may stand several times, counted from 0: `listener.tcp.1.bind` after `--set
 paths begin in the folder of the file that names them, otherwise in the working directory.
 
 `GODWIT_CONFIG` names the configuration file as `--config` does, `GODWIT_PROFILE` the profile. Any
-other variable with `GODWIT_` stops the start like an unknown option, except those that Kubernetes
+other variable with `GODWIT_` stops the start like an unknown option if its name has `__` in it.
+Without, as in `GODWIT_VERSION`, it is ignored, and the warning `variable_ignored` names the nearest
+option. There is no warning for those that Kubernetes
 sets for services called `godwit` or `godwit-…`, known by name and value: `…_SERVICE_HOST`,
 `…_SERVICE_PORT`, `…_SERVICE_PORT_MQTT`, `…_PORT`, `…_PORT_1883_TCP` and the latter with `_PROTO`,
 `_PORT` and `_ADDR`.

@@ -7,8 +7,11 @@
 #include <filesystem>
 #include <string>
 
+#include "base/plain_text.h"
 #include "broker/app/config_table.h"
+#include "broker/app/config_toml_cause.h"
 #include "broker/app/setting.h"
+#include "broker/mqtt/utf8.h"
 
 namespace godwit::app {
 namespace {
@@ -82,6 +85,8 @@ class TomlReader {
         read_section(node, *section);
       } else if (node.is_table() && is_above_a_section(name)) {
         read_table(*node.as_table(), name + '.', 0);
+      } else if (name == "listener") {
+        report(node, "a listener has a kind: [[listener.tcp]], or tls, ws or wss in place of tcp");
       } else {
         report(node, unknown_option_text(name));
       }
@@ -165,6 +170,43 @@ class TomlReader {
   Problems& problems_;
 };
 
+// `number` counts from 1.
+std::string_view line_of_text(std::string_view text, std::size_t number) {
+  for (; number > 1 && !text.empty(); --number) {
+    text.remove_prefix(std::min(text.find('\n'), text.size() - 1) + 1);
+  }
+  return text.substr(0, text.find('\n'));
+}
+
+bool is_toml(std::string_view text) {
+  try {
+    static_cast<void>(toml::parse(text));
+    return true;
+  } catch (const toml::parse_error&) {
+    return false;
+  }
+}
+
+Error explain_parse_error(const toml::parse_error& error, std::string_view text,
+                          const std::string& file_name) {
+  // The parser reads ahead, so its position is not that of a byte that is no UTF-8.
+  if (const auto at = mqtt::find_invalid_utf8(text)) {
+    const auto number = 1 + std::ranges::count(text.substr(0, *at), '\n');
+    return {fmt::format("{}:{}: {}", file_name, number, odd_character_in(text.substr(*at)))};
+  }
+  const std::size_t number = error.source().begin.line;
+  const std::string_view line = line_of_text(text, number);
+  std::string cause;
+  if (line_of_deep_key(line) == 0 && !is_toml(line)) {
+    cause = cause_of_toml_error(line);
+  } else if (without_blanks(line).starts_with("[listener.")) {
+    cause = fmt::format("{}; several listeners of one kind each begin with [[listener.KIND]]",
+                        error.description());
+  }
+  return {fmt::format("{}:{}: {}", file_name, number,
+                      cause.empty() ? error.description() : std::string_view(cause))};
+}
+
 }  // namespace
 
 void read_toml(std::string_view text, const std::string& file_name, std::vector<Setting>& settings,
@@ -178,8 +220,7 @@ void read_toml(std::string_view text, const std::string& file_name, std::vector<
     const toml::table table = toml::parse(text, std::string_view(file_name));
     TomlReader(file_name, settings, problems).read_table(table, "", 0);
   } catch (const toml::parse_error& error) {
-    problems.push_back(
-        Error{fmt::format("{}:{}: {}", file_name, error.source().begin.line, error.description())});
+    problems.push_back(explain_parse_error(error, text, file_name));
   }
 }
 

@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <limits>
 
+#include "base/plain_text.h"
 #include "broker/app/address.h"
 #include "broker/mqtt/utf8.h"
 
@@ -33,7 +34,7 @@ std::optional<std::int64_t> parse_bytes(std::string_view text) {
                                  Unit{"TiB", 40}};
   unsigned shift = 0;
   for (const Unit& unit : kUnits) {
-    if (text.ends_with(unit.name)) {
+    if (in_lower_case(text).ends_with(in_lower_case(unit.name))) {
       shift = unit.shift;
       text.remove_suffix(unit.name.size());
       if (text.ends_with(' ')) {
@@ -57,14 +58,16 @@ Result<OptionValue> to_boolean(const RawValue& value) {
     return *truth;
   }
   if (const auto* raw = std::get_if<Untyped>(&value)) {
-    if (raw->text == "true") {
+    if (in_lower_case(raw->text) == "true") {
       return true;
     }
-    if (raw->text == "false") {
+    if (in_lower_case(raw->text) == "false") {
       return false;
     }
   }
-  return fail(Error{"must be true or false"});
+  return fail(Error{std::holds_alternative<std::string>(value)
+                        ? "must be true or false without quotes"
+                        : "must be true or false"});
 }
 
 Result<OptionValue> to_number(const Option& option, const RawValue& value) {
@@ -102,7 +105,10 @@ Result<OptionValue> to_text(const Option& option, const Setting& setting) {
   if (text->find('\0') != std::string::npos) {
     return fail(Error{"must not contain U+0000"});  // The system would take what stands before it.
   }
-  if (option.type == OptionType::kChoice && !is_choice(option.choices, *text)) {
+  if (option.type == OptionType::kChoice) {
+    if (std::string choice = in_lower_case(*text); is_choice(option.choices, choice)) {
+      return choice;
+    }
     return fail(Error{fmt::format("must be one of {}", bounds_text(option))});
   }
   constexpr std::size_t kAddressBytesMax = 64;  // An address in brackets with its port has 47.

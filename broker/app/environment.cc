@@ -41,15 +41,15 @@ std::string unknown_variable_text(std::string_view name) {
   }
   const std::string dotted = option_name_of(name.substr(kPrefix.size()));
   const auto found = find_instance(dotted);
-  const Option* nearest = nearest_option(found ? found->option : dotted);
-  if (nearest == nullptr) {
-    return fmt::format(
-        "{}: unknown variable; those of `godwit config reference` are written as {}, others must "
-        "not begin with {}",
-        name, variable_of("limits.queue_messages_max"), kPrefix);
+  const std::string_view option = found ? found->option : dotted;
+  const std::size_t instance = found ? found->instance : 0;
+  if (const Option* near = nearest_option(option)) {
+    return fmt::format("{}: unknown variable; did you mean {}?", name,
+                       variable_of(instance_name(near->name, instance)));
   }
-  return fmt::format("{}: unknown variable; did you mean {}?", name,
-                     variable_of(instance_name(nearest->name, found ? found->instance : 0)));
+  return fmt::format(
+      "{}: unknown variable; the nearest option is {}, and `godwit config reference` lists all",
+      name, variable_of(nearest_option(option, kNameBytesMax)->name));
 }
 
 void read_variable(std::string_view name, std::string_view value, EnvironmentSettings& settings,
@@ -64,7 +64,11 @@ void read_variable(std::string_view name, std::string_view value, EnvironmentSet
   // some days and not on others.
   const bool upper = std::ranges::none_of(name, is_lower);
   if (!upper || find_option(found->option) == nullptr) {
-    problems.push_back(Error{unknown_variable_text(name)});
+    if (name.find("__") == std::string_view::npos) {
+      settings.ignored.push_back(unknown_variable_text(name));
+    } else {
+      problems.push_back(Error{unknown_variable_text(name)});
+    }
     return;
   }
   settings.settings.push_back({.option = std::move(found->option),

@@ -6,8 +6,9 @@
 //   GODWIT_CONFIG=/etc/godwit/godwit.toml    as --config
 //   GODWIT_PROFILE=hardened                  as --profile
 //
-// Every other variable that begins with GODWIT_ is a mistake, but for those that Kubernetes gives
-// each container about services of the same name.
+// Any other variable that begins with GODWIT_ is a mistake if it has `__` in its name. Without, it
+// may be an image's own, such as GODWIT_VERSION, and is ignored with a warning. Those that
+// Kubernetes gives each container about services of the same name are ignored silently.
 #pragma once
 
 #include <optional>
@@ -26,6 +27,7 @@ struct EnvironmentSettings {
   std::optional<std::string> file;     // Of GODWIT_CONFIG; an empty one is none.
   std::optional<std::string> profile;  // Of GODWIT_PROFILE, likewise.
   std::vector<Setting> settings;
+  std::vector<std::string> ignored;  // A sentence for each unknown variable without `__`.
 };
 
 [[nodiscard]] EnvironmentSettings read_environment(const Environment& environment,

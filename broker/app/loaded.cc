@@ -2,6 +2,9 @@
 
 #include <utility>
 
+#include "broker/app/cluster_plan.h"
+#include "storage/rocksdb/node_directory.h"
+
 namespace godwit::app {
 
 Result<LoadedFiles, Problems> load_files(const Config& config,
@@ -23,15 +26,23 @@ Result<LoadedFiles, Problems> load_files(const Config& config,
 
 Result<Loaded, Problems> load_all(const ConfigSources& sources,
                                   const net::TlsTicketKey& ticket_key) {
-  auto config = load_config(sources);
+  auto config = load_config_with_origins(sources);
   if (!config) {
     return fail(std::move(config.error()));
   }
-  auto files = load_files(*config, ticket_key);
+  auto files = load_files(config->config, ticket_key);
   if (!files) {
     return fail(std::move(files.error()));
   }
-  return Loaded{std::move(*config), std::move(*files)};
+  return Loaded{std::move(config->config), std::move(*files), std::move(config->ignored_variables)};
+}
+
+Result<void> check_data_folder(const Config& config) {
+  if (!config.storage.enabled) {
+    return {};
+  }
+  return storage::rocks::NodeDirectory::check(config.storage.directory,
+                                              {.cluster = plan_of(config.cluster).cluster});
 }
 
 }  // namespace godwit::app

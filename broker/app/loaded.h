@@ -17,6 +17,7 @@ struct LoadedFiles {
 struct Loaded {
   Config config;
   LoadedFiles files;
+  std::vector<std::string> ignored_variables = {};  // A sentence for each.
 };
 
 // All problems of all files that a reload takes over.
@@ -26,5 +27,8 @@ struct Loaded {
 // All problems of the configuration, or else all of the files.
 [[nodiscard]] Result<Loaded, Problems> load_all(const ConfigSources& sources,
                                                 const net::TlsTicketKey& ticket_key);
+
+// Says what would keep the node from using its data folder, without changing or locking it.
+[[nodiscard]] Result<void> check_data_folder(const Config& config);
 
 }  // namespace godwit::app

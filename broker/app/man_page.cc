@@ -179,7 +179,8 @@ std::string environment_chapter() {
       ".SH ENVIRONMENT\n.TP\n{}\nThe configuration file, as {}.\n.TP\n{}\nThe profile, as {}.\n"
       ".TP\n{}\nAn option, here {}: its name in upper case with two underscores for each dot. A "
       "number says which one of a section that may stand several times, counted from 0. Unknown "
-      "variables that begin with GODWIT_ stop the start.\n",
+      "variables that begin with GODWIT_ stop the start if they have __ in their name, and are "
+      "ignored with a warning if not.\n",
       bold("GODWIT_CONFIG"), bold("--config"), bold("GODWIT_PROFILE"), bold("--profile"),
       bold(variable_of(kExample)), bold(kExample));
 }

@@ -95,7 +95,7 @@ class Node {
 
   crypto::Argon2PasswordHasher hasher_;
   crypto::OpensslSha256 sha256_;
-  const AuthenticatorPorts ports_{hasher_, sha256_, crypto::fill_random};
+  const AuthenticatorPorts ports_{hasher_, sha256_, crypto::fill_random, log_};
   MetricSheet pool_metrics_;
   net::AuthenticationPool pool_;
   const std::uint32_t connections_max_;  // What the open files allow.

@@ -4,9 +4,11 @@
 
 #include <cstdio>
 
+#include "broker/access/password_edit.h"
 #include "broker/app/ask_password.h"
 #include "broker/app/exit_code.h"
 #include "broker/app/file.h"
+#include "broker/app/mosquitto_hint.h"
 #include "broker/app/report.h"
 #include "broker/crypto/password_hasher.h"
 #include "broker/crypto/scram_hasher.h"
@@ -18,21 +20,20 @@ tl::unexpected<Problems> refuse_user(std::string text) {
   return fail(Problems{Error{std::move(text)}});
 }
 
-Result<access::PasswordFile, Problems> read_password_file(const std::string& file) {
-  const Result<std::string> text = read_whole_file(file, kPasswordFileBytesMax);
+// Returns the text if it has no mistakes.
+Result<std::string, Problems> read_password_file(const std::string& file) {
+  Result<std::string> text = read_whole_file(file, kPasswordFileBytesMax);
   if (!text) {
     return refuse_user(text.error().text);
   }
-  auto parsed = access::PasswordFile::parse(*text, file);
-  if (!parsed) {
-    return fail(std::move(parsed.error()));
+  if (auto parsed = access::PasswordFile::parse(*text, file); !parsed) {
+    return fail(or_mosquitto_hint(std::move(parsed.error()), *text, file));
   }
-  return std::move(*parsed);
+  return std::move(*text);
 }
 
-Result<void, Problems> write_password_file(const std::string& file,
-                                           const access::PasswordFile& users) {
-  if (const Result<void> written = replace_file(file, users.text()); !written) {
+Result<void, Problems> write_password_file(const std::string& file, std::string_view text) {
+  if (const auto written = replace_file(file, text, {.overwrite_if_mounted = true}); !written) {
     return refuse_user(written.error().text);
   }
   return {};
@@ -45,6 +46,9 @@ Result<void, Problems> set_user(const std::string& file, std::string_view user_n
   if (!access::PasswordFile::valid_user_name(user_name)) {
     return refuse_user("a user name is 1 to 256 bytes, without `:` and control characters");
   }
+  if (!access::PasswordFile::can_be_added(user_name)) {
+    return refuse_user("a line with this user name would be a comment; leave the space at # out");
+  }
   if (password.empty()) {
     return refuse_user("the password is empty");
   }
@@ -52,32 +56,31 @@ Result<void, Problems> set_user(const std::string& file, std::string_view user_n
     return refuse_user(fmt::format("the password is longer than {} bytes", kPasswordBytesMax));
   }
   const FolderLock lock(file);
-  access::PasswordFile users;
+  std::string text;
   if (file_exists(file)) {
     auto read = read_password_file(file);
     if (!read) {
       return fail(std::move(read.error()));
     }
-    users = std::move(*read);
+    text = std::move(*read);
   }
   const Result<std::string> hash = hasher.hash(password);
   if (!hash) {
     return refuse_user(hash.error().text);
   }
-  users.set(user_name, *hash);
-  return write_password_file(file, users);
+  return write_password_file(file, access::with_user(text, user_name, *hash));
 }
 
 Result<void, Problems> erase_user(const std::string& file, std::string_view user_name) {
   const FolderLock lock(file);
-  auto users = read_password_file(file);
-  if (!users) {
-    return fail(std::move(users.error()));
+  auto text = read_password_file(file);
+  if (!text) {
+    return fail(std::move(text.error()));
   }
-  if (!users->erase(user_name)) {
+  if (access::PasswordFile::parse(*text, file)->find(user_name) == nullptr) {
     return refuse_user(fmt::format("{}: there is no user `{}`", file, user_name));
   }
-  return write_password_file(file, *users);
+  return write_password_file(file, access::without_user(*text, user_name));
 }
 
 int run_passwd(const PasswdCommand& command) {

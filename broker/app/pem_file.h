@@ -8,7 +8,8 @@
 
 namespace godwit::app {
 
-// The whole file, named by its path. At most 4 MiB, more than any bundle of authorities.
+// Returns the file as PEM, also if it is DER. It may have 4 MiB, more than any bundle of
+// authorities.
 [[nodiscard]] Result<net::TlsText> read_pem(const std::string& file);
 
 }  // namespace godwit::app

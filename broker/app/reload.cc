@@ -6,6 +6,7 @@
 #include "broker/app/config_changes.h"
 #include "broker/app/config_check.h"
 #include "broker/app/node_shards.h"
+#include "broker/app/warnings.h"
 #include "broker/crypto/kernel_random.h"
 
 namespace godwit::app {
@@ -17,6 +18,26 @@ std::array<Metric*, 2> outcome_rows(MetricSheet& sheet, std::string_view name,
     return &sheet.add({MetricKind::kCounter, name, help, "outcome", outcome});
   };
   return {row("refused"), row("applied")};
+}
+
+struct UserChanges {
+  std::size_t added = 0;
+  std::size_t removed = 0;
+  std::size_t changed = 0;
+};
+
+UserChanges compare_users(const access::PasswordFile& before, const access::PasswordFile& now) {
+  UserChanges changes;
+  for (const auto& [name, hash] : now.hashes()) {
+    if (now.is_second_name(name)) {
+      continue;
+    }
+    const std::string* old_hash = before.is_second_name(name) ? nullptr : before.find(name);
+    changes.added += old_hash == nullptr ? 1U : 0U;
+    changes.changed += old_hash != nullptr && *old_hash != hash ? 1U : 0U;
+  }
+  changes.removed = before.size() + changes.added - now.size();
+  return changes;
 }
 
 }  // namespace
@@ -61,6 +82,7 @@ Reload::Reload(Config running, const LoadedFiles& files, const net::TlsTicketKey
       probe_(needs.metrics),
       ticket_key_(ticket_key),
       ticket_key_since_(needs.clock.now()),
+      users_(files.access.users),
       rules_(files.access.rules),
       stamp_(tls_files_stamp(running_)) {
   probe_.first_expiry(first_expiry_seconds(files.certificates));
@@ -88,8 +110,13 @@ void Reload::everything() {
     return;
   }
   const ConfigChanges changes = compare_configs(running_, wanted->config);
+  const UserChanges users = compare_users(users_, files->access.users);
+  const bool has_new_rules = rules_ != files->access.rules;
+  const bool has_new_certificates = std::exchange(stamp_, stamp) != stamp;
+  const std::size_t changed = changes.reloadable.size() + users.added + users.removed +
+                              users.changed + (has_new_rules ? 1U : 0U) +
+                              (has_new_certificates ? 1U : 0U);
   apply(next, *files);
-  stamp_ = stamp;
   for (const OptionChange& change : changes.reloadable) {
     needs_.log.info("option_changed",
                     {{"option", change.name}, {"before", change.before}, {"now", change.after}});
@@ -99,8 +126,13 @@ void Reload::everything() {
         "restart_needed",
         {{"option", change.name}, {"running", change.before}, {"wanted", change.after}});
   }
-  needs_.log.info("reloaded", {{"changed", std::to_string(changes.reloadable.size())},
-                               {"need_restart", std::to_string(changes.restart.size())}});
+  needs_.log.info("reloaded", {{"changed", std::to_string(changed)},
+                               {"need_restart", std::to_string(changes.restart.size())},
+                               {"users_added", std::to_string(users.added)},
+                               {"users_removed", std::to_string(users.removed)},
+                               {"users_changed", std::to_string(users.changed)},
+                               {"rules", has_new_rules ? "changed" : "same"},
+                               {"certificates", has_new_certificates ? "changed" : "same"}});
 }
 
 void Reload::refuse(const Problems& problems) {
@@ -114,6 +146,8 @@ void Reload::apply(const Config& wanted, const LoadedFiles& files) {
   running_ = wanted;
   needs_.sink.set_level(wanted.log.level);
   needs_.pool.replace(make_authenticators(files.access, wanted.access, needs_.ports));
+  users_ = files.access.users;
+  log_warnings(needs_.log, files.access);
   // Every subscription is looked at again then.
   if (std::exchange(rules_, files.access.rules) != files.access.rules) {
     for (net::IoMailbox* mailbox : needs_.mailboxes) {
@@ -130,6 +164,7 @@ void Reload::take(const Certificates& certificates) {
     needs_.shards->renew(certificates.cluster.texts);
   }
   probe_.first_expiry(first_expiry_seconds(certificates));
+  log_warnings(needs_.log, certificates);
   refused_stamp_.clear();
 }
 

@@ -85,6 +85,7 @@ class Reload {
   ReloadProbe probe_;
   net::TlsTicketKey ticket_key_;
   Instant ticket_key_since_;
+  access::PasswordFile users_;        // In use; a reload says how they differ.
   std::optional<std::string> rules_;  // Of the policy in use.
   std::string stamp_;                 // Of the files in use.
   std::string refused_stamp_;         // Of those that were refused last; told once.

@@ -18,6 +18,7 @@
 #include "broker/app/report.h"
 #include "broker/app/serve.h"
 #include "broker/app/version.h"
+#include "broker/app/warnings.h"
 
 namespace godwit::app {
 namespace {
@@ -37,6 +38,7 @@ struct RunCommand {
     if (!loaded) {
       return report(loaded.error());
     }
+    print_warnings(loaded->ignored_variables);
     const Shown shown = command.changed_only ? Shown::kChanged : Shown::kAll;
     return print(stdout, command.json ? show_json(*loaded, shown) : show_toml(*loaded, shown));
   }

@@ -18,6 +18,7 @@
 #include "broker/app/service_manager.h"
 #include "broker/app/start_log.h"
 #include "broker/app/stop_request.h"
+#include "broker/app/warnings.h"
 #include "broker/crypto/kernel_random.h"
 
 namespace godwit::app {
@@ -35,6 +36,7 @@ int run(const ConfigSources& sources, Loaded loaded, const net::TlsTicketKey& ti
   const bool hang_up_ends = config.profile == Profile::kDevelopment && !is_under_nohup;
   hear_early_signals(hang_up_ends);
   log_start(log, config, loaded.files.access);
+  log_warnings(log, loaded);
 
   const ServiceManager manager(sources.environment, log);
   manager.opening_store();
@@ -83,7 +85,12 @@ int run_serve(const ServeCommand& command) {
 
 int run_config_check(const ConfigCheckCommand& command) {
   const auto loaded = load_all(command.sources, net::TlsTicketKey{});
-  return loaded ? kExitOk : report(loaded.error());
+  if (!loaded) {
+    return report(loaded.error());
+  }
+  print_warnings(*loaded);
+  const Result<void> usable = check_data_folder(loaded->config);
+  return usable ? kExitOk : report({usable.error()});
 }
 
 }  // namespace godwit::app

@@ -61,8 +61,9 @@ void read_assignment(std::string_view assignment, const std::string& origin,
 void apply_settings(const std::vector<Setting>& settings, Config& config, Origins& origins,
                     Problems& problems);
 
-// What somebody may have meant by that name; null if nothing is near.
-[[nodiscard]] const Option* nearest_option(std::string_view name);
+// What somebody may have meant by that name; null if nothing is near. More than four edits are no
+// slip of the finger.
+[[nodiscard]] const Option* nearest_option(std::string_view name, std::size_t edits_max = 4);
 // "unknown option a.b", with the nearest that exists.
 [[nodiscard]] std::string unknown_option_text(std::string_view name);
 

@@ -5,10 +5,12 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <ctime>
 #include <utility>
 
 #include "broker/app/listener_kind.h"
 #include "broker/app/pem_file.h"
+#include "broker/net/tls_file.h"
 
 namespace godwit::app {
 namespace {
@@ -16,13 +18,20 @@ namespace {
 // Reads files, and remembers what went wrong with them.
 class PemReader {
  public:
-  explicit PemReader(Problems& problems) : problems_(problems) {}
+  PemReader(Problems& problems, std::vector<std::string>& warnings)
+      : problems_(problems), warnings_(warnings) {}
 
   net::TlsText read(const std::string& file) {
     auto text = read_pem(file);
     if (!text) {
       problems_.push_back(text.error());
       return {.pem = {}, .name = file};
+    }
+    for (std::string& warning : net::date_warnings(*text, std::time(nullptr))) {
+      // Several listeners may name one file.
+      if (std::ranges::find(warnings_, warning) == warnings_.end()) {
+        warnings_.push_back(std::move(warning));
+      }
     }
     return std::move(*text);
   }
@@ -35,6 +44,7 @@ class PemReader {
 
  private:
   Problems& problems_;
+  std::vector<std::string>& warnings_;
 };
 
 net::TlsServerSettings read_settings(const ListenerKind& kind, const TlsListenerConfig& tls,
@@ -73,12 +83,12 @@ std::string look_of(const std::string& file) {
 }
 
 // Judged like those of a listener: gRPC would say little of what is wrong.
-ClusterCertificate load_cluster_certificate(const ClusterConfig& config, Problems& problems) {
+ClusterCertificate load_cluster_certificate(const ClusterConfig& config, PemReader& reader,
+                                            Problems& problems) {
   if (config.certificate_file.empty()) {
     return {};
   }
   const std::size_t before = problems.size();
-  PemReader reader(problems);
   net::TlsServerSettings settings;
   settings.certificate = reader.read(TlsCertificateConfig{
       .certificate_file = config.certificate_file, .key_file = config.key_file});
@@ -94,14 +104,13 @@ ClusterCertificate load_cluster_certificate(const ClusterConfig& config, Problem
   }
   return {.judged = std::move(*context),
           .texts = {.cluster_ca = std::move(settings.client_ca.pem),
-                    .certificate = std::move(settings.certificate.chain.pem),
+                    .certificate = net::chain_with_leaf_first(settings.certificate),
                     .key = std::move(settings.certificate.key.pem)}};
 }
 
 TlsContexts load_listeners(const Config& config, const net::TlsTicketKey& ticket_key,
-                           Problems& problems) {
+                           PemReader& reader, Problems& problems) {
   TlsContexts contexts;
-  PemReader reader(problems);
   std::vector<net::TlsCertificate> by_server_name;
   for (const TlsCertificateConfig& certificate : config.tls.certificates) {
     by_server_name.push_back(reader.read(certificate));
@@ -135,8 +144,10 @@ TlsContexts load_listeners(const Config& config, const net::TlsTicketKey& ticket
 Result<Certificates, Problems> load_certificates(const Config& config,
                                                  const net::TlsTicketKey& ticket_key) {
   Problems problems;
-  Certificates certificates{.listeners = load_listeners(config, ticket_key, problems),
-                            .cluster = load_cluster_certificate(config.cluster, problems)};
+  Certificates certificates;
+  PemReader reader(problems, certificates.warnings);
+  certificates.listeners = load_listeners(config, ticket_key, reader, problems);
+  certificates.cluster = load_cluster_certificate(config.cluster, reader, problems);
   if (!problems.empty()) {
     return fail(std::move(problems));
   }

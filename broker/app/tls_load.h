@@ -26,6 +26,7 @@ struct ClusterCertificate {
 struct Certificates {
   TlsContexts listeners;
   ClusterCertificate cluster;
+  std::vector<std::string> warnings;  // They name what has expired or is not yet valid.
 };
 
 // All mistakes of all files at once.

@@ -39,7 +39,8 @@ class Install(InFolder):
         config = prefix / "etc/godwit/godwit.toml"
         self.assertIn(f'ExecStart="{prefix}/bin/godwit" serve --config "{config}"',
                       (prefix / "lib/systemd/system/godwit.service").read_text())
-        output_of(prefix / "bin/godwit", "config", "check", "--config", config)
+        output_of(prefix / "bin/godwit", "config", "check", "--config", config,
+                  "--directory", self.folder / "data")
 
     def test_the_operators_files_are_not_replaced(self):
         files = list((self.install() / "etc/godwit").iterdir())

@@ -6,6 +6,7 @@ add_room_test(app
           recover_test.cc store_kit.h
           cluster_view_test.cc old_copy_watch_test.cc
           text_decode_test.cc
+          hash_renewal_test.cc saved_files_test.cc
           pub_sub_format_test.cc pub_sub_lines_test.cc pub_sub_url_test.cc sys_topics_test.cc)
 
 # The threads of a node together.

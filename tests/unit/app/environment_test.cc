@@ -113,16 +113,28 @@ TEST(Environment, tells_all_mistakes) {
                          "GODWIT_COLOUR=grey", "GODWIT_=1",
                          "GODWIT_LISTENER__TCP__64__BIND=127.0.0.1:1", "GODWIT_IO_THREADS=x",
                          "GODWIT_LISTENER__TCP__-1__BIND=127.0.0.1:1", "GODWIT_DRAIN_SECONDS"}),
-      ElementsAre("GODWIT_IO_THREAD: unknown variable; did you mean GODWIT_IO_THREADS?",
-                  HasSubstr("did you mean GODWIT_LIMITS__QUEUE_MESSAGES_MAX?"),
-                  HasSubstr("did you mean GODWIT_LISTENER__TLS__1__BIND?"),
-                  HasSubstr("did you mean GODWIT_IO_THREADS?"),
-                  AllOf(StartsWith("GODWIT_COLOUR: unknown variable"), HasSubstr("godwit config")),
-                  StartsWith("GODWIT_: unknown variable"),
+      ElementsAre(HasSubstr("did you mean GODWIT_LISTENER__TLS__1__BIND?"),
                   "GODWIT_LISTENER__TCP__64__BIND: listener.tcp stands at most 64 times",
                   HasSubstr("GODWIT_LISTENER__TCP__-1__BIND: listener.tcp stands at most 64"),
                   "GODWIT_IO_THREADS: io_threads must be a whole number, not \"x\"",
-                  "GODWIT_DRAIN_SECONDS: drain_seconds must be a whole number, not \"\""));
+                  "GODWIT_DRAIN_SECONDS: drain_seconds must be a whole number, not \"\"",
+                  "warning: GODWIT_IO_THREAD: unknown variable; did you mean GODWIT_IO_THREADS?",
+                  HasSubstr("did you mean GODWIT_LIMITS__QUEUE_MESSAGES_MAX?"),
+                  HasSubstr("did you mean GODWIT_IO_THREADS?"),
+                  AllOf(HasSubstr("GODWIT_COLOUR: unknown variable"), HasSubstr("godwit config")),
+                  StartsWith("warning: GODWIT_: unknown variable")));
+}
+
+TEST(Environment, an_unknown_variable_stops_the_start_only_with_two_underscores) {
+  const auto loaded =
+      load_config_with_origins(sources_of({"GODWIT_VERSION=1.0", "GODWIT_RULES_FILE=rules"}));
+  ASSERT_TRUE(loaded);
+  EXPECT_THAT(
+      loaded->ignored_variables,
+      ElementsAre(StartsWith("GODWIT_VERSION: unknown variable; the nearest option is GODW"),
+                  HasSubstr("did you mean GODWIT_ACCESS__RULES_FILE?")));
+  EXPECT_THAT(variable_problems({"GODWIT_IMAGE__VERSION=1.0"}),
+              ElementsAre(StartsWith("GODWIT_IMAGE__VERSION: unknown variable")));
 }
 
 TEST(Environment, passes_over_what_kubernetes_sets_for_services_of_that_name) {
@@ -150,7 +162,8 @@ TEST(Environment, takes_no_other_variable_for_one_of_kubernetes) {
         "GODWIT_PORT_1883_HTTP=tcp://1:1", "GODWIT_PORT_1883=1883", "GODWIT_PORT_1883_TCP=1883",
         "GODWIT_PORT_1883_TCP_PROTO=1883", "GODWIT_PORT_1883_TCP_NAME=mqtt",
         "GODWIT_service_host=10.96.0.1", "GODWIT_PORT_123456_TCP_PROTO=tcp"}) {
-    EXPECT_THAT(variable_problems({variable}), ElementsAre(HasSubstr("unknown variable")))
+    EXPECT_THAT(load_config_with_origins(sources_of({variable})).value().ignored_variables,
+                ElementsAre(HasSubstr("unknown variable")))
         << variable;
   }
 }
@@ -163,14 +176,15 @@ TEST(Environment, bears_hostile_names_and_values) {
        "GODWIT_MQTT__SERVER_REFERENCE=" + std::string("a\0b", 3),
        "GODWIT_MQTT__RESPONSE_INFORMATION=" + long_name, "GODWIT_IO_THREADS=" + long_name,
        std::string("GODWIT_IO_THREADS\0=1", 20), "", "=", "GODWIT_"});
-  EXPECT_THAT(problems,
-              ElementsAre(HasSubstr("a name of 1048583 bytes"), StartsWith("GODWIT_IO_THREADS"),
-                          StartsWith("GODWIT_: unknown"),
-                          HasSubstr("access.rules_file must not contain U+0000"),
-                          HasSubstr("http.bind must not contain U+0000"),
-                          HasSubstr("mqtt.server_reference must not contain U+0000"),
-                          HasSubstr("mqtt.response_information must be UTF-8, 1024 bytes at most"),
-                          HasSubstr("io_threads must be a whole number")));
+  EXPECT_THAT(
+      problems,
+      ElementsAre(HasSubstr("access.rules_file must not contain U+0000"),
+                  HasSubstr("http.bind must not contain U+0000"),
+                  HasSubstr("mqtt.server_reference must not contain U+0000"),
+                  HasSubstr("mqtt.response_information must be UTF-8, 1024 bytes at most"),
+                  HasSubstr("io_threads must be a whole number"),
+                  HasSubstr("a name of 1048583 bytes"), StartsWith("warning: GODWIT_IO_THREADS"),
+                  StartsWith("warning: GODWIT_: unknown")));
   for (const std::string& problem : problems) {
     EXPECT_LT(problem.size(), 500U) << "a message repeats what is too long to read";
   }

@@ -54,6 +54,15 @@ TEST(ReplaceFile, says_what_failed_and_changes_nothing) {
   EXPECT_EQ(folder.file_count(), 1U) << "the new file was taken back";
 }
 
+TEST(ReplaceFile, leaves_a_file_alone_that_has_changed_meanwhile) {
+  const TemporaryFolder folder;
+  const std::string file = folder.write("users", "theirs\n");
+  EXPECT_FALSE(replace_file(file, "ours\n", {.only_if_it_holds = "before\n"}));
+  EXPECT_FALSE(replace_file(file, "ours\n", {.only_if_it_holds = "their"}));
+  EXPECT_EQ(folder.read("users"), "theirs\n");
+  EXPECT_EQ(folder.file_count(), 1U);
+}
+
 TEST(ReadWholeFile, has_a_bound) {
   const TemporaryFolder folder;
   const std::string file = folder.write("text", "12345");

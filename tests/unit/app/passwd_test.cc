@@ -42,6 +42,7 @@ TEST_F(PasswdTest, sets_changes_and_removes_users) {
 
 TEST_F(PasswdTest, refuses_names_and_passwords_that_cannot_be_used) {
   EXPECT_FALSE(set_user(file, "", "one", hasher));
+  EXPECT_FALSE(set_user(file, "# a", "one", hasher));
   EXPECT_FALSE(set_user(file, "a:b", "one", hasher));
   EXPECT_FALSE(set_user(file, "a\nb", "one", hasher));
   EXPECT_FALSE(set_user(file, "ann", "", hasher));
@@ -58,7 +59,8 @@ TEST_F(PasswdTest, leaves_a_file_alone_that_it_cannot_read) {
 }
 
 TEST(ReadPasswordLine, takes_one_line_without_its_end) {
-  for (const std::string_view input : {"secret\nrest", "secret\r\n", "secret"}) {
+  for (const std::string_view input :
+       {"secret\nrest", "secret\r\n", "secret", "\uFEFFsecret\r\n"}) {
     std::array<int, 2> pipe_ends{};
     ASSERT_EQ(::pipe(pipe_ends.data()), 0);
     ASSERT_EQ(::write(pipe_ends[1], input.data(), input.size()),
