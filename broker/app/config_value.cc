@@ -79,6 +79,14 @@ Result<OptionValue> to_number(const Option& option, const RawValue& value) {
   } else if (const auto* raw = std::get_if<Untyped>(&value)) {
     number = parse_integer(raw->text);
   }
+  if (const std::string* text = raw_text(value); text != nullptr && !number.has_value()) {
+    if (text->find("\u00A0") != std::string::npos) {
+      return fail(Error{"must be a number without a non-breaking space in it"});
+    }
+    if (option.type != OptionType::kBytes && parse_integer(*text).has_value()) {
+      return fail(Error{"must be a whole number without quotes"});
+    }
+  }
   if (!number.has_value()) {
     return fail(Error{option.type == OptionType::kBytes
                           ? "must be a number of bytes, such as 65536 or \"64 KiB\""

@@ -57,6 +57,8 @@ TEST_F(SavedFiles, a_slip_in_toml_is_named) {
       {"access.allow_anonymous = \"true\"", "true or false without quotes"},
       {"drain_seconds = 30s", "whole number without unit"},
       {"limits.queue_bytes_max = 64 MiB", "straight quotes"},
+      {"drain_seconds = \"30\"", "whole number without quotes"},
+      {"limits.queue_bytes_max = \"64\u00A0MiB\"", "non-breaking"},
       {"drain_seconds: 3", "name = value"},
       {"drain_seconds =", "value is missing"},
       {"drain_seconds\u00A0= 3", "non-breaking"},
