@@ -258,6 +258,7 @@ void Node::build_service() {
   service_.every(std::chrono::seconds(1), [this] {
     needs_.sink.report_suppressed();
     distributor_->look(needs_.clock.now());
+    sys_topics_->sample();
     if (store_ != nullptr) {
       ClusterView& cluster = shards_->cluster();
       store_->look(cluster.is_full());

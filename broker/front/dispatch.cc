@@ -148,6 +148,9 @@ std::uint32_t packet_size_max(const Connection& connection, const FrontSettings&
 }
 
 void dispatch(Parts& parts, Connection& connection, const mqtt::Frame& frame, Instant now) {
+  if (frame.type != PacketType::kPublish) {
+    parts.probe.other_packet_received();
+  }
   if (connection.is<Open>()) {
     connection.last_packet = now;
   } else if (connection.is<Exchanging>()) {

@@ -73,6 +73,10 @@ FrontProbe::FrontProbe(MetricSheet& sheet)
     sent_[qos] = &sheet.add({kCounter, "godwit_publish_sent_total",
                              "PUBLISH packets sent to clients.", "qos", kQosValues[qos]});
   }
+  other_received_ = &sheet.add({kCounter, "godwit_other_packets_received_total",
+                                "Packets other than PUBLISH received from clients."});
+  other_sent_ = &sheet.add(
+      {kCounter, "godwit_other_packets_sent_total", "Packets other than PUBLISH sent to clients."});
   constexpr std::array<std::string_view, 7> kDropValues{
       "queue_full",     "write_buffer_full", "too_large",       "expired",
       "not_authorized", "memory_budget",     "refused_by_share"};

@@ -52,6 +52,9 @@ class FrontProbe {
 
   void publish_received(mqtt::Qos qos) { received_[static_cast<std::size_t>(qos)]->increment(); }
   void publish_sent(mqtt::Qos qos) { sent_[static_cast<std::size_t>(qos)]->increment(); }
+  // These two count every packet but PUBLISH.
+  void other_packet_received() { other_received_->increment(); }
+  void other_packet_sent() { other_sent_->increment(); }
   void publish_refused() { publish_refused_->increment(); }
   void message_dropped(DropReason why, std::int64_t count = 1) {
     dropped_[static_cast<std::size_t>(why)]->add(count);
@@ -115,6 +118,8 @@ class FrontProbe {
   Metric* retained_refused_;
   Metric* shared_groups_;
   Metric* wills_;
+  Metric* other_received_ = nullptr;
+  Metric* other_sent_ = nullptr;
   std::array<Metric*, 3> received_{};
   std::array<Metric*, 3> sent_{};
   std::array<Metric*, static_cast<std::size_t>(DropReason::kCount)> dropped_{};

@@ -6,6 +6,7 @@ namespace godwit::front {
 
 void Wire::send_ack(Connection& connection, mqtt::PacketType type, mqtt::PacketId id,
                     mqtt::ReasonCode reason) {
+  probe_->other_packet_sent();
   // Section 3.4.2.1: reason code and properties may be left out if the code is success. 3.x has
   // neither, so one form of four bytes serves every version.
   const auto first =

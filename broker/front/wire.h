@@ -28,6 +28,7 @@ class Wire {
     if (scratch_.size() > connection.maximum_packet_size) {
       return false;
     }
+    probe_->other_packet_sent();
     append(connection, scratch_);
     return true;
   }

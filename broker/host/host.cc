@@ -189,6 +189,7 @@ void Host::count_holdings() {
     ++all.shards_led;
     shard::Sessions& sessions = seat->shard().sessions();
     all.sessions += static_cast<std::int64_t>(sessions.size());
+    all.sessions_absent += static_cast<std::int64_t>(sessions.absent_count());
     all.subscriptions += static_cast<std::int64_t>(sessions.subscription_count());
     all.queued_messages += sessions.queued().messages;
     all.queued_bytes += sessions.queued().bytes;

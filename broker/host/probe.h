@@ -18,6 +18,7 @@ struct Holdings {
   std::int64_t shards = 0;  // Replicas.
   std::int64_t shards_led = 0;
   std::int64_t sessions = 0;
+  std::int64_t sessions_absent = 0;
   std::int64_t subscriptions = 0;
   std::int64_t queued_messages = 0;
   std::int64_t queued_bytes = 0;
@@ -32,6 +33,7 @@ class Probe {
     shards_->set(all.shards);
     shards_led_->set(all.shards_led);
     sessions_->set(all.sessions);
+    sessions_absent_->set(all.sessions_absent);
     subscriptions_->set(all.subscriptions);
     queued_messages_->set(all.queued_messages);
     queued_bytes_->set(all.queued_bytes);
@@ -61,6 +63,7 @@ class Probe {
   Metric* shards_;
   Metric* shards_led_;
   Metric* sessions_;
+  Metric* sessions_absent_;
   Metric* subscriptions_;
   Metric* queued_messages_;
   Metric* queued_bytes_;

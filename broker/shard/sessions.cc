@@ -158,6 +158,7 @@ DurableSession& Sessions::add(std::unique_ptr<DurableSession> session) {
   if (!session->row.ended) {
     by_key_[{session->row.tenant, session->row.client_id}] = session.get();
     groups_ += is_of_group(session->row.client_id) ? 1 : 0;
+    connected_ += session->connected() && !is_of_group(session->row.client_id) ? 1 : 0;
     id_bytes_ += session->row.client_id.size();
   }
   return *by_number_.emplace(session->number, std::move(session)).first->second;
@@ -191,11 +192,18 @@ void Sessions::find_asides() {
   }
 }
 
+void Sessions::attach(DurableSession& session, records::Attachment attachment) {
+  const bool counts = !session.row.ended && !is_of_group(session.row.client_id);
+  connected_ -= counts && session.connected() ? 1 : 0;
+  session.row.attachment = attachment;
+  connected_ += counts && session.connected() ? 1 : 0;
+}
+
 void Sessions::end(DurableSession& session) {
   queued_.messages -= static_cast<std::int64_t>(session.queue.size());
   queued_.bytes -= static_cast<std::int64_t>(session.row.queued_bytes);
+  attach(session, {});
   session.row.ended = true;
-  session.row.attachment = {};
   session.row.formers.clear();
   session.row.will.reset();
   by_key_.erase({session.row.tenant, session.row.client_id});

@@ -50,6 +50,8 @@ class Sessions {
   // What a command of this ownership is about; null if the ownership is over (P-8).
   [[nodiscard]] DurableSession* find(const records::Owned& by);
   [[nodiscard]] DurableSession& create(TenantId tenant, std::string_view client_id);
+  // Records where its client is connected. An empty attachment means nowhere.
+  void attach(DurableSession& session, records::Attachment attachment);
   // Nobody finds it any more, by client id or topic. What it has is given back by `take_back`.
   void end(DurableSession& session);
 
@@ -89,6 +91,8 @@ class Sessions {
 
   // Without those of shared groups.
   [[nodiscard]] std::size_t size() const { return by_key_.size() - groups_; }
+  // Counts those of them whose client is not connected.
+  [[nodiscard]] std::size_t absent_count() const { return size() - connected_; }
   [[nodiscard]] Queued& queued() { return queued_; }
   // Of all sessions, without those of shared groups.
   [[nodiscard]] std::size_t subscription_count() const { return index_.size(); }
@@ -134,6 +138,7 @@ class Sessions {
   std::unordered_map<records::SessionNumber, std::unique_ptr<DurableSession>> by_number_;
   std::unordered_map<session::SessionKey, DurableSession*, session::SessionKeyHash> by_key_;
   std::size_t groups_ = 0;        // How many of these are of shared groups.
+  std::size_t connected_ = 0;     // How many of the others have their client.
   std::size_t id_bytes_ = 0;      // Of their client ids.
   std::size_t shared_bytes_ = 0;  // Of shared subscriptions.
   std::vector<DurableSession*> by_slot_;

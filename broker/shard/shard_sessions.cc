@@ -159,7 +159,7 @@ void Shard::connect(DurableSession& session, const records::Open& open) {
   raise_epoch(session);
   session.row.user_name = open.user_name;
   session.row.client_hash = open.client_hash;
-  session.row.attachment = open.attachment;
+  sessions_.attach(session, open.attachment);
   session.row.connection = open.connection;
   session.row.expiry_interval_seconds = open.expiry_interval_seconds;
   session.row.receive_maximum = open.receive_maximum;
@@ -239,7 +239,7 @@ void Shard::end_connection(DurableSession& session, bool keeps_will) {
     leave_will(session, *session.row.will, counters_.time + std::chrono::seconds(delay_seconds));
   }
   session.row.will.reset();
-  session.row.attachment = {};
+  sessions_.attach(session, {});
   session.row.connection = {};
   tell_groups(session, MemberNews::Kind::kAway);
   if (planted(Mutant::kWindowEndsAtClose)) {

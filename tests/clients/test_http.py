@@ -67,7 +67,7 @@ class SysTopics(BrokerTest):
                     client.connect("client")
                     client.subscribe("$SYS/broker/#")
                     found = {}
-                    while set(found) != self.TOPICS or found["clients/connected"] != b"1":
+                    while not self.TOPICS <= set(found) or found["clients/connected"] != b"1":
                         message = client.receive_message()
                         found[message.topic.removeprefix("$SYS/broker/")] = message.payload
                     self.assertTrue(found["version"].startswith(b"godwit "))
