@@ -26,6 +26,7 @@ add_room(app
           service_manager.cc
           text_decode.cc
           config_toml_cause.cc hash_renewal.cc mosquitto_hint.cc warnings.cc
+          pub_sub_debug.cc pub_sub_json.cc pub_sub_properties.cc
   HEADERS access_load.h address.h ask_password.h cli.h cli_connection_flags.h cli_source_flags.h
           cli_subcommand.h cli_tree.h clocks.h completion.h config.h config_changes.h
           config_check.h config_load.h config_reference.h config_sample.h config_show.h
@@ -41,6 +42,7 @@ add_room(app
           completion_values.h listen_problem.h service_manager.h
           text_decode.h
           config_toml_cause.h hash_renewal.h mosquitto_hint.h warnings.h
+          pub_sub_debug.h pub_sub_json.h pub_sub_properties.h
   MAY_USE base mqtt session routing access crypto front client net admin storage rocksdb raft replica
           records shard host peer post
   PACKAGES CLI11::CLI11 fmt::fmt nlohmann_json::nlohmann_json tomlplusplus::tomlplusplus)

@@ -13,6 +13,7 @@
 #include "base/check.h"
 #include "broker/app/cli_subcommand.h"
 #include "broker/app/exit_code.h"
+#include "broker/app/pub_sub_properties.h"
 
 namespace godwit::app {
 namespace {
@@ -32,7 +33,8 @@ class CommandLine {
   }
 
   Command parse(int argc, const char* const* argv) {
-    const std::vector<const char*> words = with_empty_values({argv, argv + argc});
+    const std::vector<const char*> words =
+        with_empty_values(with_joined_properties({argv, argv + argc}));
     try {
       app_.parse(static_cast<int>(words.size()), words.data());
     } catch (const CLI::Success& asked) {  // Help.
@@ -41,7 +43,7 @@ class CommandLine {
       if (version_flag_) {
         return VersionCommand{};
       }
-      return print(error, kExitUsage);
+      return refuse_mosquitto_flag(words).value_or(print(error, kExitUsage));
     }
     for (const std::unique_ptr<Subcommand>& subcommand : subcommands_) {
       if (std::optional<Command> command = subcommand->chosen()) {
@@ -52,6 +54,27 @@ class CommandLine {
   }
 
  private:
+  // Makes one word of the three or four that -D takes in Mosquitto's form.
+  std::vector<const char*> with_joined_properties(const std::vector<const char*>& given) {
+    std::vector<const char*> words;
+    for (std::size_t i = 0; i < given.size(); ++i) {
+      const std::string_view word = given[i];
+      words.push_back(given[i]);
+      const std::size_t count = word == "-D" || word == "--property"
+                                    ? property_word_count(std::span(given).subspan(i + 1))
+                                    : 0;
+      if (count == 0) {
+        continue;
+      }
+      std::string& joined = names_.emplace_back(given[++i]);
+      for (std::size_t k = 1; k < count; ++k) {
+        joined.append(1, kPropertyWordSeparator).append(given[++i]);
+      }
+      words.push_back(joined.c_str());
+    }
+    return words;
+  }
+
   // CLI11 takes "--name=" for a flag whose value is the next word.
   std::vector<const char*> with_empty_values(const std::vector<const char*>& given) {
     std::vector<const char*> words;
@@ -74,7 +97,7 @@ class CommandLine {
 
   CLI::App app_{"Godwit, a clustered MQTT broker", "godwit"};
   bool version_flag_ = false;
-  std::deque<std::string> names_;  // Of flags with nothing behind their "=".
+  std::deque<std::string> names_;  // The words that were made here.
   // In the order of the help.
   const std::array<std::unique_ptr<Subcommand>, 9> subcommands_ = {
       add_serve(app_), add_config(app_),     add_passwd(app_), add_recover(app_), add_pub(app_),

@@ -1,5 +1,8 @@
 #include "broker/app/cli_connection_flags.h"
 
+#include <fmt/format.h>
+#include <unistd.h>
+
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 #include <limits>
@@ -9,6 +12,8 @@
 #include "broker/app/passwd.h"
 #include "broker/app/pub_sub_url.h"
 #include "broker/app/text_decode.h"
+#include "broker/client/send_window.h"
+#include "broker/crypto/kernel_random.h"
 
 namespace godwit::app {
 namespace {
@@ -48,24 +53,37 @@ void ConnectionFlags::add_to(CLI::App& command) {
   add_identity(command);
   add_will(command);
   add_transport(command);
+  add_tls(command);
+  command
+      .add_option("-M,--max-inflight", in_flight_max_,
+                  "Messages at QoS 1 and 2 that are sent ahead of their acknowledgements; 0: as "
+                  "many as the broker allows [256]")
+      ->type_name("N");
+  command.add_flag("-d,--debug", debug_, "Print a line for each packet");
+  command.add_flag("--quiet", quiet_, "Print no errors while running; the exit code tells");
 }
 
 void ConnectionFlags::add_identity(CLI::App& command) {
   command.add_option("-i,--id", id_, "The client id; without it the broker makes one up")
       ->type_name("ID");
+  command.add_option("-I,--id-prefix", id_prefix_, "The client id is this and the process id")
+      ->type_name("TEXT");
   command.add_option("-u,--username", user_name_, "The user name")->type_name("NAME");
   CLI::Option* password =
       command
-          .add_option("-P,--password", password_,
+          .add_option("-P,--password,--pw", password_,
                       "The password. Every user of this machine can see it in the list of "
                       "processes: better --password-file")
           ->type_name("TEXT");
   command.add_option("--password-file", password_file_, "A file whose first line is the password")
       ->type_name("FILE")
       ->excludes(password);
-  command.add_option("-V,--protocol", protocol_, "The version of MQTT: 5 or 3.1.1")
+  command
+      .add_option("-V,--protocol,--protocol-version", protocol_,
+                  "The version of MQTT: 5, 3.1.1 or 3.1")
       ->type_name("N")
-      ->check(CLI::IsMember({"5", "5.0", "mqttv5", "3.1.1", "311", "mqttv311"}))
+      ->check(
+          CLI::IsMember({"5", "5.0", "mqttv5", "3.1.1", "311", "mqttv311", "3.1", "31", "mqttv31"}))
       ->default_str("5");
   command
       .add_option("-k,--keep-alive,--keepalive", keep_alive_seconds_,
@@ -78,7 +96,10 @@ void ConnectionFlags::add_identity(CLI::App& command) {
   command
       .add_option("-x,--session-expiry", session_expiry_seconds_,
                   "Seconds that the broker keeps the session afterwards [0; with --keep-session "
-                  "for ever]; MQTT 5")
+                  "for ever]; -1 is for ever; MQTT 5")
+      ->transform([](const std::string& text) {
+        return text == "-1" || text == "∞" ? std::to_string(kNeverExpires) : text;
+      })
       ->type_name("N");
 }
 
@@ -98,12 +119,16 @@ void ConnectionFlags::add_will(CLI::App& command) {
   command.add_flag("--will-retain", will_retain_, "The will is retained")->needs(topic);
 }
 
-void ConnectionFlags::add_transport(CLI::App& command) {
-  command.add_flag("--tls", transport_.tls, "Connect over TLS");
+void ConnectionFlags::add_tls(CLI::App& command) {
+  command.add_flag("--tls,--tls-use-os-certs", transport_.tls, "Connect over TLS");
   command
       .add_option("--ca-file,--cafile", transport_.ca_file,
                   "The certificates to trust, PEM [the system's]; means --tls")
       ->type_name("FILE");
+  command
+      .add_option("--capath", transport_.ca_folder,
+                  "A folder of certificates to trust, prepared by `openssl rehash`; means --tls")
+      ->type_name("FOLDER");
   CLI::Option* cert = command
                           .add_option("--cert-file,--cert", transport_.cert_file,
                                       "This client's own certificate, PEM; means --tls")
@@ -116,6 +141,17 @@ void ConnectionFlags::add_transport(CLI::App& command) {
   cert->needs(key);
   command.add_flag("--insecure", transport_.insecure,
                    "Trust any certificate: for tests only, anybody may listen");
+  command.add_option("--tls-alpn", transport_.application_protocol, "The protocol to name in ALPN")
+      ->type_name("TEXT");
+  command.add_option("--tls-version", tls_version_, "The oldest version of TLS; only tlsv1.2")
+      ->type_name("TEXT");
+}
+
+void ConnectionFlags::add_transport(CLI::App& command) {
+  command.add_option("-A,--bind-address", transport_.from, "The local address to connect from")
+      ->type_name("HOST");
+  command.add_flag("--nodelay")
+      ->description("Changes nothing: small packets are always sent at once");
   command.add_flag("--ws", transport_.websocket, "Connect over WebSocket");
   command.add_flag("--wss", websocket_tls_, "Connect over WebSocket and TLS");
   command.add_option("--ws-path", path_, "The path of the WebSocket [/mqtt]")->type_name("PATH");
@@ -125,8 +161,14 @@ Result<ClientTransport> ConnectionFlags::transport() const {
   ClientTransport transport = transport_;
   std::optional<std::uint16_t> port = port_;
   std::optional<std::string> path = path_;
-  transport.tls =
-      transport.tls || websocket_tls_ || !transport.ca_file.empty() || !transport.cert_file.empty();
+  transport.tls = transport.tls || websocket_tls_ || !transport.ca_file.empty() ||
+                  !transport.cert_file.empty() || !transport.ca_folder.empty();
+  if (tls_version_.value_or("tlsv1.2") != "tlsv1.2") {
+    return misuse("--tls-version takes only tlsv1.2; TLS 1.3 is used wherever the broker has it");
+  }
+  if (transport.application_protocol.value_or("").size() > 255) {
+    return misuse("--tls-alpn takes at most 255 bytes");
+  }
   transport.websocket = transport.websocket || websocket_tls_;
   if (url_) {
     if (host_ || port_) {
@@ -157,11 +199,30 @@ Result<ClientTransport> ConnectionFlags::transport() const {
   return transport;
 }
 
+Result<std::string> ConnectionFlags::client_id(mqtt::ProtocolVersion version) const {
+  if (id_prefix_ && !id_.empty()) {
+    return misuse("give --id or --id-prefix, not both");
+  }
+  if (id_prefix_) {
+    return *id_prefix_ + std::to_string(::getpid());
+  }
+  // In 3.1 the broker makes up no id, and need not take more than 23 characters.
+  if (id_.empty() && version == mqtt::ProtocolVersion::k3_1) {
+    return fmt::format("godwit-{:016x}", crypto::KernelRandom().next_u64());
+  }
+  return id_;
+}
+
 Result<void> ConnectionFlags::read_identity(client::ClientSettings& settings) const {
-  settings.version = protocol_.starts_with('5') || protocol_ == "mqttv5"
-                         ? mqtt::ProtocolVersion::k5_0
-                         : mqtt::ProtocolVersion::k3_1_1;
-  settings.client_id = id_;
+  settings.version =
+      protocol_.starts_with('5') || protocol_ == "mqttv5" ? mqtt::ProtocolVersion::k5_0
+      : protocol_.ends_with("31") || protocol_ == "3.1"   ? mqtt::ProtocolVersion::k3_1
+                                                          : mqtt::ProtocolVersion::k3_1_1;
+  auto id = client_id(settings.version);
+  if (!id) {
+    return fail(std::move(id.error()));
+  }
+  settings.client_id = std::move(*id);
   settings.keep_alive_seconds = keep_alive_seconds_;
   settings.user_name = user_name_;
   settings.password = password_;
@@ -188,6 +249,10 @@ Result<void> ConnectionFlags::read_session(client::ClientSettings& settings) con
   if (keep_session_ && id_.empty()) {
     return misuse("--keep-session needs --id: a session is found by its client id");
   }
+  if (in_flight_max_) {
+    constexpr auto kMost = static_cast<std::uint16_t>(client::kInFlightCeiling);
+    settings.limits.in_flight_max = *in_flight_max_ == 0 ? kMost : std::min(*in_flight_max_, kMost);
+  }
   settings.clean_start = !keep_session_;
   // An earlier run of this program has made the session.
   settings.adopts_session = keep_session_;
@@ -211,7 +276,7 @@ Result<PubSubConnection> ConnectionFlags::connection() const {
   if (!transport) {
     return fail(std::move(transport.error()));
   }
-  PubSubConnection connection{std::move(*transport), {}};
+  PubSubConnection connection{std::move(*transport), {}, debug_, quiet_};
   client::ClientSettings& settings = connection.settings;
   for (const auto read : {&ConnectionFlags::read_identity, &ConnectionFlags::read_session,
                           &ConnectionFlags::read_will}) {

@@ -24,6 +24,8 @@ class ConnectionFlags {
   void add_identity(CLI::App& command);
   void add_will(CLI::App& command);
   void add_transport(CLI::App& command);
+  void add_tls(CLI::App& command);
+  [[nodiscard]] Result<std::string> client_id(mqtt::ProtocolVersion version) const;
   [[nodiscard]] Result<ClientTransport> transport() const;
   [[nodiscard]] Result<void> read_identity(client::ClientSettings& settings) const;
   [[nodiscard]] Result<void> read_session(client::ClientSettings& settings) const;
@@ -33,6 +35,7 @@ class ConnectionFlags {
   std::optional<std::string> host_;
   std::optional<std::uint16_t> port_;
   std::string id_;
+  std::optional<std::string> id_prefix_;
   std::optional<std::string> user_name_;
   std::optional<std::string> password_;
   std::optional<std::string> password_file_;
@@ -47,6 +50,10 @@ class ConnectionFlags {
   ClientTransport transport_;
   bool websocket_tls_ = false;
   std::optional<std::string> path_;
+  std::optional<std::string> tls_version_;
+  std::optional<std::uint16_t> in_flight_max_;
+  bool debug_ = false;
+  bool quiet_ = false;
 };
 
 }  // namespace godwit::app

@@ -5,11 +5,13 @@
 #include <CLI/App.hpp>
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
+#include <array>
 #include <utility>
 
 #include "broker/app/cli_connection_flags.h"
 #include "broker/app/cli_subcommand.h"
 #include "broker/app/exit_code.h"
+#include "broker/app/pub_sub_properties.h"
 
 namespace godwit::app {
 namespace {
@@ -57,7 +59,8 @@ class Pub final : public Subcommand {
         ->capture_default_str();
     app_.add_flag("-r,--retain", retain_, "The broker keeps the message for later subscribers");
     app_.add_option("-D,--property", properties_,
-                    "A user property; may be given several times; MQTT 5")
+                    "A user property, or as in mosquitto_pub PACKET PROPERTY VALUE; may be given "
+                    "several times; MQTT 5")
         ->type_name("NAME=VALUE")
         ->allow_extra_args(false);
     app_.add_option("--repeat", repeat_, "Publish the message this many times")
@@ -102,26 +105,6 @@ class Pub final : public Subcommand {
     return NoPayload{};
   }
 
-  [[nodiscard]] Result<std::vector<client::UserProperty>> user_properties(
-      mqtt::ProtocolVersion version) const {
-    std::vector<client::UserProperty> found;
-    for (const std::string& text : properties_) {
-      const std::size_t equals = text.find('=');
-      if (equals == std::string::npos) {
-        return fail(Error{fmt::format("`{}` is no NAME=VALUE", text)});
-      }
-      found.push_back({text.substr(0, equals), text.substr(equals + 1)});
-    }
-    // The same rules as in CONNECT.
-    client::ClientSettings settings;
-    settings.version = version;
-    settings.user_properties = found;
-    if (auto checked = client::check(settings); !checked) {
-      return fail(std::move(checked.error()));
-    }
-    return found;
-  }
-
   [[nodiscard]] Result<PubCommand> command() const {
     auto connection = flags_.connection();
     auto url_topic = flags_.url_topic();
@@ -130,19 +113,17 @@ class Pub final : public Subcommand {
       return fail(!connection ? connection.error()
                               : (!url_topic ? url_topic.error() : source.error()));
     }
-    auto properties = user_properties(connection->settings.version);
-    if (!properties) {
-      return fail(std::move(properties.error()));
-    }
     PubCommand command{.connection = std::move(*connection),
                        .topic = topic_.value_or(*url_topic),
                        .payload = std::move(*source),
-                       .user_properties = std::move(*properties),
                        .qos = static_cast<mqtt::Qos>(qos_),
                        .retain = retain_,
                        .repeat = repeat_};
     command.repeat_delay = std::chrono::milliseconds(
         static_cast<std::chrono::milliseconds::rep>(repeat_delay_seconds_ * 1'000));
+    if (auto applied = apply_properties(properties_, command); !applied) {
+      return fail(std::move(applied.error()));
+    }
     if (command.topic.empty()) {
       return fail(Error{"say where to publish: --topic"});
     }
@@ -194,18 +175,15 @@ class Sub final : public Subcommand {
         ->check(CLI::Range(1U, static_cast<unsigned>(kSecondsMax)));
     app_.add_flag("-E,--exit-after-subscribe", exit_after_subscribe_,
                   "End once the broker has taken the subscriptions");
-    CLI::Option* verbose = app_.add_flag("-v,--verbose", verbose_, "Print topic and payload");
-    CLI::Option* format =
-        app_.add_option("-F,--format", format_,
-                        "How to print a message: %t topic, %p payload, %x payload in hexadecimal, "
-                        "%q QoS, %r RETAIN, %% a percent sign, \\n \\t \\\\")
-            ->type_name("TEXT")
-            ->excludes(verbose);
-    app_.add_flag("--json", json_, "Print an object a line")->excludes(verbose)->excludes(format);
-    CLI::Option* retained = app_.add_flag("--retained-only", retained_only_,
-                                          "Print retained messages, and end when only others come");
-    app_.add_flag("-R,--no-retained", no_retained_, "Leave out retained messages")
-        ->excludes(retained);
+    app_.add_flag("--retain-as-published", retain_as_published_,
+                  "Live messages keep their RETAIN flag; MQTT 5");
+    app_.add_option(
+            "-D,--property", properties_,
+            "PACKET PROPERTY VALUE, as in mosquitto_sub; may be given several times; MQTT 5")
+        ->type_name("WORDS")
+        ->allow_extra_args(false);
+    add_output_flags();
+    add_selection_flags();
   }
 
   [[nodiscard]] std::optional<Command> chosen() const override {
@@ -217,6 +195,38 @@ class Sub final : public Subcommand {
   }
 
  private:
+  void add_output_flags() {
+    CLI::Option* verbose = app_.add_flag("-v,--verbose", verbose_, "Print topic and payload");
+    CLI::Option* format =
+        app_.add_option(
+                "-F,--format", format_,
+                "How to print a message: %t topic, %p payload, %x payload in hexadecimal, "
+                "%l its length, %q QoS, %r RETAIN, %I time, %U Unix time, %j all as JSON, and "
+                "the other % and \\ sequences of mosquitto_sub")
+            ->type_name("TEXT")
+            ->excludes(verbose);
+    app_.add_flag("--json", json_, "Print an object a line")->excludes(verbose)->excludes(format);
+    app_.add_flag("--pretty", pretty_, "Print JSON with a line for each member");
+    app_.add_flag("-N,--no-line-end", no_line_end_,
+                  "Add no line end to a message, as when it is saved to a file");
+  }
+
+  void add_selection_flags() {
+    app_.add_option("-T,--filter-out", filter_out_,
+                    "Leave out messages that match this filter; may be given several times")
+        ->type_name("FILTER")
+        ->allow_extra_args(false);
+    app_.add_option("--random-filter", printed_percent_, "Print only this percentage of messages")
+        ->type_name("N")
+        ->check(CLI::Range(0.0, 100.0));
+    app_.add_flag("--remove-retained", remove_retained_,
+                  "Remove each retained message that comes, but for those of --filter-out");
+    CLI::Option* retained = app_.add_flag("--retained-only", retained_only_,
+                                          "Print retained messages, and end when only others come");
+    app_.add_flag("-R,--no-retained", no_retained_, "Leave out retained messages")
+        ->excludes(retained);
+  }
+
   [[nodiscard]] Result<MessageFormat> message_format() const {
     if (json_) {
       return MessageFormat::json();
@@ -253,7 +263,23 @@ class Sub final : public Subcommand {
                        .qos = static_cast<mqtt::Qos>(qos_),
                        .format = std::move(*format),
                        .count = count_,
-                       .exit_after_subscribe = exit_after_subscribe_};
+                       .exit_after_subscribe = exit_after_subscribe_,
+                       .filter_out = filter_out_,
+                       .printed_percent = printed_percent_,
+                       .remove_retained = remove_retained_,
+                       .retain_as_published = retain_as_published_};
+    if (no_line_end_) {
+      command.format.omit_line_end();
+    }
+    if (pretty_) {
+      command.format.indent_json();
+    }
+    if (retain_as_published_ && !mqtt::is_v5(command.connection.settings.version)) {
+      return fail(Error{"--retain-as-published needs MQTT 5.0"});
+    }
+    if (auto applied = apply_properties(properties_, command); !applied) {
+      return fail(std::move(applied.error()));
+    }
     if (!url_topic->empty()) {
       command.topics.push_back(*url_topic);
     }
@@ -266,7 +292,7 @@ class Sub final : public Subcommand {
     if (command.topics.empty() && command.unsubscribe.empty()) {
       return fail(Error{"say what to subscribe to: --topic"});
     }
-    for (const auto* filters : {&command.topics, &command.unsubscribe}) {
+    for (const auto* filters : {&command.topics, &command.unsubscribe, &command.filter_out}) {
       if (auto checked = check_filters(*filters); !checked) {
         return fail(std::move(checked.error()));
       }
@@ -287,9 +313,45 @@ class Sub final : public Subcommand {
   bool json_ = false;
   bool retained_only_ = false;
   bool no_retained_ = false;
+  bool no_line_end_ = false;
+  bool pretty_ = false;
+  std::vector<std::string> filter_out_;
+  double printed_percent_ = 100;
+  bool remove_retained_ = false;
+  bool retain_as_published_ = false;
+  std::vector<std::string> properties_;
 };
 
 }  // namespace
+
+std::optional<Command> refuse_mosquitto_flag(std::span<const char* const> words) {
+  constexpr std::string_view kNoKeys = "use certificates (--ca-file, --cert-file) or a password";
+  constexpr std::string_view kNoEngines = "give the key as a PEM file (--key-file)";
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 9> kRefused = {{
+      {"--unix", "connect over TCP (--host, --port)"},
+      {"--proxy", "connect directly, or through a forwarded port"},
+      {"-S", "name the broker itself (--host, --port); SRV records are not looked up"},
+      {"--ciphers", "leave it out; the ciphers cannot be chosen"},
+      {"--psk", kNoKeys},
+      {"--psk-identity", kNoKeys},
+      {"--keyform", kNoEngines},
+      {"--tls-engine", kNoEngines},
+      {"--tls-engine-kpass-sha1", kNoEngines},
+  }};
+  const std::string_view name = words.size() > 1 ? words[1] : "";
+  if (name != "pub" && name != "sub") {
+    return std::nullopt;
+  }
+  for (const std::string_view word : words) {
+    for (const auto& [flag, instead] : kRefused) {
+      if (word.substr(0, word.find('=')) == flag) {
+        return usage(name,
+                     fmt::format("{} of mosquitto_{} is not supported: {}", flag, name, instead));
+      }
+    }
+  }
+  return std::nullopt;
+}
 
 std::unique_ptr<Subcommand> add_pub(CLI::App& root) { return std::make_unique<Pub>(root); }
 std::unique_ptr<Subcommand> add_sub(CLI::App& root) { return std::make_unique<Sub>(root); }

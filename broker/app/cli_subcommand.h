@@ -7,6 +7,7 @@
 
 #include <memory>
 #include <optional>
+#include <span>
 
 #include "broker/app/cli.h"
 
@@ -38,5 +39,9 @@ class Subcommand {
 [[nodiscard]] std::unique_ptr<Subcommand> add_completion(CLI::App& root);
 [[nodiscard]] std::unique_ptr<Subcommand> add_man(CLI::App& root);
 [[nodiscard]] std::unique_ptr<Subcommand> add_version(CLI::App& root);
+
+// Explains a flag that mosquitto_pub or mosquitto_sub has and ours lack, if the words of a command
+// line that could not be parsed have one.
+[[nodiscard]] std::optional<Command> refuse_mosquitto_flag(std::span<const char* const> words);
 
 }  // namespace godwit::app

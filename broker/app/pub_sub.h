@@ -22,14 +22,19 @@ struct ClientTransport {
   bool websocket = false;
   std::string path = "/mqtt";  // Of WebSocket.
   std::string ca_file;         // PEM; empty: the system's.
+  std::string ca_folder;       // Holds more of them, under the names of `openssl rehash`.
   std::string cert_file;       // PEM, the client's own; empty: none.
   std::string key_file;
-  bool insecure = false;  // Takes any certificate.
+  bool insecure = false;                            // Takes any certificate.
+  std::string from;                                 // The local address; empty: any.
+  std::optional<std::string> application_protocol;  // Of ALPN; none: the usual one.
 };
 
 struct PubSubConnection {
   ClientTransport transport;
   client::ClientSettings settings;  // They have passed client::check.
+  bool debug = false;               // Prints a line for each packet.
+  bool quiet = false;               // Prints no error while it runs.
 };
 
 // Where messages come from.
@@ -49,7 +54,9 @@ struct PubCommand {
   PubSubConnection connection;
   std::string topic;  // A valid name.
   PayloadSource payload;
-  std::vector<client::UserProperty> user_properties;
+  std::vector<client::UserProperty> user_properties = {};
+  Bytes properties = {};  // The others of PUBLISH, as they travel, but for the expiry.
+  std::optional<std::uint32_t> message_expiry_seconds = {};
   mqtt::Qos qos = mqtt::Qos::kAtMostOnce;
   bool retain = false;
   std::uint32_t repeat = 1;  // How often a single message is sent.
@@ -68,6 +75,11 @@ struct SubCommand {
   std::optional<std::uint64_t> count;           // Ends after so many messages.
   std::optional<std::chrono::seconds> timeout;  // Ends after so long, with kExitTimeout.
   bool exit_after_subscribe = false;
+  std::vector<std::string> filter_out = {};  // Valid filters of topics that are not printed.
+  double printed_percent = 100;              // The chance of a message to be printed.
+  bool remove_retained = false;
+  bool retain_as_published = false;
+  std::uint32_t subscription_identifier = 0;  // 0: none.
 };
 
 // `sub --timeout` has run out; as mosquitto_sub says it.

@@ -3,160 +3,229 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
-#include <optional>
+#include <array>
+#include <charconv>
+#include <ctime>
 #include <utility>
 
-#include "base/base64.h"
 #include "base/hex.h"
-#include "broker/mqtt/utf8.h"
+#include "broker/app/pub_sub_json.h"
 
 namespace godwit::app {
 namespace {
 
-using Json = nlohmann::ordered_json;
+constexpr std::string_view kFormatFields = "ACDEFIJPRSUXjlmpqrtx";
+constexpr std::string_view kZeroPaddedFields = "AEFSXlmx";
+constexpr std::string_view kCutFields = "CIRt";
+constexpr std::string_view kStrftimeLetters = "aAbBcCdDeFgGhHIjklmMNpPrRsSTuUVwWxXyYzZ";
+constexpr std::size_t kFieldWidthMax = 4'096;
 
-// snake_case of a property's name: "Content Type" is content_type.
-std::string json_name(mqtt::PropertyId id) {
-  std::string name(mqtt::find_property_rule(static_cast<std::uint8_t>(id))->name);
-  for (char& letter : name) {
-    letter = letter == ' ' ? '_' : letter;
-    letter = letter >= 'A' && letter <= 'Z' ? static_cast<char>(letter - 'A' + 'a') : letter;
-  }
-  return name;
+bool is_among(char letter, std::string_view letters) {
+  return letters.find(letter) != std::string_view::npos;
 }
 
-void add_property(Json& object, const mqtt::Property& property) {
-  const std::string name = json_name(property.id);
-  switch (property.id) {
-    case mqtt::PropertyId::kUserProperty:
-      // A list: names may repeat, and their order means something.
-      object["user_properties"].push_back({property.text, property.value});
-      return;
-    case mqtt::PropertyId::kSubscriptionIdentifier:
-      object["subscription_identifiers"].push_back(property.number);
-      return;
-    case mqtt::PropertyId::kCorrelationData:
-      object[name + "_base64"] = to_base64(as_bytes(property.text));
-      return;
-    case mqtt::PropertyId::kContentType:
-    case mqtt::PropertyId::kResponseTopic:
-      object[name] = property.text;
-      return;
-    default:
-      object[name] = property.number;
-      return;
-  }
+// Takes the digits at the front of `rest`, if there are any. False if the number is too large.
+bool take_width(std::string_view& rest, std::size_t& width) {
+  const auto [end, error] = std::from_chars(rest.data(), rest.data() + rest.size(), width);
+  rest.remove_prefix(static_cast<std::size_t>(end - rest.data()));
+  return error == std::errc::invalid_argument || (error == std::errc{} && width <= kFieldWidthMax);
 }
 
-std::string json_line(const mqtt::Publish& message) {
-  Json object;
-  object["topic"] = message.topic.text();
-  object["qos"] = static_cast<int>(message.qos);
-  object["retain"] = message.retain;
-  const std::string_view text = as_text(message.payload);
-  if (mqtt::find_invalid_utf8(text)) {
-    object["payload_base64"] = to_base64(message.payload);
-  } else {
-    object["payload"] = text;
-  }
+std::string local_time(MessageFormat::Time time, const std::string& format) {
+  const std::time_t seconds = std::chrono::system_clock::to_time_t(time);
+  std::tm parts{};
+  ::localtime_r(&seconds, &parts);
+  std::array<char, 128> text{};
+  return {text.data(), std::strftime(text.data(), text.size(), format.c_str(), &parts)};
+}
+
+std::int64_t nanoseconds_of(MessageFormat::Time time) {
+  return std::chrono::nanoseconds(time.time_since_epoch() % std::chrono::seconds(1)).count();
+}
+
+// The fields that are properties. One that the message lacks is empty.
+std::string property_text(char field, const mqtt::Publish& message) {
+  using Id = mqtt::PropertyId;
+  constexpr std::array<std::pair<char, Id>, 8> kIds = {{{'A', Id::kTopicAlias},
+                                                        {'C', Id::kContentType},
+                                                        {'D', Id::kCorrelationData},
+                                                        {'E', Id::kMessageExpiryInterval},
+                                                        {'F', Id::kPayloadFormatIndicator},
+                                                        {'P', Id::kUserProperty},
+                                                        {'R', Id::kResponseTopic},
+                                                        {'S', Id::kSubscriptionIdentifier}}};
+  const Id id = std::ranges::find(kIds, field, &std::pair<char, Id>::first)->second;
+  std::string text;
   auto walk = message.properties.walk();
   mqtt::Property property;
   while (walk.next(property)) {
-    add_property(object, property);
+    if (property.id != id) {
+      continue;
+    }
+    if (id != Id::kUserProperty) {
+      return is_among(field, "CDR") ? std::string(property.text) : std::to_string(property.number);
+    }
+    text += fmt::format("{}{}:{}", text.empty() ? "" : " ", property.text, property.value);
   }
-  return object.dump();
+  return text;
 }
 
-// What a letter behind "\" stands for.
-std::optional<char> control_character(char letter) {
-  switch (letter) {
-    case 'n':
-      return '\n';
-    case 't':
-      return '\t';
-    case '\\':
-      return '\\';
-    default:
-      return std::nullopt;
+std::string upper_hex(ByteView bytes) {
+  std::string text = to_hex(bytes);
+  for (char& digit : text) {
+    digit = digit >= 'a' ? static_cast<char>(digit - 'a' + 'A') : digit;
   }
+  return text;
 }
 
 }  // namespace
 
 MessageFormat MessageFormat::json() {
   MessageFormat format;
-  format.parts_ = {{Field::kJson, {}}, {Field::kText, "\n"}};
+  format.parts_ = {{.field = kOwnJson}};
   return format;
 }
 
+bool MessageFormat::is_payload_line() const {
+  return ends_line_ && parts_.size() == 1 && parts_[0].field == 'p';
+}
+
 void MessageFormat::add_text(char letter) {
-  if (parts_.empty() || parts_.back().field != Field::kText) {
-    parts_.push_back({Field::kText, {}});
+  if (parts_.empty() || parts_.back().field != kText) {
+    parts_.emplace_back();
   }
   parts_.back().text += letter;
 }
 
-Result<MessageFormat> MessageFormat::parse(std::string_view text) {
-  constexpr std::pair<char, Field> kFields[] = {{'t', Field::kTopic},
-                                                {'p', Field::kPayload},
-                                                {'x', Field::kHexPayload},
-                                                {'q', Field::kQos},
-                                                {'r', Field::kRetain}};
-  MessageFormat format;
-  format.parts_.clear();
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] != '%' && text[i] != '\\') {
-      format.add_text(text[i]);
-      continue;
-    }
-    const bool is_percent = text[i] == '%';
-    const char letter = i + 1 < text.size() ? text[i + 1] : '\0';
-    ++i;
-    const auto* field = std::find_if(std::begin(kFields), std::end(kFields),
-                                     [&](const auto& known) { return known.first == letter; });
-    if (is_percent && letter == '%') {
-      format.add_text('%');
-    } else if (is_percent && field != std::end(kFields)) {
-      format.parts_.push_back({field->second, {}});
-    } else if (const auto plain = control_character(letter); !is_percent && plain) {
-      format.add_text(*plain);
-    } else {
-      return fail(Error{
-          fmt::format("`{}` at {} means nothing; there are %t %p %x %q %r %% and \\n \\t \\\\",
-                      text.substr(i - 1, 2), i)});
+bool MessageFormat::take_escape(std::string_view& rest) {
+  constexpr std::string_view kLetters = "\\0aenrtv";
+  constexpr std::string_view kMeanings{"\\\0\a\x1B\n\r\t\v", kLetters.size()};
+  if (rest.empty() || !is_among(rest[0], kLetters)) {
+    return false;
+  }
+  add_text(kMeanings[kLetters.find(rest[0])]);
+  rest.remove_prefix(1);
+  return true;
+}
+
+bool MessageFormat::take_field(std::string_view& rest) {
+  if (rest.starts_with('%')) {
+    add_text('%');
+    rest.remove_prefix(1);
+    return true;
+  }
+  Part part;
+  for (; rest.starts_with('-') || rest.starts_with('0'); rest.remove_prefix(1)) {
+    (rest[0] == '-' ? part.pads_right : part.pads_with_zeros) = true;
+  }
+  if (!take_width(rest, part.width)) {
+    return false;
+  }
+  if (rest.starts_with('.')) {
+    rest.remove_prefix(1);
+    if (!take_width(rest, part.width_max)) {
+      return false;
     }
   }
-  format.add_text('\n');
+  if (rest.size() >= 2 && rest[0] == '@' && is_among(rest[1], kStrftimeLetters)) {
+    part.text = rest.substr(1, 1);
+  } else if (rest.empty() || !is_among(rest[0], kFormatFields)) {
+    return false;
+  }
+  part.field = rest[0];
+  rest.remove_prefix(1 + part.text.size());
+  part.pads_with_zeros =
+      part.pads_with_zeros && !part.pads_right && is_among(part.field, kZeroPaddedFields);
+  part.width_max = is_among(part.field, kCutFields) ? part.width_max : std::string::npos;
+  parts_.push_back(std::move(part));
+  return true;
+}
+
+Result<MessageFormat> MessageFormat::parse(std::string_view text) {
+  MessageFormat format;
+  format.parts_.clear();
+  for (std::string_view rest = text; !rest.empty();) {
+    const std::size_t at = text.size() - rest.size();
+    const char letter = rest[0];
+    rest.remove_prefix(1);
+    if (letter != '%' && letter != '\\') {
+      format.add_text(letter);
+    } else if (!(letter == '%' ? format.take_field(rest) : format.take_escape(rest))) {
+      return fail(Error{fmt::format(
+          "`{}` at {} means nothing; `%` takes a width up to {} and one of {}%, or @ and a letter "
+          "of strftime; `\\` takes one of 0aenrtv\\",
+          text.substr(at, text.size() - rest.size() - at + 1), at + 1, kFieldWidthMax,
+          kFormatFields)});
+    }
+  }
   return format;
 }
 
-void MessageFormat::append_to(std::string& out, const mqtt::Publish& message) const {
-  for (const Part& part : parts_) {
-    switch (part.field) {
-      case Field::kText:
-        out += part.text;
-        break;
-      case Field::kTopic:
-        out += message.topic.text();
-        break;
-      case Field::kPayload:
-        out += as_text(message.payload);
-        break;
-      case Field::kHexPayload:
-        append_hex(out, message.payload);
-        break;
-      case Field::kQos:
-        out += static_cast<char>('0' + static_cast<int>(message.qos));
-        break;
-      case Field::kRetain:
-        out += message.retain ? '1' : '0';
-        break;
-      case Field::kJson:
-        out += json_line(message);
-        break;
+std::optional<std::string> MessageFormat::value_of(const Part& part, const mqtt::Publish& message,
+                                                   Time received) const {
+  switch (part.field) {
+    case kText:
+      return part.text;
+    case 't':
+      return std::string(message.topic.text());
+    case 'p':
+      return std::string(as_text(message.payload));
+    case 'x':
+      return to_hex(message.payload);
+    case 'X':
+      return upper_hex(message.payload);
+    case 'l':
+      return std::to_string(message.payload.size());
+    case 'm':
+      return std::to_string(message.packet_id.value());
+    case 'q':
+      return std::to_string(static_cast<int>(message.qos));
+    case 'r':
+      return message.retain ? "1" : "0";
+    case 'I':
+      return local_time(received, "%FT%T%z");
+    case 'U':
+      return fmt::format("{}.{:09}", std::chrono::system_clock::to_time_t(received),
+                         nanoseconds_of(received));
+    case '@':
+      return part.text == "N" ? fmt::format("{:09}", nanoseconds_of(received))
+                              : local_time(received, '%' + part.text);
+    case kOwnJson:
+      return is_pretty_ ? lay_out_json(message_json(message), true) : message_json(message);
+    case 'j':
+    case 'J': {
+      const std::string time =
+          local_time(received, fmt::format("%FT%T.{:06}%z", nanoseconds_of(received) / 1'000));
+      const auto json = mosquitto_json(message, time, part.field == 'J');
+      return json ? lay_out_json(*json, is_pretty_) : json;
     }
+    default:
+      return property_text(part.field, message);
   }
+}
+
+bool MessageFormat::append_to(std::string& out, const mqtt::Publish& message, Time received) const {
+  const std::size_t before = out.size();
+  for (const Part& part : parts_) {
+    if (part.field == 'p' && part.width == 0) {
+      out += as_text(message.payload);  // The usual case needs no copy in between.
+      continue;
+    }
+    const std::optional<std::string> value = value_of(part, message, received);
+    if (!value) {
+      out.resize(before);
+      return false;
+    }
+    const std::size_t size = std::min(value->size(), part.width_max);
+    const std::size_t padding = std::max(part.width, size) - size;
+    out.append(part.pads_right ? 0 : padding, part.pads_with_zeros ? '0' : ' ');
+    out.append(*value, 0, size);
+    out.append(part.pads_right ? padding : 0, ' ');
+  }
+  if (ends_line_) {
+    out += '\n';
+  }
+  return true;
 }
 
 }  // namespace godwit::app

@@ -1,7 +1,9 @@
 // How `godwit sub` writes a message: a format such as "%t %p", or a line of JSON.
 #pragma once
 
-#include <cstdint>
+#include <chrono>
+#include <cstddef>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,28 +15,49 @@ namespace godwit::app {
 
 class MessageFormat {
  public:
+  using Time = std::chrono::system_clock::time_point;
+
   // The payload and a line end.
-  MessageFormat() : parts_{{Field::kPayload, {}}, {Field::kText, "\n"}} {}
-  // "%t" topic, "%p" payload, "%x" payload in hexadecimal, "%q" QoS, "%r" RETAIN as 0 or 1, "%%"
-  // a percent sign; "\n", "\t" and "\\" as in C. A line end follows. The error names the place.
+  MessageFormat() : parts_{{.field = 'p'}} {}
+  // docs/operations/pub-sub.md lists the sequences, which are those of mosquitto_sub. A line end
+  // follows. The error names the place.
   [[nodiscard]] static Result<MessageFormat> parse(std::string_view text);
-  // An object a line: topic, qos, retain, payload (payload_base64 if it is not UTF-8), and the
-  // properties that the message has.
+  // An object a line (message_json).
   [[nodiscard]] static MessageFormat json();
 
-  // Appends the message as it is to be printed.
-  void append_to(std::string& out, const mqtt::Publish& message) const;
+  void omit_line_end() { ends_line_ = false; }
+  // JSON gets a line for each member.
+  void indent_json() { is_pretty_ = true; }
+  // Says whether it prints the payload, a line end and nothing else.
+  [[nodiscard]] bool is_payload_line() const;
+
+  // Appends the message as it is to be printed. Times are printed in the local time zone. Returns
+  // false and appends nothing if the format has %J and the payload is not JSON.
+  bool append_to(std::string& out, const mqtt::Publish& message, Time received = {}) const;
 
  private:
-  enum class Field : std::uint8_t { kText, kTopic, kPayload, kHexPayload, kQos, kRetain, kJson };
+  static constexpr char kText = '\0';
+  static constexpr char kOwnJson = '{';
+
   struct Part {
-    Field field;
-    std::string text;  // Of kText.
+    char field = kText;     // The letter behind "%", or one of the two constants.
+    std::string text = {};  // Of kText; of '@' it is the letter for strftime.
+    std::size_t width = 0;
+    std::size_t width_max = std::string::npos;
+    bool pads_right = false;
+    bool pads_with_zeros = false;
   };
 
   void add_text(char letter);
+  // These take a sequence off `rest`, which begins behind its "%" or "\". False if there is none.
+  [[nodiscard]] bool take_field(std::string_view& rest);
+  [[nodiscard]] bool take_escape(std::string_view& rest);
+  [[nodiscard]] std::optional<std::string> value_of(const Part& part, const mqtt::Publish& message,
+                                                    Time received) const;
 
   std::vector<Part> parts_;
+  bool ends_line_ = true;
+  bool is_pretty_ = false;
 };
 
 }  // namespace godwit::app

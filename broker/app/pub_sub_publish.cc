@@ -20,7 +20,9 @@ constexpr std::size_t kPayloadBytesMax = mqtt::kPacketSizeCeiling;
 class Publisher final : public PubSubSession {
  public:
   explicit Publisher(const PubCommand& command)
-      : PubSubSession("pub", command.connection), command_(command) {
+      : PubSubSession("pub", command.connection),
+        command_(command),
+        properties_(command.properties) {
     mqtt::PropertiesWriter writer(properties_);
     for (const client::UserProperty& property : command.user_properties) {
       writer.pair(property.name, property.value);
@@ -66,7 +68,7 @@ class Publisher final : public PubSubSession {
     const auto id = client().publish({.topic = mqtt::TopicName::from_checked(command_.topic),
                                       .payload = as_bytes(payload),
                                       .properties = mqtt::PropertiesView::from_checked(properties_),
-                                      .message_expiry_interval = std::nullopt,
+                                      .message_expiry_interval = command_.message_expiry_seconds,
                                       .qos = command_.qos,
                                       .retain = command_.retain},
                                      now());

@@ -13,6 +13,7 @@
 #include "base/check.h"
 #include "base/plain_text.h"
 #include "broker/app/early_signals.h"
+#include "broker/app/pub_sub_debug.h"
 #include "broker/app/pub_sub_stream.h"
 
 namespace godwit::app {
@@ -49,7 +50,17 @@ std::string elsewhere(std::string_view server_reference) {
 }  // namespace
 
 PubSubSession::PubSubSession(std::string_view name, const PubSubConnection& connection)
-    : name_(name), settings_(connection), client_(connection.settings) {}
+    : name_(name), settings_(connection), client_(connection.settings) {
+  if (!connection.debug) {
+    return;
+  }
+  client_.watch([this](mqtt::Sender sender, ByteView packet) {
+    const std::string line =
+        debug_line(client_.client_id(), settings_.settings.version, sender, packet);
+    static_cast<void>(std::fwrite(line.data(), 1, line.size(), stdout));
+    static_cast<void>(std::fflush(stdout));
+  });
+}
 
 PubSubSession::~PubSubSession() {
   if (signals_ >= 0) {
@@ -57,8 +68,14 @@ PubSubSession::~PubSubSession() {
   }
 }
 
+void PubSubSession::warn(std::string_view text) const {
+  if (!settings_.quiet) {
+    fmt::print(stderr, "godwit {}: {}\n", name_, printable(text));
+  }
+}
+
 void PubSubSession::report(std::string_view text) {
-  fmt::print(stderr, "godwit {}: {}\n", name_, printable(text));
+  warn(text);
   exit_code_ = kExitFailure;
 }
 
@@ -75,7 +92,8 @@ bool PubSubSession::connect(Instant deadline) {
   }
   client::ClientEvents& events = *this;
   connection_.emplace(client_, events, clock_, std::move(*stream));
-  const auto opened = connection_->open({settings_.transport.host, settings_.transport.port},
+  const ClientTransport& transport = settings_.transport;
+  const auto opened = connection_->open({transport.host, transport.port, transport.from},
                                         std::min(deadline, add_saturating(now(), kConnectMax)));
   if (!opened) {
     const bool is_refused = opened.error().text.ends_with(kRefusedConnection);

@@ -42,9 +42,12 @@ class PubSubSession : protected client::ClientEvents {
 
   // Says it on standard error; the exit code is kExitFailure from here on.
   void report(std::string_view text);
+  // Says it on standard error, and leaves the exit code as it is.
+  void warn(std::string_view text) const;
   void set_exit_code(int code) { exit_code_ = code; }
 
   [[nodiscard]] client::Client& client() { return client_; }
+  [[nodiscard]] Random& chance() { return random_; }
   [[nodiscard]] Instant now() const { return clock_.now(); }
   // SIGINT, SIGTERM or SIGHUP came.
   [[nodiscard]] bool interrupted() const { return interrupted_; }

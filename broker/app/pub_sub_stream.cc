@@ -1,6 +1,10 @@
 #include "broker/app/pub_sub_stream.h"
 
+#include <algorithm>
+#include <filesystem>
 #include <string>
+#include <string_view>
+#include <system_error>
 #include <utility>
 
 #include "broker/app/pem_file.h"
@@ -9,6 +13,42 @@
 
 namespace godwit::app {
 namespace {
+
+constexpr std::size_t kCaFolderBytesMax = std::size_t{16} << 20U;
+
+// `openssl rehash` names a certificate by eight hexadecimal digits, a dot and a number.
+bool is_hashed_name(std::string_view name) {
+  return name.size() > 9 && name.find_first_not_of("0123456789abcdef") == 8 && name[8] == '.' &&
+         name.find_first_not_of("0123456789", 9) == std::string_view::npos;
+}
+
+// Adds the certificates that OpenSSL would find in the folder.
+Result<void> add_ca_folder(const std::string& folder, net::TlsText& ca) {
+  const std::size_t before = ca.pem.size();
+  std::error_code error;
+  for (std::filesystem::directory_iterator entry(folder, error), end; !error && entry != end;
+       entry.increment(error)) {
+    std::error_code dangling;
+    if (!is_hashed_name(entry->path().filename().string()) || !entry->is_regular_file(dangling)) {
+      continue;
+    }
+    const auto one = read_pem(entry->path().string());
+    if (!one) {
+      return fail(one.error());
+    }
+    ca.pem += '\n' + one->pem;
+    if (ca.pem.size() > kCaFolderBytesMax) {
+      return fail(Error{folder + ": holds more than 16 MiB of certificates"});
+    }
+  }
+  if (error) {
+    return fail(Error{folder + ": " + error.message()});
+  }
+  if (ca.pem.size() == before) {
+    return fail(Error{folder + ": holds no certificate under a name that `openssl rehash` gives"});
+  }
+  return {};
+}
 
 Result<net::TlsCertificate> read_certificate(const ClientTransport& transport) {
   auto chain = read_pem(transport.cert_file);
@@ -26,13 +66,21 @@ Result<std::shared_ptr<const net::TlsContext>> make_context(const ClientTranspor
                                   .certificate = {},
                                   .host = transport.host,
                                   .verify = !transport.insecure,
-                                  .application_protocol = transport.websocket ? "" : "mqtt"};
+                                  .application_protocol = transport.application_protocol.value_or(
+                                      transport.websocket ? "" : "mqtt")};
   if (!transport.ca_file.empty()) {
     auto ca = read_pem(transport.ca_file);
     if (!ca) {
       return fail(std::move(ca.error()));
     }
     settings.ca = std::move(*ca);
+  }
+  if (!transport.ca_folder.empty()) {
+    net::TlsText ca = settings.ca.value_or(net::TlsText{.pem = {}, .name = transport.ca_folder});
+    if (auto added = add_ca_folder(transport.ca_folder, ca); !added) {
+      return fail(std::move(added.error()));
+    }
+    settings.ca = std::move(ca);
   }
   if (!transport.cert_file.empty()) {
     auto certificate = read_certificate(transport);

@@ -1,14 +1,19 @@
 // `godwit sub`.
 #include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
+#include <deque>
 #include <string>
 #include <system_error>
 #include <utility>
 #include <vector>
 
 #include "broker/app/pub_sub_session.h"
+#include "broker/mqtt/utf8.h"
 
 namespace godwit::app {
 namespace {
@@ -18,17 +23,29 @@ constexpr std::size_t kTextBytesMax = std::size_t{64} << 10U;
 // Live messages come among the retained ones: so long after the first of those, and after each
 // retained one, the next may still come.
 constexpr Duration kRetainedPause = std::chrono::seconds(1);
+// The topics of retained messages that wait to be removed take at most so many bytes.
+constexpr std::size_t kRemovalBytesMax = std::size_t{256} << 20U;
+// At the end the program waits so long for the next removal to be acknowledged.
+constexpr Duration kRemovalWait = std::chrono::seconds(30);
+
+bool output_is_file() {
+  struct stat state {};
+  return ::fstat(STDOUT_FILENO, &state) == 0 && S_ISREG(state.st_mode);
+}
 
 class Subscriber final : public PubSubSession {
  public:
   explicit Subscriber(const SubCommand& command)
-      : PubSubSession("sub", command.connection), command_(command) {}
+      : PubSubSession("sub", command.connection),
+        command_(command),
+        warns_of_line_end_(command.format.is_payload_line() && output_is_file()) {}
 
   int run() {
     const Instant deadline = command_.timeout ? add_saturating(now(), *command_.timeout) : kNever;
     if (connect(deadline) && ask()) {
       while (!done_ && now() < deadline && turn(std::min(deadline, retained_until_))) {
         write();
+        send_removals();
         if (now() >= retained_until_) {
           end();
         }
@@ -39,6 +56,7 @@ class Subscriber final : public PubSubSession {
     if (!done_ && !failed() && !interrupted() && now() >= deadline) {
       set_exit_code(kExitTimeout);
     }
+    finish_removals();
     return finish();
   }
 
@@ -63,9 +81,10 @@ class Subscriber final : public PubSubSession {
       if (command_.retained == RetainedChoice::kNoRetained) {
         request.options.retain_handling = mqtt::RetainHandling::kDoNotSend;
       }
+      request.options.retain_as_published = command_.retain_as_published;
       requests.push_back(request);
     }
-    return taken(client().subscribe(requests, 0, now()));
+    return taken(client().subscribe(requests, command_.subscription_identifier, now()));
   }
 
   bool taken(const Result<mqtt::PacketId, client::RequestError>& id) {
@@ -109,19 +128,107 @@ class Subscriber final : public PubSubSession {
         retained_until_ = now() + kRetainedPause;
       }
     }
-    command_.format.append_to(text_, message);
-    if (text_.size() >= kTextBytesMax) {
-      write();
+    if (is_filtered_out(message.topic)) {
+      return;
     }
+    // An empty message with RETAIN is the echo of a removal.
+    if (command_.remove_retained && message.retain && !message.payload.empty()) {
+      queue_removal(message.topic.text());
+    }
+    print(message);
     if (++count_ == command_.count) {
       end();
     }
   }
 
-  // Nothing more is wanted. The broker hears it at once, so that it sends no more.
+  [[nodiscard]] bool is_filtered_out(mqtt::TopicName topic) const {
+    return std::ranges::any_of(command_.filter_out, [&](const std::string& filter) {
+      return mqtt::matches(mqtt::TopicFilter::from_checked(filter), topic);
+    });
+  }
+
+  void print(const mqtt::Publish& message) {
+    constexpr std::uint64_t kSteps = 1'000'000;
+    if (command_.printed_percent < 100 && static_cast<double>(chance().next_u64() % kSteps) >=
+                                              command_.printed_percent / 100 * kSteps) {
+      return;
+    }
+    if (!command_.format.append_to(text_, message, std::chrono::system_clock::now())) {
+      warn(fmt::format("the payload of a message to `{}` is not JSON", message.topic.text()));
+    }
+    if (warns_of_line_end_ && mqtt::find_invalid_utf8(as_text(message.payload))) {
+      warns_of_line_end_ = false;
+      warn("a line end is added behind this binary payload; -N leaves it out");
+    }
+    // The lines of --debug are written at once, and the message has its place among them.
+    if (text_.size() >= kTextBytesMax || command_.connection.debug) {
+      write();
+    }
+  }
+
+  void queue_removal(std::string_view topic) {
+    if (removal_bytes_ + topic.size() > kRemovalBytesMax) {
+      report("too many retained messages wait to be removed; run the command again");
+      return end();
+    }
+    removal_bytes_ += sizeof(std::string) + topic.size();
+    removals_.emplace_back(topic);
+  }
+
+  // Sends as many as the window and the network take now.
+  void send_removals() {
+    while (!removals_.empty() && client().online()) {
+      const std::string& topic = removals_.front();
+      const auto id =
+          client().publish({.topic = mqtt::TopicName::from_checked(topic),
+                            .payload = {},
+                            .properties = {},
+                            .message_expiry_interval = std::nullopt,
+                            .qos = std::min(mqtt::Qos::kAtLeastOnce, client().offer().maximum_qos),
+                            .retain = true},
+                           now());
+      if (!id && client::is_passing(id.error())) {
+        return;
+      }
+      if (!id) {
+        report(fmt::format("cannot remove the retained message of `{}`: {}", topic,
+                           client::request_error_text(id.error())));
+      }
+      removal_bytes_ -= sizeof(std::string) + topic.size();
+      removals_.pop_front();
+    }
+  }
+
+  void published(mqtt::PacketId, mqtt::ReasonCode reason) override {
+    removals_until_ = now() + kRemovalWait;
+    if (is_error(reason)) {
+      report(fmt::format("the broker refused to remove a retained message: {}",
+                         reason_code_name(reason)));
+    }
+  }
+
+  // Every message that was printed is removed before the program ends.
+  void finish_removals() {
+    done_ = true;
+    removals_until_ = now() + kRemovalWait;
+    const auto unfinished = [this] { return removals_.size() + client().in_flight(); };
+    send_removals();
+    while (unfinished() > 0 && client().online() && !interrupted() && now() < removals_until_ &&
+           turn(removals_until_)) {
+      send_removals();
+    }
+    if (unfinished() > 0) {
+      report(fmt::format("{} retained messages may not have been removed", unfinished()));
+    }
+  }
+
+  // Nothing more is wanted. The broker hears it at once, so that it sends no more, unless
+  // removals are still under way.
   void end() {
     done_ = true;
-    client().disconnect();
+    if (removals_.empty() && client().in_flight() == 0) {
+      client().disconnect();
+    }
   }
 
   void write() {
@@ -137,7 +244,11 @@ class Subscriber final : public PubSubSession {
   }
 
   const SubCommand& command_;
+  bool warns_of_line_end_;
   std::string text_;
+  std::deque<std::string> removals_;  // Topics whose removal has not been sent yet.
+  std::size_t removal_bytes_ = 0;
+  Instant removals_until_ = kNever;
   std::uint64_t count_ = 0;
   Instant retained_until_ = kNever;  // Of those that --retained-only wants.
   bool done_ = false;

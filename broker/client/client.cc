@@ -52,7 +52,14 @@ void Client::connect(Instant now) {
   unfinished_received_ = 0;
   const bool clean_start = settings_.clean_start && !is_resumable_;
   append_connect(settings_, clean_start, output_);
+  show_sent(0);
   state_ = AwaitingConnack{add_saturating(now, settings_.limits.connack_timeout), clean_start};
+}
+
+void Client::show_sent(std::size_t begin) const {
+  if (watcher_) {
+    watcher_(mqtt::Sender::kClient, ByteView(output_).subspan(begin));
+  }
 }
 
 void Client::end() {
@@ -242,6 +249,7 @@ Result<mqtt::PacketId, RequestError> Client::send_request(const Packet& packet, 
     output_.resize(before);
     return fail(RequestError::kTooLarge);
   }
+  show_sent(before);
   std::get<Online>(state_).last_packet = now;
   requests_.push_back(request);
   return request.packet_id;
@@ -290,8 +298,10 @@ Result<mqtt::PacketId, RequestError> Client::unsubscribe(std::span<const mqtt::T
 
 void Client::disconnect(mqtt::ReasonCode reason) {
   if (online()) {
+    const std::size_t before = output_.size();
     mqtt::encode(mqtt::Disconnect{.reason_code = reason, .properties = {}}, settings_.version,
                  output_);
+    show_sent(before);
   }
   end();  // MQTT-3.14.4-1: nothing follows it.
 }

@@ -1,6 +1,6 @@
 // One MQTT client, without the network: bytes of the server in, bytes for the server and events
-// out. It speaks 3.1.1 and 5.0, keeps the session's state over connections, and keeps within what
-// the server allows.
+// out. It speaks 3.1, 3.1.1 and 5.0, keeps the session's state over connections, and keeps within
+// what the server allows.
 //
 //   connect ─► bytes ─► receive(CONNACK) ─► events.connected ─► publish, subscribe, … ─► disconnect
 //      ▲                                                               │
@@ -17,8 +17,10 @@
 #include <bitset>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <span>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -52,6 +54,11 @@ class Client {
   explicit Client(ClientSettings settings);
   Client(const Client&) = delete;
   Client& operator=(const Client&) = delete;
+
+  // The watcher sees each packet that is received or put into the output. It must not call the
+  // client.
+  using Watcher = std::function<void(mqtt::Sender sender, ByteView packet)>;
+  void watch(Watcher watcher) { watcher_ = std::move(watcher); }
 
   // A connection of the network has begun: CONNECT goes out. Not while `open()`.
   void connect(Instant now);
@@ -128,12 +135,15 @@ class Client {
   template <class Packet>
   Result<mqtt::PacketId, RequestError> send_request(const Packet& packet, Request request,
                                                     Instant now);
+  // Shows the watcher the packet that begins at this offset of the output.
+  void show_sent(std::size_t begin) const;
   void end();
   void end_unanswering(std::string_view what, ClientEvents& events);
 
   ClientSettings settings_;
   std::variant<Ended, AwaitingConnack, Online> state_;
   ServerOffer offer_;
+  Watcher watcher_;
   Bytes output_;
   std::size_t output_begin_ = 0;
   Bytes list_;        // Filters of the request that is being written.

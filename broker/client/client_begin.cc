@@ -117,6 +117,7 @@ void Client::Incoming::resend() const {
     append(client.output_, entry->packet);
     constexpr std::byte kDup{0b1000};
     client.output_[first] |= kDup;  // MQTT-3.3.1-1
+    client.show_sent(first);
     std::get<Online>(client.state_).last_packet = now;
   }
 }

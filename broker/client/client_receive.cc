@@ -46,6 +46,9 @@ std::size_t Client::receive(ByteView input, Instant now, ClientEvents& events) {
       return used;
     }
     used += (*frame)->bytes.size();
+    if (watcher_) {
+      watcher_(mqtt::Sender::kServer, (*frame)->bytes);
+    }
     const auto packet = mqtt::decode_packet(**frame, context);
     if (!packet) {
       incoming.refuse(packet.error().reason, packet.error().what);

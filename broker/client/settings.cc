@@ -62,8 +62,8 @@ bool keeps_session(const ClientSettings& settings) {
 
 Result<void> check(const ClientSettings& settings) {
   const bool is_v5 = mqtt::is_v5(settings.version);
-  if (!is_v5 && settings.version != mqtt::ProtocolVersion::k3_1_1) {
-    return refuse("the client speaks MQTT 5.0 and 3.1.1");
+  if (settings.version == mqtt::ProtocolVersion::k3_1 && settings.client_id.empty()) {
+    return refuse("MQTT 3.1 needs a client id");
   }
   if (!is_string(settings.client_id)) {  // MQTT-3.1.3-4
     return refuse("the client id is longer than 65535 bytes or not UTF-8");

@@ -55,8 +55,8 @@ struct ClientLimits {
 };
 
 struct ClientSettings {
-  mqtt::ProtocolVersion version = mqtt::ProtocolVersion::k5_0;  // Or 3.1.1.
-  std::string client_id;  // Empty: the server makes one up. Not with a kept session.
+  mqtt::ProtocolVersion version = mqtt::ProtocolVersion::k5_0;
+  std::string client_id;  // Empty: the server makes one up. Not with a kept session or 3.1.
   // Drops what the server knows from earlier. Later connections of the same Client resume their
   // session, if it is kept.
   bool clean_start = true;

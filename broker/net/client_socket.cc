@@ -24,20 +24,21 @@ struct FreeAddresses {
 using Addresses = std::unique_ptr<addrinfo, FreeAddresses>;
 
 tl::unexpected<Error> refuse(const ServerAddress& server, std::string_view why) {
-  return fail(Error{"cannot connect to " + address_text(server) + ": " + std::string(why)});
+  const std::string from = server.from.empty() ? "" : " from " + server.from;
+  return fail(Error{"cannot connect to " + address_text(server) + from + ": " + std::string(why)});
 }
 
 std::string connect_error_text(int error) { return std::generic_category().message(error); }
 
-Result<Addresses> resolve(const ServerAddress& server) {
+Result<Addresses> resolve(const ServerAddress& server, const std::string& host,
+                          std::uint16_t port_number) {
   addrinfo hints{};
   hints.ai_family = AF_UNSPEC;
   hints.ai_socktype = SOCK_STREAM;
   hints.ai_flags = AI_NUMERICSERV;
   addrinfo* list = nullptr;
-  const std::string port = std::to_string(server.port);
-  if (const int failed = getaddrinfo(server.host.c_str(), port.c_str(), &hints, &list);
-      failed != 0) {
+  const std::string port = std::to_string(port_number);
+  if (const int failed = getaddrinfo(host.c_str(), port.c_str(), &hints, &list); failed != 0) {
     return refuse(server, failed == EAI_SYSTEM ? connect_error_text(errno) : gai_strerror(failed));
   }
   return Addresses(list);
@@ -62,15 +63,30 @@ int await_connected(int descriptor, const Clock& clock, Instant deadline) {
   }
 }
 
-// 0 and a socket, or why there is none.
-int try_address(const addrinfo& address, const Clock& clock, Instant deadline,
-                OwnedSocket& result) {
+// Binds the socket to the first address of its family in the list. Returns 0 or the error.
+int bind_local(int descriptor, int family, const addrinfo* list) {
+  for (const addrinfo* local = list; local != nullptr; local = local->ai_next) {
+    if (local->ai_family == family) {
+      return ::bind(descriptor, local->ai_addr, local->ai_addrlen) == 0 ? 0 : errno;
+    }
+  }
+  return EAFNOSUPPORT;
+}
+
+// 0 and a socket, or why there is none. `local` may be null.
+int try_address(const addrinfo& address, const addrinfo* local, const Clock& clock,
+                Instant deadline, OwnedSocket& result) {
   OwnedSocket socket(::socket(address.ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0),
                      nullptr);
   if (!socket) {
     return errno;
   }
   const int descriptor = socket.descriptor();
+  if (local != nullptr) {
+    if (const int failed = bind_local(descriptor, address.ai_family, local); failed != 0) {
+      return failed;
+    }
+  }
   if (connect(descriptor, address.ai_addr, address.ai_addrlen) != 0) {
     if (errno != EINPROGRESS && errno != EINTR) {
       return errno;
@@ -95,9 +111,13 @@ std::string address_text(const ServerAddress& server) {
 }
 
 Result<OwnedSocket> connect_to(const ServerAddress& server, const Clock& clock, Instant deadline) {
-  const auto addresses = resolve(server);
+  const auto addresses = resolve(server, server.host, server.port);
   if (!addresses) {
     return fail(addresses.error());
+  }
+  const auto local = server.from.empty() ? Result<Addresses>() : resolve(server, server.from, 0);
+  if (!local) {
+    return fail(local.error());
   }
   std::vector<const addrinfo*> left;
   for (const addrinfo* address = addresses->get(); address != nullptr; address = address->ai_next) {
@@ -108,10 +128,12 @@ Result<OwnedSocket> connect_to(const ServerAddress& server, const Clock& clock, 
     const Instant now = clock.now();
     const auto share = (std::max(deadline, now) - now) / static_cast<int>(left.size() - i);
     OwnedSocket socket;
-    failed = try_address(*left[i], clock, now + share, socket);
-    if (failed == 0) {
+    const int error = try_address(*left[i], local->get(), clock, now + share, socket);
+    if (error == 0) {
       return socket;
     }
+    // That an address has the wrong family says less than any other error.
+    failed = i == 0 || error != EAFNOSUPPORT ? error : failed;
   }
   return refuse(server, connect_error_text(failed));
 }

@@ -13,6 +13,7 @@ namespace godwit::net {
 struct ServerAddress {
   std::string host;  // A name or an address; IPv6 without brackets.
   std::uint16_t port = 0;
+  std::string from = {};  // The local name or address to connect from; empty: any.
 };
 
 // "localhost:1883", "[::1]:1883".

@@ -1,5 +1,6 @@
 // The flags of `godwit pub` and `godwit sub`, as values.
 #include <gtest/gtest.h>
+#include <unistd.h>
 
 #include <variant>
 #include <vector>
@@ -180,6 +181,47 @@ TEST(CliPubSub, help_is_only_the_long_flag) {
   }
 }
 
+TEST(CliPubSub, takes_the_connection_flags_of_mosquitto) {
+  const PubSubConnection connection =
+      pub({"-t",       "a",     "-n",         "-I", "lamp-",         "-M",     "3",
+           "-x",       "-1",    "-u",         "me", "--pw",          "secret", "--nodelay",
+           "--capath", "certs", "--tls-alpn", "x",  "--tls-version", "tlsv1.2"})
+          .connection;
+  EXPECT_EQ(connection.settings.client_id, "lamp-" + std::to_string(::getpid()));
+  EXPECT_EQ(connection.settings.limits.in_flight_max, 3);
+  EXPECT_EQ(connection.settings.session_expiry_seconds, 0xFFFF'FFFFU);
+  EXPECT_EQ(connection.settings.password, "secret");
+  EXPECT_TRUE(connection.transport.tls);
+  EXPECT_EQ(connection.transport.application_protocol, "x");
+  EXPECT_EQ(pub({"-t", "a", "-n", "-M", "0"}).connection.settings.limits.in_flight_max, 32'767);
+}
+
+TEST(CliPubSub, makes_up_a_client_id_for_mqtt_3_1) {
+  for (const char* version : {"mqttv31", "31", "3.1"}) {
+    const client::ClientSettings settings = sub({"-t", "a", "-V", version}).connection.settings;
+    EXPECT_EQ(settings.version, mqtt::ProtocolVersion::k3_1);
+    EXPECT_EQ(settings.client_id.size(), 23U);
+  }
+}
+
+TEST(CliPubSub, takes_properties_in_both_forms) {
+  const PubCommand command = pub({"-D", "PUBLISH", "user-property", "-k", "", "-D", "a=b=c", "-D",
+                                  "connect", "session-expiry-interval", "9", "-t", "a", "-n"});
+  ASSERT_EQ(command.user_properties.size(), 2U);
+  EXPECT_EQ(command.user_properties[0].name, "-k");
+  EXPECT_EQ(command.user_properties[0].value, "");
+  EXPECT_EQ(command.user_properties[1].value, "b=c");
+  EXPECT_EQ(command.connection.settings.session_expiry_seconds, 9U);
+}
+
+TEST(CliPubSub, says_what_to_do_instead_of_a_flag_that_only_mosquitto_has) {
+  const Command command = parse({"sub", "-t", "a", "--unix", "/run/socket"});
+  EXPECT_EQ(std::get<PrintCommand>(command).exit_code, kExitUsage);
+  EXPECT_TRUE(std::get<PrintCommand>(command).text.starts_with(
+      "godwit sub: --unix of mosquitto_sub is not supported: connect over TCP"));
+  EXPECT_EQ(std::get<TextPayload>(pub({"-t", "a", "-m", "--unix"}).payload).text, "--unix");
+}
+
 TEST(CliPubSub, refuses_what_makes_no_sense) {
   const std::vector<std::vector<const char*>> mistakes = {
       {"pub"},
@@ -213,6 +255,22 @@ TEST(CliPubSub, refuses_what_makes_no_sense) {
       {"sub", "-t", "a", "-v", "--json"},
       {"sub", "-t", "a", "-R", "--retained-only"},
       {"sub", "-t", "a", "surplus"},
+      {"sub", "-t", "a", "-T", "a#"},
+      {"sub", "-t", "a", "-i", "a", "-I", "b"},
+      {"sub", "-t", "a", "-c", "-V", "mqttv31"},
+      {"sub", "-t", "a", "--retain-as-published", "-V", "311"},
+      {"sub", "-t", "a", "--tls-version", "tlsv1.3"},
+      {"sub", "-t", "a", "-D", "publish", "content-type", "x"},
+      {"sub", "-t", "a", "-D", "subscribe", "subscription-identifier", "0"},
+      {"sub", "-t", "a", "-D", "connect", "receive-maximum", "65536"},
+      {"sub", "-t", "a", "-D", "will", "will-delay-interval", "1"},
+      {"pub", "-t", "a", "-n", "-D", "publish", "user-property", "k"},
+      {"pub", "-t", "a", "-n", "-D", "publish", "content-type"},
+      {"pub", "-t", "a", "-n", "-D", "publish", "colour", "red"},
+      {"pub", "-t", "a", "-n", "-D", "publish", "response-topic", "a/#"},
+      {"pub", "-t", "a", "-n", "-D", "publish", "content-type", "\xFF"},
+      {"pub", "-t", "a", "-n", "-D", "publish", "content-type", "a", "-D", "publish",
+       "content-type", "b"},
   };
   for (const auto& arguments : mistakes) {
     std::string line;

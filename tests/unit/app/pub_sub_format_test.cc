@@ -31,12 +31,60 @@ TEST(MessageFormat, fills_in_every_field) {
 }
 
 TEST(MessageFormat, refuses_what_means_nothing_and_says_where) {
-  for (const char* text : {"%", "%y", "a %", "\\", "\\x", "\\%"}) {
+  for (const char* text : {"%", "%y", "a %", "\\", "\\x", "\\%", "%5", "%4097t",
+                           "%99999999999999999999999t", "%.5000t", "%@", "%@%", "%{"}) {
     SCOPED_TRACE(text);
     EXPECT_FALSE(MessageFormat::parse(text));
   }
-  EXPECT_EQ(MessageFormat::parse("%t %y").error().text,
-            "`%y` at 4 means nothing; there are %t %p %x %q %r %% and \\n \\t \\\\");
+  EXPECT_TRUE(MessageFormat::parse("%t %y").error().text.starts_with("`%y` at 4 means nothing"));
+}
+
+// The time is in the middle of a year, so that its year is the same in every zone.
+std::string printed_at_a_time(const char* text, const mqtt::Publish& message) {
+  const MessageFormat::Time time{std::chrono::seconds(1'720'000'000) +
+                                 std::chrono::microseconds(12)};
+  std::string out;
+  return MessageFormat::parse(text).value().append_to(out, message, time) ? out : "refused" + out;
+}
+
+TEST(MessageFormat, has_the_fields_of_mosquitto_sub) {
+  Bytes list;
+  mqtt::PropertiesWriter writer(list);
+  writer.text(mqtt::PropertyId::kContentType, "x/y");
+  writer.number(mqtt::PropertyId::kMessageExpiryInterval, 7);
+  writer.pair("k", "1");
+  writer.pair("k", "2");
+  mqtt::Publish message = message_of("\xAB!");
+  message.properties = mqtt::PropertiesView::from_checked(list);
+  message.packet_id = mqtt::PacketId(5);
+  EXPECT_EQ(printed_at_a_time("%l|%m|%X|%C|%E|%R|%P|%U|%@Y|%@N|%.4I", message),
+            "2|5|AB21|x/y|7||k:1 k:2|1720000000.000012000|2024|000012000|2024\n");
+  EXPECT_EQ(printed_at_a_time("[%5t][%-5t][%.1t][%03l][%05t][%-03l][%3p]", message),
+            "[  a/b][a/b  ][a][002][  a/b][2  ][ \xAB!]\n");
+  EXPECT_EQ(printed_at_a_time(R"(me@Y\0\e\r)", message), std::string("me@Y\0\x1B\r\n", 8));
+}
+
+TEST(MessageFormat, embeds_a_payload_only_if_it_is_json) {
+  EXPECT_TRUE(printed_at_a_time("%J", message_of("{ \"a b\":\n [1, \"\\\" }\"] }"))
+                  .ends_with(R"("payload":{"a b":[1,"\" }"]}})"
+                             "\n"));
+  for (const std::string_view payload :
+       {std::string_view("text"), std::string_view("1,\"topic\":2"), std::string_view("1\0}", 3),
+        std::string_view("\xEF\xBB\xBF{}")}) {
+    EXPECT_EQ(printed_at_a_time("%t %J", message_of(payload)), "refused");
+  }
+  EXPECT_TRUE(printed_at_a_time("%j", message_of("\xFF")).ends_with("\"\xEF\xBF\xBD\"}\n"));
+}
+
+TEST(MessageFormat, indents_json_of_any_depth_in_bounded_space) {
+  MessageFormat format = MessageFormat::parse("%J").value();
+  format.indent_json();
+  EXPECT_TRUE(
+      printed(format, message_of("[1]")).ends_with(",\n\t\"payload\":\t[\n\t\t1\n\t]\n}\n"));
+  const std::string deep = std::string(50'000, '[') + std::string(50'000, ']');
+  const std::size_t size = printed(format, message_of(deep)).size();
+  EXPECT_GT(size, deep.size());
+  EXPECT_LT(size, deep.size() * 40);
 }
 
 TEST(MessageFormat, prints_json_with_text_or_base64) {

@@ -15,7 +15,7 @@ struct BadSetting {
 };
 
 const BadSetting kBadSettings[] = {
-    {"version 3.1", [](ClientSettings& s) { s.version = mqtt::ProtocolVersion::k3_1; }},
+    {"3.1 without a client id", [](ClientSettings& s) { s.version = mqtt::ProtocolVersion::k3_1; }},
     {"client id", [](ClientSettings& s) { s.client_id = "\xFF"; }},
     {"long client id", [](ClientSettings& s) { s.client_id = std::string(65'536, 'c'); }},
     {"user name", [](ClientSettings& s) { s.user_name = std::string("a\0b", 3); }},
