@@ -26,6 +26,8 @@ add_room(app
           service_manager.cc
           text_decode.cc
           config_toml_cause.cc hash_renewal.cc mosquitto_hint.cc warnings.cc
+          cli_import.cc import.cc import_access.cc import_acl.cc import_conf.cc import_listeners.cc
+          import_notes.cc import_options.cc import_passwords.cc import_settings.cc
           pub_sub_debug.cc pub_sub_json.cc pub_sub_properties.cc
   HEADERS access_load.h address.h ask_password.h cli.h cli_connection_flags.h cli_source_flags.h
           cli_subcommand.h cli_tree.h clocks.h completion.h config.h config_changes.h
@@ -42,6 +44,8 @@ add_room(app
           completion_values.h listen_problem.h service_manager.h
           text_decode.h
           config_toml_cause.h hash_renewal.h mosquitto_hint.h warnings.h
+          import.h import_access.h import_acl.h import_conf.h import_listeners.h import_notes.h
+          import_options.h import_passwords.h import_settings.h
           pub_sub_debug.h pub_sub_json.h pub_sub_properties.h
   MAY_USE base mqtt session routing access crypto front client net admin storage rocksdb raft replica
           records shard host peer post

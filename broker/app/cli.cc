@@ -99,9 +99,9 @@ class CommandLine {
   bool version_flag_ = false;
   std::deque<std::string> names_;  // The words that were made here.
   // In the order of the help.
-  const std::array<std::unique_ptr<Subcommand>, 9> subcommands_ = {
-      add_serve(app_), add_config(app_),     add_passwd(app_), add_recover(app_), add_pub(app_),
-      add_sub(app_),   add_completion(app_), add_man(app_),    add_version(app_),
+  const std::array<std::unique_ptr<Subcommand>, 10> subcommands_ = {
+      add_serve(app_), add_config(app_), add_passwd(app_),     add_recover(app_), add_import(app_),
+      add_pub(app_),   add_sub(app_),    add_completion(app_), add_man(app_),     add_version(app_),
   };
 };
 

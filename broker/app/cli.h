@@ -30,6 +30,12 @@ struct RecoverCommand {
   bool accept_loss = false;  // Else nothing is changed.
 };
 
+struct ImportCommand {
+  std::string file;          // A mosquitto.conf, or an ACL or password file of Mosquitto.
+  std::string output = ".";  // The folder that gets our files.
+  bool force = false;        // Files that are there are replaced.
+};
+
 struct ConfigCheckCommand {
   ConfigSources sources;
 };
@@ -52,9 +58,10 @@ struct PrintCommand {
   int exit_code;
 };
 
-using Command = std::variant<ServeCommand, PasswdCommand, RecoverCommand, ConfigCheckCommand,
-                             ConfigShowCommand, ConfigSampleCommand, ConfigReferenceCommand,
-                             PubCommand, SubCommand, VersionCommand, PrintCommand>;
+using Command =
+    std::variant<ServeCommand, PasswdCommand, RecoverCommand, ImportCommand, ConfigCheckCommand,
+                 ConfigShowCommand, ConfigSampleCommand, ConfigReferenceCommand, PubCommand,
+                 SubCommand, VersionCommand, PrintCommand>;
 
 // The environment goes into the sources of whichever command reads a configuration.
 [[nodiscard]] Command parse_command_line(int argc, const char* const* argv,

@@ -33,6 +33,7 @@ class Subcommand {
 [[nodiscard]] std::unique_ptr<Subcommand> add_config(CLI::App& root);
 [[nodiscard]] std::unique_ptr<Subcommand> add_passwd(CLI::App& root);
 [[nodiscard]] std::unique_ptr<Subcommand> add_recover(CLI::App& root);
+[[nodiscard]] std::unique_ptr<Subcommand> add_import(CLI::App& root);
 [[nodiscard]] std::unique_ptr<Subcommand> add_pub(CLI::App& root);
 [[nodiscard]] std::unique_ptr<Subcommand> add_sub(CLI::App& root);
 // They write about the whole tree, as it is when they were chosen.

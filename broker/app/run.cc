@@ -11,6 +11,7 @@
 #include "broker/app/config_sample.h"
 #include "broker/app/config_show.h"
 #include "broker/app/exit_code.h"
+#include "broker/app/import.h"
 #include "broker/app/open_files.h"
 #include "broker/app/passwd.h"
 #include "broker/app/pub_sub.h"
@@ -32,6 +33,10 @@ struct RunCommand {
   int operator()(const ServeCommand& command) const { return run_serve(command); }
   int operator()(const PasswdCommand& command) const { return run_passwd(command); }
   int operator()(const RecoverCommand& command) const { return run_recover(command); }
+  int operator()(const ImportCommand& command) const {
+    const auto summary = import_mosquitto(command);
+    return summary ? print(stdout, *summary) : report(summary.error());
+  }
   int operator()(const ConfigCheckCommand& command) const { return run_config_check(command); }
   int operator()(const ConfigShowCommand& command) const {
     const auto loaded = load_config_with_origins(command.sources);

@@ -3,7 +3,7 @@ add_room_test(app
           config_hostile_test.cc config_listeners_test.cc config_sample_test.cc config_show_test.cc
           config_test.cc environment_test.cc file_test.cc generated_test.cc log_sink_test.cc
           node_store_test.cc node_time_test.cc open_files_test.cc operations_test.cc passwd_test.cc profile_test.cc
-          pub_sub_debug_test.cc
+          import_acl_test.cc import_test.cc pub_sub_debug_test.cc
           recover_test.cc store_kit.h
           cluster_view_test.cc old_copy_watch_test.cc
           text_decode_test.cc

@@ -1,0 +1,34 @@
+// Translates the listeners of a mosquitto.conf. A listener that Godwit could only open with fewer
+// restrictions than it had is left out.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "broker/app/import_conf.h"
+
+namespace godwit::app {
+
+struct ImportedListener {
+  std::size_t index = 0;  // As Directive::listener.
+  std::string place;
+  std::string bind = {};
+  std::string section = {};                                       // Such as "listener.tls".
+  std::vector<std::pair<std::string, std::string>> options = {};  // Besides `bind`.
+  bool logs_in_by_certificate = false;
+  bool is_local_only = false;  // Mosquitto opens it when the configuration names no listener.
+  ImportNotes notes = {};      // They are told only if the listener is kept.
+};
+
+// Each of the result has passed the checks of a start, its certificates too.
+[[nodiscard]] std::vector<ImportedListener> import_listeners(MosquittoConf& conf,
+                                                             ImportNotes& notes);
+
+// Takes the lines of the listener and says why they are not carried over.
+void leave_out_listener(const ImportedListener& listener, std::string_view why, MosquittoConf& conf,
+                        ImportNotes& notes);
+
+}  // namespace godwit::app

@@ -1,0 +1,54 @@
+// What an import tells its user: each thing that is not as it was in Mosquitto, and each mistake.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "broker/app/setting.h"
+
+namespace godwit::app {
+
+// In the order in which they are printed.
+enum class NoteKind : std::uint8_t { kAllowsMore, kLeftOut, kDiffers, kNotNeeded, kCount };
+
+class ImportNotes {
+ public:
+  // `place` is "file:line", or empty for a note about the whole. `text` is one or more sentences.
+  void add(NoteKind kind, std::string_view place, std::string_view text);
+  void add(const ImportNotes& others);
+  // After a mistake nothing is written.
+  void add_mistake(std::string_view place, std::string_view text);
+
+  [[nodiscard]] const Problems& mistakes() const { return mistakes_; }
+  [[nodiscard]] const std::vector<std::string>& of(NoteKind kind) const {
+    return lines_.at(static_cast<std::size_t>(kind));
+  }
+  // All notes under their headings, safe for a terminal.
+  [[nodiscard]] std::string text() const;
+
+ private:
+  std::array<std::vector<std::string>, static_cast<std::size_t>(NoteKind::kCount)> lines_;
+  Problems mistakes_;
+};
+
+// A line of one of Mosquitto's files that is neither empty nor a comment.
+struct ImportLine {
+  std::string place;
+  std::string_view text;  // Without blanks around it.
+};
+
+// The most lines that an import takes from one file, without comments.
+inline constexpr std::size_t kImportLinesMax = 500'000;
+
+// The lines point into `text`. Too many of them are a mistake, and then there are none.
+[[nodiscard]] std::vector<ImportLine> import_lines(std::string_view text, std::string_view file,
+                                                   ImportNotes& notes);
+[[nodiscard]] std::string_view without_blanks_around(std::string_view text);
+// Takes the first word and the blanks behind it off `text`.
+std::string_view take_first_word(std::string_view& text);
+
+}  // namespace godwit::app

@@ -1,0 +1,22 @@
+// Translates the limits, the persistence and the log level of a mosquitto.conf.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "broker/app/config_table.h"
+#include "broker/app/import_conf.h"
+#include "broker/app/import_listeners.h"
+
+namespace godwit::app {
+
+// Our options by their full names.
+using ImportedSettings = std::map<std::string, OptionValue, std::less<>>;
+
+// `listeners` are those that are kept.
+[[nodiscard]] ImportedSettings import_settings(MosquittoConf& conf,
+                                               const std::vector<ImportedListener>& listeners,
+                                               ImportNotes& notes);
+
+}  // namespace godwit::app
