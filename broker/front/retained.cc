@@ -98,7 +98,11 @@ void Retained::load(TenantId tenant, const mqtt::Publish& publish, Instant recei
   if (publish.message_expiry_interval == 0U) {
     kept.payload = {};
   }
-  store_.set(tenant, mqtt::MessageRef::make(kept, received));
+  const routing::RetainOutcome outcome = store_.set(tenant, mqtt::MessageRef::make(kept, received));
+  // The broker's own topics are a fixed set, and they take no room from those of clients.
+  if (outcome == routing::RetainOutcome::kStored && is_broker_topic(publish.topic)) {
+    store_.raise_limits_by_one(store_.bytes_of(tenant, publish.topic));
+  }
   probe_->retained_is(store_.size(), store_.bytes());
 }
 

@@ -122,6 +122,11 @@ RetainOutcome RetainedStore::set(TenantId tenant, mqtt::MessageRef message) {
   return RetainOutcome::kStored;
 }
 
+void RetainedStore::raise_limits_by_one(std::size_t bytes) {
+  ++state_->limits.messages_max;
+  state_->limits.bytes_max += bytes;
+}
+
 bool RetainedStore::is_full_for(TenantId tenant, mqtt::TopicName topic, std::size_t bytes) const {
   const State& s = *state_;
   return s.is_full_for(bytes, 0) && s.is_full_for(bytes, bytes_of(tenant, topic));

@@ -37,6 +37,9 @@ class RetainedStore {
   // All others are kept, whatever the limits: their clients may know by then that they are.
   RetainOutcome set(TenantId tenant, mqtt::MessageRef message);
 
+  // Makes room for one more message of this size, so that it takes none from the others.
+  void raise_limits_by_one(std::size_t bytes);
+
   // Whether a message of `bytes` for this topic would be beyond the limits. One that replaces
   // another is judged by bytes only.
   [[nodiscard]] bool is_full_for(TenantId tenant, mqtt::TopicName topic, std::size_t bytes) const;

@@ -13,7 +13,7 @@ sys.path.append(str(TOP / "tools"))
 from local_cluster import LocalCluster, Ports  # noqa: E402
 
 READY_SECONDS = 60
-# As in bench.toml: the topics below $SYS/ count too.
+# The limit of retained messages is that of bench.toml.
 SETTINGS = ["--set", "limits.retained_messages_max=2000000"]
 
 

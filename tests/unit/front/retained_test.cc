@@ -70,6 +70,18 @@ TEST(Retained, is_refused_when_there_are_too_many) {
   EXPECT_EQ(world.metric("godwit_retained_refused_total"), 1);
 }
 
+TEST(Retained, topics_of_the_broker_take_no_room_from_clients) {
+  FrontWorld world({.retained = {.messages_max = 1}});
+  for (const char* topic : {"$SYS/a", "$SYS/b", "$SYS/a"}) {
+    world.publish_internal(topic, "1");
+  }
+  TestClient& publisher = world.connect("publisher", ConnectSpec{});
+  retain(publisher, "a", "1", Qos::kAtLeastOnce);
+  EXPECT_EQ(publisher.expect<mqtt::PublishAck>().reason_code, mqtt::ReasonCode::kSuccess);
+  retain(publisher, "b", "1", Qos::kAtLeastOnce);
+  EXPECT_EQ(publisher.expect<mqtt::PublishAck>().reason_code, mqtt::ReasonCode::kQuotaExceeded);
+}
+
 // A client of 3.x cannot be told, and an acknowledgement would say that it is kept.
 TEST(Retained, is_not_acknowledged_to_old_clients_when_there_are_too_many) {
   FrontWorld world({.retained = {.messages_max = 1}});
