@@ -43,7 +43,7 @@ ROOMS = {
     "raft": Room("cluster/raft"),
     "membership": Room("cluster/membership", ("raft",)),
     "replica": Room("cluster/replica", ("raft", "storage")),
-    "host": Room("broker/host", ("mqtt", "session", "routing", "records", "storage", "shard", "raft", "replica")),
+    "host": Room("broker/host", ("mqtt", "access", "session", "routing", "records", "storage", "shard", "raft", "replica")),
     "peer": Room("cluster/peer", ("raft", "replica", "proto"), ("grpc", "protobuf"), pure=False),
     "post": Room(
         "broker/post", ("records", "storage", "raft", "replica", "host", "peer"), pure=False

@@ -4,6 +4,7 @@ add_room(access
     authenticator.cc
     mosquitto_hash.cc
     password_edit.cc
+    logins.cc
     password_file.cc
     password_line.cc
     policy.cc
@@ -22,6 +23,7 @@ add_room(access
     lines.h
     mosquitto_hash.h
     password_edit.h
+    logins.h
     password_file.h
     password_line.h
     policy.h

@@ -36,6 +36,10 @@ bool PasswordAuthenticator::is_slow(const Credentials& credentials) const {
          !user_name_of(credentials).empty() && credentials.password;
 }
 
+bool PasswordAuthenticator::knows(std::string_view user_name) const {
+  return user_name.empty() ? anonymous_ != Anonymous::kNobody : file_.find(user_name) != nullptr;
+}
+
 AuthenticationResult PasswordAuthenticator::authenticate(const Credentials& credentials) const {
   const std::string_view user_name = user_name_of(credentials);
   if (!credentials.certificate_name.empty()) {

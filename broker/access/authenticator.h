@@ -38,6 +38,8 @@ class PasswordAuthenticator {
   [[nodiscard]] AuthenticationResult authenticate(const Credentials& credentials) const;
   // Whether that takes a password hash, and so milliseconds.
   [[nodiscard]] bool is_slow(const Credentials& credentials) const;
+  // Says whether this user can log in by password or SCRAM. The empty name stands for anonymous.
+  [[nodiscard]] bool knows(std::string_view user_name) const;
 
  private:
   [[nodiscard]] bool verify(std::string_view hash, std::string_view password) const;

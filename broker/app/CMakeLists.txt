@@ -18,6 +18,7 @@ add_room(app
           pub_sub_publish.cc pub_sub_session.cc pub_sub_stream.cc pub_sub_subscribe.cc
           pub_sub_url.cc reload.cc report.cc run.cc serve.cc shutdown.cc start_log.cc
           sys_topics.cc tls_load.cc version.cc "${revision_file}"
+          current_logins.cc
           cli_recover.cc cluster_plan.cc cluster_view.cc commit_thread.cc companions.cc config_check_cluster.cc disk_failure.cc early_signals.cc node_peers.cc node_shards.cc node_store.cc node_time.cc
           option_rows_cluster.cc option_rows_storage.cc
           recover.cc shard_ports.cc storage_probe.cc stored_shards.cc
@@ -40,6 +41,7 @@ add_room(app
           report.h run.h serve.h setting.h start_log.h stop_request.h sys_topics.h
           tls_load.h version.h
           old_copy_watch.h progress_ledger.h
+          current_logins.h
           cluster_plan.h cluster_view.h commit_thread.h companions.h config_check_cluster.h disk_failure.h early_signals.h node_peers.h node_shards.h node_store.h node_time.h recover.h storage_probe.h stored_shards.h
           completion_values.h listen_problem.h service_manager.h
           text_decode.h

@@ -89,9 +89,10 @@ Node::Node(Loaded loaded, const Needs& needs, std::unique_ptr<NodeStore> store,
       built_at_(needs.clock.now()),
       store_(std::move(store)),
       shards_(std::move(shards)),
+      logins_(config_, make_authenticators(files_.access, config_.access, ports_)),
       pool_({.threads = config_.access.authentication_threads,
              .queue_max = config_.limits.authentication_queue_max},
-            {make_authenticators(files_.access, config_.access, ports_), pool_metrics_}),
+            {logins_.authenticators(), pool_metrics_}),
       connections_max_(connections_that_fit(config_.limits.connections_max,
                                             raise_open_files_limit(), files_of_others(config_))),
       connection_limit_(connections_max_),
@@ -146,8 +147,10 @@ Result<std::unique_ptr<Node>, Problems> Node::build(Loaded loaded, const Needs& 
 void Node::build_io_shares() {
   IoShareSettings settings{.front = front_settings(config_, crypto::make_hash_key()),
                            .thread = thread_settings(config_)};
+  settings.front.logins = &logins_;
   if (shards_ != nullptr) {
     settings.front.shards = shards_->settings();
+    shards_->use(logins_);
   }
   for (std::uint16_t index = 0; index < config_.io_threads; ++index) {
     settings.front.self = ThreadIndex(index);
@@ -199,6 +202,7 @@ void Node::build_reload() {
                                                    .sink = needs_.sink,
                                                    .log = log_,
                                                    .pool = pool_,
+                                                   .logins = logins_,
                                                    .mailboxes = mailboxes(),
                                                    .listeners = listeners_,
                                                    .shards = shards_.get(),

@@ -14,6 +14,7 @@
 #include "base/metrics.h"
 #include "base/time.h"
 #include "broker/admin/handlers.h"
+#include "broker/app/current_logins.h"
 #include "broker/app/io_share.h"
 #include "broker/app/listeners.h"
 #include "broker/app/loaded.h"
@@ -96,6 +97,7 @@ class Node {
   crypto::Argon2PasswordHasher hasher_;
   crypto::OpensslSha256 sha256_;
   const AuthenticatorPorts ports_{hasher_, sha256_, crypto::fill_random, log_};
+  CurrentLogins logins_;
   MetricSheet pool_metrics_;
   net::AuthenticationPool pool_;
   const std::uint32_t connections_max_;  // What the open files allow.

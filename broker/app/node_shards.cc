@@ -23,7 +23,8 @@ constexpr std::size_t kNewsWaitingMax = 1'000;
 // these are for what they do not count, and refuse instead.
 host::HostLimits make_limits(const Config& config) {
   return {.waiting_bytes_max = std::size_t{256} << 20U,
-          .session_bytes_max = config.limits.memory_budget_bytes};
+          .session_bytes_max = config.limits.memory_budget_bytes,
+          .session_expiry_seconds_max = config.limits.session.session_expiry_seconds_max};
 }
 
 replica::DriverOptions make_options(const ClusterPlan& plan) {

@@ -44,6 +44,8 @@ class NodeShards final : private CommitReceiver, private post::NewsReceiver {
   [[nodiscard]] front::ShardPort& port(ThreadIndex thread) { return *ports_[thread.value()]; }
   // `mailboxes`: of all I/O threads; `waker`: rings the bell of the first.
   void connect(std::vector<net::IoMailbox*> mailboxes, Waker& waker);
+  // Call this before `start`. `logins` outlives the I/O threads.
+  void use(const access::Logins& logins) { host_.use(&logins); }
   // Tells a front, before it has clients, what durable sessions subscribe to and what is retained.
   void introduce(front::Front& front);
 

@@ -145,7 +145,8 @@ void Reload::refuse(const Problems& problems) {
 void Reload::apply(const Config& wanted, const LoadedFiles& files) {
   running_ = wanted;
   needs_.sink.set_level(wanted.log.level);
-  needs_.pool.replace(make_authenticators(files.access, wanted.access, needs_.ports));
+  needs_.logins.replace(make_authenticators(files.access, wanted.access, needs_.ports));
+  needs_.pool.replace(needs_.logins.authenticators());
   users_ = files.access.users;
   log_warnings(needs_.log, files.access);
   // Every subscription is looked at again then.

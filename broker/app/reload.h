@@ -16,6 +16,7 @@
 #include "base/time.h"
 #include "broker/app/access_load.h"
 #include "broker/app/config_load.h"
+#include "broker/app/current_logins.h"
 #include "broker/app/listeners.h"
 #include "broker/app/loaded.h"
 #include "broker/app/log_sink.h"
@@ -58,6 +59,7 @@ class Reload {
     LogfmtSink& sink;
     const Log& log;
     net::AuthenticationPool& pool;
+    CurrentLogins& logins;
     std::vector<net::IoMailbox*> mailboxes;
     Listeners& listeners;
     NodeShards* shards;  // Null: there are none.

@@ -16,6 +16,8 @@ namespace {
 using mqtt::PropertyId;
 using mqtt::ReasonCode;
 
+constexpr std::string_view kSessionOfAnotherUser = "another user has a session with this client id";
+
 ReasonCode refusal_of(access::AuthenticationVerdict verdict) {
   switch (verdict) {
     case access::AuthenticationVerdict::kAccepted:
@@ -231,9 +233,7 @@ void ConnectFlow::attach(Connection& connection, std::unique_ptr<PendingConnect>
     // The grant belongs to the session, whoever asked for it.
     slot->session.epoch = epoch;
     if (slot->session.principal != connect->principal) {
-      // P-17: somebody else's session is not touched.
-      needs_.lifecycle.refuse(connection, connect->key.client_id.view(),
-                              ReasonCode::kClientIdentifierNotValid);
+      meet_other_user(connection, std::move(connect), *slot, now);
       return;
     }
     const bool goes_on = !connect->clean_start && slot->session.kept();
@@ -254,6 +254,22 @@ void ConnectFlow::attach(Connection& connection, std::unique_ptr<PendingConnect>
         session_present, now);
 }
 
+void ConnectFlow::meet_other_user(Connection& connection, std::unique_ptr<PendingConnect> connect,
+                                  SessionSlot& slot, Instant now) {
+  const access::Logins* logins = needs_.settings.logins;
+  const access::SessionOwner owner{slot.session.principal.user_name.view(),
+                                   slot.session.by_certificate};
+  if (logins == nullptr || logins->can_log_in(owner)) {
+    needs_.lifecycle.refuse(connection, connect->key.client_id.view(),
+                            ReasonCode::kClientIdentifierNotValid, kSessionOfAnotherUser);
+    return;
+  }
+  needs_.probe.session_abandoned();
+  needs_.lifecycle.take_over(slot, false, now);
+  needs_.lifecycle.end_session(slot, now);
+  ask_owner(connection, std::move(connect), now);
+}
+
 void ConnectFlow::ask_shard(Connection& connection, std::unique_ptr<PendingConnect> connect,
                             std::uint64_t epoch) {
   const session::SessionLimits& limits = needs_.settings.limits;
@@ -268,6 +284,9 @@ void ConnectFlow::ask_shard(Connection& connection, std::unique_ptr<PendingConne
                      .receive_maximum = std::min(connect->receive_maximum, limits.send_window_max),
                      .queue_messages_max = limits.queue_messages_max,
                      .queue_bytes_max = limits.queue_bytes_max};
+  if (!connect->principal.anonymous()) {
+    open.by_certificate = connection.certificate_name != nullptr;
+  }
   if (connect->will) {
     const mqtt::Message& will = *connect->will->message;
     open.will = records::Will{
@@ -338,7 +357,9 @@ void ConnectFlow::refused_by_shard(records::ConnectionNumber number, ReasonCode 
   auto* waiting = connection == nullptr ? nullptr : std::get_if<AwaitShard>(&connection->state);
   if (waiting != nullptr) {
     needs_.lifecycle.stop_opening(waiting->connect->key);
-    needs_.lifecycle.refuse(*connection, reason);
+    const bool is_taken = reason == ReasonCode::kClientIdentifierNotValid;
+    needs_.lifecycle.refuse(*connection, reason,
+                            is_taken ? kSessionOfAnotherUser : std::string_view());
   }
 }
 
@@ -386,6 +407,9 @@ void ConnectFlow::take_subscriptions(SessionSlot& slot,
 void ConnectFlow::begin(Connection& connection, const PendingConnect& connect, SessionSlot& slot,
                         bool session_present, Instant now) {
   slot.connection = &connection;
+  if (connection.certificate_name != nullptr) {
+    slot.session.by_certificate = true;
+  }
   slot.session.expiry_interval_seconds = connect.session_expiry_seconds;
   if (slot.in_shard == nullptr) {
     slot.will = connect.will;

@@ -68,6 +68,9 @@ class ConnectFlow {
   void ask_owner(Connection& connection, std::unique_ptr<PendingConnect> connect, Instant now);
   void attach(Connection& connection, std::unique_ptr<PendingConnect> connect, std::uint64_t epoch,
               Instant now);
+  // P-17: the session of another user stays, unless that user can no longer log in.
+  void meet_other_user(Connection& connection, std::unique_ptr<PendingConnect> connect,
+                       SessionSlot& slot, Instant now);
   // P-12: every CONNECT asks the shard of its client id, also one whose session stays here.
   void ask_shard(Connection& connection, std::unique_ptr<PendingConnect> connect,
                  std::uint64_t epoch);

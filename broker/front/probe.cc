@@ -33,6 +33,9 @@ FrontProbe::FrontProbe(MetricSheet& sheet)
           {kGauge, "godwit_sessions", "Sessions held, of connected clients and of absent ones."})),
       sessions_expired_(&sheet.add({kCounter, "godwit_sessions_expired_total",
                                     "Sessions that ended because their expiry interval ran out."})),
+      sessions_abandoned_(
+          &sheet.add({kCounter, "godwit_sessions_abandoned_total",
+                      "Sessions that ended because their owner could no longer log in."})),
       takeovers_(&sheet.add({kCounter, "godwit_session_takeovers_total",
                              "Connections closed because their client id connected again."})),
       subscriptions_(&sheet.add({kGauge, "godwit_subscriptions", "Subscriptions held."})),

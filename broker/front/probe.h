@@ -46,6 +46,7 @@ class FrontProbe {
   void session_created() { sessions_->increment(); }
   void session_ended() { sessions_->decrement(); }
   void session_expired() { sessions_expired_->increment(); }
+  void session_abandoned() { sessions_abandoned_->increment(); }
   void session_taken_over() { takeovers_->increment(); }
   void subscriptions_changed(std::int64_t count) { subscriptions_->add(count); }
   void subscription_bytes_changed(std::int64_t bytes) { subscription_bytes_->add(bytes); }
@@ -101,6 +102,7 @@ class FrontProbe {
   Metric* connects_accepted_;
   Metric* sessions_;
   Metric* sessions_expired_;
+  Metric* sessions_abandoned_;
   Metric* takeovers_;
   Metric* subscriptions_;
   Metric* subscription_bytes_;

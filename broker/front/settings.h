@@ -8,6 +8,7 @@
 #include "base/ids.h"
 #include "base/metrics.h"
 #include "base/siphash.h"
+#include "broker/access/logins.h"
 #include "broker/front/offers.h"
 #include "broker/routing/retained_store.h"
 #include "broker/routing/shared_group.h"
@@ -68,6 +69,8 @@ struct FrontSettings {
   // front's share CONNECT is refused (0x89), QoS 1 and 2 publishes and new subscriptions too
   // (0x97), and QoS 0 is dropped.
   std::size_t memory_budget_bytes = std::size_t{2} << 30U;
+  // It outlives the front. If it is null, every owner of a session can log in.
+  const access::Logins* logins = nullptr;
 };
 
 }  // namespace godwit::front

@@ -78,6 +78,12 @@ Result<void, shard::ApplyError> Host::add(std::unique_ptr<Seat> seat, raft::Repl
   return {};
 }
 
+void Host::use(const access::Logins* logins) {
+  for (const auto& [shard, seat] : seats_) {
+    seat->use(logins);
+  }
+}
+
 // --- what has arrived ----------------------------------------------------------------------------
 
 void Host::take(records::ShardMail& mail) {

@@ -69,6 +69,9 @@ class Host final : private replica::Transport,
   Result<void, shard::ApplyError> add(std::unique_ptr<Seat> seat, raft::ReplicaId replica,
                                       raft::Recovered recovered);
 
+  // Call this after all shards are added. `logins` outlives the last turn; it may be null.
+  void use(const access::Logins* logins);
+
   // --- what has arrived ------------------------------------------------------------------------
 
   // All that a front has to say in a turn; its memory is given back.

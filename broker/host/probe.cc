@@ -42,6 +42,9 @@ Probe::Probe(MetricSheet& sheet)
                       "Times that what another node wants was not known here as it should be."})),
       sessions_expired_(&sheet.add({kCounter, "godwit_sessions_expired_total",
                                     "Sessions that ended because their expiry interval ran out."})),
+      sessions_abandoned_(
+          &sheet.add({kCounter, "godwit_sessions_abandoned_total",
+                      "Sessions that ended because their owner could no longer log in."})),
       lanes_lost_(&sheet.add({kCounter, "godwit_lanes_lost_total",
                               "Shards that take no publishes of this process any more."})),
       snapshots_installed_(&sheet.add({kCounter, "godwit_snapshots_installed_total",

@@ -45,6 +45,7 @@ class Probe {
     queue_full_->add(static_cast<std::int64_t>(effects.dropped.queue_full));
     expired_->add(static_cast<std::int64_t>(effects.dropped.expired));
     sessions_expired_->add(static_cast<std::int64_t>(effects.sessions_expired));
+    sessions_abandoned_->add(static_cast<std::int64_t>(effects.sessions_abandoned));
   }
   void node_message_dropped() { node_full_->increment(); }
   void message_overtaken() { overtaken_->increment(); }
@@ -75,6 +76,7 @@ class Probe {
   Metric* relayed_;
   Metric* node_routes_differed_;
   Metric* sessions_expired_;
+  Metric* sessions_abandoned_;
   Metric* lanes_lost_;
   Metric* snapshots_installed_;
   std::array<Metric*, replica::kSnapshotRefusals> snapshots_refused_{};

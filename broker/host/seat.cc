@@ -45,7 +45,7 @@ Seat::Seat(ShardId shard, const HostIdentity& identity, const HostLimits& limits
 // --- what is asked -------------------------------------------------------------------------------
 
 void Seat::request(Request request, Answers& answers, NodeId asker) {
-  const auto* open = std::get_if<records::Open>(&request.command);
+  auto* open = std::get_if<records::Open>(&request.command);
   if (!leads_ || (open != nullptr && asker != NodeId() && !may_open(open->attachment))) {
     answers.tell(request.from, Refused{request.token, Refusal::kUnavailable}, asker);
     return;
@@ -71,6 +71,7 @@ void Seat::request(Request request, Answers& answers, NodeId asker) {
     return;
   }
   const bool is_asked_again = there != nullptr && is_open(*open, *there);
+  open->gone_user_name = gone_user_of(*open, there);
   take(std::move(request), is_asked_again, answers, asker);
 }
 
@@ -300,7 +301,11 @@ std::optional<raft::Payload> Seat::next_entry(Instant now) {
   // One an entry: its index is the attachment.
   if (Guest* guest = guests_.next_new()) {
     guest->is_attaching = true;
-    entry.commands.emplace_back(records::Attach{guest->node, guest->process});
+    records::Attach attach{guest->node, guest->process};
+    if (limits_.session_expiry_seconds_max != UINT32_MAX) {
+      attach.expiry_seconds_max = limits_.session_expiry_seconds_max;
+    }
+    entry.commands.emplace_back(attach);
   }
   // Nothing of this process is taken before it is attached.
   if (attachment_ != records::Attachment() && something_waits(now)) {

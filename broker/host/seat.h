@@ -17,6 +17,7 @@
 #include <set>
 #include <unordered_set>
 
+#include "broker/access/logins.h"
 #include "broker/host/guests.h"
 #include "broker/host/lane.h"
 #include "broker/host/leases.h"
@@ -54,6 +55,8 @@ struct HostLimits {
   Duration unwritten_time_max = std::chrono::seconds(1);
   // A snapshot travels in chunks of this size; one row may make a chunk longer.
   std::size_t snapshot_chunk_bytes = replica::kChunkBytes;
+  // Absent sessions are cut to this interval whenever a process attaches to a shard led here.
+  std::uint32_t session_expiry_seconds_max = UINT32_MAX;
 };
 
 // What does not change while the process runs.
@@ -98,6 +101,8 @@ class Seat {
   void has_room(bool has_room) { has_room_ = has_room; }
   // Nobody else can lead meanwhile. To be said before each Open.
   void has_lease(bool has_lease) { has_lease_ = has_lease; }
+  // `logins` outlives the seat's work. Without it, every owner of a session can log in.
+  void use(const access::Logins* logins) { logins_ = logins; }
   // By this process's lane, whoever leads.
   void publish(Publish publish, Answers& answers);
   // From this process itself: nobody waits for it.
@@ -258,6 +263,9 @@ class Seat {
                                                                NodeId asker);
   // Under which epoch; 0: it cannot be.
   [[nodiscard]] records::Epoch register_client(const records::Open& open, NodeId node);
+  // Returns the user who has this client id, if that is another one who can no longer log in.
+  [[nodiscard]] std::optional<std::string> gone_user_of(const records::Open& open,
+                                                        const shard::DurableSession* there) const;
   // Whoever is registered under its client id has a session first.
   void make_way_for(const records::Open& open);
   // Its node takes this client for registered.
@@ -294,6 +302,7 @@ class Seat {
   ShardClock clock_;
   const raft::LogIndex read_back_;  // Entries up to there are older than this process.
 
+  const access::Logins* logins_ = nullptr;
   bool has_room_ = true;
   bool has_lease_ = false;
   bool leads_ = false;

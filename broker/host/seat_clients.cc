@@ -68,6 +68,24 @@ Epoch Seat::register_client(const Open& open, NodeId node) {
   return epoch;
 }
 
+// P-17: only the leader asks, and the log carries its answer to the other replicas.
+std::optional<std::string> Seat::gone_user_of(const Open& open,
+                                              const shard::DurableSession* there) const {
+  if (logins_ == nullptr) {
+    return std::nullopt;
+  }
+  access::SessionOwner owner{open.user_name, {}};
+  if (there != nullptr) {
+    owner = {there->row.user_name, there->row.by_certificate};
+  } else if (const Registered::Client* client = registered_.find(open.client_hash)) {
+    owner = {client->open.user_name, client->open.by_certificate};
+  }
+  if (owner.user_name == open.user_name || logins_->can_log_in(owner)) {
+    return std::nullopt;
+  }
+  return std::string(owner.user_name);
+}
+
 // P-9: who comes next takes over a session, like anybody.
 void Seat::make_way_for(const Open& open) {
   auto there = registered_.take(open.client_hash);

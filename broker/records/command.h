@@ -19,6 +19,7 @@ namespace godwit::records {
 struct Attach {
   NodeId node;
   LaneId process;
+  std::optional<std::uint32_t> expiry_seconds_max = {};
   friend bool operator==(const Attach&, const Attach&) = default;
 };
 
@@ -47,6 +48,8 @@ struct Open {
   // Its client is connected since a leader has registered it under this epoch (P-12), and makes way
   // for whoever has a session by now. 0: it is new.
   Epoch registered;
+  std::optional<bool> by_certificate = {};
+  std::optional<std::string> gone_user_name = {};
   friend bool operator==(const Open&, const Open&) = default;
 };
 

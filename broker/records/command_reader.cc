@@ -37,7 +37,11 @@ class CommandReader {
   }
 
   Command read(const pb::Attach& from) {
-    return Attach{NodeId(from.node()), fields_.lane(from.process())};
+    Attach attach{NodeId(from.node()), fields_.lane(from.process())};
+    if (from.has_expiry_seconds_max()) {
+      attach.expiry_seconds_max = from.expiry_seconds_max();
+    }
+    return attach;
   }
   Command read(pb::Open& from) {
     Open open{.tenant = TenantId(from.tenant()),
@@ -55,6 +59,12 @@ class CommandReader {
               .registered = Epoch(from.registered())};
     if (from.has_will()) {
       open.will = will(*from.mutable_will());
+    }
+    if (from.has_by_certificate()) {
+      open.by_certificate = from.by_certificate();
+    }
+    if (from.has_gone_user_name()) {
+      open.gone_user_name = std::move(*from.mutable_gone_user_name());
     }
     return open;
   }

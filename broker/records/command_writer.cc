@@ -43,6 +43,9 @@ class Writer {
     pb::Attach& to = *to_.mutable_attach();
     to.set_node(attach.node.value());
     to.set_process(text_of(attach.process));
+    if (attach.expiry_seconds_max) {
+      to.set_expiry_seconds_max(*attach.expiry_seconds_max);
+    }
   }
   void operator()(Open& open) {
     pb::Open& to = *to_.mutable_open();
@@ -61,6 +64,12 @@ class Writer {
     to.set_registered(open.registered.value());
     if (open.will) {
       set_will(*to.mutable_will(), *std::move(open.will));
+    }
+    if (open.by_certificate) {
+      to.set_by_certificate(*open.by_certificate);
+    }
+    if (open.gone_user_name) {
+      to.set_gone_user_name(*std::move(open.gone_user_name));
     }
   }
   void operator()(const Fenced& fenced) {

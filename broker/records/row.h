@@ -116,6 +116,8 @@ struct SessionRow {
   std::uint64_t retained_taken = 0;  // The RetainedBatch::number that came last on this connection.
   // Of what waits aside for a shared group: what is before this place is to be offered again.
   QueueSequence asked_before;
+  std::optional<bool> by_certificate = {};
+  std::optional<ShardTime> absent_since = {};  // It is set instead of `expires`.
   friend bool operator==(const SessionRow&, const SessionRow&) = default;
 };
 

@@ -127,6 +127,12 @@ Bytes encode(const SessionRow& row) {
   to.set_is_crowded(row.is_crowded);
   to.set_retained_taken(row.retained_taken);
   to.set_asked_before(row.asked_before.value());
+  if (row.by_certificate) {
+    to.set_by_certificate(*row.by_certificate);
+  }
+  if (row.absent_since) {
+    to.set_absent_since_ms(to_milliseconds(*row.absent_since));
+  }
   for (const LiveTopic& topic : row.live_topics) {
     pb::LiveTopic& one = *to.add_live_topics();
     one.set_hash(topic.hash);
@@ -180,6 +186,12 @@ Result<SessionRow, RecordError> decode_session(ByteView bytes) {
   }
   if (from->has_expires_ms()) {
     row.expires = from_milliseconds(from->expires_ms());
+  }
+  if (from->has_by_certificate()) {
+    row.by_certificate = from->by_certificate();
+  }
+  if (from->has_absent_since_ms()) {
+    row.absent_since = from_milliseconds(from->absent_since_ms());
   }
   if (from->has_will()) {
     row.will = will_of(*from->mutable_will());

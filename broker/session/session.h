@@ -29,6 +29,7 @@ struct Session {
   // Who opened it; nobody else resumes it (P-17).
   access::Principal principal;
   std::uint32_t expiry_interval_seconds = 0;
+  bool by_certificate = false;  // A client certificate has proven the user name on a connection.
   // Of this ownership at the client id's home (P-12).
   std::uint64_t epoch = 0;
 

@@ -88,12 +88,14 @@ struct Effects {
   std::vector<Delivery> deliveries;
   Dropped dropped;
   std::uint64_t sessions_expired = 0;
+  std::uint64_t sessions_abandoned = 0;  // Their owners could no longer log in.
 
   void clear() {
     events.clear();
     deliveries.clear();
     dropped = {};
     sessions_expired = 0;
+    sessions_abandoned = 0;
   }
 };
 

@@ -112,6 +112,8 @@ class Shard {
   void connect(DurableSession& session, const records::Open& open);
   // The session that is opened: the one that is there, or a new one.
   DurableSession& session_for(const records::Open& open);
+  // Ends the session of a user who can no longer log in, and returns a new one for `open` (P-17).
+  DurableSession& replace_abandoned(DurableSession& there, records::Open open);
   // Nobody is left who could still act for it.
   void begin_connection(DurableSession& session);
   void end_connection(DurableSession& session, bool keeps_will);
@@ -138,6 +140,8 @@ class Shard {
   std::size_t end_formers(DurableSession& session, const Predicate& has_ended,
                           bool keeps_will = true);
   void stop_expiry(DurableSession& session);
+  // Shortens the expiry interval of absent sessions, counted from when their clients left.
+  void limit_expiry(std::uint32_t seconds_max);
   void end_attachment(records::Attachment attachment);
   // `message` is what `record` says.
   void publish(ByteView record, const records::MessageRecord& message);

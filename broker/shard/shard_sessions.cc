@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/records/group_list.h"
 #include "broker/shard/mutant.h"
 #include "broker/shard/shard.h"
 
@@ -43,7 +44,30 @@ void Shard::operator()(const records::Attach& attach) {
   for (const Attachment ended : lanes_.attach(attachment, row, counters_.time)) {
     end_attachment(ended);
   }
+  if (attach.expiry_seconds_max) {
+    limit_expiry(*attach.expiry_seconds_max);
+  }
   tell(*lanes_.find(attach.process));
+}
+
+// A connected session keeps what its CONNACK has granted. Sessions that are overdue now end with
+// the next entries, a bounded number with each.
+void Shard::limit_expiry(std::uint32_t seconds_max) {
+  sessions_.for_each([&](DurableSession& session) {
+    records::SessionRow& row = session.row;
+    if (row.expiry_interval_seconds <= seconds_max || session.connected() || row.ended ||
+        records::group_of(row.client_id)) {
+      return;
+    }
+    const ShardTime left = row.expires
+                               ? *row.expires - std::chrono::seconds(row.expiry_interval_seconds)
+                               : row.absent_since.value_or(counters_.time);
+    stop_expiry(session);
+    row.expiry_interval_seconds = seconds_max;
+    row.expires = left + std::chrono::seconds(seconds_max);
+    expiries_.emplace(*row.expires, session.number);
+    sessions_.touch(session);
+  });
 }
 
 void Shard::operator()(const records::OwnerLost& lost) {
@@ -98,13 +122,14 @@ void Shard::operator()(const records::Open& open) {
     return;
   }
   DurableSession* there = sessions_.find(open.tenant, open.client_id);
-  if (there != nullptr && there->row.user_name != open.user_name &&
-      !planted(Mutant::kServesStrangers)) {
+  const bool is_stranger = there != nullptr && there->row.user_name != open.user_name &&
+                           !planted(Mutant::kServesStrangers);
+  if (is_stranger && open.gone_user_name != there->row.user_name) {
     tell(OpenRefused{open.attachment, open.connection, OpenRefusal::kNotAuthorized});
     return;
   }
   // Asked again, because the answer was lost (P-9).
-  if (there != nullptr && there->row.attachment == open.attachment &&
+  if (there != nullptr && !is_stranger && there->row.attachment == open.attachment &&
       there->row.connection == open.connection) {
     if (there->deliverable()) {
       tell(Opened{there->owner(), there->row.session_present});
@@ -126,7 +151,23 @@ void Shard::operator()(const records::Open& open) {
     return;
   }
   lanes_.opened(open.attachment, open.number);
-  connect(session_for(open), open);
+  connect(is_stranger ? replace_abandoned(*there, open) : session_for(open), open);
+}
+
+DurableSession& Shard::replace_abandoned(DurableSession& there, records::Open open) {
+  ++effects_->sessions_abandoned;
+  // A will that waited for the fence would be published in the name of the new user.
+  if (there.row.will && there.deliverable()) {
+    leave_will(there, *there.row.will, counters_.time);
+  }
+  there.row.will.reset();
+  for (records::Former& former : there.row.formers) {
+    if (const auto will = std::exchange(former.will, std::nullopt)) {
+      leave_will(there, *will, counters_.time);
+    }
+  }
+  open.clean_start = true;
+  return session_for(open);
 }
 
 DurableSession& Shard::session_for(const records::Open& open) {
@@ -158,6 +199,8 @@ void Shard::connect(DurableSession& session, const records::Open& open) {
   session.row.session_present = session.row.epoch != Epoch();  // A new one has none yet.
   raise_epoch(session);
   session.row.user_name = open.user_name;
+  // "Yes" outranks "no", and both outrank "unknown".
+  session.row.by_certificate = std::max(session.row.by_certificate, open.by_certificate);
   session.row.client_hash = open.client_hash;
   sessions_.attach(session, open.attachment);
   session.row.connection = open.connection;
@@ -253,6 +296,8 @@ void Shard::end_connection(DurableSession& session, bool keeps_will) {
   } else if (interval != kNever) {
     session.row.expires = counters_.time + std::chrono::seconds(interval);
     expiries_.emplace(*session.row.expires, session.number);
+  } else {
+    session.row.absent_since = counters_.time;
   }
 }
 
@@ -266,6 +311,7 @@ void Shard::raise_epoch(DurableSession& session) {
 }
 
 void Shard::stop_expiry(DurableSession& session) {
+  session.row.absent_since.reset();
   if (session.row.expires) {
     expiries_.erase({*session.row.expires, session.number});
     session.row.expires.reset();

@@ -37,6 +37,7 @@ class BrokerCluster {
   void kill(std::size_t place);
   // Of nodes that start from now on.
   [[nodiscard]] WorldOptions& options() { return options_; }
+  [[nodiscard]] host::HostLimits& limits() { return limits_; }
   void start(std::size_t place);
   void cut_off(std::size_t place, bool is_cut_off) { network_.cut_off(place, is_cut_off); }
   // Nothing goes between these two.

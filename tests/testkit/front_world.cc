@@ -46,13 +46,15 @@ FrontWorld::FrontWorld(const WorldOptions& options)
                                         .shards = shards,
                                         .share_strategy = options.share_strategy,
                                         .retained = options.retained,
-                                        .memory_budget_bytes = options.memory_budget_bytes};
+                                        .memory_budget_bytes = options.memory_budget_bytes,
+                                        .logins = options.logins};
     Thread& thread = threads_[i];
     thread.front = std::make_unique<front::Front>(settings, policy, random_, *thread.metrics,
                                                   Log(log_sink), now_);
   }
   if (options.has_shards) {
     shards_ = std::make_unique<WorldShards>(options.process, options.thread_count, now_);
+    shards_->host().use(options.logins);
     for (Thread& thread : threads_) {
       shards_->introduce(*thread.front);
     }

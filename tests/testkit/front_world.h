@@ -63,6 +63,7 @@ struct WorldOptions {
   routing::ShareStrategy share_strategy = routing::ShareStrategy::kRoundRobin;
   // Null: everything is allowed.
   std::shared_ptr<const access::Policy> policy = nullptr;
+  const access::Logins* logins = nullptr;  // As in front::FrontSettings.
   // If set, threads take turns in an order drawn from it, and may stand still between any two
   // posts of one turn's mail. Else they go round in order and post at once.
   std::optional<std::uint64_t> seed = std::nullopt;

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "broker/access/logins.h"
 #include "broker/crypto/sha256.h"
 #include "tests/unit/access/values.h"
 
@@ -58,6 +59,24 @@ TEST_F(PasswordAuthenticatorTest, a_user_with_the_right_password_is_that_princip
   const AuthenticationResult result = authenticate("ada", "lovelace");
   EXPECT_EQ(result.verdict, kAccepted);
   EXPECT_EQ(result.principal, (Principal{TenantId{}, "ada"}));
+}
+
+TEST_F(PasswordAuthenticatorTest, says_whether_the_owner_of_a_session_can_log_in) {
+  using enum CertificateNames;
+  const PasswordAuthenticator closed(file(), {hasher_, kSha256}, Anonymous::kNobody);
+  const PasswordAuthenticator open({}, {hasher_, kSha256}, Anonymous::kEverybody);
+  EXPECT_TRUE(can_log_in({"", {}}, authenticator_, kNowhere));
+  EXPECT_TRUE(can_log_in({"", {}}, open, kNowhere));
+  EXPECT_FALSE(can_log_in({"", {}}, closed, kHere));
+  EXPECT_TRUE(can_log_in({"ada", true}, closed, kNowhere));
+  EXPECT_FALSE(can_log_in({"ada", false}, open, kNowhere));
+  // The file does not have this user.
+  EXPECT_FALSE(can_log_in({"bob", false}, closed, kHere));
+  EXPECT_TRUE(can_log_in({"bob", true}, closed, kHere));
+  EXPECT_TRUE(can_log_in({"bob", true}, closed, kPerhapsElsewhere));
+  EXPECT_FALSE(can_log_in({"bob", true}, closed, kNowhere));
+  EXPECT_TRUE(can_log_in({"bob", {}}, closed, kHere));
+  EXPECT_FALSE(can_log_in({"bob", {}}, closed, kPerhapsElsewhere));
 }
 
 TEST_F(PasswordAuthenticatorTest, a_wrong_or_missing_password_is_refused) {

@@ -20,6 +20,13 @@ TEST(CommandCodec, gives_back_every_command) {
   }
 }
 
+TEST(CommandCodec, tells_zero_and_empty_from_what_is_not_set) {
+  const Entry entry{from_milliseconds(5),
+                    {Attach{NodeId(4), some_lane(), 0},
+                     Open{.receive_maximum = 1, .by_certificate = false, .gone_user_name = ""}}};
+  EXPECT_EQ(decode_entry(encode(entry)).value(), entry);
+}
+
 TEST(CommandCodec, knows_an_entry_that_only_moves_the_time) {
   EXPECT_EQ(decode_entry(encode({.time = from_milliseconds(5)})).value(),
             (Entry{from_milliseconds(5), {}}));

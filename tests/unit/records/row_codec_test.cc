@@ -22,6 +22,8 @@ TEST(RowCodec, gives_back_every_row) {
   EXPECT_EQ(decode_session(encode(some_session_that_reads())).value(), some_session_that_reads());
   EXPECT_EQ(decode_session(encode(some_session_taken_over())).value(), some_session_taken_over());
   EXPECT_EQ(decode_session(encode(SessionRow{})).value(), SessionRow{});
+  const SessionRow absent{.by_certificate = false, .absent_since = from_milliseconds(9)};
+  EXPECT_EQ(decode_session(encode(absent)).value(), absent);
   const SubscriptionRecord subscription{mqtt::Qos::kAtLeastOnce, true, false, true, 268'435'455};
   EXPECT_EQ(decode_subscription(encode(subscription)).value(), subscription);
   const DueWillRow will{

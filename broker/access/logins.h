@@ -1,0 +1,40 @@
+// Says whether the owner of a session can still log in. If not, the session makes way for the next
+// user who connects with its client id (P-17).
+//
+// Thread: any. It is asked only when two users meet at one client id.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+namespace godwit::access {
+
+class PasswordAuthenticator;
+
+struct SessionOwner {
+  std::string_view user_name;  // It is empty for an anonymous owner.
+  // Says whether a client certificate has ever proven the name. Old stores do not know that.
+  std::optional<bool> by_certificate;
+};
+
+// The port through which fronts and shards ask about the users that are in force now.
+class Logins {
+ public:
+  virtual ~Logins() = default;
+  [[nodiscard]] virtual bool can_log_in(const SessionOwner& owner) const = 0;
+};
+
+// Says where listeners take user names from client certificates.
+enum class CertificateNames : std::uint8_t {
+  kNowhere,
+  kPerhapsElsewhere,  // This node has no such listener, but another node of its cluster may.
+  kHere,
+};
+
+// Nobody has a list of the certificates that were issued. So an owner who may have one keeps the
+// session for as long as a listener may accept it.
+[[nodiscard]] bool can_log_in(const SessionOwner& owner, const PasswordAuthenticator& passwords,
+                              CertificateNames certificates);
+
+}  // namespace godwit::access

@@ -1,0 +1,31 @@
+// Tells fronts and shards who can log in by the configuration that is in force.
+//
+// Owner: the node. Thread: any.
+#pragma once
+
+#include <memory>
+#include <mutex>
+
+#include "broker/access/authenticators.h"
+#include "broker/access/logins.h"
+#include "broker/app/config.h"
+
+namespace godwit::app {
+
+class CurrentLogins final : public access::Logins {
+ public:
+  // The listeners of `config` stay as they are while the process runs.
+  CurrentLogins(const Config& config, std::shared_ptr<const access::Authenticators> authenticators);
+
+  [[nodiscard]] std::shared_ptr<const access::Authenticators> authenticators() const;
+  void replace(std::shared_ptr<const access::Authenticators> authenticators);
+  [[nodiscard]] bool can_log_in(const access::SessionOwner& owner) const override;
+
+ private:
+  const access::CertificateNames certificates_;
+  // A mutex is cheap enough here, because the question is rare.
+  mutable std::mutex mutex_;
+  std::shared_ptr<const access::Authenticators> authenticators_;  // Guarded by mutex_.
+};
+
+}  // namespace godwit::app
