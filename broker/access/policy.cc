@@ -217,6 +217,8 @@ std::shared_ptr<const Policy> Policy::allow_all() {
   return std::shared_ptr<const Policy>(new Policy(std::move(rules)));
 }
 
+bool Policy::allows_all() const { return rules_->everything_allowed; }
+
 bool Policy::authorize(const Subject& subject, Action action, mqtt::TopicName topic) const {
   if (rules_->everything_allowed) {
     return true;

@@ -43,6 +43,8 @@ class Policy {
       std::string_view text, std::string_view file_name);
   // For development mode and tests.
   [[nodiscard]] static std::shared_ptr<const Policy> allow_all();
+  // Says whether this is the policy without a file of rules.
+  [[nodiscard]] bool allows_all() const;
   [[nodiscard]] bool authorize(const Subject& subject, Action action, mqtt::TopicName topic) const;
   [[nodiscard]] FilterAccess authorize_filter(const Subject& subject,
                                               mqtt::TopicFilter filter) const;

@@ -113,7 +113,8 @@ Result<std::unique_ptr<Node>, Problems> Node::build(Loaded loaded, const Needs& 
       return fail(std::move(opened.error()));
     }
     store = std::move(*opened);
-    auto found = NodeShards::load(*store, loaded.config, Log(needs.sink));
+    auto found =
+        NodeShards::load(*store, loaded.config, *loaded.files.access.policy, Log(needs.sink));
     if (!found) {
       return fail(std::move(found.error()));
     }

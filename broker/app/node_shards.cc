@@ -96,11 +96,13 @@ NodeShards::~NodeShards() = default;
 
 Result<std::unique_ptr<NodeShards>, Problems> NodeShards::load(NodeStore& store,
                                                                const Config& config,
+                                                               const access::Policy& policy,
                                                                const Log& log) {
   std::unique_ptr<NodeShards> shards(new NodeShards(store, config, log));
   if (auto added = shards->add_shards(); !added) {
     return fail(std::move(added.error()));
   }
+  shards->host_.set_policy(policy);
   if (store.plan().is_alone()) {
     shards->settle();
   }

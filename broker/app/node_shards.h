@@ -34,9 +34,8 @@ namespace godwit::app {
 class NodeShards final : private CommitReceiver, private post::NewsReceiver {
  public:
   // Loads all shards. The error says which cannot go on, and why. The store outlives it.
-  [[nodiscard]] static Result<std::unique_ptr<NodeShards>, Problems> load(NodeStore& store,
-                                                                          const Config& config,
-                                                                          const Log& log);
+  [[nodiscard]] static Result<std::unique_ptr<NodeShards>, Problems> load(
+      NodeStore& store, const Config& config, const access::Policy& policy, const Log& log);
   ~NodeShards() override;
 
   // What the settings of fronts say of shards.
@@ -46,6 +45,8 @@ class NodeShards final : private CommitReceiver, private post::NewsReceiver {
   void connect(std::vector<net::IoMailbox*> mailboxes, Waker& waker);
   // Call this before `start`. `logins` outlives the I/O threads.
   void use(const access::Logins& logins) { host_.use(&logins); }
+  // Other access rules are in force from now on. Call this after `connect`. Thread: any.
+  void set_policy(const access::Policy& policy) { inbox_->post_always(policy); }
   // Tells a front, before it has clients, what durable sessions subscribe to and what is retained.
   void introduce(front::Front& front);
 
@@ -84,7 +85,7 @@ class NodeShards final : private CommitReceiver, private post::NewsReceiver {
   // That front asks for nothing more.
   struct Goodbye {};
   using InboxItem = std::variant<records::ShardMail, std::vector<host::Finished>,
-                                 std::vector<post::News>, Goodbye>;
+                                 std::vector<post::News>, access::Policy, Goodbye>;
   using Inbox = Mailbox<InboxItem>;
 
   NodeShards(NodeStore& store, const Config& config, const Log& log);

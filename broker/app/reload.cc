@@ -151,6 +151,9 @@ void Reload::apply(const Config& wanted, const LoadedFiles& files) {
   log_warnings(needs_.log, files.access);
   // Every subscription is looked at again then.
   if (std::exchange(rules_, files.access.rules) != files.access.rules) {
+    if (needs_.shards != nullptr) {
+      needs_.shards->set_policy(*files.access.policy);
+    }
     for (net::IoMailbox* mailbox : needs_.mailboxes) {
       mailbox->post_always(net::PolicyChanged{*files.access.policy});
     }

@@ -92,6 +92,8 @@ class NodeShards::Here final : public front::ShardPort {
             std::visit([this](auto& its) { take(its); }, one);
           }
         }
+      } else if (const auto* policy = std::get_if<access::Policy>(&item)) {
+        shards_.host_.set_policy(*policy);
       } else {
         ++said_goodbye_;
       }

@@ -84,6 +84,12 @@ void Host::use(const access::Logins* logins) {
   }
 }
 
+void Host::set_policy(const access::Policy& policy) {
+  for (const auto& [shard, seat] : seats_) {
+    seat->set_policy(policy);
+  }
+}
+
 // --- what has arrived ----------------------------------------------------------------------------
 
 void Host::take(records::ShardMail& mail) {

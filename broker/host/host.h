@@ -71,6 +71,9 @@ class Host final : private replica::Transport,
 
   // Call this after all shards are added. `logins` outlives the last turn; it may be null.
   void use(const access::Logins* logins);
+  // From now on these rules decide what is queued in the shards that are led here. Before the first
+  // call, which comes after all shards are added, everything is queued.
+  void set_policy(const access::Policy& policy);
 
   // --- what has arrived ------------------------------------------------------------------------
 

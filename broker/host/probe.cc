@@ -29,6 +29,9 @@ Probe::Probe(MetricSheet& sheet)
       expired_(
           &sheet.add({kCounter, "godwit_messages_dropped_total",
                       "Messages not delivered to a matching subscriber.", "reason", "expired"})),
+      not_authorized_(&sheet.add({kCounter, "godwit_messages_dropped_total",
+                                  "Messages not delivered to a matching subscriber.", "reason",
+                                  "not_authorized"})),
       node_full_(
           &sheet.add({kCounter, "godwit_messages_dropped_total",
                       "Messages not delivered to a matching subscriber.", "reason", "node_full"})),

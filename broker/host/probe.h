@@ -44,6 +44,7 @@ class Probe {
   void applied(const shard::Effects& effects) {
     queue_full_->add(static_cast<std::int64_t>(effects.dropped.queue_full));
     expired_->add(static_cast<std::int64_t>(effects.dropped.expired));
+    not_authorized_->add(static_cast<std::int64_t>(effects.dropped.not_authorized));
     sessions_expired_->add(static_cast<std::int64_t>(effects.sessions_expired));
     sessions_abandoned_->add(static_cast<std::int64_t>(effects.sessions_abandoned));
   }
@@ -71,6 +72,7 @@ class Probe {
   Metric* session_bytes_;
   Metric* queue_full_;
   Metric* expired_;
+  Metric* not_authorized_;
   Metric* node_full_;
   Metric* overtaken_;
   Metric* relayed_;

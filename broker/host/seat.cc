@@ -310,6 +310,7 @@ std::optional<raft::Payload> Seat::next_entry(Instant now) {
   // Nothing of this process is taken before it is attached.
   if (attachment_ != records::Attachment() && something_waits(now)) {
     take_waiting(entry);
+    guard_.judge(entry, shard());
   } else if (entry.commands.empty()) {
     return std::nullopt;
   }
@@ -329,6 +330,7 @@ Result<void, shard::ApplyError> Seat::apply(const raft::Entry& entry,
     if (!applied) {
       return applied;
     }
+    guard_.follow(effects_, shard().sessions());
     if (follows_ && entry.index > read_back_) {
       clock_.hear(shard().time(), now);
     }

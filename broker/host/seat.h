@@ -22,6 +22,7 @@
 #include "broker/host/lane.h"
 #include "broker/host/leases.h"
 #include "broker/host/mutant.h"
+#include "broker/host/queue_guard.h"
 #include "broker/host/registered.h"
 #include "broker/host/shard_clock.h"
 #include "broker/host/turned_away.h"
@@ -103,6 +104,7 @@ class Seat {
   void has_lease(bool has_lease) { has_lease_ = has_lease; }
   // `logins` outlives the seat's work. Without it, every owner of a session can log in.
   void use(const access::Logins* logins) { logins_ = logins; }
+  void set_policy(const access::Policy& policy) { guard_.set_policy(policy); }
   // By this process's lane, whoever leads.
   void publish(Publish publish, Answers& answers);
   // From this process itself: nobody waits for it.
@@ -321,6 +323,7 @@ class Seat {
   records::Attachment attachment_;      // This process's, among them.
   Lane lane_;
   TurnedAway turned_away_;
+  QueueGuard guard_;
   std::deque<Waiting> waiting_;
   std::size_t waiting_bytes_ = 0;
   std::vector<Waiting> entry_;  // Of the entry that is being proposed.

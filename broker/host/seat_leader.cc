@@ -35,6 +35,7 @@ void Seat::step_down(Answers& answers) {
   attachment_ = {};
   guests_.clear();
   registered_.clear();
+  guard_.forget();
   early_.clear();  // The next leader is asked.
   for (InFlight& entry : std::exchange(in_flight_, {})) {
     answer(entry.told, answers, false);

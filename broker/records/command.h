@@ -226,10 +226,18 @@ using Command = std::variant<Attach, Open, Fenced, Close, Subscribe, Unsubscribe
                              Qos2Receive, Qos2Release, Acks, WillSet, WillFire, OutboxDone,
                              OwnerLost, RetainedBatch, GroupAssign>;
 
+// The leader's access rules do not let these sessions see this topic.
+struct Denial {
+  std::string topic;
+  std::vector<SessionNumber> sessions;  // They are sorted.
+  friend bool operator==(const Denial&, const Denial&) = default;
+};
+
 // One entry of the log. Without commands it only moves the time (P-14).
 struct Entry {
   ShardTime time;
   std::vector<Command> commands;
+  std::vector<Denial> denials = {};  // They are sorted by topic, and hold for this entry only.
   friend bool operator==(const Entry&, const Entry&) = default;
 };
 

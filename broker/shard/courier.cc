@@ -43,7 +43,7 @@ void Courier::give(DurableSession& session, QueuedMessage message) {
   bodies_.hold(message.body);
   QueueRow row{session.row.next_sequence, std::move(message)};
   session.row.next_sequence = records::after(session.row.next_sequence);
-  if (session.queue.empty() && has_room(session)) {
+  if (sends_at_once(session)) {
     put_in_window(session, std::move(row));
   } else {
     put_in_queue(session, std::move(row));

@@ -37,6 +37,10 @@ class Courier {
 
   // One copy for a session. Its body is held by whatever it ends up in, or by nothing.
   void give(DurableSession& session, records::QueuedMessage message);
+  // Says whether the next copy would go into the window instead of the queue.
+  [[nodiscard]] bool sends_at_once(const DurableSession& session) const {
+    return session.queue.empty() && has_room(session);
+  }
 
   // A connection begins, and nobody else acts for the session: what is in the window goes out
   // again, then what fits behind it (P-4, E-070).

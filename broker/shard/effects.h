@@ -51,6 +51,7 @@ struct RouteChanged {
   TenantId tenant;
   std::string filter;
   bool add = true;
+  records::SessionNumber session = {};
 };
 
 // This is its topic's retained message from now on; with an empty payload the topic has none.
@@ -81,6 +82,7 @@ struct Dropped {
   std::uint64_t queue_full = 0;
   std::uint64_t expired = 0;
   std::uint64_t session_ended = 0;
+  std::uint64_t not_authorized = 0;
 };
 
 struct Effects {

@@ -50,7 +50,7 @@ Result<void, ApplyError> Shard::load() {
 }
 
 Result<void, ApplyError> Shard::apply(std::uint64_t index, ByteView bytes, Effects& effects) {
-  const auto entry = records::decode_entry(bytes);
+  auto entry = records::decode_entry(bytes);
   if (!entry) {
     return fail(ApplyError{
         fmt::format("entry {} cannot be read: {}", index, records::name_of(entry.error()))});
@@ -62,6 +62,7 @@ Result<void, ApplyError> Shard::apply(std::uint64_t index, ByteView bytes, Effec
   index_ = index;
   counters_.applied = index;
   effects_ = &effects;
+  denials_ = std::move(entry->denials);
   begin_entry(entry->time, bytes.size());
   for (const records::Command& command : entry->commands) {
     std::visit([this](const auto& one) { (*this)(one); }, command);

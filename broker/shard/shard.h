@@ -162,6 +162,8 @@ class Shard {
     std::optional<records::BodyRef> body;
   };
   void give_copy(Published& published, DurableSession& session, records::QueuedMessage copy);
+  // Says whether the entry that is applied denies this topic to the session.
+  [[nodiscard]] bool is_denied(std::string_view topic, records::SessionNumber session) const;
   void give_to_subscribers(const records::MessageRecord& message, Published& published);
   // To the sessions of those groups that it names and that are here.
   void give_to_groups(const records::MessageRecord& message, Published& published);
@@ -219,8 +221,9 @@ class Shard {
   Wills wills_;
   RetainedSweep retained_sweep_;
   std::set<std::pair<records::ShardTime, records::SessionNumber>> expiries_;
-  std::uint64_t index_ = 0;     // Of the entry that is applied.
-  Effects* effects_ = nullptr;  // The same.
+  std::uint64_t index_ = 0;               // Of the entry that is applied.
+  Effects* effects_ = nullptr;            // The same.
+  std::vector<records::Denial> denials_;  // The same.
   std::string error_;
 };
 

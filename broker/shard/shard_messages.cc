@@ -97,11 +97,23 @@ void Shard::give_copy(Published& published, DurableSession& session, records::Qu
   courier_.give(session, std::move(copy));
 }
 
+bool Shard::is_denied(std::string_view topic, records::SessionNumber session) const {
+  const auto found = std::ranges::lower_bound(denials_, topic, {}, &records::Denial::topic);
+  return found != denials_.end() && found->topic == topic &&
+         std::ranges::binary_search(found->sessions, session);
+}
+
 void Shard::give_to_subscribers(const MessageRecord& message, Published& published) {
   for (Receiver& receiver : sessions_.match(message.tenant, message.topic, message.publisher)) {
     const mqtt::Qos qos = mqtt::lower(message.qos, receiver.bits.granted_qos());
     if (qos != mqtt::Qos::kAtMostOnce) {  // Those take no way through a log.
       note_live(message, *receiver.session);
+      // What goes out at once is judged by the client's own node, whose rules may be newer.
+      if (!denials_.empty() && !courier_.sends_at_once(*receiver.session) &&
+          is_denied(message.topic.text(), receiver.session->number)) {
+        ++effects_->dropped.not_authorized;
+        continue;
+      }
       give_copy(published, *receiver.session,
                 {.qos = qos,
                  .retain = message.retain && receiver.bits.retain_as_published != 0,

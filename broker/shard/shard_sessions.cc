@@ -418,7 +418,7 @@ void Shard::tell_route(const DurableSession& session, std::string_view filter,
     return options && brings_messages({std::string(filter), *options});
   };
   if (brings(before) != brings(after)) {
-    tell(RouteChanged{session.row.tenant, std::string(filter), brings(after)});
+    tell(RouteChanged{session.row.tenant, std::string(filter), brings(after), session.number});
   }
 }
 

@@ -72,7 +72,7 @@ void Reference::spread(const Message& message, const Session* publisher) {
         }
       }
     }
-    if (wanted) {
+    if (wanted && may_see(session, message.topic)) {
       deliver(session, copy);
     }
   }
@@ -130,7 +130,7 @@ void Reference::refuse(Session& session, const PublishAction& publish, ReasonCod
 }
 
 void Reference::deliver(Session& session, const Message& message) {
-  // What comes through a shard is looked at when it goes out.
+  // A retained message that comes through a shard is looked at when it goes out.
   if (!may_see(session, message.topic) && (!session.in_shard || message.qos == Qos::kAtMostOnce)) {
     return;
   }

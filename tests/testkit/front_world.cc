@@ -55,6 +55,7 @@ FrontWorld::FrontWorld(const WorldOptions& options)
   if (options.has_shards) {
     shards_ = std::make_unique<WorldShards>(options.process, options.thread_count, now_);
     shards_->host().use(options.logins);
+    shards_->host().set_policy(*policy);
     for (Thread& thread : threads_) {
       shards_->introduce(*thread.front);
     }
@@ -145,6 +146,9 @@ void FrontWorld::identify(TestClient& client, front::PeerIdentity identity) {
 }
 
 void FrontWorld::set_policy(const access::Policy& policy) {
+  if (shards_ != nullptr) {
+    shards_->host().set_policy(policy);
+  }
   for (Thread& thread : threads_) {
     front::Turn turn{now_};
     thread.front->set_policy(policy, turn);

@@ -103,7 +103,7 @@ class FrontWorld {
   void publish_internal(std::string_view topic, std::string_view payload);
   // As the layers between socket and packets tell it, before the client has sent anything.
   void identify(TestClient& client, front::PeerIdentity identity);
-  // Of every front.
+  // Of every front, and of the shards.
   void set_policy(const access::Policy& policy);
 
   [[nodiscard]] Instant now() const { return now_; }

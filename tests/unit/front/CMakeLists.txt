@@ -7,6 +7,7 @@ add_room_test(front
           simulated_client.cc simulated_client_packets.cc simulation_test.cc steady_path_test.cc stop_test.cc
           subscribe_order_test.cc subscribe_test.cc subscription_identifier_test.cc takeover_test.cc threads_test.cc
           abandoned_test.cc
+          denied_queue_test.cc
           topic_alias_test.cc turn_test.cc v311_test.cc will_test.cc
   MAY_USE testkit)
 

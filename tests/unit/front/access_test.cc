@@ -104,25 +104,35 @@ TEST(Access, is_not_asked_about_the_repeat_of_an_open_qos_2_id) {
   }
 }
 
-TEST(Access, is_asked_again_for_retained_messages_that_are_still_read) {
+// Returns how many of 200 retained messages have come when the rules deny them during the read.
+std::size_t retained_before_new_rules(Qos qos) {
   FrontWorld world;
   TestClient& alice = world.connect("alice", as_user("alice"));
   for (int i = 0; i < 200; ++i) {
-    alice.push(make_publish("secret/" + std::to_string(i), std::string(2'000, 'x'),
-                            Qos::kAtMostOnce, 0, true));
+    alice.push(make_publish("secret/" + std::to_string(i), std::string(20'000, 'x'), qos,
+                            testkit::id_for(qos, 1), true));
+    if (qos == Qos::kExactlyOnce) {
+      alice.push(testkit::make_ack(PacketType::kPubrel, PacketId(1)));
+    }
+    world.settle();
   }
-  world.settle();
   TestClient& bob = world.connect("bob", as_user("bob"));
   bob.stop_reading();
   Bytes raw;
-  bob.push(testkit::make_subscribe(raw, "#"));
+  bob.push(testkit::make_subscribe(raw, "#", {.qos = qos}));
   world.settle();
   world.set_policy(*secret_world().policy);
   bob.go_on_reading();
   world.settle();
-  const std::size_t before = bob.take_publishes().size();  // In the socket's buffers by then.
-  EXPECT_GT(before, 0U);
-  EXPECT_LT(before, 200U);
+  return bob.take_publishes().size();  // They were in the socket's buffers by then.
+}
+
+TEST(Access, is_asked_again_for_retained_messages_that_are_still_read) {
+  for (const Qos qos : testkit::kEveryQos) {
+    const std::size_t count = retained_before_new_rules(qos);
+    EXPECT_GT(count, 0U) << static_cast<int>(qos);
+    EXPECT_LT(count, 60U) << static_cast<int>(qos);  // The write buffer holds 53.
+  }
 }
 
 // The repeat of one that was taken before the rules changed is refused, so its client uses the id
@@ -152,7 +162,7 @@ TEST(Access, frees_the_id_of_a_repeat_that_it_refuses) {
 
 // A queue outlasts the subscription that has filled it.
 TEST(Access, is_asked_about_what_waits_when_its_subscription_has_ended) {
-  FrontWorld world(secret_world());
+  FrontWorld world;
   TestClient& alice = world.connect("alice", as_user("alice"));
   ConnectSpec one_at_a_time = as_user("bob", kept_v5());
   one_at_a_time.receive_maximum = 1;
@@ -162,6 +172,7 @@ TEST(Access, is_asked_about_what_waits_when_its_subscription_has_ended) {
   for (const char* topic : {"open/1", "secret/x", "open/2"}) {
     alice.send(make_publish(topic, topic, Qos::kAtLeastOnce, 1));
   }
+  world.set_policy(*secret_world().policy);
   TestClient& again = world.connect("bob", one_at_a_time);
   const auto first = again.expect<mqtt::Publish>();
   testkit::unsubscribe(again, "#");
@@ -195,8 +206,7 @@ TEST(Access, lets_through_what_of_a_wide_filter_may_be_seen) {
     for (const char* topic : {"secret/queued", "open/queued"}) {
       alice.send(make_publish(topic, topic, Qos::kAtLeastOnce, 1));
     }
-    // Shards do not know the rules; they are asked when the messages go out.
-    EXPECT_EQ(world.metric("godwit_queue_messages"), world.has_shards() ? 2 : 1);
+    EXPECT_EQ(world.metric("godwit_queue_messages"), 1);
     TestClient& again = world.connect("bob", as_user("bob", kept_v5()), threads - 1U);
     EXPECT_EQ(texts_of(again.take_publishes()).back(), "open/queued");
     EXPECT_EQ(world.metric("godwit_messages_dropped_total", "not_authorized"), 5);

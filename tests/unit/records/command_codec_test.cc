@@ -27,6 +27,16 @@ TEST(CommandCodec, tells_zero_and_empty_from_what_is_not_set) {
   EXPECT_EQ(decode_entry(encode(entry)).value(), entry);
 }
 
+TEST(CommandCodec, takes_denials_only_in_the_order_in_which_they_are_searched) {
+  const Denial first{"a", {SessionNumber(1), SessionNumber(2)}};
+  const Denial second{"b", {SessionNumber(1)}};
+  const Entry entry{.denials = {first, second}};
+  EXPECT_EQ(decode_entry(encode(entry)).value(), entry);
+  EXPECT_FALSE(decode_entry(encode(Entry{.denials = {second, first}})));
+  EXPECT_FALSE(
+      decode_entry(encode(Entry{.denials = {{"a", {SessionNumber(2), SessionNumber(1)}}}})));
+}
+
 TEST(CommandCodec, knows_an_entry_that_only_moves_the_time) {
   EXPECT_EQ(decode_entry(encode({.time = from_milliseconds(5)})).value(),
             (Entry{from_milliseconds(5), {}}));

@@ -1,0 +1,53 @@
+// Keeps messages out of the queues of sessions that may not see them, where they would push out
+// other messages. Replicas do not know the access rules. So the leader of a shard asks its own, and
+// writes the denials into the entry that carries the messages.
+//
+// It costs nothing for each message while all subscriptions of the shard are wholly allowed.
+//
+// Owned by a seat, used on its thread. Pure.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "broker/access/policy.h"
+#include "broker/shard/shard.h"
+
+namespace godwit::host {
+
+class QueueGuard {
+ public:
+  // This bounds the denials of one entry. Further messages are queued, and the rules are asked when
+  // they go out.
+  static constexpr std::size_t kDenialBytesMax = std::size_t{4} << 20U;
+
+  void set_policy(const access::Policy& policy);
+  // The seat does not lead any more, so it stops following the subscriptions.
+  void forget();
+  // The shard has applied an entry with these effects.
+  void follow(const shard::Effects& effects, shard::Sessions& sessions);
+  // Adds the denials to an entry that is about to be proposed.
+  void judge(records::Entry& entry, shard::Shard& shard);
+
+ private:
+  struct Verdicts {
+    std::map<std::string, std::vector<records::SessionNumber>, std::less<>> denied;  // By topic.
+    std::size_t bytes = 0;
+  };
+
+  void look_at_all(shard::Sessions& sessions);
+  void look_at(const shard::DurableSession& session, std::string_view filter);
+  void judge_messages(std::string_view messages, shard::Sessions& sessions,
+                      Verdicts& verdicts) const;
+
+  std::optional<access::Policy> policy_;  // It is empty if everything is allowed.
+  // These sessions have, or had, a subscription with topics that they may not see.
+  std::unordered_map<records::SessionNumber, access::Principal> restricted_;
+  bool knows_restricted_ = false;
+};
+
+}  // namespace godwit::host
