@@ -41,6 +41,16 @@ void drop_replaced_listeners(std::vector<Setting>& settings, const std::vector<S
   });
 }
 
+// A message that is larger than a whole queue would be acknowledged and then dropped.
+void make_room_for_largest_packet(Config& config, const Origins& origins) {
+  constexpr std::size_t kOverheadBytes = std::size_t{1} << 20U;  // Topic, identifiers, bookkeeping.
+  session::SessionLimits& limits = config.limits.session;
+  if (origins.of("limits.queue_bytes_max") == kDefaultOrigin) {
+    limits.queue_bytes_max =
+        std::max(limits.queue_bytes_max, limits.codec.maximum_packet_size + kOverheadBytes);
+  }
+}
+
 Profile choose_profile(const std::optional<std::string>& flag,
                        const std::optional<std::string>& variable, Problems& problems) {
   if (!flag.has_value() && !variable.has_value()) {
@@ -76,6 +86,7 @@ Result<LoadedConfig, Problems> load_config_with_origins(const ConfigSources& sou
   apply_settings(settings, config, loaded.origins, problems);
   config.profile = choose_profile(sources.profile, environment.profile, problems);
   apply_profile(config, loaded.origins);
+  make_room_for_largest_packet(config, loaded.origins);
   if (problems.empty()) {
     check_combinations(config, loaded.origins, problems);
   }

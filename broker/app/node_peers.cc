@@ -5,6 +5,7 @@
 
 #include "broker/app/address.h"
 #include "broker/app/exit_code.h"
+#include "broker/host/seat.h"
 
 namespace godwit::app {
 namespace {
@@ -13,6 +14,12 @@ namespace {
 constexpr std::size_t kQueueBytesMax = std::size_t{128} << 20U;
 // A copy of a store that lacks no more than this much time may go unnoticed.
 constexpr Duration kProgressInterval = std::chrono::milliseconds(200);
+// One send holds the largest entry of a log, or the largest chunk of a snapshot.
+constexpr std::size_t kPeerSendBytesMax = std::size_t{50} << 20U;
+constexpr std::size_t kClusterEntryBytesMax =
+    kClusterRecordBytesMax + (host::kEntryBytesMax - records::kRecordBytesMax);
+static_assert(kClusterEntryBytesMax < replica::kChunkBytesMax &&
+              replica::kChunkBytesMax < kPeerSendBytesMax);
 
 std::string listen_address(const std::string& bind) {
   const auto addresses = parse_bind(bind).value();
@@ -53,6 +60,7 @@ Result<std::unique_ptr<NodePeers>, Problems> NodePeers::listen(
   settings.listen = listen_address(config.bind);
   settings.disks = companions->disks();
   settings.queue_bytes_max = kQueueBytesMax;
+  settings.batch_bytes_max = kPeerSendBytesMax;
   if (certificate.judged != nullptr) {
     settings.tls = certificate.texts;
   }

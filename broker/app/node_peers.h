@@ -26,6 +26,13 @@
 
 namespace godwit::app {
 
+// A cluster replicates no larger message. An entry travels in one piece, and the heartbeats of all
+// shards wait behind it. This size reaches two followers at 1 Gbit/s within an election timeout.
+inline constexpr std::size_t kClusterMessageBytesMax = std::size_t{32} << 20U;
+// A record also has the topic and the destinations.
+inline constexpr std::size_t kClusterRecordBytesMax =
+    kClusterMessageBytesMax + (std::size_t{1} << 20U);
+
 class NodePeers {
  public:
   // They outlive it.

@@ -21,8 +21,9 @@ constexpr std::size_t kNewsWaitingMax = 1'000;
 
 // What waits is bounded by the fronts, which stop reading from those who are ahead of the disk;
 // these are for what they do not count, and refuse instead.
-host::HostLimits make_limits(const Config& config) {
+host::HostLimits make_limits(const Config& config, const ClusterPlan& plan) {
   return {.waiting_bytes_max = std::size_t{256} << 20U,
+          .record_bytes_max = plan.is_alone() ? records::kRecordBytesMax : kClusterRecordBytesMax,
           .session_bytes_max = config.limits.memory_budget_bytes,
           .session_expiry_seconds_max = config.limits.session.session_expiry_seconds_max};
 }
@@ -82,8 +83,8 @@ NodeShards::NodeShards(NodeStore& store, const Config& config, const Log& log)
     : store_(store),
       log_(log),
       identity_(make_identity(store, config.io_threads, clock_)),
-      host_({store.rows(), clock_, random_, raft_probe_, metrics_}, identity_, make_limits(config),
-            make_options(store.plan())),
+      host_({store.rows(), clock_, random_, raft_probe_, metrics_}, identity_,
+            make_limits(config, store.plan()), make_options(store.plan())),
       commit_thread_(
           {.cycle = store.cycle(), .end_keeper = store, .receiver = *this, .clock = clock_}),
       cluster_(store.plan()) {
@@ -105,6 +106,12 @@ Result<std::unique_ptr<NodeShards>, Problems> NodeShards::load(NodeStore& store,
   shards->host_.set_policy(policy);
   if (store.plan().is_alone()) {
     shards->settle();
+  } else if (config.limits.session.codec.maximum_packet_size > kClusterMessageBytesMax) {
+    log.warn("cluster_message_limit",
+             {{"bytes_max", std::to_string(kClusterMessageBytesMax)},
+              {"detail",
+               "limits.maximum_packet_size allows more than a cluster replicates; "
+               "larger messages are refused at QoS 1 and 2"}});
   }
   return shards;
 }
@@ -159,6 +166,9 @@ front::ShardSettings NodeShards::settings() const {
                                 .is_clustered = !store_.plan().is_alone()};
   BigEndianReader reader(cluster);
   settings.placement_key = {reader.number(8), reader.number(8)};
+  if (settings.is_clustered) {
+    settings.record_bytes_max = kClusterMessageBytesMax;
+  }
   settings.space_is_low = &store_.space_word();
   settings.session_bytes = &host_.session_bytes();
   return settings;

@@ -10,6 +10,7 @@
 #include "base/siphash.h"
 #include "broker/access/logins.h"
 #include "broker/front/offers.h"
+#include "broker/records/shard_mail.h"
 #include "broker/routing/retained_store.h"
 #include "broker/routing/shared_group.h"
 #include "broker/session/limits.h"
@@ -46,7 +47,7 @@ struct ShardSettings {
   // the names.
   HashKey placement_key;
   // The largest publish that a log takes.
-  std::size_t record_bytes_max = std::size_t{12} << 20U;
+  std::size_t record_bytes_max = records::kRecordBytesMax;
   // Set while the disk is nearly full: QoS 1 and 2 publishes are refused (P-6). Null: never.
   const std::atomic<bool>* space_is_low = nullptr;
   // Memory that sessions in shards take, with what they subscribe to. Null: it is not counted.

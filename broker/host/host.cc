@@ -14,6 +14,17 @@
 
 namespace godwit::host {
 
+namespace {
+
+// Raft must take every entry that a seat makes, and a second one while the first is uncommitted.
+replica::DriverOptions with_room_for_entries(replica::DriverOptions options) {
+  options.raft.entry_bytes_max = kEntryBytesMax;
+  options.raft.uncommitted_bytes_max = 2 * kEntryBytesMax;
+  return options;
+}
+
+}  // namespace
+
 Finished finished(const replica::CommitWork& work) {
   Finished finished{.number = work.number};
   for (const replica::StateWrite& state : work.states) {
@@ -30,7 +41,8 @@ Host::Host(const HostPorts& ports, const HostIdentity& identity, const HostLimit
       identity_(identity),
       limits_(limits),
       queue_(ports.store),
-      driver_({*this, queue_, *this, *this, ports.clock, ports.random, ports.probe}, options),
+      driver_({*this, queue_, *this, *this, ports.clock, ports.random, ports.probe},
+              with_room_for_entries(options)),
       correspondence_(identity.process),
       node_routes_(identity.process, identity.thread_count, correspondence_),
       gossip_(identity.node),

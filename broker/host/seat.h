@@ -34,6 +34,10 @@
 
 namespace godwit::host {
 
+// An entry holds the largest record, the commands in front of it, and its denials.
+inline constexpr std::size_t kEntryBytesMax =
+    records::kRecordBytesMax + QueueGuard::kDenialBytesMax + (std::size_t{4} << 20U);
+
 struct HostLimits {
   // Entries of a shard that are on their way to the disk: one that is being written, one that
   // gathers meanwhile.
@@ -41,9 +45,8 @@ struct HostLimits {
   std::size_t entry_bytes_max = std::size_t{512} << 10U;
   // What waits to become entries, by lanes and as requests, each; more is refused (kBusy).
   std::size_t waiting_bytes_max = std::size_t{8} << 20U;
-  // One message; more is refused (kTooLarge). With an entry before it, below raft's
-  // entry_bytes_max.
-  std::size_t record_bytes_max = std::size_t{12} << 20U;
+  // A larger message or command is refused (kTooLarge).
+  std::size_t record_bytes_max = records::kRecordBytesMax;
   std::size_t waiting_requests_max = 100'000;
   // Of all shards: sessions, subscriptions and delayed wills, in memory. Beyond it no session is
   // made that outlasts its connection (kNoRoom).

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
 #include <optional>
 #include <string>
 #include <utility>
@@ -14,6 +15,11 @@
 #include "broker/records/session_event.h"
 
 namespace godwit::records {
+
+// No message or command is larger than this. It holds the largest packet that
+// limits.maximum_packet_size can allow. It does not follow that option, because stored messages
+// outlive a lower setting.
+inline constexpr std::size_t kRecordBytesMax = std::size_t{244} << 20U;
 
 // The asker's own, to know an answer by. 0: no answer is wanted.
 struct TokenTag;

@@ -28,7 +28,7 @@ class PeerThread final : public Waker, public IncomingStream::Owner {
  public:
   // Sends that wait to be taken in, and their bytes.
   static constexpr std::size_t kMailItemsMax = 4096;
-  static constexpr std::size_t kMailBytesMax = std::size_t{64} * 1024 * 1024;
+  static constexpr std::size_t kMailBytesMax = std::size_t{256} * 1024 * 1024;
   // Streams that wait for their first message.
   static constexpr std::size_t kGreetingMax = 64;
 

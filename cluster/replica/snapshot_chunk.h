@@ -33,7 +33,7 @@ using SnapshotId = StrongId<SnapshotIdTag, std::uint64_t>;
 
 // A chunk is cut when it has reached `kChunkBytes`; the last row may make it longer.
 inline constexpr std::size_t kChunkBytes = std::size_t{1} << 20U;
-inline constexpr std::size_t kChunkBytesMax = std::size_t{16} << 20U;
+inline constexpr std::size_t kChunkBytesMax = std::size_t{48} << 20U;  // A row is never cut.
 
 // What a state consists of, and in which order it travels. In a chunk a table is its place here.
 inline constexpr std::array kStateTables = {storage::Table::kShard,    storage::Table::kSession,

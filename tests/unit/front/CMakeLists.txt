@@ -8,6 +8,7 @@ add_room_test(front
           subscribe_order_test.cc subscribe_test.cc subscription_identifier_test.cc takeover_test.cc threads_test.cc
           abandoned_test.cc
           denied_queue_test.cc
+          large_message_test.cc
           topic_alias_test.cc turn_test.cc v311_test.cc will_test.cc
   MAY_USE testkit)
 
