@@ -109,7 +109,10 @@ class NodeShards::Here final : public front::ShardPort {
       shards_.peers_->refuse(from);
     }
   }
-  void take(const post::Met& met) { shards_.peers_->meet(met); }
+  void take(const post::Met& met) {
+    shards_.host_.met(met.peer.node, met.level >= peer::kVerdictLevel);
+    shards_.peers_->meet(met);
+  }
   void take(const post::ProgressFrom& from) { shards_.peers_->old_copies().hear(from); }
   void take(const post::Unreachable& lost) { shards_.host_.unreachable(lost.node); }
   void take(const post::SnapshotSent& snapshot) {

@@ -102,6 +102,17 @@ void Host::set_policy(const access::Policy& policy) {
   }
 }
 
+void Host::met(NodeId node, bool knows_verdicts) {
+  if (knows_verdicts) {
+    earlier_nodes_.erase(node);
+  } else {
+    earlier_nodes_.insert(node);
+  }
+  for (const auto& [shard, seat] : seats_) {
+    seat->write_verdicts(earlier_nodes_.empty());
+  }
+}
+
 // --- what has arrived ----------------------------------------------------------------------------
 
 void Host::take(records::ShardMail& mail) {

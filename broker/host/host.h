@@ -74,6 +74,8 @@ class Host final : private replica::Transport,
   // From now on these rules decide what is queued in the shards that are led here. Before the first
   // call, which comes after all shards are added, everything is queued.
   void set_policy(const access::Policy& policy);
+  // That node has connected, and its version does or does not know verdicts (Seat::write_verdicts).
+  void met(NodeId node, bool knows_verdicts);
 
   // --- what has arrived ------------------------------------------------------------------------
 
@@ -286,6 +288,7 @@ class Host final : private replica::Transport,
   NodeRoutes node_routes_;
   Leases leases_;
   Gossip gossip_;
+  std::set<NodeId> earlier_nodes_;  // Their version did not know verdicts when they last connected.
   Speakers speakers_;
   std::map<NodeId, std::deque<LeaseRequest>> lease_requests_;  // Of others, the last ones.
   Instant next_look_ = Instant::min();                         // For leases that have ended.

@@ -302,7 +302,7 @@ std::optional<raft::Payload> Seat::next_entry(Instant now) {
   if (Guest* guest = guests_.next_new()) {
     guest->is_attaching = true;
     records::Attach attach{guest->node, guest->process};
-    if (limits_.session_expiry_seconds_max != UINT32_MAX) {
+    if (writes_verdicts_ && limits_.session_expiry_seconds_max != UINT32_MAX) {
       attach.expiry_seconds_max = limits_.session_expiry_seconds_max;
     }
     entry.commands.emplace_back(attach);
@@ -310,7 +310,9 @@ std::optional<raft::Payload> Seat::next_entry(Instant now) {
   // Nothing of this process is taken before it is attached.
   if (attachment_ != records::Attachment() && something_waits(now)) {
     take_waiting(entry);
-    guard_.judge(entry, shard());
+    if (writes_verdicts_) {
+      guard_.judge(entry, shard());
+    }
   } else if (entry.commands.empty()) {
     return std::nullopt;
   }

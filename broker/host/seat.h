@@ -108,6 +108,9 @@ class Seat {
   // `logins` outlives the seat's work. Without it, every owner of a session can log in.
   void use(const access::Logins* logins) { logins_ = logins; }
   void set_policy(const access::Policy& policy) { guard_.set_policy(policy); }
+  // Verdicts are denials, gone users and a lower expiry. A replica of an earlier version would pass
+  // over them and end up with another state, so no entry gets one while there is such a replica.
+  void write_verdicts(bool writes) { writes_verdicts_ = writes; }
   // By this process's lane, whoever leads.
   void publish(Publish publish, Answers& answers);
   // From this process itself: nobody waits for it.
@@ -308,6 +311,7 @@ class Seat {
   const raft::LogIndex read_back_;  // Entries up to there are older than this process.
 
   const access::Logins* logins_ = nullptr;
+  bool writes_verdicts_ = true;
   bool has_room_ = true;
   bool has_lease_ = false;
   bool leads_ = false;

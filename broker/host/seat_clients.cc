@@ -71,7 +71,7 @@ Epoch Seat::register_client(const Open& open, NodeId node) {
 // P-17: only the leader asks, and the log carries its answer to the other replicas.
 std::optional<std::string> Seat::gone_user_of(const Open& open,
                                               const shard::DurableSession* there) const {
-  if (logins_ == nullptr) {
+  if (logins_ == nullptr || !writes_verdicts_) {
     return std::nullopt;
   }
   access::SessionOwner owner{open.user_name, {}};

@@ -24,6 +24,8 @@ using Id = std::array<std::byte, 16>;
 // (broker/post). A node of level 1 would refuse both.
 inline constexpr std::uint32_t kPulseLevel = 2;
 inline constexpr std::uint32_t kProgressLevel = 2;
+// From this level on, replicas apply the leader's verdicts in an entry (broker/host/seat.h).
+inline constexpr std::uint32_t kVerdictLevel = 2;
 
 // What a version of Godwit can speak, from the lowest level to the highest.
 struct FeatureRange {

@@ -61,6 +61,23 @@ TEST_P(Abandoned, session_stays_while_its_owner_can_log_in) {
   EXPECT_EQ(metric("godwit_sessions_abandoned_total"), 0);
 }
 
+// Such a replica would keep the session, and differ from the others for good.
+TEST_P(Abandoned, session_in_a_shard_stays_while_a_node_has_an_earlier_version) {
+  const auto meet = [&](bool knows_verdicts) {
+    for (std::size_t place = 0; place < node_count() && node(place).has_shards(); ++place) {
+      node(place).shards().host().met(NodeId(9), knows_verdicts);
+    }
+  };
+  leave_session_with_message("old");
+  removed_.names = {"old"};
+  meet(false);
+  if (GetParam() != Deployment::kMemory) {
+    EXPECT_EQ(answer_to_new_user(), ReasonCode::kClientIdentifierNotValid);
+  }
+  meet(true);
+  EXPECT_EQ(answer_to_new_user(), ReasonCode::kSuccess);
+}
+
 TEST_P(Abandoned, session_ends_and_the_new_user_inherits_nothing) {
   leave_session_with_message("old");
   removed_.names = {"old"};
