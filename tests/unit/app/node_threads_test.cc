@@ -33,7 +33,8 @@ class EverybodyIsLetIn final : public net::AuthenticationService {
 class RunningNode {
  public:
   explicit RunningNode(NodeStore& store, const Log& log)
-      : shards_(std::move(*NodeShards::load(store, {.io_threads = kThreads}, log))) {
+      : shards_(std::move(*NodeShards::load(store, {.io_threads = kThreads},
+                                            *access::Policy::allow_all(), log))) {
     IoShareSettings settings;
     settings.front.thread_count = kThreads;
     settings.front.shards = shards_->settings();

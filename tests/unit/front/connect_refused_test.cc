@@ -304,7 +304,8 @@ TEST(ConnectRefused, with_somebody_elses_client_id_leaves_that_session_alone) {
         }
         TestClient& mallory = world.open();
         mallory.send_connect("shared-id", other);
-        EXPECT_EQ(mallory.take_bytes(), v5_refusal(ReasonCode::kClientIdentifierNotValid));
+        EXPECT_EQ(without_explanation(mallory.take_bytes()),
+                  v5_refusal(ReasonCode::kClientIdentifierNotValid));
         EXPECT_TRUE(mallory.closed);
       }
     }
