@@ -21,10 +21,8 @@ add_room(peer
     send_queue.cc
     # Private, because they show gRPC.
     buffers.h common.h certificates.h credentials.h event.h incoming_stream.h link.h outgoing_stream.h peer_thread.h
-  HEADERS
-    backoff.h frame.h grpc_log.h hello.h peers.h probe.h raft_messages.h receive_window.h receiver.h refusal.h
-    roster.h send_queue.h sender.h settings.h
-    certified_name.h
-    repeat_filter.h
+  HEADERS backoff.h certified_name.h frame.h grpc_log.h hello.h peers.h probe.h raft_messages.h
+          receive_window.h receiver.h refusal.h repeat_filter.h roster.h send_queue.h sender.h
+          settings.h
   MAY_USE base raft replica proto
   PACKAGES gRPC::grpc++ fmt::fmt)
