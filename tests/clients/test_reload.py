@@ -48,25 +48,6 @@ class ReloadTest(BrokerTest):
         self.assertEqual(answer.reason, expected)
         return client
 
-    def test_rules_keep_denied_messages_out_of_the_queue_of_an_absent_client(self):
-        kept = {"clean": False, "properties": {"session_expiry_interval": 600}}
-        self.start(rules="deny client away subscribe d/first\n" + RULES)
-        with RawClient(self.broker.port) as away:
-            away.connect("away", **kept)
-            away.subscribe("d/#", qos=1)
-            away.disconnect()
-        publisher = self.client("publisher")
-        publisher.publish("d/first", qos=1)
-        self.broker.write("rules", "deny client away subscribe d/second\n" + RULES)
-        self.assertTrue(self.reload())
-        publisher.publish("d/second", qos=1)
-        self.broker.write("rules", RULES)
-        self.assertTrue(self.reload())
-        publisher.publish("d/third", qos=1)
-        with RawClient(self.broker.port) as away:
-            away.connect("away", **kept)
-            self.assertEqual(away.receive_message().topic, "d/third")
-
     def debug_lines(self):
         """The end of a connection is told at the level debug; how often it was."""
         self.client("debug").disconnect()
@@ -178,6 +159,25 @@ class WhatChanges(ReloadTest):
         self.assertEqual(client.publish("a", b"x", qos=1), 0)
         self.assertTrue(self.reload(rules_file="rules"))
         self.assertEqual(client.publish("a", b"x", qos=1), NOT_AUTHORIZED)
+
+    def test_rules_keep_denied_messages_out_of_the_queue_of_an_absent_client(self):
+        kept = {"clean": False, "properties": {"session_expiry_interval": 600}}
+        self.start(rules="deny client away subscribe d/first\n" + RULES)
+        with RawClient(self.broker.port) as away:
+            away.connect("away", **kept)
+            away.subscribe("d/#", qos=1)
+            away.disconnect()
+        publisher = self.client("publisher")
+        publisher.publish("d/first", qos=1)
+        self.broker.write("rules", "deny client away subscribe d/second\n" + RULES)
+        self.assertTrue(self.reload())
+        publisher.publish("d/second", qos=1)
+        self.broker.write("rules", RULES)
+        self.assertTrue(self.reload())
+        publisher.publish("d/third", qos=1)
+        with RawClient(self.broker.port) as away:
+            away.connect("away", **kept)
+            self.assertEqual(away.receive_message().topic, "d/third")
 
     def test_rules_hold_for_sessions_whose_client_is_away(self):
         broker = self.start()
