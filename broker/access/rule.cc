@@ -1,5 +1,7 @@
 #include "broker/access/rule.h"
 
+#include <algorithm>
+
 namespace godwit::access {
 
 bool Rule::concerns(const Subject& subject) const {
@@ -39,8 +41,10 @@ bool resolve(const PatternLevel& level, std::size_t depth, const Subject& subjec
       break;
   }
   const bool at_top_and_dollar = depth == 0 && resolved.text.starts_with('$');
+  // This runs for each delivery, and find_first_of would call memchr for each character.
+  const auto is_special = [](char c) { return c == '/' || c == '+' || c == '#'; };
   return !resolved.text.empty() && !at_top_and_dollar &&
-         resolved.text.find_first_of("/+#") == std::string_view::npos;
+         std::ranges::none_of(resolved.text, is_special);
 }
 
 bool matches(const Rule& rule, const Subject& subject, mqtt::TopicName topic) {
