@@ -85,7 +85,7 @@ class Stages(CopyOfDev):
     def test_the_lanes_run_at_once_and_quiet_stages_after_both(self):
         os.mkfifo(self.top / "meeting")
         done = self.run_all(release="cat meeting", sim="echo >meeting",
-                            asan="test -e build/test/bench-counts.passed")
+                            tsan="test -e build/test/asan.passed")
         self.assertEqual(done.returncode, 0, done.stdout)
 
     def test_a_run_of_over_an_hour_ends_with_a_warning(self):

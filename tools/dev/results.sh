@@ -44,13 +44,15 @@ fixed_addresses() {
   fi
 }
 
-# run_ctest PRESET CTEST-ARGUMENTS...
+# run_ctest PRESET CTEST-ARGUMENTS...: the reports of tests that it does not run stay.
 run_ctest() {
   local preset="$1" status=0
   shift
-  rm -rf "build/$preset/gtest" "build/$preset/ctest.xml"
+  rm -f "build/$preset/ctest.xml"
+  ctest --test-dir "build/$preset" -N "$@" |
+    sed -nE "s|^ *Test +#[0-9]+: (.*)|build/$preset/gtest/\1.xml|p" | xargs rm -f
   fixed_addresses ctest --test-dir "build/$preset" -j "$(jobs_max)" --output-on-failure \
-    --timeout 600 --output-junit "$TOP/build/$preset/ctest.xml" "$@" || status=1
+    --output-junit "$TOP/build/$preset/ctest.xml" "$@" || status=1
   "$PYTHON" tools/count_tests.py ctest "build/$preset" >>"$COUNTS" || status=1
   [ "$status" -eq 0 ] || STAGE_FAILED=1
 }

@@ -3,7 +3,7 @@
 
 verb_conformance() {
   local status=0
-  [ "${1:-}" = --last ] || "$TOP/dev" test release asan faults || status=1
+  [ "${1:-}" = --last ] || "$TOP/dev" test release asan asan-io faults || status=1
   "$PYTHON" tools/conformance.py --write docs/conformance.md || status=1
   return "$status"
 }

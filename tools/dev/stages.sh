@@ -23,14 +23,22 @@ stage_layers() {
 
 stage_headers() { checked "headers alone" "$PYTHON" tools/check_headers.py --jobs "$(jobs_max)"; }
 
+# These tests of CTest have no real clock, so they may wait for a processor as long as it takes.
+readonly PURE_TESTS='^(unit_(access|client|front.*|host|mqtt|raft|records|replica|routing|session|shard|storage)|fuzz_.*|.*_seeds|sim_checkers|raft_scenarios)$'
+
 stage_asan() {
   build_asan
-  run_ctest asan
+  run_ctest asan -R "$PURE_TESTS" --timeout 3600
+}
+
+stage_asan-io() {
+  build_asan
+  run_ctest asan -E "$PURE_TESTS" --timeout 600
 }
 
 stage_tsan() {
   build_tsan
-  run_ctest tsan -L threaded
+  run_ctest tsan -L threaded --timeout 600
 }
 
 stage_release() {
@@ -62,7 +70,7 @@ stage_bench-counts() {
   checked "bench counts" bench_counts check
 }
 
-# This stage reads the reports that the stages asan, release and faults have left.
+# This stage reads the reports that the stages asan, asan-io, release and faults have left.
 stage_conformance() {
   checked "conformance" "$PYTHON" tools/conformance.py --gaps --check docs/conformance.md
 }

@@ -4,10 +4,10 @@
 # These stages wait for real clients and timers most of the time.
 readonly WAITING_STAGES="layers release bench-smoke"
 # These know no real clock. They run meanwhile, on processor time that nothing else wants.
-readonly BACKGROUND_STAGES="model sim mutants headers bench-counts"
+readonly BACKGROUND_STAGES="model sim mutants headers bench-counts asan"
 # These come last and have the machine to themselves, because they make load or judge times. The
 # background lane compiles them beforehand.
-readonly QUIET_STAGES="asan tsan faults conformance"
+readonly QUIET_STAGES="asan-io tsan faults conformance"
 readonly STAGES="$WAITING_STAGES $BACKGROUND_STAGES $QUIET_STAGES"
 
 readonly TEST_SECONDS_WARNED=3600

@@ -18,7 +18,10 @@ add_room_test(front
 
 # Once more with sessions in memory (storage.enabled = false): the same rules, another keeper.
 if(TARGET unit_front)
-  add_test(NAME unit_front_in_memory COMMAND unit_front WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}")
+  # The tests that are left out choose their keeper themselves, and would only run twice.
+  add_test(NAME unit_front_in_memory
+           COMMAND unit_front "--gtest_filter=-Cluster.*:ClusterClean.*:Everywhere/*"
+           WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}")
   set_tests_properties(
     unit_front_in_memory
     PROPERTIES LABELS unit ENVIRONMENT
