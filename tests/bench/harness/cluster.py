@@ -13,8 +13,18 @@ sys.path.append(str(TOP / "tools"))
 from local_cluster import LocalCluster, Ports  # noqa: E402
 
 READY_SECONDS = 60
+LOG_LINES_SHOWN = 12
 # The limit of retained messages is that of bench.toml.
 SETTINGS = ["--set", "limits.retained_messages_max=2000000"]
+
+
+def _state_of(node) -> str:
+    """Says why a node is not ready, and has the end of its log."""
+    reasons = [line for line in node.page("metrics").splitlines()
+               if line.startswith("godwit_not_ready{") and line.endswith(" 1")]
+    state = " ".join(reasons) or ("runs" if node.runs else "has ended")
+    return "\n  ".join([f"node {node.number}: {state}",
+                        *node.log.read_text(errors="replace").splitlines()[-LOG_LINES_SHOWN:]])
 
 
 class Cluster:
@@ -74,7 +84,7 @@ class Cluster:
         began = time.monotonic()
         while not all(node.is_ready() for node in nodes):
             if time.monotonic() > began + READY_SECONDS:
-                raise BrokerFailed("the nodes that are left let nobody in")
+                raise BrokerFailed("not all nodes let clients in:\n" + "\n".join(map(_state_of, nodes)))
             time.sleep(0.02)
         return time.monotonic() - began
 
