@@ -15,7 +15,7 @@ namespace {
 constexpr std::size_t kRulesFileBytesMax = std::size_t{64} << 20U;
 
 void load_users(const std::string& file, Access& access, Problems& problems) {
-  const Result<std::string> text = read_whole_file(file, kPasswordFileBytesMax);
+  const Result<std::string> text = read_text_file(file, kPasswordFileBytesMax);
   if (!text) {
     problems.push_back(text.error());
     return;
@@ -30,7 +30,7 @@ void load_users(const std::string& file, Access& access, Problems& problems) {
 }
 
 void load_rules(const std::string& file, Access& access, Problems& problems) {
-  const Result<std::string> text = read_whole_file(file, kRulesFileBytesMax);
+  const Result<std::string> text = read_text_file(file, kRulesFileBytesMax);
   if (!text) {
     problems.push_back(text.error());
     return;

@@ -38,11 +38,11 @@ Result<Companions> Companions::load(const std::string& directory, std::size_t co
   if (!file_exists(companions.path_)) {
     return companions;
   }
-  const auto text = read_whole_file(companions.path_, kFileBytesMax);
-  if (!text) {
-    return fail(text.error());
+  const auto bytes = read_file_bytes(companions.path_, kFileBytesMax);
+  if (!bytes) {
+    return fail(bytes.error());
   }
-  const auto value = storage::unseal(as_bytes(kCompanionsFile), as_bytes(*text));
+  const auto value = storage::unseal(as_bytes(kCompanionsFile), as_bytes(*bytes));
   if (!value) {
     return fail(Error{companions.path_ +
                       ": is damaged. If all other nodes have the disks that they had, remove it"});

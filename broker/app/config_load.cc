@@ -17,7 +17,7 @@ constexpr std::size_t kConfigBytesMax = std::size_t{1} << 20U;
 
 void read_file_settings(const std::string& file, std::vector<Setting>& settings,
                         Problems& problems) {
-  const Result<std::string> text = read_whole_file(file, kConfigBytesMax);
+  const Result<std::string> text = read_text_file(file, kConfigBytesMax);
   if (!text) {
     problems.push_back(text.error());
     return;

@@ -90,7 +90,7 @@ Result<void> overwrite_mounted(const std::string& path, std::string_view text) {
 
 }  // namespace
 
-Result<std::string> read_whole_file(const std::string& path, std::size_t bytes_max) {
+Result<std::string> read_text_file(const std::string& path, std::size_t bytes_max) {
   Result<std::string> bytes = read_file_bytes(path, bytes_max);
   if (!bytes) {
     return bytes;

@@ -14,7 +14,7 @@ namespace godwit::app {
 
 // Reads a text file of at most `bytes_max` as UTF-8 with line feeds, however it was saved
 // (text_decode.h). Errors begin with the file's name.
-[[nodiscard]] Result<std::string> read_whole_file(const std::string& path, std::size_t bytes_max);
+[[nodiscard]] Result<std::string> read_text_file(const std::string& path, std::size_t bytes_max);
 // Reads a file that need not be text, such as a payload, and changes no byte.
 [[nodiscard]] Result<std::string> read_file_bytes(const std::string& path, std::size_t bytes_max);
 

@@ -233,7 +233,7 @@ Result<std::string, Problems> write_translation(const Translation& translation,
 }  // namespace
 
 Result<std::string, Problems> import_mosquitto(const ImportCommand& command) {
-  const auto text = read_whole_file(command.file, kImportFileBytesMax);
+  const auto text = read_text_file(command.file, kImportFileBytesMax);
   if (!text) {
     return fail(Problems{text.error()});
   }

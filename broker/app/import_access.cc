@@ -141,7 +141,7 @@ std::string stricter_text(const ImportSecurity& chosen, const ImportSecurity& li
 }
 
 std::string read_access_file(const std::string& path, ImportNotes& notes) {
-  auto text = read_whole_file(path, kImportFileBytesMax);
+  auto text = read_text_file(path, kImportFileBytesMax);
   if (!text) {
     notes.add_mistake({}, text.error().text);
   }

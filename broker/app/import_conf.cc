@@ -133,7 +133,7 @@ void MosquittoConf::include(const Directive& directive) {
       notes_.add_mistake(directive.place, fmt::format("{} is no regular file", file));
       continue;
     }
-    const auto text = read_whole_file(file, kImportFileBytesMax);
+    const auto text = read_text_file(file, kImportFileBytesMax);
     if (!text) {
       notes_.add_mistake(directive.place, text.error().text);
       continue;

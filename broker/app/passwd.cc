@@ -22,7 +22,7 @@ tl::unexpected<Problems> refuse_user(std::string text) {
 
 // Returns the text if it has no mistakes.
 Result<std::string, Problems> read_password_file(const std::string& file) {
-  Result<std::string> text = read_whole_file(file, kPasswordFileBytesMax);
+  Result<std::string> text = read_text_file(file, kPasswordFileBytesMax);
   if (!text) {
     return refuse_user(text.error().text);
   }

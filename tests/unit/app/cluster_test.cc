@@ -150,6 +150,20 @@ TEST(Companions, are_known_for_ever) {
   EXPECT_EQ(again.disks().at(NodeId(3)), disk(8));
 }
 
+// The id of a disk is random, so it may look like line ends or like UTF-16.
+TEST(Companions, are_read_back_whatever_bytes_their_disks_have) {
+  for (const int byte : {0x00, 0x0A, 0x0D, 0x41, 0xFE, 0xFF}) {
+    peer::Id id{};
+    id.fill(std::byte(byte));
+    id[1] = std::byte{0x0A};
+    const TemporaryFolder folder;
+    ASSERT_TRUE(Companions::load(folder.path(""), 2)->meet(NodeId(2), id));
+    const auto again = Companions::load(folder.path(""), 2);
+    ASSERT_TRUE(again) << again.error().text;
+    EXPECT_EQ(again->disks().at(NodeId(2)), id);
+  }
+}
+
 TEST(Companions, that_are_damaged_are_not_believed) {
   const TemporaryFolder folder;
   ASSERT_TRUE(Companions::load(folder.path(""), 2)->meet(NodeId(2), disk(7)));

@@ -66,9 +66,9 @@ TEST(ReplaceFile, leaves_a_file_alone_that_has_changed_meanwhile) {
 TEST(ReadWholeFile, has_a_bound) {
   const TemporaryFolder folder;
   const std::string file = folder.write("text", "12345");
-  ASSERT_TRUE(read_whole_file(file, 5));
-  EXPECT_EQ(*read_whole_file(file, 5), "12345");
-  const auto refused = read_whole_file(file, 4);
+  ASSERT_TRUE(read_text_file(file, 5));
+  EXPECT_EQ(*read_text_file(file, 5), "12345");
+  const auto refused = read_text_file(file, 4);
   ASSERT_FALSE(refused);
   EXPECT_THAT(refused.error().text, HasSubstr("larger than 4 bytes"));
 }
