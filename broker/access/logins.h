@@ -32,7 +32,7 @@ enum class CertificateNames : std::uint8_t {
   kHere,
 };
 
-// Nobody has a list of the certificates that were issued. So an owner who may have one keeps the
+// The broker does not know which certificates were issued. So an owner who may have one keeps the
 // session for as long as a listener may accept it.
 [[nodiscard]] bool can_log_in(const SessionOwner& owner, const PasswordAuthenticator& passwords,
                               CertificateNames certificates);

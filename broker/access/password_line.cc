@@ -11,7 +11,7 @@
 namespace godwit::access {
 namespace {
 
-// What a hash may ask of us when it is verified. A file that asks for more was not meant.
+// These limits bound the cost of verifying a hash. A hash beyond them is a mistake in the file.
 constexpr std::uint32_t kMemoryKibMin = 8;
 constexpr std::uint32_t kMemoryKibMax = 1U << 20U;
 constexpr std::uint32_t kPassesMax = 64;

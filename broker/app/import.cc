@@ -240,7 +240,7 @@ Result<std::string, Problems> import_mosquitto(const ImportCommand& command) {
   ImportNotes notes;
   const Translation translation = translate_file(command.file, *text, notes);
   if (!notes.mistakes().empty()) {
-    // What is left out may be the cause.
+    // The error also lists the lines that were left out, because they may be its cause.
     Problems problems = notes.mistakes();
     for (const std::string& line : notes.of(NoteKind::kLeftOut)) {
       problems.push_back({"not carried over: " + line});

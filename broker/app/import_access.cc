@@ -14,7 +14,7 @@
 namespace godwit::app {
 namespace {
 
-// Who gets in.
+// These settings of a listener decide which clients may connect.
 struct ImportLogin {
   bool anonymous = false;
   std::string password_file;
@@ -28,7 +28,7 @@ struct ImportLogin {
   friend bool operator==(const ImportLogin&, const ImportLogin&) = default;
 };
 
-// What they may do.
+// These settings of a listener decide which topics its clients may use.
 struct ImportRights {
   std::string acl_file;
   bool client_id_is_user_name = false;
@@ -108,7 +108,7 @@ ImportSecurity read_security(MosquittoConf& conf, ImportedListener& listener, Im
   return security;
 }
 
-// Of equally good ones the first wins.
+// The first set of settings wins a tie.
 ImportSecurity choose_security(const std::vector<ImportSecurity>& all) {
   ImportSecurity best = all.front();
   std::pair<int, int> best_score{-1, -1};

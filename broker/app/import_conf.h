@@ -1,7 +1,7 @@
 // A mosquitto.conf with the files of its include_dir, as a list of options.
 //
-// Whoever translates an option takes it. `note_the_rest` then reports each line that nobody has
-// taken, so no line can be dropped silently.
+// The code that translates an option marks its line as taken. `note_the_rest` then reports all
+// other lines, so no line can be dropped silently.
 #pragma once
 
 #include <cstddef>

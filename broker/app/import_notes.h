@@ -1,4 +1,4 @@
-// What an import tells its user: each thing that is not as it was in Mosquitto, and each mistake.
+// The notes of an import tell its user of each difference from Mosquitto and of each mistake.
 #pragma once
 
 #include <array>
