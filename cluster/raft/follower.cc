@@ -43,9 +43,18 @@ bool Follower::hear(Self& self, ReplicaId from) {
     return false;
   }
   leader_ = from;
+  has_lost_leader_ = false;
   self.heard_leader_at = self.now;
   wait_again(self);
   return true;
+}
+
+void Follower::delayed(Self& self, ReplicaId replica) {
+  if (replica == leader_ && !has_lost_leader_ &&
+      self.now + self.options.election_timeout_min <=
+          self.heard_leader_at + self.options.delay_max) {
+    wait_again(self);
+  }
 }
 
 Transition Follower::tick(Self& self) {

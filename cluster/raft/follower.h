@@ -33,6 +33,8 @@ class Follower {
 
   // A message of the term's leader arrived. False: the term has another.
   [[nodiscard]] bool hear(Self& self, ReplicaId from);
+  void delayed(Self& self, ReplicaId replica);
+  void unreachable(ReplicaId replica) { has_lost_leader_ = has_lost_leader_ || replica == leader_; }
   // There is nobody to wait for.
   void stand_at_once(const Self& self) { deadline_ = self.now; }
   // A vote was given: its candidate gets time.
@@ -47,6 +49,8 @@ class Follower {
 
   ReplicaId leader_;
   Instant deadline_;
+  // The leader's node may have restarted since, and then it leads no more however busy it is.
+  bool has_lost_leader_ = false;
   LogIndex matched_;  // This log is the leader's of this term up to here, durable or not.
 };
 

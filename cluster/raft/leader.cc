@@ -111,17 +111,22 @@ Transition Leader::tick(Self& self) {
     begin_round(self);
   }
   // Without a quorum for that long others may have elected a leader (thesis, section 6.2).
-  if (self.now >= rounds_.alive_at() + self.options.election_timeout_min &&
-      !planted(Mutant::kNoCheckQuorum)) {
+  if (self.now >= quorum_deadline(self) && !planted(Mutant::kNoCheckQuorum)) {
     self.probe.leader_without_quorum();
     return BecomeFollower{};
   }
   return Stay{};
 }
 
+Instant Leader::quorum_deadline(const Self& self) const {
+  const Duration timeout = self.options.election_timeout_min;
+  const Instant excused =
+      std::min(delayed_at_ + timeout, rounds_.alive_at() + self.options.delay_max);
+  return std::max(rounds_.alive_at() + timeout, excused);
+}
+
 Instant Leader::deadline(const Self& self) const {
-  Instant soonest =
-      std::min(next_heartbeat_, rounds_.alive_at() + self.options.election_timeout_min);
+  const Instant soonest = std::min(next_heartbeat_, quorum_deadline(self));
   return transfer_ ? std::min(soonest, transfer_->deadline) : soonest;
 }
 

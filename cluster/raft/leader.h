@@ -32,6 +32,7 @@ class Leader {
   void fetched(Self& self, Fetched fetched);
   void snapshot_sent(ReplicaId to, std::optional<LogPosition> sent);
   void unreachable(ReplicaId replica);
+  void delayed(const Self& self) { delayed_at_ = self.now; }
   // This log's durable part grew.
   void persisted(Self& self) { advance(self); }
 
@@ -67,6 +68,8 @@ class Leader {
 
   [[nodiscard]] Progress* peer(ReplicaId replica);
   [[nodiscard]] bool committed_in_term(const Self& self) const;
+  // The leader steps down then, unless a quorum answers before.
+  [[nodiscard]] Instant quorum_deadline(const Self& self) const;
   // The members of a new configuration become peers, others are forgotten.
   void follow_configuration(const Self& self);
 
@@ -97,6 +100,7 @@ class Leader {
   std::vector<Progress> peers_;  // Without the leader itself; sorted by replica.
   LogIndex term_start_;          // The no-op's.
   Instant next_heartbeat_;
+  Instant delayed_at_ = Instant::min();
   std::optional<Transfer> transfer_;
   bool lease_given_up_ = false;  // Somebody was asked to stand while it lasts.
   bool wants_flush_ = true;

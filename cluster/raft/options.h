@@ -15,6 +15,8 @@ struct Options {
   // the first has passed it votes for nobody, which is what a leader's lease rests on.
   Duration election_timeout_min = std::chrono::milliseconds(1000);
   Duration election_timeout_max = std::chrono::milliseconds(2000);
+  // A replica whose node says that it is merely late (Raft::delayed) is waited for at most so long.
+  Duration delay_max = std::chrono::seconds(5);
   // Followers hear of each commit at once. Else with the next message that goes there anyway, or
   // when Raft::tell_commit asks: an idle group then sends half as much for an entry.
   bool tells_commits = true;

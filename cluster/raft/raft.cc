@@ -109,6 +109,17 @@ void Raft::snapshot_sent(ReplicaId to, std::optional<LogPosition> sent) {
 void Raft::unreachable(ReplicaId replica) {
   if (auto* leading = std::get_if<Leader>(&role_)) {
     leading->unreachable(replica);
+  } else if (auto* follower = std::get_if<Follower>(&role_)) {
+    follower->unreachable(replica);
+  }
+}
+
+void Raft::delayed(ReplicaId replica, Instant now) {
+  self_.now = std::max(self_.now, now);
+  if (auto* leading = std::get_if<Leader>(&role_)) {
+    leading->delayed(self_);
+  } else if (auto* follower = std::get_if<Follower>(&role_)) {
+    follower->delayed(self_, replica);
   }
 }
 
@@ -180,7 +191,7 @@ bool Raft::has_ready() const {
          (leader() != nullptr && leader()->wants_flush());
 }
 
-Ready Raft::ready() {
+Ready Raft::ready(Apply apply) {
   if (auto* leading = std::get_if<Leader>(&role_); leading != nullptr && leading->wants_flush()) {
     follow(leading->flush(self_));
   }
@@ -189,7 +200,7 @@ Ready Raft::ready() {
     told_role_ = role();
     ready.role = told_role_;
   }
-  self_.take_output(ready);
+  self_.take_output(ready, apply);
   return ready;
 }
 

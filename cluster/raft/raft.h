@@ -66,6 +66,9 @@ class Raft {
   void snapshot_sent(ReplicaId to, std::optional<LogPosition> sent);
   // Messages to this replica did not arrive: send carefully until it answers.
   void unreachable(ReplicaId replica);
+  // That replica, which may be this one, runs but is late with its messages. A follower gives such
+  // a leader more time, and a leader its quorum. No lease and no read rests on this.
+  void delayed(ReplicaId replica, Instant now);
 
   // --- requests of this node -------------------------------------------------------------------
 
@@ -86,7 +89,8 @@ class Raft {
   // --- what to do ------------------------------------------------------------------------------
 
   [[nodiscard]] bool has_ready() const;
-  [[nodiscard]] Ready ready();
+  // With Apply::kLater the committed entries stay for a later call.
+  [[nodiscard]] Ready ready(Apply apply = Apply::kNow);
 
   // --- looking ---------------------------------------------------------------------------------
 

@@ -61,6 +61,8 @@ struct RoleChange {
   friend bool operator==(const RoleChange&, const RoleChange&) = default;
 };
 
+enum class Apply : std::uint8_t { kNow, kLater };
+
 struct Ready {
   std::optional<RoleChange> role;  // The last change, if any.
   std::optional<Persist> persist;  // At most one; messages inside wait for it.

@@ -110,7 +110,7 @@ bool Self::has_output() const {
          !snapshots.empty();
 }
 
-void Self::take_output(Ready& ready) {
+void Self::take_output(Ready& ready, Apply apply) {
   if (has_unpersisted() || (!durable_messages_.empty() && log.requests_pending())) {
     last_request_ = next(last_request_);
     Persist persist{.number = last_request_,
@@ -133,7 +133,9 @@ void Self::take_output(Ready& ready) {
     ready.messages.push_back(std::move(message));
   }
   durable_messages_.clear();
-  ready.committed = log.take_committed(options.apply_bytes_max);
+  if (apply == Apply::kNow) {
+    ready.committed = log.take_committed(options.apply_bytes_max);
+  }
   ready.reads = std::exchange(reads, {});
   ready.lost_reads = std::exchange(lost_reads, {});
   ready.fetches = std::exchange(fetches, {});

@@ -68,7 +68,7 @@ class Self {
 
   [[nodiscard]] bool has_output() const;
   // Moves what is to be persisted and sent into `ready`.
-  void take_output(Ready& ready);
+  void take_output(Ready& ready, Apply apply);
   // Returns whether the log's durable part grew.
   bool persisted(PersistNumber number);
   // Term and vote as they are now are durable.

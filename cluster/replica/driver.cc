@@ -16,7 +16,7 @@ constexpr Duration kIdleHouseKeepingInterval = std::chrono::seconds(1);
 }  // namespace
 
 Driver::Driver(const Ports& ports, const DriverOptions& options)
-    : ports_(ports), options_(options) {}
+    : ports_(ports), options_(options), apply_time_(options.apply_time) {}
 
 Driver::~Driver() = default;
 
@@ -128,6 +128,17 @@ void Driver::unreachable(NodeId node) {
   }
 }
 
+void Driver::delayed(NodeId node) {
+  const Instant now = ports_.clock.now();
+  for (const auto& [id, one] : groups_) {
+    for (const raft::Member& member : one->raft.configuration().members()) {
+      if (member.node == node) {
+        one->raft.delayed(member.replica, now);
+      }
+    }
+  }
+}
+
 // --- requests ------------------------------------------------------------------------------------
 
 template <class Request>
@@ -175,20 +186,58 @@ void Driver::turn() {
     next_house_keeping_ = now + kIdleHouseKeepingInterval;
     keep_house();
   }
+  apply_time_ =
+      is_behind_ ? std::min(2 * apply_time_, options_.apply_time_max) : options_.apply_time;
+  apply_until_ = now + apply_time_;
+  continue_turn();
+}
+
+void Driver::continue_turn() {
   Gathered gathered = std::exchange(waiting_messages_, {});
   // What is touched from here on, and what is left over, waits for the next turn.
+  std::vector<Group*> had_their_time;
   for (const raft::GroupId id : std::exchange(dirty_, {})) {
     Group& one = *groups_.at(id);
     one.dirty = false;
-    for (std::size_t done = 0; done < options_.readies_per_turn_max && one.raft.has_ready();
-         ++done) {
-      perform(one, one.raft.ready(), gathered);
+    const bool is_served = serve(one, gathered);
+    if (!one.raft.has_ready()) {
+      continue;
     }
-    if (one.raft.has_ready()) {
+    if (is_served) {
+      had_their_time.push_back(&one);  // It comes behind those that still wait.
+    } else {
       touch(one);
     }
   }
+  for (Group* one : had_their_time) {
+    touch(*one);
+  }
+  is_behind_ = !dirty_.empty();
   hand_over(std::move(gathered));
+}
+
+// A group keeps its place until it has applied all that was committed when its time began. With
+// equal shares instead, a slow node would fall ever further behind in the groups that it follows,
+// while those that it leads went on taking work at full speed.
+bool Driver::serve(Group& group, Gathered& gathered) {
+  const raft::Log& log = group.raft.log();
+  bool has_begun = false;
+  for (std::size_t done = 0; group.raft.has_ready(); ++done) {
+    const bool must_apply =
+        log.has_committed() && log.memory_bytes() > options_.unapplied_bytes_max;
+    if (!must_apply && done >= options_.readies_per_turn_max) {
+      break;
+    }
+    if (!must_apply && log.has_committed() && ports_.clock.now() >= apply_until_) {
+      perform(group, group.raft.ready(raft::Apply::kLater), gathered);
+      return has_begun && log.applied() >= group.apply_goal;
+    }
+    if (!std::exchange(has_begun, true) && log.applied() >= group.apply_goal) {
+      group.apply_goal = log.commit();
+    }
+    perform(group, group.raft.ready(), gathered);
+  }
+  return true;
 }
 
 void Driver::tick_due(Instant now) {

@@ -48,6 +48,12 @@ struct DriverOptions {
   std::uint64_t log_entries_held_max = 10'000'000;
   // Of one group in one turn, so that a restarted or a busy one leaves time for the others.
   std::size_t readies_per_turn_max = 16;
+  // A turn applies entries for this long, and then only sends and writes. The time doubles from
+  // turn to turn while entries are left over, up to the second value.
+  Duration apply_time = std::chrono::milliseconds(2);
+  Duration apply_time_max = std::chrono::milliseconds(64);
+  // A group with more than this in memory applies what it can, whatever the time.
+  std::size_t unapplied_bytes_max = std::size_t{8} << 20U;
 };
 
 class Driver {
@@ -71,6 +77,8 @@ class Driver {
                      std::optional<raft::LogPosition> sent);
   // A frame to this node was lost, or it cannot be reached.
   void unreachable(NodeId node);
+  // That node, which may be this one, runs but is late with its messages.
+  void delayed(NodeId node);
 
   // --- requests of this node -------------------------------------------------------------------
 
@@ -86,6 +94,9 @@ class Driver {
   // --- the turn --------------------------------------------------------------------------------
 
   void turn();
+  // Does what was requested since `turn`, in the time that it has left. No timeout is looked at:
+  // the messages that would prevent it may have arrived meanwhile, and have not been handed in.
+  void continue_turn();
   // Something is left to do, whatever the time.
   [[nodiscard]] bool has_work() const { return !dirty_.empty(); }
   // Without news, the next turn is due then.
@@ -122,7 +133,8 @@ class Driver {
                                                                Request request);
   void touch(Group& group);
   void tick_due(Instant now);
-  void finish(Group& group, const raft::Persist& persist);
+  // Does what the group has ready. Returns false if the time ran out before it was served.
+  bool serve(Group& group, Gathered& gathered);
   // Does what one ready of a group says.
   void perform(Group& group, raft::Ready ready, Gathered& gathered);
   void post(const Group& group, std::vector<raft::Message> messages, Gathered& gathered);
@@ -142,6 +154,9 @@ class Driver {
   WriteNumber last_write_;
   Gathered waiting_messages_;  // Of finished writes, for the next turn's frames.
   Instant next_house_keeping_;
+  Duration apply_time_;  // This turn has so much,
+  Instant apply_until_;  // which ends then.
+  bool is_behind_ = false;
 };
 
 }  // namespace godwit::replica

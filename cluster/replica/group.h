@@ -53,10 +53,11 @@ class Group {
   void note_address(raft::ReplicaId replica_there, NodeId node);
   [[nodiscard]] std::optional<NodeId> address_of(raft::ReplicaId replica_there) const;
 
-  bool dirty = false;        // Waits for the end of the turn.
-  raft::LogPosition marked;  // What the end marker was told.
-  raft::LogIndex compacted;  // What the log has dropped.
-  LogSize log_size;          // Of what is applied.
+  bool dirty = false;         // Waits for the end of the turn.
+  raft::LogIndex apply_goal;  // It keeps its place among those until it has applied this.
+  raft::LogPosition marked;   // What the end marker was told.
+  raft::LogIndex compacted;   // What the log has dropped.
+  LogSize log_size;           // Of what is applied.
 
  private:
   struct Address {

@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include <array>
+#include <string>
 
 namespace godwit::replica {
 namespace {
@@ -69,8 +70,10 @@ class DriverTest : public testing::Test,
   void fetch(GroupId /*group*/, const raft::Fetch& /*fetch*/) override {}
   void compact(GroupId /*group*/, LogIndex last) override { compacted_ = last; }
   void mark(GroupId /*group*/, raft::LogPosition durable) override { marked_ = durable; }
-  void apply(GroupId /*group*/, const raft::Entry& entry,
+  void apply(GroupId group, const raft::Entry& entry,
              const raft::Configuration& /*configuration*/) override {
+    now_ += apply_takes_;
+    groups_applied_ += std::to_string(group.value());
     applied_.push_back(entry.index);
   }
   LogIndex durable(GroupId /*group*/) override { return saved_; }
@@ -91,6 +94,8 @@ class DriverTest : public testing::Test,
   std::vector<std::pair<NodeId, Frame>> frames_;
   std::vector<WriteNumber> writes_;
   std::vector<std::size_t> groups_written_;
+  Duration apply_takes_{};
+  std::string groups_applied_;
   std::vector<LogIndex> applied_;
   std::vector<raft::ReadToken> reads_;
   std::vector<raft::ReadToken> lost_;
@@ -232,6 +237,59 @@ TEST_F(DriverTest, knows_after_a_start_how_long_its_logs_are) {
   pass(std::chrono::seconds(2));
   EXPECT_GE(compacted_, LogIndex(60));
   EXPECT_LE(compacted_, LogIndex(70));
+}
+
+class SlowDriverTest : public DriverTest {
+ protected:
+  SlowDriverTest() {
+    add(1, {1});
+    add(2, {1});
+    pass(std::chrono::seconds(2));
+    write_all();
+    write_all();
+    groups_applied_.clear();
+  }
+  // Each is so large that a ready hands out only one.
+  void propose(std::uint32_t group, int count) {
+    for (; count > 0; --count) {
+      ASSERT_TRUE(driver_.propose(GroupId(group), std::array{raft::make_payload(Bytes(600'000))}));
+    }
+    driver_.turn();
+  }
+};
+
+TEST_F(SlowDriverTest, stops_applying_when_its_time_is_over_and_goes_on_with_the_oldest) {
+  apply_takes_ = DriverOptions().apply_time_max;
+  propose(1, 2);
+  propose(2, 2);
+  write_all();
+  EXPECT_EQ(groups_applied_, "1");
+  EXPECT_TRUE(driver_.has_work());
+  propose(1, 1);
+  EXPECT_EQ(groups_applied_, "11");
+  EXPECT_EQ(writes_.size(), 1U);  // The log does not wait for the state machine.
+  for (write_all(); driver_.has_work();) {
+    driver_.turn();
+  }
+  EXPECT_EQ(groups_applied_, "11221");
+}
+
+TEST_F(SlowDriverTest, applies_whatever_the_time_if_too_much_waits_in_memory) {
+  apply_takes_ = DriverOptions().apply_time_max;
+  propose(1, 20);
+  write_all();
+  EXPECT_LE(driver_.find(GroupId(1))->log().memory_bytes(), DriverOptions().unapplied_bytes_max);
+  EXPECT_TRUE(driver_.has_work());
+}
+
+TEST_F(DriverTest, looks_at_no_timeout_in_the_middle_of_a_turn) {
+  add(1, {1, 2, 3});
+  driver_.turn();
+  now_ += std::chrono::seconds(3);
+  driver_.continue_turn();
+  EXPECT_EQ(role_.role, raft::RoleName::kFollower);
+  driver_.turn();
+  EXPECT_EQ(role_.role, raft::RoleName::kPreCandidate);
 }
 
 }  // namespace
