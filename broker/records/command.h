@@ -173,6 +173,9 @@ struct Ack {
 struct Acks {
   Owned by;
   std::vector<Ack> acks;
+  // PUBACKs count although the session has a newer epoch, as long as the connection that they came
+  // on is not fenced. The leader sets this if every replica knows it.
+  bool count_until_fenced = false;
   friend bool operator==(const Acks&, const Acks&) = default;
 };
 

@@ -101,7 +101,7 @@ class CommandReader {
     return Qos2Release{owned(from), fields_.packet_id(from.packet_id())};
   }
   Command read(const pb::Acks& from) {
-    Acks acks{.by = owned(from)};
+    Acks acks{.by = owned(from), .count_until_fenced = from.count_until_fenced()};
     fields_.expect(from.acks().size() % kAckBytes == 0);
     BigEndianReader packed(as_bytes(from.acks()));
     while (packed.left() >= kAckBytes) {

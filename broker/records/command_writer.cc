@@ -118,6 +118,7 @@ class Writer {
       put_big_endian(packed, ack.packet_id.value(), 2);
     }
     to_.mutable_acks()->set_acks(packed.data(), packed.size());
+    to_.mutable_acks()->set_count_until_fenced(acks.count_until_fenced);
   }
   void operator()(WillSet& set) {
     set_owned(*to_.mutable_will_set(), set.by);

@@ -328,6 +328,14 @@ void Courier::acknowledge(DurableSession& session, Ack ack) {
   }
 }
 
+void Courier::acknowledge_late(DurableSession& session, Ack ack) {
+  const Place entry = find(session, ack.packet_id);
+  if (ack.kind == AckKind::kPuback && entry != session.window.end() &&
+      entry->row.state == WindowState::kAwaitPuback) {
+    acknowledge(session, ack);
+  }
+}
+
 void Courier::receive_pubrec(DurableSession& session, Place entry, mqtt::PacketId packet_id) {
   if (entry != session.window.end() && entry->row.state == WindowState::kAwaitPuback) {
     effects_->events.emplace_back(WrongAck{session.owner(), packet_id});

@@ -50,6 +50,9 @@ class Courier {
   void tell_again(const DurableSession& session, Effects& effects);
 
   void acknowledge(DurableSession& session, records::Ack ack);
+  // This one came on a former connection. Only a PUBACK counts: at QoS 2 the client recognises a
+  // repeat by itself.
+  void acknowledge_late(DurableSession& session, records::Ack ack);
   // What is in the window under this id has another home from now on. Nothing: there is none, or it
   // was received already.
   [[nodiscard]] std::optional<Bodies::View> take_out(DurableSession& session,

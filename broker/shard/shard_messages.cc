@@ -252,12 +252,20 @@ void Shard::operator()(const records::OutboxDone& done) {
 // --- the rest ------------------------------------------------------------------------------------
 
 void Shard::operator()(const records::Acks& acks) {
-  DurableSession* session = sessions_.find(acks.by);
-  if (session == nullptr) {
+  if (DurableSession* session = sessions_.find(acks.by)) {
+    for (const records::Ack ack : acks.acks) {
+      courier_.acknowledge(*session, ack);
+    }
     return;
   }
-  for (const records::Ack ack : acks.acks) {
-    courier_.acknowledge(*session, ack);
+  // The client came back so soon that its Open overtook these. Nothing was sent to the new
+  // connection yet, and what the old one has acknowledged need not be (P-8).
+  DurableSession* session = acks.count_until_fenced ? sessions_.find(acks.by.session) : nullptr;
+  if (session != nullptr && !session->row.ended &&
+      std::ranges::count(session->row.formers, acks.by.epoch, &records::Former::epoch) > 0) {
+    for (const records::Ack ack : acks.acks) {
+      courier_.acknowledge_late(*session, ack);
+    }
   }
 }
 
