@@ -23,6 +23,7 @@ add_room(access
     lines.h
     mosquitto_hash.h
     password_edit.h
+    login_cache.h
     logins.h
     password_file.h
     password_line.h

@@ -36,6 +36,15 @@ bool PasswordAuthenticator::is_slow(const Credentials& credentials) const {
          !user_name_of(credentials).empty() && credentials.password;
 }
 
+Digest256 PasswordAuthenticator::fingerprint(const Credentials& credentials,
+                                             const Digest256& key) const {
+  const std::string_view user_name = user_name_of(credentials);
+  const std::string* hash = file_.find(user_name);
+  const Digest256 key_of_line =
+      ports_.sha256.hmac(key, as_bytes(hash != nullptr ? std::string_view(*hash) : user_name));
+  return ports_.sha256.hmac(key_of_line, credentials.password->view());
+}
+
 bool PasswordAuthenticator::knows(std::string_view user_name) const {
   return user_name.empty() ? anonymous_ != Anonymous::kNobody : file_.find(user_name) != nullptr;
 }

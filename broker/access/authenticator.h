@@ -38,6 +38,9 @@ class PasswordAuthenticator {
   [[nodiscard]] AuthenticationResult authenticate(const Credentials& credentials) const;
   // Whether that takes a password hash, and so milliseconds.
   [[nodiscard]] bool is_slow(const Credentials& credentials) const;
+  // Returns a keyed hash of slow credentials and of the user's line in the file, for a LoginCache.
+  // It is the same only as long as neither changes.
+  [[nodiscard]] Digest256 fingerprint(const Credentials& credentials, const Digest256& key) const;
   // Says whether this user can log in by password or SCRAM. The empty name stands for anonymous.
   [[nodiscard]] bool knows(std::string_view user_name) const;
 

@@ -7,7 +7,6 @@
 
 #include "base/check.h"
 #include "broker/front/connect_packet.h"
-#include "broker/front/message_bytes.h"
 #include "broker/front/mutant.h"
 
 namespace godwit::front {
@@ -15,8 +14,6 @@ namespace {
 
 using mqtt::PropertyId;
 using mqtt::ReasonCode;
-
-constexpr std::string_view kSessionOfAnotherUser = "another user has a session with this client id";
 
 ReasonCode refusal_of(access::AuthenticationVerdict verdict) {
   switch (verdict) {
@@ -62,6 +59,10 @@ void ConnectFlow::connect(Connection& connection, const mqtt::Frame& frame, Inst
   if (refusal != ReasonCode::kSuccess) {
     const std::size_t logged_bytes = needs_.settings.limits.client_id_bytes_max;
     needs_.lifecycle.refuse(connection, packet->client_id.substr(0, logged_bytes), refusal);
+    return;
+  }
+  if (!needs_.admission.has_room_for(packet->keep_alive_seconds, now)) {
+    needs_.lifecycle.refuse(connection, packet->client_id, ReasonCode::kServerBusy, kTooManyWait);
     return;
   }
   auto pending = take_connect(*packet, needs_.settings.limits, now);
@@ -246,7 +247,7 @@ void ConnectFlow::attach(Connection& connection, std::unique_ptr<PendingConnect>
     }
   }
   if (needs_.link.exists()) {
-    ask_shard(connection, std::move(connect), epoch);
+    await_shard(connection, std::move(connect), epoch, now);
     return;
   }
   const bool session_present = slot != nullptr;
@@ -268,99 +269,6 @@ void ConnectFlow::meet_other_user(Connection& connection, std::unique_ptr<Pendin
   needs_.lifecycle.take_over(slot, false, now);
   needs_.lifecycle.end_session(slot, now);
   ask_owner(connection, std::move(connect), now);
-}
-
-void ConnectFlow::ask_shard(Connection& connection, std::unique_ptr<PendingConnect> connect,
-                            std::uint64_t epoch) {
-  const session::SessionLimits& limits = needs_.settings.limits;
-  const records::ConnectionNumber number = number_of(needs_.settings.self, connection.id);
-  records::Open open{.tenant = connect->key.tenant,
-                     .client_id = std::string(connect->key.client_id.view()),
-                     .user_name = std::string(connect->principal.user_name.view()),
-                     .client_hash = client_hash(connect->key, needs_.settings),
-                     .connection = number,
-                     .clean_start = connect->clean_start,
-                     .expiry_interval_seconds = connect->session_expiry_seconds,
-                     .receive_maximum = std::min(connect->receive_maximum, limits.send_window_max),
-                     .queue_messages_max = limits.queue_messages_max,
-                     .queue_bytes_max = limits.queue_bytes_max};
-  if (!connect->principal.anonymous()) {
-    open.by_certificate = connection.certificate_name != nullptr;
-  }
-  if (connect->will) {
-    const mqtt::Message& will = *connect->will->message;
-    open.will = records::Will{
-        to_record(mqtt::to_publish(will, will.received()), open.tenant, open.client_hash),
-        connect->will->delay_seconds};
-  }
-  const ShardId shard = needs_.link.shard_of(open.tenant, open.client_id);
-  needs_.openings.begin(connect->key, epoch);
-  connection.state = AwaitShard{std::move(connect)};
-  // Its client may be connected elsewhere by then, and would be thrown out.
-  needs_.link.request(shard, std::move(open), {ShardWaiter::Kind::kOpen, number.value()},
-                      add_saturating(connection.last_packet, limits.session_deadline));
-}
-
-void ConnectFlow::opened_in_shard(ShardId shard, const records::Opened& opened, Instant now) {
-  Connection* connection = needs_.connections.find(opened.owner.connection);
-  const records::Owned by{opened.owner.session, opened.owner.epoch};
-  const bool is_in_shard = by.session != records::SessionNumber();
-  auto* waiting = connection == nullptr ? nullptr : std::get_if<AwaitShard>(&connection->state);
-  if (waiting == nullptr) {
-    SessionSlot* slot = connection == nullptr ? nullptr : connection->slot();
-    const bool is_told_again =
-        slot != nullptr && slot->in_shard != nullptr && slot->in_shard->by == by;
-    if (is_in_shard && slot != nullptr && slot->is_registered()) {
-      needs_.entrance.entered(*slot, by);
-    } else if (is_in_shard && !is_told_again) {
-      // It has gone meanwhile, and was never told that it is connected.
-      needs_.lifecycle.close_behind_publishes(shard, {.by = by, .keeps_will = true});
-    } else if (slot != nullptr && slot->is_registered()) {
-      slot->in_shard->by = by;  // Once more, by another leader.
-    } else if (!is_in_shard) {
-      needs_.link.leave(shard, opened.owner.connection);
-    }
-    return;
-  }
-  const std::unique_ptr<PendingConnect> connect = std::move(waiting->connect);
-  const std::uint64_t epoch = needs_.openings.epoch(connect->key).value();
-  if (SessionSlot* other = needs_.sessions.find(connect->key)) {
-    // Two clean clients of one id have asked, and this one came later.
-    needs_.lifecycle.take_over(*other, false, now);
-    needs_.lifecycle.end_session(*other, now);
-  }
-  std::unique_ptr<InShard> in_shard;
-  const bool is_clustered = needs_.settings.shards.is_clustered;
-  if (is_in_shard || is_clustered) {
-    // One that goes on is there whole, also if it is to end with this connection.
-    const bool outlasts = connect->session_expiry_seconds != 0 ||
-                          (opened.session_present && !planted(Mutant::kResumedAsClean));
-    in_shard = std::make_unique<InShard>(
-        InShard{.shard = shard,
-                .by = by,
-                .connection = opened.owner.connection,
-                .opened = now,
-                .holds_session = is_in_shard && (outlasts || is_clustered)});
-  }
-  needs_.openings.end(connect->key);
-  if (in_shard != nullptr) {
-    in_shard->will = connect->will;
-  }
-  SessionSlot& slot = make_session(*connect, epoch, std::move(in_shard));
-  take_subscriptions(slot, opened.subscriptions);
-  const bool is_told = opened.session_present && !planted(Mutant::kSessionNeverPresent);
-  begin(*connection, *connect, slot, is_told, now);
-}
-
-void ConnectFlow::refused_by_shard(records::ConnectionNumber number, ReasonCode reason) {
-  Connection* connection = needs_.connections.find(number);
-  auto* waiting = connection == nullptr ? nullptr : std::get_if<AwaitShard>(&connection->state);
-  if (waiting != nullptr) {
-    needs_.lifecycle.stop_opening(waiting->connect->key);
-    const bool is_taken = reason == ReasonCode::kClientIdentifierNotValid;
-    needs_.lifecycle.refuse(*connection, reason,
-                            is_taken ? kSessionOfAnotherUser : std::string_view());
-  }
 }
 
 SessionSlot& ConnectFlow::make_session(const PendingConnect& connect, std::uint64_t epoch,

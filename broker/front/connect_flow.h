@@ -1,16 +1,18 @@
 // CONNECT, from its bytes to the CONNACK (sections 3.1 and 3.2), in the order that keeps refused
 // clients from having any effect: parse, authenticate, authorize the will, ask who owns the client
-// id, check the session's principal, take over (design section 9).
+// id, wait for admission, check the session's principal, take over (design section 9).
 //
-// Two of these steps wait for an answer, authentication perhaps several times (auth_flow.h); the
+// Most of these steps wait for an answer, authentication perhaps several times (auth_flow.h); the
 // connection's state holds what is pending.
 //
 // Thread: the front's. Pure.
 #pragma once
 
+#include <string_view>
 #include <vector>
 
 #include "base/random.h"
+#include "broker/front/admission.h"
 #include "broker/front/entrance.h"
 #include "broker/front/lifecycle.h"
 
@@ -31,6 +33,7 @@ class ConnectFlow {
     ClientRegistry& registry;
     Openings& openings;
     Entrance& entrance;
+    Admission& admission;
     Lifecycle& lifecycle;
     Mailroom& mailroom;
     Timers& timers;
@@ -57,11 +60,18 @@ class ConnectFlow {
   // It has answered a connection that has gone meanwhile: an ownership that nobody uses is given
   // back.
   void open_unwanted(const OpenAnswer& answer);
+  // Asks the shards for the sessions of those whose turn has come.
+  void admit_waiting(Instant now);
   // Its shard has opened the session, or refused to.
   void opened_in_shard(ShardId shard, const records::Opened& opened, Instant now);
   void refused_by_shard(records::ConnectionNumber connection, mqtt::ReasonCode reason);
 
  private:
+  static constexpr std::string_view kSessionOfAnotherUser =
+      "another user has a session with this client id";
+  static constexpr std::string_view kTooManyWait =
+      "so many clients wait to be let in that this one would give up first";
+
   // Why this CONNECT cannot be served at all; success if it can.
   [[nodiscard]] mqtt::ReasonCode check(const mqtt::Connect& packet) const;
   [[nodiscard]] std::string make_client_id();
@@ -72,8 +82,9 @@ class ConnectFlow {
   void meet_other_user(Connection& connection, std::unique_ptr<PendingConnect> connect,
                        SessionSlot& slot, Instant now);
   // P-12: every CONNECT asks the shard of its client id, also one whose session stays here.
-  void ask_shard(Connection& connection, std::unique_ptr<PendingConnect> connect,
-                 std::uint64_t epoch);
+  void await_shard(Connection& connection, std::unique_ptr<PendingConnect> connect,
+                   std::uint64_t epoch, Instant now);
+  void ask_shard(Connection& connection);
   SessionSlot& make_session(const PendingConnect& connect, std::uint64_t epoch,
                             std::unique_ptr<InShard> in_shard);
   // A session that goes on in its shard: what is sent at QoS 0 finds it here.

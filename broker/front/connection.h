@@ -39,7 +39,7 @@ struct Exchanging {  // The client has to answer with AUTH, or to leave.
 struct AwaitOpen {  // The home of the client id has been asked who owns it.
   std::unique_ptr<PendingConnect> connect;
 };
-struct AwaitShard {  // Its shard has been asked to open the session.
+struct AwaitShard {  // It waits for admission, and then for its shard to open the session.
   std::unique_ptr<PendingConnect> connect;
 };
 struct Open {
@@ -86,7 +86,8 @@ struct Connection {
   bool fanning_out = false;         // Its publish needs several turns; its input waits.
   bool had_its_turn = false;        // No more of its input is looked at in this turn.
   // No more is read from this client before shards have answered: about routes, its session, an
-  // earlier packet, or a place (route_wait.h, entrance.h, subscribe_order.h, places.h).
+  // earlier packet, a place, or the large publishes of others (route_wait.h, entrance.h,
+  // subscribe_order.h, places.h, large_publishes.h).
   bool waits_for_shards = false;
   bool waits_for_keeps = false;  // Much of QoS 0 is to be retained; see shard_publisher.h.
   // Nothing more is sent: its DISCONNECT came (MQTT-3.14.4-1), or another connection owns its

@@ -206,7 +206,7 @@ void connection_due(Parts& parts, Connection& connection, Instant now) {
     return;
   }
   const session::SessionLimits& limits = parts.settings.limits;
-  if (connection.is<Authenticating>()) {
+  if (connection.is<Authenticating>() || parts.admission.waits(connection.id)) {
     parts.timers.arm(connection, now + limits.connect_deadline);  // It is we who are slow.
     return;
   }

@@ -110,6 +110,10 @@ void DurableExchange::deliver(const records::Delivered& delivered, Instant now) 
     return;
   }
   slot.in_shard->taken = delivery.sequence;
+  if (slot.in_shard->backlog_uncounted > 0 && delivered.age > now - slot.in_shard->opened) {
+    --slot.in_shard->backlog_uncounted;
+    needs_.admission.count_message(delivered.record.size());
+  }
   const records::MessageRecord record = read_record(delivered.record);
   const mqtt::Publish publish = to_publish(record, delivered.age);
   const DeliveryFlags flags{.qos = delivery.qos,

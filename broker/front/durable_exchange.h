@@ -5,6 +5,7 @@
 // Thread: the front's. Pure.
 #pragma once
 
+#include "broker/front/admission.h"
 #include "broker/front/lifecycle.h"
 #include "broker/front/shard_link.h"
 #include "broker/front/subscribe_order.h"
@@ -25,6 +26,7 @@ class DurableExchange {
     ShardPublisher& shards;
     const Standings& standings;
     SubscribeOrder& order;
+    Admission& admission;
     Wire& wire;
   };
   explicit DurableExchange(const Needs& needs) : needs_(needs) {}

@@ -90,7 +90,9 @@ std::size_t Front::receive(ConnectionIndex index, std::span<const std::byte> inp
     if (parts_->link.exists() && parts_->holds(connection, **frame, turn.now)) {
       break;
     }
-    if (parts_->places.holds(connection, **frame, turn.now)) {
+    // Large publishes come last: one that has had its turn there is not to be held again.
+    if (parts_->places.holds(connection, **frame, turn.now) ||
+        parts_->large_publishes.holds(connection, **frame, turn.now)) {
       break;
     }
     --share.packets;
@@ -140,7 +142,11 @@ void Front::written(ConnectionIndex index, std::size_t count, Turn& turn) {
 }
 
 void Front::lost(ConnectionIndex index, Turn& turn) {
-  parts_->lifecycle.lost(parts_->connections.at(index), turn.now);
+  Connection& connection = parts_->connections.at(index);
+  if (connection.is<AwaitShard>()) {
+    parts_->admission.hung_up(connection.id, turn.now);
+  }
+  parts_->lifecycle.lost(connection, turn.now);
   parts_->take_own_mail(turn.now);
 }
 
@@ -154,6 +160,14 @@ bool Front::awaits_authentication(ConnectionId id) const {
   const Connection* connection = parts_->connections.find(id);
   return connection != nullptr && connection->is<Authenticating>();
 }
+
+bool Front::waits_outside(ConnectionId id) const {
+  const Connection* connection = parts_->connections.find(id);
+  return connection != nullptr && (connection->is<Authenticating>() ||
+                                   (connection->is<AwaitShard>() && parts_->admission.waits(id)));
+}
+
+std::optional<std::size_t> Front::take_departures() { return parts_->admission.take_departures(); }
 
 ConnectionId Front::id_of(ConnectionIndex index) const { return parts_->connections.at(index).id; }
 
@@ -171,6 +185,7 @@ void Front::answers(const std::vector<records::Answer>& answers, Turn& turn) {
     parts_->take_own_mail(turn.now);
   }
   parts_->route_wait.advance(turn.now);
+  parts_->large_publishes.advance(turn.now);
 }
 
 void Front::know_route(const records::RouteTold& route) {
@@ -228,6 +243,8 @@ void Front::tick(Turn& turn) {
   parts_->timers.advance(turn.begun, on_connection, on_session);
   parts_->give_up_lost_sessions(turn.now);
   parts_->connect_flow.take_over_waiting(turn.now);
+  parts_->connect_flow.admit_waiting(turn.now);
+  parts_->large_publishes.advance(turn.now);
   parts_->fences.advance(turn.now);
   parts_->route_wait.advance(turn.now);
   parts_->places.advance(turn.now);
@@ -246,6 +263,7 @@ Instant Front::next_deadline() const {
   }
   return std::min({parts_->timers.next_deadline(), parts_->keeper.next_deadline(),
                    parts_->route_wait.next_deadline(), parts_->places.next_deadline(),
+                   parts_->admission.next_deadline(), parts_->large_publishes.next_deadline(),
                    parts_->sessions_end});
 }
 

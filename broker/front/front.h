@@ -90,6 +90,10 @@ class Front {
 
   // Its password is being looked at, or the like.
   [[nodiscard]] bool awaits_authentication(ConnectionId connection) const;
+  // It waits for that, or for its turn to open a session (admission.h).
+  [[nodiscard]] bool waits_outside(ConnectionId connection) const;
+  // Returns how many have had that turn since the last call, or nothing if few wait for it.
+  [[nodiscard]] std::optional<std::size_t> take_departures();
   [[nodiscard]] ConnectionId id_of(ConnectionIndex connection) const;
   // Answers an Authenticate effect. Ignored if that connection has gone.
   void authenticated(ConnectionId connection, access::AuthenticationResult result, Turn& turn);

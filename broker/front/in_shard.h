@@ -54,6 +54,9 @@ struct InShard {
   std::uint32_t open_subscribes = 0;
   // The next packet of its client waits for those answers, or for earlier publishes.
   bool is_held_in_order = false;
+  // So many more of the messages that had waited for it count as the cost of its admission. One
+  // client with a very long queue does not slow down the admission of all others.
+  std::uint16_t backlog_uncounted = 2'000;
   // Retained messages are on their way to its queue; the next slice waits until that is empty.
   bool takes_retained = false;
   std::uint64_t retained_batches = 0;  // That were asked of its shard.

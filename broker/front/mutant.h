@@ -28,7 +28,9 @@ enum class Mutant : std::uint32_t {
   kForgetsGoodbye = 416,      // A will is published although its client had said DISCONNECT.
   kComesAgainElsewhere = 421,  // What its client had at another node, and was held up to this one.
   kDropsBeyondLimit = 426,     // A node does not retain what another one let in beyond its limit.
-  // The same, found by tests/model.
+  // This one is found by tests/storm_sim.
+  kAdmitsEverybody = 427,  // Every session is opened as soon as its client asks.
+  // These are of several nodes too, and found by tests/model.
   kRetainedStaysElsewhere = 417,  // What was removed is still given to who subscribes.
   kForgetsWhoPublished = 418,     // Who wants nothing of its own gets it through the log.
   kForgetsRetainFlag = 419,       // What goes through the log to clients at QoS 0 loses RETAIN.

@@ -24,9 +24,11 @@ Front::Parts::Parts(const FrontSettings& its_settings,
       wire(probe),
       standings(settings.shards),
       route_wait(standings, connections, wire),
+      admission(settings.self, metrics, log),
       link(settings),
       shards(link, keeps),
       receipts(settings.receipts, connections, wire),
+      large_publishes(connections, receipts, wire, metrics),
       ledger(settings, mailroom),
       delivery(settings, policy, ledger, wire, probe),
       retained(settings, sessions, delivery, mailroom, link, probe),
@@ -42,17 +44,17 @@ Front::Parts::Parts(const FrontSettings& its_settings,
       subscribe_order(connections, receipts, wire),
       lifecycle({settings, policy, connections, sessions, subscriptions, delivery, shared, retained,
                  fanout, mailroom, registry, openings, timers, wire, link, receipts, probe, log}),
-      connect_flow({settings, policy,   connections, sessions,     subscriptions,
-                    delivery, shared,   retained,    long_fanouts, registry,
-                    openings, entrance, lifecycle,   mailroom,     timers,
-                    wire,     link,     random,      probe,        log}),
+      connect_flow({settings,  policy,    connections,  sessions, subscriptions, delivery,
+                    shared,    retained,  long_fanouts, registry, openings,      entrance,
+                    admission, lifecycle, mailroom,     timers,   wire,          link,
+                    random,    probe,     log}),
       fences({connections, lifecycle, connect_flow, receipts, link}),
       auth_flow({settings, lifecycle, wire, log}),
       subscribe_flow({settings, policy, connections, subscriptions, delivery, retained,
                       long_fanouts, keeps, mailroom, lifecycle, link, subscribe_order, wire,
                       probe}),
       durable({settings, connections, delivery, ledger, retained, fanout, lifecycle, link, shards,
-               standings, subscribe_order, wire}),
+               standings, subscribe_order, admission, wire}),
       publish_flow({settings, policy, connections, delivery, ledger, fanout, retained, places,
                     durable, shards, receipts, lifecycle, wire, probe}) {}
 
@@ -177,6 +179,7 @@ void Front::Parts::take_mail(Instant now) {
 void Front::Parts::let_go(Connection& connection) {
   wire.drop_output(connection);
   places.forget(connection);
+  admission.forget(connection.id);
   if (connection.aliases != nullptr) {
     probe.aliases_changed(connection.aliases->bytes(), 0);
     connection.aliases = nullptr;

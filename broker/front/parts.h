@@ -13,6 +13,7 @@
 #include "broker/front/fences.h"
 #include "broker/front/front.h"
 #include "broker/front/group_nodes.h"
+#include "broker/front/large_publishes.h"
 #include "broker/front/publish_flow.h"
 #include "broker/front/route_wait.h"
 #include "broker/front/subscribe_flow.h"
@@ -76,10 +77,12 @@ struct Front::Parts {
   Wire wire;
   Standings standings;
   RouteWait route_wait;
+  Admission admission;
   ShardLink link;
   Keeps keeps;
   ShardPublisher shards;
   Receipts receipts;
+  LargePublishes large_publishes;
 
   ShareLedger ledger;
   Delivery delivery;

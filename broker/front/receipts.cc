@@ -15,7 +15,7 @@ std::uint64_t Receipts::add(Connection& connection, const Receipt& receipt) {
   if (connection.receipts == nullptr) {
     connection.receipts = std::make_unique<ReceiptLine>();
   }
-  const std::uint64_t number = first_ + entries_.size();
+  const std::uint64_t number = next_number();
   entries_.push_back({.receipt = receipt, .connection = connection.id});
   bytes_ += receipt.bytes;
   ReceiptLine& line = *connection.receipts;

@@ -40,6 +40,7 @@ class Receipts {
   // At the end of its client's line. Returns its number; 0: it has gone out already, because
   // nothing was before it and it waits for nothing.
   std::uint64_t add(Connection& connection, const Receipt& receipt);
+  [[nodiscard]] std::uint64_t next_number() const { return first_ + entries_.size(); }
   // The client has a receipt for this packet id that was not told yet.
   [[nodiscard]] bool waits(const Connection& connection, mqtt::PacketId packet_id);
   // One more part of it is done.

@@ -1,7 +1,8 @@
 add_room(net
   SOURCES acceptor.cc acceptor.h address.cc authentication_pool.cc client_connection.cc
           client_layers.cc client_socket.cc closer.cc distributor.cc flusher.cc handshakes.cc
-          http_message.cc http_server.cc io_thread.cc io_thread_mail.cc listener.cc
+          http_message.cc http_server.cc io_thread.cc io_thread_logins.cc io_thread_mail.cc
+          listener.cc
           openssl_pointers.h owned_socket.cc packet_borders.cc placement.cc poller.cc probe.cc
           proxy_header.cc proxy_transform.cc reader.cc rest.cc server_layers.cc service_thread.cc
           socket_table.cc stream.cc tls_anchor.cc tls_anchor.h tls_context.cc tls_file.cc
@@ -10,7 +11,7 @@ add_room(net
   HEADERS address.h authentication_pool.h authentication_service.h client_connection.h
           client_layers.h client_socket.h closer.h distributor.h flusher.h handshakes.h
           http_message.h http_server.h io_mail.h io_thread.h listen_error.h listener.h
-          owned_socket.h packet_borders.h placement.h poll_timeout.h poller.h probe.h proxy_header.h
+          owned_socket.h pace.h packet_borders.h placement.h poll_timeout.h poller.h probe.h proxy_header.h
           proxy_transform.h reader.h rest.h server_layers.h service_thread.h socket_table.h stream.h
           tls_context.h tls_file.h tls_settings.h tls_transform.h transform.h websocket.h
           websocket_frame.h websocket_handshake.h

@@ -1,12 +1,19 @@
 #include "broker/net/authentication_pool.h"
 
-#include <algorithm>
 #include <string>
 #include <utility>
 
 #include "base/check.h"
 
 namespace godwit::net {
+namespace {
+
+access::AuthenticationResult accepted_user(const access::Credentials& credentials) {
+  return {.verdict = access::AuthenticationVerdict::kAccepted,
+          .principal = {TenantId{}, *credentials.user_name}};
+}
+
+}  // namespace
 
 AuthenticationPool::AuthenticationPool(const AuthenticationPoolSettings& settings,
                                        const Needs& needs)
@@ -28,6 +35,7 @@ void AuthenticationPool::stop() {
     const std::lock_guard lock(mutex_);
     stopping_ = true;
     queue_.clear();
+    places_.clear();
     probe_.queued(0);
   }
   bell_.notify_all();
@@ -37,6 +45,7 @@ void AuthenticationPool::stop() {
 void AuthenticationPool::replace(std::shared_ptr<const access::Authenticators> authenticators) {
   const std::lock_guard lock(mutex_);
   authenticators_.swap(authenticators);
+  cache_.keep_only([&](std::string_view user) { return authenticators_->passwords.knows(user); });
 }
 
 std::shared_ptr<const access::Authenticators> AuthenticationPool::current() {
@@ -50,61 +59,86 @@ std::optional<access::AuthenticationResult> AuthenticationPool::request(
     return current()->methods.step(std::move(*step));
   }
   auto& credentials = std::get<access::Credentials>(question.question);
-  if (const auto authenticators = current(); !authenticators->passwords.is_slow(credentials)) {
-    return authenticators->passwords.authenticate(credentials);
+  const auto authenticators = current();
+  const access::PasswordAuthenticator& passwords = authenticators->passwords;
+  if (!passwords.is_slow(credentials)) {
+    return passwords.authenticate(credentials);
   }
+  const access::Digest256 fingerprint = passwords.fingerprint(credentials, settings_.cache_key);
   {
     const std::lock_guard lock(mutex_);
+    if (!stopping_ && cache_.admits_at_once(*credentials.user_name, fingerprint)) {
+      probe_.found_in_cache();
+      return accepted_user(credentials);
+    }
     if (stopping_ || queue_.size() >= settings_.queue_max) {
       probe_.refused_busy();
       return access::AuthenticationResult{.verdict = access::AuthenticationVerdict::kBusy};
     }
-    queue_.push_back({question.connection, std::move(credentials), &later});
+    places_[{&later, question.connection}] =
+        queue_.insert(queue_.end(), {question.connection, std::move(credentials), &later});
     probe_.queued(queue_.size());
   }
   bell_.notify_one();
   return std::nullopt;
 }
 
-// Clients give up in about the order in which they came, so the search usually ends early.
 void AuthenticationPool::withdraw(front::ConnectionId connection,
                                   const AuthenticationReply& later) {
   const std::lock_guard lock(mutex_);
-  const auto found = std::ranges::find_if(queue_, [&](const Question& question) {
-    return question.connection == connection && question.later == &later;
-  });
-  if (found != queue_.end()) {
-    queue_.erase(found);
+  if (const auto place = places_.extract({&later, connection})) {
+    queue_.erase(place.mapped());
     probe_.queued(queue_.size());
     probe_.abandoned();
   }
 }
 
-// A long queue is served from its end: the clients in front are about to give up, and if everybody
-// is served too late, nobody gets in.
-AuthenticationPool::Question AuthenticationPool::take_next() {
-  const bool is_long = queue_.size() > kPatientQuestions * settings_.threads;
-  const auto next = is_long ? std::prev(queue_.end()) : queue_.begin();
-  Question question = std::move(*next);
-  queue_.erase(next);
-  return question;
+void AuthenticationPool::follow(std::optional<std::size_t> departures) {
+  const std::lock_guard lock(mutex_);
+  pace_.follow(departures);
+  if (!queue_.empty()) {
+    bell_.notify_all();
+  }
 }
 
 void AuthenticationPool::work() {
   std::unique_lock lock(mutex_);
   while (true) {
-    bell_.wait(lock, [this] { return stopping_ || !queue_.empty(); });
+    bell_.wait(lock, [this] { return stopping_ || (!queue_.empty() && pace_.allows_one()); });
     if (stopping_) {
       return;
     }
-    const Question question = take_next();
+    pace_.begin_one();
+    const Question question = std::move(queue_.front());
+    queue_.pop_front();
+    places_.erase({question.later, question.connection});
     probe_.queued(queue_.size());
     const auto authenticators = authenticators_;
     lock.unlock();
     question.later->authenticated(question.connection,
-                                  authenticators->passwords.authenticate(question.credentials));
+                                  check(authenticators->passwords, question.credentials));
     lock.lock();
   }
+}
+
+// A fleet that shares one password pays for one hash.
+access::AuthenticationResult AuthenticationPool::check(
+    const access::PasswordAuthenticator& passwords, const access::Credentials& credentials) {
+  const access::Digest256 fingerprint = passwords.fingerprint(credentials, settings_.cache_key);
+  std::unique_lock lock(mutex_);
+  const bool is_known = cache_.knows(*credentials.user_name, fingerprint);
+  lock.unlock();
+  auto result = is_known ? accepted_user(credentials) : passwords.authenticate(credentials);
+  lock.lock();
+  if (is_known) {
+    probe_.found_in_cache();
+  } else {
+    probe_.hashed();
+  }
+  if (result.verdict == access::AuthenticationVerdict::kAccepted) {
+    cache_.remember(*credentials.user_name, fingerprint);
+  }
+  return result;
 }
 
 }  // namespace godwit::net

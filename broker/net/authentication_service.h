@@ -1,6 +1,7 @@
 // The port through which an I/O thread asks whether credentials hold.
 #pragma once
 
+#include <cstddef>
 #include <optional>
 
 #include "broker/access/authentication.h"
@@ -27,6 +28,8 @@ class AuthenticationService {
       front::Authenticate&& question, AuthenticationReply& later) = 0;
   // The client has hung up. Its question is dropped unless the work on it has begun.
   virtual void withdraw(front::ConnectionId connection, const AuthenticationReply& later) = 0;
+  // Password hashes follow the pace of admission (pace.h).
+  virtual void follow(std::optional<std::size_t> departures) = 0;
 };
 
 }  // namespace godwit::net

@@ -1,5 +1,7 @@
 #include "broker/net/handshakes.h"
 
+#include <poll.h>
+
 #include "base/check.h"
 
 namespace godwit::net {
@@ -18,38 +20,72 @@ bool Handshakes::unfinished(const Place& place) const {
 
 void Handshakes::opened(ConnectionIndex index, Instant now) {
   needs_.sockets.at(index).handshake = HandshakeState::kExpected;
+  needs_.sockets.at(index).was_queued = false;
   deadlines_.push_back({add_saturating(now, settings_.deadline), place_of(index)});
 }
 
-bool Handshakes::may_step(ConnectionIndex index) {
-  const bool has_begun = needs_.sockets.at(index).handshake == HandshakeState::kBegun;
-  std::deque<Place>& others = has_begun ? put_off_begun_ : put_off_;
-  if (put_off_begun_.empty() && others.empty() && spent_ < kTimePerTurn) {
+bool Handshakes::may_step(ConnectionIndex index, Instant now) {
+  Socket& socket = needs_.sockets.at(index);
+  const bool has_begun = socket.handshake == HandshakeState::kBegun;
+  const bool has_time = put_off_begun_.empty() && spent_ < kTimePerTurn;
+  if (has_time && (has_begun || (queued_.empty() && pace_.allows_one()))) {
     return true;
   }
   needs_.sockets.set_reading(index, false);
-  others.push_back(place_of(index));
+  if (has_begun) {
+    put_off_begun_.push_back(place_of(index));
+  } else if (socket.handshake == HandshakeState::kExpected) {
+    socket.handshake = HandshakeState::kQueued;
+    socket.was_queued = true;
+    queued_.push_back({place_of(index), now});
+    needs_.probe.handshakes_waiting(queued_.size());
+  }
   return false;
 }
 
-std::optional<ConnectionIndex> Handshakes::next_put_off() {
+std::optional<ConnectionIndex> Handshakes::next_put_off(Instant now) {
   while (has_put_off() && spent_ < kTimePerTurn) {
-    std::deque<Place>& next = put_off_begun_.empty() ? put_off_ : put_off_begun_;
-    const Place place = next.front();
-    next.pop_front();
-    if (unfinished(place)) {
-      needs_.sockets.set_reading(place.index, true);
-      return place.index;
+    const bool has_begun = !put_off_begun_.empty();
+    const Queued next = has_begun ? Queued{put_off_begun_.front(), now} : queued_.front();
+    if (has_begun) {
+      put_off_begun_.pop_front();
+    } else {
+      queued_.pop_front();
+      needs_.probe.handshakes_waiting(queued_.size());
+    }
+    if (unfinished(next.place) && (has_begun || call(next, now))) {
+      needs_.sockets.set_reading(next.place.index, true);
+      return next.place.index;
     }
   }
   return std::nullopt;
 }
 
+bool Handshakes::call(const Queued& queued, Instant now) {
+  const ConnectionIndex index = queued.place.index;
+  const Socket& socket = needs_.sockets.at(index);
+  const Duration waited = now - queued.since;
+  pollfd look{.fd = socket.handle.descriptor(), .events = POLLRDHUP, .revents = 0};
+  if (socket.stream->answers_handshake() && poll(&look, 1, 0) == 1) {
+    patience_.hung_up(waited, now);
+    needs_.probe.handshake_ended(HandshakeOutcome::kAbandoned);
+  } else if (patience_.sends_away(waited, now)) {
+    needs_.probe.handshake_ended(HandshakeOutcome::kLate);
+  } else {
+    patience_.served();
+    deadlines_.push_back({add_saturating(now, settings_.deadline), queued.place, true});
+    return true;
+  }
+  needs_.closer.failed(index);
+  return false;
+}
+
 void Handshakes::stepping(ConnectionIndex index) {
   Socket& socket = needs_.sockets.at(index);
-  if (socket.handshake != HandshakeState::kExpected) {
+  if (socket.handshake == HandshakeState::kBegun) {
     return;
   }
+  pace_.begin_one();
   make_room();
   socket.handshake = HandshakeState::kBegun;
   begun_.push_back(place_of(index));
@@ -82,9 +118,9 @@ void Handshakes::stepped(ConnectionIndex index, Duration spent) {
 
 void Handshakes::expire(Instant now) {
   while (!deadlines_.empty() && deadlines_.front().at <= now) {
-    const Place place = deadlines_.front().place;
+    const auto [at, place, after_queue] = deadlines_.front();
     deadlines_.pop_front();
-    if (unfinished(place)) {
+    if (unfinished(place) && needs_.sockets.at(place.index).was_queued == after_queue) {
       needs_.probe.handshake_ended(HandshakeOutcome::kLate);
       needs_.closer.failed(place.index);
     }

@@ -63,11 +63,14 @@ bool IoThread::turn(Duration longest) {
   if (mail_due_) {
     take_mail(turn);
   }
+  accept_arrivals(turn);
   turn.now = needs_.clock.now();  // Before anything is sent (P-7).
   needs_.front.tick(turn);
   closer_.expire(turn.now);
   handshakes_.expire(turn.now);
+  look_at_unread_logins(turn.now);
   finish_turn(turn);
+  pace_newcomers();
   if (phase_ == Phase::kDraining) {
     end_if_drained(turn.now);
   }
@@ -77,12 +80,14 @@ bool IoThread::turn(Duration longest) {
 Duration IoThread::wait_time(Instant now, Duration longest) {
   // Mail that has waited for a long fan-out rings no bell.
   const bool mail_can_go_on = mail_due_ && needs_.front.wants_mail();
-  if (stalled_ || !resumable_.empty() || handshakes_.has_put_off() || mail_can_go_on) {
+  if (stalled_ || !resumable_.empty() || handshakes_.has_put_off() || mail_can_go_on ||
+      !arrivals_.empty()) {
     return Duration::zero();
   }
   const Instant due =
       std::min({needs_.front.next_deadline(), closer_.next_deadline(), handshakes_.next_deadline(),
-                drained_by_, needs_.shards == nullptr ? kNever : needs_.shards->next_deadline()});
+                unread_logins_.empty() ? kNever : unread_logins_.front().due, drained_by_,
+                needs_.shards == nullptr ? kNever : needs_.shards->next_deadline()});
   // An alarm that rings too early costs a turn, and deadlines mostly move away.
   if (due == kNever || alarm_at_ <= due) {
     return longest;
@@ -173,12 +178,12 @@ void IoThread::handle_readable(ConnectionIndex index, bool hung_up, front::Turn&
       }
     } else if (hung_up) {
       closer_.failed(index);  // Nobody is there to shake hands with.
-    } else if (handshakes_.may_step(index)) {
+    } else if (handshakes_.may_step(index, turn.now)) {
       shake_hands(index, turn);
     }
   } else if (needs_.front.waits_for_turn(index)) {
     // It is looked at in one of the next turns, which come without a wait; then it may hang up.
-  } else if (!stream_full && needs_.front.awaits_authentication(needs_.front.id_of(index))) {
+  } else if (!stream_full && needs_.front.waits_outside(needs_.front.id_of(index))) {
     watch_login(index, hung_up, turn);
   } else if (hung_up) {
     closer_.failed(index);
@@ -196,27 +201,6 @@ void IoThread::read(ConnectionIndex index, front::Turn& turn) {
   }
 }
 
-// A client that has sent a PUBLISH behind its CONNECT need not wait for an answer, so it is served
-// although it has closed the connection.
-void IoThread::watch_login(ConnectionIndex index, bool hung_up, front::Turn& turn) {
-  const Socket& socket = sockets_.at(index);
-  const auto has_said_more = [&] { return socket.rest.size() > kDisconnectBytes; };
-  const front::ConnectionId id = needs_.front.id_of(index);
-  if (!hung_up && !has_said_more() && !socket.stream_over) {
-    read(index, turn);
-  }
-  if (hung_up) {
-    closer_.failed(index);
-  } else if (socket.stream_over && !has_said_more()) {
-    closer_.stream_ended(index);
-  }
-  if (socket.state != SocketState::kOpen) {
-    needs_.authentication.withdraw(id, *this);
-  } else if (has_said_more()) {
-    sockets_.set_reading(index, false);
-  }
-}
-
 void IoThread::shake_hands(ConnectionIndex index, front::Turn& turn) {
   const Instant begin = needs_.clock.now();
   handshakes_.stepping(index);
@@ -228,8 +212,17 @@ void IoThread::shake_hands_put_off(front::Turn& turn) {
   if (stalled_) {
     return;
   }
-  while (const auto index = handshakes_.next_put_off()) {
+  while (const auto index = handshakes_.next_put_off(turn.now)) {
     shake_hands(*index, turn);
+  }
+}
+
+void IoThread::pace_newcomers() {
+  const std::optional<std::size_t> departures = needs_.front.take_departures();
+  if (departures.has_value() != is_pacing_ || departures > 0U) {
+    is_pacing_ = departures.has_value();
+    handshakes_.follow(departures);
+    needs_.authentication.follow(departures);
   }
 }
 
@@ -284,6 +277,7 @@ void IoThread::finish_turn(front::Turn& turn) {
   //
   // Mail goes first: who has seen an acknowledgement, and tells somebody on another thread, must
   // find there what was acknowledged. So nothing is sent while mail waits for room.
+  has_talked_ = false;
   bool worked = true;
   while (worked) {
     post_mail();
@@ -305,7 +299,10 @@ void IoThread::finish_turn(front::Turn& turn) {
 }
 
 bool IoThread::talk_to_shards(front::Turn& turn) {
-  if (needs_.shards == nullptr) {
+  // Shards with a backlog answer without end. Sockets have to be written and read in between.
+  const bool is_over_time = turn.now > working_since_ + kHandlingTimeMax;
+  if (needs_.shards == nullptr ||
+      (std::exchange(has_talked_, true) && is_over_time && needs_.front.shard_mail().empty())) {
     return false;
   }
   needs_.shards->exchange(needs_.front.shard_mail(), shard_answers_, turn.now);
@@ -394,6 +391,7 @@ void IoThread::end_if_drained(Instant now) {
   mailbox_.close();
   mailbox_.drain(mail_);
   mail_.clear();
+  arrivals_.clear();
 }
 
 }  // namespace godwit::net

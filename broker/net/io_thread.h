@@ -21,6 +21,7 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <optional>
 #include <span>
 #include <string>
@@ -105,6 +106,9 @@ class IoThread final : public AuthenticationReply {
   static constexpr Duration kHandlingTimeMax = std::chrono::milliseconds(20);
   static constexpr std::size_t kEventsBetweenLooks = 8;
 
+  // A turn takes so many new sockets, whose CONNECTs the next turn reads in about a millisecond.
+  static constexpr std::size_t kArrivalsPerTurn = 32;
+
   enum class Phase : std::uint8_t { kRunning, kDraining, kDone };
 
   // How long to wait; sets the alarm if that is for a deadline.
@@ -115,10 +119,15 @@ class IoThread final : public AuthenticationReply {
   void handle(const Poller::Event& event, front::Turn& turn);
   void handle_readable(front::ConnectionIndex index, bool hung_up, front::Turn& turn);
   void read(front::ConnectionIndex index, front::Turn& turn);
-  // Reads far enough to see whether a client that waits for its password check has hung up.
+  // Reads far enough to see whether a client that waits for its password check, or for admission,
+  // has hung up.
   void watch_login(front::ConnectionIndex index, bool hung_up, front::Turn& turn);
+  void look_at_unread_logins(Instant now);
+  [[nodiscard]] bool has_given_up(front::ConnectionIndex index) const;
   void shake_hands(front::ConnectionIndex index, front::Turn& turn);
   void shake_hands_put_off(front::Turn& turn);
+  // Tells handshakes and password checks how fast clients are let in.
+  void pace_newcomers();
   // False: nothing was.
   bool resume_held_back(front::Turn& turn);
   void take_mail(front::Turn& turn);
@@ -142,11 +151,10 @@ class IoThread final : public AuthenticationReply {
   void carry_out(front::HandOver& effect, front::Turn& turn);
   void carry_out(front::ResumeInput& effect, front::Turn& turn);
 
-  // A DISCONNECT fits into so many bytes, and every PUBLISH is longer.
-  static constexpr std::size_t kDisconnectBytes = 4;
-  [[nodiscard]] bool has_given_up(front::ConnectionIndex index) const;
   void take(front::MailBatch& batch, front::Turn& turn);
   void take(NewSocket& fresh, front::Turn& turn);
+  void accept_arrivals(front::Turn& turn);
+  void accept(NewSocket& fresh, front::Turn& turn);
   void take(HandedOver& moved, front::Turn& turn);
   void take(AuthenticationDone& done, front::Turn& turn);
   void take(InternalPublishes& publishes, front::Turn& turn);
@@ -181,8 +189,17 @@ class IoThread final : public AuthenticationReply {
   // If more are ready than one wait tells: no more than a turn has time for. Who is told and not
   // served goes behind all others, and might never be.
   std::size_t events_max_ = Poller::kEventsMax;
-  bool stalled_ = false;  // A batch waits for room in another mailbox.
+  bool stalled_ = false;     // A batch waits for room in another mailbox.
+  bool has_talked_ = false;  // The shards have had their share of this turn.
+  bool is_pacing_ = false;
   std::size_t flush_above_ = kFlushAfterBytes;
+  std::deque<NewSocket> arrivals_;  // The limit of connections bounds it.
+  // These wait outside and are not read any further, so no event tells when they close.
+  struct UnreadLogin {
+    Instant due;
+    front::ConnectionId connection;
+  };
+  std::deque<UnreadLogin> unread_logins_;
   // Reused from turn to turn.
   std::vector<front::ConnectionIndex> resumable_;
   std::vector<front::ConnectionIndex> resuming_;

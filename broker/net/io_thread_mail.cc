@@ -1,7 +1,4 @@
 // What an I/O thread takes in from other threads, and what it posts to them.
-#include <poll.h>
-#include <sys/ioctl.h>
-
 #include <utility>
 
 #include "base/check.h"
@@ -102,7 +99,18 @@ void IoThread::take(front::MailBatch& batch, front::Turn& turn) {
   finished_mail_.emplace_back(std::move(batch));
 }
 
-void IoThread::take(NewSocket& fresh, front::Turn& turn) {
+void IoThread::take(NewSocket& fresh, front::Turn& /*turn*/) {
+  arrivals_.push_back(std::move(fresh));
+}
+
+void IoThread::accept_arrivals(front::Turn& turn) {
+  for (std::size_t left = kArrivalsPerTurn; left > 0 && !arrivals_.empty(); --left) {
+    accept(arrivals_.front(), turn);
+    arrivals_.pop_front();
+  }
+}
+
+void IoThread::accept(NewSocket& fresh, front::Turn& turn) {
   probe_.socket_taken();
   front::PeerInfo info = peer(std::move(fresh.address), fresh.listener);
   info.shakes_hands = fresh.stream != nullptr && !fresh.stream->ready();
@@ -124,16 +132,6 @@ void IoThread::take(HandedOver& moved, front::Turn& turn) {
   const ConnectionIndex index =
       needs_.front.adopt(peer({}, moved.listener), std::move(moved.connect), turn);
   open(index, moved, turn);
-}
-
-// Its peer has closed it, and nothing is behind its CONNECT but a goodbye: it would only take the
-// session from whom the same client has sent since.
-bool IoThread::has_given_up(ConnectionIndex index) const {
-  const Socket& socket = sockets_.at(index);
-  pollfd look{.fd = socket.handle.descriptor(), .events = POLLRDHUP, .revents = 0};
-  int unread = 0;
-  return poll(&look, 1, 0) == 1 && ioctl(look.fd, FIONREAD, &unread) == 0 &&
-         socket.rest.size() + static_cast<std::size_t>(unread) <= kDisconnectBytes;
 }
 
 void IoThread::take(AuthenticationDone& done, front::Turn& turn) {

@@ -53,7 +53,8 @@ auto refusal_rows(MetricSheet& sheet) {
 }
 
 auto handshake_rows(MetricSheet& sheet) {
-  constexpr std::array<std::string_view, 4> kValues{"done", "failed", "late", "crowded_out"};
+  constexpr std::array<std::string_view, 5> kValues{"done", "failed", "late", "crowded_out",
+                                                    "abandoned"};
   static_assert(kValues.size() == static_cast<std::size_t>(HandshakeOutcome::kCount));
   return rows_of(sheet,
                  {kCounter,
@@ -108,6 +109,8 @@ IoProbe::IoProbe(MetricSheet& sheet, ThreadIndex thread)
       mailbox_full_(&mailbox_full_row(sheet)),
       cut_off_(&sheet.add({kCounter, "godwit_network_cut_off_total",
                            "Connections closed with output that the client did not take."})),
+      handshakes_waiting_(&sheet.add({kGauge, "godwit_network_handshakes_waiting",
+                                      "Clients that wait for their handshake to begin."})),
       handshakes_(handshake_rows(sheet)),
       layer_failures_(layer_failure_rows(sheet)),
       refused_(refusal_rows(sheet)) {}
@@ -126,7 +129,11 @@ AuthenticationProbe::AuthenticationProbe(MetricSheet& sheet)
       busy_(&sheet.add({kCounter, "godwit_authentication_busy_total",
                         "Clients refused because too many waited for authentication."})),
       abandoned_(&sheet.add({kCounter, "godwit_authentication_abandoned_total",
-                             "Clients that hung up before their password was checked."})) {}
+                             "Clients that hung up before their password was checked."})),
+      hashed_(&sheet.add({kCounter, "godwit_password_checks_total", "Passwords that were checked.",
+                          "by", "hash"})),
+      cached_(&sheet.add({kCounter, "godwit_password_checks_total", "Passwords that were checked.",
+                          "by", "cache"})) {}
 
 HttpProbe::HttpProbe(MetricSheet& sheet)
     : open_(&sheet.add({kGauge, "godwit_http_connections", "HTTP connections now open."})),

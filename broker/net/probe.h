@@ -30,6 +30,7 @@ enum class HandshakeOutcome : std::uint8_t {
   kFailed,      // What came is not what the layer speaks.
   kLate,        // It took too long.
   kCrowdedOut,  // The oldest, when there were too many.
+  kAbandoned,   // The client hung up before its turn came.
   kCount,
 };
 
@@ -71,6 +72,9 @@ class IoProbe {
   void handshake_ended(HandshakeOutcome how) {
     handshakes_[static_cast<std::size_t>(how)]->increment();
   }
+  void handshakes_waiting(std::size_t count) {
+    handshakes_waiting_->set(static_cast<std::int64_t>(count));
+  }
   // After its handshake too.
   void layer_failed(Layer layer) { layer_failures_[static_cast<std::size_t>(layer)]->increment(); }
   void closed_with_unsent_output() { cut_off_->increment(); }
@@ -85,6 +89,7 @@ class IoProbe {
   Metric* short_sends_;
   Metric* mailbox_full_;
   Metric* cut_off_;
+  Metric* handshakes_waiting_;
   std::array<Metric*, static_cast<std::size_t>(HandshakeOutcome::kCount)> handshakes_{};
   std::array<Metric*, static_cast<std::size_t>(Layer::kCount)> layer_failures_{};
   std::array<Metric*, static_cast<std::size_t>(RefusalReason::kCount)> refused_{};
@@ -116,11 +121,15 @@ class AuthenticationProbe {
   void queued(std::size_t waiting) { waiting_->set(static_cast<std::int64_t>(waiting)); }
   void refused_busy() { busy_->increment(); }
   void abandoned() { abandoned_->increment(); }
+  void hashed() { hashed_->increment(); }
+  void found_in_cache() { cached_->increment(); }
 
  private:
   Metric* waiting_;
   Metric* busy_;
   Metric* abandoned_;
+  Metric* hashed_;
+  Metric* cached_;
 };
 
 class HttpProbe {

@@ -32,6 +32,7 @@ enum class SocketState : std::uint8_t {
 enum class HandshakeState : std::uint8_t {
   kNone,      // There is none, or it is done.
   kExpected,  // The peer has said nothing yet.
+  kQueued,    // It has, and waits for its turn.
   kBegun,
 };
 
@@ -46,6 +47,7 @@ struct Socket {
   Interest interest = Interest::kNone;
   bool peer_closed = false;  // Its direction has ended; ours may still be open.
   HandshakeState handshake = HandshakeState::kNone;
+  bool was_queued = false;   // The deadline of its handshake counts from its turn.
   bool stream_over = false;  // Its stream has ended, while its input waited for a turn.
   bool failed = false;       // Neither direction is of use any more.
 };

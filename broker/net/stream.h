@@ -52,6 +52,10 @@ class Stream {
   void start(StreamBuffers& buffers);
   // All handshakes are done; before that nothing is to be encoded.
   [[nodiscard]] bool ready() const { return ready_; }
+  // The handshakes cannot end unless the peer reads an answer, which is so for all but PROXY.
+  [[nodiscard]] bool answers_handshake() const {
+    return layer_count_ > 0 && layers().back()->layer() != Layer::kProxy;
+  }
   // Every layer has done its part and gone: the socket's bytes are the decoder's.
   [[nodiscard]] bool transparent() const { return layer_count_ == 0 && unsent().empty(); }
 

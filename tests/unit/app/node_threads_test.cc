@@ -28,6 +28,7 @@ class EverybodyIsLetIn final : public net::AuthenticationService {
   }
   void withdraw(front::ConnectionId /*connection*/,
                 const net::AuthenticationReply& /*later*/) override {}
+  void follow(std::optional<std::size_t> /*departures*/) override {}
 };
 
 class RunningNode {

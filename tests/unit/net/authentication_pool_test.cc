@@ -196,9 +196,8 @@ TEST_F(AuthenticationPoolTest, says_busy_when_too_many_wait) {
   EXPECT_EQ(metric_of(metrics_, "godwit_authentication_waiting"), 0);
 }
 
-// Those in front may have given up: in their order everybody would be served too late.
-TEST_F(AuthenticationPoolTest, of_very_many_the_last_to_come_goes_first) {
-  constexpr std::uint32_t kCount = 150;
+TEST_F(AuthenticationPoolTest, serves_in_order_and_hashes_a_shared_password_once) {
+  constexpr std::uint32_t kCount = 2'000;
   AuthenticationPool pool({}, {authenticators(), metrics_});
   for (std::uint32_t i = 0; i < kCount; ++i) {
     EXPECT_FALSE(pool.request(question(i, "ann", "secret"), reply_));
@@ -209,9 +208,80 @@ TEST_F(AuthenticationPoolTest, of_very_many_the_last_to_come_goes_first) {
     reply_.answered.acquire();
   }
   const auto answers = reply_.answers();
-  ASSERT_EQ(answers.size(), kCount);
-  EXPECT_EQ(answers.front().connection.index, front::ConnectionIndex(kCount - 1));
-  EXPECT_EQ(answers.back().connection.index, front::ConnectionIndex(99));
+  for (std::uint32_t i = 0; i < kCount; ++i) {
+    ASSERT_EQ(answers.at(i).connection.index, front::ConnectionIndex(i));
+  }
+  EXPECT_EQ(metric_of(metrics_, "godwit_password_checks_total", "hash"), 1);
+}
+
+class LoginCacheTest : public AuthenticationPoolTest {
+ protected:
+  LoginCacheTest() {
+    hasher_.go.release(100);
+    pool_.start();
+    EXPECT_EQ(log_in("secret"), "accepted later");
+  }
+
+  std::string log_in(const std::string& password) {
+    auto answer = pool_.request(question(1, "ann", password), reply_);
+    const std::string when = answer ? " at once" : " later";
+    if (!answer) {
+      reply_.answered.acquire();
+      answer = std::move(reply_.answers().at(0).result);
+    }
+    const bool is_in =
+        answer->verdict == AuthenticationVerdict::kAccepted && answer->principal.user_name == "ann";
+    return (is_in ? "accepted" : "refused") + when;
+  }
+  void reload(const access::PasswordFile& users) {
+    pool_.replace(std::make_shared<const access::Authenticators>(access::Authenticators{
+        .passwords = {users, {hasher_, sha256_}, access::Anonymous::kNobody}, .methods = {}}));
+  }
+
+  AuthenticationPool pool_{{}, {authenticators(), metrics_}};
+};
+
+TEST_F(LoginCacheTest, lets_a_known_client_in_at_once_also_after_a_reload) {
+  EXPECT_EQ(log_in("secret"), "accepted at once");
+  reload(file());
+  EXPECT_EQ(log_in("secret"), "accepted at once");
+}
+
+TEST_F(LoginCacheTest, gives_an_attacker_one_quick_guess_for_each_true_login) {
+  EXPECT_EQ(log_in("guess"), "refused later");
+  EXPECT_EQ(log_in("secret"), "accepted later");
+  EXPECT_EQ(log_in("secret"), "accepted at once");
+}
+
+TEST_F(LoginCacheTest, forgets_a_password_that_was_changed) {
+  access::PasswordFile users;
+  users.set("ann", "another");
+  reload(users);
+  EXPECT_EQ(log_in("secret"), "refused later");
+  EXPECT_EQ(log_in("another"), "accepted later");
+}
+
+TEST_F(LoginCacheTest, forgets_a_user_who_was_removed) {
+  access::PasswordFile users;
+  users.set("bob", "secret");
+  reload(users);
+  EXPECT_EQ(log_in("secret"), "refused later");
+}
+
+TEST_F(AuthenticationPoolTest, begins_one_hash_for_each_client_that_leaves_a_long_queue) {
+  AuthenticationPool pool({.threads = 2}, {authenticators(), metrics_});
+  pool.follow(0);
+  pool.start();
+  hasher_.go.release(3);
+  for (std::uint32_t i = 0; i < 3; ++i) {
+    EXPECT_FALSE(pool.request(question(i, "ann", "wrong"), reply_));
+  }
+  pool.follow(1);
+  reply_.answered.acquire();
+  EXPECT_EQ(metric_of(metrics_, "godwit_authentication_waiting"), 2);
+  pool.follow(std::nullopt);
+  reply_.answered.acquire();
+  reply_.answered.acquire();
 }
 
 TEST_F(AuthenticationPoolTest, several_threads_check_at_the_same_time) {

@@ -47,6 +47,7 @@ class ScriptedAuthentication final : public AuthenticationService {
   [[nodiscard]] std::optional<access::AuthenticationResult> request(
       front::Authenticate&& question, AuthenticationReply& later) override;
   void withdraw(front::ConnectionId connection, const AuthenticationReply& later) override;
+  void follow(std::optional<std::size_t> /*departures*/) override {}
   void answer_all();
   [[nodiscard]] std::size_t waiting() const { return held_.size(); }
   bool hold = false;

@@ -163,5 +163,29 @@ TEST_F(HandshakesTest, those_that_have_begun_are_served_before_those_that_come) 
   EXPECT_LT(loop.metric("godwit_network_received_bytes_total"), before + 7);
 }
 
+// Twelve turns of a second each are far beyond the deadline of five.
+TEST_F(HandshakesTest, the_deadline_of_one_that_had_to_wait_counts_from_its_turn) {
+  std::vector<Peer> peers = storm(12, std::chrono::seconds(1));
+  for (std::size_t number = 0; number < peers.size(); ++number) {
+    Bytes received;
+    ASSERT_TRUE(loop.run_until([&] {
+      peers[number].poll_into(received);
+      return !received.empty();
+    })) << number;
+    peers[number].send("y");
+  }
+  EXPECT_TRUE(loop.run_until([&] { return ended("done") == 12; }));
+  EXPECT_EQ(ended("late"), 0);
+}
+
+TEST_F(HandshakesTest, one_whose_client_has_hung_up_while_it_waited_costs_nothing) {
+  std::vector<Peer> peers = storm(3, std::chrono::milliseconds(2));
+  EXPECT_TRUE(
+      loop.run_until([&] { return loop.metric("godwit_network_handshakes_waiting") == 2; }));
+  peers.back().shutdown_write();
+  EXPECT_TRUE(loop.run_until([&] { return ended("abandoned") == 1; }));
+  EXPECT_EQ(loop.metric("godwit_network_received_bytes_total"), 2);
+}
+
 }  // namespace
 }  // namespace godwit::net::test

@@ -162,6 +162,24 @@ TEST(IoThread, a_client_that_publishes_and_closes_during_its_login_is_served) {
   EXPECT_EQ(subscriber.expect_publish(), "one");
 }
 
+TEST(IoThread, a_client_that_has_sent_more_and_closed_does_not_wait_for_ever) {
+  BrokerLoop loop;
+  loop.authentication.hold = true;
+  Peer stays = loop.connect();
+  Peer leaves = loop.connect();
+  for (Peer* peer : {&stays, &leaves}) {
+    peer->send(testkit::connect_bytes("c", {}));
+    peer->send(subscribe_bytes("t"));
+  }
+  ASSERT_TRUE(loop.run_until([&] { return loop.authentication.waiting() == 2; }));
+  leaves.close();
+  EXPECT_TRUE(loop.run_until([&] {
+    loop.clock.advance(std::chrono::seconds(1));
+    return loop.sockets() == 1;
+  }));
+  EXPECT_EQ(loop.authentication.waiting(), 1U);
+}
+
 TEST(IoThread, packets_may_come_byte_by_byte) {
   BrokerLoop loop;
   LoopClient subscriber(loop, "s");

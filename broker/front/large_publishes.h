@@ -1,0 +1,71 @@
+// Lets large publishes at QoS 1 and 2 into the shards a few at a time, in the order of arrival.
+//
+// Lanes, streams, logs and the disk all serve in order, so a small publish waits for every large
+// one in front of it. Large ones therefore wait here, unread, where they hold up only their own
+// connection.
+//
+// Thread: the front's. Pure.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <vector>
+
+#include "base/metrics.h"
+#include "broker/front/connection.h"
+#include "broker/front/receipts.h"
+#include "broker/front/route_wait.h"
+#include "broker/front/wire.h"
+#include "broker/mqtt/frame.h"
+
+namespace godwit::front {
+
+class LargePublishes {
+ public:
+  static constexpr std::size_t kLargeBytes = std::size_t{256} << 10U;
+  // Another one may begin while less than this is not safe yet.
+  static constexpr std::size_t kBytesInProgressMax = std::size_t{2} << 20U;
+
+  LargePublishes(ConnectionTable& connections, const Receipts& receipts, Wire& wire,
+                 MetricSheet& metrics);
+
+  // Returns true if this packet is not to be looked at before a ResumeInput.
+  [[nodiscard]] bool holds(Connection& connection, const mqtt::Frame& frame, Instant now) {
+    return frame.bytes.size() >= kLargeBytes && is_kept_publish(frame) &&
+           holds_large(connection, frame, now);
+  }
+  // Lets the next ones go on if earlier ones have become safe.
+  void advance(Instant now);
+  [[nodiscard]] Instant next_deadline() const;
+
+ private:
+  // A publish that takes longer waits for a shard without a leader, and lets others go ahead.
+  static constexpr Duration kOverdue = std::chrono::seconds(1);
+
+  struct Waiting {
+    ConnectionId connection;
+    std::size_t bytes = 0;
+  };
+  struct InProgress {
+    ConnectionId connection;
+    std::size_t bytes = 0;
+    Instant since;
+    bool is_read = false;       // Until then its connection has only been told to go on.
+    std::uint64_t receipt = 0;  // It has this number, if it needs a receipt.
+    mqtt::PacketId packet_id = {};
+  };
+
+  [[nodiscard]] bool holds_large(Connection& connection, const mqtt::Frame& frame, Instant now);
+  [[nodiscard]] bool is_over(const InProgress& publish, Instant now) const;
+  [[nodiscard]] bool has_room(Instant now);
+
+  ConnectionTable* connections_;
+  const Receipts* receipts_;
+  Wire* wire_;
+  Metric* waiting_count_;
+  std::deque<Waiting> waiting_;
+  std::vector<InProgress> in_progress_;  // The oldest is first.
+};
+
+}  // namespace godwit::front
