@@ -67,7 +67,7 @@ LIBRARIES = {
     "fmt": (("fmt/",), ("fmt::",)),
     "expected": (("tl/expected.hpp",), ("tl::",)),
     "rocksdb": (("rocksdb/",), ("RocksDB::",)),
-    "grpc": (("grpcpp/", "grpc/"), ("gRPC::",)),
+    "grpc": (("grpcpp/", "grpc/", "absl/"), ("gRPC::",)),
     "protobuf": (("google/protobuf/",), ("protobuf::",)),
 }
 EVERYWHERE_IN_SOURCES = ("fmt",)

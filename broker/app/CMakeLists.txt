@@ -15,7 +15,7 @@ add_room(app
           config_table.cc config_toml.cc config_toml_cause.cc config_value.cc current_logins.cc
           disk_failure.cc early_signals.cc environment.cc file.cc hash_renewal.cc import.cc
           import_access.cc import_acl.cc import_conf.cc import_listeners.cc import_notes.cc
-          import_options.cc import_passwords.cc import_settings.cc listen_problem.cc listeners.cc
+          import_options.cc import_passwords.cc import_settings.cc leader_watch.cc listen_problem.cc listeners.cc
           loaded.cc log_output.cc log_sink.cc man_page.cc metric_sums.cc mosquitto_hint.cc node.cc
           node_peers.cc node_shards.cc node_store.cc node_time.cc old_copy_watch.cc open_files.cc
           operations.cc option_rows_cluster.cc option_rows_general.cc option_rows_limits.cc
@@ -33,7 +33,7 @@ add_room(app
           config_table.h config_toml_cause.h config_value.h current_logins.h disk_failure.h
           early_signals.h environment.h exit_code.h file.h hash_renewal.h import.h import_access.h
           import_acl.h import_conf.h import_listeners.h import_notes.h import_options.h
-          import_passwords.h import_settings.h io_share.h listen_problem.h listener_kind.h
+          import_passwords.h import_settings.h io_share.h leader_watch.h listen_problem.h listener_kind.h
           listeners.h loaded.h log_output.h log_sink.h man_page.h metric_sums.h mosquitto_hint.h
           node.h node_peers.h node_shards.h node_store.h node_time.h old_copy_watch.h open_files.h
           operations.h option_field.h option_rows.h origins.h passwd.h pem_file.h profile.h

@@ -59,6 +59,12 @@ net::IoThreadSettings thread_settings(const Config& config) {
   return settings;
 }
 
+access::Digest256 random_key() {
+  access::Digest256 key;
+  crypto::fill_random(key);
+  return key;
+}
+
 // That clients may not take.
 std::uint64_t files_of_others(const Config& config) {
   const auto of_store = static_cast<std::uint64_t>(storage::rocks::RowsOptions().open_files_max);
@@ -91,7 +97,8 @@ Node::Node(Loaded loaded, const Needs& needs, std::unique_ptr<NodeStore> store,
       shards_(std::move(shards)),
       logins_(config_, make_authenticators(files_.access, config_.access, ports_)),
       pool_({.threads = config_.access.authentication_threads,
-             .queue_max = config_.limits.authentication_queue_max},
+             .queue_max = config_.limits.authentication_queue_max,
+             .cache_key = random_key()},
             {logins_.authenticators(), pool_metrics_}),
       connections_max_(connections_that_fit(config_.limits.connections_max,
                                             raise_open_files_limit(), files_of_others(config_))),
@@ -269,9 +276,13 @@ void Node::build_service() {
       store_->look(cluster.is_full());
       cluster.lacks_space(store_->lacks_space());
       cluster.has_clients(connection_limit_.taken());
+      shards_->watch().report();
     }
     keep_progress();
   });
+  if (shards_ != nullptr && shards_->peers() != nullptr) {
+    service_.every(host::ShardTurn::kWatchInterval, [this] { shards_->announce_delay(); });
+  }
   if (config_.sys_interval_seconds > 0) {
     service_.every(std::chrono::seconds(config_.sys_interval_seconds),
                    [this] { publish_sys_topics(); });

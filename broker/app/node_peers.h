@@ -27,7 +27,7 @@
 namespace godwit::app {
 
 // A cluster replicates no larger message. An entry travels in one piece, and the heartbeats of all
-// shards wait behind it. This size reaches two followers at 1 Gbit/s within an election timeout.
+// shards wait behind it. This size reaches two followers at 200 Mbit/s before a lease ends.
 inline constexpr std::size_t kClusterMessageBytesMax = std::size_t{32} << 20U;
 // A record also has the topic and the destinations.
 inline constexpr std::size_t kClusterRecordBytesMax =
@@ -60,6 +60,9 @@ class NodePeers {
   void stop();
   // Thread: any.
   void renew(const peer::Tls& certificate) { peers_->renew(certificate); }
+
+  // Thread: any.
+  [[nodiscard]] bool announce_delay(bool is_late) { return post_.announce_delay(is_late); }
 
   // --- the host's thread -------------------------------------------------------------------------
 

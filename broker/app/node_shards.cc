@@ -12,6 +12,7 @@
 
 #include "base/big_endian.h"
 #include "broker/app/exit_code.h"
+#include "broker/host/driver_options.h"
 
 namespace godwit::app {
 namespace {
@@ -26,21 +27,6 @@ host::HostLimits make_limits(const Config& config, const ClusterPlan& plan) {
           .record_bytes_max = plan.is_alone() ? records::kRecordBytesMax : kClusterRecordBytesMax,
           .session_bytes_max = config.limits.memory_budget_bytes,
           .session_expiry_seconds_max = config.limits.session.session_expiry_seconds_max};
-}
-
-replica::DriverOptions make_options(const ClusterPlan& plan) {
-  replica::DriverOptions options;
-  if (plan.is_alone()) {
-    options.log_entries_kept = 0;  // There are no followers that could ask for old ones.
-  } else {
-    // Of 64 groups together they are most of what an idle node does. Three may be lost before
-    // somebody stands for election.
-    options.raft.heartbeat_interval = std::chrono::milliseconds(250);
-    options.raft.tells_commits = false;
-    // Twice that of each of 64 groups: a gigabyte.
-    options.log_bytes_kept = std::size_t{8} << 20U;
-  }
-  return options;
 }
 
 host::HostIdentity make_identity(const NodeStore& store, std::uint16_t thread_count,
@@ -84,7 +70,9 @@ NodeShards::NodeShards(NodeStore& store, const Config& config, const Log& log)
       log_(log),
       identity_(make_identity(store, config.io_threads, clock_)),
       host_({store.rows(), clock_, random_, raft_probe_, metrics_}, identity_,
-            make_limits(config, store.plan()), make_options(store.plan())),
+            make_limits(config, store.plan()), host::driver_options(!store.plan().is_alone())),
+      turn_(host_, *this, config.io_threads),
+      watch_(host_.probe(), log),
       commit_thread_(
           {.cycle = store.cycle(), .end_keeper = store, .receiver = *this, .clock = clock_}),
       cluster_(store.plan()) {
@@ -170,7 +158,7 @@ front::ShardSettings NodeShards::settings() const {
     settings.record_bytes_max = kClusterMessageBytesMax;
   }
   settings.space_is_low = &store_.space_word();
-  settings.session_bytes = &host_.session_bytes();
+  settings.session_bytes = &host_.probe().session_bytes();
   return settings;
 }
 
@@ -220,7 +208,7 @@ void NodeShards::start() {
 }
 
 std::vector<const MetricSheet*> NodeShards::sheets() const {
-  std::vector<const MetricSheet*> all{&metrics_, &commit_thread_.metrics()};
+  std::vector<const MetricSheet*> all{&metrics_, &watch_.metrics(), &commit_thread_.metrics()};
   if (peers_ != nullptr) {
     for (const MetricSheet* sheet : peers_->sheets()) {
       all.push_back(sheet);
@@ -236,6 +224,17 @@ void NodeShards::stop() {
   host_.save_all();
   commit_thread_.post(host_.take_work());
   commit_thread_.stop();
+}
+
+void NodeShards::announce_delay() {
+  const bool is_late = clock_.now() >= turn_.late_from();
+  if (!peers_->announce_delay(is_late)) {
+    return;
+  }
+  watch_.announced_delay(is_late);
+  std::vector<post::News> news;
+  news.emplace_back(post::Delayed{identity_.node});
+  hear(std::move(news));
 }
 
 void NodeShards::finished(std::vector<host::Finished> finished) {

@@ -21,17 +21,20 @@
 #include "broker/app/cluster_view.h"
 #include "broker/app/commit_thread.h"
 #include "broker/app/config.h"
+#include "broker/app/leader_watch.h"
 #include "broker/app/node_peers.h"
 #include "broker/app/node_store.h"
 #include "broker/crypto/kernel_random.h"
 #include "broker/front/front.h"
 #include "broker/front/shard_port.h"
-#include "broker/host/host.h"
+#include "broker/host/shard_turn.h"
 #include "broker/net/io_mail.h"
 
 namespace godwit::app {
 
-class NodeShards final : private CommitReceiver, private post::NewsReceiver {
+class NodeShards final : private CommitReceiver,
+                         private post::NewsReceiver,
+                         private host::TurnOutput {
  public:
   // Loads all shards. The error says which cannot go on, and why. The store outlives it.
   [[nodiscard]] static Result<std::unique_ptr<NodeShards>, Problems> load(
@@ -75,6 +78,10 @@ class NodeShards final : private CommitReceiver, private post::NewsReceiver {
   // Returns null for a node that is alone.
   [[nodiscard]] NodePeers* peers() { return peers_.get(); }
   [[nodiscard]] ClusterView& cluster() { return cluster_; }
+  // These two belong to the service thread. The second tells every node if this one is late with
+  // its heartbeats, so that none of them takes it for dead.
+  [[nodiscard]] LeaderWatch& watch() { return watch_; }
+  void announce_delay();
 
  private:
   // In shard_ports.cc.
@@ -96,6 +103,10 @@ class NodeShards final : private CommitReceiver, private post::NewsReceiver {
   // NewsReceiver.
   [[nodiscard]] bool has_room() const override;
   void hear(std::vector<post::News> news) override;
+  // TurnOutput, in shard_ports.cc.
+  void write(std::vector<replica::CommitWork> work) override;
+  void send(host::ToPeers to_peers) override;
+  void answer(ThreadIndex front, std::vector<records::Answer>& answers) override;
   [[noreturn]] void fail_with(const std::string& text) const;
 
   NodeStore& store_;
@@ -106,6 +117,9 @@ class NodeShards final : private CommitReceiver, private post::NewsReceiver {
   raft::Probe raft_probe_{metrics_};
   const host::HostIdentity identity_;
   host::Host host_;
+  host::ShardTurn turn_;
+  std::vector<records::Answer>* first_answers_ = nullptr;  // The first front lends it for a turn.
+  LeaderWatch watch_;
   std::vector<ShardId> shards_;
   CommitThread commit_thread_;
   std::unique_ptr<Inbox> inbox_;  // From `connect` on.

@@ -1,5 +1,5 @@
 // How fronts reach the shards of their node: beside the host, or by mail.
-#include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "broker/app/node_shards.h"
@@ -8,38 +8,33 @@ namespace godwit::app {
 
 class NodeShards::Here final : public front::ShardPort {
  public:
-  explicit Here(NodeShards& shards) : shards_(shards) {}
+  explicit Here(NodeShards& shards) : shards_(shards), turn_(shards.turn_) {}
 
   void exchange(records::ShardMail& mail, std::vector<records::Answer>& answers,
                 Instant now) override {
-    const bool is_asked = take(mail);
-    const bool has_news = take_inbox() || is_asked;
-    if (!has_news && !shards_.host_.has_work() && now < deadline_) {
+    take(mail);
+    take_inbox();
+    if (!turn_.is_due(now)) {
       return;
     }
     if (!takes_part()) {
-      deadline_ = kNever;
+      turn_.suspend();
       return;
     }
-    shards_.host_.turn();
+    shards_.first_answers_ = &answers;
+    turn_.run();
     if (!shards_.host_.failure().empty()) {
       shards_.fail_with(shards_.host_.failure());
     }
-    if (auto work = shards_.host_.take_work(); !work.empty()) {
-      shards_.commit_thread_.post(std::move(work));
-    }
     if (shards_.peers_ != nullptr) {
-      shards_.peers_->send(shards_.host_.take_to_peers());
       shards_.cluster_.exchange(shards_.host_, now);
       shards_.peers_->tell_progress(shards_.host_, now);
       shards_.readiness_ =
           shards_.host_.is_ready() ? admin::Readiness::kReady : admin::Readiness::kLeaders;
     }
-    hand_out(answers);
-    deadline_ = shards_.host_.next_deadline();
   }
 
-  [[nodiscard]] Instant next_deadline() const override { return deadline_; }
+  [[nodiscard]] Instant next_deadline() const override { return turn_.next_deadline(); }
 
   void leave() override { shards_.host_.leave(); }
 
@@ -65,19 +60,19 @@ class NodeShards::Here final : public front::ShardPort {
     return shards_.peers_ == nullptr || shards_.peers_->has_met_all();
   }
 
-  bool take(records::ShardMail& mail) {
-    if (mail.empty()) {
-      return false;
+  void take(records::ShardMail& mail) {
+    if (!mail.empty()) {
+      shards_.host_.take(mail);
+      turn_.note_input();
     }
-    shards_.host_.take(mail);
-    return true;
   }
 
-  bool take_inbox() {
+  void take_inbox() {
     shards_.inbox_->drain(items_);
     if (items_.empty()) {
-      return false;
+      return;
     }
+    turn_.note_input();
     for (auto& item : items_) {
       if (auto* mail = std::get_if<records::ShardMail>(&item)) {
         take(*mail);
@@ -99,7 +94,6 @@ class NodeShards::Here final : public front::ShardPort {
       }
     }
     items_.clear();
-    return true;
   }
 
   void take(post::FrameFrom& from) { shards_.host_.receive(from.node, std::move(from.frame)); }
@@ -115,60 +109,38 @@ class NodeShards::Here final : public front::ShardPort {
   }
   void take(const post::ProgressFrom& from) { shards_.peers_->old_copies().hear(from); }
   void take(const post::Unreachable& lost) { shards_.host_.unreachable(lost.node); }
+  void take(const post::Delayed& late) { shards_.host_.delayed(late.node); }
   void take(const post::SnapshotSent& snapshot) {
     shards_.host_.snapshot_sent(snapshot.id, snapshot.group, snapshot.to, snapshot.sent);
   }
 
-  void hand_out(std::vector<records::Answer>& answers) {
-    records::Answers all = shards_.host_.take_answers();
-    tell_routes_first(all);
-    for (records::Answers::One& one : all.all) {
-      if (one.to == ThreadIndex(0)) {
-        answers.push_back(std::move(one.answer));
-      } else {
-        others_.resize(shards_.mailboxes_.size());
-        others_[one.to.value()].push_back(std::move(one.answer));
-      }
-    }
-    post_to_others();
-  }
-
-  // Whoever acts on another answer of this turn must not overtake the routes on their way to a
-  // third front (P-1), nor what is retained there (P-10).
-  void tell_routes_first(records::Answers& all) {
-    const auto goes_first = [](const records::Answers::One& one) {
-      return one.to != ThreadIndex(0) &&
-             (std::holds_alternative<records::RouteTold>(one.answer) ||
-              std::holds_alternative<records::NodeRouteTold>(one.answer) ||
-              std::holds_alternative<records::RetainedTold>(one.answer));
-    };
-    for (records::Answers::One& one : all.all) {
-      if (goes_first(one)) {
-        others_.resize(shards_.mailboxes_.size());
-        others_[one.to.value()].push_back(std::move(one.answer));
-      }
-    }
-    post_to_others();
-    std::erase_if(all.all, goes_first);
-  }
-
-  void post_to_others() {
-    for (std::size_t thread = 1; thread < others_.size(); ++thread) {
-      if (!others_[thread].empty()) {
-        // Bounded by what was asked, so it never waits for room.
-        shards_.mailboxes_[thread]->post_always(
-            net::ShardAnswers{std::exchange(others_[thread], {})});
-      }
-    }
-  }
-
   NodeShards& shards_;
-  Instant deadline_ = Instant::min();
+  host::ShardTurn& turn_;
   std::size_t said_goodbye_ = 0;  // Other fronts.
-  // Reused from turn to turn.
-  std::vector<InboxItem> items_;
-  std::vector<std::vector<records::Answer>> others_;
+  std::vector<InboxItem> items_;  // Reused from turn to turn.
 };
+
+void NodeShards::write(std::vector<replica::CommitWork> work) {
+  commit_thread_.post(std::move(work));
+}
+
+void NodeShards::send(host::ToPeers to_peers) {
+  if (peers_ != nullptr) {
+    peers_->send(std::move(to_peers));
+  }
+}
+
+void NodeShards::answer(ThreadIndex front, std::vector<records::Answer>& answers) {
+  if (front != ThreadIndex(0)) {
+    // Bounded by what was asked, so it never waits for room.
+    mailboxes_[front.value()]->post_always(net::ShardAnswers{std::exchange(answers, {})});
+  } else if (first_answers_->empty()) {
+    first_answers_->swap(answers);
+  } else {
+    first_answers_->insert(first_answers_->end(), std::make_move_iterator(answers.begin()),
+                           std::make_move_iterator(answers.end()));
+  }
+}
 
 class NodeShards::There final : public front::ShardPort {
  public:

@@ -73,6 +73,14 @@ std::size_t bytes_of(const records::Command& command) {
   return kCommandBytes + std::visit(Size(), command);
 }
 
+std::size_t work_of(const records::Command& command) {
+  constexpr std::size_t kOpenWork = 64;
+  if (const auto* acks = std::get_if<records::Acks>(&command)) {
+    return acks->acks.size();
+  }
+  return std::holds_alternative<records::Open>(command) ? kOpenWork : 1;
+}
+
 bool can_be_refused(const records::Command& command) {
   return !std::holds_alternative<records::Close>(command) &&
          !std::holds_alternative<records::Fenced>(command) &&

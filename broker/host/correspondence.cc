@@ -10,6 +10,26 @@ namespace godwit::host {
 
 using records::Letter;
 
+namespace {
+
+// Leases do not wait for room with the rest of a draft, because clients depend on them. But only a
+// lease that prolongs an attachment may overtake: behind the end of one there may be an Opened that
+// is void, and its reader refuses that only as long as it has no lease (P-7).
+Letter take_leases(Letter& draft) {
+  Letter urgent{.lease_request = std::exchange(draft.lease_request, 0),
+                .statuses = std::exchange(draft.statuses, {})};
+  const bool all_prolong =
+      draft.welcomes.empty() && std::ranges::none_of(draft.leases, [](const records::Lease& lease) {
+        return lease.attachment == records::Attachment();
+      });
+  if (all_prolong) {
+    urgent.leases = std::exchange(draft.leases, {});
+  }
+  return urgent;
+}
+
+}  // namespace
+
 std::vector<NodeId> Correspondence::partners() const {
   std::vector<NodeId> nodes;
   for (const auto& [node, partner] : partners_) {
@@ -162,8 +182,10 @@ void Correspondence::take(Instant now, std::vector<LetterTo>& letters) {
       partner.unsent.pop_front();
       is_written = true;
     }
-    if (!is_written && (owes_word || !partner.is_heard)) {
-      letters.push_back({node, write(partner, {.written = shown})});
+    Letter urgent = take_leases(partner.draft);
+    urgent.written = shown;
+    if (!urgent.empty() || (!is_written && (owes_word || !partner.is_heard))) {
+      letters.push_back({node, write(partner, std::move(urgent))});
     }
   }
 }

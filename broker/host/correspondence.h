@@ -8,7 +8,7 @@
 //   writer: begin anew ──► letter 1, empty ──► reader: "hears" in its next letter ──► writer: open
 //
 // Each letter says how far the other side's were read. While much is on its way there, the draft
-// waits and grows; what may be lost does not go into it then.
+// waits and grows; what may be lost does not go into it then, and leases go ahead of it.
 //
 // Owned by the host, used on its thread. Pure.
 #pragma once

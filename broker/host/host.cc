@@ -40,6 +40,7 @@ Host::Host(const HostPorts& ports, const HostIdentity& identity, const HostLimit
       probe_(ports.metrics),
       identity_(identity),
       limits_(limits),
+      heartbeat_interval_(options.raft.heartbeat_interval),
       queue_(ports.store),
       driver_({*this, queue_, *this, *this, ports.clock, ports.random, ports.probe},
               with_room_for_entries(options)),
@@ -108,8 +109,11 @@ void Host::met(NodeId node, bool knows_verdicts) {
   } else {
     earlier_nodes_.insert(node);
   }
+  met_nodes_.insert(node);
+  const bool has_met_all = met_nodes_.size() >= correspondence_.partners().size();
   for (const auto& [shard, seat] : seats_) {
     seat->write_verdicts(earlier_nodes_.empty());
+    seat->count_late_acks(earlier_nodes_.empty() && has_met_all);
   }
 }
 
@@ -201,7 +205,7 @@ void Host::turn() {
   propose();
   hurry_routes();
   if (driver_.has_work()) {
-    driver_.turn();
+    driver_.continue_turn();
   }
   if (correspondence_.has_partners()) {
     answer_readers();
@@ -240,30 +244,53 @@ void Host::count_holdings() {
 
 void Host::propose() {
   const Instant now = ports_.clock.now();
-  for (auto& [shard, seat] : seats_) {
-    if (seat->knows_all()) {
-      receive_guests(shard, *seat);
-      admit(*seat);
-    }
-    if (is_handed_over(shard)) {
-      continue;
-    }
-    while (auto entry = seat->next_entry(now)) {
-      const auto proposed = driver_.propose(group_of(shard), std::array{*std::move(entry)});
-      if (!proposed) {
-        // It led a moment ago: what it was asked is unknown, and asked again by whoever cares. The
-        // limits of a seat are within those of raft, so nothing else can be wrong.
-        CHECK(proposed.error() == raft::ProposeError::kNotLeader);
-        seat->proposed({});
-        seat->follow(answers_);
-        break;
-      }
-      seat->proposed(proposed->first);
-      if (planted(Mutant::kAnswersBeforeCommit)) {
-        seat->lane().taken(records::LaneSequence(UINT64_MAX), answers_);
-      }
+  std::size_t bytes_in_flight = 0;
+  for (const auto& [shard, seat] : seats_) {
+    bytes_in_flight += seat->bytes_in_flight();
+  }
+  auto next = seats_.lower_bound(std::exchange(proposes_first_, std::nullopt).value_or(ShardId()));
+  for (std::size_t left = seats_.size(); left > 0; --left, ++next) {
+    next = next == seats_.end() ? seats_.begin() : next;
+    const std::size_t before = bytes_in_flight;
+    if (!propose(next->first, *next->second, bytes_in_flight, now) && !proposes_first_) {
+      // If it has just had an entry, it waits behind all others.
+      const auto skipped = static_cast<std::uint16_t>(bytes_in_flight > before ? 1 : 0);
+      proposes_first_ = ShardId(next->first.value() + skipped);
     }
   }
+}
+
+bool Host::propose(ShardId shard, Seat& seat, std::size_t& bytes_in_flight, Instant now) {
+  if (!seat.knows_all()) {
+    return true;
+  }
+  receive_guests(shard, seat);
+  admit(seat);
+  while (!is_handed_over(shard)) {
+    if (bytes_in_flight >= limits_.bytes_in_flight_max && seat.has_much_waiting()) {
+      return false;
+    }
+    auto entry = seat.next_entry(now);
+    if (!entry) {
+      break;
+    }
+    const std::size_t bytes = (*entry)->size();
+    const auto proposed = driver_.propose(group_of(shard), std::array{*std::move(entry)});
+    if (!proposed) {
+      // It led a moment ago: what it was asked is unknown, and asked again by whoever cares. The
+      // limits of a seat are within those of raft, so nothing else can be wrong.
+      CHECK(proposed.error() == raft::ProposeError::kNotLeader);
+      seat.proposed({}, 0);
+      seat.follow(answers_);
+      break;
+    }
+    seat.proposed(proposed->first, bytes);
+    bytes_in_flight += bytes;
+    if (planted(Mutant::kAnswersBeforeCommit)) {
+      seat.lane().taken(records::LaneSequence(UINT64_MAX), answers_);
+    }
+  }
+  return true;
 }
 
 bool Host::is_handed_over(ShardId shard) const {
@@ -371,7 +398,8 @@ void Host::give_fetched() {
 Instant Host::next_deadline() const {
   Instant soonest = driver_.next_deadline();
   for (const auto& [shard, seat] : seats_) {
-    soonest = std::min(soonest, seat->next_deadline(is_handed_over(shard)));
+    const bool is_held = is_handed_over(shard) || (proposes_first_ && seat->has_much_waiting());
+    soonest = std::min(soonest, seat->next_deadline(is_held));
   }
   return std::min({soonest, correspondence_.next_deadline(), reads_.next_deadline()});
 }

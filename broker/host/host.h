@@ -27,6 +27,7 @@
 #include "broker/host/reads.h"
 #include "broker/host/seat.h"
 #include "broker/host/speakers.h"
+#include "broker/host/terms.h"
 #include "broker/records/group_list.h"
 #include "cluster/replica/commit_queue.h"
 #include "cluster/replica/driver.h"
@@ -94,6 +95,8 @@ class Host final : private replica::Transport,
   void receive(NodeId from, records::Letter letter);
   // A frame or letter to this node was lost, or it cannot be reached.
   void unreachable(NodeId node);
+  // That node, which may be this one, runs but is late with what it says (raft::Raft::delayed).
+  void delayed(NodeId node);
   // The next chunk of a snapshot; when it is written, ToPeers::taken says so, and no other may come
   // before. Refused: the snapshot is over, and nothing has changed.
   Result<void, replica::SnapshotRefusal> receive_chunk(NodeId from, ByteView chunk);
@@ -112,6 +115,8 @@ class Host final : private replica::Transport,
   [[nodiscard]] const std::string& failure() const { return failure_; }
   [[nodiscard]] bool has_work() const { return driver_.has_work(); }
   [[nodiscard]] Instant next_deadline() const;
+  // By then a heartbeat is to be sent or answered.
+  [[nodiscard]] Instant next_heartbeat() const { return ports_.clock.now() + heartbeat_interval_; }
 
   // What subscribed when it was loaded: the routes that fronts have to know before their first
   // publish. Later ones are told.
@@ -129,8 +134,8 @@ class Host final : private replica::Transport,
   [[nodiscard]] bool is_idle() const;
   // This node will stop: other nodes are to lead its shards. When it is idle, they do if they can.
   void leave();
-  // Of memory, as a metric: any thread may read it.
-  [[nodiscard]] const Metric& session_bytes() const { return probe_.session_bytes(); }
+  // Any thread may read the metrics in it.
+  [[nodiscard]] const Probe& probe() const { return probe_; }
   // For others to know: how many are connected to this process, and whether little is free on its
   // disk.
   void has_clients(std::uint64_t count) { clients_ = count; }
@@ -256,6 +261,8 @@ class Host final : private replica::Transport,
 
   void give_up(const std::vector<records::GivenUp>& all);
   void propose();
+  // `bytes_in_flight` counts the entries of all shards. Returns false if a large entry has to wait.
+  bool propose(ShardId shard, Seat& seat, std::size_t& bytes_in_flight, Instant now);
   // Whoever leads it next is asked, not this node.
   [[nodiscard]] bool is_handed_over(ShardId shard) const;
   // Of one shard a turn: often all have changed in the same moment, and clients would wait for all.
@@ -280,6 +287,7 @@ class Host final : private replica::Transport,
   Probe probe_;
   const HostIdentity identity_;
   const HostLimits limits_;
+  const Duration heartbeat_interval_;
   replica::CommitQueue queue_;
   replica::Driver driver_;
   std::map<ShardId, std::unique_ptr<Seat>> seats_;
@@ -289,6 +297,7 @@ class Host final : private replica::Transport,
   Leases leases_;
   Gossip gossip_;
   std::set<NodeId> earlier_nodes_;  // Their version did not know verdicts when they last connected.
+  std::set<NodeId> met_nodes_;      // They have connected since this process began.
   Speakers speakers_;
   std::map<NodeId, std::deque<LeaseRequest>> lease_requests_;  // Of others, the last ones.
   Instant next_look_ = Instant::min();                         // For leases that have ended.
@@ -299,6 +308,8 @@ class Host final : private replica::Transport,
   std::uint64_t clients_ = 0;
   bool lacks_space_ = false;
   ShardId saved_last_;
+  std::optional<ShardId> proposes_first_;  // It is set while a full entry has to wait.
+  Terms terms_;
   Reads reads_;
   struct Reader {
     NodeId node;

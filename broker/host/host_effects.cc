@@ -115,6 +115,9 @@ void Host::role_changed(raft::GroupId group, const raft::RoleChange& change) {
   const ShardId shard = shard_of(group);
   has_applied_ = true;  // It is counted by whoever leads it.
   Envoy& envoy = envoys_.at(shard);
+  if (const auto loss = terms_.end(shard, change.term, ports_.clock.now())) {
+    probe_.leader_lost(*loss);
+  }
   if (change.role != raft::RoleName::kLeader) {
     of.follow(answers_);
     envoy.serve(leader_of(shard), answers_);
@@ -122,6 +125,7 @@ void Host::role_changed(raft::GroupId group, const raft::RoleChange& change) {
     tell_taken(shard);
     return;
   }
+  terms_.begin(shard, change.term);
   of.lead(answers_, core(shard).log().last().index, ports_.clock.now());
   envoy.serve(identity_.node, answers_);
   keep_leaders_calm(ports_.clock.now());

@@ -30,6 +30,7 @@ void Host::hand_over_leaders(Instant now) {
     const auto to = seat->knows_all() ? successor(shard, *seat) : std::nullopt;
     if (to && driver_.transfer_leadership(group_of(shard), *to)) {
       next_hand_over_ = now + kHandOverInterval;
+      terms_.hand_over(shard, now + kCalm);
     }
   }
 }

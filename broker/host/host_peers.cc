@@ -18,6 +18,12 @@ void Host::unreachable(NodeId node) {
   driver_.unreachable(node);
 }
 
+void Host::delayed(NodeId node) {
+  if (!planted(Mutant::kIgnoresDelays)) {
+    driver_.delayed(node);
+  }
+}
+
 Result<void, replica::SnapshotRefusal> Host::receive_chunk(NodeId from, ByteView chunk) {
   auto taken = arrivals_.take(from, chunk, driver_);
   if (!taken) {

@@ -15,18 +15,28 @@ void Lane::add(Publish publish, Instant now) {
   waiting_.push_back({std::move(publish), now});
 }
 
+std::size_t Lane::batch_messages_max() const {
+  const std::size_t unsent = waiting_.size() - sent_;
+  if (unsent <= kBatchMessagesUnchecked) {
+    return unsent;
+  }
+  const std::size_t receivers = receivers_of_(waiting_[sent_].publish.record);
+  return std::clamp<std::size_t>(kBatchCopiesMax / std::max<std::size_t>(1, receivers), 1, unsent);
+}
+
 std::optional<records::PublishBatch> Lane::next_batch(std::size_t bytes_max, Instant now) {
   if (!has_unsent()) {
     return std::nullopt;
   }
   records::PublishBatch batch{.lane = id_, .first = records::after(first_, sent_)};
+  const std::size_t end = sent_ + batch_messages_max();
   do {
     const Waiting& next = waiting_[sent_];
     const auto age = std::chrono::floor<std::chrono::seconds>(now - next.since);
     batch.messages +=
         age.count() > 0 ? records::aged(next.publish.record, age) : next.publish.record;
     ++sent_;
-  } while (has_unsent() &&
+  } while (sent_ < end &&
            batch.messages.size() + waiting_[sent_].publish.record.size() <= bytes_max);
   return batch;
 }

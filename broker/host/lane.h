@@ -7,6 +7,8 @@
 #include <deque>
 #include <functional>
 #include <optional>
+#include <string_view>
+#include <utility>
 
 #include "base/time.h"
 #include "broker/host/request.h"
@@ -16,7 +18,13 @@ namespace godwit::host {
 
 class Lane {
  public:
-  explicit Lane(records::LaneId id) : id_(id) {}
+  // A batch causes about so many copies at most, which take a few milliseconds to apply.
+  static constexpr std::size_t kBatchCopiesMax = 4'096;
+
+  // `receivers_of` says how many sessions of the shard get the message of a record.
+  using ReceiversOf = std::function<std::size_t(std::string_view record)>;
+  Lane(records::LaneId id, ReceiversOf receivers_of)
+      : id_(id), receivers_of_(std::move(receivers_of)) {}
 
   void add(Publish publish, Instant now);
   // The next messages that were not sent, up to `bytes_max` of records but at least one; nothing:
@@ -54,7 +62,14 @@ class Lane {
   // A word that is late, and no loss, comes once.
   static constexpr int kDenialsMax = 3;
 
+  // A shorter batch is not worth matching a message for.
+  static constexpr std::size_t kBatchMessagesUnchecked = 8;
+
+  // The first message stands for all: a burst mostly goes to the same sessions.
+  [[nodiscard]] std::size_t batch_messages_max() const;
+
   records::LaneId id_;
+  ReceiversOf receivers_of_;
   records::LaneSequence first_{1};  // Of `waiting_`.
   struct Waiting {
     Publish publish;

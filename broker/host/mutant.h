@@ -49,7 +49,9 @@ enum class Mutant : std::uint32_t {
   kReleasesAgain = 392,  // A PUBREL that was repeated ends the next message with its packet id.
   kOverlooksRegistered = 393,  // Whoever comes next leaves a clean client connected.
   kAdmitsTooEarly = 394,       // A new leader does not wait to hear who is connected already.
-  // The same, found by tests/model.
+  // This one is found by tests/storm_sim.
+  kIgnoresDelays = 395,  // A node that says that it is late is taken for dead all the same.
+  // These are of several nodes too, and found by tests/model.
   kCountsNodeRoutesOnce = 382,  // The first who unsubscribes at QoS 0 does so for all of a node.
   kRoutesOnlyAtLeader = 383,    // Only the fronts of a shard's leader hear what it subscribes to.
   kRetainedOnlyAtLeader = 384,  // Only they hear what it retains.

@@ -1,5 +1,7 @@
 #include "broker/host/probe.h"
 
+#include <string_view>
+
 namespace godwit::host {
 namespace {
 
@@ -52,6 +54,13 @@ Probe::Probe(MetricSheet& sheet)
                               "Shards that take no publishes of this process any more."})),
       snapshots_installed_(&sheet.add({kCounter, "godwit_snapshots_installed_total",
                                        "Shards whose state was replaced by another node's."})) {
+  constexpr std::array<std::string_view, 3> kLossValues{"handed_over", "no_quorum", "replaced"};
+  static_assert(kLossValues.size() == static_cast<std::size_t>(LeaderLoss::kCount));
+  for (std::size_t why = 0; why < kLossValues.size(); ++why) {
+    leaders_lost_.at(why) = &sheet.add({kCounter, "godwit_leaders_lost_total",
+                                        "Times that this node stopped leading a shard.", "reason",
+                                        kLossValues.at(why)});
+  }
   for (std::size_t refusal = 0; refusal < snapshots_refused_.size(); ++refusal) {
     snapshots_refused_.at(refusal) =
         &sheet.add({kCounter, "godwit_snapshots_refused_total",

@@ -25,6 +25,14 @@ struct Holdings {
   std::int64_t session_bytes = 0;  // Of all replicas here, whoever leads: Shard::session_bytes.
 };
 
+// This says why a replica leads no more.
+enum class LeaderLoss : std::uint8_t {
+  kHandedOver,  // It asked another replica to take over.
+  kNoQuorum,    // No majority answered in time.
+  kReplaced,    // The others did not hear it in time, and began a new term.
+  kCount,
+};
+
 class Probe {
  public:
   explicit Probe(MetricSheet& sheet);
@@ -52,6 +60,10 @@ class Probe {
   void message_overtaken() { overtaken_->increment(); }
   void node_message_relayed() { relayed_->increment(); }
   void node_routes_differed() { node_routes_differed_->increment(); }
+  void leader_lost(LeaderLoss why) { leaders_lost_.at(static_cast<std::size_t>(why))->increment(); }
+  [[nodiscard]] std::int64_t leaders_lost(LeaderLoss why) const {
+    return leaders_lost_.at(static_cast<std::size_t>(why))->read();
+  }
   void lane_lost() { lanes_lost_->increment(); }
   void snapshot_installed() { snapshots_installed_->increment(); }
   void snapshot_refused(replica::SnapshotRefusal refusal) {
@@ -81,6 +93,7 @@ class Probe {
   Metric* sessions_abandoned_;
   Metric* lanes_lost_;
   Metric* snapshots_installed_;
+  std::array<Metric*, static_cast<std::size_t>(LeaderLoss::kCount)> leaders_lost_{};
   std::array<Metric*, replica::kSnapshotRefusals> snapshots_refused_{};
 };
 

@@ -40,7 +40,7 @@ Seat::Seat(ShardId shard, const HostIdentity& identity, const HostLimits& limits
       clock_(identity.wall_at_start, identity.started),
       read_back_(last),
       front_routes_(identity.thread_count),
-      lane_(identity.process) {}
+      lane_(identity.process, [this](std::string_view record) { return receivers_of(record); }) {}
 
 // --- what is asked -------------------------------------------------------------------------------
 
@@ -261,24 +261,37 @@ bool Seat::something_waits(Instant now) const {
   return !waiting_.empty() || lane_.has_unsent() || (due && *due <= shard_time(now));
 }
 
-void Seat::fill_attachment(records::Command& command) const {
+void Seat::complete(records::Command& command) const {
   auto* open = std::get_if<records::Open>(&command);
   if (open != nullptr && open->attachment == records::Attachment()) {
     open->attachment = attachment_;
+  } else if (auto* acks = std::get_if<records::Acks>(&command)) {
+    acks->count_until_fenced = counts_late_acks_;
   }
+}
+
+std::size_t Seat::receivers_of(std::string_view record) const {
+  BigEndianReader reader(as_bytes(record));
+  const records::MessageRecord message = records::take_record(reader).value();
+  return shard().sessions().match(message.tenant, message.topic, message.publisher).size();
 }
 
 void Seat::take_waiting(records::Entry& entry) {
   std::size_t bytes = 0;
+  std::size_t work = 0;
   while (!waiting_.empty() && !lane_.has_unsent_before(waiting_.front().lane_end)) {
     Waiting& one = waiting_.front();
     const std::size_t its_bytes = bytes_of(one.command);
     if (bytes + its_bytes > limits_.entry_bytes_max && bytes > 0) {
       return;  // The lane comes when these are through.
     }
+    if (work >= limits_.entry_work_max) {
+      break;
+    }
+    work += work_of(one.command);
     bytes += its_bytes;
     waiting_bytes_ -= its_bytes;
-    fill_attachment(one.command);
+    complete(one.command);
     entry.commands.push_back(std::move(one.command));
     entry_.push_back({one.from, one.token, {}, one.opens, one.goal});
     waiting_.pop_front();
@@ -319,7 +332,10 @@ std::optional<raft::Payload> Seat::next_entry(Instant now) {
   return std::make_shared<const Bytes>(records::encode(std::move(entry)));
 }
 
-void Seat::proposed(raft::LogPosition at) { in_flight_.push_back({at, std::move(entry_)}); }
+void Seat::proposed(raft::LogPosition at, std::size_t bytes) {
+  in_flight_.push_back({at, bytes, std::move(entry_)});
+  bytes_in_flight_ += bytes;
+}
 
 Result<void, shard::ApplyError> Seat::apply(const raft::Entry& entry,
                                             const raft::Configuration& configuration, Instant now,
@@ -351,6 +367,7 @@ Result<void, shard::ApplyError> Seat::apply(const raft::Entry& entry,
   }
   if (!in_flight_.empty() && in_flight_.front().at.index == entry.index) {
     answer(in_flight_.front().told, answers, in_flight_.front().at == entry.position());
+    bytes_in_flight_ -= in_flight_.front().bytes;
     in_flight_.pop_front();
   }
   answer_opened(answers);
@@ -415,11 +432,10 @@ bool Seat::is_idle() const {
          shard().outboxes().bytes() == 0 && shard().wills().due().empty();
 }
 
-Instant Seat::next_deadline(bool is_handed_over) const {
+Instant Seat::next_deadline(bool is_held) const {
   Instant soonest = changed_ && !saving() ? *changed_ + limits_.unwritten_time_max : kNever;
   // While an entry is on its way, the next turn is when that is committed.
-  const bool can_propose =
-      !is_handed_over && attachment_ != records::Attachment() && in_flight_.empty();
+  const bool can_propose = !is_held && attachment_ != records::Attachment() && in_flight_.empty();
   if (const auto due = shard().next_deadline(); due && can_propose) {
     soonest = std::min(soonest, clock_.when(*due));
   }

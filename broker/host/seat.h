@@ -43,6 +43,11 @@ struct HostLimits {
   // gathers meanwhile.
   std::size_t entries_in_flight_max = 2;
   std::size_t entry_bytes_max = std::size_t{512} << 10U;
+  // An entry takes no more commands when applying it is this much work (command_size.h).
+  std::size_t entry_work_max = 4'096;
+  // While the entries of all shards that are not applied yet have so many bytes, a shard with a
+  // full entry waits. This bounds what stands in front of a heartbeat, and one write to the disk.
+  std::size_t bytes_in_flight_max = std::size_t{8} << 20U;
   // What waits to become entries, by lanes and as requests, each; more is refused (kBusy).
   std::size_t waiting_bytes_max = std::size_t{8} << 20U;
   // A larger message or command is refused (kTooLarge).
@@ -111,6 +116,9 @@ class Seat {
   // Verdicts are denials, gone users and a lower expiry. A replica of an earlier version would pass
   // over them and end up with another state, so no entry gets one while there is such a replica.
   void write_verdicts(bool writes) { writes_verdicts_ = writes; }
+  // The same holds for Acks::count_until_fenced. Any client can cause that, so it also stays off
+  // until every other node has said which version it has.
+  void count_late_acks(bool counts) { counts_late_acks_ = counts; }
   // By this process's lane, whoever leads.
   void publish(Publish publish, Answers& answers);
   // From this process itself: nobody waits for it.
@@ -134,7 +142,12 @@ class Seat {
   [[nodiscard]] records::ShardTime shard_time(Instant now) const { return clock_.at(now); }
   // The next entry, if something waits and not too much is on its way. Then proposed().
   [[nodiscard]] std::optional<raft::Payload> next_entry(Instant now);
-  void proposed(raft::LogPosition at);
+  void proposed(raft::LogPosition at, std::size_t bytes);
+  [[nodiscard]] std::size_t bytes_in_flight() const { return bytes_in_flight_; }
+  // The next entry would be a full one.
+  [[nodiscard]] bool has_much_waiting() const {
+    return waiting_bytes_ + (lane_.has_unsent() ? lane_.bytes() : 0) >= limits_.entry_bytes_max;
+  }
   // What follows is in `effects`, to be done by the host if this node leads.
   Result<void, shard::ApplyError> apply(const raft::Entry& entry,
                                         const raft::Configuration& configuration, Instant now,
@@ -197,8 +210,8 @@ class Seat {
   // Nothing is under way, and no will or message for somebody else waits.
   [[nodiscard]] bool is_idle() const;
   // When something is due without news.
-  // `is_handed_over`: to the next leader, and takes no entry meanwhile.
-  [[nodiscard]] Instant next_deadline(bool is_handed_over) const;
+  // `is_held`: the host takes no entry from it at present.
+  [[nodiscard]] Instant next_deadline(bool is_held) const;
   [[nodiscard]] shard::Shard& shard() const { return state_->shard; }
   // Of its state's rows (P-15).
   [[nodiscard]] std::uint32_t generation() const { return state_->generation; }
@@ -243,6 +256,7 @@ class Seat {
   };
   struct InFlight {
     raft::LogPosition at;
+    std::size_t bytes = 0;
     std::vector<Waiting> told;  // Without their commands.
   };
   struct Subscribed {
@@ -279,7 +293,10 @@ class Seat {
   // Its node takes this client for registered.
   void displace(NodeId node, const records::Open& open, Answers& answers) const;
   [[nodiscard]] bool something_waits(Instant now) const;
-  void fill_attachment(records::Command& command) const;
+  // Adds what only the leader knows.
+  void complete(records::Command& command) const;
+  // Returns how many sessions of this shard get a copy of the message.
+  [[nodiscard]] std::size_t receivers_of(std::string_view record) const;
   // Moves what waits into the entry, in order and as far as there is room.
   void take_waiting(records::Entry& entry);
   void step_down(Answers& answers);
@@ -312,6 +329,7 @@ class Seat {
 
   const access::Logins* logins_ = nullptr;
   bool writes_verdicts_ = true;
+  bool counts_late_acks_ = !identity_.is_clustered;
   bool has_room_ = true;
   bool has_lease_ = false;
   bool leads_ = false;
@@ -335,6 +353,7 @@ class Seat {
   std::size_t waiting_bytes_ = 0;
   std::vector<Waiting> entry_;  // Of the entry that is being proposed.
   std::deque<InFlight> in_flight_;
+  std::size_t bytes_in_flight_ = 0;
   std::vector<Waiting> under_way_;                     // Applied; their goal is not reached.
   std::vector<Subscribed> subscribed_;                 // The same, of routes.
   std::multiset<records::SessionNumber> subscribing_;  // Whose those are.

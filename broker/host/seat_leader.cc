@@ -40,6 +40,7 @@ void Seat::step_down(Answers& answers) {
   for (InFlight& entry : std::exchange(in_flight_, {})) {
     answer(entry.told, answers, false);
   }
+  bytes_in_flight_ = 0;
   std::vector<Waiting> waiting(std::make_move_iterator(waiting_.begin()),
                                std::make_move_iterator(waiting_.end()));
   waiting_.clear();

@@ -40,14 +40,17 @@ struct ProgressFrom {  // This goes to whoever keeps account of the nodes too.
 struct Unreachable {  // unreachable
   NodeId node;
 };
+struct Delayed {  // delayed
+  NodeId node;
+};
 struct SnapshotSent {  // snapshot_sent
   replica::SnapshotId id;
   raft::GroupId group;
   raft::ReplicaId to;
   std::optional<raft::LogPosition> sent;  // Nothing: it did not arrive.
 };
-using News =
-    std::variant<FrameFrom, LetterFrom, ChunkFrom, Met, ProgressFrom, Unreachable, SnapshotSent>;
+using News = std::variant<FrameFrom, LetterFrom, ChunkFrom, Met, ProgressFrom, Unreachable, Delayed,
+                          SnapshotSent>;
 
 // Thread: the peer thread's, the courier's and the host's; must not block.
 class NewsReceiver {

@@ -20,8 +20,9 @@ namespace {
 constexpr std::uint16_t kChunk = 1;
 constexpr std::uint16_t kChunkWord = 1;
 constexpr std::uint16_t kProgressNote = 2;
+constexpr std::uint16_t kDelayNote = 3;  // It has no body.
 
-// Outcomes name the node and the stream, and more is not asked for.
+// Outcomes name the node and the stream. On the raft stream the token is the size of the send.
 constexpr peer::SendToken kNoToken;
 
 void tell_unreachable(const std::set<NodeId>& nodes, NewsReceiver& receiver) {
@@ -80,6 +81,14 @@ bool PostOffice::send_progress(NodeId to, const ProgressNote& note) {
   return post(to, StreamKind::kStatus, kProgressNote, encode(note));
 }
 
+bool PostOffice::announce_delay(bool is_late) {
+  bool has_told = false;
+  for (const NodeId node : backlogs_.at_least(is_late ? 0 : Backlogs::kLongBytes)) {
+    has_told = post(node, StreamKind::kStatus, kDelayNote, {}) || has_told;
+  }
+  return has_told;
+}
+
 bool PostOffice::post(NodeId to, StreamKind stream, std::uint16_t kind, ByteView body) {
   peer::Frames frames;
   frames.add({.kind = kind}, body);
@@ -92,13 +101,23 @@ bool PostOffice::send_frame(NodeId to, const replica::Frame& frame) {
     peer::add_message(message, frames);
     // Entries of many groups together may be more than a peer takes at once.
     if (frames.size_bytes() >= peer::SendQueue::kGatheredBytesMax) {
-      if (!sender_->send(to, StreamKind::kRaft, kNoToken, frames)) {
+      if (!send_messages(to, frames)) {
         return false;
       }
       frames = {};
     }
   }
-  return frames.empty() || sender_->send(to, StreamKind::kRaft, kNoToken, frames);
+  return frames.empty() || send_messages(to, frames);
+}
+
+bool PostOffice::send_messages(NodeId to, peer::Frames& frames) {
+  const std::size_t bytes = frames.size_bytes();
+  backlogs_.add(to, static_cast<std::int64_t>(bytes));  // The outcome may come at once.
+  const bool goes_out = sender_->send(to, StreamKind::kRaft, peer::SendToken(bytes), frames);
+  if (!goes_out) {
+    backlogs_.add(to, -static_cast<std::int64_t>(bytes));
+  }
+  return goes_out;
 }
 
 bool PostOffice::send_letter(host::LetterTo letter) {
@@ -134,6 +153,9 @@ void PostOffice::unreadable(const storage::StorageError& error) {
 void PostOffice::sent(const std::vector<peer::Sent>& outcomes) {
   std::set<NodeId> lost;
   for (const peer::Sent& one : outcomes) {
+    if (one.stream == StreamKind::kRaft) {
+      backlogs_.add(one.to, -static_cast<std::int64_t>(one.token.value()));
+    }
     if (one.outcome == peer::Outcome::kDelivered) {
       continue;
     }
@@ -201,6 +223,10 @@ bool PostOffice::read_letter(NodeId from, const peer::Frame& frame, std::vector<
 
 bool PostOffice::read_status(const peer::Received& received, const peer::Frame& frame,
                              std::vector<News>& news) {
+  if (frame.header.kind == kDelayNote) {
+    news.emplace_back(Delayed{received.from});
+    return frame.body.empty();
+  }
   if (frame.header.kind != kProgressNote) {
     return read_word(received.from, frame);
   }
@@ -225,6 +251,7 @@ bool PostOffice::read_word(NodeId from, const peer::Frame& frame) {
 }
 
 void PostOffice::peer_up(const peer::Identity& peer, std::uint32_t level) {
+  backlogs_.set_listens(peer.node, level >= peer::kDelayLevel);
   std::vector<News> news;
   news.emplace_back(Met{peer, level});
   news_.hear(std::move(news));
@@ -232,6 +259,7 @@ void PostOffice::peer_up(const peer::Identity& peer, std::uint32_t level) {
 
 void PostOffice::peer_down(const peer::Identity& peer) {
   letters_.erase(peer.node);
+  backlogs_.set_listens(peer.node, false);
   courier_.lost(peer.node);
   tell_unreachable({peer.node}, news_);
 }

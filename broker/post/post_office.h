@@ -13,6 +13,7 @@
 #include "base/log.h"
 #include "base/metrics.h"
 #include "broker/host/peers.h"
+#include "broker/post/backlogs.h"
 #include "broker/post/letter_parts.h"
 #include "broker/post/news.h"
 #include "broker/post/probe.h"
@@ -54,6 +55,10 @@ class PostOffice final : public peer::Receiver, private SnapshotCourier::Way {
   void refuse(const ChunkFrom& chunk);
   // The receiver has to speak peer::kProgressLevel. Returns false if the note does not go out.
   [[nodiscard]] bool send_progress(NodeId to, const ProgressNote& note);
+  // Tells the other nodes that this one runs although its heartbeats are late: all of them if
+  // `is_late`, and otherwise those to which many entries are on their way. Returns whether it has
+  // told any. Thread: any.
+  [[nodiscard]] bool announce_delay(bool is_late);
 
  private:
   // Receiver.
@@ -69,6 +74,7 @@ class PostOffice final : public peer::Receiver, private SnapshotCourier::Way {
   // Each false: it does not go out.
   [[nodiscard]] bool post(NodeId to, peer::StreamKind stream, std::uint16_t kind, ByteView body);
   [[nodiscard]] bool send_frame(NodeId to, const replica::Frame& frame);
+  [[nodiscard]] bool send_messages(NodeId to, peer::Frames& frames);
   [[nodiscard]] bool send_letter(host::LetterTo letter);
   [[nodiscard]] bool send_word(NodeId to, replica::SnapshotId snapshot, ChunkWord word);
 
@@ -85,6 +91,7 @@ class PostOffice final : public peer::Receiver, private SnapshotCourier::Way {
   const Log log_;
   peer::Sender* sender_ = nullptr;         // From `open` on.
   std::map<NodeId, LetterParts> letters_;  // That come; the peer thread's.
+  Backlogs backlogs_;
   SnapshotCourier courier_;
 };
 

@@ -25,12 +25,14 @@ using Id = std::array<std::byte, 16>;
 inline constexpr std::uint32_t kPulseLevel = 2;
 inline constexpr std::uint32_t kProgressLevel = 2;
 // From this level on, replicas apply the leader's verdicts in an entry (broker/host/seat.h).
-inline constexpr std::uint32_t kVerdictLevel = 2;
+inline constexpr std::uint32_t kVerdictLevel = 3;
+// From this level on, a node that is late says so on the status stream (broker/post).
+inline constexpr std::uint32_t kDelayLevel = 3;
 
 // What a version of Godwit can speak, from the lowest level to the highest.
 struct FeatureRange {
   std::uint32_t min = 1;
-  std::uint32_t max = 2;
+  std::uint32_t max = 3;
   friend bool operator==(const FeatureRange&, const FeatureRange&) = default;
 };
 

@@ -1,5 +1,7 @@
 #include "cluster/peer/peer_thread.h"
 
+#include <absl/synchronization/mutex.h>
+
 #include <algorithm>
 #include <chrono>
 #include <utility>
@@ -31,6 +33,8 @@ Result<std::unique_ptr<PeerThread>> PeerThread::start(Settings settings, const P
         Error{"peers: " + settings.listen +
               " is not on loopback, which needs certificates (docs/internals/peer-streams.md)"});
   }
+  // Debian builds Abseil with its deadlock detector on, which looks up every lock that gRPC takes.
+  absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);
   std::unique_ptr<PeerThread> self(new PeerThread);
   grpc::ServerBuilder builder;
   if (settings.tls) {

@@ -279,7 +279,7 @@ class World {
     }
     while (steps-- > 0 && nodes_.at(place)->step()) {
     }
-    network_.take_from(place, now_);
+    network_.take_from(place, nodes_.at(place)->shards().kit().take_to_peers(), now_);
     violate(gossip_.look(place, nodes_.at(place)->shards().host().gossip()));
   }
 
@@ -422,7 +422,7 @@ class World {
       }
       for (std::size_t place = 0; place < kNodes; ++place) {
         nodes_.at(place)->settle();
-        network_.take_from(place, now_);
+        network_.take_from(place, nodes_.at(place)->shards().kit().take_to_peers(), now_);
       }
       pass(kHealingRound);
       quiet = is_busy ? 0 : quiet + 1;

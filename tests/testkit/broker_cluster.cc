@@ -47,7 +47,7 @@ void BrokerCluster::pass(Duration time) {
     for (std::size_t place = 0; place < host::kNodes; ++place) {
       if (nodes_.at(place) != nullptr) {
         node(place).settle();
-        network_.take_from(place, now_);
+        network_.take_from(place, node(place).shards().kit().take_to_peers(), now_);
       }
     }
     now_ += kRound;

@@ -115,7 +115,7 @@ void HostCluster::turn(std::size_t node) {
   NodeKit& kit = *kits_[node];
   kit.be_at(now_);
   kit.turn();
-  network_.take_from(node, now_);
+  network_.take_from(node, kit.take_to_peers(), now_);
   for (const Answers::One& answer : kit.answers()) {
     hear(node, answer);
   }

@@ -40,9 +40,8 @@ void HostNetwork::ended(std::size_t node) {
 
 // --- out -----------------------------------------------------------------------------------------
 
-void HostNetwork::take_from(std::size_t node, Instant now) {
+void HostNetwork::take_from(std::size_t node, ToPeers to_peers, Instant now) {
   Host& host = *host_at_(node);
-  ToPeers to_peers = host.take_to_peers();
   for (auto& [to, frame] : to_peers.frames) {
     if (!connected(node, place_of(to)) || one_of_hundred(faults_.frames_lost)) {
       host.unreachable(to);

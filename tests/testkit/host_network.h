@@ -63,7 +63,7 @@ class HostNetwork {
   void ended(std::size_t node);
 
   // What the host there has to say.
-  void take_from(std::size_t node, Instant now);
+  void take_from(std::size_t node, ToPeers to_peers, Instant now);
   // What has arrived by now.
   void deliver(Instant now);
   [[nodiscard]] bool moves_snapshots() const { return !transfers_.empty(); }

@@ -1,5 +1,7 @@
 #include "tests/testkit/node_kit.h"
 
+#include <cstdlib>
+#include <iterator>
 #include <utility>
 
 #include "broker/records/message_record.h"
@@ -8,6 +10,11 @@ namespace godwit::host {
 namespace {
 
 constexpr std::uint64_t kWallAtStart = 1'700'000'000'000;
+
+template <class Item>
+void move_behind(std::vector<Item>& to, std::vector<Item>& items) {
+  to.insert(to.end(), std::make_move_iterator(items.begin()), std::make_move_iterator(items.end()));
+}
 
 // Counts down to the row that cannot be read.
 std::optional<storage::StorageError> next_error(Disk& disk) {
@@ -49,21 +56,26 @@ std::unique_ptr<storage::Cursor> FaultyStore::scan(storage::Table table,
   return std::make_unique<FaultyCursor>(disk_, disk_.store.scan(table, std::move(range)));
 }
 
+replica::DriverOptions test_driver_options() {
+  replica::DriverOptions options;
+  options.log_entries_kept = 4;
+  options.raft.tells_commits = false;  // As in a node.
+  return options;
+}
+
 NodeKit::NodeKit(Disk& disk, std::uint8_t life, Instant now, const HostLimits& limits,
-                 std::uint16_t thread_count)
+                 std::uint16_t thread_count, const replica::DriverOptions& options)
     : store_(disk), random_(std::uint64_t{disk.node.value()} << 8U | life), now_(now) {
-  start(disk, life, limits, thread_count);
+  start(disk, life, limits, thread_count, options);
+  turn_ = std::make_unique<ShardTurn>(*host_, static_cast<TurnOutput&>(*this), thread_count);
 }
 
 void NodeKit::start(Disk& disk, std::uint8_t life, const HostLimits& limits,
-                    std::uint16_t thread_count) {
+                    std::uint16_t thread_count, const replica::DriverOptions& options) {
   records::LaneId process;
   process.bytes.front() = std::byte{life};
   process.bytes[1] = static_cast<std::byte>(disk.node.value());
   commit_cycle_ = std::make_unique<replica::CommitCycle>(disk.store, disk.markers);
-  replica::DriverOptions options;
-  options.log_entries_kept = 4;
-  options.raft.tells_commits = false;  // As in a node.
   host_ = std::make_unique<Host>(
       HostPorts{store_, *this, *this, probe_, sheet_},
       HostIdentity{.node = disk.node,
@@ -99,16 +111,65 @@ void NodeKit::start(Disk& disk, std::uint8_t life, const HostLimits& limits,
     const auto added = host_->add(shard, replica, std::move(recovered), generation);
     problem_ += added ? "" : added.error().text;
   }
+  for (const NodeId node : disk.members) {
+    if (node != disk.node) {
+      host_->met(node, true);
+    }
+  }
 }
 
-void NodeKit::turn() {
+void NodeKit::take_finished() {
   for (const Finished& one : std::exchange(finished_, {})) {
     host_->finish(one);
   }
+}
+
+void NodeKit::turn() {
+  take_finished();
+  turn_->run();
+}
+
+void NodeKit::turn_alone() {
+  take_finished();
   host_->turn();
-  for (replica::CommitWork& work : host_->take_work()) {
-    gathered_.push_back(std::move(work));
+  write(host_->take_work());
+}
+
+void NodeKit::write(std::vector<replica::CommitWork> work) { move_behind(gathered_, work); }
+
+void NodeKit::send(ToPeers to_peers) {
+  for (auto& [node, frame] : to_peers.frames) {
+    move_behind(to_peers_.frames[node].messages, frame.messages);
   }
+  move_behind(to_peers_.letters, to_peers.letters);
+  move_behind(to_peers_.snapshots, to_peers.snapshots);
+  move_behind(to_peers_.taken, to_peers.taken);
+}
+
+void NodeKit::answer(ThreadIndex front, std::vector<Answer>& answers) {
+  for (Answer& one : answers) {
+    answers_.push_back({front, std::move(one)});
+  }
+}
+
+// A host refuses some things at once, and a test need not run a turn to see that.
+std::vector<Answers::One> NodeKit::answers() {
+  Answers since_turn = host_->take_answers();
+  move_behind(answers_, since_turn.all);
+  return std::exchange(answers_, {});
+}
+
+Instant NodeKit::now() const {
+  for (std::uint16_t shard = 0; shard < kShards && message_time_ > Duration::zero(); ++shard) {
+    const std::int64_t queued = host_->seat(ShardId(shard)).shard().sessions().queued().messages;
+    time_spent_ += message_time_ * std::abs(queued - std::exchange(queued_.at(shard), queued));
+  }
+  return now_ + time_spent_;
+}
+
+Duration NodeKit::take_time_spent() {
+  now_ = now();
+  return std::exchange(time_spent_, {});
 }
 
 void NodeKit::cycle() {

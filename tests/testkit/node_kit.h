@@ -2,13 +2,14 @@
 // Threads are steps that the test takes when it likes. Alone, if its disk says nothing else.
 #pragma once
 
+#include <array>
 #include <memory>
 #include <optional>
 #include <random>
 #include <string>
 #include <vector>
 
-#include "broker/host/host.h"
+#include "broker/host/shard_turn.h"
 #include "storage/memory_marker_store.h"
 #include "storage/memory_store.h"
 
@@ -48,36 +49,55 @@ class FaultyStore final : public storage::Store {
   Disk& disk_;
 };
 
-class NodeKit final : public Clock, public Random {
+// The logs are short, so that replicas that lag need snapshots.
+[[nodiscard]] replica::DriverOptions test_driver_options();
+
+class NodeKit final : public Clock, public Random, private TurnOutput {
  public:
   // The `life`-th process on this disk, which starts at that time.
   NodeKit(Disk& disk, std::uint8_t life, Instant now, const HostLimits& limits = {},
-          std::uint16_t thread_count = kThreads);
+          std::uint16_t thread_count = kThreads,
+          const replica::DriverOptions& options = test_driver_options());
 
   // The shard thread's turn; then answers are there.
   void turn();
+  // The same before there are fronts: the answers stay with the host.
+  void turn_alone();
   // The commit thread takes what has gathered; the shard thread hears of it in its next turn.
   void cycle();
+  // The host hears what the commit thread has finished, as it does at the begin of a turn.
+  void take_finished();
   // A cycle, or a turn, has something to do.
   [[nodiscard]] bool gathers() const { return !gathered_.empty(); }
   [[nodiscard]] bool has_news() const { return !finished_.empty() || host_->has_work(); }
   void pass(Duration time) { now_ += time; }
   // For whoever has a clock of his own.
   void be_at(Instant now) { now_ = now; }
+  // From now on the clock moves by `time` whenever a shard queues a message or takes one out.
+  void slow_down(Duration time) { message_time_ = time; }
+  // Returns how far it has moved since the last call.
+  [[nodiscard]] Duration take_time_spent();
   // Turns and cycles until every shard has attached this process.
   void settle();
   // One of each, and the answers.
   std::vector<Answers::One> round();
 
   [[nodiscard]] Host& host() { return *host_; }
-  [[nodiscard]] std::vector<Answers::One> answers() { return std::move(host_->take_answers().all); }
+  [[nodiscard]] std::vector<Answers::One> answers();
+  [[nodiscard]] ToPeers take_to_peers() { return std::exchange(to_peers_, {}); }
+  [[nodiscard]] Instant late_from() const { return turn_->late_from(); }
   [[nodiscard]] const std::string& problem() const { return problem_; }
   [[nodiscard]] const MetricSheet& metrics() const { return sheet_; }
-  [[nodiscard]] Instant now() const override { return now_; }
+  [[nodiscard]] Instant now() const override;
   [[nodiscard]] std::uint64_t next_u64() override { return random_(); }
 
  private:
-  void start(Disk& disk, std::uint8_t life, const HostLimits& limits, std::uint16_t thread_count);
+  void start(Disk& disk, std::uint8_t life, const HostLimits& limits, std::uint16_t thread_count,
+             const replica::DriverOptions& options);
+  // TurnOutput.
+  void write(std::vector<replica::CommitWork> work) override;
+  void send(ToPeers to_peers) override;
+  void answer(ThreadIndex front, std::vector<Answer>& answers) override;
 
   FaultyStore store_;
   std::mt19937_64 random_;
@@ -86,6 +106,12 @@ class NodeKit final : public Clock, public Random {
   raft::Probe probe_{sheet_};
   std::unique_ptr<replica::CommitCycle> commit_cycle_;
   std::unique_ptr<Host> host_;
+  std::unique_ptr<ShardTurn> turn_;
+  std::vector<Answers::One> answers_;
+  ToPeers to_peers_;
+  Duration message_time_{};
+  mutable Duration time_spent_{};
+  mutable std::array<std::int64_t, kShards> queued_{};  // These are the counts at the last look.
   std::vector<replica::CommitWork> gathered_;
   std::vector<Finished> finished_;
   std::string problem_;  // Of the start.

@@ -15,7 +15,7 @@ WorldShards::WorldShards(const WorldProcess* process, std::uint16_t thread_count
     node_ = std::make_unique<host::NodeKit>(*own_disk_, 1, now, host::HostLimits(), thread_count);
   } else {
     node_ = std::make_unique<host::NodeKit>(process->disk, process->life, now, process->limits,
-                                            thread_count);
+                                            thread_count, process->options);
   }
   CHECK(node_->problem().empty());
   if (process != nullptr && process->disk.members.size() > 1) {
@@ -24,7 +24,7 @@ WorldShards::WorldShards(const WorldProcess* process, std::uint16_t thread_count
   }
   // As broker/app/node_shards.cc does: nobody is let in before every shard knows this process.
   while (!node_->host().has_settled()) {
-    node_->turn();
+    node_->turn_alone();
     node_->cycle();
   }
   node_->host().forget_routes_told();

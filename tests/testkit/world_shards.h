@@ -18,6 +18,7 @@ struct WorldProcess {
   std::uint8_t life = 1;  // The how manieth on it.
   Instant begins;
   host::HostLimits limits;
+  replica::DriverOptions options = host::test_driver_options();
 };
 
 class WorldShards final {
@@ -30,6 +31,7 @@ class WorldShards final {
   // Of a node that has others: a test moves what they say to each other (HostNetwork), and then
   // says that something has come.
   [[nodiscard]] host::Host& host() { return node_->host(); }
+  [[nodiscard]] host::NodeKit& kit() { return *node_; }
   void wake() { has_mail_ = true; }
 
   // Before it has clients.

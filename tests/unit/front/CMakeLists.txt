@@ -1,7 +1,8 @@
 add_room_test(front
-  SOURCES ../routing/allocation_count.cc abandoned_test.cc access_test.cc auth_test.cc
-          backpressure_test.cc bad_input_test.cc cluster_bounds_test.cc cluster_clean_test.cc
-          cluster_groups_test.cc cluster_loss_test.cc cluster_retained_limit_test.cc
+  SOURCES ../routing/allocation_count.cc abandoned_test.cc access_test.cc admission_test.cc
+          auth_test.cc backpressure_test.cc bad_input_test.cc cluster_bounds_test.cc cluster_clean_test.cc
+          cluster_groups_test.cc cluster_load_test.cc cluster_loss_test.cc
+          cluster_retained_limit_test.cc
           cluster_retained_test.cc cluster_rights_test.cc cluster_start_test.cc cluster_test.cc
           connect_refused_test.cc connect_test.cc denied_queue_test.cc durable_test.cc
           forwarding_test.cc gauges_test.cc ids_test.cc keep_alive_test.cc keeps_test.cc
@@ -20,7 +21,7 @@ add_room_test(front
 if(TARGET unit_front)
   # The tests that are left out choose their keeper themselves, and would only run twice.
   add_test(NAME unit_front_in_memory
-           COMMAND unit_front "--gtest_filter=-Cluster.*:ClusterClean.*:Everywhere/*"
+           COMMAND unit_front "--gtest_filter=-Cluster.*:ClusterClean.*:ClusterLoad.*:Everywhere/*"
            WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}")
   set_tests_properties(
     unit_front_in_memory

@@ -118,5 +118,27 @@ TEST_F(CorrespondenceTest, much_goes_out_bit_by_bit) {
   EXPECT_EQ(read, kCount);
 }
 
+TEST_F(CorrespondenceTest, leases_go_ahead_of_what_waits_for_room) {
+  for (std::uint64_t number = 1; number <= 20; ++number) {
+    here_.to(kThere).batches.push_back(
+        {ShardId(0), {{}, records::LaneSequence(number), std::string(std::size_t{1} << 20U, 'x')}});
+  }
+  for (const LetterTo& one : take(here_)) {
+    ASSERT_TRUE(there_.hear(kHere, one.letter, now_).in_order);
+  }
+  here_.to(kThere).lease_request = 7;
+  here_.to(kThere).leases.push_back({ShardId(0), 3, 0, records::Attachment(52)});
+  const std::vector<LetterTo> letters = take(here_);
+  ASSERT_EQ(letters.size(), 1U);
+  EXPECT_EQ(letters[0].letter.lease_request, 7U);
+  EXPECT_EQ(letters[0].letter.leases.size(), 1U);
+  EXPECT_TRUE(letters[0].letter.batches.empty());
+  EXPECT_TRUE(there_.hear(kHere, letters[0].letter, now_).in_order);
+
+  // An owner that was dismissed has to read first what it was told before.
+  here_.to(kThere).leases.push_back({ShardId(0), 4, 0, records::Attachment()});
+  EXPECT_TRUE(take(here_).empty());
+}
+
 }  // namespace
 }  // namespace godwit::host

@@ -23,7 +23,7 @@ class EnvoyTest : public testing::Test {
 
   const HostLimits limits_;
   Envoy envoy_{kShard, limits_};
-  Lane lane_{records::LaneId{}};
+  Lane lane_{records::LaneId{}, [](std::string_view /*record*/) { return 1; }};
   Answers answers_;
 };
 

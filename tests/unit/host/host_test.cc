@@ -17,7 +17,7 @@ using testing::IsEmpty;
 using testing::SizeIs;
 
 constexpr ShardId kHostedShard{1};
-constexpr ThreadIndex kClientThread{2};
+constexpr ThreadIndex kClientThread{1};
 
 class HostTest : public testing::Test {
  protected:
@@ -440,6 +440,28 @@ TEST_F(HostTest, writes_the_state_of_one_shard_a_turn) {
   const auto after_two = saved();
   EXPECT_GT(after_two[0], before[0]);
   EXPECT_GT(after_two[1], before[1]);
+}
+
+TEST(HostLimitsTest, full_entries_take_turns_while_much_is_in_flight_and_a_small_one_does_not) {
+  Disk disk;
+  NodeKit node(disk, 1, Instant(), {.entry_bytes_max = 1'000, .bytes_in_flight_max = 1'000});
+  node.settle();
+  const auto publish = [&](std::uint16_t shard, std::uint64_t token, std::size_t bytes) {
+    node.host().publish({ThreadIndex(0), ShardId(shard), Token(token),
+                         make_record("t", std::string(bytes, 'x'), mqtt::Qos::kAtLeastOnce)});
+  };
+  publish(0, 1, 2'000);
+  publish(0, 2, 2'000);
+  publish(0, 3, 2'000);
+  publish(1, 4, 2'000);
+  publish(2, 5, 10);
+  std::string done;
+  for (int round = 0; round < 4; ++round, done += ' ') {
+    for (const Answers::One& one : node.round()) {
+      done += std::to_string(std::get<Done>(one.answer).token.value());
+    }
+  }
+  EXPECT_EQ(done, "15 4 2 3 ");
 }
 
 }  // namespace

@@ -37,7 +37,8 @@ class LaneTest : public testing::Test {
   }
 
   std::size_t refused_ = 0;
-  Lane lane_{{}};
+  std::size_t receivers_ = 1;
+  Lane lane_{{}, [this](std::string_view /*record*/) { return receivers_; }};
   Instant now_;
 };
 
@@ -150,6 +151,16 @@ TEST_F(LaneTest, takes_from_lifetimes_what_has_passed) {
   now_ += std::chrono::seconds(1);
   lane_.rewind();
   EXPECT_EQ(lifetime(), std::chrono::seconds(6));
+}
+
+TEST_F(LaneTest, puts_fewer_messages_into_a_batch_the_more_sessions_get_them) {
+  receivers_ = Lane::kBatchCopiesMax / 10;
+  for (std::uint64_t token = 1; token <= 25; ++token) {
+    add(token, "m");
+  }
+  EXPECT_EQ(next_batch(100)->messages.size(), 10U);
+  receivers_ = 2 * Lane::kBatchCopiesMax;
+  EXPECT_EQ(next_batch(100)->messages.size(), 1U);
 }
 
 }  // namespace

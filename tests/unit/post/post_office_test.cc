@@ -76,6 +76,7 @@ class Node final : NewsReceiver, Clock, Random, LogSink {
   [[nodiscard]] const std::string& address() const { return peers_->address(); }
   void connect(const std::vector<std::string>& addresses) { peers_->connect(addresses); }
   [[nodiscard]] PostOffice& post() { return post_; }
+  void stop_reading() { has_room_ = false; }
   void let_pass(Duration time) { post_clock_.move(time); }
 
   // The next news of this kind; others before it are passed over.
@@ -120,7 +121,7 @@ class Node final : NewsReceiver, Clock, Random, LogSink {
   }
 
  private:
-  [[nodiscard]] bool has_room() const override { return true; }
+  [[nodiscard]] bool has_room() const override { return has_room_; }
   void hear(std::vector<News> news) override {
     const std::lock_guard lock(mutex_);
     for (News& one : news) {
@@ -140,6 +141,7 @@ class Node final : NewsReceiver, Clock, Random, LogSink {
   MetricSheet peer_metrics_;
   MetricSheet post_metrics_;
   MovedClock post_clock_;
+  std::atomic<bool> has_room_ = true;
   std::mutex mutex_;
   std::condition_variable changed_;
   std::deque<News> heard_;  // Guarded by mutex_.
@@ -314,6 +316,21 @@ TEST_F(SnapshotPostTest, ends_a_snapshot_whose_chunk_could_not_be_read) {
   chunk.chunk.back() ^= std::byte{1};
   other_.post().refuse(chunk);
   EXPECT_EQ(one_.wait_for<SnapshotSent>().sent, std::nullopt);
+}
+
+TEST_F(PostOfficeTest, announces_a_delay_only_if_the_node_is_late_or_entries_pile_up) {
+  EXPECT_FALSE(one_.post().announce_delay(false));
+  EXPECT_TRUE(one_.post().announce_delay(true));
+  EXPECT_EQ(other_.wait_for<Delayed>().node, one_.id());
+
+  other_.stop_reading();
+  const raft::Entry entry{kLast.term, kLast.index, raft::EntryKind::kCommand,
+                          std::make_shared<const Bytes>(300'000)};
+  host::ToPeers said;
+  said.frames[other_.id()].messages.push_back(
+      {kGroup, raft::ReplicaId(1), kReplica, kLast.term, raft::AppendRequest{.entries = {entry}}});
+  one_.post().send(std::move(said));
+  EXPECT_TRUE(one_.post().announce_delay(false));
 }
 
 }  // namespace

@@ -1,0 +1,39 @@
+// Tells operators when this node stops leading shards against its will, and when it is so busy that
+// it has to ask the others for patience.
+//
+// Owner: the node's shards. Thread: the service thread, which goes on while the shards' is busy.
+#pragma once
+
+#include <cstdint>
+
+#include "base/log.h"
+#include "base/metrics.h"
+#include "broker/host/probe.h"
+
+namespace godwit::app {
+
+class LeaderWatch {
+ public:
+  // The probe outlives it.
+  LeaderWatch(const host::Probe& shards, Log log);
+
+  // The cause is the thread of the shards if `is_late`, and a long backlog on a stream otherwise.
+  void announced_delay(bool is_late);
+  // Logs what has happened since the last call. It is called once a second.
+  void report();
+
+  [[nodiscard]] const MetricSheet& metrics() const { return metrics_; }
+
+ private:
+  const host::Probe* shards_;
+  const Log log_;
+  MetricSheet metrics_;
+  Metric* late_turns_;
+  Metric* backlogs_;
+  // These are the counts at the last report.
+  std::int64_t without_quorum_ = 0;
+  std::int64_t replaced_ = 0;
+  std::int64_t late_ = 0;
+};
+
+}  // namespace godwit::app

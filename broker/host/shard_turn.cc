@@ -1,0 +1,68 @@
+#include "broker/host/shard_turn.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace godwit::host {
+namespace {
+
+// A thread that wakes up this long after its deadline is merely one of many on its machine.
+constexpr Duration kLatenessIgnored = std::chrono::milliseconds(50);
+
+// A client that acts on another answer of this turn must not overtake the routes on their way to a
+// third front (P-1), nor what is retained there (P-10). The first front is on this thread, and has
+// all its answers before it reads on.
+bool must_not_be_overtaken(const Answers::One& one) {
+  return one.to != ThreadIndex(0) && (std::holds_alternative<records::RouteTold>(one.answer) ||
+                                      std::holds_alternative<records::NodeRouteTold>(one.answer) ||
+                                      std::holds_alternative<records::RetainedTold>(one.answer));
+}
+
+}  // namespace
+
+void ShardTurn::suspend() {
+  due_ = kNever;
+  late_from_.store(kNever, std::memory_order_relaxed);
+}
+
+void ShardTurn::run() {
+  host_->turn();
+  if (!host_->failure().empty()) {
+    return;
+  }
+  if (auto work = host_->take_work(); !work.empty()) {
+    output_->write(std::move(work));
+  }
+  output_->send(host_->take_to_peers());
+  answer_fronts(host_->take_answers());
+  const Instant deadline = host_->next_deadline();
+  due_ = host_->has_work() ? Instant::min() : deadline;
+  // A node that leads nothing has no deadline for the heartbeats that it has to answer.
+  const Instant expected = std::min(deadline, host_->next_heartbeat());
+  late_from_.store(expected + kLatenessIgnored, std::memory_order_relaxed);
+}
+
+void ShardTurn::answer_fronts(Answers answers) {
+  if (answers.all.empty()) {
+    return;
+  }
+  for (const bool goes_first : {true, false}) {
+    for (Answers::One& one : answers.all) {
+      if (must_not_be_overtaken(one) == goes_first) {
+        answers_.at(one.to.value()).push_back(std::move(one.answer));
+      }
+    }
+    post_answers();
+  }
+}
+
+void ShardTurn::post_answers() {
+  for (std::uint16_t front = 0; front < answers_.size(); ++front) {
+    if (!answers_[front].empty()) {
+      output_->answer(ThreadIndex(front), answers_[front]);
+      answers_[front].clear();
+    }
+  }
+}
+
+}  // namespace godwit::host

@@ -1,0 +1,63 @@
+// The turn of the thread that has a node's shards. A node and the simulators run this same class.
+//
+// The caller hands the host what has arrived and calls `run`. The results leave in the order of
+// their urgency: the disk and the other nodes get theirs first, because a commit and a leader's
+// term depend on them, and the fronts get their answers last.
+//
+// Thread: the host's, except for `late_from`. Pure.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <vector>
+
+#include "broker/host/host.h"
+
+namespace godwit::host {
+
+// This port takes what a turn has made. Its functions do not block.
+class TurnOutput {
+ public:
+  virtual ~TurnOutput() = default;
+  virtual void write(std::vector<replica::CommitWork> work) = 0;
+  virtual void send(ToPeers to_peers) = 0;
+  // It takes the answers out of `answers`. The front hears them in the order of the calls.
+  virtual void answer(ThreadIndex front, std::vector<Answer>& answers) = 0;
+};
+
+class ShardTurn {
+ public:
+  // Another thread looks at `late_from` this often.
+  static constexpr Duration kWatchInterval = std::chrono::milliseconds(100);
+
+  // The host and the output outlive it.
+  ShardTurn(Host& host, TurnOutput& output, std::uint16_t front_count)
+      : host_(&host), output_(&output), answers_(front_count) {}
+
+  // The caller has handed something to the host.
+  void note_input() { due_ = Instant::min(); }
+  [[nodiscard]] bool is_due(Instant now) const { return now >= due_ || host_->has_work(); }
+  // The next turn is due then, unless something arrives before.
+  [[nodiscard]] Instant next_deadline() const { return due_; }
+  // No turn is due until something arrives.
+  void suspend();
+
+  // Nothing leaves a host that has failed (Host::failure).
+  void run();
+
+  // If no turn has ended by then, this thread is so busy that its heartbeats or its replies are
+  // overdue. Whoever sees that tells every node, this one too (Host::delayed). Thread: any.
+  [[nodiscard]] Instant late_from() const { return late_from_.load(std::memory_order_relaxed); }
+
+ private:
+  void answer_fronts(Answers answers);
+  void post_answers();
+
+  Host* host_;
+  TurnOutput* output_;
+  Instant due_ = Instant::min();
+  std::atomic<Instant> late_from_ = kNever;
+  std::vector<std::vector<Answer>> answers_;  // The index is the front's.
+};
+
+}  // namespace godwit::host

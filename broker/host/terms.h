@@ -1,0 +1,41 @@
+// The terms in which this node leads shards, kept to say why each one ended.
+//
+// Owned by the host, used on its thread. Pure.
+#pragma once
+
+#include <map>
+#include <optional>
+
+#include "broker/host/probe.h"
+#include "cluster/raft/ids.h"
+
+namespace godwit::host {
+
+class Terms {
+ public:
+  void begin(ShardId shard, raft::Term term) { led_[shard] = {term, Instant::min()}; }
+  // The leader has asked another replica to take over, and gives up on that at `until`.
+  void hand_over(ShardId shard, Instant until) { led_[shard].handed_over_until = until; }
+
+  // The replica is in `term` now, and does not lead in its former one. Returns nothing if it did
+  // not lead.
+  [[nodiscard]] std::optional<LeaderLoss> end(ShardId shard, raft::Term term, Instant now) {
+    const auto led = led_.extract(shard);
+    if (led.empty()) {
+      return std::nullopt;
+    }
+    if (term == led.mapped().term) {
+      return LeaderLoss::kNoQuorum;
+    }
+    return now < led.mapped().handed_over_until ? LeaderLoss::kHandedOver : LeaderLoss::kReplaced;
+  }
+
+ private:
+  struct Led {
+    raft::Term term;
+    Instant handed_over_until;
+  };
+  std::map<ShardId, Led> led_;
+};
+
+}  // namespace godwit::host
