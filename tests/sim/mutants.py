@@ -5,8 +5,8 @@
   mutants.py --clean DIR       sees that no program or library of a build has any
 
 A bug is found when a scenario (build/mutants/bin/raft_scenarios) or a simulator (godwit_sim,
-godwit_session_sim, godwit_host_sim, godwit_node_sim, godwit_cluster_sim, model_check_nodes,
-model_check_store, N seeds each) fails with it, also by a CHECK. Fails if one survives.
+godwit_session_sim, godwit_host_sim, godwit_node_sim, godwit_cluster_sim, godwit_storm_sim,
+model_check_nodes, model_check_store, N seeds each) fails with it, also by a CHECK. Fails if one survives.
 """
 
 import argparse
@@ -28,6 +28,7 @@ OF_THE_BROKER = 300  # Numbers from here on: consensus is not concerned.
 OF_SNAPSHOTS = {211, 359, 360, 361}  # Of states; only godwit_host_sim has replicas of them.
 OF_THE_CLUSTER = {*range(332, 337), 340, 341, *range(362, 400), *range(412, 430)}  # They take several brokers.
 OF_THE_MODEL = {*range(382, 385), *range(417, 421)}  # Found without any fault.
+OF_STORMS = {395, 427}  # They take a load that makes a node slow.
 OF_THE_STORE = {422, 423}  # The same, of a node alone with its store.
 # Found by tens of thousands of seeds or not at all, because another rule makes up for them, or no
 # client here is another user (342: tests/checker/planted.py): only on demand, by name.
@@ -95,6 +96,8 @@ def find(mutant, options):
     found = None
     if mutant.number in OF_SNAPSHOTS:
         return find_by_seed("godwit_host_sim", mutant, options, SECONDS_MAX)
+    if mutant.number in OF_STORMS:
+        return find_by_seed("godwit_storm_sim", mutant, options, SECONDS_MAX)
     if mutant.number in OF_THE_MODEL:
         return find_by_seed("model_check_nodes", mutant, options, SECONDS_MAX)
     if mutant.number in OF_THE_STORE:

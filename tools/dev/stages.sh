@@ -2,7 +2,7 @@
 # The stages of `./dev test`. Each is a function stage_<name> that builds what it needs.
 
 readonly SIMULATORS=(raft_scenarios godwit_sim godwit_session_sim godwit_host_sim godwit_node_sim
-  godwit_cluster_sim model_check model_check_store model_check_nodes)
+  godwit_cluster_sim godwit_storm_sim model_check model_check_store model_check_nodes)
 # The simulators are built once, with planted bugs that are all off until a flag names one.
 readonly SIMULATORS_BIN=build/mutants/bin
 
@@ -99,6 +99,7 @@ stage_sim() {
   searched "simulator: replicas that come back by snapshots" godwit_host_sim --count 300
   searched "simulator: a broker and its clients over crashes" godwit_node_sim --count 2500
   searched "simulator: three brokers and their clients" godwit_cluster_sim --count 1500
+  searched "simulator: storms" godwit_storm_sim --count 16
   checked "simulator: a broker is the same twice" "$SIMULATORS_BIN/godwit_node_sim" --determinism 100
   checked "simulator: consensus is the same twice" "$SIMULATORS_BIN/godwit_sim" --determinism 300
   checked "simulator: a pointer that decides is noticed" notices_pointers
