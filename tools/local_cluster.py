@@ -76,13 +76,15 @@ class Node:
     def is_ready(self):
         return self.page("readyz") == "ok\n"
 
-    def metric(self, name):
-        """The sum over all labels."""
+    def metric(self, name, label_value=""):
+        """The sum over all labels, or over the rows that have this value."""
         lines = [line.split() for line in self.page("metrics").splitlines()]
         return sum(
             float(line[1])
             for line in lines
-            if len(line) == 2 and line[0].split("{")[0] == name
+            if len(line) == 2
+            and line[0].split("{")[0] == name
+            and (not label_value or f'"{label_value}"' in line[0])
         )
 
     def kill(self):

@@ -29,6 +29,7 @@ target_sources(
     load/retained.cc
     load/sequence_check.cc
     load/standard_input.cc
+    load/storm.cc
     load/tls_layer.cc
     load/transport.cc
     load/transport_read.cc

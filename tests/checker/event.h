@@ -83,7 +83,7 @@ enum class FaultKind : std::uint8_t {
   kStop,
   kPause,
   kCut,
-  kSlow,      // The network between nodes.
+  kSlow,      // The network between nodes, or the nodes in a storm.
   kReset,     // Connections, of clients and of nodes.
   kStranger,  // Somebody who is no node speaks to one.
   kClock,

@@ -38,6 +38,9 @@ class Cluster(unittest.TestCase):
     def test_keeps_its_word_without_a_node(self):
         self.attack("kill", "cut")
 
+    def test_keeps_its_word_and_its_leaders_in_a_storm(self):
+        self.attack("storm")
+
     @unittest.skipIf(NO_DISKS, NO_DISKS)
     def test_keeps_its_word_when_all_disks_forget_what_they_may(self):
         self.attack("forget-all")

@@ -3,7 +3,7 @@
 
 bench_counts() { "$PYTHON" tests/bench/micro/counts.py "$1" --jobs "$(jobs_max)"; }
 
-# verb_bench [quick|full|smoke|--check|--accept|micro] [further arguments of the program behind it]
+# verb_bench [quick|full|smoke|storm|--check|--accept|micro] [further arguments of the program behind it]
 verb_bench() {
   [ $# -gt 0 ] || set -- quick
   STEPS=4
@@ -21,6 +21,11 @@ verb_bench() {
       configure_and_compile release godwit_micro
       step "small benchmarks" "godwit_micro --help lists the options" \
         build/release/bin/godwit_micro "${@:2}"
+      ;;
+    storm)
+      configure_and_compile release godwit godwit_load
+      step "storms" "the lines above say where a leader or a message was lost" \
+        "$PYTHON" tests/bench/storm.py "${@:2}" --godwit "$RELEASE_BINARY"
       ;;
     *)
       configure_and_compile release godwit godwit_load floor_relay

@@ -77,6 +77,6 @@ check_cluster() {
 verb_check-cluster() {
   STEPS=4
   step "packages" "$PACKAGES_HINT" packages build run test
-  configure_and_compile release godwit godwit_checker failing_calls wall_clock
+  configure_and_compile release godwit godwit_checker godwit_load failing_calls wall_clock
   step "check-cluster $*" "$CHECKER_HINT" check_cluster "$@"
 }

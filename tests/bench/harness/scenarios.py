@@ -3,7 +3,7 @@
 import dataclasses
 from collections.abc import Callable
 
-from harness import clustered, durable, measure, syscalls
+from harness import clustered, durable, measure, storms, syscalls
 
 PER_MESSAGE = "CPU µs per delivered message"
 ALL = ("smoke", "quick", "full")
@@ -223,6 +223,11 @@ SCENARIOS = (
              unit="times written for each shard and node", once=True),
     of_three("death", "a node dies while clients of the others publish, 10,000 a second",
              clustered.death, unit="s that anybody waited for an answer", once=True),
+    # tests/checker has a storm in every test run, and storm.py the curve over the number of clients.
+    of_three("storm", "kept sessions come back at once, to 200 messages each", storms.storm,
+             ("quick", "full"), unit="s until all have all", rate_unit="clients/s", once=True),
+    of_three("large", "small publishes beside messages of 4 MB", storms.large,
+             unit="ms until the answer, p99", once=True),
     of_three("idle", "without clients", clustered.idle, unit="% of a core for each node",
              once=True),
     calls(0),

@@ -22,6 +22,8 @@ class Depth:
     offline: list
     kept: int
     deaths: int
+    storm_clients: int
+    large_publishers: int
     connects: int
     handshakes: int
     syscall_messages: list

@@ -53,7 +53,11 @@ Connection& Fleet::add(Role role, std::uint32_t index) {
 
 void Fleet::start(Connection& connection) {
   ++in_handshake_;
-  const Door& door = door_of(connection.role);
+  Door door = door_of(connection.role);
+  if (const std::vector<int>& ports = options_.ports; !ports.empty()) {
+    const int port = ports[(connection.index + connection.starts++) % ports.size()];
+    door = make_door(options_, static_cast<std::uint32_t>(port), door.transport);
+  }
   connection.layer = layers_.make(door.transport, door.port);
   if (transport_.open(connection, door.address, started_++)) {
     return;
@@ -97,8 +101,11 @@ void Fleet::on_connected(Connection& connection) {
   std::string client_id = options_.client_id;
   client_id += letter_of(connection.role);
   client_id += std::to_string(connection.index);
-  append_connect(connection.output, {options_.protocol, client_id, options_.user, options_.password,
-                                     kept_seconds(connection.role)});
+  const std::string user =
+      options_.own_users == 0 ? options_.user : options_.user + std::to_string(connection.index);
+  append_connect(connection.output, {options_.protocol, client_id, user, options_.password,
+                                     kept_seconds(connection.role),
+                                     static_cast<std::uint16_t>(options_.receive_maximum)});
   mark_dirty(connection);
 }
 
@@ -153,6 +160,7 @@ bool Fleet::on_connack(Connection& connection, const Frame& frame) {
     return false;
   }
   if (!parse_connack(frame, options_.protocol, connack) || connack.reason != 0) {
+    ++counters_.connacks_refusing;
     return false;
   }
   connection.receive_maximum = connack.receive_maximum;

@@ -39,7 +39,8 @@ class Fleet final : public PacketSink {
  public:
   struct Counters {
     std::uint64_t connected = 0;
-    std::uint64_t connect_errors = 0;  // Refused or broken before they were up.
+    std::uint64_t connect_errors = 0;     // Refused or broken before they were up.
+    std::uint64_t connacks_refusing = 0;  // These are among the errors.
     std::uint64_t refused_filters = 0;
     std::uint64_t disconnects = 0;  // Broken by the broker after they were up.
   };

@@ -16,6 +16,7 @@
 #include "tests/bench/load/options.h"
 #include "tests/bench/load/pubsub.h"
 #include "tests/bench/load/retained.h"
+#include "tests/bench/load/storm.h"
 
 namespace {
 
@@ -53,6 +54,8 @@ bool run(const Options& options) {
     case Mode::kDurable:
     case Mode::kDrain:
       return godwit::bench::Durable(options).run();
+    case Mode::kStorm:
+      return godwit::bench::Storm(options).run();
   }
   return false;
 }

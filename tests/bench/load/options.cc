@@ -28,7 +28,7 @@ constexpr std::size_t kHelpColumn = 24;
 // The window stays far below the 65,535 packet ids, so that an id is never used twice at a time.
 constexpr std::array<Row, 30> kRows{{
     {"--mode", &Options::mode_name, 0, 0,
-     "pubsub, idle, connrate, retain, fetch, durable or drain"},
+     "pubsub, idle, connrate, retain, fetch, durable, drain or storm"},
     {"--topology", &Options::topology_name, 0, 0, "pairs, fanout, fanin, shared or wild"},
     {"--host", &Options::host, 0, 0, "IPv4 address of the broker"},
     {"--port", &Options::port, 1, 65535, "port of the broker"},
@@ -40,7 +40,7 @@ constexpr std::array<Row, 30> kRows{{
     {"--prefix", &Options::prefix, 0, 0, "first level of every topic"},
     {"--filter", &Options::filter, 0, 0, "fetch, idle, connrate: what to subscribe to"},
     {"--qos", &Options::qos, 0, 2, "of publishes and subscriptions"},
-    {"--size", &Options::payload_bytes, 16, 200000, "payload bytes"},
+    {"--size", &Options::payload_bytes, 16, 16 << 20, "payload bytes"},
     {"--publishers", &Options::publishers, 1, 19000, "publishing connections"},
     {"--subscribers", &Options::subscribers, 1, 19000, "subscribing connections"},
     {"--window", &Options::window, 1, 20000, "closed loop: publishes under way a publisher"},
@@ -53,12 +53,12 @@ constexpr std::array<Row, 30> kRows{{
     {"--drain", &Options::drain_seconds, 0.05, 600, "silence after which the rest is lost"},
     {"--stall", &Options::stall_seconds, 0.1, 600, "silence a closed loop forgives"},
     {"--limit", &Options::limit_seconds, 1, 3600, "end by itself after so many seconds"},
-    {"--connections", &Options::connections, 1, 200000, "idle: connections to hold"},
+    {"--connections", &Options::connections, 1, 200000, "idle, storm: clients"},
     {"--subscriptions", &Options::subscriptions_per_connection, 0, 100000,
      "idle, connrate: of each"},
     {"--concurrency", &Options::concurrency, 1, 10000, "handshakes at a time"},
     {"--hold", &Options::hold_seconds, 0, 3600, "idle: seconds; 0: until stdin ends"},
-    {"--expect", &Options::expect, 0, kMany, "fetch: messages to wait for"},
+    {"--expect", &Options::expect, 0, kMany, "fetch, storm: messages to wait for"},
 }};
 
 // Only the shape of the wildcard table; rarely changed, so kept apart from the main list.
@@ -93,7 +93,15 @@ constexpr std::array<Row, 5> kKeptRows{{
      "kept sessions and retained messages end so many seconds after the start"},
 }};
 
-constexpr std::array<std::span<const Row>, 4> kTables{kRows, kWildRows, kTransportRows, kKeptRows};
+// These are made for storms, in which --rate counts connects.
+constexpr std::array<Row, 3> kStormRows{{
+    {"--ports", &Options::port_list, 0, 0, "clients spread over these, and retry at the next"},
+    {"--own-users", &Options::own_users, 0, 1, "1: each client adds its number to --user"},
+    {"--receive-maximum", &Options::receive_maximum, 0, 65535, "MQTT 5; 0: no limit"},
+}};
+
+constexpr std::array<std::span<const Row>, 5> kTables{kRows, kWildRows, kTransportRows, kKeptRows,
+                                                      kStormRows};
 
 const Row* find_row(std::string_view name) {
   for (const std::span<const Row> table : kTables) {
@@ -138,15 +146,15 @@ bool pick(const std::array<std::pair<std::string_view, Value>, kCount>& names,
   return true;
 }
 
-bool parse_pids(const std::string& list, std::vector<int>& pids) {
+bool parse_numbers(const std::string& list, std::vector<int>& numbers) {
   const char* at = list.c_str();
   while (*at != '\0') {
     char* end = nullptr;
-    const long pid = std::strtol(at, &end, 10);
-    if (end == at || pid <= 0 || (*end != '\0' && *end != ',')) {
+    const long number = std::strtol(at, &end, 10);
+    if (end == at || number <= 0 || (*end != '\0' && *end != ',')) {
       return false;
     }
-    pids.push_back(static_cast<int>(pid));
+    numbers.push_back(static_cast<int>(number));
     at = *end == ',' ? end + 1 : end;
   }
   return true;
@@ -213,14 +221,15 @@ std::string resolve_kept(Options& options) {
 }
 
 std::string resolve(Options& options) {
-  static constexpr std::array<std::pair<std::string_view, Mode>, 7> kModes{
+  static constexpr std::array<std::pair<std::string_view, Mode>, 8> kModes{
       {{"pubsub", Mode::kPubSub},
        {"idle", Mode::kIdle},
        {"connrate", Mode::kConnectRate},
        {"retain", Mode::kRetain},
        {"fetch", Mode::kFetch},
        {"durable", Mode::kDurable},
-       {"drain", Mode::kDrain}}};
+       {"drain", Mode::kDrain},
+       {"storm", Mode::kStorm}}};
   static constexpr std::array<std::pair<std::string_view, Topology>, 5> kTopologies{
       {{"pairs", Topology::kPairs},
        {"fanout", Topology::kFanout},
@@ -233,7 +242,10 @@ std::string resolve(Options& options) {
   if (!pick(kTopologies, options.topology_name, options.topology)) {
     return "--topology: " + options.topology_name;
   }
-  if (!parse_pids(options.pid_list, options.broker_pids)) {
+  if (!parse_numbers(options.port_list, options.ports)) {
+    return "--ports: " + options.port_list;
+  }
+  if (!parse_numbers(options.pid_list, options.broker_pids)) {
     return "--pid: " + options.pid_list;
   }
   if (options.topology == Topology::kWild) {

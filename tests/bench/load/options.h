@@ -7,7 +7,7 @@
 
 namespace godwit::bench {
 
-enum class Mode { kPubSub, kIdle, kConnectRate, kRetain, kFetch, kDurable, kDrain };
+enum class Mode { kPubSub, kIdle, kConnectRate, kRetain, kFetch, kDurable, kDrain, kStorm };
 enum class Topology { kPairs, kFanout, kFanin, kShared, kWild };
 enum class TransportKind { kTcp, kTls, kWs, kWss };
 // What one TLS record or WebSocket frame of a publisher holds: all packets of a turn, or one.
@@ -24,10 +24,12 @@ struct Options {
   Records records = Records::kGathered;
   Kept kept = Kept::kNobody;
   std::vector<int> broker_pids;
+  std::vector<int> ports;
 
   std::string mode_name = "pubsub";
   std::string topology_name = "pairs";
   std::string pid_list;
+  std::string port_list;  // If it is empty, every client goes to `port`.
   std::string host = "127.0.0.1";
   std::string prefix = "bench";
   std::string client_id = "load";
@@ -45,6 +47,8 @@ struct Options {
   std::uint32_t port = 1883;
   std::uint32_t subscriber_port = 0;  // 0: the same as the others'.
   std::uint32_t protocol = 4;
+  std::uint32_t own_users = 0;
+  std::uint32_t receive_maximum = 0;
   std::uint32_t qos = 0;
   std::uint32_t payload_bytes = 64;
   std::uint32_t publishers = 1;

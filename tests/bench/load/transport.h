@@ -36,7 +36,8 @@ struct Connection {
   // Each packet goes through the layer by itself, though all of a turn are sent at once.
   bool single_packets = false;
   int fd = -1;
-  std::uint32_t index = 0;  // Among those of its role.
+  std::uint32_t index = 0;   // Among those of its role.
+  std::uint32_t starts = 0;  // It was opened so often.
   std::uint32_t subacks_awaited = 0;
   std::uint16_t last_packet_id = 0;
   std::uint16_t receive_maximum = 65535;

@@ -1,0 +1,191 @@
+#!/usr/bin/env python3
+"""Measures loads that must not move a leader, and prints the tables of docs/performance.md.
+
+  storm.py                 all parts, about twenty minutes
+  storm.py --parts curve   one part: curve, table, large or passwords
+  storm.py --write         also puts the tables of these parts into the page
+
+Exit status: 0 fine, also when a figure is missed; 1 a leader or a message was lost; 2 it could not
+begin.
+"""
+
+import argparse
+import contextlib
+import pathlib
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Iterator
+
+HERE = pathlib.Path(__file__).resolve().parent
+sys.path[:0] = [str(HERE), str(HERE.parent / "faults")]
+
+from harness import measure, procfs, programs, settings, storms  # noqa: E402
+from harness.broker import Broker, PortSource  # noqa: E402
+from harness.cluster import Cluster  # noqa: E402
+from marks import line, replaced  # noqa: E402
+from run import raise_descriptor_limit  # noqa: E402
+
+PAGE = programs.TOP / "docs" / "performance.md"
+CURVE = (1000, 2000, 5000, 10000, 15000)
+SIZES = (5000, 15000)
+# A steady run is this much faster than the storm was. If it keeps up, the storm was too slow.
+STEADY_FACTOR = 1.3
+KILL_AFTER_SECONDS = 3
+# The allocator gives pages back over ten seconds.
+MEMORY_SECONDS = 15
+PASSWORD = "the same for all"
+HARM = ("lost", "damaged", "sessions_lost", "quorums_lost", "needless_elections")
+
+
+class Bench:
+    """Each part returns lines of Markdown."""
+
+    def __init__(self, godwit: pathlib.Path, users: int):
+        self._godwit = godwit
+        self._load = str(programs.find_own("godwit_load", godwit))
+        self._ports = PortSource()
+        self._users = users
+        self.harm: list[str] = []
+
+    @contextlib.contextmanager
+    def _cluster(self) -> Iterator[tuple[measure.Load, Cluster]]:
+        with Cluster(None, {"@GODWIT@": str(self._godwit)}, self._ports) as cluster:
+            yield measure.Load(self._load, cluster), cluster
+
+    def _note(self, what: str, result: dict) -> dict:
+        faults = storms.with_leaders_as_faults(result)["faults"]
+        print(f"{what}: {result['elapsed_s']:.1f} s", *(f" !! {n} {c}" for n, c in faults.items()),
+              file=sys.stderr, flush=True)
+        self.harm += [f"{what}: {name}" for name in HARM if name in faults]
+        return result
+
+    def _storm(self, load: measure.Load, cluster: Cluster, clients: int, machine: str = "idle",
+               **options) -> dict:
+        storms.fill(load, cluster, clients)
+        with storms.busy_machine() if machine == "busy" else contextlib.nullcontext():
+            result = storms.come_back(load, cluster, clients, **options)
+        return self._note(f"{clients} clients, {machine} {options or ''}", result)
+
+    def curve(self) -> list[str]:
+        with self._cluster() as (load, cluster):
+            seconds = []
+            for clients in CURVE:
+                storms.subscribe(load, clients)
+                seconds.append(self._storm(load, cluster, clients)["elapsed_s"])
+        return [line(["Clients", *(f"{clients:,}" for clients in CURVE)]),
+                line(["---"] + ["---:"] * len(CURVE)),
+                line(["All had their messages after", *(f"{each:.1f} s" for each in seconds)]),
+                "", "```mermaid", "xychart-beta",
+                f'  x-axis "clients" [{", ".join(map(str, CURVE))}]',
+                '  y-axis "seconds until all have their messages"',
+                f"  line [{', '.join(f'{each:.1f}' for each in seconds)}]", "```"]
+
+    def table(self) -> list[str]:
+        head = ["Clients", "Machine", "All had their messages after", "At a steady rate",
+                "Leaders lost", "Cut off or refused", "Repeated deliveries",
+                "p99 of others, before", "during"]
+        lines = [line(head), line(["---:", "---"] + ["---:"] * (len(head) - 2))]
+        with self._cluster() as (load, cluster):
+            memory = [storms.memory_of_a_node(cluster)]
+            for clients in SIZES:
+                storms.subscribe(load, clients)
+                for machine in ("idle", "busy", "a node killed"):
+                    lines.append(line(self._row(load, cluster, clients, machine)))
+            time.sleep(MEMORY_SECONDS)
+            memory += [max(procfs.peak_rss_bytes([pid]) for pid in cluster.pids),
+                       storms.memory_of_a_node(cluster)]
+        empty, peak, after = (each >> 20 for each in memory)
+        return [*lines, "", f"The largest node had {empty} MiB when it was empty, {peak} MiB at most, "
+                f"and {after} MiB with {SIZES[-1]:,} sessions {MEMORY_SECONDS} s after the last storm."]
+
+    def _row(self, load: measure.Load, cluster: Cluster, clients: int, machine: str) -> list[str]:
+        kills = machine == "a node killed"
+        options = {"kill_after": KILL_AFTER_SECONDS} if kills else {}
+        seen = self._storm(load, cluster, clients, machine, **options)
+        rate = round(STEADY_FACTOR * clients / seen["elapsed_s"])
+        steady = self._storm(load, cluster, clients, machine, rate=rate, **options)
+        return [f"{clients:,}", machine, f"{seen['elapsed_s']:.1f} s", f"{steady['elapsed_s']:.1f} s",
+                str(max(seen["quorums_lost"], seen["needless_elections"])), str(seen["cut_off"]),
+                f"{seen['repeats']:,}", milliseconds(seen["others_p99_us"]),
+                milliseconds(seen["others_beside_p99_us"])]
+
+    def large(self) -> list[str]:
+        head = ["Publishers", "In flight", "Messages", "All delivered after", "Leaders lost",
+                "Bytes between nodes, of what is needed", "Small publishes answered, median", "p99"]
+        lines = [line(head), line(["---:"] * len(head))]
+        for publishers, window in ((10, 5), (50, 1)):
+            with self._cluster() as (load, cluster):
+                storms.wait_until_calm(cluster)
+                seen = self._note("large", storms.large_messages(load, cluster, publishers, window, 4))
+            lines.append(line([
+                str(publishers), f"{publishers * window * storms.LARGE_BYTES // 10**6} MB",
+                str(seen["messages"]), f"{seen['elapsed_s']:.1f} s",
+                str(max(seen["quorums_lost"], seen["needless_elections"])),
+                f"{seen['bytes_times']:.2f} ×", milliseconds(seen["others_answer_p50_us"]),
+                milliseconds(seen["others_answer_p99_us"])]))
+        return lines
+
+    def passwords(self) -> list[str]:
+        head = [f"One node, {self._users:,} users", "All in after", "Refused", "Overtaken by at most"]
+        lines = [line(head), line(["---"] + ["---:"] * 3)]
+        with tempfile.TemporaryDirectory() as folder:
+            command = ["@GODWIT@", "serve", "--development", "--directory", "@DIR@/data",
+                       "--bind", "127.0.0.1:@PORT@", "--http-bind", "127.0.0.1:@PORT2@",
+                       "--password-file", str(self._password_file(pathlib.Path(folder)))]
+            spec = settings.BrokerSpec("godwit", command, judged=True)
+            with Broker(spec, {"@GODWIT@": str(self._godwit)}, self._ports) as broker:
+                for occasion in ("after a restart", "after the network was away"):
+                    seen = measure.Load(self._load, broker).run(
+                        mode="storm", connections=self._users, kept="subscribers", user="user",
+                        own_users=1, password=PASSWORD, limit=1800)
+                    self._note(occasion, seen | {"quorums_lost": 0, "needless_elections": 0})
+                    lines.append(line([occasion, f"{seen['elapsed_s']:.1f} s",
+                                       str(seen["connect_errors"]), str(seen["overtaken_max"])]))
+        return lines
+
+    def _password_file(self, folder: pathlib.Path) -> pathlib.Path:
+        """Every user gets the same hash, which the broker has to verify for each of them."""
+        file = folder / "passwords"
+        subprocess.run([self._godwit, "passwd", "--stdin", file, "user"], check=True,
+                       input=PASSWORD.encode(), capture_output=True)
+        hashed = file.read_text().splitlines()[-1].partition(":")[2]
+        file.write_text("".join(f"user{number}:{hashed}\n" for number in range(self._users)))
+        return file
+
+
+PARTS = ("curve", "table", "large", "passwords")
+
+
+def milliseconds(microseconds: float) -> str:
+    return f"{microseconds / 1000:,.0f} ms"
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(prog="./dev bench storm", description=__doc__.splitlines()[0])
+    parser.add_argument("--godwit", metavar="PATH", help="the broker; else that of ./dev build")
+    parser.add_argument("--parts", nargs="+", choices=PARTS, default=PARTS)
+    parser.add_argument("--users", type=int, default=SIZES[-1], help="of the part passwords")
+    parser.add_argument("--write", action="store_true", help="put the tables into the page")
+    arguments = parser.parse_args()
+    godwit = programs.find_godwit(arguments.godwit)
+    if godwit is None or raise_descriptor_limit() < SIZES[-1] + 2000:
+        print(f"storm: it needs a release build and {SIZES[-1] + 2000} open files", file=sys.stderr)
+        return 2
+    # An end by signal also stops the brokers that are running.
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(130))
+    bench = Bench(godwit, arguments.users)
+    for part in arguments.parts:
+        lines = getattr(bench, part)()
+        print("", *lines, "", sep="\n", flush=True)
+        if arguments.write:
+            mark = f"<!-- made by ./dev bench storm --parts {part} --write -->"
+            PAGE.write_text(replaced(PAGE.read_text(), mark, lines))
+    print(*bench.harm, sep="\n")
+    return 1 if bench.harm else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
