@@ -9,6 +9,7 @@ import pathlib
 import re
 import subprocess
 import sys
+from collections.abc import Iterator
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
 import check_layers  # noqa: E402
@@ -16,6 +17,7 @@ import check_layers  # noqa: E402
 TOP = pathlib.Path(__file__).resolve().parent.parent
 ROOM_FOLDERS = check_layers.SCANNED
 METRICS_PAGE = "docs/operations/metrics.md"
+RULES_PAGE = "docs/internals/rules.md"
 
 FILE_LINES_WARNED = 300
 HEADER_LINES_WARNED = 250
@@ -50,6 +52,11 @@ BANNED = tuple((where, ends, re.compile(what), instead)
 TODO = re.compile(r"\b(TODO|FIXME|XXX)\b(?!\(#\d+\))")
 METRIC_IN_CODE = re.compile(r'"(godwit_[a-z0-9_]+)"')
 METRIC_IN_PAGE = re.compile(r"`(godwit_[a-z0-9_]+)")
+# Three digits are a curve, as in P-256.
+RULE_CITED = re.compile(r"\bP-\d{1,2}\b")
+RULE_DEFINED = re.compile(r"^#+ (P-\d+):", re.MULTILINE)
+MUTANT_CITED = re.compile(r"`(k[A-Z]\w+)`")
+OUTSIDE_PAGE = re.compile(r"\bdesign\s+section\b", re.IGNORECASE)
 CODE_ENDINGS = (".h", ".cc", ".py", ".cmake", ".sh", ".proto")
 
 
@@ -219,6 +226,25 @@ def check_metrics(texts):
             yield f"{where}: metric {name} is in no room"
 
 
+def check_rules(texts: dict[str, str]) -> Iterator[str]:
+    """Every rule that is cited is defined, and every planted bug that a rule names exists."""
+    page = texts.get(RULES_PAGE, "")
+    defined = set(RULE_DEFINED.findall(page))
+    for path, text in texts.items():
+        for match in RULE_CITED.finditer(text):
+            if match.group() not in defined:
+                line = check_layers.line_of(text, match.start())
+                yield f"{path}:{line}: rule {match.group()} is not in {RULES_PAGE}"
+        for match in OUTSIDE_PAGE.finditer(text):
+            line = check_layers.line_of(text, match.start())
+            yield f"{path}:{line}: cites a page that is not in the repository; cite one of docs/"
+    mutants = "".join(text for path, text in texts.items() if path.endswith("/mutant.h"))
+    for match in MUTANT_CITED.finditer(page):
+        if f" {match.group(1)} = " not in mutants:
+            line = check_layers.line_of(page, match.start())
+            yield f"{RULES_PAGE}:{line}: there is no planted bug {match.group(1)}"
+
+
 def check_rooms(texts):
     """Every room has a README.md, and its build list names all of its files."""
     by_room = {}
@@ -257,6 +283,7 @@ def check_tree(top):
         if path.endswith(".md"):
             problems += check_markdown(path, text)
     problems += check_metrics(texts)
+    problems += check_rules(texts)
     problems += check_rooms(texts)
     return len(texts), problems, warnings
 

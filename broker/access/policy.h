@@ -2,7 +2,7 @@
 //
 // A Policy is immutable once parsed, cheap to copy, and shared by all threads. It answers at
 // subscribe, publish, live delivery, retained, resume, QoS 2 release, will and shared delivery
-// (design section 9). Deny is the default, an empty policy denies everything.
+// (docs/operations/access.md). Deny is the default, an empty policy denies everything.
 //
 // Rules are lines, the first that applies decides:
 //

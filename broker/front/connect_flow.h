@@ -1,6 +1,6 @@
 // CONNECT, from its bytes to the CONNACK (sections 3.1 and 3.2), in the order that keeps refused
 // clients from having any effect: parse, authenticate, authorize the will, ask who owns the client
-// id, wait for admission, check the session's principal, take over (design section 9).
+// id, wait for admission, check the session's principal, take over.
 //
 // Most of these steps wait for an answer, authentication perhaps several times (auth_flow.h); the
 // connection's state holds what is pending.

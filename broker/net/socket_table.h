@@ -51,7 +51,7 @@ struct Socket {
   bool stream_over = false;  // Its stream has ended, while its input waited for a turn.
   bool failed = false;       // Neither direction is of use any more.
 };
-// The poller's share of the 700 bytes an idle connection may cost (design section 8).
+// The poller's share of the 700 bytes an idle connection may cost (docs/performance.md).
 static_assert(sizeof(Socket) <= 72);
 
 class SocketTable {

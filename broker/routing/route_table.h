@@ -1,4 +1,4 @@
-// The node's view of who else wants a topic: from filters to destinations (design section 5): other
+// The node's view of who else wants a topic: from filters to destinations: other
 // I/O threads, and in a cluster nodes (clean sessions) and shards (durable ones).
 //
 // It knows filters by their fingerprints (level_prints.h): a topic costs one look for each shape of

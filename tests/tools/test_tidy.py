@@ -23,6 +23,22 @@ class Tidy(PlantedTree):
         self.write("base/bytes.h", "#pragma once\n// TODO(#7): bounds\n")
         self.assertEqual(self.problems(), [])
 
+    def test_finds_rules_that_are_cited_and_not_defined(self):
+        self.write("docs/internals/rules.md", "# Rules\n\n### P-1: First\n")
+        self.write("tests/unit/a.cc", "// P-1 holds with a key on P-256.\n")
+        self.assertEqual(self.problems(), [])
+        self.write("tests/unit/a.cc", "// P-1\n// P-2\n")
+        self.assert_found(self.problems(), "a.cc:2: rule P-2")
+
+    def test_finds_planted_bugs_that_only_the_rules_know(self):
+        self.write("docs/internals/rules.md", "# Rules\n\n`kThere`, `kGone`\n")
+        self.write("tests/unit/mutant.h", "#pragma once\nenum Mutant { kThere = 1 };\n")
+        self.assertEqual(self.problems(), ["docs/internals/rules.md:3: there is no planted bug kGone"])
+
+    def test_finds_citations_of_pages_outside_the_repository(self):
+        self.write("tests/unit/a.cc", "// See design " + "section 9.\n")
+        self.assert_found(self.problems(), "a.cc:1: cites a page")
+
     def test_finds_long_files(self):
         self.write("tools/a.py", "pass\n" * 501)
         self.assert_found(self.problems(), "501 lines")
