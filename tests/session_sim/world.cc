@@ -89,7 +89,8 @@ class World final : public Clock {
   }
   void begin_life() {
     node_.reset();
-    node_ = std::make_unique<NodeKit>(disk_, ++life_, now_, limits_);
+    node_ = std::make_unique<NodeKit>(disk_, ++life_, now_, limits_,
+                                      static_cast<std::uint16_t>(clients_.size()));
     disk_.unreadable_row.reset();
   }
 
