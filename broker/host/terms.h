@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 
+#include "base/time.h"
 #include "broker/host/probe.h"
 #include "cluster/raft/ids.h"
 
