@@ -33,7 +33,7 @@ ConnectionIndex Front::adopt(PeerInfo peer, std::unique_ptr<PendingConnect> conn
   Connection& connection = parts_->add_connection(std::move(peer), turn.now);
   identified(connection.id.index, std::move(connect->peer), turn);
   if (parts_->stopping) {
-    // It was on its way here when its old front was told to stop.
+    // The connection was being handed over when its old front was told to stop.
     connection.version = connect->version;
     parts_->lifecycle.refuse(connection, mqtt::ReasonCode::kServerUnavailable);
   } else {
@@ -65,7 +65,7 @@ std::size_t Front::receive(ConnectionIndex index, std::span<const std::byte> inp
   Parts::InputShare& share = parts_->input_share_of(connection);
   std::size_t used = 0;
   while (used < input.size()) {
-    // MQTT-3.14.4-1, MQTT-3.1.4-6: what comes behind the end is not looked at.
+    // MQTT-3.14.4-1, MQTT-3.1.4-6: input after the end of the connection is ignored.
     if (connection.is<Closed>()) {
       return input.size();
     }
@@ -90,7 +90,7 @@ std::size_t Front::receive(ConnectionIndex index, std::span<const std::byte> inp
     if (parts_->link.exists() && parts_->holds(connection, **frame, turn.now)) {
       break;
     }
-    // Large publishes come last: one that has had its turn there is not to be held again.
+    // Large publishes are checked last: a publish that was let through must not be held again.
     if (parts_->places.holds(connection, **frame, turn.now) ||
         parts_->large_publishes.holds(connection, **frame, turn.now)) {
       break;
@@ -201,7 +201,7 @@ void Front::know_route(const records::RouteTold& route) {
 
 void Front::know_group(TenantId tenant, records::GroupId group) {
   if (parts_->link.is_clustered()) {
-    return;  // Its shard knows who its members are.
+    return;  // The group's shard knows its members.
   }
   parts_->groups.end_if_unknown(tenant, group.value());
 }
@@ -294,8 +294,8 @@ void Front::stop(Turn& turn) {
   while (parts_->long_fanouts.has_work()) {
     parts_->advance_fanouts(turn.now);
   }
-  // Wills first, so that those who watch hear of them before they are told to go. Delayed ones too,
-  // unless their session outlives the process.
+  // Wills go out first, so that subscribers receive them before they are disconnected. Delayed
+  // wills go out too, unless their session outlives the process.
   parts_->lifecycle.publish_all_wills(turn.now);
   parts_->connections.for_each([&](Connection& connection) {
     if (connection.is<Closed>() || connection.is<HandedOver>()) {

@@ -1,11 +1,11 @@
-// One I/O thread's share of the broker: its connections, sessions, subscriptions and retained
-// messages, and the way of every packet through them.
+// A front is one I/O thread's share of the broker: its connections, sessions, subscriptions and
+// retained messages, and the path of every packet through them.
 //
-// Pure: bytes and events come in through these calls, bytes go out through outboxes, and the rare
-// rest through effects and mail. No clock, socket, disk, thread or chance inside, so the server,
-// the simulator and the fuzzers run the same code.
+// The class is pure. Bytes and events come in through these calls, bytes go out through outboxes,
+// and everything else goes out through effects and mail. It uses no clock, socket, disk, thread or
+// randomness of its own, so the server, the simulator and the fuzzers run the same code.
 //
-// The turn of its caller (broker/net, or a test):
+// The caller (broker/net, or a test) does this in each turn:
 //
 //   receive / written / lost / adopt / mail / authenticated / tick   any number of times
 //   for each of outgoing(): post its publishes to that thread; then for each, its control
@@ -41,10 +41,10 @@
 
 namespace godwit::front {
 
-// Made by the caller once per loop turn.
+// The caller makes one Turn per pass of its loop.
 struct Turn {
-  Instant now;          // Renewed with what comes in: the process may have stood still.
-  Instant begun = now;  // What had come by then is read: nobody has been silent for longer.
+  Instant now;          // Updated when input arrives: the process may have been paused.
+  Instant begun = now;  // Timeouts use this time: all input from before it has been read.
 };
 
 class Front {
@@ -55,94 +55,98 @@ class Front {
   Front(const Front&) = delete;
   Front& operator=(const Front&) = delete;
 
-  // A peer has connected. Its CONNECT deadline runs from `turn.now`, unless it shakes hands. None
-  // while the front stops: close the socket.
+  // Accepts a new peer. Its CONNECT deadline runs from `turn.now`, unless a handshake comes first.
+  // Returns nothing while the front stops; the caller then closes the socket.
   [[nodiscard]] std::optional<ConnectionIndex> accept(PeerInfo peer, Turn& turn);
 
-  // More is known of the peer, and its CONNECT deadline runs from `turn.now`; before its first
-  // byte, if at all.
+  // Adds to what is known about the peer and restarts its CONNECT deadline from `turn.now`. The
+  // call is optional and must come before the peer's first byte.
   void identified(ConnectionIndex connection, PeerIdentity identity, Turn& turn);
-  // For logs, as long as the connection is there.
+  // Returns the address for logs. The view is valid as long as the connection exists.
   [[nodiscard]] std::string_view peer_address(ConnectionIndex connection) const;
-  // Bytes from a peer. Returns how many were used; the rest begins an unfinished packet, or input
-  // is held back (see wants_input): show it again, with more behind it. The bytes are only read.
+  // Processes bytes from a peer, without changing them, and returns how many were used. The rest is
+  // the start of an unfinished packet, or input that is held back (see wants_input). The caller
+  // passes the rest again, followed by any new bytes.
   [[nodiscard]] std::size_t receive(ConnectionIndex connection, std::span<const std::byte> input,
                                     Turn& turn);
-  // Nothing is left to say to shards of those who have gone.
+  // Returns true if no publish waits for shards any more, not even from a client that has gone.
   [[nodiscard]] bool is_settled() const;
-  // False while a connection's input must wait (for authentication, its session, the end of a
-  // fan-out over several turns, or because its peer does not read the answers): do not read on;
-  // ResumeInput says when to go on. False also once it is closing.
+  // Returns false while a connection's input must wait: for authentication, for its session, for
+  // the end of a fan-out over several turns, or because its peer does not read the replies. The
+  // caller then stops reading until ResumeInput. Also returns false once the connection is closing.
   [[nodiscard]] bool wants_input(ConnectionIndex connection) const;
-  // Its input waits only because this turn is over for it, or for a long fan-out of its own: it
-  // goes on by itself within a few turns, so what has come is not thrown away though the peer has
-  // gone.
+  // Returns true if the connection's input waits only because it has used up its share of this
+  // turn, or for its own long fan-out. It resumes by itself within a few turns, so the caller keeps
+  // the received bytes even if the peer has gone.
   [[nodiscard]] bool waits_for_turn(ConnectionIndex connection) const;
-  // Something has come that cannot be read now: the peer is not silent.
+  // Reports input that cannot be read now, so that the peer does not count as idle.
   void has_unread(ConnectionIndex connection, const Turn& turn);
   // `count` bytes of the outbox have been written to the socket.
   void written(ConnectionIndex connection, std::size_t count, Turn& turn);
-  // The peer has closed, or the socket has failed; not after CloseConnection or HandOver was
-  // carried out. Effects that name it and were not carried out yet are taken back.
+  // Reports that the peer has closed or the socket has failed. The call is not allowed after
+  // CloseConnection or HandOver was carried out. Pending effects for the connection are cancelled.
   void lost(ConnectionIndex connection, Turn& turn);
-  // After CloseConnection, HandOver or lost: gives the slot back. The outbox is dropped.
+  // Frees the slot and drops the outbox, after CloseConnection, HandOver or `lost`.
   void release(ConnectionIndex connection);
 
-  // Its password is being looked at, or the like.
+  // Returns true while the connection's password or other credentials are being checked.
   [[nodiscard]] bool awaits_authentication(ConnectionId connection) const;
-  // It waits for that, or for its turn to open a session (admission.h).
+  // Returns true while the connection waits for authentication or for admission (admission.h).
   [[nodiscard]] bool waits_outside(ConnectionId connection) const;
-  // Returns how many have had that turn since the last call, or nothing if few wait for it.
+  // Returns how many clients have left the admission queue since the last call, or nothing if the
+  // queue is short.
   [[nodiscard]] std::optional<std::size_t> take_departures();
   [[nodiscard]] ConnectionId id_of(ConnectionIndex connection) const;
-  // Answers an Authenticate effect. Ignored if that connection has gone.
+  // Answers an Authenticate effect. The call is ignored if the connection has gone.
   void authenticated(ConnectionId connection, access::AuthenticationResult result, Turn& turn);
   // Takes a connection from another thread's HandOver; its CONNECT goes on here.
   [[nodiscard]] ConnectionIndex adopt(PeerInfo peer, std::unique_ptr<PendingConnect> connect,
                                       Turn& turn);
-  // What the shards of the node say to this front, in order.
+  // Processes the answers of the node's shards to this front, in order.
   void answers(const std::vector<records::Answer>& answers, Turn& turn);
-  // Before the first connection: what durable sessions subscribe to, and the retained messages that
-  // their shards keep.
+  // know_route and know_retained run before the first connection. They load the subscriptions of
+  // persistent sessions and the retained messages that the shards store.
   void know_route(const records::RouteTold& route);
-  // After all routes: a shared group has a session of its own.
+  // Reports that a shared group has a session of its own. The call comes after all routes.
   void know_group(TenantId tenant, records::GroupId group);
   void know_retained(std::string_view record, std::chrono::milliseconds age, Instant now);
 
-  // A batch from another front; what it holds is taken, its memory given back where possible. Only
-  // while wants_mail().
+  // Processes a batch from another front. Takes its contents and gives its memory back where
+  // possible. The call is allowed only while wants_mail() is true.
   void mail(MailBatch& batch, Turn& turn);
-  // False while a publish of the last batch goes out over several turns: keep what comes.
+  // Returns false while the publishes of the last batch go out over several turns. The caller keeps
+  // new batches until then.
   [[nodiscard]] bool wants_mail() const;
-  // Deadlines that have come, and the next slice of what goes in slices. Called once a turn, before
-  // its output is flushed; a turn is due when next_deadline is reached (Instant::min(): at once).
+  // Handles expired deadlines and does the next slice of work that takes several turns. The caller
+  // calls it once a turn, before it flushes output. A turn is due when next_deadline is reached;
+  // Instant::min() means at once.
   void tick(Turn& turn);
   [[nodiscard]] Instant next_deadline() const;
 
-  // From now on this policy decides, about subscriptions and queued messages that are there too.
-  // Nobody is disconnected by it.
+  // Replaces the policy. The new one also applies to existing subscriptions and queued messages.
+  // The change disconnects no client.
   void set_policy(const access::Policy& policy, Turn& turn);
-  // Publishes for the broker itself ($SYS): retained, QoS 0.
+  // Publishes for the broker itself ($SYS) at QoS 0, with RETAIN if retained messages are offered.
   void publish_internal(std::string_view topic, std::string_view payload, Turn& turn);
-  // Stops taking connections; wills go out, 5.0 clients are told 0x8B, all are closed once their
-  // outboxes are written. `connection_count` reaches 0 when that is done.
+  // Stops accepting connections, publishes wills, sends 0x8B to 5.0 clients, and closes each
+  // connection once its outbox is written. `connection_count` reaches 0 when that is done.
   void stop(Turn& turn);
 
-  // What the turn has produced. The caller empties effects; outgoing batches it swaps with empty
-  // ones. `take_dirty` moves the connections whose outbox has grown since the last call to `out`,
-  // each once; `out` must be empty.
+  // The following functions return the output of the turn. The caller empties the effects and swaps
+  // the outgoing batches with empty ones. `take_dirty` moves the connections whose outbox has grown
+  // since the last call to `out`, each once; `out` must be empty.
   void take_dirty(std::vector<ConnectionIndex>& out);
   [[nodiscard]] Effects& effects();
   [[nodiscard]] std::vector<MailBatch>& outgoing();  // Indexed by thread; its own stays empty.
-  // To the shards, after the mail to other fronts.
+  // Returns the mail to the shards. The caller posts it after the mail to other fronts.
   [[nodiscard]] records::ShardMail& shard_mail();
   [[nodiscard]] Outbox& outbox(ConnectionIndex connection);
-  // Bytes in all outboxes: so much output that it is worth flushing before reading on.
+  // Returns the bytes in all outboxes, so that the caller can flush before it reads more.
   [[nodiscard]] std::size_t output_bytes() const;
 
   [[nodiscard]] std::size_t connection_count() const;
 
-  // The room's own; defined in parts.h.
+  // Parts is internal to this room and is defined in parts.h.
   struct Parts;
 
  private:

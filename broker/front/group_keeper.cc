@@ -10,12 +10,12 @@
 namespace godwit::front {
 namespace {
 
-// So many messages of a group are on their way from its shard to members, at most. They are in the
+// At most this many messages of a group are in flight from its shard to members. They stay in the
 // home's memory while no member has room.
 constexpr std::uint16_t kWindow = 512;
 constexpr Duration kOpenAgainAfter = std::chrono::milliseconds(100);
 
-// Marks the connections that groups have to shards; clients' connections have lower numbers
+// This bit marks the connections of groups to shards. Clients' connections have lower numbers
 // (number_of).
 constexpr std::uint64_t kGroupMark = std::uint64_t{1} << 47U;
 
@@ -108,7 +108,7 @@ void GroupKeeper::open(std::uint64_t group, Kept& kept, bool goes_on) {
                  records::Open{.tenant = kept.tenant,
                                .client_id = records::client_id_of(records::GroupId(group)),
                                .connection = kept.connection,
-                               // What a group of this name has left behind is not for this one.
+                               // A new group inherits nothing from a former one of this name.
                                .clean_start = !goes_on,
                                .expiry_interval_seconds = session::kNeverExpires,
                                .receive_maximum = kWindow,
@@ -192,7 +192,7 @@ void GroupKeeper::end(std::uint64_t group) {
   if (kept.session.by != records::Owned()) {
     close(kept, 0);
   } else if (by_connection_.erase(kept.connection) == 0) {
-    discard(group, kept.tenant);  // Else it ends as soon as it has opened.
+    discard(group, kept.tenant);  // A session that is still opening ends in `opened`.
   }
 }
 
@@ -245,7 +245,7 @@ void GroupKeeper::say(std::uint64_t group, records::Ack ack) {
 }
 
 void GroupKeeper::ask_again(std::uint64_t group) {
-  if (opening(group) != 0) {  // Else its shard does so when it opens.
+  if (opening(group) != 0) {  // Otherwise the shard retries when the session opens.
     say(group, {records::AckKind::kAskAgain, mqtt::PacketId(1)});
   }
 }

@@ -1,15 +1,15 @@
-// What a front knows of shared groups whose messages shards keep (PROTOCOL P-11), because a durable
-// session is a member; and, for those whose home is here, what the home and the group's shard have
-// to say to each other.
+// GroupKeeper tracks the shared groups whose messages are stored in shards (PROTOCOL P-11) because
+// a persistent session is a member. For such a group whose home is this front, it also handles the
+// exchange between the home and the group's shard.
 //
 //   publisher's front ── names the group ──► the group's session in its shard
 //                                              │ delivered        ▲ settled, assigned
 //                                              ▼                  │
 //                                            home ──► member ─────┘
 //
-// A publish at QoS 1 or 2 names the groups that its front knows to be kept, and these get it in
-// their shard; whoever was not named gets it from the home. So a group can begin to be kept while
-// others publish, and each message has one way.
+// A publish at QoS 1 or 2 names the groups that its front knows to be stored. The named groups get
+// the message in their shard, and all other groups get it from their home. So a group can become
+// stored while clients publish, and each message takes exactly one path.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -40,64 +40,65 @@ class GroupKeeper {
         routes_(&routes),
         probe_(&probe) {}
 
-  // Which shard keeps its messages.
+  // Returns the shard that stores the group's messages.
   [[nodiscard]] static ShardId shard_of(std::uint64_t group, const FrontSettings& settings) {
     return records::shard_of(records::GroupId(group), settings.shards.count);
   }
 
   // --- every front -----------------------------------------------------------------------------
 
-  // Publishes name this group from now on, or do so no more. Once said, to say it again changes
-  // nothing.
+  // Makes publishes name this group from now on, or stop naming it. The call is idempotent.
   void name(const GroupNamed& named);
   [[nodiscard]] bool is_named(std::uint64_t group) const { return named_.contains(group); }
 
   // --- the home --------------------------------------------------------------------------------
 
-  // What the group's messages need from now on: a session in its shard, and that all fronts know of
-  // it. `is_start`: the fronts know, and the session is probably there; then `found` follows.
+  // Starts to store the group's messages: opens a session in its shard and tells all fronts. With
+  // `is_start`, the fronts know already and the session probably exists; if so, `found` follows.
   void keep(std::uint64_t group, TenantId tenant, const std::string& filter, bool is_start);
   void found(std::uint64_t group);
   [[nodiscard]] bool keeps(std::uint64_t group) const { return kept_.contains(group); }
-  // Whether members are connected: only then its shard gives out messages.
+  // Sets whether members are connected. The shard delivers the group's messages only while they
+  // are.
   void serve(std::uint64_t group, bool has_members);
-  // Tells what was given out by the group's session as it is open now; 0: it is not.
+  // Returns a number for the current opening of the group's session, which marks the messages
+  // delivered under it. Returns 0 if the session is not open.
   [[nodiscard]] std::uint32_t opening(std::uint64_t group) const;
-  // The group has ended, and so does its session.
+  // Ends the session of a group that has ended.
   void end(std::uint64_t group);
-  // A session of a group that ended with an earlier process.
+  // Discards the session of a group that ended with an earlier process.
   void discard(std::uint64_t group, TenantId tenant);
-  // Answered with RouteConfirmed once all fronts name it; at once if it is not kept (any more).
+  // Replies with RouteConfirmed once all fronts name the group, or at once if it is not stored.
   void barrier(const GroupBarrier& barrier);
-  // Another front names it.
+  // Records that another front now names the group.
   void known(const GroupKnown& known);
 
-  // Whether a shard speaks to the home of a group, and not to a client's connection.
+  // Returns true if the connection number belongs to the home of a group, not to a client.
   [[nodiscard]] static bool is_of_group(records::ConnectionNumber connection);
-  // The group whose session this is; nothing: it has ended, or is opened anew.
+  // Returns the group of this connection, or nothing if the group has ended or was reopened.
   [[nodiscard]] std::optional<std::uint64_t> find(records::ConnectionNumber connection) const;
   void opened(ShardId shard, const records::Opened& opened);
-  // Its shard could not do what it was asked: soon the session is opened anew, and all that is not
-  // settled is delivered again.
+  // Handles a request that the group's shard has refused: the session is reopened soon, and all
+  // unsettled messages are delivered again.
   void refused(records::ConnectionNumber connection, Instant now);
   void refused(std::uint64_t group, Instant now);
   void tick(Instant now);
   [[nodiscard]] Instant next_deadline() const { return open_again_at_; }
 
-  // A message of the group's session is finished with.
+  // Tells the shard that a message of the group's session is finished.
   void settle(std::uint64_t group, mqtt::PacketId packet_id) {
     say(group, {records::AckKind::kSettled, packet_id});
   }
-  // It waits in the shard until `ask_again`, or until the session is opened anew.
+  // Lets a message wait in the shard until `ask_again`, or until the session is reopened.
   void set_aside(std::uint64_t group, mqtt::PacketId packet_id) {
     say(group, {records::AckKind::kSetAside, packet_id});
   }
   void ask_again(std::uint64_t group);
-  // Settled before a member has it, because it must not get to two (MQTT-4.8.2-5).
+  // Settles a message before a member gets it, because it must not reach two (MQTT-4.8.2-5).
   void settle_first(std::uint64_t group, mqtt::PacketId packet_id, std::uint64_t claim);
-  // It goes to a durable member.
+  // Assigns a message to a member that has a persistent session.
   void assign(std::uint64_t group, mqtt::PacketId packet_id, const std::string& client_id);
-  // A message that only this process has goes to the end of the group's queue.
+  // Appends a message that only this process has to the group's queue.
   void put(std::uint64_t group, TenantId tenant, const mqtt::Publish& publish,
            std::uint32_t publisher);
 
@@ -105,11 +106,11 @@ class GroupKeeper {
   struct Kept {
     TenantId tenant;
     std::string filter;
-    std::uint64_t version = 0;  // Of its name.
+    std::uint64_t version = 0;  // Version in GroupNamed and GroupKnown.
     InShard session;
-    records::ConnectionNumber connection;  // As which the home speaks for it; 0: it is closed.
-    std::uint16_t unconfirmed = 0;         // Fronts that have not said yet that they name it.
-    bool is_told = false;                  // Its name, to all of them.
+    records::ConnectionNumber connection;  // The home's connection to the session; 0: closed.
+    std::uint16_t unconfirmed = 0;         // Number of fronts that still owe GroupKnown.
+    bool is_told = false;                  // All fronts were told to name the group.
     bool has_members = false;
     bool waits_to_open = false;
     std::vector<GroupBarrier> waiting;

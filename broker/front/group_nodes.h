@@ -1,5 +1,5 @@
-// On which nodes members of shared groups are connected, for what reaches them at most once: that
-// takes no way through the group's shard (P-11, P-21).
+// GroupNodes records the nodes on which members of each shared group are connected. It serves
+// messages that are delivered at most once, which bypass the group's shard (P-11, P-21).
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -27,8 +27,8 @@ class GroupNodes {
     }
   }
 
-  // Who gets the next message: this node if it can, so that it takes no way at all; else each in
-  // turn. 0: nobody is there.
+  // Returns the node for the next message: this node if it has a member, which saves a network hop,
+  // and otherwise each node in turn. Returns 0 if no member is connected.
   [[nodiscard]] NodeId choose(std::uint64_t group, NodeId self) {
     const auto found = all_.find(group);
     if (found == all_.end()) {

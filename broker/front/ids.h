@@ -1,4 +1,4 @@
-// How the front numbers its connections.
+// These types number the connections of a front.
 #pragma once
 
 #include <cstdint>
@@ -7,12 +7,12 @@
 
 namespace godwit::front {
 
-// A slot of one front; reused after its connection has gone.
+// A ConnectionIndex is a slot of one front. The slot is reused after its connection has gone.
 struct ConnectionIndexTag;
 using ConnectionIndex = StrongId<ConnectionIndexTag, std::uint32_t>;
 
-// Names one connection for good on its thread: an answer that comes late finds that the slot now
-// has another generation.
+// A ConnectionId identifies one connection on its thread permanently: a late reply finds that the
+// slot now has another generation.
 struct ConnectionId {
   ConnectionIndex index;
   std::uint32_t generation = 0;
@@ -20,8 +20,8 @@ struct ConnectionId {
   friend auto operator<=>(const ConnectionId&, const ConnectionId&) = default;
 };
 
-// Slots of connections and sessions number their tenants with 31 bits: that is what fits into a
-// timer beside its kind.
+// The generation of a connection slot or session slot has 31 bits, so that it fits into a timer
+// beside the timer's kind.
 [[nodiscard]] constexpr std::uint32_t next_generation(std::uint32_t generation) {
   return (generation + 1) & 0x7FFF'FFFFU;
 }

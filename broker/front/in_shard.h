@@ -1,5 +1,5 @@
-// What a front knows of a session that lives in a shard (broker/shard): where it is, and under
-// which ownership this connection speaks for it.
+// InShard is a front's state for a session that lives in a shard (broker/shard): the shard, and the
+// ownership under which this connection acts for the session.
 //
 // Thread: the front's.
 #pragma once
@@ -17,49 +17,51 @@ namespace godwit::front {
 
 struct InShard {
   ShardId shard;
-  // In front of every command (P-8). Session 0: only the shard's leader knows this client (P-12).
+  // Every command starts with this ownership (P-8). Session 0 means that only the shard's leader
+  // knows this client (P-12).
   records::Owned by;
   records::ConnectionNumber connection;
-  Instant opened{};  // Here. What was published before, its client had elsewhere, or not at all.
-  // Of its queue, what has come here last: a leader may say what it has said before (P-8).
+  // Time of opening on this front. The client got earlier messages elsewhere, or not at all.
+  Instant opened{};
+  // The last queue sequence number that has arrived here; a leader may resend messages (P-8).
   records::QueueSequence taken;
-  // QoS 2 publishes whose PUBLISH or PUBREL waits for its answer. A shard may have been asked
-  // twice, and answers twice.
+  // These QoS 2 publishes wait for the reply to their PUBLISH or PUBREL. A shard that gets a
+  // request twice replies twice.
   session::PacketIdSet unanswered;
-  // Repeats of such that were refused: why, as their PUBREC will say when the shard has let go of
-  // what it had.
+  // These resent QoS 2 publishes were refused. The PUBREC carries the reason code once the shard
+  // has released its state for the packet id.
   std::map<mqtt::PacketId, mqtt::ReasonCode> refused;
-  // Of messages to the client: their PUBREL went out on this connection, and nothing came back yet.
-  // A shard may say it twice, and a client is told once (MQTT-4.4.0-1).
+  // These messages to the client had their PUBREL sent on this connection, with no reply yet. A
+  // shard may ask for the PUBREL twice, but the client gets it once (MQTT-4.4.0-1).
   session::PacketIdSet released;
-  // False: only the will of a clean session is there, so that it is published whatever becomes of
-  // this process (P-5). True: subscriptions, queue, window and QoS 2 ids too, also of a session
-  // that ends with its connection.
+  // If false, the shard holds only the will of a clean session, so that the will is published even
+  // if this process fails (P-5). If true, it also holds subscriptions, queue, window and QoS 2 ids,
+  // even for a session that ends with its connection.
   bool holds_session = false;
-  // False: its client has said goodbye, and the will goes with the connection (P-5).
+  // If false, the client's DISCONNECT has discarded the will, which ends with the connection (P-5).
   bool keeps_will = true;
-  // The will that its shard keeps, for those who watch while this process stops.
+  // This copy of the will in the shard goes to connected subscribers when this process stops.
   std::optional<ArmedWill> will;
-  // Nothing more is to be said of it: it was closed, or another connection owns it.
+  // The front sends no more commands for the session: it is closed, or another connection owns it.
   bool is_over = false;
-  // Its client has said goodbye on this connection. In a cluster that is closed when the session's
-  // shard knows: who waits for that and comes back at another node finds the session as it was
-  // left.
+  // The client has sent DISCONNECT on this connection. In a cluster the connection is closed only
+  // when the session's shard knows that. A client that waits for the close and then connects to
+  // another node finds the session as it left it.
   std::optional<records::ConnectionNumber> farewell;
-  // Its connection has ended, and not all that it has published is safe.
+  // The connection has ended, and some of its publishes are not safe yet.
   bool is_publishing = false;
-  // Its client may see every topic but those that begin with '$': nothing to ask at delivery.
+  // The client may see all topics except those that begin with '$', so delivery needs no check.
   bool all_topics_allowed = false;
-  // SUBSCRIBEs and UNSUBSCRIBEs that its client has no answer to (subscribe_order.h).
+  // Number of the client's SUBSCRIBEs and UNSUBSCRIBEs without a reply yet (subscribe_order.h).
   std::uint32_t open_subscribes = 0;
-  // The next packet of its client waits for those answers, or for earlier publishes.
+  // The client's next packet waits for those replies, or for earlier publishes.
   bool is_held_in_order = false;
-  // So many more of the messages that had waited for it count as the cost of its admission. One
-  // client with a very long queue does not slow down the admission of all others.
+  // At most this many more messages of the session's backlog count as the cost of its admission.
+  // The limit keeps one client with a very long queue from slowing the admission of all others.
   std::uint16_t backlog_uncounted = 2'000;
-  // Retained messages are on their way to its queue; the next slice waits until that is empty.
+  // Retained messages are going to the session's queue. The next slice waits until it is empty.
   bool takes_retained = false;
-  std::uint64_t retained_batches = 0;  // That were asked of its shard.
+  std::uint64_t retained_batches = 0;  // Number of retained batches sent to the shard.
 };
 
 }  // namespace godwit::front

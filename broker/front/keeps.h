@@ -1,9 +1,9 @@
-// Retained messages that have left this front and that their shards do not keep yet (P-10): of
-// several nodes all, of one alone those at QoS 2.
+// Keeps tracks retained messages that have left this front and that their shards have not stored
+// yet (P-10). In a cluster it tracks all of them, on a single node only those at QoS 2.
 //
-// A publish may be routed before a subscription is known here, and kept after its subscriber has
-// read what is retained: then it would come neither way. So this front says that it knows a route
-// only when everything that it has routed without it is kept:
+// A publish may be routed before a subscription is known here, and stored after the subscriber has
+// read the retained messages. The subscriber would then miss it on both paths. So this front
+// confirms a route only when everything that it has routed without that route is stored:
 //
 //   publish ── begin ──► shard of its topic ──► end
 //   new route ── then ────────────────────────────┴──► "known here" ──► SUBACK, and the read
@@ -24,16 +24,16 @@ namespace godwit::front {
 class Keeps {
  public:
   struct Keep {
-    ShardWaiter waiter;  // Who waits for it.
+    ShardWaiter waiter;  // The party that waits until the message is stored.
     Instant routed;
   };
 
-  // Returns its number.
+  // Starts to track a message and returns its number.
   std::uint64_t begin(const Keep& keep);
-  // It is kept, or nobody will ever know.
+  // Stops tracking a message: it is stored, or its outcome will never be known.
   Keep end(std::uint64_t number);
 
-  // Calls it when all are kept that have begun by now; at once if there are none.
+  // Calls `next` when all messages that are tracked now have ended, or at once if there are none.
   void then(std::function<void()> next);
   [[nodiscard]] bool empty() const { return under_way_.empty(); }
 

@@ -1,4 +1,5 @@
-// Of SharedGroups: groups whose messages a shard keeps, because a durable session is a member.
+// This part of SharedGroups handles groups whose messages a shard stores because a persistent
+// session is a member.
 #include <algorithm>
 #include <utility>
 
@@ -46,12 +47,12 @@ void SharedGroups::end_if_unknown(TenantId tenant, std::uint64_t group) {
 
 void SharedGroups::opened(ShardId shard, const records::Opened& opened, Instant now) {
   const auto id = needs_.keeper.find(opened.owner.connection);
-  needs_.keeper.opened(shard, opened);  // It may close it again at once.
+  needs_.keeper.opened(shard, opened);  // This may close the session again at once.
   Group* group = id ? find(*id) : nullptr;
   if (group == nullptr) {
     return;
   }
-  // What waited in memory is for the shard to keep. What it had given out, it gives out again.
+  // Messages that waited only in memory go to the shard. The shard resends those it had delivered.
   ask_again(*group);
   for (std::size_t left = group->queue.size(); left > 0; --left) {
     const Waiting waiting = pop(*group);
@@ -105,7 +106,7 @@ void SharedGroups::claim_done(std::uint64_t claim, Instant now) {
     return;
   }
   if (!conclude(*group, target, needs_.members.deliver(target, layouts_), layouts_)) {
-    // It has gone meanwhile. Nobody has seen the message: it begins anew.
+    // The member has gone meanwhile. No client has seen the message, so it is queued again.
     wait(*group, {.publisher = target.publisher}, layouts_);
   }
 }

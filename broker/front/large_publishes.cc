@@ -8,7 +8,7 @@
 namespace godwit::front {
 namespace {
 
-// The id stands behind the topic, and a large packet is longer than any topic.
+// The packet id follows the topic. It is within bounds: a large packet is longer than any topic.
 mqtt::PacketId packet_id_in(const mqtt::Frame& publish) {
   const std::size_t topic_bytes = BigEndianReader(publish.body).number(2);
   const std::uint64_t id = BigEndianReader(publish.body.subspan(2 + topic_bytes)).number(2);

@@ -1,4 +1,5 @@
-// Lets large publishes at QoS 1 and 2 into the shards a few at a time, in the order of arrival.
+// LargePublishes lets large publishes at QoS 1 and 2 into the shards a few at a time, in the order
+// of arrival.
 //
 // Lanes, streams, logs and the disk all serve in order, so a small publish waits for every large
 // one in front of it. Large ones therefore wait here, unread, where they hold up only their own
@@ -24,23 +25,23 @@ namespace godwit::front {
 class LargePublishes {
  public:
   static constexpr std::size_t kLargeBytes = std::size_t{256} << 10U;
-  // Another one may begin while less than this is not safe yet.
+  // Another large publish may begin while fewer bytes than this are not safe yet.
   static constexpr std::size_t kBytesInProgressMax = std::size_t{2} << 20U;
 
   LargePublishes(ConnectionTable& connections, const Receipts& receipts, Wire& wire,
                  MetricSheet& metrics);
 
-  // Returns true if this packet is not to be looked at before a ResumeInput.
+  // Returns true if this packet must wait for a ResumeInput.
   [[nodiscard]] bool holds(Connection& connection, const mqtt::Frame& frame, Instant now) {
     return frame.bytes.size() >= kLargeBytes && is_kept_publish(frame) &&
            holds_large(connection, frame, now);
   }
-  // Lets the next ones go on if earlier ones have become safe.
+  // Resumes waiting publishers if earlier publishes have become safe.
   void advance(Instant now);
   [[nodiscard]] Instant next_deadline() const;
 
  private:
-  // A publish that takes longer waits for a shard without a leader, and lets others go ahead.
+  // A publish that takes longer probably waits for a shard without a leader, so others may pass it.
   static constexpr Duration kOverdue = std::chrono::seconds(1);
 
   struct Waiting {
@@ -51,8 +52,8 @@ class LargePublishes {
     ConnectionId connection;
     std::size_t bytes = 0;
     Instant since;
-    bool is_read = false;       // Until then its connection has only been told to go on.
-    std::uint64_t receipt = 0;  // It has this number, if it needs a receipt.
+    bool is_read = false;       // If false, the connection has only been told to resume.
+    std::uint64_t receipt = 0;  // Number of the publish's receipt, if it needs one.
     mqtt::PacketId packet_id = {};
   };
 

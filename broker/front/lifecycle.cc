@@ -11,8 +11,9 @@ namespace godwit::front {
 
 using mqtt::ReasonCode;
 
-// MQTT-3.2.2-19, MQTT-3.14.2-3: not if that makes it too large. MQTT-3.1.2-29: only CONNACK and
-// DISCONNECT carry such words here, so Request Problem Information changes nothing.
+// MQTT-3.2.2-19, MQTT-3.14.2-3: the property is left out if it makes the packet too large.
+// MQTT-3.1.2-29: only CONNACK and DISCONNECT carry such text here, so Request Problem Information
+// changes nothing.
 template <class Packet>
 void Lifecycle::send_with(Connection& connection, Packet packet, mqtt::PropertyId id,
                           std::string_view text) {
@@ -62,7 +63,7 @@ void Lifecycle::redirect(Connection& connection) {
 void Lifecycle::disconnect(Connection& connection, ReasonCode reason, Instant now,
                            std::string_view explanation) {
   log_disconnect(connection, reason, explanation);
-  // E-116: 3.x clients never get a DISCONNECT. MQTT-3.14.0-1: nobody before the CONNACK.
+  // E-116: 3.x clients never get a DISCONNECT. MQTT-3.14.0-1: no client gets one before CONNACK.
   if (connection.is<Open>() && mqtt::is_v5(connection.version)) {
     send_with(connection, mqtt::Disconnect{.reason_code = reason}, mqtt::PropertyId::kReasonString,
               explanation);
@@ -166,7 +167,7 @@ void Lifecycle::finish(Connection& connection, ReasonCode reason) {
 
 void Lifecycle::detach(Connection& connection, Instant now) {
   if (auto* waiting = std::get_if<AwaitShard>(&connection.state)) {
-    // What the shard answers finds nobody, and is taken back.
+    // The shard's reply will find no connection, and the opening is then undone.
     forget_open(connection);
     stop_opening(waiting->connect->key);
     return;
@@ -200,7 +201,7 @@ void Lifecycle::settle_absent(SessionSlot& slot, Instant now) {
     if (slot.will->delay_seconds == 0) {
       publish_will(slot, now);  // E-013
     } else {
-      // E-012: no later than the end of the session, which publishes it too.
+      // E-012: the will goes out at the latest when the session ends, which also publishes it.
       slot.will_due = add_saturating(now, std::chrono::seconds(slot.will->delay_seconds));
     }
   }
@@ -232,7 +233,8 @@ void Lifecycle::session_due(SessionSlot& slot, Instant now) {
 void Lifecycle::take_over(SessionSlot& slot, bool session_goes_on, Instant now) {
   Connection* old = slot.connection;
   if (old == nullptr) {
-    // MQTT-3.1.3-9, E-014: back in time, so the will is dropped; E-015: not if the session ends.
+    // MQTT-3.1.3-9, E-014: the client has reconnected in time, so the will is dropped. E-015: the
+    // will is not dropped if the session ends.
     if (session_goes_on) {
       slot.will.reset();
     }
@@ -252,7 +254,7 @@ void Lifecycle::take_over(SessionSlot& slot, bool session_goes_on, Instant now) 
 
 void Lifecycle::say_taken_over(SessionSlot& slot) {
   Connection* old = std::exchange(slot.connection, nullptr);
-  old->silenced = false;  // It may be told this, and nothing else (P-9).
+  old->silenced = false;  // The old connection may get this packet and no other (P-9).
   if (mqtt::is_v5(old->version)) {
     needs_.wire.send(*old, mqtt::Disconnect{.reason_code = ReasonCode::kSessionTakenOver});
   }
@@ -268,7 +270,7 @@ void Lifecycle::close_in_shard(SessionSlot& slot) {
     const auto leave = [&link = needs_.link, shard = its.shard, connection = its.connection] {
       link.leave(shard, connection);
     };
-    // Whoever comes next waits for what it has published.
+    // The client's next connection waits until this connection's publishes are safe.
     its.is_publishing ? needs_.receipts.then(leave) : leave();
     return;
   }
@@ -309,7 +311,7 @@ void Lifecycle::end_session(SessionSlot& slot, Instant now) {
     close_in_shard(slot);
   }
   needs_.shared.session_ends(slot);
-  // Off the index first: a session does not get its own will.
+  // The subscriptions are removed first, so that a session does not get its own will.
   needs_.subscriptions.remove_all(slot);
   if (slot.will) {
     publish_will(slot, now);
@@ -367,16 +369,16 @@ void Lifecycle::publish_all_wills(Instant now) {
     if (its == nullptr || !its->will || !its->keeps_will) {
       return;
     }
-    // A session that goes on keeps its client's delay (MQTT-3.1.3-9).
+    // A session that outlives the process keeps its will delay (MQTT-3.1.3-9).
     if (its->will->delay_seconds == 0 || !slot.session.kept()) {
-      // For those who are connected; the others have it from its shard.
+      // This reaches connected subscribers. The others get the will from the session's shard.
       publish(slot, *its->will->message, now, true);
     }
   });
 }
 
 void Lifecycle::publish_will(SessionSlot& slot, Instant now) {
-  // MQTT-3.1.2-10: forgotten once published.
+  // MQTT-3.1.2-10: the will is removed from the session once it is published.
   const ArmedWill will = std::move(*slot.will);
   slot.will.reset();
   slot.will_due = kNever;
@@ -386,12 +388,12 @@ void Lifecycle::publish_will(SessionSlot& slot, Instant now) {
 void Lifecycle::publish(SessionSlot& slot, const mqtt::Message& will, Instant now,
                         bool is_in_shards) {
   const mqtt::Publish publish = mqtt::to_publish(will, will.received());
-  // E-021: asked again, because the rules may have changed since CONNECT.
+  // E-021: the will is authorized again, because the rules may have changed since CONNECT.
   if (!needs_.policy.authorize(slot.session.subject(), access::Action::kPublish, publish.topic)) {
     needs_.probe.denied(DeniedAction::kWill);
     return;
   }
-  if (!is_in_shards) {  // Else it is counted when its shard has it published.
+  if (!is_in_shards) {  // Otherwise the will is counted when its shard has it published.
     needs_.probe.will_published();
   }
   needs_.fanout.publish(publish, {.tenant = slot.session.key.tenant,

@@ -24,7 +24,7 @@ std::optional<FanoutTicket> LongFanouts::advance(Instant now) {
     return std::nullopt;
   }
   Waiting& oldest = waiting_.front();
-  // MQTT-3.3.2-5. One with an interval of 0 goes to whoever can take it at once (E-076).
+  // MQTT-3.3.2-5. A message with expiry interval 0 goes to all who can take it at once (E-076).
   if (oldest.message->expired(now) && oldest.message->expiry_interval_seconds() != 0U) {
     probe_->message_dropped(DropReason::kExpired,
                             static_cast<std::int64_t>(oldest.receivers.left()));
@@ -60,8 +60,8 @@ void LongFanouts::deliver(const Receiver& receiver, PublishLayouts& layouts) {
   }
   const mqtt::Publish& publish = layouts.publish();
   if (comes_from_shard(*slot, publish.qos, receiver.bits.granted_qos())) {
-    // Unless it was on its way there before the session subscribed. Then it comes as retained, so
-    // that is not left out of a read.
+    // The session gets the message from its shard, unless the message was sent there before the
+    // session subscribed. It then arrives as a retained message, so a read must not leave it out.
     if (planted(Mutant::kLiveHidesRetained) && slot->retained_reads != nullptr) {
       retained_->saw_live(*slot, publish.topic);
     }

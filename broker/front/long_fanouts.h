@@ -1,9 +1,10 @@
-// Publishes with so many receivers that they go out over several turns: the oldest goes on, a slice
-// a turn, while everybody else on the thread has their turn too.
+// LongFanouts holds publishes with so many receivers that they go out over several turns. The
+// oldest advances by one slice a turn, so that the other work on the thread gets its share too.
 //
-// Who gets them was settled when they came, so a subscriber that comes later sees nothing older
-// than the retained message it was given. Whoever publishes waits meanwhile: a client's input is
-// held back, and so is mail (Front::wants_mail), so nothing overtakes. That bounds how many wait.
+// The receivers are fixed when the publish arrives, so a later subscriber sees nothing older than
+// the retained message that it was given. The publisher waits meanwhile: a client's input is held
+// back, and so is mail (Front::wants_mail). So nothing overtakes the publish, and the number of
+// waiting publishes is bounded.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -22,11 +23,11 @@
 
 namespace godwit::front {
 
-// Who waits for the end of a long fan-out.
+// A FanoutTicket names the party that waits for the end of a long fan-out.
 struct FanoutTicket {
   enum class For : std::uint8_t { kNobody, kClient, kMail, kShard };
   For whom = For::kNobody;
-  // Of kClient: what is to be answered.
+  // With kClient, these fields identify the publish to acknowledge.
   ConnectionId connection;
   mqtt::Qos qos = mqtt::Qos::kAtMostOnce;
   mqtt::PacketId packet_id;
@@ -34,11 +35,11 @@ struct FanoutTicket {
 
 class LongFanouts {
  public:
-  // As many may wait, whoever they come from; what comes then goes out at once, however long that
-  // takes.
+  // At most this many publishes wait, from all sources together. Any further publish goes out at
+  // once, however long that takes.
   static constexpr std::size_t kWaitingMax = 64;
 
-  // `slice`: TurnLimits::fanout_receivers_max.
+  // `slice` is TurnLimits::fanout_receivers_max.
   LongFanouts(std::size_t slice, SessionTable& sessions, Delivery& delivery, Retained& retained,
               FrontProbe& probe)
       : slice_(slice),
@@ -47,29 +48,30 @@ class LongFanouts {
         retained_(&retained),
         probe_(&probe) {}
 
-  // True if this publish has to go out over several turns. One with few receivers too, behind one
-  // of the same topic: its publisher may have come back on another connection.
+  // Returns true if this publish has to go out over several turns. A publish with few receivers
+  // also queues behind one of the same topic, because the publisher may have reconnected.
   [[nodiscard]] bool is_long(const Receivers& receivers, mqtt::TopicName topic) const {
     return waiting_.size() < waiting_max_ &&
            (receivers.size() > slice_ || (!waiting_.empty() && waits_for(topic)));
   }
-  // Takes the receivers over.
+  // Queues a publish and takes the contents of `receivers`.
   void add(Receivers& receivers, mqtt::MessageRef message, const FanoutTicket& ticket);
-  // The next slice of the oldest; its ticket once it is done.
+  // Delivers the next slice of the oldest publish, and returns its ticket once it is done.
   [[nodiscard]] std::optional<FanoutTicket> advance(Instant now);
   [[nodiscard]] bool has_work() const { return !waiting_.empty(); }
-  // Numbers of what was added and of what is done, counted from 1 in the same order.
+  // Publishes are numbered from 1, and they finish in the order in which they were added.
   [[nodiscard]] std::uint64_t last_added() const { return done_ + waiting_.size(); }
   [[nodiscard]] std::uint64_t last_done() const { return done_; }
 
-  // One of them, or of a publish with few: it may have gone.
+  // Delivers to one receiver of a long or short fan-out. The receiver's session may have gone.
   void deliver(const Receiver& receiver, PublishLayouts& layouts);
-  // How often that was called, and what was as much work.
+  // Returns the number of calls of `deliver`, plus the equivalent work that `charge` has added.
   [[nodiscard]] std::uint64_t deliveries() const { return deliveries_; }
   void charge(std::size_t deliveries) { deliveries_ += deliveries; }
-  // From now on all go out at once.
+  // Makes all later publishes go out at once.
   void stop() { waiting_max_ = 0; }
-  // The rules have changed: whoever was allowed all topics is asked again, for what still waits.
+  // Handles a policy change: waiting publishes are authorized again, even for receivers that were
+  // allowed all topics.
   void authorize_again();
 
  private:

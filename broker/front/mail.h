@@ -1,10 +1,11 @@
-// What the fronts of one process say to each other. A turn's mail to one thread is one batch:
-// publishes first, as records in one run of bytes (no allocation a message), then the rare rest.
+// The fronts of one process send each other these messages. A turn's mail to one thread is one
+// batch: first the publishes, as records in one run of bytes (no allocation per message), then the
+// control messages, which are rare.
 //
-// The order matters: a turn's publishes to all threads are posted before its control to any. A
-// thread that confirms a route, asks for retained messages or gives up a client id must have handed
-// over, to everybody, all that it routed before; else a publish that somebody sends on the strength
-// of that news could overtake them.
+// The order matters: a turn's publishes to all threads are posted before its control messages to
+// any. A thread that confirms a route, asks for retained messages or gives up a client id must
+// first have handed over everything that it has routed, to all threads. Otherwise a publish that is
+// sent in reaction to the control message could overtake the earlier publishes.
 #pragma once
 
 #include <cstdint>
@@ -30,24 +31,24 @@ struct OpenRequest {
 struct OpenAnswer {
   session::SessionKey key;
   ConnectionId connection;
-  ThreadIndex owner;        // If not the asking thread: move there.
-  std::uint64_t epoch = 0;  // Of this ownership, when the owner is the asking thread.
+  ThreadIndex owner;        // If this is another thread, the connection moves there.
+  std::uint64_t epoch = 0;  // Epoch of the ownership, if the asking thread is the owner.
 };
-// The session is gone; ignored if the epoch is not the current one.
+// Reports that the session is gone. The home ignores it if the epoch is not the current one.
 struct ClientGone {
   session::SessionKey key;
   std::uint64_t epoch = 0;
 };
 
-// One more (or one less) local subscription of `from` to this filter.
+// Reports that `from` has one more (or one less) local subscription to this filter.
 struct RouteChange {
   TenantId tenant;
   std::string filter;
   ThreadIndex from;
   bool add = true;
 };
-// To be confirmed once everything before it is known, and everything that was routed without it
-// is handed over.
+// The receiver confirms a barrier once it knows all earlier route changes and has handed over
+// everything that it routed without them.
 struct RouteBarrier {
   ThreadIndex from;
   std::uint64_t barrier = 0;
@@ -56,21 +57,21 @@ struct RouteConfirmed {
   std::uint64_t barrier = 0;
 };
 
-// Retained messages of the asked thread that match, in slices.
+// Asks a thread for its retained messages that match the filter. They come in slices.
 struct RetainedQuery {
   std::uint64_t query = 0;
   ThreadIndex from;
   TenantId tenant;
   std::string filter;
   std::string after;
-  // Of a filter without wildcards: whether there is anything. `more` of the slice says so, which is
-  // empty.
+  // Asks only whether a message exists, for a filter without wildcards. The reply is an empty slice
+  // whose `more` gives the answer.
   bool only_whether = false;
 };
 struct RetainedSlice {
   std::uint64_t query = 0;
   ThreadIndex from;
-  Bytes records;  // As MailBatch::publishes.
+  Bytes records;  // In the format of MailBatch::publishes.
   std::string after;
   bool more = false;
   bool only_whether = false;
@@ -78,11 +79,11 @@ struct RetainedSlice {
 
 // The home of a topic says whether there is a place for a message that is to be retained.
 enum class Place : std::uint8_t {
-  kReplaces,  // It takes that of the message before it.
+  kReplaces,  // The message takes the place of the topic's previous one.
   kFree,
   kFull,
 };
-// A publish of this client of `from` waits for it (places.h).
+// Asks for a place. A publish of `client` on thread `from` waits for the answer (places.h).
 struct PlaceQuery {
   ConnectionId client;
   ThreadIndex from;
@@ -95,44 +96,46 @@ struct PlaceAnswer {
   Place place = Place::kFree;
 };
 
-// From a member's front to the home of a shared group (PROTOCOL P-11). A group goes by the keyed
-// hash of its tenant and filter, of 64 bits; only joining spells it out.
+// A member's front sends this to the home of a shared group (PROTOCOL P-11). A group is identified
+// by the keyed 64-bit hash of its tenant and filter; only kJoin carries these two in full.
 struct ShareUpdate {
   enum class Kind : std::uint8_t {
     kJoin,
-    kKeep,  // The member is a durable session: shards have to keep the group's messages.
+    kKeep,  // The member is a persistent session, so shards must store the group's messages.
     kLeave,
-    kConnected,   // It takes messages from now on,
-    kPassedOver,  // and none, although its client is there,
+    kConnected,   // The member takes messages from now on.
+    kPassedOver,  // The member takes no messages, although its client is connected.
     kDisconnected,
     kCredit,
-    kRights  // It may see others than before.
+    kRights  // The member's rights to see messages have changed.
   };
   Kind kind = Kind::kJoin;
   std::uint64_t group = 0;
   routing::SharedMember member;
-  std::uint16_t window = 0;  // Of kConnected: the most it takes at a time.
-  std::uint16_t count = 0;   // Of kConnected: what it holds; of kCredit: what it has finished.
-  // Of kJoin.
+  std::uint16_t window = 0;  // kConnected: most messages that the member takes at a time.
+  std::uint16_t count = 0;   // kConnected: messages it holds. kCredit: messages it has finished.
+  // Only kJoin sets these fields.
   TenantId tenant;
   std::string filter;
 };
-// Messages that were assigned to a member and that it has not delivered.
+// Returns messages that were assigned to a member and that it has not delivered.
 struct ShareReturned {
   std::uint64_t group = 0;
-  // It can have them, once the group's shard has let them go (GroupKeeper::settle_first).
+  // The member can take the messages once the group's shard has settled them
+  // (GroupKeeper::settle_first).
   bool is_claimed = false;
-  Bytes records;  // As MailBatch::publishes.
+  Bytes records;  // In the format of MailBatch::publishes.
 };
-// A message of a group that a shard keeps, by its packet id there: the member has finished with it,
-// or (with a client id) is a durable session that gets it from its own shard.
+// Reports on a message of a stored group, by its packet id in the group's shard. Without a client
+// id, the member has finished with the message. With a client id, the member is a persistent
+// session that gets the message from its own shard.
 struct ShareSettled {
   std::uint64_t group = 0;
   mqtt::PacketId packet_id;
   std::string client_id;
 };
 
-// From the home of a group to all fronts: see GroupKeeper.
+// The home of a group sends this to all fronts; see GroupKeeper.
 struct GroupNamed {
   std::uint64_t group = 0;
   std::uint64_t version = 0;
@@ -145,7 +148,7 @@ struct GroupKnown {
   std::uint64_t group = 0;
   std::uint64_t version = 0;
 };
-// Asks the home whether all fronts name the group; answered by RouteConfirmed.
+// Asks the home whether all fronts name the group. The reply is RouteConfirmed.
 struct GroupBarrier {
   std::uint64_t group = 0;
   ThreadIndex from;

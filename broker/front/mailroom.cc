@@ -10,11 +10,11 @@
 namespace godwit::front {
 namespace {
 
-// Not 0 where an id has to be; each copy gets its own.
+// A packet id must not be 0. Each delivered copy gets its own id later.
 constexpr mqtt::PacketId kPlaceholderId{1};
 
-// In front of each record's packet: what is known of it, so that nobody has to look for it again.
-// Memory of one process: no byte order to agree on.
+// A RecordHead precedes each record's packet and holds its parsed fields, so that the receiver need
+// not parse it again. Records stay within one process, so byte order does not matter.
 struct RecordHead {
   std::int64_t received_ns;
   std::int64_t published_ns;
@@ -25,7 +25,7 @@ struct RecordHead {
   std::uint32_t properties_size;  // In front of the payload.
   std::uint32_t message_expiry_interval;
   std::uint16_t topic_size;
-  std::uint16_t named_count;  // Of groups; their ids stand behind this head and the ShareTarget.
+  std::uint16_t named_count;  // Number of groups; their ids follow head and ShareTarget.
   std::uint8_t topic_offset;
   mqtt::ProtocolVersion version;
   std::uint8_t flags;
@@ -34,7 +34,7 @@ struct RecordHead {
 constexpr std::uint8_t kExpires = 0x01;
 constexpr std::uint8_t kDeliver = 0x02;
 constexpr std::uint8_t kRetain = 0x04;
-constexpr std::uint8_t kShared = 0x08;  // A ShareTarget stands behind the head.
+constexpr std::uint8_t kShared = 0x08;  // A ShareTarget follows the head.
 constexpr std::uint8_t kForGroups = 0x10;
 
 std::uint8_t flags_of(const MailedPublish& mailed) {
@@ -48,7 +48,7 @@ std::uint8_t flags_of(const MailedPublish& mailed) {
 static_assert(sizeof(RecordHead) == 48);
 static_assert(std::is_trivially_copyable_v<ShareTarget>);
 
-// Behind the variable byte integer at `at`.
+// Returns the position after the variable byte integer at `at`.
 std::size_t skip_varint(ByteView packet, std::size_t at) {
   while ((packet[at] & std::byte{0x80}) != std::byte{}) {
     ++at;
@@ -56,7 +56,7 @@ std::size_t skip_varint(ByteView packet, std::size_t at) {
   return at + 1;
 }
 
-// `packet`: that of `mailed`, whose views may be into another copy of it.
+// `packet` is the packet of `mailed`, whose views may point into another copy of it.
 RecordHead head_of(const MailedPublish& mailed, mqtt::ProtocolVersion version, ByteView packet) {
   const mqtt::Publish& publish = mailed.publish;
   const std::size_t topic_size = publish.topic.text().size();
@@ -91,7 +91,7 @@ void encode_packet(const mqtt::Publish& publish, Bytes& records) {
   mqtt::encode(packet, mqtt::ProtocolVersion::k5_0, records);
 }
 
-// The views of a publish into its packet.
+// Fills `publish` with views into `packet`.
 void read_packet(const RecordHead& head, ByteView packet, mqtt::Publish& publish) {
   const auto flags = std::to_integer<unsigned>(packet[0]);
   publish.qos = static_cast<mqtt::Qos>((flags >> 1U) & 3U);

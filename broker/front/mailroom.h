@@ -1,9 +1,9 @@
-// Mail to the other fronts of the process: gathered during a turn, one batch a thread.
+// The Mailroom collects a turn's mail to the other fronts of the process, in one batch per thread.
 //
-// A publish travels as a record: its fixed fields, then the packet. That is the packet as it came,
-// if it can be passed on as it lies, and else the PUBLISH encoded as 5.0, whose layout holds all
-// there is; so most messages are copied once on their way, decoded by nobody a second time, and
-// encoded by nobody. Only this file knows the record's form.
+// A publish travels as a record: its fixed fields, then the packet. The packet is the received one
+// if that can be passed on unchanged. Otherwise the PUBLISH is encoded as 5.0, whose layout can
+// hold every field. So most messages are copied once on their way, and are neither decoded again
+// nor encoded. Only this file knows the record's format.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -22,38 +22,39 @@
 
 namespace godwit::front {
 
-// Of a publish that goes to one member of a shared group.
+// A ShareTarget accompanies a publish that goes to one member of a shared group.
 struct ShareTarget {
   std::uint64_t group = 0;
   routing::SharedMember member;
-  // How many members have refused the message already, of those who took messages then
-  // (routing::SharedGroup::version); and whether one of them may not see it.
+  // `refusals` counts the members that have refused the message, among those that took messages at
+  // `version` (routing::SharedGroup::version). `is_forbidden` means that one of them may not see
+  // it.
   std::uint32_t refusals = 0;
   std::uint32_t version = 0;
   bool is_forbidden = false;
-  std::uint32_t publisher = 0;  // A hash of who it comes from.
-  // Its packet id in the group's session, where it stays until the member has finished with it
-  // (group_keeper.h); none: it is nowhere else.
+  std::uint32_t publisher = 0;  // A hash of the publisher.
+  // This is the message's packet id in the group's session, where it stays until the member has
+  // finished with it (group_keeper.h). kNoPacketId means that no shard stores the message.
   mqtt::PacketId kept = mqtt::kNoPacketId;
-  // As GroupKeeper::opening said; 0: in the order of mail.
+  // This is the value of GroupKeeper::opening. With 0, the message relies on the order of mail.
   std::uint32_t opening = 0;
 };
 
-// One publish between fronts.
+// A MailedPublish is one publish on its way between fronts.
 struct MailedPublish {
   TenantId tenant;
-  std::uint32_t publisher = 0;  // A hash of who it comes from, for shared groups at home there.
-  bool deliver = true;          // To the subscribers of the receiving front.
-  bool retain = false;          // The receiving front is the home of this retained topic: keep it.
+  std::uint32_t publisher = 0;  // Hash of the publisher, for the receiver's shared groups.
+  bool deliver = true;          // Deliver to the subscribers of the receiving front.
+  bool retain = false;          // Retain it: the receiving front is the topic's home.
   Instant received{};
-  Instant published = kNever;  // PublishSource's.
+  Instant published = kNever;  // As PublishSource::published.
   std::optional<ShareTarget> share;
   bool is_for_groups = true;  // False: only for sessions.
-  // Groups that get it in their shards.
+  // These groups get the message in their shards.
   records::GroupList named = {};
   mqtt::Publish publish;
-  // `publish` as a whole packet without topic alias, in the layout of `version`. Empty to have it
-  // encoded; never empty when it comes out of a record.
+  // This is `publish` as a whole packet without topic alias, in the layout of `version`. If it is
+  // empty, append_record encodes `publish`. It is never empty when it is read from a record.
   ByteView packet{};
   mqtt::ProtocolVersion version = mqtt::ProtocolVersion::k5_0;
 };
@@ -66,7 +67,7 @@ class RecordWalk {
  public:
   explicit RecordWalk(ByteView records) : rest_(records) {}
   bool next(MailedPublish& mailed);
-  // Bytes of the run not walked yet.
+  // Returns the number of bytes that are not walked yet.
   [[nodiscard]] std::size_t rest_size() const { return rest_.size(); }
 
  private:
@@ -84,8 +85,8 @@ class Mailroom {
   void publish(ThreadIndex to, const MailedPublish& mailed) {
     append_record(mailed, batches_[to.value()].publishes);
   }
-  // To this front too: then it is taken at the end of the call that wrote it (`take_own`), so that
-  // parts which answer each other do not call each other.
+  // Queues a control message, which may be for this front itself. Such a message is processed at
+  // the end of the current call (`take_own`), so that parts which answer each other do not recurse.
   void control(ThreadIndex to, ControlMail mail) {
     if (to == self_) {
       own_.push_back(std::move(mail));

@@ -43,10 +43,10 @@ std::string to_record(const mqtt::Publish& publish, TenantId tenant, std::uint64
   if (publish.message_expiry_interval) {
     record.lifetime = std::chrono::seconds(*publish.message_expiry_interval);
   }
-  // Without the properties that belong to its way here.
+  // The record leaves out the properties that apply only to the hop to this broker.
   mqtt::MessageRef without_those;
   if (!publish.properties.raw().empty()) {
-    mqtt::Publish without_payload = publish;  // It would be copied for nothing.
+    mqtt::Publish without_payload = publish;  // The payload would be copied for nothing.
     without_payload.payload = {};
     without_those = mqtt::MessageRef::make(without_payload, Instant());
     record.properties = without_those->properties();
@@ -69,7 +69,7 @@ mqtt::Publish to_publish(const records::MessageRecord& record, std::chrono::mill
   publish.qos = record.qos;
   publish.retain = record.retain;
   if (record.lifetime) {
-    // MQTT-3.3.2-6, E-075: less the whole seconds that it has waited, never below 0.
+    // MQTT-3.3.2-6, E-075: the interval is reduced by the whole seconds waited, but not below 0.
     const auto left = std::chrono::ceil<std::chrono::seconds>(*record.lifetime - age);
     publish.message_expiry_interval =
         static_cast<std::uint32_t>(std::max<std::int64_t>(0, left.count()));

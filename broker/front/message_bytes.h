@@ -1,4 +1,4 @@
-// Publishes as shards keep them, and back.
+// These functions convert publishes to the records that shards store, and back.
 //
 // Pure; thread: any.
 #pragma once
@@ -15,18 +15,18 @@
 
 namespace godwit::front {
 
-// A message record (broker/records). `publisher`: client_hash; 0: nobody's. `epoch`: for what can
-// be overtaken.
+// Returns a message record (broker/records). `publisher` is a client_hash, or 0 for no client.
+// `epoch` is set for a message that a later connection of its client could overtake.
 [[nodiscard]] std::string to_record(const mqtt::Publish& publish, TenantId tenant,
                                     std::uint64_t publisher, records::Epoch epoch = {});
-// Of a message that has waited here: with what is left of its lifetime.
+// Returns the record of a message that has waited here, with its remaining lifetime.
 [[nodiscard]] std::string to_record(const mqtt::Message& message, TenantId tenant, Instant now);
 
-// The packet that delivers a record which its shard took in `age` ago: views into it. The caller
-// sets packet id, DUP, RETAIN and the lower QoS.
+// Returns the packet that delivers a record which its shard accepted `age` ago. The packet holds
+// views into the record. The caller sets packet id, DUP, RETAIN and the lower QoS.
 [[nodiscard]] mqtt::Publish to_publish(const records::MessageRecord& record,
                                        std::chrono::milliseconds age);
-// What was written by this node's own code.
+// Parses a record that this node's own code has written. A malformed record fails a CHECK.
 [[nodiscard]] records::MessageRecord read_record(std::string_view record);
 
 }  // namespace godwit::front

@@ -1,5 +1,5 @@
-// What this server offers of the optional parts of MQTT, and tells 5.0 clients in CONNACK (sections
-// 3.2.2.3 and 4.11). The same for all clients.
+// Offers lists the optional parts of MQTT that this server supports and announces to 5.0 clients in
+// CONNACK (sections 3.2.2.3 and 4.11). The values are the same for all clients.
 #pragma once
 
 #include <string>
@@ -9,17 +9,18 @@
 namespace godwit::front {
 
 struct Offers {
-  // Off: CONNACK says so, and they are refused (E-035).
+  // If false, CONNACK says so, and shared subscriptions are refused (E-035).
   bool shared_subscriptions = true;
-  // Off: CONNACK says so, RETAIN is refused (0x9A), and nothing is kept (E-043).
+  // If false, CONNACK says so, RETAIN is refused (0x9A), and nothing is retained (E-043).
   bool retained_messages = true;
-  // Above it PUBLISH and wills are refused (0x9B), and subscriptions are granted no more.
+  // A PUBLISH or will with a higher QoS is refused (0x9B). Subscriptions get at most this QoS.
   mqtt::Qos maximum_qos = mqtt::Qos::kExactlyOnce;
-  // Where a client may expect answers, with %c for its id; told to whoever asks. Empty: nowhere.
+  // A client that asks is told this topic for its responses; %c stands for its id. Empty means
+  // none.
   std::string response_information;
-  // Where clients are sent instead: every CONNECT is refused. Empty: they are served here.
+  // If this is not empty, every CONNECT is refused and the client is referred to this server.
   std::string server_reference;
-  bool server_has_moved = false;  // For good (0x9D), not for now (0x9C).
+  bool server_has_moved = false;  // True: permanently (0x9D). False: temporarily (0x9C).
 };
 
 }  // namespace godwit::front

@@ -1,6 +1,6 @@
-// The client ids of this front whose shard has been asked to open their session, and has not
-// answered. There may be several connections for one id: until the last has its answer, the front
-// keeps the id, whatever ends meanwhile.
+// Openings holds the client ids for which this front has asked a shard to open the session and has
+// no reply yet. Several connections may wait with one id. The front keeps the id until the last of
+// them has its reply, even if a session or connection ends meanwhile.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -17,13 +17,14 @@ class Openings {
  public:
   explicit Openings(HashKey hash_key) : by_key_(0, session::SessionKeyHash(hash_key)) {}
 
-  // `epoch`: of this front's ownership of the id, which grows with each question.
+  // `epoch` belongs to this front's ownership of the id. It grows with each request.
   void begin(const session::SessionKey& key, std::uint64_t epoch) {
     Opening& opening = by_key_[key];
     ++opening.count;
     opening.epoch = epoch;
   }
-  // One of them has its answer, or has gone. Returns the newest epoch if it was the last.
+  // Records that one connection has its reply or has gone. Returns the newest epoch if it was the
+  // last connection that waited.
   std::optional<std::uint64_t> end(const session::SessionKey& key) {
     const auto found = by_key_.find(key);
     if (--found->second.count > 0) {
@@ -33,7 +34,7 @@ class Openings {
     by_key_.erase(found);
     return epoch;
   }
-  // The id was granted once more. False: nobody waits for an answer.
+  // Records that the id was granted again. Returns false if no connection waits for a reply.
   bool renew(const session::SessionKey& key, std::uint64_t epoch) {
     const auto found = by_key_.find(key);
     if (found == by_key_.end()) {
@@ -42,7 +43,7 @@ class Openings {
     found->second.epoch = epoch;
     return true;
   }
-  // Nothing: nobody waits for an answer.
+  // Returns the newest epoch, or nothing if no connection waits for a reply.
   [[nodiscard]] std::optional<std::uint64_t> epoch(const session::SessionKey& key) const {
     const auto found = by_key_.find(key);
     return found == by_key_.end() ? std::nullopt : std::optional(found->second.epoch);
