@@ -8,14 +8,14 @@
 namespace godwit::front {
 namespace {
 
-// The rate is an average over this time, which outlasts an election and a lease.
+// The rate is averaged over this period, which is longer than an election and a lease.
 constexpr Duration kRatePeriod = std::chrono::seconds(10);
 
-// No client waits longer for its shard (SessionLimits::session_deadline).
+// No client waits longer than this for its shard (SessionLimits::session_deadline).
 constexpr Duration kOverdueForgotten = std::chrono::seconds(15);
 
-// Client libraries wait for CONNACK for 30 to 60 seconds, or for their keep alive. One without a
-// keep alive has not said that it would ever give up.
+// Client libraries wait for CONNACK for 30 to 60 seconds, or for their keep alive. A client without
+// a keep alive has stated no timeout.
 Duration stated_patience(std::uint16_t keep_alive_seconds) {
   constexpr std::uint16_t kUsualSeconds = 60;
   return keep_alive_seconds == 0
@@ -88,7 +88,8 @@ Instant Admission::next_deadline() const {
   return has_place() ? Instant::min() : opening_.front().since + overdue_after();
 }
 
-// All that are overdue may be answered in one moment, so each further window of them takes longer.
+// All overdue requests may be answered at the same moment, so the timeout grows with each full
+// window of overdue requests.
 Duration Admission::overdue_after() const {
   const auto windows = static_cast<Duration::rep>(overdue_.size() / window_.sessions());
   return window_.overdue_after() * (1 + windows);
@@ -136,7 +137,7 @@ void Admission::hung_up(ConnectionId connection, Instant now) {
     patience_.hung_up(opening->waited + (now - opening->since), now);
   } else if (const auto place = places_.find(connection.index.value()); place != places_.end()) {
     report_.abandoned();
-    // A client that leaves from further back takes nobody's turn.
+    // A client that hangs up further back in the queue delays no other client, so it is ignored.
     const Duration waited = now - place->second->since;
     if (waited >= (now - queue_.front().since) * 3 / 4) {
       patience_.hung_up(waited, now);
@@ -144,7 +145,7 @@ void Admission::hung_up(ConnectionId connection, Instant now) {
   }
 }
 
-// A session that is being opened keeps its place: its shard does the work all the same.
+// A session that is being opened keeps its place in the window: its shard still does the work.
 void Admission::forget(ConnectionId connection) {
   if (const auto place = places_.find(connection.index.value()); place != places_.end()) {
     leave_queue(place->second);

@@ -1,9 +1,9 @@
 // The queue of authenticated clients whose shard has not been asked for their session yet.
 //
-// Opening a session is the dear part of a CONNECT: it takes an entry in a log, and everything that
-// waited for the client is sent. So a front opens only a few at a time (admission_window.h), in the
-// order of arrival. A client in the queue costs its connection and nothing in any shard.
-// docs/internals/overload.md explains the whole.
+// Opening a session is the expensive part of a CONNECT: it needs a log entry, and all messages
+// queued for the client are sent. So a front opens only a few sessions at a time
+// (admission_window.h), in order of arrival. A waiting client costs only its connection, and
+// nothing in any shard. docs/internals/overload.md explains the design.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -25,23 +25,23 @@ namespace godwit::front {
 
 class Admission {
  public:
-  // While so many wait, handshakes and password checks go no faster than the queue moves.
+  // While this many clients wait, handshakes and password checks go no faster than the queue moves.
   static constexpr std::size_t kLongQueue = 64;
 
   Admission(ThreadIndex self, MetricSheet& metrics, const Log& log)
       : self_(self), report_(metrics, log) {}
 
-  // Says whether a client that comes now is served before it gives up. If not, it counts as
-  // refused.
+  // Returns true if a client that arrives now is expected to be served before it gives up.
+  // Otherwise counts the client as refused.
   [[nodiscard]] bool has_room_for(std::uint16_t keep_alive_seconds, Instant now);
-  // Returns true if its session may be opened at once. Otherwise it waits for `next`.
+  // Returns true if the session may be opened at once. Otherwise the client waits for `next`.
   [[nodiscard]] bool enter(ConnectionId connection, Instant now);
 
   struct Next {
     ConnectionId connection;
     bool is_too_late = false;  // The client is about to give up, and is to be refused.
   };
-  // Takes the first client out of the queue if there is something to do for it.
+  // Removes the first client from the queue if it can be admitted or must be refused.
   [[nodiscard]] std::optional<Next> next(Instant now);
   [[nodiscard]] Instant next_deadline() const;
 
@@ -49,9 +49,9 @@ class Admission {
   void opened(ConnectionId connection, Duration took, bool was_logged, Instant now);
   // The shard has refused, or has opened a session for a connection that is gone.
   void answered(records::ConnectionNumber connection);
-  // A message that had waited for a new connection goes out to it.
+  // Counts a queued message that is sent to a new connection.
   void count_message(std::size_t bytes) { window_.count_message(bytes); }
-  // The client has closed its connection, wherever it was.
+  // The client has closed its connection, at any stage.
   void hung_up(ConnectionId connection, Instant now);
   // The connection has ended for any reason.
   void forget(ConnectionId connection);
@@ -59,7 +59,8 @@ class Admission {
   [[nodiscard]] bool waits(ConnectionId connection) const {
     return places_.contains(connection.index.value());
   }
-  // Returns how many have left a long queue since the last call, and nothing if the queue is short.
+  // Returns the number of clients that have left the queue since the last call, or nothing if the
+  // queue is short.
   [[nodiscard]] std::optional<std::size_t> take_departures();
 
  private:
@@ -86,13 +87,13 @@ class Admission {
   std::list<Waiting> queue_;
   std::unordered_map<std::uint32_t, std::list<Waiting>::iterator> places_;  // By connection index.
   std::vector<Opening> opening_;                                            // The oldest is first.
-  std::vector<Opening> overdue_;  // These have given up their places, and have no answer yet.
+  std::vector<Opening> overdue_;  // Unanswered requests that no longer count against the window.
   std::size_t departures_ = 0;
 
-  // These measure how fast the queue moves.
+  // These fields measure how fast the queue moves.
   Instant period_began_;
   std::size_t admitted_in_period_ = 0;
-  std::optional<Duration> time_a_client_;  // It is known after the first period.
+  std::optional<Duration> time_a_client_;  // Time per client; empty in the first period.
 };
 
 }  // namespace godwit::front

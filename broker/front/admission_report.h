@@ -1,4 +1,4 @@
-// Tells operators who waits for admission, for how long and why, in metrics and in the log. The
+// Reports in metrics and in the log how many clients wait for admission, for how long and why. The
 // metrics are described in docs/operations/metrics.md.
 //
 // Thread: the front's.
@@ -15,7 +15,7 @@ namespace godwit::front {
 
 class AdmissionReport {
  public:
-  // The log outlives it.
+  // `log` must outlive this object.
   AdmissionReport(MetricSheet& sheet, const Log& log);
 
   void waiting(std::size_t count) { waiting_->set(static_cast<std::int64_t>(count)); }
@@ -25,7 +25,7 @@ class AdmissionReport {
   void abandoned() { abandoned_->increment(); }
   void overdue(std::size_t count) { overdue_->add(static_cast<std::int64_t>(count)); }
 
-  // These two write to the log: now and then while clients wait for long, and once at the end.
+  // These two functions write to the log: periodically during a long wait, and once when it ends.
   void first_waits(Duration waited, const AdmissionWindow& window, Instant now);
   void nobody_waits();
 
@@ -47,10 +47,10 @@ class AdmissionReport {
   Metric* overdue_;
 
   bool is_queued_ = false;
-  bool has_logged_ = false;  // The log knows of this queue.
+  bool has_logged_ = false;  // The current queue has been logged.
   Counts at_begin_;
   Counts at_last_line_;
-  Instant last_line_;  // It is the begin of the queue until there is a line.
+  Instant last_line_;  // Time of the last log line; before the first, the start of the queue.
   Duration longest_{};
 };
 

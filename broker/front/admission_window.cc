@@ -6,17 +6,17 @@ namespace godwit::front {
 namespace {
 
 constexpr std::size_t kBytesAsOneMessage = 4'096;
-// The cost of a session is the average of about the last 64.
+// The cost of a session is averaged over about the last 64 sessions.
 constexpr double kFading = 63.0 / 64;
 constexpr Duration kOverdueMin = std::chrono::milliseconds(100);
 constexpr Duration kOverdueMax = std::chrono::seconds(5);
-// A storm is over when no session has opened for this long.
+// A connection storm is over when no session has opened for this long.
 constexpr Duration kWindowRest = std::chrono::seconds(1);
-// Disks and networks change, so the fastest answer is measured anew after this time.
+// Disks and networks change, so the lowest latency is measured again after this time.
 constexpr Duration kFastestValidity = std::chrono::minutes(10);
-// Answers that take twice as long as at rest show that the slowest part never runs idle.
+// A latency of twice the idle latency shows that the bottleneck is always busy.
 constexpr double kTargetLatencies = 2;
-// The window changes by at most this share in a round trip.
+// The window changes by at most this fraction per round trip.
 constexpr double kWindowGain = 0.25;
 
 }  // namespace

@@ -1,8 +1,8 @@
 // Decides how many sessions a front opens at a time, as a delay-based congestion window does.
 //
-// The window is counted in messages, because a session costs what it is sent when it opens. It
-// grows while shards answer about as quickly as they do at rest, and shrinks when they queue. So
-// fast machines and slow disks both get the window that keeps them busy, and nobody configures it.
+// The window is counted in messages, because the cost of opening a session depends on the messages
+// that it is sent. The window grows while shards reply about as fast as when idle, and shrinks when
+// requests queue up. So it keeps both fast machines and slow disks busy without configuration.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -15,32 +15,33 @@ namespace godwit::front {
 
 class AdmissionWindow {
  public:
-  // This many may open at once before anything is known of them.
+  // This many sessions may open at a time before their cost is known.
   static constexpr std::size_t kFirstSessions = 8;
-  // The window holds no more, in case light sessions are followed by heavy ones.
+  // The window holds at most this many sessions, in case expensive sessions follow cheap ones.
   static constexpr std::size_t kSessionsMax = 256;
 
   [[nodiscard]] std::size_t sessions() const;
-  // An opening that takes longer waits for an election or a lease, and gives up its place.
+  // Returns the time after which a request is assumed to wait for an election or a lease, and loses
+  // its place in the window.
   [[nodiscard]] Duration overdue_after() const;
   [[nodiscard]] Duration latency() const { return latency_; }
   [[nodiscard]] double messages_a_session() const { return sent_ / opened_; }
 
-  // A session that has just opened is sent a message that had waited for it.
+  // Counts a queued message that is sent to a session that has just opened.
   void count_message(std::size_t bytes);
   struct Opening {
     Duration took;
-    bool was_logged;  // The shard's log was needed. A leader alone answers much sooner.
-    bool was_full;    // Others waited for a place.
+    bool was_logged;  // A log entry was needed. Without one the leader replies much sooner.
+    bool was_full;    // Other clients were waiting for a place.
   };
   void opened(const Opening& opening, Instant now);
-  // Forgets the last storm if it is over.
+  // Resets the window if the last connection storm is over.
   void rest_until(Instant now);
 
  private:
-  // An opening costs as much as this many messages.
+  // Opening a session costs as much as this many messages.
   static constexpr double kOpeningCost = 8;
-  // A broker that is slow for other reasons still admits this much in each round trip.
+  // A broker that is slow for other reasons still admits this many messages per round trip.
   static constexpr double kMessagesMin = 1'000;
   static constexpr double kMessagesMax = 50'000;
   static constexpr double kFirstGuess = kMessagesMin / kFirstSessions - kOpeningCost;
@@ -49,10 +50,10 @@ class AdmissionWindow {
   void note_fastest(Duration took, Instant now);
 
   double messages_ = kMessagesMin;
-  // These count recent sessions and what they were sent. Both fade with each further session.
+  // These fields count recent sessions and their messages. Both decay with each further session.
   double opened_ = 1;
   double sent_ = kFirstGuess;
-  Duration latency_{};  // This is a moving average.
+  Duration latency_{};  // Moving average of the time to open a session.
   Duration fastest_ = Duration::max();
   Instant fastest_at_ = Instant::min();
   Instant last_opened_ = Instant::min();

@@ -17,7 +17,7 @@ bool names(const mqtt::Auth& packet, std::string_view method) {
   return packet.properties.text(PropertyId::kAuthenticationMethod) == method;
 }
 
-// MQTT-4.12.1-2. DISCONNECT has no word for bad credentials or a bad method.
+// MQTT-4.12.1-2. DISCONNECT has no reason code for bad credentials or a bad method.
 ReasonCode reason_of_failure(access::AuthenticationVerdict verdict) {
   const bool try_later = verdict == access::AuthenticationVerdict::kBusy ||
                          verdict == access::AuthenticationVerdict::kUnavailable;
@@ -77,7 +77,7 @@ void AuthFlow::go_on(Connection& connection, const mqtt::Frame& frame, Instant n
 }
 
 void AuthFlow::authenticate_again(Connection& connection, const mqtt::Frame& frame, Instant now) {
-  // What an exchange may hold is bounded like a CONNECT.
+  // An AUTH packet has the same size limit as a CONNECT, which bounds the state of an exchange.
   if (frame.bytes.size() > needs_.settings.limits.connect_packet_size_max) {
     needs_.lifecycle.disconnect(connection, ReasonCode::kPacketTooLarge, now);
     return;
@@ -89,7 +89,7 @@ void AuthFlow::authenticate_again(Connection& connection, const mqtt::Frame& fra
     return;
   }
   Reauthentication* again = connection.reauthentication.get();
-  // MQTT-4.12.0-7: no method, no AUTH. MQTT-4.12.1-1: 0x19 begins, 0x18 goes on.
+  // MQTT-4.12.0-7: AUTH needs a method in CONNECT. MQTT-4.12.1-1: 0x19 begins, 0x18 continues.
   const bool begins = packet->reason_code == ReasonCode::kReAuthenticate;
   const Phase expected = begins ? Phase::kNone : Phase::kAnswered;
   if (again == nullptr || !names(*packet, again->method) || again->phase != expected) {
@@ -107,7 +107,7 @@ void AuthFlow::authenticated_again(Connection& connection, access::Authenticatio
                                    Instant now) {
   Reauthentication& again = *connection.reauthentication;
   const bool goes_on = result.verdict == access::AuthenticationVerdict::kContinue;
-  // P-17: the session is somebody's; another principal gets none of it.
+  // P-17: the session belongs to one principal, and no other principal may use it.
   const bool same = result.verdict == access::AuthenticationVerdict::kAccepted &&
                     result.principal == connection.slot()->session.principal;
   if (!goes_on && !same) {

@@ -1,6 +1,6 @@
-// AUTH packets (section 3.15): the exchange between CONNECT and CONNACK, and authentication again
-// on an open connection (section 4.12). What is said in them is the method's business, which sits
-// behind the Authenticate effect.
+// Handles AUTH packets (section 3.15): the exchange between CONNECT and CONNACK, and
+// re-authentication on an open connection (section 4.12). Only the authentication method, which is
+// reached through the Authenticate effect, interprets their data.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -20,26 +20,25 @@ class AuthFlow {
   };
   explicit AuthFlow(const Needs& needs) : needs_(needs) {}
 
-  // Before the CONNACK: the method wants to hear more from the client.
+  // Sends AUTH before the CONNACK, when the method needs more data from the client.
   void ask_for_more(Connection& connection, access::AuthenticationResult result, Instant now);
-  // A packet before the CONNACK, which has to be the client's next step or its good-bye
-  // (MQTT-3.1.2-30).
+  // Handles a packet before the CONNACK, which must be AUTH or DISCONNECT (MQTT-3.1.2-30).
   void go_on(Connection& connection, const mqtt::Frame& frame, Instant now);
 
-  // An AUTH on an open connection. Its other packets go on under the old rights meanwhile (E-120).
+  // Handles AUTH on an open connection. Meanwhile other packets use the old permissions (E-120).
   void authenticate_again(Connection& connection, const mqtt::Frame& frame, Instant now);
-  // The answer to a step of that.
+  // Handles the result of one step of a re-authentication.
   void authenticated_again(Connection& connection, access::AuthenticationResult result,
                            Instant now);
 
  private:
-  // False if the client's Maximum Packet Size does not let it through.
+  // Returns false if the packet exceeds the client's Maximum Packet Size.
   [[nodiscard]] bool send(Connection& connection, mqtt::ReasonCode reason, std::string_view method,
                           const Bytes& data);
   void ask(Connection& connection, access::ExchangeStep step);
 
   Needs needs_;
-  Bytes properties_;  // Scratch of send.
+  Bytes properties_;  // Scratch buffer of `send`.
 };
 
 }  // namespace godwit::front

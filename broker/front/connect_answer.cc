@@ -1,4 +1,4 @@
-// The CONNACK of an accepted CONNECT: what is granted and what is offered (section 3.2).
+// Builds the CONNACK of an accepted CONNECT, with granted limits and features (section 3.2).
 #include <string>
 
 #include "broker/front/connect_flow.h"
@@ -10,7 +10,7 @@ using mqtt::PropertyId;
 std::string ConnectFlow::response_information(const PendingConnect& connect) const {
   const std::string& offered = needs_.settings.offers.response_information;
   const std::string_view client_id = connect.key.client_id;
-  // MQTT-3.1.2-28: only to whoever asks.
+  // MQTT-3.1.2-28: Response Information is sent only if the client requests it.
   if (!connect.request_response_information || offered.empty()) {
     return {};
   }
@@ -18,7 +18,7 @@ std::string ConnectFlow::response_information(const PendingConnect& connect) con
   if (at == std::string::npos) {
     return offered;
   }
-  // Such an id can be no part of a topic name.
+  // A client id with a wildcard cannot be part of a topic name.
   if (client_id.find_first_of("+#") != std::string_view::npos) {
     return {};
   }

@@ -30,7 +30,7 @@ ReasonCode refusal_of(access::AuthenticationVerdict verdict) {
     case access::AuthenticationVerdict::kUnknownMethod:
       return ReasonCode::kBadAuthenticationMethod;  // MQTT-4.12.0-1
     case access::AuthenticationVerdict::kContinue:
-      break;  // Is no end; nobody sends it here.
+      break;  // kContinue is not a final verdict, and no caller passes it.
   }
   return ReasonCode::kNotAuthorized;
 }
@@ -50,7 +50,7 @@ void ConnectFlow::connect(Connection& connection, const mqtt::Frame& frame, Inst
   }
   connection.version = packet->version;
   connection.maximum_packet_size = packet->properties.number(PropertyId::kMaximumPacketSize)
-                                       .value_or(UINT32_MAX);  // For refusals too.
+                                       .value_or(UINT32_MAX);  // Also limits refusals.
   if (!needs_.settings.offers.server_reference.empty()) {
     needs_.lifecycle.redirect(connection);
     return;
@@ -86,7 +86,7 @@ ReasonCode ConnectFlow::check(const mqtt::Connect& packet) const {
   if (packet.client_id.size() > needs_.settings.limits.client_id_bytes_max) {
     return ReasonCode::kClientIdentifierNotValid;  // MQTT-3.1.3-8
   }
-  // E-082: 3.x makes up an id only for a session that does not outlive its connection.
+  // E-082: MQTT 3.1.1 assigns a client id only to a clean session, and 3.1 never assigns one.
   if (packet.client_id.empty() &&
       (packet.version == mqtt::ProtocolVersion::k3_1 ||
        (packet.version == mqtt::ProtocolVersion::k3_1_1 && !packet.clean_start))) {
@@ -103,7 +103,7 @@ ReasonCode ConnectFlow::check(const mqtt::Connect& packet) const {
 }
 
 std::string ConnectFlow::make_client_id() {
-  // MQTT-3.1.3-6: 120 bits of chance; no second look is needed for it to be unique.
+  // MQTT-3.1.3-6: 120 random bits make the id unique without a check.
   constexpr std::string_view kAlphabet = "0123456789abcdefghijklmnopqrstuv";
   std::string id = "auto-";
   for (int word = 0; word < 2; ++word) {
@@ -120,7 +120,7 @@ void ConnectFlow::authenticated(Connection& connection, access::AuthenticationRe
   auto* waiting = std::get_if<Authenticating>(&connection.state);
   CHECK(waiting != nullptr);
   ReasonCode refusal = refusal_of(result.verdict);
-  // Whatever a method has proven: who shows a certificate is nobody else.
+  // A client with a certificate must log in under the certificate's name, with any method.
   if (refusal == ReasonCode::kSuccess && connection.certificate_name != nullptr &&
       result.principal.user_name != *connection.certificate_name) {
     refusal = ReasonCode::kBadUserNameOrPassword;
@@ -133,7 +133,7 @@ void ConnectFlow::authenticated(Connection& connection, access::AuthenticationRe
   pending->key.tenant = result.principal.tenant;
   pending->principal = std::move(result.principal);
   pending->authentication_data = std::move(result.data);
-  // E-089: a PUBLISH below $SYS is dropped too. Bridges leave such a will unless told otherwise.
+  // E-089: a will below $SYS is dropped, as a PUBLISH is. Bridges set such a will by default.
   if (pending->will && is_broker_topic(pending->will->message->topic())) {
     needs_.probe.denied(DeniedAction::kWill);
     needs_.log.client_event(LogLevel::kInfo, "will_dropped",
@@ -155,7 +155,7 @@ void ConnectFlow::authenticated(Connection& connection, access::AuthenticationRe
 void ConnectFlow::adopted(Connection& connection, std::unique_ptr<PendingConnect> connect,
                           Instant now) {
   connection.version = connect->version;
-  // It may have been a while: the owner can have changed since, so the question is asked again.
+  // The owner may have changed during the handover, so the home is asked again.
   ask_owner(connection, std::move(connect), now);
 }
 
@@ -231,7 +231,7 @@ void ConnectFlow::attach(Connection& connection, std::unique_ptr<PendingConnect>
                          std::uint64_t epoch, Instant now) {
   SessionSlot* slot = needs_.sessions.find(connect->key);
   if (slot != nullptr && !slot->belongs_to_shard()) {
-    // The grant belongs to the session, whoever asked for it.
+    // The epoch belongs to the session, whichever connection requested it.
     slot->session.epoch = epoch;
     if (slot->session.principal != connect->principal) {
       meet_other_user(connection, std::move(connect), *slot, now);
@@ -241,7 +241,7 @@ void ConnectFlow::attach(Connection& connection, std::unique_ptr<PendingConnect>
     needs_.lifecycle.take_over(*slot, goes_on, now);
     if (!goes_on) {
       needs_.lifecycle.end_session(*slot, now);
-      // Ending it gave the id back; this connection takes it anew, with the same epoch.
+      // Ending the session released the client id, so this connection requests it again.
       ask_owner(connection, std::move(connect), now);
       return;
     }
@@ -277,7 +277,7 @@ SessionSlot& ConnectFlow::make_session(const PendingConnect& connect, std::uint6
   slot.in_shard = std::move(in_shard);
   slot.session.principal = connect.principal;
   slot.session.epoch = epoch;
-  if (slot.in_shard == nullptr || slot.is_registered()) {  // Else its shard counts it.
+  if (slot.in_shard == nullptr || slot.is_registered()) {  // Otherwise the shard counts it.
     needs_.probe.session_created();
   }
   return slot;
@@ -343,8 +343,8 @@ void ConnectFlow::begin(Connection& connection, const PendingConnect& connect, S
   }
   needs_.probe.connect_accepted();
   if (!send_connack(connection, connect, session_present)) {
-    // E-058: a client that cannot take even this is let go.
-    // MQTT-3.14.0-1: no DISCONNECT either, though that might fit.
+    // E-058: the connection is closed if the CONNACK exceeds the client's Maximum Packet Size.
+    // MQTT-3.14.0-1: no DISCONNECT is sent either, although it might fit.
     needs_.lifecycle.close_silently(connection, ReasonCode::kPacketTooLarge, now);
     return;
   }

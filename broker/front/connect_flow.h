@@ -1,9 +1,9 @@
-// CONNECT, from its bytes to the CONNACK (sections 3.1 and 3.2), in the order that keeps refused
-// clients from having any effect: parse, authenticate, authorize the will, ask who owns the client
-// id, wait for admission, check the session's principal, take over.
+// Handles CONNECT from decoding to the CONNACK (sections 3.1 and 3.2). The order of the steps keeps
+// refused clients from having any effect: parse, authenticate, authorize the will, look up the
+// owner of the client id, wait for admission, check the session's principal, take over.
 //
-// Most of these steps wait for an answer, authentication perhaps several times (auth_flow.h); the
-// connection's state holds what is pending.
+// Most steps wait for a reply, and authentication may wait several times (auth_flow.h). The
+// connection's state holds the pending data.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -45,24 +45,24 @@ class ConnectFlow {
   };
   explicit ConnectFlow(const Needs& needs) : needs_(needs) {}
 
-  // A CONNECT has come in. MQTT-3.1.0-2: a second one is a protocol error.
+  // Handles a CONNECT. MQTT-3.1.0-2: a second CONNECT is a protocol error.
   void connect(Connection& connection, const mqtt::Frame& frame, Instant now);
-  // Of a connection whose CONNECT waits for it: it is who it says, or not.
+  // Continues or refuses a CONNECT when the result of its authentication arrives.
   void authenticated(Connection& connection, access::AuthenticationResult result, Instant now);
-  // A connection from another front, whose CONNECT is authenticated already.
+  // Continues an authenticated CONNECT whose connection another front has handed over.
   void adopted(Connection& connection, std::unique_ptr<PendingConnect> connect, Instant now);
-  // The home of the client id has answered.
+  // Handles the reply from the home of the client id.
   void opened(Connection& connection, const OpenAnswer& answer, Instant now);
-  // At the end of a turn: connections that take over from one that was still there when they came.
-  // Its DISCONNECT may have lain in its socket, and says whether its will is published.
+  // Takes over the sessions whose old connection was still open when the new CONNECT arrived. This
+  // runs at the end of the turn, because the old socket may hold an unread DISCONNECT, which
+  // decides whether the will is published.
   void take_over_waiting(Instant now);
   [[nodiscard]] bool has_waiting() const { return !take_overs_.empty(); }
-  // It has answered a connection that has gone meanwhile: an ownership that nobody uses is given
-  // back.
+  // Handles the home's reply to a connection that has closed: releases the client id if unused.
   void open_unwanted(const OpenAnswer& answer);
-  // Asks the shards for the sessions of those whose turn has come.
+  // Asks the shards to open the sessions of the clients that are admitted now.
   void admit_waiting(Instant now);
-  // Its shard has opened the session, or refused to.
+  // These two functions handle the shard's reply: it has opened the session, or refused to.
   void opened_in_shard(ShardId shard, const records::Opened& opened, Instant now);
   void refused_by_shard(records::ConnectionNumber connection, mqtt::ReasonCode reason);
 
@@ -72,7 +72,7 @@ class ConnectFlow {
   static constexpr std::string_view kTooManyWait =
       "so many clients wait to be let in that this one would give up first";
 
-  // Why this CONNECT cannot be served at all; success if it can.
+  // Returns the reason to refuse this CONNECT before authentication, or kSuccess.
   [[nodiscard]] mqtt::ReasonCode check(const mqtt::Connect& packet) const;
   [[nodiscard]] std::string make_client_id();
   void ask_owner(Connection& connection, std::unique_ptr<PendingConnect> connect, Instant now);
@@ -81,20 +81,21 @@ class ConnectFlow {
   // P-17: the session of another user stays, unless that user can no longer log in.
   void meet_other_user(Connection& connection, std::unique_ptr<PendingConnect> connect,
                        SessionSlot& slot, Instant now);
-  // P-12: every CONNECT asks the shard of its client id, also one whose session stays here.
+  // P-12: every CONNECT asks the shard of its client id, even if its session stays in this front.
   void await_shard(Connection& connection, std::unique_ptr<PendingConnect> connect,
                    std::uint64_t epoch, Instant now);
   void ask_shard(Connection& connection);
   SessionSlot& make_session(const PendingConnect& connect, std::uint64_t epoch,
                             std::unique_ptr<InShard> in_shard);
-  // A session that goes on in its shard: what is sent at QoS 0 finds it here.
+  // Adds the subscriptions of a session that its shard resumes, so that QoS 0 messages find it in
+  // this front.
   void take_subscriptions(SessionSlot& slot, const std::vector<records::Subscribe::One>& all);
-  // The connection is open from here on: CONNACK, then what waits for it.
+  // Opens the connection: sends the CONNACK and then the pending messages.
   void begin(Connection& connection, const PendingConnect& connect, SessionSlot& slot,
              bool session_present, Instant now);
-  // Empty: none is to be sent.
+  // Returns the Response Information, or an empty string if none is to be sent.
   [[nodiscard]] std::string response_information(const PendingConnect& connect) const;
-  // False if the client's Maximum Packet Size does not even let it through.
+  // Returns false if the CONNACK exceeds the client's Maximum Packet Size.
   [[nodiscard]] bool send_connack(Connection& connection, const PendingConnect& connect,
                                   bool session_present);
 
@@ -106,7 +107,7 @@ class ConnectFlow {
 
   Needs needs_;
   std::vector<TakeOver> take_overs_;
-  Bytes properties_;  // Scratch of send_connack.
+  Bytes properties_;  // Scratch buffer of send_connack.
 };
 
 }  // namespace godwit::front

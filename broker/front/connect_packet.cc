@@ -17,7 +17,7 @@ std::uint32_t session_expiry_asked(const mqtt::Connect& packet) {
   return packet.clean_start ? 0 : session::kNeverExpires;
 }
 
-// 3.x clients cannot be told of another value than their own, so they keep it.
+// MQTT 3.x has no Server Keep Alive, so a 3.x client keeps the value that it requested.
 std::uint16_t keep_alive_granted(const mqtt::Connect& packet,
                                  const session::SessionLimits& limits) {
   const std::uint16_t asked = packet.keep_alive_seconds;

@@ -1,4 +1,4 @@
-// From the views of a CONNECT packet to what the connect flow keeps of it. No decision here.
+// Copies what the connect flow needs out of a decoded CONNECT. Nothing here accepts or refuses it.
 #pragma once
 
 #include <memory>
@@ -11,22 +11,22 @@
 
 namespace godwit::front {
 
-// The protocol level of a CONNECT that could not be decoded, so that it is refused in words that
-// its sender knows: level 5 and above get a 5.0 CONNACK (MQTT-3.1.2-2).
+// Returns the protocol version in which to refuse a CONNECT that could not be decoded, so that the
+// client understands the reply: level 5 and above get a 5.0 CONNACK (MQTT-3.1.2-2).
 [[nodiscard]] mqtt::ProtocolVersion version_of_refusal(const mqtt::Frame& frame);
 
-// Owns what the packet showed; an empty client id stays empty.
+// Returns a copy of the packet's data that outlives the packet. An empty client id stays empty.
 [[nodiscard]] std::unique_ptr<PendingConnect> take_connect(const mqtt::Connect& packet,
                                                            const session::SessionLimits& limits,
                                                            Instant now);
-// What to ask about it: credentials, or the first step of the method it names, which `pending` gets
-// to know. The client id is that of `pending`.
+// Returns the authentication request: the credentials, or the first step of the method that the
+// packet names. Stores that method in `pending`, and takes the client id from `pending`.
 [[nodiscard]] access::AuthenticationQuestion take_question(const mqtt::Connect& packet,
                                                            PendingConnect& pending);
-// What a packet carries of an exchange.
+// Returns a copy of the Authentication Data property; empty if it is absent.
 [[nodiscard]] Bytes take_authentication_data(mqtt::PropertiesView properties);
 
-// E-089: the broker's own topics, which no client publishes to.
+// E-089: returns true for the broker's own topics, to which no client may publish.
 [[nodiscard]] bool is_broker_topic(mqtt::TopicName topic);
 
 }  // namespace godwit::front

@@ -25,13 +25,13 @@ void ConnectFlow::admit_waiting(Instant now) {
   while (const auto next = needs_.admission.next(now)) {
     Connection& connection = *needs_.connections.find(next->connection);
     const auto* waiting = std::get_if<AwaitShard>(&connection.state);
-    if (waiting == nullptr) {  // It has ended in this turn.
+    if (waiting == nullptr) {  // The connection has ended in this turn.
       needs_.admission.answered(number_of(needs_.settings.self, connection.id));
     } else if (next->is_too_late) {
       needs_.lifecycle.stop_opening(waiting->connect->key);
       needs_.lifecycle.refuse(connection, ReasonCode::kServerBusy, kTooManyWait);
     } else {
-      connection.last_packet = now;  // Its deadline counts from here.
+      connection.last_packet = now;  // The session deadline starts now.
       ask_shard(connection);
     }
   }
@@ -61,7 +61,7 @@ void ConnectFlow::ask_shard(Connection& connection) {
         connect->will->delay_seconds};
   }
   const ShardId shard = needs_.link.shard_of(open.tenant, open.client_id);
-  // Its client may be connected elsewhere by then, and would be thrown out.
+  // The request expires: later the client may be connected elsewhere and would be disconnected.
   needs_.link.request(shard, std::move(open), {ShardWaiter::Kind::kOpen, number.value()},
                       add_saturating(connection.last_packet, limits.session_deadline));
 }
@@ -79,10 +79,10 @@ void ConnectFlow::opened_in_shard(ShardId shard, const records::Opened& opened, 
     if (is_in_shard && slot != nullptr && slot->is_registered()) {
       needs_.entrance.entered(*slot, by);
     } else if (is_in_shard && !is_told_again) {
-      // It has gone meanwhile, and was never told that it is connected.
+      // The connection has closed meanwhile, and its client never got a CONNACK.
       needs_.lifecycle.close_behind_publishes(shard, {.by = by, .keeps_will = true});
     } else if (slot != nullptr && slot->is_registered()) {
-      slot->in_shard->by = by;  // Once more, by another leader.
+      slot->in_shard->by = by;  // Another leader has registered the client again.
     } else if (!is_in_shard) {
       needs_.link.leave(shard, opened.owner.connection);
     }
@@ -92,14 +92,14 @@ void ConnectFlow::opened_in_shard(ShardId shard, const records::Opened& opened, 
   const std::unique_ptr<PendingConnect> connect = std::move(waiting->connect);
   const std::uint64_t epoch = needs_.openings.epoch(connect->key).value();
   if (SessionSlot* other = needs_.sessions.find(connect->key)) {
-    // Two clean clients of one id have asked, and this one came later.
+    // Two clean clients with the same id have connected, and the later one takes over.
     needs_.lifecycle.take_over(*other, false, now);
     needs_.lifecycle.end_session(*other, now);
   }
   std::unique_ptr<InShard> in_shard;
   const bool is_clustered = needs_.settings.shards.is_clustered;
   if (is_in_shard || is_clustered) {
-    // One that goes on is there whole, also if it is to end with this connection.
+    // A resumed session stays entirely in the shard, even if it is to end with this connection.
     const bool outlasts = connect->session_expiry_seconds != 0 ||
                           (opened.session_present && !planted(Mutant::kResumedAsClean));
     in_shard = std::make_unique<InShard>(

@@ -51,7 +51,7 @@ Connection& ConnectionTable::add(Instant now) {
 void ConnectionTable::remove(Connection& connection) {
   CHECK(!connection.is<Vacant>() && connection.outbox.empty());
   const ConnectionId id{connection.id.index, next_generation(connection.id.generation)};
-  // In place: the list of dirty connections may still name this slot.
+  // The slot is reset in place, because the list of dirty connections may still refer to it.
   connection.state = Vacant{};
   connection.id = id;
   connection.version = mqtt::ProtocolVersion::k5_0;
@@ -76,8 +76,8 @@ void ConnectionTable::remove(Connection& connection) {
 }
 
 records::ConnectionNumber number_of(ThreadIndex thread, const ConnectionId& id) {
-  // 24 bits each: more connections than a process has files, and more tenants of a slot than can be
-  // between a question and its answer.
+  // Index and generation get 24 bits each. A process has fewer open files than that, and a slot is
+  // not reused that often between a request and its reply.
   constexpr std::uint64_t kLow = 0xFF'FFFF;
   return records::connection_number(thread,
                                     (id.index.value() & kLow) << 24U | (id.generation & kLow));

@@ -27,37 +27,37 @@ namespace godwit::front {
 
 struct SessionSlot;
 
-// The states of a connection, in the order they are passed through.
+// A connection passes through the following states in this order.
 struct AwaitConnect {};
 struct Authenticating {
   std::unique_ptr<PendingConnect> connect;
 };
-struct Exchanging {  // The client has to answer with AUTH, or to leave.
+struct Exchanging {  // The client must reply with AUTH or DISCONNECT.
   std::unique_ptr<PendingConnect> connect;
   std::unique_ptr<access::AuthenticationExchange> exchange;
 };
 struct AwaitOpen {  // The home of the client id has been asked who owns it.
   std::unique_ptr<PendingConnect> connect;
 };
-struct AwaitShard {  // It waits for admission, and then for its shard to open the session.
+struct AwaitShard {  // The client waits for admission, then for its shard to open the session.
   std::unique_ptr<PendingConnect> connect;
 };
 struct Open {
   SessionSlot* slot;  // Never null; the slot points back.
 };
-struct HandedOver {};  // Its socket goes to another front, with what has not been parsed yet.
-struct Closed {};      // No input is read any more; the outbox may still hold last words.
+struct HandedOver {};  // The socket moves to another front, with the unparsed input.
+struct Closed {};      // No more input is read; the outbox may still hold final packets.
 struct Vacant {};      // The slot is free.
 
 using ConnectionState = std::variant<Vacant, AwaitConnect, Authenticating, Exchanging, AwaitOpen,
                                      AwaitShard, Open, HandedOver, Closed>;
 
-// Of an open connection whose CONNECT named a method: how it may authenticate again (section
-// 4.12.1).
+// The re-authentication state of an open connection whose CONNECT named an authentication method
+// (section 4.12.1).
 struct Reauthentication {
   enum class Phase : std::uint8_t {
     kNone,
-    kAsked,     // An answer to the client is on its way.
+    kAsked,     // The method is working on its reply to the client.
     kAnswered,  // The client has to send the next step.
   };
   std::string method;
@@ -67,10 +67,10 @@ struct Reauthentication {
 
 // Publishes of one client that wait for their acknowledgement; see receipts.h.
 struct ReceiptLine {
-  std::uint64_t first = 0;  // The next that is to be told; 0: none waits.
+  std::uint64_t first = 0;  // Next receipt to send; 0 means none is waiting.
   std::uint64_t last = 0;
   std::uint32_t count = 0;
-  std::uint64_t fanout = 0;  // The one that waits for a fan-out over several turns.
+  std::uint64_t fanout = 0;  // Receipt that waits for a fan-out over several turns.
   bool held_back = false;    // Nothing is read from this client.
 };
 
@@ -81,63 +81,67 @@ struct Connection {
 
   mqtt::ProtocolVersion version = mqtt::ProtocolVersion::k5_0;
   bool dirty = false;               // In the front's list of connections to flush.
-  bool answered_early : 1 = false;  // PeerInfo's.
-  bool is_bridge : 1 = false;       // Its CONNECT had mqtt::kBridgeBit.
-  bool fanning_out = false;         // Its publish needs several turns; its input waits.
-  bool had_its_turn = false;        // No more of its input is looked at in this turn.
-  // No more is read from this client before shards have answered: about routes, its session, an
-  // earlier packet, a place, or the large publishes of others (route_wait.h, entrance.h,
-  // subscribe_order.h, places.h, large_publishes.h).
+  bool answered_early : 1 = false;  // Copied from PeerInfo.
+  bool is_bridge : 1 = false;       // The CONNECT had mqtt::kBridgeBit.
+  bool fanning_out = false;         // Input waits for a fan-out over several turns.
+  bool had_its_turn = false;        // No more input is processed in this turn.
+  // Input is paused until shards reply. The client waits for routes (route_wait.h), its session
+  // (entrance.h), an earlier packet (subscribe_order.h), space for a retained message (places.h),
+  // or the large publishes of other clients (large_publishes.h).
   bool waits_for_shards = false;
-  bool waits_for_keeps = false;  // Much of QoS 0 is to be retained; see shard_publisher.h.
-  // Nothing more is sent: its DISCONNECT came (MQTT-3.14.4-1), or another connection owns its
-  // session (P-9).
+  // Input is paused because too many retained QoS 0 bytes are not stored yet (shard_publisher.h).
+  bool waits_for_keeps = false;
+  // Nothing more is sent: the client has sent DISCONNECT (MQTT-3.14.4-1), or another connection
+  // owns the session (P-9).
   bool silenced = false;
-  std::uint16_t qos2_ids_before = 0;     // Of the client, left open by an earlier connection.
-  std::uint16_t keep_alive_seconds = 0;  // 0: none.
-  std::uint32_t maximum_packet_size = UINT32_MAX;  // The client's: no larger packet is sent.
-  std::unique_ptr<TopicAliases> aliases;           // Null if there are none in either direction.
-  std::unique_ptr<Reauthentication> reauthentication;  // Null without a method.
+  std::uint16_t qos2_ids_before = 0;     // Inbound QoS 2 ids that earlier connections left open.
+  std::uint16_t keep_alive_seconds = 0;  // 0 means no keep alive.
+  std::uint32_t maximum_packet_size = UINT32_MAX;      // The client's limit for packets sent to it.
+  std::unique_ptr<TopicAliases> aliases;               // Null if neither direction uses aliases.
+  std::unique_ptr<Reauthentication> reauthentication;  // Null if CONNECT named no method.
   std::unique_ptr<ReceiptLine> receipts;               // Null until a publish has to wait.
-  Instant last_packet{};         // Of the last complete packet once open; of the last step before.
-  Instant timer_armed = kNever;  // The deadline that stands in the wheel; kNever: none does.
+  // Time of the last complete packet; until the connection is open, time of the last connect step.
+  Instant last_packet{};
+  Instant timer_armed = kNever;  // Deadline in the timer wheel; kNever if there is none.
   std::string address;           // For logs.
-  std::unique_ptr<const std::string> certificate_name;  // Null: no certificate tells who it is.
+  std::unique_ptr<const std::string> certificate_name;  // Null if no certificate names the client.
 
   template <class State>
   [[nodiscard]] bool is() const {
     return std::holds_alternative<State>(state);
   }
-  // Its input waits only for a turn of its front, and goes on by itself.
+  // Returns true if the input only waits for a later turn, and then resumes by itself.
   [[nodiscard]] bool waits_for_turn() const { return fanning_out || had_its_turn; }
-  // So much of what it has published is not safe yet that no more is read.
+  // Returns true if input is paused because too many of the client's publishes are not safe yet.
   [[nodiscard]] bool waits_for_disk() const { return receipts != nullptr && receipts->held_back; }
-  // It is we who keep it from being heard.
+  // Returns true if the broker has paused the input, so that the client's silence is not its fault.
   [[nodiscard]] bool is_held_back() const {
     return fanning_out || waits_for_shards || waits_for_keeps || waits_for_disk();
   }
-  // Null unless open.
+  // Returns the session, or null if the connection is not open.
   [[nodiscard]] SessionSlot* slot() const {
     const Open* open = std::get_if<Open>(&state);
     return open != nullptr ? open->slot : nullptr;
   }
 };
 
-// Of the 700 bytes an idle connection may cost (session_table.h has the sum): ids 8, state 24,
-// outbox 24, small values 16, rare parts 32, times 16, address 32.
+// An idle connection may cost 700 bytes (session_table.h has the sum). This struct takes: ids 8,
+// state 24, outbox 24, small values 16, rarely used parts 32, times 16, address 32.
 static_assert(sizeof(Connection) <= 152);
 
 // The id is empty before the CONNECT has been read, and after the connection was closed.
 [[nodiscard]] std::string_view client_id_of(const Connection& connection);
 
-// How the packets of this client are to be read.
+// Returns the context for decoding the packets of this client.
 [[nodiscard]] mqtt::DecodeContext decode_context(const Connection& connection,
                                                  const mqtt::CodecLimits& limits);
 
-// MQTT-3.1.2-22: one and a half times the keep alive after the last packet; kNever without one.
+// MQTT-3.1.2-22: returns the time of the last packet plus one and a half times the keep alive, or
+// kNever if there is no keep alive.
 [[nodiscard]] Instant keep_alive_deadline(const Connection& connection);
 
-// How shards know a connection: its thread, its slot, and the lower part of its generation.
+// Returns the number by which shards know a connection. It consists of the thread, the slot, and
+// the low bits of the generation.
 [[nodiscard]] records::ConnectionNumber number_of(ThreadIndex thread, const ConnectionId& id);
 
 // The connections of one front, by index; slots are reused with a new generation.
@@ -152,9 +156,9 @@ class ConnectionTable {
   [[nodiscard]] const Connection& at(ConnectionIndex index) const {
     return (*blocks_[index.value() / kBlock])[index.value() % kBlock];
   }
-  // Null if that connection has gone.
+  // Returns null if the connection no longer exists.
   [[nodiscard]] Connection* find(const ConnectionId& id);
-  // By the name that shards know it by (number_of).
+  // Finds a connection by the number that shards use for it (number_of).
   [[nodiscard]] Connection* find(records::ConnectionNumber number);
   [[nodiscard]] std::size_t size() const { return size_; }
 
@@ -169,9 +173,9 @@ class ConnectionTable {
 
  private:
   static constexpr std::uint32_t kBlock = 64;
-  // Never moved, and kept until the table goes.
+  // Blocks never move, and are freed only with the table.
   std::vector<std::unique_ptr<std::array<Connection, kBlock>>> blocks_;
-  std::uint32_t end_ = 0;  // Slots that were ever used.
+  std::uint32_t end_ = 0;  // Number of slots that were ever used.
   std::vector<ConnectionIndex> free_;
   std::size_t size_ = 0;
 };

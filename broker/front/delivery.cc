@@ -24,7 +24,7 @@ session::OutgoingMessage outgoing(const Grant& grant, PublishLayouts& layouts) {
   return copy;
 }
 
-// For a clean session, which ends with its connection: nothing is kept for a repeat.
+// Returns a window entry without the message, for a clean session, which never resends.
 session::OutgoingMessage unrepeated(const DeliveryFlags& flags) {
   return {.message = {}, .qos = flags.qos, .retain = flags.retain, .identifiers = {}};
 }
@@ -37,7 +37,7 @@ Outcome Delivery::deliver(SessionSlot& slot, const Grant& grant, PublishLayouts&
   }
   Connection* connection = slot.connection;
   if (grant.qos == Qos::kAtMostOnce) {
-    // QoS 0 for an absent client is not kept; it has not been promised to anybody.
+    // A QoS 0 message is not queued for a disconnected client, since it has no delivery guarantee.
     return connection == nullptr ? Outcome::kDone
                                  : deliver_at_most_once(*connection, grant, layouts);
   }
@@ -52,7 +52,7 @@ Outcome Delivery::deliver(SessionSlot& slot, const Grant& grant, PublishLayouts&
                       .retain = grant.retain,
                       .tailoring = tailor(*connection, layouts, grant.qos, grant.identifiers)};
   if (!fits(*connection, layouts, flags)) {
-    // MQTT-3.1.2-25: as if it had been delivered.
+    // MQTT-3.1.2-25: the message is discarded as if it had been delivered.
     return cannot(DropReason::kTooLarge, grant);
   }
   const bool is_repeatable = session.kept() || grant.share != 0;
@@ -82,7 +82,7 @@ Outcome Delivery::deliver_from_shard(SessionSlot& slot, const mqtt::Publish& pub
                                      const DeliveryFlags& flags, bool is_of_group, Instant now) {
   const bool is_allowed = slot.in_shard->all_topics_allowed && !publish.topic.begins_with_dollar();
   if (!is_allowed && !may_see(slot, publish.topic)) {
-    // MQTT-4.8.2-5: what it may have received at QoS 2 is for no other.
+    // MQTT-4.8.2-5: a QoS 2 message that this client may have received goes to no other member.
     if (is_of_group && !(flags.dup && flags.qos == Qos::kExactlyOnce)) {
       return Outcome::kForbidden;
     }
@@ -131,7 +131,7 @@ void Delivery::send(Connection& connection, PublishLayouts& layouts, const Deliv
   probe_->publish_sent(flags.qos);
   const mqtt::PublishTailoring& tailoring = flags.tailoring;
   if (tailoring.topic_alias != 0 && !tailoring.omit_topic) {
-    // E-047: it counts from the packet that carries it.
+    // E-047: an alias is set only when the packet that carries it is sent.
     OutboundAliases& aliases = connection.aliases->outbound;
     const std::size_t bytes_before = aliases.bytes();
     aliases.set(layouts.publish().topic, tailoring.topic_alias);
@@ -173,7 +173,7 @@ Outcome Delivery::deliver_at_most_once(Connection& connection, const Grant& gran
 }
 
 Outcome Delivery::queue(SessionSlot& slot, const Grant& grant, PublishLayouts& layouts) {
-  // E-076: a lifetime of 0 reaches only those who can take the message at once.
+  // E-076: a message with an expiry interval of 0 is never queued; it is sent at once or dropped.
   if (layouts.publish().message_expiry_interval == 0U) {
     probe_->message_dropped(DropReason::kExpired);
     return Outcome::kDone;
@@ -262,7 +262,7 @@ void Delivery::repeat(SessionSlot& slot, const session::InFlight& entry, Instant
     return;
   }
   single_.begin(publish, 1, now);
-  // MQTT-3.3.1-1: a repeat says so.
+  // MQTT-3.3.1-1: a resent PUBLISH has DUP set.
   const DeliveryFlags flags{
       .qos = qos,
       .retain = entry.retain,
@@ -270,7 +270,8 @@ void Delivery::repeat(SessionSlot& slot, const session::InFlight& entry, Instant
       .packet_id = entry.packet_id,
       .tailoring = tailor(connection, single_, qos, entry.identifiers.view())};
   if (!fits(connection, single_, flags)) {
-    // MQTT-3.1.2-25: the new connection takes less than the one before. As if acknowledged.
+    // MQTT-3.1.2-25: the new connection has a smaller Maximum Packet Size than the previous one.
+    // The message is treated as acknowledged.
     probe_->message_dropped(DropReason::kTooLarge);
     const std::uint16_t share = entry.share;
     const mqtt::PacketId kept = entry.kept;
@@ -301,7 +302,7 @@ void Delivery::send_first(SessionSlot& slot, Instant now) {
     let_go(slot, first, DropReason::kExpired);  // MQTT-3.3.2-5.
     return;
   }
-  // The rules may say something else by now than when it was queued.
+  // The access rules may have changed since the message was queued.
   if (!may_see(slot, first.message->topic())) {
     let_go(slot, first, DropReason::kNotAuthorized);
     return;
@@ -316,7 +317,8 @@ void Delivery::send_first(SessionSlot& slot, Instant now) {
     let_go(slot, first, DropReason::kTooLarge);
     return;
   }
-  // What is sent is borrowed from the message, and its identifiers stay where they are.
+  // `publish` points into the message, so this reference keeps it alive. The subscription
+  // identifiers stay at their address.
   const mqtt::MessageRef message = first.message;
   const bool is_repeatable = session.kept() || first.share != 0;
   flags.packet_id = put_in_flight(session, is_repeatable ? std::move(first) : unrepeated(flags));

@@ -1,5 +1,5 @@
-// From a message and a session to bytes in an outbox, or to the session's queue (sections 4.3, 4.4
-// and 4.9): the one place that decides what a subscriber gets now, later, or not at all.
+// Writes a message for a session to its outbox, or adds it to the session's queue (sections 4.3,
+// 4.4 and 4.9). Only this class decides what a subscriber gets now, later, or not at all.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -20,28 +20,30 @@ namespace godwit::front {
 
 struct Turn;
 
-// What a subscriber's matching subscriptions, taken together, say of a message.
+// The delivery options for one message, merged from all matching subscriptions of a subscriber.
 struct Grant {
   mqtt::Qos qos = mqtt::Qos::kAtMostOnce;
-  bool retain = false;              // RETAIN on its copy.
+  bool retain = false;              // RETAIN flag of the subscriber's copy.
   bool all_topics_allowed = false;  // The policy need not be asked.
-  // If it comes from a shared group: by its number in the session, and for its way back.
+  // The next three fields are for a message from a shared group, and allow returning it to the
+  // group. `share` is the group's number in the session.
   std::uint16_t share = 0;
-  std::uint32_t publisher = 0;                 // A hash of who it comes from.
+  std::uint32_t publisher = 0;                 // Hash of the publisher.
   mqtt::PacketId kept = mqtt::kNoPacketId;     // As in ShareTarget.
   std::span<const std::uint32_t> identifiers;  // Subscription Identifiers.
 };
 
-// What became of it.
+// The result of a delivery.
 enum class Outcome : std::uint8_t {
-  kHeld,  // QoS 1 or 2, in flight or queued.
-  kDone,  // Sent at QoS 0, or dropped and counted.
-  // From a group: this member cannot take a packet of this size, may not see it, or has no room.
+  kHeld,  // The message is in flight or queued at QoS 1 or 2.
+  kDone,  // The message is sent at QoS 0, or dropped and counted.
+  // A member of a shared group cannot take a packet of this size (kRefused), may not see the topic
+  // (kForbidden), or has no room (kCrowded).
   kRefused,
   kForbidden,
   kCrowded,
-  // From a group whose messages a shard keeps: it has to go there from shard to shard; or to leave
-  // the group's shard before this member may have it.
+  // A shard stores the group's message. The message must go from that shard to the member's shard
+  // (kForShard), or be removed from the group's shard before the member may have it (kToClaim).
   kForShard,
   kToClaim,
 };
@@ -57,30 +59,32 @@ class Delivery {
         wire_(&wire),
         probe_(&probe) {}
 
-  // One copy for one subscriber: sent, queued or dropped by rule, and counted.
+  // Sends, queues or drops one copy for one subscriber, and counts it.
   Outcome deliver(SessionSlot& slot, const Grant& grant, PublishLayouts& layouts);
 
-  // Why a connected member cannot have its group's message: kRefused, kForbidden, or nothing.
+  // Returns why a connected member cannot have its group's message (kRefused or kForbidden), or
+  // nothing if it can.
   [[nodiscard]] std::optional<Outcome> objection(const SessionSlot& slot, const Grant& grant,
                                                  PublishLayouts& layouts) const;
 
-  // A message that its shard has put in flight: with the packet id, DUP and identifiers of `flags`.
-  // kHeld: it is sent; kDone: this client cannot take it, or may not see it, which is counted;
-  // kForbidden: the same, but it is for another member of its shared group.
+  // Sends a message that the session's shard has put in flight, with the packet id, DUP and
+  // identifiers of `flags`. Returns kHeld if it is sent. If the client cannot take it or may not
+  // see it, counts the drop and returns kDone. Returns kForbidden instead if the client may not see
+  // it and another member of the shared group is to get it.
   [[nodiscard]] Outcome deliver_from_shard(SessionSlot& slot, const mqtt::Publish& publish,
                                            const DeliveryFlags& flags, bool is_of_group,
                                            Instant now);
 
-  // A client has come (back): repeats what is unacknowledged, then sends what waits.
+  // Resends unacknowledged packets to a client that has connected, then sends queued messages.
   void resume(SessionSlot& slot, std::uint16_t receive_maximum, Instant now);
-  // Room has appeared in the window or the outbox: goes on with what waits.
+  // Sends pending messages when the window or the outbox has room again.
   void pump(SessionSlot& slot, Instant now);
-  // What waits and comes from that share, or from any if 0, goes back to its group.
+  // Returns the queued messages of `share` to their group. 0 means all shares.
   void return_shared(SessionSlot& slot, std::uint16_t share);
-  // The session ends: what waits is let go.
+  // Discards the queue and the window of a session that ends.
   void forget(SessionSlot& slot);
 
-  // Over this front's share of the memory budget: see FrontSettings.
+  // Returns true if this front exceeds its share of the memory budget (see FrontSettings).
   [[nodiscard]] bool over_memory_budget() const {
     return probe_->memory_bytes() > memory_share_bytes_;
   }
@@ -88,30 +92,30 @@ class Delivery {
  private:
   Outcome deliver_at_most_once(Connection& connection, const Grant& grant, PublishLayouts& layouts);
   Outcome queue(SessionSlot& slot, const Grant& grant, PublishLayouts& layouts);
-  // It cannot go to this subscriber: dropped, or refused to its group.
+  // Drops a message that this subscriber cannot have, or refuses it if it is from a shared group.
   Outcome cannot(DropReason why, const Grant& grant);
-  // The same of one that had waited.
+  // Drops a queued message that cannot be sent, or returns it to its group unless it has expired.
   void let_go(SessionSlot& slot, const session::OutgoingMessage& outgoing, DropReason why);
   [[nodiscard]] bool window_has_room(const session::Session& session) const;
   [[nodiscard]] mqtt::PacketId put_in_flight(session::Session& session,
                                              session::OutgoingMessage outgoing);
-  // What this receiver's copy has of its own; with a new topic alias only if it still fits.
+  // Returns the fields specific to this receiver. Adds a new topic alias only if the packet fits.
   [[nodiscard]] static mqtt::PublishTailoring tailor(const Connection& connection,
                                                      PublishLayouts& layouts, mqtt::Qos qos,
                                                      std::span<const std::uint32_t> identifiers);
-  // MQTT-3.1.2-24.
+  // MQTT-3.1.2-24: returns true if the packet is within the client's Maximum Packet Size.
   [[nodiscard]] static bool fits(const Connection& connection, PublishLayouts& layouts,
                                  const DeliveryFlags& flags) {
     return layouts.size(connection.version, flags.qos, flags.tailoring) <=
            connection.maximum_packet_size;
   }
   void send(Connection& connection, PublishLayouts& layouts, const DeliveryFlags& flags);
-  // The session's queue is empty: shared groups may give it messages again.
+  // Lets shared groups give the session messages again, if its queue is empty.
   void queue_is_empty(SessionSlot& slot);
-  // Sends a PUBLISH or PUBREL again, or lets it go if it is too large by now, or for others of its
-  // shared group.
+  // Resends a PUBLISH or PUBREL. Drops the message if it is now too large. Returns a QoS 1 message
+  // to its shared group if the client may no longer see it.
   void repeat(SessionSlot& slot, const session::InFlight& entry, Instant now);
-  // As if it had been acknowledged.
+  // Removes a message from the window as if it had been acknowledged.
   void end_exchange(SessionSlot& slot, mqtt::PacketId id, mqtt::Qos qos);
   // Sends or drops the first message of the queue.
   void send_first(SessionSlot& slot, Instant now);
@@ -125,7 +129,7 @@ class Delivery {
   ShareLedger* ledger_;
   Wire* wire_;
   FrontProbe* probe_;
-  PublishLayouts single_;  // For messages that go to one receiver only.
+  PublishLayouts single_;  // Layouts of a message that goes to only one receiver.
 };
 
 }  // namespace godwit::front

@@ -70,7 +70,7 @@ void on_auth(Parts& parts, Connection& connection, const mqtt::Frame& frame, Ins
   parts.auth_flow.authenticate_again(connection, frame, now);
 }
 
-// E-111: a packet that only a server sends.
+// E-111: handles a packet that only a server may send.
 void on_misplaced(Parts& parts, Connection& connection, const mqtt::Frame&, Instant now) {
   parts.lifecycle.disconnect(connection, ReasonCode::kProtocolError, now);
 }
@@ -94,11 +94,11 @@ constexpr std::array<Handler, 16> kHandlers{
     on_auth,         // AUTH
 };
 
-// A deadline that is looked at so late: the process stood still, and what its clients have said
-// since may lie in their sockets yet.
+// A timer that fires this late shows that the process was stalled. Packets that clients have sent
+// meanwhile may still be unread in their sockets.
 constexpr Duration kStandstill = std::chrono::seconds(1);
 
-// One overload a kind of mail.
+// This visitor has one overload for each kind of mail.
 struct TakeControl {
   Parts& parts;
   Instant now;
@@ -119,7 +119,7 @@ struct TakeControl {
     change_route(parts, mail, routing::Destination::of(mail.from));
   }
   void operator()(const RouteBarrier& mail) const {
-    // Goes out behind all publishes that were routed without what was added.
+    // The confirmation follows all publishes that were routed without the new routes.
     parts.keeps.then([&parts = parts, mail] {
       parts.mailroom.control(mail.from, RouteConfirmed{mail.barrier});
     });
@@ -157,7 +157,7 @@ void dispatch(Parts& parts, Connection& connection, const mqtt::Frame& frame, In
     parts.auth_flow.go_on(connection, frame, now);
     return;
   } else if (frame.type != PacketType::kConnect) {
-    // MQTT-3.1.0-1: close, nothing sent.
+    // MQTT-3.1.0-1: the first packet must be CONNECT. The connection closes without a reply.
     parts.lifecycle.close_silently(connection, ReasonCode::kProtocolError, now);
     return;
   }
@@ -166,7 +166,7 @@ void dispatch(Parts& parts, Connection& connection, const mqtt::Frame& frame, In
 
 void refuse_frame(Parts& parts, Connection& connection, PacketType type,
                   const mqtt::DecodeError& error, Instant now) {
-  // MQTT-3.1.0-1: before CONNECT only a CONNECT is answered. E-059: one too large is told so.
+  // MQTT-3.1.0-1: an invalid first frame gets no reply, except an oversized CONNECT (E-059).
   const bool answered = type == PacketType::kConnect && error.reason == ReasonCode::kPacketTooLarge;
   if (connection.is<AwaitConnect>() && !answered) {
     parts.lifecycle.close_silently(connection, error.reason, now);
@@ -182,12 +182,13 @@ void take_authentication(Parts& parts, Connection& connection, access::Authentic
     return;
   }
   if (!connection.is<Authenticating>()) {
-    return;  // It has ended meanwhile.
+    return;  // The connection has ended meanwhile.
   }
   if (result.verdict == access::AuthenticationVerdict::kContinue) {
-    parts.auth_flow.ask_for_more(connection, std::move(result), now);  // In the same time (E-120).
+    // E-120: the connect deadline keeps running during the exchange.
+    parts.auth_flow.ask_for_more(connection, std::move(result), now);
   } else {
-    connection.last_packet = now;  // Its session has a time of its own.
+    connection.last_packet = now;  // Opening the session has its own deadline.
     parts.connect_flow.authenticated(connection, std::move(result), now);
   }
 }
@@ -207,7 +208,7 @@ void connection_due(Parts& parts, Connection& connection, Instant now) {
   }
   const session::SessionLimits& limits = parts.settings.limits;
   if (connection.is<Authenticating>() || parts.admission.waits(connection.id)) {
-    parts.timers.arm(connection, now + limits.connect_deadline);  // It is we who are slow.
+    parts.timers.arm(connection, now + limits.connect_deadline);  // The delay is the broker's.
     return;
   }
   if (!connection.is<Open>()) {  // E-109

@@ -1,5 +1,5 @@
-// What goes where: packets of clients by type, mail of other fronts by kind, timers by state.
-// Private to the room.
+// Dispatches client packets by type, mail from other fronts by kind, and timers by connection
+// state. This header is private to the room.
 #pragma once
 
 #include "broker/front/parts.h"
@@ -7,23 +7,23 @@
 
 namespace godwit::front {
 
-// The largest packet this connection may send in its present state.
+// Returns the size of the largest packet that the client may send in its present state.
 [[nodiscard]] std::uint32_t packet_size_max(const Connection& connection,
                                             const FrontSettings& settings);
 
-// A whole packet. The connection is open or awaits its CONNECT.
+// Handles a complete packet. The connection is open, awaits CONNECT, or is in an AUTH exchange.
 void dispatch(Front::Parts& parts, Connection& connection, const mqtt::Frame& frame, Instant now);
-// Bytes that cannot be the beginning of a packet, or of one too large.
+// Handles bytes that are not the start of a valid packet, or that start too large a packet.
 void refuse_frame(Front::Parts& parts, Connection& connection, mqtt::PacketType type,
                   const mqtt::DecodeError& error, Instant now);
-// The answer to a connection's question who it is.
+// Handles the result of an Authenticate effect.
 void take_authentication(Front::Parts& parts, Connection& connection,
                          access::AuthenticationResult result, Instant now);
 void take_control(Front::Parts& parts, const ControlMail& mail, Instant now);
-// The timer of a connection has fired: its CONNECT is late, or its keep alive has run out.
+// Handles the timer of a connection: enforces its connect, session or keep alive deadline.
 void connection_due(Front::Parts& parts, Connection& connection, Instant now);
 
-// `destination` wants a filter, or no more. `Change` is RouteChange or records::RouteTold.
+// Adds or removes a route to `destination`. `Change` is RouteChange or records::RouteTold.
 template <class Change>
 void change_route(Front::Parts& parts, const Change& change, routing::Destination destination) {
   const auto filter = mqtt::TopicFilter::from_checked(change.filter);
@@ -35,9 +35,10 @@ void change_route(Front::Parts& parts, const Change& change, routing::Destinatio
   }
 }
 
-// What a shard says to this front.
+// Handles a message from a shard to this front.
 void take_answer(Front::Parts& parts, const records::Answer& answer, Instant now);
-// The first of Parts::for_node has reached everybody here.
+// Confirms the first message of Parts::for_node, which has reached all local subscribers, and
+// continues with the next messages.
 void handed_out(Front::Parts& parts, Instant now);
 
 }  // namespace godwit::front

@@ -13,7 +13,7 @@ ShardWaiter DurableExchange::waiter_of(const Connection& connection) const {
   return {ShardWaiter::Kind::kSession, number_of(needs_.settings.self, connection.id).value()};
 }
 
-// --- what its client says ------------------------------------------------------------------------
+// --- packets from the client ---------------------------------------------------------------------
 
 void DurableExchange::receive(Connection& connection, const mqtt::Publish& publish, Instant now) {
   const SessionSlot& slot = *connection.slot();
@@ -25,7 +25,7 @@ void DurableExchange::receive(Connection& connection, const mqtt::Publish& publi
       slot.in_shard->by, publish.packet_id,
       to_record(publish, source.tenant, client_hash(slot.session.key, needs_.settings)),
       needs_.fanout.destinations(publish, source)};
-  if (publish.retain && !publish.dup) {  // A repeat may be older than what is on its way.
+  if (publish.retain && !publish.dup) {  // A resend may be older than the pending message.
     needs_.shards.outdate(source.tenant, publish.topic);
   }
   ShardWaiter waiter = waiter_of(connection);
@@ -34,8 +34,8 @@ void DurableExchange::receive(Connection& connection, const mqtt::Publish& publi
     waiter = needs_.shards.until_kept(waiter, now);
     until = needs_.standings.knows_all_routes(now) ? needs_.standings.all_known_until() : kNever;
   }
-  // Later somebody may have subscribed who is not among its destinations, and has read what was
-  // retained before.
+  // The request expires at `until`. After that, a new subscriber may be missing from the
+  // destinations and may already have read the previous retained message.
   needs_.link.request(slot.in_shard->shard, std::move(receive), waiter, until);
   if (planted(Mutant::kPubrecBeforeCommit)) {
     needs_.wire.send_ack(connection, PacketType::kPubrec, publish.packet_id, ReasonCode::kSuccess);
@@ -89,7 +89,7 @@ void DurableExchange::acknowledge(Connection& connection, const mqtt::PublishAck
   }
 }
 
-// --- what its shard says -------------------------------------------------------------------------
+// --- messages from the shard ---------------------------------------------------------------------
 
 Connection* DurableExchange::find(const records::Owner& owner) {
   Connection* connection = needs_.connections.find(owner.connection);
@@ -103,7 +103,7 @@ void DurableExchange::deliver(const records::Delivered& delivered, Instant now) 
   const records::Delivery& delivery = delivered.delivery;
   Connection* connection = find(delivery.owner);
   if (connection == nullptr) {
-    return;  // It is sent again on the next one.
+    return;  // The shard resends the message on the next connection.
   }
   SessionSlot& slot = *connection->slot();
   if (delivery.sequence <= slot.in_shard->taken) {
@@ -130,7 +130,7 @@ void DurableExchange::deliver(const records::Delivered& delivered, Instant now) 
       needs_.delivery.deliver_from_shard(slot, publish, flags, record.target.has_value(), now);
   if (outcome != Outcome::kHeld) {
     free_share(slot, slot.session.shares.take_in_flight(delivery.packet_id));
-    // MQTT-3.1.2-25: as if it had been delivered.
+    // MQTT-3.1.2-25: the message is acknowledged as if it had been delivered.
     const AckKind kind = outcome == Outcome::kForbidden            ? AckKind::kNotAllowed
                          : delivery.qos == mqtt::Qos::kAtLeastOnce ? AckKind::kPuback
                                                                    : AckKind::kPubrecRefused;
@@ -138,8 +138,8 @@ void DurableExchange::deliver(const records::Delivered& delivered, Instant now) 
   }
 }
 
-// An answer to PUBLISH, or to PUBREL, that nobody has had yet: a second PUBCOMP could be taken for
-// that of the next message with this id.
+// Returns true, once, if the client still waits for the reply to its PUBLISH or PUBREL. The client
+// could mistake a second PUBCOMP for that of the next message with this id.
 bool DurableExchange::is_awaited(const Connection& connection, mqtt::PacketId id, bool released) {
   const SessionSlot& slot = *connection.slot();
   if (planted(Mutant::kAnswersTwice)) {
@@ -195,7 +195,7 @@ void DurableExchange::operator()(const records::ShareFreed& freed, Instant /*now
 
 void DurableExchange::free_share(SessionSlot& slot, std::uint16_t share) {
   const session::Share* its = slot.session.shares.find(share);
-  // What it was given on an earlier connection is not counted on this one.
+  // Messages from an earlier connection are not counted on this connection.
   if (its != nullptr && its->held > 0) {
     needs_.ledger.finished(slot, share, mqtt::kNoPacketId);
   }

@@ -1,6 +1,6 @@
-// What a client and its session in a shard have to say to each other: messages out and their
-// acknowledgements, and QoS 2 in. Packet ids and states are the shard's; here is nothing to
-// remember but how many QoS 2 publishes are open on this connection.
+// Relays between a client and its session in a shard: outgoing messages, their acknowledgements,
+// and incoming QoS 2 publishes. The shard owns the packet ids and their states. The front tracks
+// only the open QoS 2 exchanges of this connection and what it has already sent (in_shard.h).
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -31,19 +31,20 @@ class DurableExchange {
   };
   explicit DurableExchange(const Needs& needs) : needs_(needs) {}
 
-  // --- what its client says --------------------------------------------------------------------
+  // --- packets from the client -----------------------------------------------------------------
 
-  // A QoS 2 publish: packet id, message and who gets it are one command (P-3).
+  // Sends a QoS 2 publish to the shard: packet id, message and destinations are one command (P-3).
   void receive(Connection& connection, const mqtt::Publish& publish, Instant now);
-  // One is refused: its client hears that behind the answers that it waits for, and when the id is
-  // free, whatever the shard had of a publish that is repeated.
+  // Refuses a QoS 2 publish. The client gets the refusal after the replies that it already waits
+  // for, and only when the shard has freed the id, which it may still hold if the publish is a
+  // resend.
   void refuse(Connection& connection, mqtt::PacketId id, mqtt::ReasonCode reason);
-  // Some QoS 2 publish, or its PUBREL, has no answer yet.
+  // Returns true if a QoS 2 PUBLISH or a PUBREL of the client has no reply yet.
   [[nodiscard]] static bool has_unanswered(const Connection& connection);
-  // PUBREL, PUBACK, PUBREC or PUBCOMP.
+  // Forwards a PUBREL, PUBACK, PUBREC or PUBCOMP to the shard.
   void acknowledge(Connection& connection, const mqtt::PublishAck& packet);
 
-  // --- what its shard says ---------------------------------------------------------------------
+  // --- messages from the shard -----------------------------------------------------------------
 
   void deliver(const records::Delivered& delivered, Instant now);
   void operator()(const records::Qos2Received& received, Instant now);
@@ -53,13 +54,13 @@ class DurableExchange {
   void operator()(const records::ShareFreed& freed, Instant now);
 
  private:
-  // Its shared group may give the session another message.
+  // Allows the shared group to give the session another message.
   void free_share(SessionSlot& slot, std::uint16_t share);
-  // It is let go if what is asked for it cannot be done.
+  // Returns a waiter that closes the connection if the shard refuses the request.
   [[nodiscard]] ShardWaiter waiter_of(const Connection& connection) const;
   [[nodiscard]] static bool is_awaited(const Connection& connection, mqtt::PacketId id,
                                        bool released);
-  // The connection that speaks for the session under this ownership; null if none does any more.
+  // Returns the connection that holds the session under this ownership, or null if there is none.
   [[nodiscard]] Connection* find(const records::Owner& owner);
 
   Needs needs_;

@@ -1,5 +1,5 @@
-// What follows from input besides bytes: rare, so each is a value in a list that `net` carries out
-// at the end of the turn and clears.
+// Effects are the results of input other than output bytes. They are rare, so each is a value in a
+// list that `net` executes and clears at the end of the turn.
 #pragma once
 
 #include <memory>
@@ -14,20 +14,20 @@ namespace godwit::front {
 
 struct PendingConnect;
 
-// Close the socket: after the outbox was written, or as far as it goes within a grace time. The
-// front has forgotten the connection already, except its outbox; net calls `release` when done.
+// Closes the socket when the outbox is written or a grace period ends. The front has already
+// forgotten the connection, except its outbox; `net` calls `release` when it is done.
 struct CloseConnection {
   ConnectionIndex connection;
 };
 
-// Ask who this is; the answer comes back by Front::authenticated.
+// Requests authentication of the client. The result arrives through Front::authenticated.
 struct Authenticate {
   ConnectionId connection;
   access::AuthenticationQuestion question;
 };
 
-// The session of this client lives on another thread: move the socket there, with whatever bytes
-// are not parsed yet, and call Front::adopt. The front has forgotten the connection.
+// Moves the socket and its unparsed input to the thread that has the client's session, where `net`
+// calls Front::adopt. This front has forgotten the connection.
 struct HandOver {
   ConnectionIndex connection;
   ThreadIndex to;

@@ -29,7 +29,7 @@ bool Entrance::holds(Connection& connection, const mqtt::Frame& frame) {
 void Entrance::entered(SessionSlot& slot, const records::Owned& by) {
   slot.in_shard->by = by;
   slot.in_shard->holds_session = true;
-  probe_->session_ended();  // Its shard counts it from now on.
+  probe_->session_ended();  // The shard counts the session from now on.
   subscriptions_->authorize_again(slot);
   if (std::exchange(slot.connection->waits_for_shards, false)) {
     wire_->effect(ResumeInput{slot.connection->id.index});

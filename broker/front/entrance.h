@@ -1,5 +1,6 @@
-// Clean clients that have no session in their shard yet: only its leader knows them (P-12). Whoever
-// subscribes or publishes at QoS 2 needs one, and is not read any further until it is there.
+// Opens a session on demand for a clean client that only its shard's leader knows (P-12). A client
+// needs a session in the shard to subscribe, or to publish at QoS 2. Its input is paused until the
+// session exists.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -24,9 +25,9 @@ class Entrance {
         wire_(&wire),
         probe_(&probe) {}
 
-  // True: this packet is not looked at before a ResumeInput.
+  // Returns true if this packet must wait for a ResumeInput.
   [[nodiscard]] bool holds(Connection& connection, const mqtt::Frame& frame);
-  // There it is, under this ownership.
+  // Resumes the client after the shard has opened its session under the ownership `by`.
   void entered(SessionSlot& slot, const records::Owned& by);
 
  private:

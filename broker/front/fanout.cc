@@ -49,7 +49,8 @@ const mqtt::Publish* Fanout::to_retain(const mqtt::Publish& publish, const Publi
     return &publish;
   }
   needs_.retained.count_refused();
-  // MQTT311-3.3.1-7: what was there goes. Its home may be another thread, which cannot be asked.
+  // MQTT311-3.3.1-7: the previous retained message is removed. If the topic's home is another
+  // thread, this front cannot check whether there is such a message.
   const bool is_nothing_there = needs_.retained.is_home(source.tenant, publish.topic) &&
                                 !needs_.retained.has(source.tenant, publish.topic) &&
                                 !needs_.shards.is_keeping(source.tenant, publish.topic);
@@ -73,7 +74,7 @@ void Fanout::find_destinations(const mqtt::Publish& publish, const PublishSource
                               needs_.settings.shards.is_clustered ||
                               publish.qos != mqtt::Qos::kAtMostOnce;
   if (!others_want_it) {
-    return;  // What is sent at QoS 0 takes no way through a log.
+    return;  // QoS 0 messages do not go through a log.
   }
   needs_.routes.lookup(source.tenant, publish.topic, destinations_);
   std::erase_if(destinations_, [&](const routing::Destination& destination) {
@@ -112,7 +113,7 @@ void Fanout::give_to_loose_groups(const mqtt::Publish& publish, const PublishSou
   const NodeId self = needs_.settings.shards.node;
   for (const std::uint64_t group : loose_groups_) {
     if (records::GroupList(named_).contains(records::GroupId(group))) {
-      continue;  // It has it from its shard.
+      continue;  // The group gets the message from its shard.
     }
     const NodeId node = needs_.group_nodes.choose(group, self);
     if (node == self && and_here) {
@@ -132,7 +133,8 @@ void Fanout::add_node(NodeId node) {
   }
 }
 
-// Any shard may have subscribers that are not known here, and any other the group of one of them.
+// Any shard may have subscribers that this front does not know, and any other shard may store the
+// shared group of such a subscriber.
 void Fanout::leave_it_to_all_shards() {
   shards_.clear();
   for (std::uint16_t shard = 0; shard < needs_.settings.shards.count; ++shard) {
@@ -143,7 +145,8 @@ void Fanout::leave_it_to_all_shards() {
 }
 
 void Fanout::name_group(std::uint64_t group) {
-  if (records::GroupList(named_).size() < records::GroupList::kMax) {  // Its home cares for others.
+  // Groups beyond the limit get the message from their homes.
+  if (records::GroupList(named_).size() < records::GroupList::kMax) {
     records::add_group(named_, records::GroupId(group));
     add_shard(GroupKeeper::shard_of(group, needs_.settings));
   }
@@ -167,7 +170,7 @@ bool Fanout::hand_to_shards(const mqtt::Publish& publish, const mqtt::Publish* r
   Connection* waits = answers == 0 || source.ticket.whom != FanoutTicket::For::kClient
                           ? nullptr
                           : needs_.connections.find(source.ticket.connection);
-  // P-16: QoS 2 and retained messages wait whatever the listener says.
+  // P-16: QoS 2 and retained messages are never acknowledged early, whatever the listener allows.
   const bool is_early =
       waits != nullptr && (waits->answered_early || planted(Mutant::kPubackBeforeCommit));
   if (is_early && publish.qos == mqtt::Qos::kAtLeastOnce && !publish.retain) {
@@ -202,7 +205,7 @@ records::Destinations Fanout::destinations(const mqtt::Publish& publish,
   receivers_.find(needs_.index, needs_.sessions, source.tenant, publish.topic,
                   {source.publisher, source.publisher_hash, needs_.settings});
   const bool is_clustered = needs_.link.is_clustered();
-  if (is_clustered && !publish.dup) {  // A repeat may have been given to them before.
+  if (is_clustered && !publish.dup) {  // The groups may already have a resent message.
     give_to_loose_groups(publish, source, true);
   }
   bool is_wanted_here =
@@ -280,7 +283,7 @@ std::uint32_t Fanout::hash_of_publisher(const PublishSource& source) const {
     return source.publisher_hash;
   }
   if (needs_.settings.share_strategy != routing::ShareStrategy::kHashClient) {
-    return 0;  // Nobody wants to know.
+    return 0;  // No other strategy uses the hash.
   }
   return static_cast<std::uint32_t>(full_hash_of_publisher(source));
 }

@@ -1,5 +1,5 @@
-// One publish to everybody who wants it: the sessions of this front, the other fronts, and the
-// retained store.
+// Distributes a publish to all its destinations: the sessions of this front, the other fronts,
+// shards, other nodes, and the retained store.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -24,36 +24,38 @@
 
 namespace godwit::front {
 
-// Where a publish comes from.
+// The origin of a publish.
 struct PublishSource {
   TenantId tenant;
-  // Whose it is, for No Local; null for the broker's own and for other fronts'.
+  // The publishing session, for No Local; null if the broker or another front is the source.
   const SessionSlot* publisher = nullptr;
-  // Of a publish whose publisher is not here: the lower half of its client_hash; 0: nobody's.
+  // The lower half of the publisher's client_hash if the publisher is not in this front; 0 means
+  // there is no publisher.
   std::uint32_t publisher_hash = 0;
-  // The packet as it arrived, if it can be passed on as it lies.
+  // The packet as it arrived, if it can be forwarded unchanged.
   const mqtt::Frame* frame = nullptr;
   mqtt::ProtocolVersion frame_version = mqtt::ProtocolVersion::k5_0;
   Instant received{};
-  // Of what comes from another node, where it may have been held up; kNever: it is new.
+  // The time of publication of a message from another node, which may have been delayed there;
+  // kNever means that the message is new.
   Instant published = kNever;
-  // Who waits for it.
+  // The ticket identifies who waits for the end of the fan-out.
   FanoutTicket ticket = {};
-  // Shards and other nodes have it already (P-3), or need not have it.
+  // Shards and other nodes already have the message (P-3), or do not need it.
   bool is_in_shards = false;
-  // Shared groups that get it in their shards; null: it enters the broker here, and its front names
-  // those that it knows to be kept.
+  // The shared groups that get the message in their shards. Null means that the message enters the
+  // broker here, and this front names the groups that it knows to be stored in shards.
   const records::GroupList* named = nullptr;
-  bool is_for_groups = true;  // False: only for sessions.
-  // False: it is delivered, and not retained (places.h). Wills always have one.
+  bool is_for_groups = true;  // If false, shared groups do not get the message.
+  // If false, the message is delivered but not retained (places.h). Wills always have a place.
   bool has_place = true;
 };
 
 struct FanoutResult {
-  // False: it goes on in later turns, and LongFanouts gives the source's ticket back when all have
-  // it.
+  // If false, the fan-out continues in later turns, and LongFanouts returns the source's ticket
+  // when all receivers have the message.
   bool done = true;
-  // A receipt was made for it (receipts.h): its client is answered when it is safe.
+  // The publish has a receipt (receipts.h), so it is acknowledged when the message is safe.
   bool has_receipt = false;
 };
 
@@ -78,13 +80,13 @@ class Fanout {
   };
   explicit Fanout(const Needs& needs) : needs_(needs) {}
 
-  // A publish that has entered the broker on this front: local subscribers, other fronts, shards,
-  // and the retained store if its flag is set.
+  // Sends a publish that has entered the broker on this front to local subscribers, other fronts
+  // and shards, and to the retained store if RETAIN is set.
   FanoutResult publish(const mqtt::Publish& publish, const PublishSource& source);
-  // Who has to get it: for those who bring it there by a shard's lane (P-3).
+  // Returns the destinations of a publish, for callers that send it through a shard's lane (P-3).
   [[nodiscard]] records::Destinations destinations(const mqtt::Publish& publish,
                                                    const PublishSource& source);
-  // A publish that another front has handed over. False: as in FanoutResult::done.
+  // Delivers a publish that another front has handed over. Returns FanoutResult::done.
   bool from_mail(const MailedPublish& mailed);
 
  private:
@@ -94,38 +96,39 @@ class Fanout {
                       const PublishSource& source, const records::GroupList& named);
   // Fills `destinations_` with threads, and `nodes_`, `shards_` and `named_`.
   void find_destinations(const mqtt::Publish& publish, const PublishSource& source);
-  // P-1: some have not said for too long what is subscribed there.
+  // P-1: addresses all shards, because the route lease of some shard has expired.
   void leave_it_to_all_shards();
   void name_group(std::uint64_t group);
-  // To a member of each group that no shard brings it to (P-21). `and_here`: also to those whose
-  // members are connected to this node, who have it from the group's home else.
+  // Sends the message to a member of each group that does not get it from a shard (P-21).
+  // `and_here` includes groups with members on this node, which otherwise get it from their home.
   void give_to_loose_groups(const mqtt::Publish& publish, const PublishSource& source,
                             bool and_here);
   void add_shard(ShardId shard);
   void add_node(NodeId node);
-  // Of these only threads stay among the destinations.
+  // Adds a destination that is not a thread to `nodes_`, `shards_`, `named_` or `loose_groups_`.
   void file(const routing::Destination& destination, mqtt::Qos published);
-  // What its topic retains from now on: it, or nothing if there is no room. Null: as before.
+  // Returns what the topic retains from now on: `publish`, or an empty message if there is no room.
+  // Null means that nothing changes.
   [[nodiscard]] const mqtt::Publish* to_retain(const mqtt::Publish& publish,
                                                const PublishSource& source);
-  // True if it made a receipt.
+  // Returns true if it created a receipt.
   bool hand_to_shards(const mqtt::Publish& publish, const mqtt::Publish* retained,
                       const PublishSource& source, bool is_fanned_out);
   [[nodiscard]] std::uint64_t full_hash_of_publisher(const PublishSource& source) const;
-  // For shared subscriptions; 0 unless they want to know.
+  // Returns the publisher's hash for shared subscriptions; may be 0 if their strategy needs none.
   [[nodiscard]] std::uint32_t hash_of_publisher(const PublishSource& source) const;
 
   Needs needs_;
 
-  // Reused from publish to publish.
+  // These members are reused for each publish.
   PublishLayouts layouts_;
   Receivers receivers_;
   std::vector<routing::Destination> destinations_;
   std::vector<NodeId> nodes_;
   std::vector<ShardId> shards_;
-  mqtt::Publish removal_;                    // Of to_retain.
+  mqtt::Publish removal_;                    // Empty message that to_retain returns.
   Bytes named_;                              // A GroupList.
-  std::vector<std::uint64_t> loose_groups_;  // Of several nodes: others that match.
+  std::vector<std::uint64_t> loose_groups_;  // Other matching groups, in a cluster.
 };
 
 }  // namespace godwit::front

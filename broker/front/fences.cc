@@ -9,8 +9,8 @@ namespace godwit::front {
 SessionSlot* Fences::former(const records::Fence& fence) const {
   const Connection* connection = needs_.connections.find(fence.former.connection);
   SessionSlot* slot = connection == nullptr ? nullptr : connection->slot();
-  // A clean start has made another session of it; its epoch is the former's own. One that was
-  // registered may not have heard of its session.
+  // Only the epoch is compared, because a clean start creates another session, while the epoch
+  // still identifies the former owner. A registered client may not know its session yet.
   const bool is_it = slot != nullptr && slot->in_shard != nullptr &&
                      (slot->in_shard->by.epoch == fence.former.epoch || slot->is_registered());
   return is_it ? slot : nullptr;
@@ -23,8 +23,8 @@ void Fences::hear(ShardId shard, const records::Fence& fence) {
   heard_.push_back({shard, fence, remembers_goodbye(fence)});
 }
 
-// Its client may move on before the shard has heard this, which then asks about the same connection
-// again.
+// The goodbye is remembered longer: the client may reconnect elsewhere before the shard has the
+// reply, and the shard then fences the same connection again.
 bool Fences::remembers_goodbye(const records::Fence& fence) {
   const bool said_goodbye = needs_.lifecycle.takes_will_back(fence.former.connection);
   if (said_goodbye) {
@@ -44,8 +44,7 @@ void Fences::carry_out(const Heard& heard, Instant now) {
   if (SessionSlot* slot = former(fence)) {
     needs_.lifecycle.fence(*slot, now);
   }
-  // One that has not even heard that it is connected: several came at once, and this is not the
-  // last of them.
+  // The former connection may not have its CONNACK yet, if several connected at once.
   needs_.connect_flow.refused_by_shard(fence.former.connection, mqtt::ReasonCode::kServerBusy);
   const bool said_goodbye = heard.said_goodbye || remembers_goodbye(fence);
   const records::Fenced fenced{.by = {fence.by.session, fence.by.epoch},
@@ -54,7 +53,7 @@ void Fences::carry_out(const Heard& heard, Instant now) {
   const ShardWaiter waiter =
       said_goodbye ? ShardWaiter{ShardWaiter::Kind::kFenced, fence.former.connection.value()}
                    : ShardWaiter();
-  // What it has published is not to come behind what its successor says (P-22).
+  // The former connection's publishes must not be ordered after its successor's packets (P-22).
   needs_.receipts.then([&link = needs_.link, shard = heard.shard, fenced, waiter] {
     link.request(shard, fenced, waiter);
   });

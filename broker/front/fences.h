@@ -1,9 +1,9 @@
-// What this front does when another connection owns a session of one of its own (P-9): nothing more
-// is said in the name of the former connection, and then its successor may begin.
+// Closes a connection of this front whose session another connection has taken over (P-9). The new
+// connection may begin only when nothing more is sent on behalf of the former one.
 //
-// What the client had sent before it went elsewhere may still lie in its socket, and a DISCONNECT
-// there says that its will is not published (MQTT-3.1.2-10). So the connection is silenced at once,
-// heard for one turn more, and then closed.
+// The former socket may still hold unread packets, and a DISCONNECT among them cancels the will
+// (MQTT-3.1.2-10). So output stops at once, input is read for one more turn, and then the
+// connection is closed.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -30,26 +30,26 @@ class Fences {
   explicit Fences(const Needs& needs) : needs_(needs) {}
 
   void hear(ShardId shard, const records::Fence& fence);
-  // At the end of a turn.
+  // Executes the fences of the previous turn. The front calls this at the end of each turn.
   void advance(Instant now);
-  // There is something to do in the next turn.
+  // Returns true if a fence is due in the next turn.
   [[nodiscard]] bool has_waiting() const { return !due_.empty(); }
 
  private:
-  // Null: has gone.
+  // Returns the session of the fenced connection, or null if that connection has ended.
   [[nodiscard]] SessionSlot* former(const records::Fence& fence) const;
   struct Heard {
     ShardId shard;
     records::Fence fence;
     bool said_goodbye = false;
   };
-  // Its client had said goodbye there.
+  // Returns true if a DISCONNECT on the fenced connection has cancelled the client's will.
   [[nodiscard]] bool remembers_goodbye(const records::Fence& fence);
   void carry_out(const Heard& heard, Instant now);
 
   Needs needs_;
-  std::vector<Heard> heard_;  // In this turn.
-  std::vector<Heard> due_;    // In the one before.
+  std::vector<Heard> heard_;  // Fences received in this turn.
+  std::vector<Heard> due_;    // Fences received in the previous turn.
 };
 
 }  // namespace godwit::front
