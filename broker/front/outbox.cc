@@ -82,7 +82,7 @@ std::byte* Outbox::append(ChunkSlab& slab, ByteView bytes) {
   if (chunk != nullptr && !chunk->shared) {
     room = sizeof(chunk->data) - chunk->end;
   }
-  // A short packet stays in one piece; a long one fills what is left.
+  // A short packet stays in one piece; a long packet may begin in the rest of the last chunk.
   if (chunk == nullptr || room < std::min(bytes.size(), kContiguousMax)) {
     chunk = grow(slab);
     room = sizeof(chunk->data);

@@ -1,8 +1,8 @@
 // The bytes that wait for one connection's socket.
 //
-// A chain of chunks from a slab that the thread owns, so that an idle connection holds none. Large
-// payloads that go to several receivers hang in the chain by a counted reference instead of a copy.
-// `net` reads the chain as an array of spans and reports what it has written.
+// An outbox is a chain of chunks from the thread's slab, so an idle connection holds no chunk. A
+// large payload for several receivers is linked into the chain by a counted reference, not copied.
+// `net` reads the chain as an array of spans and reports how much it has written.
 //
 // Thread: the I/O thread of its front. Pure: memory only.
 #pragma once
@@ -17,7 +17,7 @@
 
 namespace godwit::front {
 
-// Immutable bytes shared by several outboxes of one thread; the count is plain.
+// Immutable bytes that several outboxes of one thread share. The reference count is not atomic.
 class SharedBytes {
  public:
   SharedBytes() = default;
@@ -38,16 +38,16 @@ class SharedBytes {
   Block* block_ = nullptr;
 };
 
-// Chunks of one thread: freed ones are kept up to a bound and handed out again.
+// Allocates the chunks of one thread. Keeps up to kFreeMax freed chunks for reuse.
 class ChunkSlab {
  public:
   static constexpr std::size_t kChunkBytes = std::size_t{16} << 10U;
 
   struct Chunk {
     Chunk* next = nullptr;
-    std::uint32_t begin = 0;  // Of the bytes not yet written to the socket.
+    std::uint32_t begin = 0;  // Offset of the first byte not yet written to the socket.
     std::uint32_t end = 0;
-    SharedBytes shared;  // If set, the bytes are its, and `data` is not used.
+    SharedBytes shared;  // If set, holds the chunk's bytes, and `data` is not used.
     std::byte data[kChunkBytes - 32];
 
     [[nodiscard]] const std::byte* bytes() const { return shared ? shared.view().data() : data; }
@@ -73,14 +73,14 @@ class Outbox {
   Outbox(const Outbox&) = delete;
   Outbox& operator=(const Outbox&) = delete;
 
-  // Copies `bytes` to the end; returns where the copy begins if it lies in one piece (always, up
-  // to kContiguousMax), so that a packet id can be put in; null if it was split.
+  // `append` copies `bytes` to the end and returns the start of the copy, so that the caller can
+  // fill in a packet id. It returns null if the copy is split, which happens only above this size.
   static constexpr std::size_t kContiguousMax = 1024;
   std::byte* append(ChunkSlab& slab, ByteView bytes);
-  // Hangs `bytes` from `offset` on into the chain without a copy.
+  // Links `bytes`, starting at `offset`, into the chain without a copy.
   void append_shared(ChunkSlab& slab, const SharedBytes& bytes, std::size_t offset);
 
-  // Fills `spans` with what is to be written, oldest first; returns how many it filled.
+  // Fills `spans` with the unwritten bytes, oldest first. Returns the number of spans filled.
   std::size_t gather(std::span<ByteView> spans) const;
   // Drops the first `count` bytes and gives emptied chunks back.
   void written(ChunkSlab& slab, std::size_t count);

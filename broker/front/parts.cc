@@ -134,8 +134,8 @@ void Front::Parts::give_up_lost_sessions(Instant now) {
     is_lost[shard] =
         !may_own || std::ranges::find(interrupted, ShardId(shard)) != interrupted.end();
     if (is_lost[shard]) {
-      // Also what clients have published who have gone already. The first front is the first to
-      // hear of a new leave: while it has none, nobody has, and it speaks for those who are late.
+      // Give up the pending publishes too, even those of disconnected clients. Front 0 hears of a
+      // new lease first: while it has none, no front has one, so it acts for slower fronts too.
       const bool is_of_all = !may_own && settings.self == ThreadIndex(0);
       link.mail().given_up.push_back(
           {ShardId(shard), is_of_all ? std::nullopt : std::optional(settings.self)});
@@ -149,7 +149,7 @@ void Front::Parts::give_up_lost_sessions(Instant now) {
     }
   });
   for (Connection* connection : lost) {
-    wire.drop_output(*connection);  // Others may have said it by now.
+    wire.drop_output(*connection);  // Another owner may have sent this output by now.
     lifecycle.close_silently(*connection, mqtt::ReasonCode::kServerBusy, now);
   }
 }
@@ -160,7 +160,7 @@ void Front::Parts::take_mail(Instant now) {
   MailedPublish mailed;
   while (walk.next(mailed)) {
     const bool is_done = fanout.from_mail(mailed);
-    // Others on this thread want their share too.
+    // The mail gets a limited share of the turn, so that other work on this thread can run.
     mail_had_its_turn = is_done && long_fanouts.deliveries() >= deliveries_end;
     if (!is_done || mail_had_its_turn) {
       mail_used = mail.publishes.size() - walk.rest_size();

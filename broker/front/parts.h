@@ -1,5 +1,4 @@
-// Everything a front is made of, in the order in which one part needs the other. Private to the
-// room: front.cc and dispatch.cc.
+// The parts of a front, in dependency order. This header is private to the room.
 #pragma once
 
 #include <deque>
@@ -26,48 +25,50 @@ struct Front::Parts {
         Random& random, MetricSheet& metrics, const Log& its_log, Instant now);
 
   Connection& add_connection(PeerInfo peer, Instant now);
-  // Takes what this front has mailed to itself; at the end of each call from outside.
+  // Processes the mail that this front has sent to itself. Runs at the end of each outside call.
   void take_own_mail(Instant now);
-  // True: this packet is not looked at before a ResumeInput, because shards have to speak first.
+  // Returns true if the packet must wait for a ResumeInput, because shards have to reply first.
   [[nodiscard]] bool holds(Connection& connection, const mqtt::Frame& frame, Instant now) {
     const bool is_clustered = settings.shards.is_clustered;
     return (is_clustered && entrance.holds(connection, frame)) ||
            subscribe_order.holds(connection, frame) ||
            (is_clustered && route_wait.holds(connection, frame, now));
   }
-  // The next slice of a fan-out over several turns; whoever waited for its end goes on.
+  // Delivers the next slice of a long fan-out. After the last slice, resumes the waiting source.
   void advance_fanouts(Instant now);
-  // What a connection may still cause in this turn.
+  // The work that one connection's input may still cause in this turn.
   struct InputShare {
     ConnectionId of;
     std::size_t packets = 0;
-    std::uint64_t deliveries_end = 0;  // Of LongFanouts::deliveries.
+    std::uint64_t deliveries_end = 0;  // Value of LongFanouts::deliveries that ends the share.
   };
   [[nodiscard]] InputShare& input_share_of(const Connection& connection);
-  // Its share is used up: the rest of its input is looked at in the next turn.
+  // Defers the connection's remaining input to the next turn, because its share is used up.
   void end_turn_of(Connection& connection);
-  // Those may go on whose turn was over.
+  // Resumes the connections and the mail that used up their share in the previous turn.
   void begin_next_turn(Instant now);
-  // P-7: those whose shard has not been heard of for too long may have another owner already.
+  // P-7: closes the connections of sessions whose shard's lease has expired, because another
+  // process may own these sessions already.
   void give_up_lost_sessions(Instant now);
-  // Takes what is left of a batch, until a publish of it needs several turns.
+  // Processes the rest of the mail batch. Pauses at a publish that needs several turns, or when the
+  // mail has used up its share of this turn.
   void take_mail(Instant now);
-  // Gives back what an ended connection still holds.
+  // Releases the resources that an ended connection still holds.
   void let_go(Connection& connection);
-  // Its peer sends on without reading the answers: no more of that is read. Deliveries alone do not
-  // get there, so a slow subscriber's acks and pings are heard.
+  // Returns true if the peer keeps sending without reading the replies; its input is then not read.
+  // Deliveries alone never reach this limit, so a slow subscriber's acks and pings are still read.
   [[nodiscard]] bool output_is_full(const Connection& connection) const {
     return connection.outbox.size() >=
            settings.limits.write_buffer_max + settings.limits.codec.maximum_packet_size;
   }
 
   const FrontSettings settings;
-  access::Policy policy;  // Replaced as a whole; those below look here.
+  access::Policy policy;  // Replaced as a whole; the parts below refer to this member.
   const Log log;
   FrontProbe probe;
 
   routing::TopicIndex index;
-  routing::RouteTable routes;  // Of the other fronts and of shards.
+  routing::RouteTable routes;  // Routes to the other fronts and to shards.
   ConnectionTable connections;
   SessionTable sessions;
   ClientRegistry registry;
@@ -105,25 +106,25 @@ struct Front::Parts {
   DurableExchange durable;
   PublishFlow publish_flow;
 
-  // A batch of mail that is being taken, and how much of its publishes has been.
+  // The mail batch in progress, and the number of bytes of its publishes that are processed.
   MailBatch mail;
   std::size_t mail_used = 0;
-  bool mail_waits = false;         // For the end of a long fan-out,
-  bool mail_had_its_turn = false;  // or for the next turn.
+  bool mail_waits = false;         // The batch waits for a long fan-out or the next turn.
+  bool mail_had_its_turn = false;  // The batch waits for the next turn.
 
-  // What shards have for clean sessions, while the first of it goes out over several turns: the
-  // next may be newer.
+  // A message from a shard for clean sessions. While the first message goes out over several turns,
+  // later messages wait in `for_node`, because they may be newer.
   struct ForNode {
     records::ForNode message;
-    Instant published;  // PublishSource's.
+    Instant published;  // As in PublishSource.
   };
   std::deque<ForNode> for_node;
-  std::map<ShardId, records::LaneSequence> for_node_last;  // That has come.
+  std::map<ShardId, records::LaneSequence> for_node_last;  // Last sequence number received.
 
-  std::optional<InputShare> input_share;  // Of the connection that is being read.
+  std::optional<InputShare> input_share;  // Share of the connection that is being read.
   std::vector<ConnectionId> had_their_turn;
 
-  Instant sessions_end = kNever;  // When leave to own some of them ends.
+  Instant sessions_end = kNever;  // Time at which the next lease to own sessions expires.
   bool stopping = false;
 };
 

@@ -1,10 +1,12 @@
-// Learns how long clients are willing to wait, from those that hang up at the head of a queue.
+// Learns how long clients are willing to wait, from the clients that disconnect at the head of a
+// queue.
 //
-// A queue that is served in order and is longer than its clients' timeout serves nobody: each
-// client's turn comes just as it gives up. So when many hang up at the head, the queue sends away
-// a few for each that have waited nearly as long, and serves the ones that still have time.
+// A first-in, first-out queue whose wait exceeds its clients' timeout serves no client: each client
+// reaches the head just as it gives up. So when many clients disconnect at the head, the queue
+// rejects, for each of them, a few clients that have waited nearly as long. It then serves the
+// clients that still have time.
 //
-// Thread: its queue's. Pure.
+// Thread: the queue's. Pure.
 #pragma once
 
 #include <algorithm>
@@ -16,7 +18,7 @@ namespace godwit::front {
 
 class Patience {
  public:
-  // Clients that hang up on purpose cannot push the limit below `least`.
+  // Clients that disconnect on purpose cannot push the limit below `least`.
   explicit Patience(Duration least) : least_(least) {}
 
   void served() { hang_ups_ -= hang_ups_ * kWeight; }
@@ -29,11 +31,11 @@ class Patience {
     }
   }
 
-  // Returns Duration::max() while clients show no impatience.
+  // Returns the longest useful wait, or Duration::max() while clients show no impatience.
   [[nodiscard]] Duration limit(Instant now) const {
     return now < learned_at_ + kRemembered ? limit_ : Duration::max();
   }
-  // Decides about the client at the head of the queue.
+  // Returns true if the client at the head of the queue is to be rejected.
   [[nodiscard]] bool sends_away(Duration waited, Instant now) {
     const bool is_too_late = to_send_away_ > 0 && waited > limit(now);
     to_send_away_ -= is_too_late ? 1 : 0;
@@ -44,11 +46,12 @@ class Patience {
   static constexpr double kWeight = 1.0 / 64;
   static constexpr double kManyHangUps = 1.0 / 4;
   static constexpr Duration kRemembered = std::chrono::seconds(5);
-  // In a storm all have waited equally long, and a gateway that fails must not cost all their turn.
+  // Limits the rejections for each disconnect. In a connection storm all clients have waited
+  // equally long, and one failing gateway must not get them all rejected.
   static constexpr std::size_t kSentAwayForEach = 8;
 
   const Duration least_;
-  double hang_ups_ = 0;  // This is their share among the last clients that left the head.
+  double hang_ups_ = 0;  // Share of disconnects among the last clients that left the head.
   Duration limit_{};
   std::size_t to_send_away_ = 0;
   Instant learned_at_ = Instant::min();

@@ -1,4 +1,4 @@
-// What is known of a peer apart from what it says in packets.
+// Facts about a peer that do not come from its MQTT packets.
 //
 // Thread: the front's.
 #pragma once
@@ -7,21 +7,21 @@
 
 namespace godwit::front {
 
-// From the start.
+// Facts that are known when the connection is accepted.
 struct PeerInfo {
   std::string address;   // "192.0.2.7:40312"; for logs.
   std::string listener;  // "tcp"; for logs.
-  // P-16: at QoS 1 the listener's clients are answered when a message is on its way to the disk.
+  // P-16: this listener acknowledges a QoS 1 publish when the message is on its way to the disk.
   bool answered_early = false;
-  // It shakes hands first, and the time for its CONNECT begins when that is done
+  // The connection begins with a handshake. The CONNECT timeout starts when the handshake is done
   // (Front::identified).
   bool shakes_hands = false;
 };
 
-// From what lies between the socket and the packets: a load balancer, TLS.
+// Facts from the layers between the socket and the packets: a load balancer or TLS.
 struct PeerIdentity {
-  std::string address;           // For logs. Empty: PeerInfo's holds.
-  std::string certificate_name;  // Proven by a client certificate; empty: none.
+  std::string address;           // Address for logs; if empty, PeerInfo::address applies.
+  std::string certificate_name;  // Name proven by a client certificate; empty means none.
 };
 
 }  // namespace godwit::front

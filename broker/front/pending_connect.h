@@ -1,5 +1,5 @@
-// A CONNECT on its way through authentication and the question who owns its client id. Owns all it
-// holds, because the packet's bytes are gone by then and it may move to another thread.
+// A CONNECT that waits for authentication and for the lookup of its client id's owner. It owns all
+// its data, because the packet's bytes are gone by then and it may move to another thread.
 #pragma once
 
 #include <cstdint>
@@ -15,33 +15,33 @@
 
 namespace godwit::front {
 
-// A will as it waits for its moment.
+// A Will Message that waits to be published.
 struct ArmedWill {
-  // The only reference to its message, so that it may move between threads.
+  // This is the only reference to the message, so that the will may move between threads.
   mqtt::MessageRef message;
   std::uint32_t delay_seconds = 0;
 };
 
 struct PendingConnect {
   session::SessionKey key;
-  PeerIdentity peer;            // Of its connection, while it moves to another front.
+  PeerIdentity peer;            // The connection's peer, during a move to another front.
   access::Principal principal;  // Set once authenticated.
   mqtt::ProtocolVersion version{};
   bool is_bridge = false;
   bool clean_start = false;
   bool client_id_assigned = false;
   bool request_response_information = false;
-  std::uint16_t keep_alive_seconds = 0;            // Granted; 0: none.
-  bool keep_alive_is_ours = false;                 // Not what was asked for.
-  std::uint16_t receive_maximum = 65'535;          // The client's.
-  std::uint32_t maximum_packet_size = UINT32_MAX;  // The client's.
-  std::uint16_t topic_alias_maximum = 0;           // The client's.
+  std::uint16_t keep_alive_seconds = 0;            // Granted value; 0 means none.
+  bool keep_alive_is_ours = false;                 // The granted value is not the requested one.
+  std::uint16_t receive_maximum = 65'535;          // The client's limit.
+  std::uint32_t maximum_packet_size = UINT32_MAX;  // The client's limit.
+  std::uint16_t topic_alias_maximum = 0;           // The client's limit.
   std::uint32_t session_expiry_asked_seconds = 0;
-  std::uint32_t session_expiry_seconds = 0;  // Granted.
+  std::uint32_t session_expiry_seconds = 0;  // Granted value.
   std::optional<ArmedWill> will;
-  // Of enhanced authentication (section 4.12). Empty: the CONNECT named no method.
+  // The method of enhanced authentication (section 4.12); empty if the CONNECT named none.
   std::string authentication_method;
-  Bytes authentication_data;  // For the CONNACK.
+  Bytes authentication_data;  // Data to send in the CONNACK.
 };
 
 }  // namespace godwit::front

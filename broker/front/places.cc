@@ -7,13 +7,13 @@
 namespace godwit::front {
 namespace {
 
-// A node gives out one such part of the places that are left, shared among its fronts, before it
-// looks again. Other nodes do the same.
+// A node gives out 1/kParts of the remaining places, shared among its fronts, before it catches up
+// again. Other nodes do the same.
 constexpr std::size_t kParts = 16;
-// A client that may go on and reads no answers holds up the others for so long.
+// A client that may proceed but reads no replies blocks the other clients for at most this long.
 constexpr Duration kPatience = std::chrono::seconds(1);
 
-// To refuse it would deny what was taken.
+// Returns true for a possible QoS 2 resend. Refusing it could reject an already accepted message.
 bool may_be_known(const SessionSlot& slot, const mqtt::Publish& publish) {
   return publish.qos == mqtt::Qos::kExactlyOnce &&
          ((slot.is_durable() && publish.dup) ||
@@ -105,7 +105,7 @@ void Places::hear(const PlaceAnswer& answer, Instant now) {
   if (at == clients_.end()) {
     return;
   }
-  // At QoS 0 what is known here is enough: nobody is told, and nobody has to wait for it.
+  // At QoS 0 local knowledge is enough: the client gets no reply, so it need not wait in line.
   const bool is_clear =
       answer.place == Place::kReplaces || (answer.place == Place::kFull && !at->second.is_told);
   if (is_clear) {
@@ -120,7 +120,7 @@ void Places::hear(const PlaceAnswer& answer, Instant now) {
 
 void Places::advance(Instant now) {
   if (phase_ == Phase::kLetsGo && now >= lets_go_until_) {
-    clients_.erase(first_);  // It asks again.
+    clients_.erase(first_);  // The client has to ask again.
     phase_ = Phase::kIdle;
   }
   while (phase_ == Phase::kIdle && !line_.empty()) {
@@ -183,7 +183,7 @@ void Places::conclude(Place place, Instant now) {
     lets_go_until_ = now + kPatience;
   }
   if (place == Place::kFree && (part_.messages_max == 0 || part_.bytes_max < bytes)) {
-    in_time_ = 0;  // The next one has to know of it.
+    in_time_ = 0;  // Catch up again, so that the next decision counts this message.
   } else if (place == Place::kFree) {
     --part_.messages_max;
     part_.bytes_max -= bytes;

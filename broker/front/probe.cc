@@ -9,7 +9,7 @@ constexpr auto kCounter = MetricKind::kCounter;
 constexpr auto kGauge = MetricKind::kGauge;
 constexpr std::array<std::string_view, 3> kQosValues{"0", "1", "2"};
 
-// A row for each reason code that has a name; codes without one count under a shared row.
+// Adds a row for each named reason code that can end a connection. Other codes share one row.
 void add_by_reason(MetricSheet& sheet, MetricName name, std::array<Metric*, 256>& rows) {
   name.label = "reason";
   name.label_value = "unknown";

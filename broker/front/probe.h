@@ -1,4 +1,4 @@
-// What happens in a front, as events. Metrics are described in docs/operations/metrics.md.
+// The metrics of a front, as events. They are described in docs/operations/metrics.md.
 //
 // Thread: the front's.
 #pragma once
@@ -13,19 +13,19 @@
 
 namespace godwit::front {
 
-// Why a message was not delivered, or not delivered yet, to one subscriber.
+// The reason why a message was not delivered, or not delivered yet, to one subscriber.
 enum class DropReason : std::uint8_t {
-  kQueueFull,        // The oldest of a full queue.
+  kQueueFull,        // The oldest message of a full queue.
   kWriteBufferFull,  // QoS 0 for a client that does not read.
   kTooLarge,         // Over the client's Maximum Packet Size (MQTT-3.1.2-25).
-  kExpired,          // Message Expiry Interval.
+  kExpired,          // The Message Expiry Interval has passed.
   kNotAuthorized,    // The rules do not let the subscriber see this topic.
   kMemoryBudget,     // QoS 0 while the process is over its budget.
   kRefusedByShare,   // No connected member of a shared group could take it.
   kCount,
 };
 
-// What was refused to a client by the rules.
+// An action that the access rules denied to a client.
 enum class DeniedAction : std::uint8_t { kPublish, kSubscribe, kWill, kCount };
 
 class FrontProbe {
@@ -33,7 +33,7 @@ class FrontProbe {
   explicit FrontProbe(MetricSheet& sheet);
 
   void connection_opened() { connections_->increment(); }
-  // To another thread, which counts it from now on.
+  // The connection moves to another thread, which counts it from now on.
   void connection_handed_over() { connections_->decrement(); }
   void connection_closed(mqtt::ReasonCode why) {
     connections_->decrement();
@@ -126,7 +126,7 @@ class FrontProbe {
   std::array<Metric*, 3> sent_{};
   std::array<Metric*, static_cast<std::size_t>(DropReason::kCount)> dropped_{};
   std::array<Metric*, static_cast<std::size_t>(DeniedAction::kCount)> denied_{};
-  // One row a reason code that the standard names; the rest share "unknown".
+  // Each named reason code that can end a connection has a row; the rest share the row "unknown".
   std::array<Metric*, 256> closed_{};
   std::array<Metric*, 256> refused_{};
 };

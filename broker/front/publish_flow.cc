@@ -12,7 +12,7 @@ using mqtt::Qos;
 using mqtt::ReasonCode;
 using session::AckOutcome;
 
-// Success: it keeps within what CONNACK has offered.
+// Returns success if the publish uses only features that the CONNACK has offered.
 ReasonCode check_offers(const Offers& offers, const mqtt::Publish& publish) {
   if (publish.qos > offers.maximum_qos) {
     return ReasonCode::kQosNotSupported;  // MQTT-3.2.2-11
@@ -48,12 +48,12 @@ void PublishFlow::publish(Connection& connection, const mqtt::Frame& frame, Inst
   needs_.probe.publish_received(packet->qos);
   SessionSlot& slot = *connection.slot();
   const bool has_place = needs_.places.take(connection);
-  // Before anything can be said against it: an error would tell the client that the id is free.
+  // Detect a resend before `check` can refuse it: an error tells the client that the id is free.
   const bool is_repeat =
       packet->qos == Qos::kExactlyOnce && slot.session.received_qos2.contains(packet->packet_id);
   if (is_repeat && !slot.is_durable()) {
-    // MQTT-4.3.3-10, E-066, E-067: a repeat is answered and not published again. While the first
-    // waits to be safe, its answer serves both.
+    // MQTT-4.3.3-10, E-066, E-067: a resend is acknowledged and not published again. While the
+    // original waits to be safe, its PUBREC serves both.
     if (!needs_.receipts.waits(connection, packet->packet_id)) {
       confirm(connection, packet->qos, packet->packet_id);
     }
@@ -65,7 +65,7 @@ void PublishFlow::publish(Connection& connection, const mqtt::Frame& frame, Inst
     return;
   }
   if (packet->retain && slot.retained_reads != nullptr) {
-    needs_.retained.saw_live(slot, packet->topic);  // Also if No Local keeps it from this client.
+    needs_.retained.saw_live(slot, packet->topic);  // Even if No Local hides it from this client.
   }
   if (packet->qos == Qos::kExactlyOnce && !note_qos2(connection, packet->packet_id, now)) {
     return;
@@ -94,7 +94,7 @@ void PublishFlow::publish(Connection& connection, const mqtt::Frame& frame, Inst
 }
 
 void PublishFlow::confirm(Connection& connection, Qos qos, mqtt::PacketId id, ReasonCode reason) {
-  // MQTT-3.3.4-1. Taken by every session and store that it concerns, so it may be acknowledged.
+  // MQTT-3.3.4-1: every session and store concerned has the message, so it may be acknowledged.
   if (qos != Qos::kAtMostOnce) {
     const PacketType type = qos == Qos::kAtLeastOnce ? PacketType::kPuback : PacketType::kPubrec;
     needs_.receipts.add(connection, {.type = type, .packet_id = id, .reason = reason});
@@ -119,7 +119,7 @@ void PublishFlow::fanned_out(const FanoutTicket& ticket) {
 
 ReasonCode PublishFlow::resolve_alias(Connection& connection, mqtt::Publish& packet) {
   const session::SessionLimits& limits = needs_.settings.limits;
-  // It is this connection's affair: what goes on from here has the topic (E-046).
+  // An alias is local to this connection: the forwarded message carries the topic (E-046).
   const std::uint16_t alias = std::exchange(packet.topic_alias, std::uint16_t{0});
   if (alias > limits.topic_alias_maximum) {
     return ReasonCode::kTopicAliasInvalid;  // MQTT-3.3.2-9, MQTT-3.2.2-18
@@ -130,7 +130,7 @@ ReasonCode PublishFlow::resolve_alias(Connection& connection, mqtt::Publish& pac
     }
     return packet.topic.empty() ? ReasonCode::kProtocolError : ReasonCode::kSuccess;  // E-045
   }
-  // E-048: whatever becomes of the message.
+  // E-048: the alias is set even if the message is refused later.
   if (connection.aliases == nullptr) {
     connection.aliases = std::make_unique<TopicAliases>(0, 0);
   }
@@ -143,11 +143,11 @@ ReasonCode PublishFlow::resolve_alias(Connection& connection, mqtt::Publish& pac
 
 ReasonCode PublishFlow::check(const SessionSlot& slot, const mqtt::Publish& publish,
                               bool has_place) const {
-  // E-089: the broker's own topics.
+  // E-089: clients may not publish to the broker's own topics.
   if (is_broker_topic(publish.topic)) {
     return ReasonCode::kNotAuthorized;
   }
-  // E-034: the name of a shared subscription is nothing to publish to.
+  // E-034: clients may not publish to the name of a shared subscription.
   if (publish.topic.text().starts_with("$share/")) {
     return ReasonCode::kTopicNameInvalid;
   }
@@ -155,8 +155,8 @@ ReasonCode PublishFlow::check(const SessionSlot& slot, const mqtt::Publish& publ
     needs_.probe.denied(DeniedAction::kPublish);
     return ReasonCode::kNotAuthorized;
   }
-  // P-6: refused before it is taken anywhere, never after.
-  // A repeat may be known to its shard; to refuse it would deny what was taken.
+  // P-6: a publish is refused before it is accepted anywhere, never after. The shard may know a
+  // resend already, and refusing the resend would reject an accepted message.
   const bool may_be_known = slot.is_durable() && publish.qos == Qos::kExactlyOnce && publish.dup;
   if (publish.qos != Qos::kAtMostOnce && !may_be_known &&
       (needs_.delivery.over_memory_budget() || is_too_much_for_disk(publish) ||
@@ -192,26 +192,26 @@ void PublishFlow::refuse(Connection& connection, const mqtt::Publish& publish, R
     return;
   }
   if (!mqtt::is_v5(connection.version) && reason == ReasonCode::kQuotaExceeded) {
-    // 3.x cannot be told, and a success would be a lie: it may try again on a new connection.
+    // MQTT 3.x has no error reply, and a success would be false. The client may reconnect to retry.
     needs_.lifecycle.disconnect(connection, reason, now);
     return;
   }
   if (is_for_shard && needs_.durable.has_unanswered(connection)) {
-    // MQTT-4.6.0-3: behind the PUBRECs of those before it.
+    // MQTT-4.6.0-3: the refusal follows the PUBRECs of earlier publishes.
     needs_.durable.refuse(connection, publish.packet_id, reason);
     return;
   }
-  // 3.x gets a plain acknowledgement of what it may not publish (MQTT311-3.3.5-2).
+  // A 3.x client gets a normal acknowledgement of a forbidden publish (MQTT311-3.3.5-2).
   confirm(connection, publish.qos, publish.packet_id, reason);
 }
 
 bool PublishFlow::note_qos2(Connection& connection, mqtt::PacketId id, Instant now) {
   session::PacketIdSet& received = connection.slot()->session.received_qos2;
   if (received.contains(id)) {
-    return true;  // A repeat is not one more.
+    return true;  // A resend does not count again.
   }
-  // MQTT-3.3.4-7. Told to 5.0 clients only; for 3.x the ids themselves are the bound. It counts
-  // anew on each connection (4.9), so those that the one before has left open come on top.
+  // MQTT-3.3.4-7: only 5.0 clients are told the limit; for 3.x the range of ids is the bound. The
+  // count restarts on each connection (4.9), so ids left open by an earlier connection are extra.
   const std::size_t most =
       std::size_t{needs_.settings.limits.receive_maximum} + connection.qos2_ids_before;
   if (mqtt::is_v5(connection.version) && received.size() >= most) {
@@ -268,15 +268,15 @@ void PublishFlow::acknowledge(Connection& connection, const mqtt::Frame& frame, 
   if (outcome == AckOutcome::kFinished) {
     needs_.ledger.finished(slot, origin.share, origin.kept);
     needs_.delivery.pump(slot, now);
-    // Also if nothing goes out, because what waited has expired.
+    // The queue may have shrunk even if nothing was sent, because queued messages have expired.
     needs_.retained.room_has_grown(slot);
   }
 }
 
 void PublishFlow::release(Connection& connection, const mqtt::PublishAck& pubrel) {
   const bool known = connection.slot()->session.received_qos2.erase(pubrel.packet_id);
-  // MQTT-4.3.3-11; E-068 for an id that is not known. The message went out at PUBLISH (E-072),
-  // where it was authorized, so nothing is left to decide here.
+  // MQTT-4.3.3-11; E-068 covers an unknown id. The message was authorized and forwarded when its
+  // PUBLISH arrived (E-072), so nothing is left to decide here.
   needs_.wire.send_ack(connection, PacketType::kPubcomp, pubrel.packet_id,
                        known ? ReasonCode::kSuccess : ReasonCode::kPacketIdentifierNotFound);
 }

@@ -1,4 +1,4 @@
-// PUBLISH from clients, and the acknowledgements in both directions (sections 3.3 to 3.7, 4.3).
+// Handles PUBLISH from clients, and acknowledgements in both directions (sections 3.3 to 3.7, 4.3).
 //
 // Thread: the front's. Pure. The hot path begins here.
 #pragma once
@@ -31,26 +31,27 @@ class PublishFlow {
   explicit PublishFlow(const Needs& needs) : needs_(needs) {}
 
   void publish(Connection& connection, const mqtt::Frame& frame, Instant now);
-  // All receivers of a publish that took several turns have it.
+  // Called when a publish that took several turns has reached all its receivers.
   void fanned_out(const FanoutTicket& ticket);
-  // PUBACK, PUBREC and PUBCOMP of what was sent to this client; PUBREL of what it sends.
+  // Handles PUBACK, PUBREC and PUBCOMP for messages to this client, and PUBREL for its publishes.
   void acknowledge(Connection& connection, const mqtt::Frame& frame, Instant now);
 
  private:
-  // Sets or uses a Topic Alias, and leaves none in the packet. Success, or why the connection has
-  // to end.
+  // Sets or uses a Topic Alias, and removes it from the packet. Returns success, or the reason why
+  // the connection has to end.
   [[nodiscard]] mqtt::ReasonCode resolve_alias(Connection& connection, mqtt::Publish& packet);
-  // Why this publish is not taken; success if it is. `has_place`: as Places says.
+  // Returns success, or the reason to refuse the publish. `has_place` comes from Places::take.
   [[nodiscard]] mqtt::ReasonCode check(const SessionSlot& slot, const mqtt::Publish& publish,
                                        bool has_place) const;
-  // True, and counted: it would be one more retained message than there may be.
+  // Returns true, and counts the refusal, if the message would exceed the retained limits.
   [[nodiscard]] bool cannot_be_retained(bool has_place) const;
   [[nodiscard]] bool is_too_much_for_disk(const mqtt::Publish& publish) const;
   void refuse(Connection& connection, const mqtt::Publish& publish, mqtt::ReasonCode reason,
               Instant now);
-  // Notes the id of a new QoS 2 publish. False if there are too many: the connection is ended.
+  // Records the packet id of a new QoS 2 publish. If too many ids are open, ends the connection and
+  // returns false.
   [[nodiscard]] bool note_qos2(Connection& connection, mqtt::PacketId id, Instant now);
-  // Answers a publish behind those before it.
+  // Acknowledges a publish, in order after the client's earlier publishes.
   void confirm(Connection& connection, mqtt::Qos qos, mqtt::PacketId id,
                mqtt::ReasonCode reason = mqtt::ReasonCode::kSuccess);
   void release(Connection& connection, const mqtt::PublishAck& pubrel);

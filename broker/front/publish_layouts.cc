@@ -7,7 +7,7 @@ std::size_t layout_number(mqtt::ProtocolVersion version, mqtt::Qos qos) {
   return (mqtt::is_v5(version) ? 2U : 0U) + (qos != mqtt::Qos::kAtMostOnce ? 1U : 0U);
 }
 
-// Where the packet id stands: behind fixed header, length of the topic and topic.
+// Returns the offset of the packet id, which follows the fixed header, topic length and topic.
 std::size_t packet_id_offset(ByteView packet, std::size_t topic_size) {
   std::size_t at = 1;
   while ((packet[at] & std::byte{0x80}) != std::byte{}) {
@@ -57,12 +57,12 @@ PublishLayouts::Layout& PublishLayouts::layout(mqtt::ProtocolVersion version, mq
   return layout;
 }
 
-// Once for all receivers; apart, because what runs for each of them needs no room for a packet.
+// Runs once for all receivers. It is separate so that per-receiver code has no packet on its stack.
 void PublishLayouts::encode(Layout& layout, mqtt::ProtocolVersion version, mqtt::Qos qos) {
   layout.ready = true;
   mqtt::Publish packet = *publish_;
   packet.qos = qos;
-  // A placeholder: each copy gets its own.
+  // This packet id is a placeholder; each copy gets its own id.
   packet.packet_id = mqtt::PacketId(qos == mqtt::Qos::kAtMostOnce ? 0 : 1);
   packet.dup = false;
   packet.topic_alias = 0;
@@ -100,7 +100,7 @@ void PublishLayouts::send(Wire& wire, Connection& to, const DeliveryFlags& flags
     patch(wire.append(to, layout.bytes));
     return;
   }
-  // Long: the head is patched in a buffer of its own, the rest follows untouched.
+  // The packet is long: its head is patched in a separate buffer, and the rest follows unchanged.
   const std::size_t head_size = layout.packet_id_offset + (has_id ? 2 : 0);
   head_.assign(layout.bytes.begin(), layout.bytes.begin() + static_cast<std::ptrdiff_t>(head_size));
   patch(head_.data());

@@ -1,9 +1,9 @@
 // One PUBLISH on its way to many receivers, encoded once for each layout that they need.
 //
-// Four layouts exist: 3.x or 5.0, with or without a packet id. Within one, copies differ in the
-// first byte (DUP, QoS, RETAIN) and the two bytes of the packet id, so those are put into the copy.
-// The packet as it came in often is one of the layouts already and is used as it lies. A receiver
-// with properties of its own gets a head of its own in front of the layout's properties and
+// Four layouts exist: 3.x or 5.0, with or without a packet id. Copies of one layout differ only in
+// the first byte (DUP, QoS, RETAIN) and the two bytes of the packet id, so these bytes are patched
+// in each copy. The incoming packet often is one of the layouts already, and is then used in place.
+// A receiver with properties of its own gets its own head in front of the layout's properties and
 // payload.
 //
 // Thread: the front's; one object, reused for every publish. Pure.
@@ -22,7 +22,7 @@
 
 namespace godwit::front {
 
-// How one receiver gets it.
+// The fields of a PUBLISH that differ from receiver to receiver.
 struct DeliveryFlags {
   mqtt::Qos qos = mqtt::Qos::kAtMostOnce;
   bool retain = false;
@@ -33,26 +33,26 @@ struct DeliveryFlags {
 
 class PublishLayouts {
  public:
-  // Payloads from this size on are hung into outboxes by reference if several receivers match. Not
-  // less: head and payload take a chunk of the outbox each, so that the bound on the bytes of an
-  // outbox would say little of its memory.
+  // Payloads of at least this size are linked into outboxes by reference if several receivers
+  // match. The value must not be lower: head and payload take one outbox chunk each, so the limit
+  // on an outbox's bytes would no longer bound its memory.
   static constexpr std::size_t kShareFrom = ChunkSlab::kChunkBytes;
 
-  // Starts with another publish, borrowed until the next begin. `receivers`: about how many will
-  // get it. `received`: when, for those copies that must wait.
+  // Starts a new publish, which is borrowed until the next `begin`. `receivers` is the approximate
+  // number of receivers. `received` is the arrival time, for copies that must wait.
   void begin(const mqtt::Publish& publish, std::size_t receivers, Instant received);
-  // With a message that has waited; what waits again is the message itself.
+  // Starts with a message that has waited. If it must wait again, `message()` makes no new copy.
   void begin(const mqtt::MessageRef& message, std::size_t receivers, Instant now);
-  // The packet as it arrived, if it may be passed on as it lies: no alias, and a topic in it.
+  // Uses the incoming packet as a layout. The packet must have a topic and no Topic Alias.
   void seed(const mqtt::Frame& frame, mqtt::ProtocolVersion version);
 
   [[nodiscard]] const mqtt::Publish& publish() const { return *publish_; }
   [[nodiscard]] Instant received() const { return received_; }
-  // The size of the packet that `send` would append.
+  // Returns the size of the packet that `send` would append.
   [[nodiscard]] std::size_t size(mqtt::ProtocolVersion version, mqtt::Qos qos,
                                  const mqtt::PublishTailoring& tailoring);
   void send(Wire& wire, Connection& to, const DeliveryFlags& flags);
-  // A copy for whoever must wait for it; made at the first call.
+  // Returns a copy of the message for receivers that must wait. The first call makes the copy.
   [[nodiscard]] const mqtt::MessageRef& message();
 
  private:
@@ -60,7 +60,7 @@ class PublishLayouts {
     bool ready = false;
     ByteView bytes;
     std::size_t packet_id_offset = 0;  // Also where properties begin if there is no packet id.
-    Bytes encoded;                     // What `bytes` shows, unless it is the packet as it came.
+    Bytes encoded;                     // Storage of `bytes`, unless the incoming packet is used.
     SharedBytes shared;
   };
 
@@ -71,12 +71,12 @@ class PublishLayouts {
   void send_rest(Wire& wire, Connection& to, Layout& layout, std::size_t offset) const;
 
   const mqtt::Publish* publish_ = nullptr;
-  mqtt::Publish of_message_;  // What it points to, if a message has begun it.
+  mqtt::Publish of_message_;  // Target of `publish_` if `begin` was given a message.
   Instant received_{};
   bool share_ = false;
   mqtt::MessageRef message_;
   std::array<Layout, 4> layouts_;
-  Bytes head_;  // Scratch of send.
+  Bytes head_;  // Scratch buffer of `send`.
 };
 
 }  // namespace godwit::front

@@ -60,7 +60,7 @@ void Receipts::part_done(std::uint64_t number) {
   if (Connection* connection = connection_of(number)) {
     advance(*connection);
     ReceiptLine& line = *connection->receipts;
-    if (line.first == 0 && line.held_back) {  // Whatever others have published.
+    if (line.first == 0 && line.held_back) {  // Resume even if other clients' publishes wait.
       held_back_.erase(connection->id);
       line.held_back = false;
       wire_->effect(ResumeInput{connection->id.index});
@@ -93,14 +93,14 @@ void Receipts::advance(Connection& connection) {
     Entry& entry = at(line.first);
     tell(connection, entry.receipt);
     entry.told = true;
-    bytes_ -= std::exchange(entry.receipt.bytes, 0);  // It may stay behind others that wait.
+    bytes_ -= std::exchange(entry.receipt.bytes, 0);  // The entry may stay behind unfinished ones.
     --line.count;
     line.first = entry.next;
   }
 }
 
 void Receipts::drop_told() {
-  // Those of clients that have gone too: nobody is to be told.
+  // Finished receipts of disconnected clients are dropped too, without being sent.
   while (!entries_.empty() && entries_.front().receipt.parts == 0 &&
          (entries_.front().told || connection_of(first_) == nullptr)) {
     bytes_ -= entries_.front().receipt.bytes;

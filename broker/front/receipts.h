@@ -1,8 +1,8 @@
-// Publishes of this front's clients that wait until they are safe, and their acknowledgements: each
-// client gets them in the order of its publishes (MQTT-4.6.0-2, -3).
+// Holds the acknowledgements of this front's publishes until the messages are safe. Each client
+// gets its acknowledgements in the order of its publishes (MQTT-4.6.0-2, -3).
 //
-// While much waits, no more is read from those who wait: publishers that are faster than the disk
-// become as slow as it is.
+// While too many publishes or bytes wait, the front reads no more from the waiting clients. This
+// slows publishers down to the speed of the disk.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -23,12 +23,12 @@
 
 namespace godwit::front {
 
-// What a client is to be told, and what that waits for.
+// An acknowledgement for a client, with the number of replies that it waits for.
 struct Receipt {
   mqtt::PacketType type = mqtt::PacketType::kPuback;
   mqtt::PacketId packet_id;
   mqtt::ReasonCode reason = mqtt::ReasonCode::kSuccess;
-  std::uint32_t parts = 0;  // Answers that have to come before.
+  std::uint32_t parts = 0;  // Number of replies that must arrive before the receipt is sent.
   std::size_t bytes = 0;
 };
 
@@ -37,37 +37,37 @@ class Receipts {
   Receipts(const ReceiptLimits& limits, ConnectionTable& connections, Wire& wire)
       : limits_(limits), connections_(&connections), wire_(&wire) {}
 
-  // At the end of its client's line. Returns its number; 0: it has gone out already, because
-  // nothing was before it and it waits for nothing.
+  // Appends the receipt to its client's line and returns its number. Returns 0 if the receipt was
+  // sent at once, because the line was empty and the receipt waits for nothing.
   std::uint64_t add(Connection& connection, const Receipt& receipt);
   [[nodiscard]] std::uint64_t next_number() const { return first_ + entries_.size(); }
-  // The client has a receipt for this packet id that was not told yet.
+  // Returns true if the client has an unsent receipt for this packet id.
   [[nodiscard]] bool waits(const Connection& connection, mqtt::PacketId packet_id);
-  // One more part of it is done.
+  // Records that one more part of the receipt `number` is done.
   void part_done(std::uint64_t number);
-  // Its client has gone: nobody is told when a fan-out over several turns has ended.
+  // Stops waiting for the long fan-out of a client that has disconnected.
   void forget_fanout(Connection& connection);
-  // Calls it when every publish that waits now is done; at once if none does.
+  // Calls `next` when every publish that waits now is done, or at once if none waits.
   void then(std::function<void()> next);
-  // Who waits for it; null: has gone.
+  // Returns the connection that waits for the receipt, or null if it is no longer open.
   [[nodiscard]] Connection* connection_of(std::uint64_t number);
 
-  // All that was published here is safe, or refused.
+  // Returns true if every publish of this front is safe or refused.
   [[nodiscard]] bool empty() const { return entries_.empty(); }
-  // Bytes of publishes that wait.
+  // Returns the bytes of the publishes that wait.
   [[nodiscard]] std::size_t bytes() const { return bytes_; }
 
  private:
   struct Entry {
     Receipt receipt;
     ConnectionId connection;
-    std::uint64_t next = 0;  // Of the same client; 0: none.
+    std::uint64_t next = 0;  // Number of the same client's next receipt; 0 means none.
     bool told = false;
   };
 
   [[nodiscard]] Entry& at(std::uint64_t number) { return entries_[number - first_]; }
   void tell(Connection& connection, const Receipt& receipt);
-  // Sends what may go out to this client.
+  // Sends the finished receipts at the head of this client's line.
   void advance(Connection& connection);
   void drop_told();
   void resume();

@@ -7,7 +7,8 @@
 namespace godwit::front {
 namespace {
 
-// E-042, E-064: one copy, at the highest QoS, with RETAIN if any subscription keeps it.
+// E-042, E-064: a session gets one copy, at the highest QoS, with RETAIN if any subscription has
+// Retain As Published.
 void merge(routing::SubscriptionBits& into, routing::SubscriptionBits other) {
   if (other.qos > into.qos) {
     into.qos = other.qos;
@@ -48,7 +49,7 @@ void Receivers::fold(SessionTable& sessions, const Publisher& publisher) {
       continue;
     }
     SessionSlot& slot = sessions.at(match.subscriber);
-    // MQTT-3.8.3-3, E-065: as if this subscription did not match.
+    // MQTT-3.8.3-3, E-065: No Local treats this subscription as if it did not match.
     if (match.bits.no_local != 0 && publisher.is(slot)) {
       continue;
     }

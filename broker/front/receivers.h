@@ -1,10 +1,10 @@
-// Who gets one publish on this front: what the index matched, several matches of one session folded
-// into one, each with the Subscription Identifiers that it carries.
+// The receivers of one publish on this front: the matches of the topic index, merged into one
+// receiver for each session, with that receiver's Subscription Identifiers.
 //
-// Found at one moment and walked through once, at once or over several turns; so a receiver is
-// named by its slot's number and generation, and whoever walks looks whether it is still there.
+// The list is built at one moment and iterated once, possibly over several turns. So a receiver is
+// named by its slot's number and generation, and the caller checks that the session still exists.
 //
-// Thread: the front's. Pure. Reused from publish to publish, so that finding allocates nothing.
+// Thread: the front's. Pure. The object is reused for each publish, so `find` allocates nothing.
 #pragma once
 
 #include <cstddef>
@@ -23,22 +23,23 @@ struct Receiver {
   routing::Subscriber subscriber;
   std::uint32_t generation = 0;
   routing::SubscriptionBits bits;
-  std::span<const std::uint32_t> identifiers;  // Valid until the next step.
+  std::span<const std::uint32_t> identifiers;  // Valid until `next` is called again.
 };
 
-// Whose message it is, and how old.
+// The publisher of a message, and the time of publication.
 struct Publisher {
-  const SessionSlot* here = nullptr;  // Null: nobody of this front.
-  std::uint32_t hash = 0;             // Then: the lower half of its client_hash; 0: nobody's.
+  const SessionSlot* here = nullptr;  // The publisher, or null if it is not on this front.
+  std::uint32_t hash = 0;             // Lower half of client_hash if `here` is null; 0 means none.
   const FrontSettings& settings;
-  Instant published = kNever;  // PublishSource's.
+  Instant published = kNever;  // As in PublishSource.
 
-  // For No Local.
+  // Returns true if this session is the publisher, for No Local.
   [[nodiscard]] bool is(const SessionSlot& slot) const {
     return &slot == here || (hash != 0 && hash == static_cast<std::uint32_t>(
                                                       client_hash(slot.session.key, settings)));
   }
-  // Its client was elsewhere, and had the message there if it was connected.
+  // Returns true if the message was published before the session was opened here. The client was
+  // elsewhere at that time, and got the message there if it was connected.
   [[nodiscard]] bool spoke_before(const SessionSlot& slot) const {
     return published != kNever && slot.in_shard != nullptr && slot.in_shard->opened > published;
   }
@@ -49,7 +50,7 @@ class Receivers {
   void find(const routing::TopicIndex& index, SessionTable& sessions, TenantId tenant,
             mqtt::TopicName topic, const Publisher& publisher);
 
-  // The next one; false behind the last.
+  // Fills in the next receiver. Returns false after the last receiver.
   [[nodiscard]] bool next(Receiver& receiver) {
     if (position_ == matches_.size()) {
       return false;
@@ -64,34 +65,34 @@ class Receivers {
     ++position_;
     return true;
   }
-  // The shared groups that match.
+  // Returns the shared groups that match.
   [[nodiscard]] std::span<const routing::Subscriber> groups() const { return groups_; }
 
-  // Subscriptions, of which a session may have thousands that match.
+  // Returns the number of matching subscriptions. One session may have thousands of them.
   [[nodiscard]] std::size_t matched() const { return matched_; }
-  // Sessions, whether they were walked through or not.
+  // Returns the number of receiving sessions, including those that `next` has returned.
   [[nodiscard]] std::size_t size() const { return generations_.size(); }
-  // Those not walked to yet.
+  // Returns the number of receivers that `next` has not returned yet.
   [[nodiscard]] std::size_t left() const { return size() - position_; }
-  // What it holds while it waits.
+  // Returns the memory that the list holds while its fan-out waits.
   [[nodiscard]] std::size_t bytes() const;
 
  private:
   void fold(SessionTable& sessions, const Publisher& publisher);
-  // Of the receiver at position_.
+  // Collects the Subscription Identifiers of the receiver at position_.
   void collect_identifiers();
   void note_identifier(std::uint32_t position, const SessionSlot& slot,
                        routing::SubscriptionBits bits);
 
   std::vector<routing::Match> matches_;
-  std::vector<std::uint32_t> generations_;  // Of the slots in matches_.
+  std::vector<std::uint32_t> generations_;  // Generations of the slots in matches_.
   std::vector<routing::Subscriber> groups_;
   struct Carried {
-    std::uint32_t position;  // In matches_.
+    std::uint32_t position;  // Index in matches_.
     std::uint32_t identifier;
   };
-  std::vector<Carried> carried_;            // By position.
-  std::vector<std::uint32_t> identifiers_;  // Of the last that was walked to.
+  std::vector<Carried> carried_;            // Sorted by position.
+  std::vector<std::uint32_t> identifiers_;  // Identifiers of the receiver returned last.
   std::size_t matched_ = 0;
   std::size_t position_ = 0;
   std::size_t next_carried_ = 0;

@@ -1,8 +1,8 @@
-// Who owns each client id of the process (P-12): every front is the home of some ids, by hash, and
-// answers where an id's session lives. One owner at a time, so two connections with one id meet on
-// one thread, where takeover is an ordinary function.
+// Records which thread owns each client id of the process (P-12). Every front is the home of some
+// ids, by hash, and answers where an id's session lives. An id has one owner at a time, so two
+// connections with the same id meet on one thread, where takeover is an ordinary function call.
 //
-// In a cluster the same questions go to the leader of the id's shard.
+// In a cluster the same requests go to the leader of the id's shard.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -17,7 +17,7 @@
 
 namespace godwit::front {
 
-// The front that is asked about this client id.
+// Returns the front that answers requests about this client id.
 [[nodiscard]] ThreadIndex home_of(const session::SessionKey& key, const FrontSettings& settings);
 
 class ClientRegistry {
@@ -27,10 +27,10 @@ class ClientRegistry {
   ClientRegistry(const ClientRegistry&) = delete;
   ClientRegistry& operator=(const ClientRegistry&) = delete;
 
-  // The asking thread becomes the owner unless the id has one already; then the connection has to
-  // go there. Each grant has an epoch of its own.
+  // Makes the requesting thread the owner, unless another thread owns the id; then the connection
+  // has to move to that thread. Each grant has its own epoch.
   [[nodiscard]] OpenAnswer open(const OpenRequest& request);
-  // The owner's session is gone. Ignored if the id was granted again since.
+  // Releases an id whose session has ended. Does nothing if the id was granted again since.
   void gone(const ClientGone& gone);
 
   [[nodiscard]] std::size_t size() const { return size_; }
@@ -45,8 +45,8 @@ class ClientRegistry {
     OwnerIndex next;
     ThreadIndex thread;
   };
-  // Of the 100 bytes that a client id may cost at its home: the entry 32, its bucket 4 to 8, and
-  // the id's text, 4 bytes longer than the id, in a block of its own.
+  // A client id may cost 100 bytes at its home. The entry takes 32 and its bucket 4 to 8. The id's
+  // text takes a separate block that is 4 bytes longer than the id.
   static_assert(sizeof(Owner) <= 32);
 
   struct HashOfOwner {

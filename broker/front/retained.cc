@@ -12,14 +12,14 @@ namespace godwit::front {
 namespace {
 
 constexpr std::size_t kSliceMessages = 32;
-// A slice for another front: this many bytes, or this many reads of the store that find little.
+// A slice for another front ends after this many bytes, or after this many reads of the store.
 constexpr std::size_t kSliceBytes = std::size_t{64} << 10U;
 constexpr int kSliceReads = 8;
-// Entries of the store that are asked, at each change, whether they have expired.
+// Each change of the store checks this many entries for expiry.
 constexpr std::size_t kSweep = 4;
 
-// Near a limit is who has half of it left, within these bounds. More than that is hardly ever on
-// its way at a time, and not known here.
+// A store is near a limit when at most half of the limit is left; these bounds clamp that half. A
+// larger amount is hardly ever in flight, and thus unknown here, at one time.
 constexpr std::size_t kNearMessagesMin = 100;
 constexpr std::size_t kNearMessagesMax = 10'000;
 constexpr std::size_t kNearBytesMin = std::size_t{1} << 20U;
@@ -62,11 +62,11 @@ bool Retained::has_few_bytes() const {
 }
 
 Place Retained::place_for(const PlaceQuery& query, Instant now) {
-  store_.remove_expired(now, kSweep);  // Else a store full of what has expired would stay full.
+  store_.remove_expired(now, kSweep);  // Otherwise expired messages could keep the store full.
   const auto topic = mqtt::TopicName::from_checked(query.topic);
   std::size_t before = store_.bytes_of(query.tenant, topic);
   if (before > 0) {
-    // What has expired is removed when it is read, and leaves no place to the next one.
+    // Reading removes an expired message, so that the new message cannot count as its replacement.
     std::vector<mqtt::MessageRef> found;
     std::string after;
     store_.read(query.tenant, mqtt::TopicFilter::from_checked(query.topic), now, 1, after, found);
@@ -93,13 +93,13 @@ void Retained::load(TenantId tenant, const mqtt::Publish& publish, Instant recei
   if (planted(Mutant::kDropsBeyondLimit) && store_.is_full_for(tenant, publish.topic, 0)) {
     return;
   }
-  // E-076: a lifetime of 0 is never kept, but it replaces what was there.
+  // E-076: a message with an expiry interval of 0 is never stored, but removes the old message.
   mqtt::Publish kept = publish;
   if (publish.message_expiry_interval == 0U) {
     kept.payload = {};
   }
   const routing::RetainOutcome outcome = store_.set(tenant, mqtt::MessageRef::make(kept, received));
-  // The broker's own topics are a fixed set, and they take no room from those of clients.
+  // The broker's own topics are a fixed set, and do not count against the limits for clients.
   if (outcome == routing::RetainOutcome::kStored && is_broker_topic(publish.topic)) {
     store_.raise_limits_by_one(store_.bytes_of(tenant, publish.topic));
   }
@@ -120,7 +120,7 @@ Retained::Progress Retained::advance_here(std::uint64_t number, Read& read, Sess
   const bool more = read_store(read.tenant, read.filter, now, read.after);
   for (std::size_t i = 0; i < messages_.size(); ++i) {
     if (!has_room(slot) || is_slice_full()) {
-      // Long messages: the next slice begins here. There was room for the first.
+      // Long messages have used up the room, so the next slice begins here. The first always fits.
       read.after = messages_[i - 1]->topic().text();
       read.read_to = read.after;
       return Progress::kWaiting;
@@ -151,7 +151,7 @@ Retained::Progress Retained::advance_there(std::uint64_t number, Read& read, Ses
   RecordWalk walk(ByteView(read.records).subspan(read.records_used));
   MailedPublish mailed;
   while (has_room(slot) && !is_slice_full() && walk.next(mailed)) {
-    // It may have waited here too.
+    // The message may have expired while it waited on this front.
     const auto message = mqtt::MessageRef::make(mailed.publish, mailed.received);
     if (!message->expired(now)) {
       send(number, read, slot, *message, now);
@@ -188,7 +188,7 @@ void Retained::send(std::uint64_t number, const Read& read, SessionSlot& slot,
   }
   layouts_.begin(publish, 1, mqtt::arrival_of_rest(message, now));
   const std::size_t identifiers = reader.identifier == 0 ? 0 : 1;
-  // MQTT-3.3.1-8: what answers a SUBSCRIBE says that it is retained.
+  // MQTT-3.3.1-8: a message that is sent in response to a SUBSCRIBE has RETAIN set.
   delivery_->deliver(slot,
                      {.qos = mqtt::lower(publish.qos, reader.qos),
                       .retain = true,
@@ -197,7 +197,7 @@ void Retained::send(std::uint64_t number, const Read& read, SessionSlot& slot,
                      layouts_);
 }
 
-// A waiter has room for 56 bits.
+// The number must fit into the 56 bits of ShardWaiter::number.
 std::uint64_t Retained::number_of(const SessionSlot& slot) {
   constexpr std::uint32_t kGenerations = 1U << 24U;
   return std::uint64_t{slot.generation % kGenerations} << 32U | slot.subscriber.value();

@@ -1,13 +1,14 @@
-// Retained messages of the process, as one front sees them: it is the home of some topics (by hash)
-// and asks the others for theirs.
+// One front's view of the retained messages of the process. The front is the home of some topics
+// (by hash) and asks the other fronts for their topics.
 //
-// A SUBSCRIBE starts a read. It advances in slices as the subscriber's socket and window take what
-// was sent, so a `#` over a million topics costs bounded memory and stalls nobody. From the moment
-// the subscription is there to the last slice, topics that come live with their RETAIN flag are
-// remembered for the subscriber, and the read skips them: it never sees a topic go back to an older
-// value (E-040; P-10 in small). What came live before is in its home's store by the time the read
-// begins, because all other fronts have confirmed by then that they handed it over. Of several
-// nodes each has all retained messages, and is asked first whether it has the newest.
+// A SUBSCRIBE starts a read. The read advances in slices as the subscriber's socket and window take
+// the messages, so a `#` over a million topics needs bounded memory and stalls no other client.
+// From the start of the subscription to the last slice, the session remembers the topics of live
+// messages with the RETAIN flag, and the read skips these topics. So the subscriber never sees a
+// topic go back to an older value (E-040; P-10 within one process). Earlier live messages are in
+// their home's store when the read begins, because all other fronts have confirmed by then that
+// they handed them over. In a cluster each node has all retained messages, and makes sure before a
+// read that it has the newest ones.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -34,8 +35,8 @@ class Retained {
   Retained(const FrontSettings& settings, SessionTable& sessions, Delivery& delivery,
            Mailroom& mailroom, ShardLink& link, FrontProbe& probe);
 
-  // Fronts keep it when they publish it; else its shard does, and they are told (P-10). What the
-  // broker says of itself is each node's own.
+  // Returns true if the fronts store this retained message when they publish it. Otherwise its
+  // shard stores it and tells the fronts (P-10). The broker's own topics are local to each node.
   [[nodiscard]] bool keeps_itself(const mqtt::Publish& publish) const {
     return publish.retain && (!link_->is_clustered() || is_broker_topic(publish.topic));
   }
@@ -44,78 +45,81 @@ class Retained {
     return settings_->thread_count == 1 || home(tenant, topic) == settings_->self;
   }
 
-  // It is not to be kept: its publisher has not waited for the disk, which is full.
+  // Returns true if the message must not be stored: it has QoS 0, so its publisher does not wait
+  // for the disk, and disk space is low.
   [[nodiscard]] bool is_too_much_for_disk(const mqtt::Publish& publish) const;
   void count_refused() { probe_->retained_refused(); }
-  // As far as is known here.
+  // Returns true if this front's store has a message for the topic.
   [[nodiscard]] bool has(TenantId tenant, mqtt::TopicName topic) const {
     return store_.contains(tenant, topic);
   }
-  // So little is left below the limits that a message may have no place. Of topics whose home is
-  // elsewhere there are about as many as of those here.
+  // Returns true if the store is so near its limits that a message may have no place. The stores of
+  // the other homes hold about as many topics as this store.
   [[nodiscard]] bool is_nearly_full() const;
-  // What may come until they are reached.
+  // Returns how many messages and bytes can be added before the limits are reached.
   [[nodiscard]] routing::RetainedLimits left() const { return store_.left(); }
-  // Asked of the topic's home only.
+  // Decides whether a message has a place. Called only at the topic's home.
   [[nodiscard]] Place place_for(const PlaceQuery& query, Instant now);
-  // Keeps, replaces or removes a retained message whose home is here. Nothing is refused any more:
-  // whether it has a place was decided before it was taken (places.h).
+  // Stores, replaces or removes a retained message whose home is this front. Never refuses: the
+  // limits were checked before the message was accepted (places.h).
   void set(TenantId tenant, const mqtt::Publish& publish, Instant received);
-  // The same without a look at what has expired: for many in a row.
+  // Works like `set`, but does not remove expired messages. Suits loading many messages in a row.
   void load(TenantId tenant, const mqtt::Publish& publish, Instant received);
-  // A publish with RETAIN goes to a subscriber that has reads.
+  // Records that a live publish with RETAIN goes to a subscriber that has reads in progress.
   void saw_live(SessionSlot& slot, mqtt::TopicName topic);
 
   // The subscription that asks for retained messages.
   struct Reader {
     mqtt::Qos qos = mqtt::Qos::kAtMostOnce;
     bool all_topics_allowed = false;  // As in Grant.
-    std::uint32_t identifier = 0;     // Its Subscription Identifier; 0: none.
+    std::uint32_t identifier = 0;     // The Subscription Identifier; 0 means none.
   };
-  // A read of what matches a subscription just made. Returns its number. From now on it notes what
-  // comes live; it sends nothing before `begin`. Reads of the same filter that are still under way
-  // go on with the new options: each SUBSCRIBE brings its copy (MQTT-3.8.4-4), as long as a session
-  // has no more reads than it may have subscriptions; then they make room.
+  // Creates the read for a new subscription and returns its number. The read records live topics
+  // from now on, but sends nothing before `begin`. Unfinished reads of the same filter continue
+  // with the new options, because each SUBSCRIBE gets its own copy (MQTT-3.8.4-4). They are
+  // cancelled instead if the session has as many reads as it may have subscriptions, or kCopiesMax
+  // reads of this filter.
   [[nodiscard]] std::uint64_t prepare(SessionSlot& slot, mqtt::TopicFilter filter,
                                       const Reader& reader);
-  // The same for a durable session whose last connection ended during the read: goes on behind
-  // `positions`, once the session's queue is empty.
+  // Works like `prepare`, for a persistent session whose last connection ended during the read. The
+  // read continues after `positions`, once the session's queue is empty.
   [[nodiscard]] std::uint64_t resume(SessionSlot& slot, mqtt::TopicFilter filter,
                                      const Reader& reader, ReadPositions positions);
-  // A SUBSCRIBE has changed the subscription and asks for no retained messages: reads that are
-  // under way go on for it. Returns how far the newest has come; nothing: there is none.
+  // Gives the new options to the unfinished reads of a subscription, when a SUBSCRIBE changes it
+  // and asks for no retained messages. Returns the newest read's positions, or nothing if no read
+  // exists.
   std::optional<ReadPositions> go_on_as(const SessionSlot& slot, std::string_view filter,
                                         const Reader& reader);
-  // Nothing happens if it was cancelled. It waits until the long fan-outs up to `behind` are done:
-  // their messages are not newer than what the store has, and its subscriber may be one of theirs.
+  // Starts a read, unless it was cancelled. The read waits for the long fan-outs up to `behind`:
+  // their messages are not newer than the stored ones, and may still go to its subscriber.
   void begin(std::uint64_t number, std::uint64_t behind);
-  // The session has ended.
+  // Cancels all reads of a session that has ended.
   void cancel(SessionSlot& slot);
-  // The subscription has ended.
+  // Cancels the reads of a subscription that has ended.
   void cancel(SessionSlot& slot, std::string_view filter);
-  // Some of its subscriber's output or queue has gone.
+  // Wakes the session's reads when its outbox or queue has shrunk.
   void room_has_grown(SessionSlot& slot) {
     if (slot.retained_reads != nullptr) {
       wake(slot);
     }
   }
 
-  // This node knows everything that was retained when the read was to begin.
+  // Called when this node knows all messages that were retained before the read's `begin`.
   void caught_up(std::uint64_t number);
-  // A durable session has taken a slice, and its queue is empty again.
-  // `reader`: as its request said.
+  // Called when a persistent session has taken a slice and its queue is empty again. `reader` is
+  // the number that the request to the shard carried.
   void taken_by_shard(std::uint64_t reader);
-  // Null: it has gone, and another may have its place.
+  // Returns the reader's session, or null if it has ended; another session may have its slot.
   [[nodiscard]] SessionSlot* reader_of(std::uint64_t reader) const;
 
-  // The access rules have changed: each message is asked for.
+  // Makes all reads authorize each further message, because the access rules have changed.
   void authorize_again();
 
-  // Goes on with reads whose subscriber has room; called at the end of a turn.
+  // Continues the reads whose subscriber has room. Runs at the end of a turn.
   void advance(Instant now);
-  // So many long fan-outs are done, of those that were there when reads began.
+  // Records that the long fan-outs up to `last_done` are done, and wakes the reads waiting for it.
   void fanouts_done(std::uint64_t last_done);
-  // Some read could go on at once.
+  // Returns true if some read can continue at once.
   [[nodiscard]] bool has_work() const { return !ready_.empty(); }
 
   void answer(const RetainedQuery& query, Instant now);
@@ -130,69 +134,69 @@ class Retained {
     std::string filter;
     Reader reader;
     bool begun = false;
-    std::uint64_t behind =
-        0;                   // The last long fan-out that may bring its subscriber an older value.
-    std::uint16_t home = 0;  // The thread that is being read.
-    std::uint16_t homes_end = 0;  // Behind the last one to read.
-    std::string after;            // Where that home's next slice begins.
+    std::uint64_t behind = 0;     // The last long fan-out that may deliver an older value.
+    std::uint16_t home = 0;       // The thread that is being read.
+    std::uint16_t homes_end = 0;  // One past the last thread to read.
+    std::string after;            // Topic after which that home's next slice begins.
     bool asked = false;           // A query is under way.
-    bool ended = false;           // This home has no more.
-    Bytes records;                // Of another home, not yet sent, from `records_used` on.
+    bool ended = false;           // This home has no more messages.
+    Bytes records;                // Messages from another home; unsent from `records_used` on.
     std::size_t records_used = 0;
-    // Of a durable session: up to this topic of `home` everything was sent, or is in `for_shard_`.
+    // In a persistent session, all messages of `home` up to this topic are sent or in `for_shard_`.
     std::string read_to;
-    // What its shard was told last. Positions of processes with another number of threads say what
-    // is to be left out.
+    // The positions last reported to the session's shard. Positions from processes with another
+    // number of threads tell which topics to skip.
     ReadPositions told;
   };
 
   enum class Progress : std::uint8_t { kDone, kWaiting, kMore };
 
   [[nodiscard]] bool has_few_bytes() const;
-  // False if there is nothing to read, as far as is known by now.
+  // Returns false if it is already known that the read finds nothing.
   [[nodiscard]] bool look_ahead(std::uint64_t number, Read& read);
-  // One slice of its oldest read.
+  // Advances the session's oldest read by one slice.
   void advance(SessionSlot& slot, Instant now);
   Progress advance(std::uint64_t number, Read& read, SessionSlot& slot, Instant now);
   Progress advance_here(std::uint64_t number, Read& read, SessionSlot& slot, Instant now);
   Progress advance_there(std::uint64_t number, Read& read, SessionSlot& slot, Instant now);
   void send(std::uint64_t number, const Read& read, SessionSlot& slot, const mqtt::Message& message,
             Instant now);
-  // What has gathered for the queue of a durable session, and how far the read has come with it.
-  // The session knows since the SUBSCRIBE that there is more to come, and until the last slice of
-  // all its reads of this filter: whatever ends the connection or this process meanwhile, the read
-  // goes on from there when its client is back.
+  // Sends the collected messages and the read's position to the shard of a persistent session. From
+  // the SUBSCRIBE until the last slice of all reads of this filter, the session records that more
+  // is to come. If the connection or this process ends meanwhile, the read continues from that
+  // position when the client reconnects.
   void hand_to_shard(std::uint64_t number, Read& read, SessionSlot& slot, Progress progress);
   void request_batch(SessionSlot& slot, records::RetainedBatch batch);
-  // This read is the newest of its filter, and may say how far the session has come.
+  // Returns true if the read is the newest of its filter; only that read reports its position.
   [[nodiscard]] static bool is_newest(std::uint64_t number, const Read& read,
                                       const SessionSlot& slot);
-  // With what has gathered by now.
+  // Returns the read's positions, counting the messages collected so far.
   [[nodiscard]] ReadPositions positions_after(const Read& read, bool home_is_done) const;
-  // Behind what an earlier connection has read.
+  // Moves the read to the position that an earlier connection has reached.
   void go_on(Read& read) const;
-  // On an earlier connection, at a process with another number of threads.
+  // Returns true if an earlier connection read the topic in a process with another thread count.
   [[nodiscard]] bool was_read(const Read& read, mqtt::TopicName topic) const;
-  // No more fits into the slice for a session's queue.
+  // Returns true if no more messages fit into the slice for a session's queue.
   [[nodiscard]] bool is_slice_full() const;
-  // Of a reader, for its shard's answer.
+  // Returns the number that identifies the session in its shard's reply.
   [[nodiscard]] static std::uint64_t number_of(const SessionSlot& slot);
-  // Reads of `store_`, which may remove what has expired.
+  // Reads one slice from `store_` into `messages_`, and may remove expired messages. Returns true
+  // if more may follow.
   [[nodiscard]] bool read_store(TenantId tenant, std::string_view filter, Instant now,
                                 std::string& after);
   [[nodiscard]] bool has_room(const SessionSlot& slot) const;
-  // Of the reads of this filter; how many there are.
+  // Replaces the reader in the session's reads of this filter. Returns the number of these reads.
   std::size_t replace_reader(const SessionSlot& slot, std::string_view filter,
                              const Reader& reader);
-  // Its oldest read may be able to go on.
+  // Schedules the session, because its oldest read may be able to continue.
   void wake(SessionSlot& slot);
   void wake_session_of(const Read& read);
-  // Takes the read off its session, and from the list.
+  // Removes the read from its session and from `reads_`.
   void end(std::uint64_t number, SessionSlot& slot);
-  // There is nothing that it could have read.
+  // Ends a read that has no message to read.
   void end_empty(std::uint64_t number, Read& read);
   void drop_records(Read& read);
-  // What a read costs besides its records.
+  // Returns the memory that a read uses, apart from its records.
   [[nodiscard]] static std::size_t cost(const Read& read);
   void erase_read(std::uint64_t number);
   void forget_reads(SessionSlot& slot);
@@ -204,13 +208,13 @@ class Retained {
   ShardLink* link_;
   FrontProbe* probe_;
   routing::RetainedStore store_;
-  std::map<std::uint64_t, Read> reads_;  // By number, so oldest first.
+  std::map<std::uint64_t, Read> reads_;  // Sorted by number, so oldest first.
   std::uint64_t next_number_ = 1;
   struct Waiter {
     routing::Subscriber subscriber;
     std::uint32_t generation = 0;
   };
-  std::vector<Waiter> ready_;  // Each session once.
+  std::vector<Waiter> ready_;  // Holds each session at most once.
   std::vector<Waiter> advancing_;
   std::uint64_t fanouts_done_ = 0;
   PublishLayouts layouts_;

@@ -1,5 +1,5 @@
-// The reads that SUBSCRIBEs have begun: one after the other for each session, as far as its output
-// and queue have room.
+// Runs the retained reads that SUBSCRIBEs have started. A session's reads run one after the other,
+// as far as its outbox and queue have room.
 #include <algorithm>
 #include <utility>
 
@@ -9,15 +9,15 @@
 namespace godwit::front {
 namespace {
 
-// Reads end early when this many topics came live to their subscriber meanwhile.
+// A session's reads end early when more than this many topics have reached it live meanwhile.
 constexpr std::size_t kSeenLiveMax = 100'000;
-// What a topic that came live costs besides its text.
+// An entry of `seen_live` costs this many bytes besides its topic.
 constexpr std::size_t kSeenLiveEntryBytes = 64;
-// Reads of one filter for one session. A packet may name the same one a million times.
+// Limits the reads of one filter in one session. A packet may repeat a filter a million times.
 constexpr std::size_t kCopiesMax = 16;
-// In a turn, of all reads.
+// Limits the slices of all reads in one turn.
 constexpr std::size_t kSlicesMax = 20;
-// How far output may run ahead of the socket during a read.
+// A read pauses while the outbox holds this many bytes.
 constexpr std::size_t kOutputAhead = std::size_t{128} << 10U;
 
 }  // namespace
@@ -25,7 +25,7 @@ constexpr std::size_t kOutputAhead = std::size_t{128} << 10U;
 void Retained::saw_live(SessionSlot& slot, mqtt::TopicName topic) {
   RetainedReads& reads = *slot.retained_reads;
   if (reads.seen_live.size() > kSeenLiveMax) {
-    return;  // They are over; their client will hear of it when it reads on.
+    return;  // The reads are over: each ends when it next advances.
   }
   const bool is_new =
       reads.seen_live.insert_or_assign(std::string(topic.text()), next_number_).second;
@@ -61,7 +61,7 @@ std::uint64_t Retained::prepare(SessionSlot& slot, mqtt::TopicFilter filter, con
 }
 
 std::size_t Retained::cost(const Read& read) {
-  constexpr std::size_t kListedBytes = 112;  // Two nodes of trees, in its session.
+  constexpr std::size_t kListedBytes = 112;  // Two tree nodes in the session's RetainedReads.
   return sizeof(Read) + kListedBytes + read.filter.size();
 }
 
@@ -122,9 +122,9 @@ void Retained::caught_up(std::uint64_t number) {
   end_empty(number, read->second);
 }
 
-// A filter without wildcards names one topic, which has one home and most often no message. A
-// client may subscribe to thousands of them at once: so that is found out before it is the read's
-// turn, and only reads of something are kept.
+// A filter without wildcards names one topic, which has one home and usually no retained message. A
+// client may subscribe to thousands of such filters at once. So the topic is looked up before the
+// read's turn comes, and only reads that have a message are kept.
 bool Retained::look_ahead(std::uint64_t number, Read& read) {
   const auto filter = mqtt::TopicFilter::from_checked(read.filter);
   read.homes_end = settings_->thread_count;
@@ -231,7 +231,7 @@ bool Retained::has_room(const SessionSlot& slot) const {
 void Retained::advance(Instant now) {
   advancing_.clear();
   advancing_.swap(ready_);
-  // After a restart thousands may read at once.
+  // After a restart thousands of sessions may read at once.
   if (advancing_.size() > kSlicesMax) {
     ready_.assign(advancing_.begin() + std::ptrdiff_t{kSlicesMax}, advancing_.end());
     advancing_.resize(kSlicesMax);
@@ -246,7 +246,7 @@ void Retained::advance(Instant now) {
 }
 
 void Retained::advance(SessionSlot& slot, Instant now) {
-  // One after the other, so that a session holds one slice and not one for each of its reads.
+  // Reads run one after the other, so that a session holds one slice, not one for each read.
   const std::uint64_t number = *slot.retained_reads->numbers.begin();
   switch (advance(number, reads_.at(number), slot, now)) {
     case Progress::kDone:

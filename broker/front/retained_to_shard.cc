@@ -1,4 +1,4 @@
-// What a read hands to the queue of a durable session, and where it goes on after an interruption.
+// Hands retained messages to the queue of a persistent session, and resumes interrupted reads.
 #include <algorithm>
 #include <iterator>
 #include <utility>
@@ -10,10 +10,10 @@
 namespace godwit::front {
 namespace {
 
-// Of message records, in a slice.
+// A slice is full when its message records reach this size.
 constexpr std::size_t kQueueSliceBytes = std::size_t{64} << 10U;
-// One for each number of I/O threads among the processes that have read for the session. Of more,
-// the oldest is forgotten, and what it says is read again.
+// A read has one position for each I/O thread count among the processes that have read for the
+// session. Beyond this limit the oldest position is dropped, and its topics are read again.
 constexpr std::size_t kPositionsMax = 4;
 
 }  // namespace
@@ -23,7 +23,7 @@ std::uint64_t Retained::resume(SessionSlot& slot, mqtt::TopicFilter filter, cons
   const std::uint64_t number = prepare(slot, filter, reader);
   reads_.at(number).told = std::move(positions);
   if (!std::exchange(slot.in_shard->takes_retained, true)) {
-    // Nothing but a question: it is answered when the session's queue is empty.
+    // This batch has no messages: the shard replies when the session's queue is empty.
     request_batch(slot, {.filter = std::string(filter.text())});
   }
   return number;
@@ -52,7 +52,7 @@ void Retained::go_on(Read& read) const {
 bool Retained::was_read(const Read& read, mqtt::TopicName topic) const {
   return std::ranges::any_of(read.told, [&](const records::RetainedPosition& position) {
     if (position.threads == settings_->thread_count) {
-      return false;  // This read has begun behind it.
+      return false;  // This read has started after that position.
     }
     const ShardId shard = link_->shard_of(read.tenant, topic.text());
     const std::uint16_t thread = records::home_of(shard, position.threads).value();
@@ -87,7 +87,7 @@ Retained::ReadPositions Retained::positions_after(const Read& read, bool home_is
   return positions;
 }
 
-// A slice comes to an empty queue, and leaves half of it to what is published meanwhile.
+// A slice goes to an empty queue, and leaves half of it for messages that are published meanwhile.
 bool Retained::is_slice_full() const {
   const session::SessionLimits& limits = settings_->limits;
   return for_shard_count_ > 0 &&

@@ -1,8 +1,8 @@
-// Publishers that wait while some shard has not said for too long what its sessions subscribe to
-// (P-1). Whatever is published at QoS 1 and 2 would have to go to every such shard, nearly always
-// for nothing: when a node has died that is many times the usual load, and it comes while the
-// others elect new leaders, who would then be late. So nothing more is read from who publishes
-// until the routes are known again, or have been missing for very long.
+// Pauses publishers while some shard has not confirmed its sessions' subscriptions for too long
+// (P-1). Every QoS 1 and 2 publish would have to go to every such shard, nearly always in vain.
+// After a node failure that is many times the usual load, and it would delay the election of new
+// leaders. So the front reads no more from a publisher until the routes are known again, or have
+// been missing for kPatience.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -17,7 +17,7 @@
 
 namespace godwit::front {
 
-// A PUBLISH at QoS 1 or 2, which goes to shards.
+// Returns true for a PUBLISH at QoS 1 or 2, which goes to shards.
 [[nodiscard]] inline bool is_kept_publish(const mqtt::Frame& frame) {
   constexpr unsigned kQosBits = 0x06;
   return frame.type == mqtt::PacketType::kPublish && (frame.flags & kQosBits) != 0;
@@ -28,14 +28,15 @@ class RouteWait {
   RouteWait(const Standings& standings, ConnectionTable& connections, Wire& wire)
       : standings_(&standings), connections_(&connections), wire_(&wire) {}
 
-  // True: this packet is not looked at before a ResumeInput.
+  // Returns true if the packet must wait for a ResumeInput.
   [[nodiscard]] bool holds(Connection& connection, const mqtt::Frame& frame, Instant now);
-  // Lets those who wait go on, if it is time.
+  // Resumes the waiting connections if all routes are known or the wait has timed out.
   void advance(Instant now);
   [[nodiscard]] Instant next_deadline() const { return waiting_.empty() ? kNever : end(); }
 
  private:
-  // Then they go on without: a shard that is silent for so long may have lost more than a leader.
+  // After this time publishers proceed without the routes: a shard that is silent for so long may
+  // have lost more than its leader.
   static constexpr Duration kPatience = std::chrono::seconds(5);
 
   [[nodiscard]] Instant end() const {
@@ -45,7 +46,7 @@ class RouteWait {
   const Standings* standings_;
   ConnectionTable* connections_;
   Wire* wire_;
-  Instant first_asked_ = kNever;  // After the start nothing has been known before.
+  Instant first_asked_ = kNever;  // Starts the timeout if the routes have never been known.
   std::vector<ConnectionId> waiting_;
 };
 

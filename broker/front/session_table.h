@@ -1,4 +1,4 @@
-// The sessions whose home is this front, and who is connected to them.
+// The sessions that live on this front, and their connections.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -23,20 +23,20 @@ namespace godwit::front {
 
 // The reads of retained messages that are under way for one session.
 struct RetainedReads {
-  std::set<std::uint64_t> numbers;  // The lowest is the oldest; only that one goes on.
-  // The same by filter, whose text lies in the read: a client may have thousands under way.
+  std::set<std::uint64_t> numbers;  // Read numbers; only the lowest (oldest) read advances.
+  // Indexes the reads by filter, because a client may have thousands. The Read owns the text.
   std::set<std::pair<std::string_view, std::uint64_t>> by_filter;
-  bool ready = false;  // Stands in the list of those that may go on.
-  // Topics that came live with RETAIN meanwhile, each with the number of the first read that began
-  // later.
+  bool ready = false;  // The session is in Retained's list of sessions that may continue.
+  // Topics that arrived live with RETAIN during the reads, each with the number of the first read
+  // that began later.
   std::map<std::string, std::uint64_t> seen_live;
   std::size_t seen_live_bytes = 0;
 };
 
 struct SessionSlot {
-  routing::Subscriber subscriber;    // Its number in the topic index, and in the table.
-  routing::Subscriber next;          // In its bucket; the table's.
-  std::uint32_t generation = 0;      // Tells timers of an earlier tenant of the slot apart.
+  routing::Subscriber subscriber;  // The session's number in the topic index and in the table.
+  routing::Subscriber next;        // Next slot in the hash bucket; managed by the table.
+  std::uint32_t generation = 0;    // Tells this session from earlier ones in the slot, for timers.
   Connection* connection = nullptr;  // Null while the client is away.
   session::Session session;
 
@@ -44,38 +44,38 @@ struct SessionSlot {
   Instant will_due = kNever;  // Set when the connection ended and the delay runs.
   Instant expires = kNever;   // Set while the client is away.
 
-  Instant timer_armed = kNever;  // The deadline that stands in the wheel; kNever: none does.
+  Instant timer_armed = kNever;  // The deadline in the timer wheel; kNever means none.
 
-  std::unique_ptr<RetainedReads> retained_reads;  // Null if there are none. Kept by Retained.
-  std::unique_ptr<InShard> in_shard;              // Null: nothing of it is in a shard.
+  std::unique_ptr<RetainedReads> retained_reads;  // Null without reads. Managed by Retained.
+  std::unique_ptr<InShard> in_shard;              // Null if no shard knows the session.
 
-  // Its subscriptions, queue, window and QoS 2 ids are in a shard. Here are copies of its
-  // subscriptions, for what is sent at QoS 0.
+  // Returns true if the session's subscriptions, queue, window and QoS 2 ids are in a shard. The
+  // front has copies of the subscriptions, for delivery at QoS 0.
   [[nodiscard]] bool is_durable() const { return in_shard != nullptr && in_shard->holds_session; }
-  // Only the leader of its shard knows its client (P-12).
+  // Returns true if only the leader of the shard knows the client (P-12).
   [[nodiscard]] bool is_registered() const {
     return in_shard != nullptr && in_shard->by.session == records::SessionNumber();
   }
-  // Its shard decides who may connect to it.
+  // Returns true if the shard decides which connection gets the session.
   [[nodiscard]] bool belongs_to_shard() const { return is_durable() || is_registered(); }
 
-  // Used within one publish only, to fold several matches of one subscriber into one.
+  // These two fields merge several matches of one subscriber, and are valid within one publish.
   std::uint64_t match_stamp = 0;
   std::uint32_t match_position = 0;
 };
 
-// Its shard brings this message to a durable session; here it is only seen.
+// Returns true if the shard delivers this message to a persistent session; the front only sees it.
 [[nodiscard]] inline bool comes_from_shard(const SessionSlot& slot, mqtt::Qos published,
                                            mqtt::Qos granted) {
   return slot.is_durable() && mqtt::lower(published, granted) != mqtt::Qos::kAtMostOnce;
 }
 
-// What an idle connection may cost in all: 700 bytes of user memory, of which are budgeted
+// An idle connection may cost 700 bytes of user memory in all. The budget is:
 //   socket (net/socket_table.h)      72
 //   connection (connection.h)       152
 //   session                         256 + 16 for its allocation and 8 in the table
 //   client id                        32, if it has no more than 19 bytes
-//   its bucket, and the list free     8
+//   its bucket and the free list      8
 //   at its home (registry.h)         40 + 32 for the text
 //   timers                           32, two entries of 16: keep alive, CONNECT deadline
 //   together                        648; the rest is slack of blocks and vectors.
@@ -93,17 +93,17 @@ class SessionTable {
 
   [[nodiscard]] SessionSlot& at(routing::Subscriber subscriber) { return slots_[subscriber]; }
   [[nodiscard]] SessionSlot* find(const session::SessionKey& key);
-  // A number no match_stamp has yet.
+  // Returns a number that no match_stamp has yet.
   [[nodiscard]] std::uint64_t next_stamp() { return ++last_stamp_; }
-  // Null if there is none now.
+  // Returns null if no session has this number now.
   [[nodiscard]] SessionSlot* find(routing::Subscriber subscriber) {
     return subscriber.value() < slots_.all.size() ? slots_.all[subscriber.value()].get() : nullptr;
   }
-  // Null if the slot has had another tenant since.
+  // Returns null if the session has ended, even if another session has its slot now.
   [[nodiscard]] SessionSlot* find(routing::Subscriber subscriber, std::uint32_t generation);
   [[nodiscard]] std::size_t size() const { return size_; }
 
-  // None may be added or removed meanwhile.
+  // Visits every session. `visit` must not add or remove sessions.
   template <class Visit>
   void for_each(Visit visit) {
     for (const auto& slot : slots_.all) {
@@ -114,7 +114,7 @@ class SessionTable {
   }
 
  private:
-  // By number; null where there is none, and for number 0, which means "none".
+  // Holds the slots by number. An entry is null if unused, and for number 0, which means "none".
   struct Slots {
     std::vector<std::unique_ptr<SessionSlot>> all = std::vector<std::unique_ptr<SessionSlot>>(1);
     [[nodiscard]] SessionSlot& operator[](routing::Subscriber subscriber) const {
