@@ -9,7 +9,7 @@ namespace godwit::host {
 
 using raft::LogIndex;
 
-// --- who asks ------------------------------------------------------------------------------------
+// --- requesting leases ---------------------------------------------------------------------------
 
 std::uint64_t Leases::ask(NodeId node, Instant now) {
   Asked& asked = asked_[node];
@@ -26,9 +26,9 @@ std::uint64_t Leases::ask(NodeId node, Instant now) {
 
 void Leases::renewed(NodeId by, const records::Lease& lease) {
   const Asked& asked = asked_[by];
-  const std::uint64_t later = asked.number - lease.request;  // Than the one that is answered.
+  const std::uint64_t later = asked.number - lease.request;  // Number of newer requests.
   if (lease.request > asked.number || later >= asked.at.size()) {
-    return;  // When it was asked is not known any more.
+    return;  // The time of this request is no longer known.
   }
   const Instant at = asked.at[asked.at.size() - 1 - later];
   Held& its = held(lease.shard);
@@ -79,7 +79,7 @@ bool Leases::knows_routes(ShardId shard, Instant now) const {
 std::vector<records::Standing> Leases::take_news() {
   std::vector<records::Standing> news;
   if (!std::exchange(has_news_, false)) {
-    return news;  // It is asked after each entry.
+    return news;  // The host calls this after each entry.
   }
   for (auto& [shard, its] : held_) {
     if (std::exchange(its.is_news, false)) {
@@ -89,7 +89,7 @@ std::vector<records::Standing> Leases::take_news() {
   return news;
 }
 
-// --- who allows it -------------------------------------------------------------------------------
+// --- granting leases -----------------------------------------------------------------------------
 
 void Allowances::begin(Instant now) {
   begin_ = planted(Mutant::kNewLeaderHurries) ? Instant::min() : now;

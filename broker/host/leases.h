@@ -1,9 +1,10 @@
-// For how long a process may go on without a word of a shard's leader: own sessions (P-7), and
-// leave the shard out of publishes that match nobody there (P-1).
+// A lease says how long a process may do two things without hearing from a shard's leader: own
+// sessions (P-7), and skip the shard for publishes that match no subscription there (P-1).
 //
-// Once a second each process asks the others. A leader that a quorum has confirmed since gives
-// leave; it counts from the instant of the asking on the clock of who has asked, and a tenth longer
-// from the instant of the answer on the clock of who has given it.
+// Once a second each process requests leases from the others. A leader grants one if a quorum has
+// confirmed its leadership since the request arrived. The requester counts the lease from the time
+// of its request. The leader counts a tenth longer, from the time of its reply. Each side uses its
+// own clock.
 //
 //   owner ──ask 7──► leader ──(a quorum confirms it)──► "go on, 7" ──► owner: until ask 7 + 5 s
 //
@@ -25,41 +26,42 @@ namespace godwit::host {
 inline constexpr Duration kLeaseInterval = std::chrono::seconds(1);
 inline constexpr Duration kOwnerLease = std::chrono::seconds(5);
 inline constexpr Duration kRoutesValidity = std::chrono::seconds(3);
-// An answer to an older one is worth nothing.
+// Only this many requests are remembered; a reply to an older one grants an expired lease.
 inline constexpr std::size_t kLeaseRequestsMax = kOwnerLease / kLeaseInterval;
-// Clocks of two nodes may differ by so much.
+// Adds a tenth, because the clocks of two nodes may differ in speed by that much.
 [[nodiscard]] constexpr Duration with_margin(Duration duration) { return duration + duration / 10; }
 
-// The side that asks: this process.
+// The leases that this process requests and holds.
 class Leases {
  public:
-  // A number for a letter to it; 0: it was asked less than a second ago.
+  // Returns the number of a new request to `node`, or 0 if the last is less than a second old.
   [[nodiscard]] std::uint64_t ask(NodeId node, Instant now);
-  // What was asked before may be lost: the next one is due now.
+  // Makes the next request due now, because earlier requests may be lost.
   void ask_again(NodeId node) { asked_[node].next = Instant::min(); }
 
-  // A leader has said so.
+  // Records a lease that a leader has granted.
   void renewed(NodeId by, const records::Lease& lease);
-  // It is led here, which a quorum has confirmed of that instant.
+  // Renews the lease of a shard that this node leads; a quorum confirmed that at `confirmed`.
   void leads(ShardId shard, Instant confirmed);
-  // Its routes here are those of this entry or a later one.
+  // Records that this node has the shard's routes at least up to entry `applied`.
   void knows(ShardId shard, raft::LogIndex applied);
 
   [[nodiscard]] bool may_own(ShardId shard, Instant now) const;
-  // Its state here has everything that the leader had applied when it was asked.
+  // Returns true while the lease on the shard's routes lasts. The local replica then has all that
+  // the leader had applied when the lease was requested.
   [[nodiscard]] bool knows_routes(ShardId shard, Instant now) const;
-  // What fronts have not heard yet.
+  // Returns the standings that have changed since the last call, for the fronts.
   [[nodiscard]] std::vector<records::Standing> take_news();
 
  private:
   struct Asked {
-    std::uint64_t number = 0;  // Of the last one.
-    std::deque<Instant> at;    // Of that and those before, the last one at the end.
+    std::uint64_t number = 0;  // Number of the last request.
+    std::deque<Instant> at;    // Times of the latest requests, oldest first.
     Instant next = Instant::min();
   };
   struct Held {
     records::Standing standing;
-    // Valid as soon as this entry is applied here.
+    // A granted lease on routes, which becomes valid when this node has applied the given entry.
     std::optional<std::pair<raft::LogIndex, Instant>> routes;
     bool is_news = false;
   };
@@ -68,21 +70,21 @@ class Leases {
 
   std::map<NodeId, Asked> asked_;
   std::map<ShardId, Held> held_;
-  bool has_news_ = false;  // One of them.
+  bool has_news_ = false;  // Some element of `held_` has `is_news` set.
 };
 
-// The other side: what a shard's leader has allowed, and therefore has to wait for.
+// The leases that a shard's leader has granted, and whose expiry it therefore has to wait for.
 class Allowances {
  public:
-  // Whoever led before may have allowed everything until now.
+  // Starts a leadership. The former leader may have granted any lease until `now`.
   void begin(Instant now);
-  // `routes`: it may also rely on those that it has.
+  // Records a grant. If `routes` is true, the node may also rely on the routes that it has.
   void allow(NodeId node, Instant now, bool routes);
   void confirm(NodeId node, raft::LogIndex routes);
 
-  // Its processes have closed all their connections of this shard by now.
+  // Returns true if the node's lease has expired, so it has closed its connections of this shard.
   [[nodiscard]] bool has_lost_sessions(NodeId node, Instant now) const;
-  // It has the routes of this entry, or leaves this shard out of nothing.
+  // Returns true if the node has the routes up to `index`, or no longer skips this shard.
   [[nodiscard]] bool knows_routes(NodeId node, raft::LogIndex index, Instant now) const;
 
  private:
@@ -97,26 +99,26 @@ class Allowances {
   std::map<NodeId, Allowed> nodes_;
 };
 
-// How far the fronts of this process know the routes of a shard.
+// Tracks how far the fronts of this process know the routes of a shard.
 class FrontRoutes {
  public:
   explicit FrontRoutes(std::uint16_t thread_count) : heard_(thread_count) {}
 
-  // All have been told of those up to this entry, and will say so.
+  // Records that all fronts were sent the routes up to this entry. Each front will acknowledge.
   void told(raft::LogIndex index) { told_ = index; }
-  // True: all know more than before.
+  // Records a front's acknowledgement. Returns true if the index that all fronts know has risen.
   bool heard(const records::RoutesTold& told);
-  // The last entry that has none which is not known to all; `applied`: the last entry.
+  // Returns the entry up to which all fronts know every route. `applied` is the last applied entry.
   [[nodiscard]] raft::LogIndex known(raft::LogIndex applied) const;
 
  private:
   [[nodiscard]] raft::LogIndex least() const;
 
   raft::LogIndex told_;
-  std::vector<raft::LogIndex> heard_;  // By thread.
+  std::vector<raft::LogIndex> heard_;  // Last acknowledged entry, by thread.
 };
 
-// What a process has asked this one, until every shard that is led here has answered.
+// A lease request of another process. It is open until every shard that is led here has replied.
 struct LeaseRequest {
   std::uint64_t number = 0;
   Instant received;

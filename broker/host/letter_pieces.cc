@@ -37,7 +37,7 @@ std::size_t weight_of(const records::Greeting& greeting) {
 }
 std::size_t weight_of(const records::NodeRoute& route) { return route.filter.size(); }
 std::size_t weight_of(const records::Unregistered& /*client*/) {
-  return sizeof(records::Unregistered);  // So that it is known when it was read.
+  return sizeof(records::Unregistered);  // Above 0, so that the sender tracks when it is read.
 }
 std::size_t weight_of(const records::Relayed& relayed) { return relayed.record.size(); }
 
@@ -88,7 +88,7 @@ std::size_t weight_of(const Letter& letter) {
 
 void cut(Letter letter, std::size_t bytes_max, std::deque<Letter>& pieces) {
   if (weight_of(letter) > bytes_max) {
-    // In the order in which a letter is read (host_letters.cc).
+    // The lists are added in the order in which a letter is read (host_letters.cc).
     auto relayed = std::exchange(letter.relayed, {});
     auto answers = std::exchange(letter.answers, {});
     auto greetings = std::exchange(letter.greetings, {});

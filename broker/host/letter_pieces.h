@@ -1,5 +1,6 @@
-// Letters can be long: a turn may have many large messages for a node, or everything that it has to
-// say again. They go out as several then, for a stream between nodes holds only so much at a time.
+// A letter can be long: a turn may have many large messages for a node, or may have to resend
+// everything. Such a letter is split, because a stream between nodes holds only a limited number of
+// bytes at a time.
 //
 // Pure.
 #pragma once
@@ -11,11 +12,13 @@
 
 namespace godwit::host {
 
-// Of messages, filters and the like: what in it can be long, in bytes.
+// Returns the size in bytes of the parts of a letter that can be long, such as messages and
+// filters.
 [[nodiscard]] std::size_t weight_of(const records::Letter& letter);
 
-// Appends letters that say the same in the same order to whoever reads them one after the other.
-// None is heavier than `bytes_max` unless one thing in it is.
+// Splits `letter` and appends the parts to `pieces`. Read in sequence, they have the same content
+// in the same order. No piece weighs more than `bytes_max`, unless a single item in it does. The
+// node routes count as one item: they all stay in the first piece.
 void cut(records::Letter letter, std::size_t bytes_max, std::deque<records::Letter>& pieces);
 
 }  // namespace godwit::host

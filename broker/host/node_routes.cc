@@ -37,7 +37,7 @@ std::uint64_t NodeRoutes::hash_of(const Route& route) {
   return siphash({tenant.value(), takes_all ? 1U : 0U}, as_bytes(filter));
 }
 
-// --- what is wanted here -------------------------------------------------------------------------
+// --- routes of this node -------------------------------------------------------------------------
 
 void NodeRoutes::change(const NodeRoute& change, NodeId self, Answers& answers) {
   std::uint32_t& count = ours_[route_of(change)];
@@ -72,7 +72,7 @@ void NodeRoutes::meet(NodeId node) {
     return;
   }
   for (Barrier& barrier : barriers_) {
-    barrier.version = version_;  // Slices have lower ones.
+    barrier.version = version_;  // All slices but the last carry lower versions.
   }
   letters_.to(node).node_routes = {};
   telling_[node] = {};
@@ -129,7 +129,7 @@ void NodeRoutes::answer_barriers(Answers& answers) {
   });
 }
 
-// --- what is wanted elsewhere --------------------------------------------------------------------
+// --- routes of other nodes -----------------------------------------------------------------------
 
 void NodeRoutes::hear(NodeId node, const records::NodeRoutes& routes, Answers& answers) {
   Others& its = others_[node];
@@ -174,7 +174,7 @@ void NodeRoutes::hear(NodeId node, const records::NodeRoutes::Slice& slice, Answ
 void NodeRoutes::hear(NodeId node, const NodeRoute& change, Answers& answers) {
   Others& its = others_[node];
   const Route route = route_of(change);
-  // Whoever says a thing twice is wrong, and does no harm.
+  // A repeated change is an error of the sender. It is ignored and does no harm.
   if (change.add ? its.routes.insert(route).second : its.routes.erase(route) > 0) {
     its.digest += change.add ? hash_of(route) : -hash_of(route);
     answers.tell_every(thread_count_, records::NodeRouteTold{node, change});

@@ -1,5 +1,5 @@
-// What the shards of a thread say to other nodes, as values: whoever moves them has the sockets and
-// threads.
+// The output of a thread's shards for other nodes, as plain values. The transport that sends them
+// owns the sockets and threads.
 #pragma once
 
 #include <map>
@@ -12,9 +12,9 @@
 
 namespace godwit::host {
 
-// A state for a replica that lags. Whoever moves it reads the next chunk when the last one has been
-// taken, on a thread of its own if it likes, and then says what became of it (Host::snapshot_sent).
-// The source ends before the store.
+// A snapshot for a replica that lags. The transport reads the next chunk when the receiver has
+// taken the previous one, and may use its own thread for that. It reports the result with
+// Host::snapshot_sent. `chunks` must be destroyed before the store.
 struct SnapshotToSend {
   replica::SnapshotId id;
   NodeId to;
@@ -24,7 +24,7 @@ struct SnapshotToSend {
   std::unique_ptr<replica::SnapshotSource> chunks;
 };
 
-// A chunk that came is written: the next one may come, or that was all of its snapshot.
+// Reports that a received chunk is written: the next one may come, or the snapshot is complete.
 struct ChunkTaken {
   NodeId from;
   replica::SnapshotId snapshot;
@@ -38,7 +38,7 @@ struct LetterTo {
 
 struct ToPeers {
   std::map<NodeId, replica::Frame> frames;
-  std::vector<LetterTo> letters;  // In order, those of later turns behind.
+  std::vector<LetterTo> letters;  // In sending order; letters of later turns follow these.
   std::vector<SnapshotToSend> snapshots;
   std::vector<ChunkTaken> taken;
 };

@@ -1,5 +1,5 @@
-// What the shards of a thread hold and lose, as metrics. Names are shared with broker/front, which
-// counts the same of clean sessions; whoever shows them adds up.
+// Metrics of what the shards of a thread hold and drop. broker/front uses the same names for clean
+// sessions, and the code that shows the metrics adds up both.
 //
 // Thread: the host's.
 #pragma once
@@ -13,19 +13,19 @@
 
 namespace godwit::host {
 
-// Of the shards that are led here, so that nodes can be added up.
+// Totals of the shards that are led here, so that the values of all nodes can be added up.
 struct Holdings {
-  std::int64_t shards = 0;  // Replicas.
+  std::int64_t shards = 0;  // All replicas on this node, led here or not.
   std::int64_t shards_led = 0;
   std::int64_t sessions = 0;
   std::int64_t sessions_absent = 0;
   std::int64_t subscriptions = 0;
   std::int64_t queued_messages = 0;
   std::int64_t queued_bytes = 0;
-  std::int64_t session_bytes = 0;  // Of all replicas here, whoever leads: Shard::session_bytes.
+  std::int64_t session_bytes = 0;  // Shard::session_bytes of all replicas, led here or not.
 };
 
-// This says why a replica leads no more.
+// The reason why a replica stopped leading.
 enum class LeaderLoss : std::uint8_t {
   kHandedOver,  // It asked another replica to take over.
   kNoQuorum,    // No majority answered in time.
@@ -47,7 +47,7 @@ class Probe {
     queued_bytes_->set(all.queued_bytes);
     session_bytes_->set(all.session_bytes);
   }
-  // For other threads to look at.
+  // Other threads may read this metric.
   [[nodiscard]] const Metric& session_bytes() const { return *session_bytes_; }
   void applied(const shard::Effects& effects) {
     queue_full_->add(static_cast<std::int64_t>(effects.dropped.queue_full));

@@ -62,7 +62,7 @@ void QueueGuard::look_at_all(shard::Sessions& sessions) {
 
 void QueueGuard::look_at(const shard::DurableSession& session, std::string_view filter) {
   const auto parsed = mqtt::TopicFilter::from_checked(filter);
-  // A shared group passes over members that may not see a message.
+  // A shared group skips members that may not see a message.
   if (parsed.is_shared() || restricted_.contains(session.number)) {
     return;
   }
@@ -95,7 +95,7 @@ void QueueGuard::judge(records::Entry& entry, shard::Shard& shard) {
 
 void QueueGuard::judge_messages(std::string_view messages, shard::Sessions& sessions,
                                 Verdicts& verdicts) const {
-  constexpr std::size_t kDenialBytes = 16;  // Tags and lengths take at most so many.
+  constexpr std::size_t kDenialBytes = 16;  // Upper bound for the tags and lengths.
   constexpr std::size_t kSessionBytes = 8;
   BigEndianReader reader(as_bytes(messages));
   while (reader.left() > 0) {

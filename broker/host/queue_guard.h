@@ -1,8 +1,8 @@
 // Keeps messages out of the queues of sessions that may not see them, where they would push out
-// other messages. Replicas do not know the access rules. So the leader of a shard asks its own, and
-// writes the denials into the entry that carries the messages.
+// other messages. Replicas do not know the access rules. So the leader of a shard checks the rules
+// of its own node, and writes the denials into the entry that carries the messages.
 //
-// It costs nothing for each message while all subscriptions of the shard are wholly allowed.
+// The guard has no cost per message while all subscriptions of the shard are fully allowed.
 //
 // Owned by a seat, used on its thread. Pure.
 #pragma once
@@ -21,14 +21,14 @@ namespace godwit::host {
 
 class QueueGuard {
  public:
-  // This bounds the denials of one entry. Further messages are queued, and the rules are asked when
-  // they go out.
+  // This bounds the denials of one entry. Further messages are queued, and the rules are checked
+  // when they are delivered.
   static constexpr std::size_t kDenialBytesMax = std::size_t{4} << 20U;
 
   void set_policy(const access::Policy& policy);
-  // The seat does not lead any more, so it stops following the subscriptions.
+  // Stops tracking the subscriptions, for example because the seat no longer leads.
   void forget();
-  // The shard has applied an entry with these effects.
+  // Tracks the sessions and subscriptions that an applied entry has changed.
   void follow(const shard::Effects& effects, shard::Sessions& sessions);
   // Adds the denials to an entry that is about to be proposed.
   void judge(records::Entry& entry, shard::Shard& shard);
@@ -44,7 +44,7 @@ class QueueGuard {
   void judge_messages(std::string_view messages, shard::Sessions& sessions,
                       Verdicts& verdicts) const;
 
-  std::optional<access::Policy> policy_;  // It is empty if everything is allowed.
+  std::optional<access::Policy> policy_;  // Empty if everything is allowed.
   // These sessions have, or had, a subscription with topics that they may not see.
   std::unordered_map<records::SessionNumber, access::Principal> restricted_;
   bool knows_restricted_ = false;

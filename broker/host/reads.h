@@ -1,15 +1,16 @@
-// Reads beside the log: when this process has seen everything that shards kept before somebody
-// asked (P-10; D. Ongaro: "Consensus: Bridging Theory and Practice" (2014), 6.4).
+// Reads that need no log entry. A read is done when this process has applied every retained message
+// that the shards had stored before the read began (P-10; D. Ongaro: "Consensus: Bridging Theory
+// and Practice" (2014), 6.4).
 //
 //   front ── barrier ──► a round: queries ──► leaders, each confirmed by a quorum since
 //   front ◄── Done ◄──── applied here ◄────── their indexes
 //
-// One round is under way at a time; whoever asks meanwhile joins the next.
+// One round runs at a time; a reader that arrives meanwhile joins the next round.
 //
-// What was published at QoS 2, or is a will, is in the log of another shard before the one of its
-// topic, and may have been acknowledged there. So everybody waits for two rounds: after the first,
-// of all shards, what they still have to bring each other is known here; the second begins when
-// that has arrived.
+// A QoS 2 message or a will enters the log of another shard before it reaches the shard of its
+// topic, and may be acknowledged there. So each reader waits for two rounds. The first covers all
+// shards, and shows which messages they still have to send each other. The second begins when those
+// messages have arrived.
 //
 // Owned by the host, used on its thread. Pure.
 #pragma once
@@ -31,24 +32,25 @@ class Reads {
  public:
   struct Reader {
     records::RetainedBarrier barrier;
-    bool is_second = false;  // Round.
+    bool is_second = false;  // The reader is in its second round.
   };
 
   void wait(const Reader& reader) { next_.push_back(reader); }
-  // Which shards are to be asked now, under number(); those without an answer are asked again now
-  // and then, for their leaders come and go.
+  // Returns the shards to query now, under number(). A shard that has not replied is queried again
+  // at intervals, because its leader may have changed.
   [[nodiscard]] std::vector<ShardId> to_ask(const std::vector<ShardId>& all, Instant now);
   [[nodiscard]] std::uint64_t number() const { return number_; }
   void answered(const records::ReadIndex& index);
-  // Whose round is over: all that was asked is applied here, as `applied` says.
+  // Returns the readers of the current round once every shard has replied and, according to
+  // `applied`, is applied here up to the index in its reply.
   [[nodiscard]] std::vector<Reader> take_done(
       const std::function<raft::LogIndex(ShardId)>& applied);
-  // When to_ask is due; kNever: nobody waits.
+  // Returns when to_ask is due, or kNever if no reader waits.
   [[nodiscard]] Instant next_deadline() const;
 
  private:
   std::vector<Reader> next_;
-  std::vector<Reader> current_;  // Of this round; empty: none is under way.
+  std::vector<Reader> current_;  // Readers of the running round; empty if none runs.
   std::map<ShardId, std::optional<raft::LogIndex>> indexes_;
   std::uint64_t number_ = 0;
   Instant asks_at_ = Instant::min();

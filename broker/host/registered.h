@@ -1,10 +1,10 @@
-// Clean clients that the leader of a shard knows by heart (P-12): connected to some node, and
-// without a session in the shard. Most connect, publish and go, and no log hears of them.
+// Clean clients that the leader of a shard keeps only in memory (P-12). They are connected to some
+// node and have no session in the shard. Most connect, publish and leave without any log entry.
 //
 //   CONNECT ──► registered ──► gone
 //                    └──► SUBSCRIBE, QoS 2, or another CONNECT with its client id: a session
 //
-// About 250 bytes each. The client's node keeps the same (envoy.h), and tells the next leader.
+// A client takes about 250 bytes. Its node keeps a copy (envoy.h) and sends it to the next leader.
 //
 // Owned by a seat, used on its thread. Pure.
 #pragma once
@@ -22,25 +22,25 @@ class Registered {
  public:
   struct Client {
     NodeId node;
-    records::Open open;  // As its session will be opened, if it is.
+    records::Open open;  // The command that opens its session, if it ever needs one.
   };
 
-  // By the hash of its client id. Null: it is not.
+  // Finds a client by the hash of its client id. Returns null if it is not registered.
   [[nodiscard]] const Client* find(std::uint64_t client_hash) const {
     const auto found = all_.find(client_hash);
     return found == all_.end() ? nullptr : &found->second;
   }
-  // Instead of another connection of the same client.
+  // Registers a client, replacing any other connection with the same client id.
   void add(NodeId node, records::Open open) {
     const std::uint64_t client_hash = open.client_hash;
     all_.insert_or_assign(client_hash, Client{node, std::move(open)});
   }
-  // It is one no more. Nothing: it was none.
+  // Removes the client and returns it. Returns nothing if it was not registered.
   [[nodiscard]] std::optional<Client> take(std::uint64_t client_hash) {
     auto found = all_.extract(client_hash);
     return found ? std::optional(std::move(found.mapped())) : std::nullopt;
   }
-  // Unless its next connection is registered by now.
+  // Removes the client, unless a newer connection of it is registered by now.
   void leave(std::uint64_t client_hash, records::Epoch epoch) {
     if (const Client* client = find(client_hash);
         client != nullptr && client->open.registered == epoch) {

@@ -1,4 +1,4 @@
-// What fronts ask a host and are told, under this room's names: broker/records/shard_mail.h.
+// Brings the requests and replies of broker/records/shard_mail.h into this room's namespace.
 #pragma once
 
 #include "broker/records/shard_mail.h"

@@ -13,7 +13,7 @@ namespace godwit::host {
 
 namespace {
 
-// Messages in memory that are in the store too. A node has 64 shards, and may have little memory.
+// Limit on a shard's cache of stored messages. A node has 64 shards, and may have little memory.
 constexpr std::size_t kCachedBytesMax = std::size_t{1} << 20U;
 
 shard::ShardSetup setup_of(ShardId shard, const HostIdentity& identity, std::uint32_t generation) {
@@ -42,7 +42,7 @@ Seat::Seat(ShardId shard, const HostIdentity& identity, const HostLimits& limits
       front_routes_(identity.thread_count),
       lane_(identity.process, [this](std::string_view record) { return receivers_of(record); }) {}
 
-// --- what is asked -------------------------------------------------------------------------------
+// --- requests ------------------------------------------------------------------------------------
 
 void Seat::request(Request request, Answers& answers, NodeId asker) {
   auto* open = std::get_if<records::Open>(&request.command);
@@ -106,7 +106,8 @@ void Seat::take(Request request, bool is_asked_again, Answers& answers, NodeId a
                       std::move(request.command), opens, goal, lane_end});
 }
 
-// Its front may not know it, and could not close what it is refused.
+// The front may not know that the session is open, and could not close it after a refusal. So a
+// resent Open is not refused for a full queue.
 bool Seat::is_open(const records::Open& open, const shard::DurableSession& there) {
   return there.connected() && there.row.attachment == open.attachment &&
          there.row.connection == open.connection;
@@ -146,7 +147,7 @@ void Seat::answer(std::vector<Waiting>& told, Answers& answers, bool done) {
       continue;
     }
     if (done && one.goal.opens) {
-      // Who has greeted since asks again.
+      // A process that has greeted again since then resends its request.
       if (Guest* guest = guests_.find(one.from->node);
           guest != nullptr && guest->visit == one.from->visit) {
         guest->openings[*one.goal.opens] = {one.from->thread, one.token};
@@ -157,7 +158,7 @@ void Seat::answer(std::vector<Waiting>& told, Answers& answers, bool done) {
       under_way_.push_back(one);
     } else if (done) {
       answer_done(one, answers);
-    } else if (one.from->node == NodeId()) {  // Others ask the next leader.
+    } else if (one.from->node == NodeId()) {  // Envoys resend to the next leader.
       answers.tell(one.from->thread, Refused{one.token, Refusal::kUnavailable});
     }
   }
@@ -169,9 +170,9 @@ void Seat::answer_done(const Waiting& one, Answers& answers) {
   }
 }
 
-// Who greets anew has not heard what followed from an entry before that, and asks again. Of what a
-// session subscribes it asks for all again, for the order matters: a SUBSCRIBE that is done before
-// the UNSUBSCRIBE in front of it is asked again would be undone.
+// A process that greets again has missed the effects of earlier entries, and resends its requests.
+// It must resend all subscription changes of a session, because their order matters: if a SUBSCRIBE
+// were done and the UNSUBSCRIBE before it were resent, the SUBSCRIBE would be undone.
 bool Seat::is_heard(const Waiting& one) {
   const NodeId node = one.from->node;
   if (planted(Mutant::kAnswersNewcomers)) {
@@ -214,7 +215,7 @@ bool Seat::is_under_way(const Goal& goal) {
     if (session == nullptr) {
       return false;
     }
-    // Else its client has used the id again.
+    // If the id is present but not released, the client has used it for a new message.
     const auto found = session->received_qos2.find(goal.releases->packet_id);
     return found != session->received_qos2.end() && found->second.released;
   }
@@ -283,7 +284,7 @@ void Seat::take_waiting(records::Entry& entry) {
     Waiting& one = waiting_.front();
     const std::size_t its_bytes = bytes_of(one.command);
     if (bytes + its_bytes > limits_.entry_bytes_max && bytes > 0) {
-      return;  // The lane comes when these are through.
+      return;  // The lane's messages follow once these commands are in the log.
     }
     if (work >= limits_.entry_work_max) {
       break;
@@ -311,7 +312,7 @@ std::optional<raft::Payload> Seat::next_entry(Instant now) {
   }
   records::Entry entry{.time = shard_time(now)};
   entry_.clear();
-  // One an entry: its index is the attachment.
+  // An entry has at most one Attach, because the entry's index is the attachment.
   if (Guest* guest = guests_.next_new()) {
     guest->is_attaching = true;
     records::Attach attach{guest->node, guest->process};
@@ -320,7 +321,7 @@ std::optional<raft::Payload> Seat::next_entry(Instant now) {
     }
     entry.commands.emplace_back(attach);
   }
-  // Nothing of this process is taken before it is attached.
+  // No waiting command enters the log before this process is attached.
   if (attachment_ != records::Attachment() && something_waits(now)) {
     take_waiting(entry);
     if (writes_verdicts_) {
@@ -362,7 +363,7 @@ Result<void, shard::ApplyError> Seat::apply(const raft::Entry& entry,
       })) {
     routes_ = entry.index;
     if (identity_.is_clustered) {
-      front_routes_.told(entry.index);  // They will be, with what follows from this entry.
+      front_routes_.told(entry.index);  // The fronts are told with this entry's effects.
     }
   }
   if (!in_flight_.empty() && in_flight_.front().at.index == entry.index) {
@@ -382,7 +383,7 @@ Result<void, shard::ApplyError> Seat::install(const raft::SnapshotMeta& applied,
   if (auto loaded = state->shard.load(); !loaded) {
     return loaded;
   }
-  effects_.clear();  // They point into the old one.
+  effects_.clear();  // The effects point into the old state.
   std::swap(state_, state);
   if (saving_) {
     replaced_ = std::move(state);
@@ -395,7 +396,7 @@ Result<void, shard::ApplyError> Seat::install(const raft::SnapshotMeta& applied,
   return {};
 }
 
-// --- what is written -----------------------------------------------------------------------------
+// --- saving the state ----------------------------------------------------------------------------
 
 std::optional<replica::StateWrite> Seat::save_if_due(Instant now) {
   now_ = now;
@@ -434,7 +435,7 @@ bool Seat::is_idle() const {
 
 Instant Seat::next_deadline(bool is_held) const {
   Instant soonest = changed_ && !saving() ? *changed_ + limits_.unwritten_time_max : kNever;
-  // While an entry is on its way, the next turn is when that is committed.
+  // While an entry is in flight, its commit causes the next turn.
   const bool can_propose = !is_held && attachment_ != records::Attachment() && in_flight_.empty();
   if (const auto due = shard().next_deadline(); due && can_propose) {
     soonest = std::min(soonest, clock_.when(*due));

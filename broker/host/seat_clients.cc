@@ -1,5 +1,5 @@
-// Who is let in without a word in the log: clean clients without a will, as long as nobody else has
-// anything to do with their client id (P-12).
+// The leader accepts a clean client that has no will without a log entry, as long as nothing else
+// uses its client id (P-12).
 #include <algorithm>
 #include <utility>
 
@@ -18,7 +18,7 @@ using records::OpenRefusal;
   return one.attachment == other.attachment && one.connection == other.connection;
 }
 
-// Nothing would be left of it, nor come of it.
+// Returns true if the connection leaves neither a session nor a will behind.
 [[nodiscard]] bool is_clean(const Open& open) {
   return open.clean_start && open.expiry_interval_seconds == 0 && !open.will;
 }
@@ -28,7 +28,7 @@ using records::OpenRefusal;
 std::optional<records::SessionEvent> Seat::answer_of(const Open& open,
                                                      const shard::DurableSession* there,
                                                      NodeId asker) {
-  // What its client had left behind is to come first (P-22).
+  // A pending will of this client must come first, so its Open goes through the log (P-22).
   if (is_clean(open) && there == nullptr && open.registered == Epoch() &&
       !opening_.contains(open.client_hash) &&
       !shard().wills().has_any_of(open.tenant, open.client_id)) {
@@ -58,17 +58,17 @@ Epoch Seat::register_client(const Open& open, NodeId node) {
   const Epoch epoch = records::after(
       std::max({last_registered_, shard().last_epoch(), Epoch(index * shard::kEpochsAnEntry)}));
   if (epoch >= Epoch((index + 1) * shard::kEpochsAnEntry)) {
-    return {};  // The next one is the log's.
+    return {};  // The epochs of this entry are used up, so the Open goes through the log.
   }
   last_registered_ = epoch;
   Open registered = open;
-  registered.number = 0;  // The log may hear of it behind later ones.
+  registered.number = 0;  // This Open may reach the log after Opens with higher numbers.
   registered.registered = epoch;
   registered_.add(node, std::move(registered));
   return epoch;
 }
 
-// P-17: only the leader asks, and the log carries its answer to the other replicas.
+// P-17: only the leader checks the logins, and the log carries the result to the other replicas.
 std::optional<std::string> Seat::gone_user_of(const Open& open,
                                               const shard::DurableSession* there) const {
   if (logins_ == nullptr || !writes_verdicts_) {
@@ -86,7 +86,7 @@ std::optional<std::string> Seat::gone_user_of(const Open& open,
   return std::string(owner.user_name);
 }
 
-// P-9: who comes next takes over a session, like anybody.
+// P-9: the registered client gets a session first, and the new connection takes it over as usual.
 void Seat::make_way_for(const Open& open) {
   auto there = registered_.take(open.client_hash);
   if (there && !is_same(there->open, open) && !planted(Mutant::kOverlooksRegistered)) {
@@ -100,7 +100,7 @@ void Seat::hear_registered(NodeId node, std::vector<Open> clients, Answers& answ
   registered_.leave(node);
   for (Open& open : clients) {
     if (opening_.contains(open.client_hash)) {
-      propose(std::move(open));  // The log says whose it is.
+      propose(std::move(open));  // The log decides which connection gets the session.
       continue;
     }
     const shard::DurableSession* there = shard().sessions().find(open.tenant, open.client_id);
@@ -123,7 +123,7 @@ void Seat::displace(NodeId node, const Open& open, Answers& answers) const {
       records::OpenRefused{open.attachment, open.connection, OpenRefusal::kTakenOver};
   if (there != nullptr && is_open(open, *there)) {
     if (!there->deliverable()) {
-      return;  // It hears of it when it is.
+      return;  // The node is told when the session becomes deliverable.
     }
     event = records::Opened{.owner = there->owner(), .client_hash = open.client_hash};
   }

@@ -1,4 +1,4 @@
-// A seat while its node leads the shard: who may own sessions, and what other nodes know.
+// The leader's part of a seat: which processes may own sessions, and which routes other nodes know.
 #include <algorithm>
 #include <set>
 #include <utility>
@@ -36,7 +36,7 @@ void Seat::step_down(Answers& answers) {
   guests_.clear();
   registered_.clear();
   guard_.forget();
-  early_.clear();  // The next leader is asked.
+  early_.clear();  // The envoys resend these to the next leader.
   for (InFlight& entry : std::exchange(in_flight_, {})) {
     answer(entry.told, answers, false);
   }
@@ -56,7 +56,7 @@ void Seat::step_down(Answers& answers) {
   lane_.rewind();
 }
 
-// --- those who own sessions ----------------------------------------------------------------------
+// --- owners of sessions --------------------------------------------------------------------------
 
 Guest* Seat::welcome(const shard::Attached& attached, Answers& answers) {
   Guest* guest = guests_.find(attached.process);
@@ -92,7 +92,7 @@ void Seat::dismiss_lost_owners(Instant now) {
 
 // --- what other nodes know -----------------------------------------------------------------------
 
-// P-1: a node that does not know a route sends everything here once its leave has ended.
+// P-1: a node that lacks a route sends every publish to this shard once its lease has expired.
 bool Seat::all_know(raft::LogIndex routes, Instant now) const {
   return std::ranges::all_of(applied_.configuration.members(), [&](const raft::Member& member) {
     return member.node == identity_.node ? known_routes() >= routes
@@ -108,7 +108,8 @@ std::vector<shard::OutboxAdded> Seat::news_for(const std::vector<ShardId>& group
   return news;
 }
 
-// P-11: a message whose sender does not know the group is for whoever its shard knows.
+// P-11: if the sender of a message does not know the group, the group's shard picks among the
+// members that it knows. So that shard must know the new member too.
 bool Seat::all_know(const Subscribed& one, Instant now) const {
   return all_know(one.routes, now) &&
          std::ranges::none_of(one.news, [&](const shard::OutboxAdded& news) {
@@ -122,8 +123,8 @@ bool Seat::waits_for(NodeId node, Instant now) const {
   });
 }
 
-// Of one session in their order: what has no answer is asked again of the next leader, and would
-// undo what came behind it.
+// The requests of a session are answered in order. A request without a reply is resent to the next
+// leader, and would undo a later request that is already done.
 void Seat::answer_when_known(Subscribed one, Answers& answers) {
   const records::SessionNumber session = *one.told.goal.routes;
   if (all_know(one, now_) && !subscribing_.contains(session)) {
@@ -138,7 +139,7 @@ void Seat::answer_subscribed(Instant now, Answers& answers) {
   std::set<records::SessionNumber> waiting;
   bool are_routes_known = true;
   std::erase_if(subscribed_, [&](const Subscribed& one) {
-    // Those of later ones come later.
+    // The routes of later requests cannot be known earlier.
     are_routes_known = are_routes_known && all_know(one.routes, now);
     if (!are_routes_known) {
       return false;

@@ -1,5 +1,5 @@
-// What time it is for a shard (P-14). Its leader says it in each entry; whoever follows goes on
-// from there, for it may lead next.
+// The clock of a shard (P-14). The leader writes the time into each entry. A follower keeps
+// counting from that time, because it may become the next leader.
 //
 // Owned by a seat, used on its thread. Pure.
 #pragma once
@@ -14,26 +14,26 @@ namespace godwit::host {
 
 class ShardClock {
  public:
-  // `wall`: Unix time at `now`. It is that of the shard until a leader says something else.
+  // `wall` is the Unix time at `now`. The shard uses it until a leader reports another time.
   ShardClock(records::ShardTime wall, Instant now) : told_(wall), told_at_(now) {}
 
   [[nodiscard]] records::ShardTime at(Instant now) const {
     return told_ + std::chrono::duration_cast<std::chrono::milliseconds>(now - told_at_);
   }
-  // When it will be that time, or was last told.
+  // Returns the instant at which the clock reaches `time`, but none before the clock was last set.
   [[nodiscard]] Instant when(records::ShardTime time) const {
     return told_at_ + std::chrono::duration_cast<Duration>(std::max(time, told_) - told_);
   }
 
-  // A leader has said so while this process runs, perhaps a while ago.
+  // Takes a time that a leader wrote during the life of this process, perhaps a while ago.
   void hear(records::ShardTime time, Instant now) {
     if (!is_told_ || time > at(now)) {
       set(time, now);
     }
     is_told_ = true;
   }
-  // From now on it is said here. A time that has been told is never taken back; after a restart it
-  // goes on with the wall's.
+  // This node sets the time from now on. The clock never goes back behind `last`, the time of the
+  // last entry. After a restart it continues from the wall clock.
   void lead(records::ShardTime last, Instant now) { set(std::max(last, at(now)), now); }
 
  private:

@@ -6,12 +6,12 @@
 namespace godwit::host {
 namespace {
 
-// A thread that wakes up this long after its deadline is merely one of many on its machine.
+// A thread may wake up this long after its deadline just because it shares the machine with others.
 constexpr Duration kLatenessIgnored = std::chrono::milliseconds(50);
 
-// A client that acts on another answer of this turn must not overtake the routes on their way to a
-// third front (P-1), nor what is retained there (P-10). The first front is on this thread, and has
-// all its answers before it reads on.
+// A client that acts on another reply of this turn must not overtake the routes (P-1) or retained
+// messages (P-10) that are on their way to a third front. The first front is exempt: it runs on
+// this thread, and gets all its replies before it reads more input.
 bool must_not_be_overtaken(const Answers::One& one) {
   return one.to != ThreadIndex(0) && (std::holds_alternative<records::RouteTold>(one.answer) ||
                                       std::holds_alternative<records::NodeRouteTold>(one.answer) ||

@@ -15,13 +15,13 @@
 
 namespace godwit::host {
 
-// This port takes what a turn has made. Its functions do not block.
+// This port takes the output of a turn. Its functions do not block.
 class TurnOutput {
  public:
   virtual ~TurnOutput() = default;
   virtual void write(std::vector<replica::CommitWork> work) = 0;
   virtual void send(ToPeers to_peers) = 0;
-  // It takes the answers out of `answers`. The front hears them in the order of the calls.
+  // Moves the answers out of `answers`. The front receives them in the order of the calls.
   virtual void answer(ThreadIndex front, std::vector<Answer>& answers) = 0;
 };
 
@@ -30,23 +30,23 @@ class ShardTurn {
   // Another thread looks at `late_from` this often.
   static constexpr Duration kWatchInterval = std::chrono::milliseconds(100);
 
-  // The host and the output outlive it.
+  // The host and the output must outlive this object.
   ShardTurn(Host& host, TurnOutput& output, std::uint16_t front_count)
       : host_(&host), output_(&output), answers_(front_count) {}
 
   // The caller has handed something to the host.
   void note_input() { due_ = Instant::min(); }
   [[nodiscard]] bool is_due(Instant now) const { return now >= due_ || host_->has_work(); }
-  // The next turn is due then, unless something arrives before.
+  // Returns when the next turn is due, unless input arrives earlier.
   [[nodiscard]] Instant next_deadline() const { return due_; }
   // No turn is due until something arrives.
   void suspend();
 
-  // Nothing leaves a host that has failed (Host::failure).
+  // Runs one turn. A host that has failed produces no output (Host::failure).
   void run();
 
-  // If no turn has ended by then, this thread is so busy that its heartbeats or its replies are
-  // overdue. Whoever sees that tells every node, this one too (Host::delayed). Thread: any.
+  // If no turn has ended by this instant, the thread is so busy that its heartbeats or replies are
+  // overdue. The thread that notices tells every node, this one too (Host::delayed). Thread: any.
   [[nodiscard]] Instant late_from() const { return late_from_.load(std::memory_order_relaxed); }
 
  private:
@@ -57,7 +57,7 @@ class ShardTurn {
   TurnOutput* output_;
   Instant due_ = Instant::min();
   std::atomic<Instant> late_from_ = kNever;
-  std::vector<std::vector<Answer>> answers_;  // The index is the front's.
+  std::vector<std::vector<Answer>> answers_;  // Answers to post, indexed by front.
 };
 
 }  // namespace godwit::host

@@ -1,6 +1,6 @@
-// Who has published lately, and under which ownership of its session (P-8). What is sent at QoS 0
-// goes straight from node to node, and when the way between two of them was held up, it may come
-// behind what its client has said at another node since. Then it is too late (P-22).
+// The clients that have published lately, each with the newest epoch of its session (P-8). QoS 0
+// messages go directly from node to node. If that link stalls, a message may arrive after one that
+// its client has since published at another node. The late message is then dropped (P-22).
 //
 // Owned by the host, used on its thread. Pure.
 #pragma once
@@ -17,7 +17,8 @@ namespace godwit::host {
 
 class Speakers {
  public:
-  // `client`: its hash (message_record.h). False: it has said something under a later one.
+  // Records the epoch of `client`, a hash (message_record.h). Returns false if a later epoch of
+  // that client is known.
   bool hear(std::uint64_t client, records::Epoch epoch, Instant now) {
     if (now - turned_ >= kMemory || newest_.size() >= kClientsMax) {
       before_ = std::exchange(newest_, {});
@@ -33,11 +34,11 @@ class Speakers {
   }
 
  private:
-  // A way that is held up for longer counts as lost, and so does what was on it.
+  // A link that stalls for longer counts as lost, and so do the messages on it.
   static constexpr Duration kMemory = std::chrono::seconds(30);
   static constexpr std::size_t kClientsMax = 1'000'000;
 
-  // By client, of the last half minute and of the one before.
+  // These maps hold the newest epoch by client, for the current half minute and the one before.
   std::unordered_map<std::uint64_t, records::Epoch> newest_;
   std::unordered_map<std::uint64_t, records::Epoch> before_;
   Instant turned_{};

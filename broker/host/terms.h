@@ -15,11 +15,11 @@ namespace godwit::host {
 class Terms {
  public:
   void begin(ShardId shard, raft::Term term) { led_[shard] = {term, Instant::min()}; }
-  // The leader has asked another replica to take over, and gives up on that at `until`.
+  // Records that the leader has asked another replica to take over. The attempt ends at `until`.
   void hand_over(ShardId shard, Instant until) { led_[shard].handed_over_until = until; }
 
-  // The replica is in `term` now, and does not lead in its former one. Returns nothing if it did
-  // not lead.
+  // Ends the leadership of a replica that is now in `term`, and returns the reason. Returns nothing
+  // if the replica did not lead.
   [[nodiscard]] std::optional<LeaderLoss> end(ShardId shard, raft::Term term, Instant now) {
     const auto led = led_.extract(shard);
     if (led.empty()) {

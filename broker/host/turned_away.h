@@ -1,5 +1,5 @@
-// Publishers at QoS 2 of whom something was refused. What they say behind that is refused too,
-// until their connection has ended: it would come before what they say again (P-22).
+// The connections of which a QoS 2 publish was refused. Their later QoS 2 publishes are refused too
+// until the connection ends, because those would overtake the one that the client resends (P-22).
 //
 // Part of a seat or an envoy; used on its thread. Pure.
 #pragma once
