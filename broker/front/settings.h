@@ -1,4 +1,5 @@
-// What a front is built with. Plain values; the same for all fronts of a process except `self`.
+// The settings of a front. They are plain values, and equal for all fronts of a process except for
+// `self`.
 #pragma once
 
 #include <atomic>
@@ -17,40 +18,40 @@
 
 namespace godwit::front {
 
-// What keeps a turn short, so that nobody on a thread starves the others.
+// These limits keep a turn short, so that no client starves the others on its thread.
 struct TurnLimits {
-  // Of one connection: packets, and deliveries that they cause. What it has sent beyond that is
-  // looked at in the next turn.
+  // One connection may send this many packets in a turn, and cause this many deliveries. The rest
+  // of its input waits for the next turn.
   std::size_t packets_max = 4'096;
   std::size_t deliveries_max = 16'384;
-  // Receivers of one publish that are served in a turn; if there are more, the publish takes
-  // several turns. A message that is sent alone costs about five microseconds, so this is ten
-  // milliseconds.
+  // A turn serves this many receivers of one publish; with more, the publish takes several turns. A
+  // message that is sent alone costs about five microseconds, so this is ten milliseconds.
   std::size_t fanout_receivers_max = 2'048;
 };
 
-// How much of what clients have published may wait to be safe. Beyond it no more is read from those
-// who wait.
+// These limits bound the publishes that wait to be committed. Beyond a limit, the front stops
+// reading from the clients that wait.
 struct ReceiptLimits {
-  std::size_t waiting_bytes_max = std::size_t{4} << 20U;  // Of all clients of a front.
-  std::uint32_t waiting_publishes_max = 10'000;           // Of one client.
+  std::size_t waiting_bytes_max = std::size_t{4} << 20U;  // Sum over all clients of a front.
+  std::uint32_t waiting_publishes_max = 10'000;           // Limit for each client.
 };
 
-// The shards of this node, where sessions live that outlast their connection.
+// The settings of this node's shards, which hold the persistent sessions.
 struct ShardSettings {
-  std::uint16_t count = 0;  // 0: there are none; such sessions are kept in memory.
-  NodeId node;              // This one.
-  // Other nodes lead some of them: what they have not allowed is forbidden (standings.h), and every
-  // session lives in a shard (ADR 0016, 0020).
+  std::uint16_t count = 0;  // 0 means no shards: persistent sessions are kept in memory.
+  NodeId node;              // The id of this node.
+  // True if other nodes lead some shards. The front then acts only under their leases
+  // (standings.h), and every session lives in a shard (ADR 0016, 0020).
   bool is_clustered = false;
-  // What goes where: the same for all nodes of a cluster, for ever. Secret, because clients choose
-  // the names.
+  // The key of the hash that maps names to shards. It is equal on all nodes of a cluster and never
+  // changes. It is secret, because clients choose the names.
   HashKey placement_key;
   // The largest publish that a log takes.
   std::size_t record_bytes_max = records::kRecordBytesMax;
-  // Set while the disk is nearly full: QoS 1 and 2 publishes are refused (P-6). Null: never.
+  // This flag is set while the disk is nearly full; QoS 1 and 2 publishes are then refused (P-6).
+  // Null means that space is never low.
   const std::atomic<bool>* space_is_low = nullptr;
-  // Memory that sessions in shards take, with what they subscribe to. Null: it is not counted.
+  // The memory used by sessions in shards and their subscriptions. Null means it is not counted.
   const Metric* session_bytes = nullptr;
 };
 
@@ -64,13 +65,13 @@ struct FrontSettings {
   ShardSettings shards;
   ReceiptLimits receipts;
   routing::ShareStrategy share_strategy = routing::ShareStrategy::kRoundRobin;
-  // Of the whole process; each front answers for its share of the threads.
+  // These limits apply to the whole process; each front enforces its thread's share of them.
   routing::RetainedLimits retained;
-  // Bytes of queues, outboxes, retained messages and subscriptions of the whole process. Beyond a
-  // front's share CONNECT is refused (0x89), QoS 1 and 2 publishes and new subscriptions too
-  // (0x97), and QoS 0 is dropped.
+  // The budget for the queues, outboxes, retained messages and subscriptions of the whole process.
+  // A front that exceeds its share refuses CONNECT (0x89), refuses QoS 1 and 2 publishes and new
+  // subscriptions (0x97), and drops QoS 0 messages.
   std::size_t memory_budget_bytes = std::size_t{2} << 30U;
-  // It outlives the front. If it is null, every owner of a session can log in.
+  // This object outlives the front. If it is null, every owner of a session can log in.
   const access::Logins* logins = nullptr;
 };
 

@@ -1,4 +1,4 @@
-// What the shards of the node answer and tell, one overload a kind.
+// Handles the replies and events that the node's shards send to a front, one overload per kind.
 
 #include <variant>
 
@@ -12,10 +12,11 @@ namespace {
 using mqtt::ReasonCode;
 using Parts = Front::Parts;
 
-// Messages of other nodes that wait for a long fan-out; of those at QoS 0 no more are taken then.
+// When this many messages from other nodes wait behind a long fan-out, further QoS 0 messages from
+// other nodes are dropped.
 constexpr std::size_t kForNodeMax = 10'000;
 
-// Of a session.
+// Handles an event that a shard reports about a session.
 struct TakeEvent {
   static ReasonCode reason_of(records::OpenRefusal refusal) {
     switch (refusal) {
@@ -53,7 +54,7 @@ struct TakeEvent {
     Connection* connection = parts.connections.find(refused.connection);
     SessionSlot* slot = connection == nullptr ? nullptr : connection->slot();
     if (slot != nullptr && slot->is_registered()) {
-      parts.lifecycle.fence(*slot, now);  // It is elsewhere by now.
+      parts.lifecycle.fence(*slot, now);  // The client has connected elsewhere by now.
     } else {
       parts.connect_flow.refused_by_shard(refused.connection, reason_of(refused.reason));
     }
@@ -71,9 +72,9 @@ void disconnect(Parts& parts, Connection* connection, Instant now) {
   }
 }
 
-// A publish may have passed somebody by who has subscribed while nobody vouched for the routes
-// here, and who does not know that it is retained either. So it is not acknowledged, and comes
-// again.
+// Handles the commit of a retained message. If a lease on routes has expired since the publish was
+// routed, a new subscriber may have missed both the live and the retained message. The publisher is
+// then disconnected without an acknowledgement, so that it resends.
 void kept(Parts& parts, const Keeps::Keep& keep, Instant now) {
   if (keep.waiter.kind != ShardWaiter::Kind::kPublish) {
     return;
@@ -84,7 +85,7 @@ void kept(Parts& parts, const Keeps::Keep& keep, Instant now) {
   parts.receipts.part_done(keep.waiter.number);
 }
 
-// What somebody waits for is done.
+// Handles a request that has succeeded.
 void done(Parts& parts, ShardWaiter waiter, Instant now) {
   switch (waiter.kind) {
     case ShardWaiter::Kind::kPublish:
@@ -126,7 +127,7 @@ void done(Parts& parts, ShardWaiter waiter, Instant now) {
     case ShardWaiter::Kind::kClaim:
       parts.groups.claim_done(waiter.number, now);
       break;
-    case ShardWaiter::Kind::kOpen:  // Opened says more.
+    case ShardWaiter::Kind::kOpen:  // The Opened event carries the result.
     case ShardWaiter::Kind::kGroup:
     case ShardWaiter::Kind::kSession:
     case ShardWaiter::Kind::kNobody:
@@ -141,8 +142,8 @@ void publish_refused(Parts& parts, std::uint64_t receipt, Instant now) {
   }
 }
 
-// It was not done, or nobody knows. Nothing is acknowledged that is not safe, so whoever waits for
-// that hears nothing, and is let go to try again.
+// Handles a request that has failed or whose outcome is unknown. Only committed work is
+// acknowledged, so a client that waits for an acknowledgement is disconnected and can retry.
 void refused(Parts& parts, ShardWaiter waiter, Instant now) {
   switch (waiter.kind) {
     case ShardWaiter::Kind::kPublish:
@@ -162,7 +163,7 @@ void refused(Parts& parts, ShardWaiter waiter, Instant now) {
       disconnect(parts, parts.connections.find(records::ConnectionNumber(waiter.number)), now);
       break;
     case ShardWaiter::Kind::kRetained: {
-      // Its next connection goes on behind what its shard has.
+      // The client's next connection resumes after the last message that the session's shard has.
       const SessionSlot* slot = parts.retained.reader_of(waiter.number);
       disconnect(parts, slot == nullptr ? nullptr : slot->connection, now);
       done(parts, waiter, now);
@@ -195,18 +196,19 @@ void confirm(Parts& parts, const records::ForNode& message) {
       records::OutboxDone{records::Destination(parts.settings.shards.node), message.sequence});
 }
 
-// kNever: it was not held up.
+// Estimates when the message was published. Returns kNever if the message was not delayed.
 Instant publication(const records::ForNode& message, Instant now) {
-  // Clocks of two machines part by less in a minute (host/delay.h). Rather once too often than
-  // never to a client that has come just before.
+  // The clocks of two machines drift apart by less than this in a minute (host/delay.h). With this
+  // margin, a client that has just connected may get a duplicate, which is better than a loss.
   constexpr std::chrono::milliseconds kClocksPart(10);
   return message.age > kClocksPart && !planted(Mutant::kComesAgainElsewhere)
              ? now - (message.age - kClocksPart)
              : kNever;
 }
 
-// For clean sessions, and for what is sent at QoS 0. They end with this process, so it is theirs
-// when it is handed out. False: it goes out over several turns.
+// Delivers a message to clean sessions and to subscribers that get it at QoS 0. These receivers end
+// with this process, so the message is confirmed as soon as it is handed out. Returns false if the
+// fan-out takes several turns.
 bool hand_out(Parts& parts, const records::ForNode& message, Instant published, Instant now) {
   if (message.is_old) {
     confirm(parts, message);
@@ -231,7 +233,8 @@ bool hand_out(Parts& parts, const records::ForNode& message, Instant published, 
       parts.fanout.publish(publish, {.tenant = record.tenant,
                                      .publisher_hash = publisher,
                                      .received = now,
-                                     // Who has come since may have read an older retained message.
+                                     // A client that has connected since may have read an older
+                                     // retained message.
                                      .published = publish.retain ? kNever : published,
                                      .ticket = {.whom = FanoutTicket::For::kShard},
                                      .is_in_shards = true,
@@ -277,7 +280,7 @@ struct TakeAnswer {
     const records::NodeRoute& route = told.route;
     const auto filter = mqtt::TopicFilter::from_checked(route.filter);
     if (!filter.is_shared()) {
-      // What is connected here has its own ways.
+      // Local clients are reached through the routes between threads.
       if (told.node != parts.settings.shards.node) {
         change_route(parts, route, routing::Destination::of(told.node, route.takes_all));
       }
@@ -298,11 +301,11 @@ struct TakeAnswer {
     }
     mqtt::Publish publish = to_publish(record, told.age);
     if (record.lifetime && *record.lifetime <= told.age) {
-      publish.payload = {};  // It replaces what was there all the same (E-076).
+      publish.payload = {};  // An expired message still replaces the previous one (E-076).
     }
     parts.retained.set(record.tenant, publish, now);
   }
-  // Said after all that was routed without them.
+  // Confirms the routes only after all retained messages routed without them are committed.
   void operator()(const records::RoutesTold& told) const {
     parts.keeps.then([&parts = parts, told] { parts.link.mail().routes_heard.push_back(told); });
   }
@@ -317,7 +320,7 @@ struct TakeAnswer {
                message.sequence > last) {
       last = message.sequence;
     } else {
-      return;  // Its leader, or the next one, says again what is not confirmed yet.
+      return;  // This is a duplicate: a shard's leader, old or new, resends unconfirmed messages.
     }
     const Instant published = publication(message, now);
     if (!parts.for_node.empty() || !hand_out(parts, message, published, now)) {
@@ -329,7 +332,7 @@ struct TakeAnswer {
     const mqtt::Publish publish = to_publish(record, std::chrono::milliseconds(0));
     const access::Principal principal{record.tenant, will.user_name};
     records::WillFire fire{.session = will.session, .will = will.will};
-    // E-021: asked again, because the rules may have changed since CONNECT.
+    // E-021: the will is authorized again, because the rules may have changed since CONNECT.
     if (parts.policy.authorize({principal, will.client_id}, access::Action::kPublish,
                                publish.topic)) {
       parts.probe.will_published();

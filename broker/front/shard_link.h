@@ -1,5 +1,5 @@
-// This front's words to the shards of the node: what it asks during a turn, gathered, and who waits
-// for which answer.
+// Collects the requests that this front sends to the node's shards during a turn, and records who
+// waits for each reply.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -17,27 +17,27 @@
 
 namespace godwit::front {
 
-// Who waits for an answer: told apart by the upper bits of its token.
+// Identifies who waits for a reply. The upper bits of the request's token hold the kind.
 struct ShardWaiter {
   enum class Kind : std::uint8_t {
     kNobody,
     kPublish,    // A receipt (receipts.h).
-    kOpen,       // A connection, as connection_number says.
+    kOpen,       // A connection that opens its session, by connection number.
     kSubscribe,  // A barrier of subscribe_flow.h.
-    kRetained,   // A session that takes retained messages, by its number in the table.
-    kKeep,       // A retained message of QoS 0 (shard_publisher.h).
-    kKept,       // A retained message of several nodes (keeps.h).
+    kRetained,   // A session that receives retained messages, by its number in the table.
+    kKeep,       // A retained message published at QoS 0 (shard_publisher.h).
+    kKept,       // A retained message that Keeps tracks (keeps.h).
     kRead,       // A read of retained messages (retained.h).
-    kFarewell,   // A connection whose client has said goodbye, by connection_number.
-    kSession,    // Nobody, but its connection ends if it is refused: by connection_number.
-    kGroup,      // The home of a shared group, by connection_number (group_keeper.h).
-    kClaim,      // A message of such a group (shared_groups.h).
-    kRoutes,     // A barrier of subscribe_flow.h, for other nodes.
-    kFenced,     // A connection that was fenced after its client had said goodbye (fences.h).
+    kFarewell,   // A connection whose client has sent DISCONNECT, by connection number.
+    kSession,    // A connection that ends if the request is refused, by connection number.
+    kGroup,      // The home of a shared group, by connection number (group_keeper.h).
+    kClaim,      // A claimed message of a shared group (shared_groups.h).
+    kRoutes,     // A barrier of subscribe_flow.h that waits for other nodes.
+    kFenced,     // A connection that was fenced after its client had sent DISCONNECT (fences.h).
     kPlaces,     // Publishes that are to be retained (places.h).
   };
   Kind kind = Kind::kNobody;
-  std::uint64_t number = 0;  // Of 56 bits.
+  std::uint64_t number = 0;  // At most 56 bits.
 };
 
 [[nodiscard]] constexpr records::Token token_of(ShardWaiter waiter) {
@@ -48,7 +48,7 @@ struct ShardWaiter {
   return {static_cast<ShardWaiter::Kind>(token.value() >> 56U), token.value() & kNumber};
 }
 
-// Who a client is in message records, for No Local; never 0.
+// Returns the hash that identifies a client in message records, for No Local. It is never 0.
 [[nodiscard]] std::uint64_t client_hash(const session::SessionKey& key,
                                         const FrontSettings& settings);
 
@@ -56,44 +56,46 @@ class ShardLink {
  public:
   explicit ShardLink(const FrontSettings& settings) : settings_(&settings) {}
 
-  // False: there are no shards, and sessions are kept in this process.
+  // Returns false if there are no shards; sessions are then kept in this process.
   [[nodiscard]] bool exists() const { return settings_->shards.count > 0; }
   [[nodiscard]] std::uint16_t shard_count() const { return settings_->shards.count; }
-  // They are those of several nodes.
+  // Returns true if the shards belong to a cluster of several nodes.
   [[nodiscard]] bool is_clustered() const { return settings_->shards.is_clustered; }
-  // For one subscription more of a session that is there.
+  // Returns true if the memory budget allows a session in a shard one more subscription.
   [[nodiscard]] bool has_room() const {
     const Metric* bytes = settings_->shards.session_bytes;
     return bytes == nullptr ||
            static_cast<std::size_t>(bytes->read()) < settings_->memory_budget_bytes;
   }
-  // Where the session of a client id lives, or the retained message of a topic. The same on all
-  // nodes and after each start.
+  // Returns the shard of a client id's session or of a topic's retained message. The result is
+  // equal on all nodes and after every restart.
   [[nodiscard]] ShardId shard_of(TenantId tenant, std::string_view name) const;
 
-  // `until`: if nobody has been asked by then, it is not to be done.
+  // Queues a request. It must not be carried out if it has not been sent to a leader by `until`.
   void request(ShardId shard, records::Command command, ShardWaiter waiter = {},
                Instant until = kNever);
-  // What a client says of messages it was sent; gathered while nobody else says something.
+  // Queues a client's acknowledgement. Consecutive acknowledgements of a session share one request.
   void acknowledge(const InShard& session, records::Ack ack, ShardWaiter waiter);
   void publish(ShardId shard, std::string record, ShardWaiter waiter);
-  // A registered client has gone (P-12).
+  // Reports that a registered client has disconnected (P-12).
   void leave(ShardId shard, records::ConnectionNumber connection) {
     mail_.clients_left.push_back({shard, connection});
   }
-  // What is connected here subscribes to it, or does so no more; nobody asks on a node alone.
+  // Tells other nodes that a local client has subscribed to the filter, or has unsubscribed. Does
+  // nothing on a single node.
   void tell_nodes(TenantId tenant, std::string_view filter, mqtt::Qos granted, bool add);
-  // Other nodes know all of those.
+  // Asks for a reply when the other nodes know all routes passed to `tell_nodes` so far.
   void await_nodes(ShardWaiter waiter) {
     mail_.node_barriers.push_back({settings_->self, token_of(waiter)});
   }
 
-  // All fronts of this node have heard of what was retained before this, in one shard or in all.
+  // Asks for a reply when all fronts of this node know the messages that were retained before this
+  // call, in the shard `of` or in all shards.
   void await_retained(std::optional<ShardId> of, ShardWaiter waiter) {
     mail_.retained_barriers.push_back({settings_->self, token_of(waiter), of});
   }
 
-  // Of this turn; its caller takes it away.
+  // Returns the mail of this turn, which the caller takes away.
   [[nodiscard]] records::ShardMail& mail() { return mail_; }
 
  private:

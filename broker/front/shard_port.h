@@ -1,7 +1,7 @@
-// The way from a front to the shards of its node. Each front has one; on one I/O thread the shards
-// live beside the front and take their turns with it, the others reach them by mail.
+// Connects a front to the shards of its node. Each front has one port. The shards run on one I/O
+// thread and take turns with that thread's front; the other fronts reach them by mail.
 //
-// Implemented by the application, called by `net`. Thread: the front's.
+// The application implements the port, and `net` calls it. Thread: the front's.
 #pragma once
 
 #include <vector>
@@ -15,16 +15,16 @@ class ShardPort {
  public:
   virtual ~ShardPort() = default;
 
-  // Takes what the front has asked for, and appends what it is told. In each turn, after the
-  // front's mail to other fronts has gone; again as long as there were answers.
+  // Takes the front's requests and appends the replies. It is called in each turn after the front's
+  // mail to other fronts is posted, and again as long as it returns replies.
   virtual void exchange(records::ShardMail& mail, std::vector<records::Answer>& answers,
                         Instant now) = 0;
-  // Without news, a turn is due then.
+  // Returns when the next turn is due if nothing else happens.
   [[nodiscard]] virtual Instant next_deadline() const = 0;
-  // The process is asked to stop: from now on others may take over what is here.
+  // Announces that the process is stopping: from now on other nodes may take over its work.
   virtual void leave() = 0;
-  // The front asks for nothing more. True when nothing is left to do on this thread; asked again in
-  // each turn until then.
+  // Announces that the front has no more requests. Returns true when nothing is left to do on this
+  // thread; until then it is called in each turn.
   [[nodiscard]] virtual bool finish() = 0;
 };
 

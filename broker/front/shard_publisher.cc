@@ -11,7 +11,7 @@ std::string name_of(TenantId tenant, mqtt::TopicName topic) {
   return std::to_string(tenant.value()).append("/").append(topic.text());
 }
 
-// What a topic costs while something of it is on its way, beside that.
+// Returns the memory that a topic's entry uses while a message is in flight, without the message.
 std::size_t listed_bytes(const std::string& name) {
   constexpr std::size_t kNodes = 256;
   return kNodes + 2 * name.size();

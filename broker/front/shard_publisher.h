@@ -1,10 +1,10 @@
-// The way of a publish to the shards: to those where durable sessions want it, and to the one that
-// keeps its topic's retained message.
+// Sends a publish to the shards whose persistent sessions subscribe to it, and to the shard that
+// stores the retained message of its topic.
 //
-// What was published at QoS 0 with RETAIN is kept too, but nobody waits for it: of a topic one
-// message is on its way at a time, and the newest follows when that is done (P-10). So a sensor
-// that retains each of its values costs the log one entry a commit, not one a value. While much
-// waits, no more is read from those who add to it.
+// A QoS 0 publish with RETAIN is stored too, but no client waits for the commit. One message per
+// topic is in flight at a time, and the newest follows when that one is committed (P-10). So a
+// sensor that retains every value costs one log entry per commit, not one per value. While too many
+// bytes wait, the front stops reading from the clients that add to them.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -30,43 +30,44 @@ class ShardPublisher {
  public:
   ShardPublisher(ShardLink& link, Keeps& keeps) : link_(&link), keeps_(&keeps) {}
 
-  // Whose publish it is, and which shards match it.
+  // The origin of a publish, and the shards that match it.
   struct Source {
     TenantId tenant;
-    std::uint64_t publisher = 0;  // ShardLink::client_hash; 0: nobody's.
-    records::Epoch epoch = {};    // Of its session.
+    std::uint64_t publisher = 0;  // The publisher's client_hash; 0 means no client.
+    records::Epoch epoch = {};    // The epoch of the publisher's session.
     std::span<const ShardId> shards;
-    // What its topic retains from now on, mostly the publish itself; null: as before.
+    // The topic's new retained message, usually the publish itself. Null means no change.
     const mqtt::Publish* retained = nullptr;
     Instant routed = {};
-    records::GroupList groups = {};  // Shared groups that are among them.
+    records::GroupList groups = {};  // The matching shared groups that those shards store.
   };
-  // Something newer is to be retained: what waits at QoS 0 is not sent any more.
+  // Drops the topic's waiting QoS 0 retained message, because a newer message replaces it.
   void outdate(TenantId tenant, const mqtt::TopicName& topic);
-  // For a request that brings a retained message on its way: it counts among those that are not
-  // kept yet (keeps.h), and `waiter` has its answer when it is.
+  // Returns the waiter for a request that carries a retained message. The message counts as
+  // uncommitted (keeps.h) until the reply comes, which is then passed on to `waiter`.
   [[nodiscard]] ShardWaiter until_kept(ShardWaiter waiter, Instant routed);
-  // The shard that keeps the retained message of a topic.
+  // Returns the shard that stores the retained message of a topic.
   [[nodiscard]] ShardId shard_of(TenantId tenant, mqtt::TopicName topic) const {
     return link_->shard_of(tenant, topic.text());
   }
-  // How many answers a publish has to wait for before it may be acknowledged.
+  // Returns how many replies a publish needs before it may be acknowledged.
   [[nodiscard]] std::uint32_t answers(const mqtt::Publish& publish, const Source& source) const;
-  // Sends it to them; each answers `receipt`, if there is one.
+  // Sends the publish to its shards. Each reply counts towards `receipt`, unless that is 0.
   void publish(const mqtt::Publish& publish, const Source& source, std::uint64_t receipt);
-  // For what is connected there: at most once, and nobody answers.
+  // Sends the publish to the clients connected to `nodes`, at most once and without a reply.
   void publish_to_nodes(const mqtt::Publish& publish, const Source& source,
                         const std::vector<NodeId>& nodes);
-  // The same for one member of a shared group there.
+  // Sends the publish to one member of a shared group on `node`, at QoS 0 and without a reply.
   void publish_to_group(mqtt::Publish publish, const Source& source, std::uint64_t group,
                         NodeId node);
-  // A retained message of QoS 0 is kept.
+  // Handles the reply for a QoS 0 retained message, and sends the topic's newest one if it waits.
   void kept(std::uint64_t number);
-  // A client has published this: at QoS 0 no answer would slow it down.
+  // Stops reading from the publisher of a QoS 0 retained message if too many bytes wait. At QoS 0
+  // there is no acknowledgement that would slow the client down.
   void hold_back_if_much(Connection& connection, const mqtt::Publish& publish);
-  // Those who were held back, once they may go on.
+  // Returns the connections that were held back, once they may continue.
   [[nodiscard]] std::vector<ConnectionId> take_resumable();
-  // Something of QoS 0 is on its way to be this topic's.
+  // Returns true if a QoS 0 retained message for this topic is in flight to its shard.
   [[nodiscard]] bool is_keeping(TenantId tenant, const mqtt::TopicName& topic) const;
 
  private:
@@ -75,28 +76,28 @@ class ShardPublisher {
   void keep(const mqtt::Publish& publish, const Source& source, const std::string& record,
             ShardWaiter waiter);
   void keep_newest(const mqtt::Publish& publish, const Source& source);
-  // 0: nobody asks on a node alone.
+  // Registers a message with Keeps and returns its number. Returns 0 on a single node.
   [[nodiscard]] std::uint64_t begin_keep(const Source& source);
 
-  // Of one topic.
+  // The uncommitted QoS 0 retained messages of one topic.
   struct Keeping {
     std::uint64_t number = 0;
     ShardId shard;
-    std::size_t bytes = 0;  // Of the one on its way.
-    std::string newest;     // To follow; empty: nothing does.
-    // Of the one on its way, and of the newest.
+    std::size_t bytes = 0;  // Size of the message in flight.
+    std::string newest;     // The record to send next; empty means none.
+    // The numbers in Keeps of the message in flight and of `newest`.
     std::uint64_t keep = 0;
     std::uint64_t next_keep = 0;
   };
 
-  // Of a topic whose newest is another one now.
+  // Replaces the topic's waiting record and updates the byte count.
   void replace_newest(Keeping& keeping, std::string record);
 
   ShardLink* link_;
   Keeps* keeps_;
   std::size_t keeping_bytes_ = 0;
   std::map<std::string, Keeping> keeping_;                    // By tenant and topic.
-  std::unordered_map<std::uint64_t, std::string> by_number_;  // Which topic it is.
+  std::unordered_map<std::uint64_t, std::string> by_number_;  // Keys of `keeping_`, by number.
   std::uint64_t next_number_ = 1;
   std::vector<ConnectionId> held_back_;
 };

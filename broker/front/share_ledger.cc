@@ -30,7 +30,7 @@ void ShareLedger::finished(SessionSlot& slot, std::uint16_t share, mqtt::PacketI
     return;
   }
   ++membership.released;
-  // Not one by one: a quarter of the window keeps the group busy.
+  // Credit goes back in batches: a quarter of the window keeps the group busy.
   const unsigned quarter = std::max(1U, slot.session.window.limit() / 4U);
   if (membership.held == 0 || membership.released >= quarter) {
     tell(ShareUpdate::Kind::kCredit, slot, share);
@@ -87,7 +87,7 @@ void ShareLedger::tell_standing(SessionSlot& slot, std::uint16_t share) {
 void ShareLedger::tell(ShareUpdate::Kind kind, SessionSlot& slot, std::uint16_t share) {
   session::Share& membership = slot.session.shares.at(share);
   const bool credit = kind == ShareUpdate::Kind::kCredit;
-  // No window is larger.
+  // No window is larger than UINT16_MAX.
   const auto held =
       static_cast<std::uint16_t>(std::min<std::uint32_t>(membership.held, UINT16_MAX));
   mailroom_->control(home(membership.group),

@@ -1,5 +1,5 @@
-// What the home of a shared group hears of the messages that a session of this front was given:
-// that they are finished, or that they come back (PROTOCOL P-11).
+// Tells the home of a shared group about the messages that it gave to this front's sessions: each
+// is either finished or returned (PROTOCOL P-11).
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -17,20 +17,20 @@ class ShareLedger {
   ShareLedger(const FrontSettings& settings, Mailroom& mailroom)
       : settings_(&settings), mailroom_(&mailroom) {}
 
-  // The session has taken a QoS 1 or 2 message of that shared subscription.
+  // Records that the session has taken a QoS 1 or 2 message of the shared subscription `share`.
   static void took(SessionSlot& slot, std::uint16_t share);
-  // One that it took is acknowledged, or dropped for good. `share` 0 is no share; `kept`: as in
-  // ShareTarget.
+  // Records that a taken message is acknowledged or finally dropped. `share` 0 means no shared
+  // subscription. ShareTarget explains `kept`.
   void finished(SessionSlot& slot, std::uint16_t share, mqtt::PacketId kept);
-  // One that it took goes back, not delivered: another member may get it. `refused`: because of
-  // what this member is, and not because it goes.
+  // Returns a taken message undelivered, so that another member may get it. `refused` is true if
+  // this member cannot accept the message, and false if, for example, the member leaves.
   void returned(SessionSlot& slot, const session::OutgoingMessage& outgoing, bool refused);
 
-  // Its queue was full, or is empty again: its groups pass it over meanwhile.
+  // Records that the session's queue is full, or empty again. Its groups skip it in between.
   void crowd(SessionSlot& slot, bool is_crowded);
-  // Whether this client, who is there, takes messages of the group.
+  // Tells the group's home whether this connected client accepts messages of the group.
   void tell_standing(SessionSlot& slot, std::uint16_t share);
-  // The same for all its groups.
+  // Calls `tell_standing` for every group of the session.
   void tell_standings(SessionSlot& slot);
   void tell(ShareUpdate::Kind kind, SessionSlot& slot, std::uint16_t share);
   [[nodiscard]] ThreadIndex home(std::uint64_t group) const {

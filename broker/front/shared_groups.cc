@@ -136,9 +136,9 @@ void SharedGroups::publish(routing::Subscriber number, std::uint32_t publisher,
     return;
   }
   if (named.contains(records::GroupId(group.id))) {
-    return;  // Its shard gives it to us.
+    return;  // The group's shard delivers the message to this home.
   }
-  // What waits goes first; and a group that is kept gives out nothing that its shard does not have.
+  // Waiting messages go first. A kept group hands out only messages that its shard has stored.
   const bool waits = !group.queue.empty() || needs_.keeper.is_named(group.id);
   if (waits || !offer(group, its, layouts)) {
     wait(group, its, layouts);
@@ -161,7 +161,7 @@ std::optional<routing::SharedMember> SharedGroups::choose(Group& group, Offer& o
                                                           const PublishLayouts& layouts) {
   const bool counted = is_counted(layouts);
   if (offer.version != group.members.version()) {
-    offer.refusals = 0;  // Others are there than those who were asked.
+    offer.refusals = 0;  // The members have changed since they were asked.
     offer.is_forbidden = false;
     offer.version = group.members.version();
   }
@@ -219,7 +219,7 @@ bool SharedGroups::was_refused_by_all(const Group& group, const Offer& offer) {
 bool SharedGroups::conclude(Group& group, const ShareTarget& target, std::optional<Outcome> outcome,
                             PublishLayouts& layouts) {
   if (!outcome) {
-    // Its front says why, behind all that the member has finished.
+    // The member's front reports the reason later, after all messages that the member has finished.
     group.members.pass_over(target.member);
     return false;
   }
@@ -261,7 +261,7 @@ void SharedGroups::drop(Group& group, mqtt::PacketId kept, DropReason why) {
   }
 }
 
-// Its shard gives it out again, or has done so.
+// Returns true if the group's shard will hand the message out again, or has already done so.
 bool SharedGroups::is_stale(const ShareTarget& from) const {
   const std::uint32_t opening = needs_.keeper.opening(from.group);
   return from.kept != mqtt::kNoPacketId &&
@@ -296,11 +296,11 @@ void SharedGroups::take_back(const ShareReturned& returned, Instant now) {
                       .version = from.version,
                       .is_forbidden = from.is_forbidden,
                       .last = from.member};
-    if (!is_counted(layouts_)) {  // Refused, or from another node, which has none of its members.
+    if (!is_counted(layouts_)) {  // A member refused it, or its node has no member.
       static_cast<void>(offer(*group, again, layouts_));
       continue;
     }
-    // Older than what waits.
+    // A returned message is older than the waiting ones, so it is offered first.
     const bool is_safe = from.kept != mqtt::kNoPacketId || !needs_.keeper.is_named(group->id);
     if (!is_safe || !offer(*group, again, layouts_)) {
       wait(*group, again, layouts_);
@@ -309,11 +309,11 @@ void SharedGroups::take_back(const ShareReturned& returned, Instant now) {
   drain(*group, now);
 }
 
-// --- what waits here -----------------------------------------------------------------------------
+// --- waiting messages ----------------------------------------------------------------------------
 
 void SharedGroups::wait(Group& group, const Offer& offer, PublishLayouts& layouts) {
   if (offer.kept != mqtt::kNoPacketId) {
-    // As many as its shard gives out, at most.
+    // The window of the group's session bounds the number of these messages.
     push(group, {layouts.message(), offer.publisher, offer.kept});
     return;
   }
@@ -390,7 +390,7 @@ SharedGroups::Waiting SharedGroups::pop(Group& group, Queue queue) {
 
 void SharedGroups::drain(Group& group, Instant now) {
   while (!group.queue.empty()) {
-    const Waiting first = pop(group);  // Before it may be set aside.
+    const Waiting first = pop(group);  // Pops first, because `offer` may set the message aside.
     if (first.message->expired(now)) {
       drop(group, first.kept, DropReason::kExpired);
       continue;

@@ -1,17 +1,17 @@
-// The shared groups whose home is this front (MQTT 5.0, 4.8.2; PROTOCOL P-11). The home alone
-// chooses who gets each message.
+// The shared groups whose home is this front (MQTT 5.0, 4.8.2; PROTOCOL P-11). Only the home
+// chooses the member that gets each message.
 //
 //   no member connected    QoS 1 and 2 wait with the group, QoS 0 is dropped
 //   no member has credit   QoS 1 and 2 wait with the group
-//   none of them may see   QoS 1 and 2 wait aside, so that others pass, until somebody comes or may
-//   it                     see more
-//   the last one leaves    the group ends, with what waits (E-032)
+//   no member may see it   QoS 1 and 2 wait aside, so that other messages pass, until a member
+//                          connects or gains rights
+//   last member leaves     the group ends, and its waiting messages are dropped (E-032)
 //
-// What waits at QoS 1 and 2 is here, in memory, while all members are clean sessions. As soon as a
-// durable one is among them it is in a session of the group's own in a shard (group_keeper.h),
-// which gives the home a window of it; these messages have a packet id there, and stay until a
-// member has finished with them. What waits is bounded as a session's queue is; the oldest goes,
-// and is counted.
+// While all members are clean sessions, waiting QoS 1 and 2 messages are in this front's memory. As
+// soon as a persistent session is a member, they are in the group's own session in a shard
+// (group_keeper.h), which gives the home one window of them. Such messages have a packet id in that
+// session, and stay there until a member has finished with them. The waiting messages have the
+// limits of a session's queue; beyond them the oldest is dropped and counted.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -50,16 +50,16 @@ class SharedGroups {
   SharedGroups(const SharedGroups&) = delete;
   SharedGroups& operator=(const SharedGroups&) = delete;
 
-  // Groups stand in the topic index beside sessions, which have the lower half of the numbers.
+  // Groups share the topic index with sessions, which use the lower half of the numbers.
   [[nodiscard]] static bool is_group(routing::Subscriber subscriber) {
     return (subscriber.value() & kGroupBit) != 0;
   }
 
-  // A publish that matches the group's filter. `publisher`: a hash of who it comes from. `named`:
-  // the groups that get it in their shards.
+  // Handles a publish that matches the group's filter. `publisher` is a hash of the publishing
+  // client. `named` lists the groups that get the message through their shards.
   void publish(routing::Subscriber number, std::uint32_t publisher, const records::GroupList& named,
                PublishLayouts& layouts);
-  // Whether one of these groups is not among those.
+  // Returns true if at least one of `groups` is not in `named`.
   [[nodiscard]] bool want(std::span<const routing::Subscriber> groups,
                           const records::GroupList& named) const;
 
@@ -71,16 +71,17 @@ class SharedGroups {
 
   // --- from shards -----------------------------------------------------------------------------
 
-  // A durable session has become a member, or is one no more. `is_start`: it was one before this
-  // process began, and the group has its session.
+  // Records that a persistent session has joined or left a group. `is_start` is true if it was a
+  // member before this process started; the group then has its session already.
   void durable_member(const records::RouteTold& told, bool is_start);
-  // A group's session that was found at the start, after all members: if there is none, it ends.
+  // Ends a group's session that was found at startup if the group has no member. It is called after
+  // all members are reported.
   void end_if_unknown(TenantId tenant, std::uint64_t group);
-  // The group's session is open.
+  // Handles the shard's reply that the group's session is open.
   void opened(ShardId shard, const records::Opened& opened, Instant now);
-  // A message of a group's session.
+  // Offers a message from a group's session to the members.
   void deliver(const records::Delivered& delivered, Instant now);
-  // It is settled, and may go to the member that has claimed it.
+  // Delivers a message to the member that claimed it, now that the shard has settled it.
   void claim_done(std::uint64_t claim, Instant now);
   void claim_refused(std::uint64_t claim, Instant now);
 
@@ -89,11 +90,11 @@ class SharedGroups {
  private:
   static constexpr std::uint32_t kGroupBit = 0x8000'0000U;
 
-  // A message and what is known of it beside.
+  // A waiting message with its metadata.
   struct Waiting {
     mqtt::MessageRef message;
     std::uint32_t publisher = 0;
-    mqtt::PacketId kept;  // In the group's session; none: it is in memory only.
+    mqtt::PacketId kept;  // Packet id in the group's session; none if only in memory.
   };
   struct Group {
     std::uint64_t id = 0;
@@ -101,17 +102,17 @@ class SharedGroups {
     FilterId filter;
     routing::SharedGroup members;
     std::string text;                   // The filter, "$share/…".
-    std::uint32_t durable_members = 0;  // As shards say, connected or not.
+    std::uint32_t durable_members = 0;  // Count reported by shards, connected or not.
     std::deque<Waiting> queue;
-    std::deque<Waiting> aside;    // Nobody who is there may see it.
-    std::size_t queue_bytes = 0;  // Of both.
-    bool has_aside = false;       // There, or in the group's shard.
+    std::deque<Waiting> aside;    // Messages that no connected member may see.
+    std::size_t queue_bytes = 0;  // Bytes in `queue` and `aside` together.
+    bool has_aside = false;       // True if messages are set aside, here or in the group's shard.
   };
   // A message on its way to a member.
   struct Offer {
     std::uint32_t publisher = 0;
     mqtt::PacketId kept = mqtt::kNoPacketId;
-    // Who was asked already: as in ShareTarget; `last` was the last of them.
+    // These fields record which members were asked, as in ShareTarget; `last` is the latest one.
     std::uint32_t refusals = 0;
     std::uint32_t version = 0;
     bool is_forbidden = false;
@@ -129,34 +130,36 @@ class SharedGroups {
   void serve(const Group& group) {
     needs_.keeper.serve(group.id, group.members.present_count() > 0);
   }
-  // Its shard is to give out its messages, and does not yet: everything waits for that.
+  // Returns true if the group's shard is to hand out the messages but does not do so yet. All QoS 1
+  // and 2 messages wait until it does.
   [[nodiscard]] bool is_moving(const Group& group) const {
     return needs_.keeper.keeps(group.id) &&
            (!needs_.keeper.is_named(group.id) || needs_.keeper.opening(group.id) == 0);
   }
   [[nodiscard]] bool is_stale(const ShareTarget& from) const;
 
-  // By which the strategy finds its member; 0 if it does not go by a hash.
+  // Returns the hash by which the strategy picks a member, or 0 if the strategy uses no hash.
   [[nodiscard]] std::uint64_t hash_of(const Offer& offer, mqtt::TopicName topic) const;
-  // False if it has to wait: nobody is there, or nobody has room.
+  // Returns false if the message has to wait, because no member is connected or none has room.
   [[nodiscard]] bool offer(Group& group, Offer offer, PublishLayouts& layouts);
   [[nodiscard]] static bool was_refused_by_all(const Group& group, const Offer& offer);
-  // Whom to ask next.
+  // Returns the member to ask next.
   [[nodiscard]] std::optional<routing::SharedMember> choose(Group& group, Offer& offer,
                                                             const PublishLayouts& layouts);
-  // What a member of this front has made of it. False: another one has to be asked.
+  // Acts on the outcome of an offer to a member of this front. Returns false if another member has
+  // to be asked.
   [[nodiscard]] bool conclude(Group& group, const ShareTarget& target,
                               std::optional<Outcome> outcome, PublishLayouts& layouts);
-  // To a member of another front.
+  // Sends the message to a member of another front.
   void mail(const Group& group, const ShareTarget& target, PublishLayouts& layouts);
   void claim(const ShareTarget& target, mqtt::MessageRef message);
   void drop(Group& group, mqtt::PacketId kept, DropReason why);
 
   void wait(Group& group, const Offer& offer, PublishLayouts& layouts);
-  // Until `ask_again`: others are there, or may see more.
+  // Holds a message back until `ask_again`, which runs when a member connects or its rights change.
   void set_aside(Group& group, const Offer& offer, PublishLayouts& layouts);
   void ask_again(Group& group);
-  // False: it is dropped, and counted.
+  // Drops old messages until `message` fits. Returns false, and counts a drop, if it can never fit.
   [[nodiscard]] bool make_room(Group& group, const mqtt::Message& message);
   using Queue = std::deque<Waiting> Group::*;
   void push(Group& group, const Waiting& waiting, Queue queue = &Group::queue);
@@ -165,7 +168,7 @@ class SharedGroups {
   void drain(Group& group, Instant now);
 
   Needs needs_;
-  std::vector<std::unique_ptr<Group>> groups_;  // By number without the bit.
+  std::vector<std::unique_ptr<Group>> groups_;  // Indexed by number without kGroupBit.
   std::vector<std::uint32_t> free_;
   std::unordered_map<std::uint64_t, std::uint32_t> by_id_;  // The ids are keyed hashes.
   std::unordered_map<std::uint64_t, Claim> claims_;

@@ -12,7 +12,8 @@ using Kind = ShareUpdate::Kind;
 
 std::uint64_t SharedSubscriptions::group_of(TenantId tenant, mqtt::TopicFilter filter,
                                             const FrontSettings& settings) {
-  // Where shards keep messages of groups, all nodes and all times have to agree (P-17).
+  // If shards store the messages of groups, the id must be equal on all nodes and after every
+  // restart (P-17).
   const HashKey key = settings.shards.count > 0 ? settings.shards.placement_key : settings.hash_key;
   return session::hash_of(key, tenant, filter.text());
 }
@@ -26,7 +27,7 @@ std::uint16_t SharedSubscriptions::join(SessionSlot& slot, mqtt::TopicFilter fil
                                               .member = ledger_->member(slot, share),
                                               .tenant = session.key.tenant,
                                               .filter = std::string(filter.text())});
-  if (keeps) {  // Before it is offered anything.
+  if (keeps) {  // The group must be kept before this member is offered a message.
     keep(slot, share);
   }
   if (slot.connection != nullptr) {
@@ -36,9 +37,9 @@ std::uint16_t SharedSubscriptions::join(SessionSlot& slot, mqtt::TopicFilter fil
 }
 
 void SharedSubscriptions::leave(SessionSlot& slot, std::uint16_t share) {
-  // First, so that nothing comes back to this member.
+  // This update goes first, so that no returned message is offered to this member again.
   ledger_->tell(Kind::kDisconnected, slot, share);
-  if (slot.session.shares.at(share).held > 0) {  // Else the whole queue is looked through in vain.
+  if (slot.session.shares.at(share).held > 0) {  // The check avoids a useless scan of the queue.
     delivery_->return_shared(slot, share);
   }
   ledger_->tell(Kind::kLeave, slot, share);
@@ -62,7 +63,7 @@ void SharedSubscriptions::authorize(SessionSlot& slot, std::uint16_t share, bool
   const bool saw_all = std::exchange(membership.all_topics_allowed, all_topics_allowed);
   const bool was_barred = std::exchange(membership.is_barred, is_barred);
   if (slot.connection == nullptr) {
-    return;  // The group hears of it when its client comes.
+    return;  // The group learns of the change when the client connects.
   }
   if (is_barred != was_barred) {
     ledger_->tell_standing(slot, share);
@@ -126,7 +127,7 @@ std::optional<Outcome> SharedSubscriptions::deliver(const ShareTarget& target,
   const bool is_kept = target.kept != mqtt::kNoPacketId;
   const bool is_for_shard = comes_from_shard(*slot, publish.qos, membership.qos);
   if (is_for_shard && !is_kept) {
-    return Outcome::kRefused;  // Its SUBACK waits until the group is kept.
+    return Outcome::kRefused;  // The member's SUBACK waits until the group is kept.
   }
   const Grant grant{.qos = mqtt::lower(publish.qos, membership.qos),
                     .retain = publish.retain && membership.retain_as_published,
@@ -183,7 +184,7 @@ void SharedSubscriptions::answer(const MailedPublish& mailed, std::optional<Outc
   const bool is_forbidden = outcome == Outcome::kForbidden;
   const bool is_refused = is_forbidden || outcome == Outcome::kRefused;
   if ((is_done || is_refused) && mailed.publish.qos != mqtt::Qos::kAtMostOnce) {
-    // The credit that it cost.
+    // Gives back the credit that the message cost.
     mailroom_->control(
         to, ShareUpdate{
                 .kind = Kind::kCredit, .group = target.group, .member = target.member, .count = 1});

@@ -1,5 +1,6 @@
-// What shards have allowed this front, and until when: to leave them out of publishes that match
-// nobody there (P-1), and to hold connections of their sessions (P-7). A node alone may always.
+// The leases that shards have granted to this front. One kind lets the front skip a shard when a
+// publish matches none of that shard's routes (P-1). The other lets it hold the connections of the
+// shard's sessions (P-7). A single node needs no lease.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -31,12 +32,12 @@ class Standings {
     all_known_until_ = end_of(&routes_until);
   }
 
-  // No shard has routes that are not known here.
+  // Returns true if this front knows the routes of every shard.
   [[nodiscard]] bool knows_all_routes(Instant now) const {
     return now < all_known_until_ || planted(Mutant::kTrustsOldRoutes);
   }
   [[nodiscard]] Instant all_known_until() const { return all_known_until_; }
-  // No shard that was known then has been unknown since.
+  // Returns true if no lease on routes has expired between `then` and `now`.
   [[nodiscard]] bool knew_all_since(Instant then, Instant now) const {
     return then >= last_lapse_ && std::ranges::none_of(of_, [&](const records::Standing& its) {
              return then < routes_until(its) && routes_until(its) <= now;
@@ -45,10 +46,10 @@ class Standings {
   [[nodiscard]] bool may_own(ShardId shard, Instant now) const {
     return of_.empty() || now < sessions_until(of_.at(shard.value()));
   }
-  // Shards of which a leave had ended before the next one came: somebody else may own what was
-  // owned before. Each is told once.
+  // Returns the shards whose lease on sessions expired before it was renewed: another process may
+  // own those sessions now. Each interruption is returned once.
   [[nodiscard]] std::vector<ShardId> take_interrupted() { return std::exchange(interrupted_, {}); }
-  // When the next one ends of those that last; kNever: none does.
+  // Returns when the first valid lease on sessions expires, or kNever if none is valid.
   [[nodiscard]] Instant next_end(Instant now) const {
     Instant soonest = kNever;
     for (const records::Standing& standing : of_) {
@@ -69,9 +70,9 @@ class Standings {
     return soonest;
   }
 
-  std::vector<records::Standing> of_;  // By shard; empty: this node is alone.
+  std::vector<records::Standing> of_;  // Leases by shard; empty on a single node.
   std::vector<ShardId> interrupted_;
-  Instant last_lapse_ = Instant::min();  // When the last leave ended that came again too late.
+  Instant last_lapse_ = Instant::min();  // Latest expiry of a route lease that was renewed late.
   Instant all_known_until_;
 };
 

@@ -10,12 +10,12 @@ namespace {
 
 using mqtt::ReasonCode;
 
-// So many filters of one SUBSCRIBE are looked at, or as many as a client may have: the rules are
-// not asked a million times.
+// One SUBSCRIBE is evaluated up to this many filters, or up to a client's subscription limit if
+// that is higher. So one packet cannot cause a million authorization checks.
 constexpr std::size_t kFiltersAsked = 1'000;
 
-// What a SUBACK says to this version. 3.1.1 has one failure code; 3.1 has none and is told a QoS
-// it will never see a message at (E-097).
+// Returns the SUBACK code for this protocol version. MQTT 3.1.1 has one failure code. MQTT 3.1 has
+// none, so a refused client is told the QoS it asked for, and gets no messages (E-097).
 std::byte suback_code(ReasonCode code, mqtt::ProtocolVersion version, mqtt::Qos asked) {
   if (!mqtt::is_error(code) || mqtt::is_v5(version)) {
     return std::byte(code);
@@ -47,13 +47,13 @@ void SubscribeFlow::subscribe(Connection& connection, const mqtt::Frame& frame, 
     }
   }
   Waiting waiting{.connection = connection.id, .packet_id = packet->packet_id};
-  // MQTT-3.8.2-1: of all filters of this packet.
+  // MQTT-3.8.2-1: the identifier applies to all filters of this packet.
   waiting.identifier =
       packet->properties.number(mqtt::PropertyId::kSubscriptionIdentifier).value_or(0);
   const std::size_t asked_max =
       std::max<std::size_t>(needs_.settings.limits.subscriptions_max, kFiltersAsked);
   for (mqtt::FilterRequests rest = packet->requests; rest.next(request);) {
-    // MQTT-3.2.2-10: granted, though less than asked for.
+    // MQTT-3.2.2-10: a QoS above the maximum is not refused; the maximum is granted.
     request.options.qos = mqtt::lower(request.options.qos, needs_.settings.offers.maximum_qos);
     if (connection.is_bridge) {
       request.options.no_local = !request.filter.is_shared();  // MQTT-3.8.3-4
@@ -115,8 +115,8 @@ void SubscribeFlow::confirm_routes(Waiting waiting) {
     finish(waiting);
     return;
   }
-  // P-1: also if every filter is known already. The RouteChange of an earlier SUBSCRIBE may still
-  // be under way, and so may a retained message that this subscriber has seen live.
+  // P-1: the barrier is needed even if every filter is known already. The RouteChange of an earlier
+  // SUBSCRIBE may still be in transit, and so may a retained message that this subscriber saw live.
   waiting.confirmations = needs_.settings.thread_count - 1U +
                           static_cast<std::uint32_t>(groups.size()) + (has_nodes ? 1U : 0U) +
                           (asks_itself ? 1U : 0U);
@@ -144,7 +144,7 @@ mqtt::ReasonCode SubscribeFlow::subscribe_one(SessionSlot& slot, const mqtt::Fil
     return ReasonCode::kSharedSubscriptionsNotSupported;
   }
   const auto allowed = needs_.policy.authorize_filter(slot.session.subject(), request.filter);
-  // A group of several nodes gives a message to one member, whatever that may see.
+  // In a cluster, a group picks a member without checking which topics that member may see.
   const bool is_too_wide =
       allowed == access::FilterAccess::kSome && is_shared && needs_.link.is_clustered();
   if (allowed == access::FilterAccess::kNone || is_too_wide) {
@@ -161,13 +161,13 @@ mqtt::ReasonCode SubscribeFlow::subscribe_one(SessionSlot& slot, const mqtt::Fil
     return ReasonCode::kQuotaExceeded;
   }
   const bool is_new = needs_.subscriptions.add(slot, request, waiting.identifier, allowed);
-  // E-026: of a shared subscription nobody in particular would have to get them.
+  // E-026: a shared subscription gets no retained messages, as they are for no particular member.
   const bool reads_retained = !is_shared && needs_.settings.offers.retained_messages &&
                               wants_retained(request.options.retain_handling, is_new);
   const Retained::Reader reader{.qos = request.options.qos,
                                 .all_topics_allowed = allowed == access::FilterAccess::kAll,
                                 .identifier = waiting.identifier};
-  // What an earlier SUBSCRIBE has asked for still comes.
+  // Retained messages that an earlier SUBSCRIBE asked for are still delivered.
   const auto earlier_read =
       reads_retained ? std::nullopt : needs_.retained.go_on_as(slot, request.filter.text(), reader);
   if (slot.is_durable()) {
@@ -231,7 +231,7 @@ void SubscribeFlow::finish(const Waiting& waiting) {
     needs_.wire.send(*connection, mqtt::Suback{.packet_id = waiting.packet_id,
                                                .reason_codes = waiting.reason_codes});
   }
-  // If the client has gone meanwhile, its kept session has the subscriptions, and their reads.
+  // If the client has disconnected, its persistent session keeps the subscriptions and their reads.
   for (const std::uint64_t read : waiting.reads) {
     needs_.retained.begin(read, needs_.long_fanouts.last_added());
   }

@@ -1,9 +1,9 @@
-// SUBSCRIBE and UNSUBSCRIBE (sections 3.8 to 3.11).
+// Handles SUBSCRIBE and UNSUBSCRIBE (sections 3.8 to 3.11).
 //
 // SUBACK is a barrier: a publish that is acknowledged after it reaches this subscriber from every
 // thread and node (P-1). So the other fronts are told of the new routes, and SUBACK and retained
-// messages wait until all of them have confirmed. A durable session's subscriptions are committed
-// in its shard before that, and all fronts know by then that publishes have to go there.
+// messages wait until all fronts have confirmed. A persistent session's subscriptions are committed
+// in its shard first, so by the SUBACK all fronts know that publishes must go to that shard.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -41,9 +41,9 @@ class SubscribeFlow {
 
   void subscribe(Connection& connection, const mqtt::Frame& frame, Instant now);
   void unsubscribe(Connection& connection, const mqtt::Frame& frame, Instant now);
-  // Another front knows the routes of a SUBSCRIBE.
+  // Counts one confirmation that the routes of a SUBSCRIBE are known.
   void route_confirmed(std::uint64_t barrier);
-  // The shard of a durable session has committed what its client asked for, or cannot.
+  // These handle the reply of a persistent session's shard: the request is committed, or refused.
   void committed(std::uint64_t barrier);
   void not_committed(std::uint64_t barrier, Instant now);
 
@@ -52,24 +52,24 @@ class SubscribeFlow {
     ConnectionId connection;
     mqtt::PacketId packet_id;
     bool unsubscribes = false;
-    bool is_asked = false;         // Its session's shard was.
+    bool is_asked = false;         // True if a request went to the session's shard.
     std::uint32_t identifier = 0;  // Subscription Identifier of the packet; 0: none.
     Bytes reason_codes;
-    std::vector<std::uint64_t> reads;  // Of retained messages, to begin once the SUBACK is out.
-    std::uint32_t confirmations = 0;   // Still to come.
+    std::vector<std::uint64_t> reads;  // Reads of retained messages, which begin after the SUBACK.
+    std::uint32_t confirmations = 0;   // Number of confirmations that are still missing.
     std::vector<records::Subscribe::One> to_commit;
-    std::vector<std::uint64_t> kept_groups;  // Whose messages are to be safe from the SUBACK on.
+    std::vector<std::uint64_t> kept_groups;  // Groups that shards must store before the SUBACK.
   };
 
   [[nodiscard]] mqtt::ReasonCode subscribe_one(SessionSlot& slot,
                                                const mqtt::FilterRequest& request,
                                                Waiting& waiting);
-  // Of a durable session that joins a shared group: where its messages are kept.
+  // Notes where a shared group's messages are stored when a persistent session joins the group.
   void note_group(const SessionSlot& slot, const mqtt::FilterRequest& request,
                   Waiting& waiting) const;
-  // Goes on when all other fronts know the routes.
+  // Calls `finish` when all other fronts know the routes.
   void confirm_routes(Waiting waiting);
-  // Its session's shard is to do this first.
+  // Sends the command to the session's shard. The reply to the client waits for the commit.
   void ask_shard(const SessionSlot& slot, records::Command command, Waiting waiting);
   void finish(const Waiting& waiting);
 

@@ -13,7 +13,7 @@ bool SubscribeOrder::must_wait(Connection& connection, InShard& session, const m
   }
   if (frame.type == mqtt::PacketType::kPublish) {
     if (!is_kept_publish(frame)) {
-      return false;  // What is sent at QoS 0 goes by what this front knows itself.
+      return false;  // A QoS 0 publish is routed by this front's own tables.
     }
   } else {
     const bool has_receipts = connection.receipts != nullptr && connection.receipts->first != 0;

@@ -1,7 +1,7 @@
-// What one connection says takes effect in its order. A durable session's shard hears of its
-// subscriptions by one way and of publishes by another, so a publish at QoS 1 or 2 waits for the
-// answers to SUBSCRIBE and UNSUBSCRIBE in front of it, and these wait until publishes in front of
-// them are safe. Meanwhile nothing more is read from that client.
+// Makes the packets of one connection take effect in order. The shard of a persistent session
+// receives subscriptions and publishes by different paths. So a QoS 1 or 2 publish waits for the
+// replies to earlier SUBSCRIBE and UNSUBSCRIBE packets, and those packets wait until earlier
+// publishes are committed. Meanwhile the front reads nothing more from that client.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -19,7 +19,7 @@ class SubscribeOrder {
   SubscribeOrder(ConnectionTable& connections, Receipts& receipts, Wire& wire)
       : connections_(&connections), receipts_(&receipts), wire_(&wire) {}
 
-  // True: this packet is not looked at before a ResumeInput.
+  // Returns true if this packet has to wait; it is read again after a ResumeInput.
   [[nodiscard]] bool holds(Connection& connection, const mqtt::Frame& frame) {
     const bool is_publish = frame.type == mqtt::PacketType::kPublish;
     if (!is_publish && frame.type != mqtt::PacketType::kSubscribe &&
@@ -31,16 +31,16 @@ class SubscribeOrder {
            !(is_publish && slot->in_shard->open_subscribes == 0) &&
            must_wait(connection, *slot->in_shard, frame);
   }
-  // The shard of its session is asked for what a SUBSCRIBE or UNSUBSCRIBE says.
+  // Records that a SUBSCRIBE or UNSUBSCRIBE was passed to the session's shard.
   static void asked(InShard& session) { ++session.open_subscribes; }
-  // The client has its SUBACK or UNSUBACK.
+  // Records that the client gets its SUBACK or UNSUBACK.
   void answered(Connection& connection);
-  // It has a PUBREC or PUBCOMP.
+  // Records that a PUBREC or PUBCOMP was sent to the client.
   void received(Connection& connection) { resume(connection); }
 
  private:
   [[nodiscard]] bool must_wait(Connection& connection, InShard& session, const mqtt::Frame& frame);
-  // Looks again whether it has to wait.
+  // Resumes a held connection, so that its next packet is checked again.
   void resume(Connection& connection);
 
   ConnectionTable* connections_;

@@ -8,10 +8,10 @@
 namespace godwit::front {
 namespace {
 
-// What a session itself keeps of a subscription; what the topic index and the routes keep of it
-// they know themselves.
-constexpr std::int64_t kListedBytes = 2 * sizeof(FilterId);  // With an identifier, or slack.
-// Two nodes of trees with a text each, about.
+// The bytes that a session itself uses for a subscription. The topic index and the routes count
+// their own bytes.
+constexpr std::int64_t kListedBytes = 2 * sizeof(FilterId);  // Includes an identifier or slack.
+// A shared subscription costs about two tree nodes with one string each.
 constexpr std::int64_t kSharedBytes = 200;
 
 std::int64_t shared_cost(mqtt::TopicFilter filter) {
@@ -46,7 +46,7 @@ bool Subscriptions::add(SessionSlot& slot, const mqtt::FilterRequest& request,
 }
 
 void Subscriptions::count(const SessionSlot& slot, std::int64_t change) {
-  if (!slot.is_durable()) {  // Its shard counts them.
+  if (!slot.is_durable()) {  // The shard counts the subscriptions of a persistent session.
     probe_->subscriptions_changed(change);
   }
 }
@@ -79,7 +79,7 @@ bool Subscriptions::add_shared(SessionSlot& slot, const mqtt::FilterRequest& req
   session::Session& session = slot.session;
   std::uint16_t number = session.shares.number_of(request.filter.text());
   const bool is_new = number == 0;
-  // Of several nodes shards hear of their members by themselves.
+  // In a cluster, the shards learn of a group's members without the front.
   const bool keeps =
       slot.is_durable() && !link_->is_clustered() && request.options.qos != mqtt::Qos::kAtMostOnce;
   if (is_new) {
@@ -184,7 +184,8 @@ void Subscriptions::take_out_shared(SessionSlot& slot, mqtt::TopicFilter filter,
   tell_routes(slot, filter, false);
 }
 
-// Whatever it subscribes to: what waits for it may have come by a subscription that has ended.
+// The check uses "#", not the session's filters: a queued message may have come through a
+// subscription that has ended.
 void Subscriptions::note_allowed(const SessionSlot& slot) {
   if (slot.is_durable()) {
     const auto all = mqtt::TopicFilter::from_checked("#");
@@ -193,8 +194,8 @@ void Subscriptions::note_allowed(const SessionSlot& slot) {
   }
 }
 
-// A group of several nodes gives a message to one member, whatever that may see: so it passes over
-// those who may not see all of its topics.
+// In a cluster, a group picks a member without checking which topics that member may see. So the
+// group skips members that may not see all of its topics.
 void Subscriptions::authorize_shared(SessionSlot& slot, mqtt::TopicFilter filter,
                                      std::uint16_t number) {
   const auto allowed = policy_->authorize_filter(slot.session.subject(), filter);
@@ -225,7 +226,7 @@ void Subscriptions::tell_barred(SessionSlot& slot, mqtt::TopicFilter filter,
        .group = records::GroupPlace{group, records::shard_of(group, settings_->shards.count),
                                     settings_->share_strategy},
        .is_barred = share.is_barred}};
-  // If it cannot be done, its client has to come again.
+  // If the shard refuses the request, the client is disconnected and has to reconnect.
   link_->request(slot.in_shard->shard, records::Subscribe{slot.in_shard->by, {std::move(one)}},
                  {ShardWaiter::Kind::kSession, slot.in_shard->connection.value()});
 }
@@ -236,7 +237,7 @@ void Subscriptions::was_barred(SessionSlot& slot, mqtt::TopicFilter filter) {
   link_->tell_nodes(slot.session.key.tenant, filter.text(), mqtt::Qos::kAtMostOnce, false);
 }
 
-// One that allows nothing any more stays: each delivery is refused by the same rules.
+// A subscription that the rules no longer allow stays: the same rules refuse each delivery.
 void Subscriptions::authorize_again(SessionSlot& slot) {
   session::Session& session = slot.session;
   session.shares.for_each_filter([&](std::string_view text, std::uint16_t number) {

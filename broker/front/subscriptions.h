@@ -1,9 +1,9 @@
-// The subscriptions of this front's sessions: kept with the session, in the topic index, and as
-// routes at the other fronts, here and on other nodes. These change together, here and nowhere
-// else.
+// The subscriptions of this front's sessions. Each is recorded in the session, in the topic index,
+// and as a route at the other fronts of this node and of other nodes. Only this class changes these
+// records, and it changes them together.
 //
-// A filter's text stands in the index once for all who subscribe to it; a session has its number.
-// So by text one asks the index, and what a session subscribes to is put together from there.
+// The index stores a filter's text once for all its subscribers; a session stores only its number.
+// So a lookup by text goes to the index, which also rebuilds the texts of a session's filters.
 //
 //   by text ──► FilterId ──► bits of this subscriber ──► place ──► session's list ──► FilterId
 //
@@ -34,34 +34,35 @@ class Subscriptions {
         link_(&link),
         probe_(&probe) {}
 
-  // Makes or replaces the subscription (MQTT-3.8.4-3). True if it is new; then the other fronts
-  // are told. `identifier`: its Subscription Identifier; 0: none.
+  // Creates or replaces the subscription (MQTT-3.8.4-3). Returns true if it is new; the other
+  // fronts are then told. `identifier` is the Subscription Identifier; 0 means none.
   bool add(SessionSlot& slot, const mqtt::FilterRequest& request, std::uint32_t identifier,
            access::FilterAccess allowed);
   [[nodiscard]] bool contains(const SessionSlot& slot, mqtt::TopicFilter filter) const;
-  // True if it was there (MQTT-3.10.4-1).
+  // Removes the subscription. Returns true if it existed (MQTT-3.10.4-1).
   bool remove(SessionSlot& slot, mqtt::TopicFilter filter);
-  // The session has ended (E-009).
+  // Removes all subscriptions of a session that has ended (E-009).
   void remove_all(SessionSlot& slot);
-  // The client is back: the rules may say something else by now.
+  // Checks the session's subscriptions against the access rules again, which may have changed.
   void authorize_again(SessionSlot& slot);
-  // That shared subscription of a session of several nodes was passed over on earlier connections.
+  // Marks a shared subscription as barred because it was barred on an earlier connection. This
+  // happens only in a cluster.
   void was_barred(SessionSlot& slot, mqtt::TopicFilter filter);
 
  private:
-  // For messages that its shard brings.
+  // Notes whether the client may see all topics, so that messages from its shard need no check.
   void note_allowed(const SessionSlot& slot);
   void count(const SessionSlot& slot, std::int64_t change);
   bool add_plain(SessionSlot& slot, const mqtt::FilterRequest& request, std::uint32_t identifier,
                  access::FilterAccess allowed);
   bool add_shared(SessionSlot& slot, const mqtt::FilterRequest& request, std::uint32_t identifier,
                   access::FilterAccess allowed);
-  // Off everything but the session's own list.
+  // Removes the subscription from everything except the session's own list.
   void take_out(SessionSlot& slot, mqtt::TopicFilter filter, FilterId number);
   void take_out_shared(SessionSlot& slot, mqtt::TopicFilter filter, std::uint16_t share);
   void tell_routes(SessionSlot& slot, mqtt::TopicFilter filter, bool add);
   void authorize_shared(SessionSlot& slot, mqtt::TopicFilter filter, std::uint16_t number);
-  // The shard of its session, and other nodes: what is of several nodes.
+  // In a cluster, tells the session's shard and the other nodes whether a member is barred.
   void tell_barred(SessionSlot& slot, mqtt::TopicFilter filter, const session::Share& share);
 
   const FrontSettings* settings_;

@@ -1,5 +1,5 @@
-// The deadlines of connections and sessions on one timer wheel. At most one entry a connection and
-// one a session, as a rule: a deadline that moves later is found when the old one fires.
+// Keeps the deadlines of connections and sessions on one timer wheel. Each connection and each
+// session normally has at most one entry: a postponed deadline is noticed when the old entry fires.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -19,8 +19,8 @@ class Timers {
   void arm(Connection& connection, Instant deadline);
   void arm(SessionSlot& slot, Instant deadline);
 
-  // Calls on_connection(ConnectionId) and on_session(Subscriber, generation) for
-  // what fired. They clear timer_armed, and arm again if the deadline has moved.
+  // Calls on_connection(ConnectionId) or on_session(Subscriber, generation) for each timer that has
+  // fired. The callbacks clear timer_armed, and arm the timer again if the deadline has moved.
   template <class OnConnection, class OnSession>
   void advance(Instant now, OnConnection on_connection, OnSession on_session) {
     fired_.clear();

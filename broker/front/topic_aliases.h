@@ -1,7 +1,7 @@
-// Topic Aliases of one connection (MQTT 5.0, 3.3.2.3.4): the client's own, and those that the
-// broker has given it. Two tables that know nothing of each other; both end with the connection.
+// The Topic Aliases of one connection (MQTT 5.0, 3.3.2.3.4): those that the client has set, and
+// those that the broker has set. The two tables are independent, and both end with the connection.
 //
-// Bounded in number (Topic Alias Maximum) and in bytes: topics may be 64 KiB long.
+// The tables are bounded in entries (Topic Alias Maximum) and in bytes, as a topic may have 64 KiB.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -17,40 +17,40 @@
 
 namespace godwit::front {
 
-// What the client has named.
+// The aliases that the client has set.
 class InboundAliases {
  public:
-  // Sets or replaces (E-044). False, and nothing is changed, if more than `bytes_max` bytes of
-  // topics would be held. `alias`: 1 up to the maximum that was announced.
+  // Sets or replaces an alias (E-044). Returns false and changes nothing if the topics would exceed
+  // `bytes_max` bytes. `alias` is between 1 and the announced maximum.
   [[nodiscard]] bool set(std::uint16_t alias, mqtt::TopicName topic, std::size_t bytes_max);
-  // Empty if the client has not named it. Valid until the next `set`.
+  // Returns the topic, which is empty if the alias is not set. It is valid until the next `set`.
   [[nodiscard]] mqtt::TopicName find(std::uint16_t alias) const;
   [[nodiscard]] std::size_t bytes() const { return bytes_; }
 
  private:
-  std::vector<std::string> topics_;  // That of alias n at n - 1; empty: none.
+  std::vector<std::string> topics_;  // The topic of alias n is at n - 1; empty means not set.
   std::size_t bytes_ = 0;
 };
 
-// What the broker has named. First come, first served: a table that is full stays as it is, and
+// The aliases that the broker has set. The first topics get them: a full table stays as it is, and
 // other topics are sent in full (E-047).
 class OutboundAliases {
  public:
-  // `maximum`: the lower of the client's Topic Alias Maximum and our own.
+  // `maximum` is the lower of the client's Topic Alias Maximum and the broker's.
   OutboundAliases(std::uint16_t maximum, std::size_t bytes_max)
       : maximum_(maximum), bytes_max_(bytes_max) {}
 
   struct Use {
-    std::uint16_t alias = 0;  // 0: none to be had.
-    bool known = false;       // The client has been told; else the packet must say both.
+    std::uint16_t alias = 0;  // 0 means that no alias is available.
+    bool known = false;       // If false, the packet must carry both the topic and the alias.
   };
   [[nodiscard]] Use look_up(mqtt::TopicName topic) const;
-  // The packet that names it goes out.
+  // Records an alias when the packet that announces it is sent.
   void set(mqtt::TopicName topic, std::uint16_t alias);
   [[nodiscard]] std::size_t bytes() const { return bytes_; }
 
  private:
-  // Ordered, because publishers choose the topics and could choose colliding hashes.
+  // The map is ordered, because publishers choose the topics and could make hashes collide.
   std::map<std::string, std::uint16_t, std::less<>> aliases_;
   std::uint16_t maximum_;
   std::size_t bytes_max_;
@@ -58,7 +58,7 @@ class OutboundAliases {
 };
 
 struct TopicAliases {
-  // Of the broker's own.
+  // Both limits apply to the outbound table.
   TopicAliases(std::uint16_t maximum, std::size_t bytes_max) : outbound(maximum, bytes_max) {}
 
   InboundAliases inbound;

@@ -1,6 +1,6 @@
-// Keeps `godwit_subscription_bytes` right: whoever changes the topic index or the routes has one of
-// these meanwhile, and so each byte that came with a subscription goes from the sum with its last
-// user, in whatever order users of the same levels come and go.
+// Keeps `godwit_subscription_bytes` correct. Code that changes the topic index or the routes holds
+// a Weighing during the change. So the bytes that a subscription added leave the sum with their
+// last user, in whatever order the subscriptions that share topic levels come and go.
 #pragma once
 
 #include <cstddef>
@@ -10,7 +10,7 @@
 
 namespace godwit::front {
 
-// `Structure` has bytes().
+// `Structure` must have a method bytes().
 template <class Structure>
 class Weighing {
  public:

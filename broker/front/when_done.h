@@ -1,4 +1,4 @@
-// What is to happen when everything up to a number is done, in order (receipts.h, keeps.h).
+// Runs callbacks in order, each when all work up to its number is done (receipts.h, keeps.h).
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -12,11 +12,11 @@ namespace godwit::front {
 
 class WhenDone {
  public:
-  // `last`: not smaller than that of the call before.
+  // `last` must not be smaller than in the previous call.
   void add(std::uint64_t last, std::function<void()> next) {
     waiting_.emplace_back(last, std::move(next));
   }
-  // Everything before `first` is done.
+  // Reports that all work before `first` is done, and runs the callbacks that are due.
   void done_before(std::uint64_t first) {
     while (!waiting_.empty() && waiting_.front().first < first) {
       const std::function<void()> next = std::move(waiting_.front().second);

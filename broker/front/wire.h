@@ -1,5 +1,5 @@
-// The way out: appends packets to outboxes, keeps the list of connections to flush, and collects
-// what closes them.
+// The output side of a front. It appends packets to outboxes, keeps the list of connections to
+// flush, and collects effects such as closing a connection.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -19,8 +19,8 @@ class Wire {
  public:
   explicit Wire(FrontProbe& probe) : probe_(&probe) {}
 
-  // Any packet, encoded for the connection's version. One that is over the client's Maximum
-  // Packet Size is left out (MQTT-3.1.2-24); false then.
+  // Encodes a packet for the connection's version and appends it. Returns false and sends nothing
+  // if the packet exceeds the client's Maximum Packet Size (MQTT-3.1.2-24).
   template <class Packet>
   bool send(Connection& connection, const Packet& packet) {
     scratch_.clear();
@@ -32,19 +32,19 @@ class Wire {
     append(connection, scratch_);
     return true;
   }
-  // PUBACK, PUBREC, PUBREL or PUBCOMP; the shortest form.
+  // Sends a PUBACK, PUBREC, PUBREL or PUBCOMP in its shortest form.
   void send_ack(Connection& connection, mqtt::PacketType type, mqtt::PacketId id,
                 mqtt::ReasonCode reason);
 
-  // Bytes of whole packets. Returns where the copy begins if it is in one piece, else null. What is
-  // for a silenced connection goes nowhere.
+  // Appends the bytes of whole packets. Returns the start of the copy if it is contiguous,
+  // otherwise null. Bytes for a silenced connection are discarded.
   std::byte* append(Connection& connection, ByteView bytes);
   void append_shared(Connection& connection, const SharedBytes& bytes, std::size_t offset);
   void written(Connection& connection, std::size_t count);
   void drop_output(Connection& connection);
 
   void effect(Effect effect) { effects_.push_back(std::move(effect)); }
-  // The connection has gone: nothing is to be done with it that has not been carried out yet.
+  // Cancels the pending effects of a connection that has closed.
   void take_back_effects(ConnectionIndex index);
 
   [[nodiscard]] std::vector<ConnectionIndex>& dirty() { return dirty_; }
@@ -57,7 +57,7 @@ class Wire {
   FrontProbe* probe_;
   ChunkSlab slab_;
   Bytes scratch_;
-  Bytes unsaid_;  // What was for a silenced connection last.
+  Bytes unsaid_;  // The bytes last discarded for a silenced connection.
   std::vector<ConnectionIndex> dirty_;
   Effects effects_;
   std::size_t output_bytes_ = 0;
