@@ -32,7 +32,7 @@ Bodies::Block& Bodies::open_block(std::size_t record_bytes) {
   open_ = true;
   auto block = std::make_unique<Block>();
   block->time = time_;
-  // What an entry brings is no more than the entry itself, but for a will that has waited.
+  // The bodies of an entry are no larger than the entry itself, except for a will that has waited.
   block->room = std::max(record_bytes, std::min(entry_bytes_, limits_.block_bytes_max));
   block->messages.emplace().reserve(block->room);
   return *blocks_.emplace(last_, std::move(block)).first->second;
@@ -95,7 +95,7 @@ void Bodies::note_stored(BlockNumber number, Block& block) {
 
 void Bodies::count_cached(Block& block) {
   cached_bytes_ -= block.cached_bytes;
-  // A quiet shard has a block for each message: then most of it is what is around the message.
+  // A quiet shard has a block for each message. Then the overhead is most of a block's memory.
   constexpr std::size_t kAllocationsBytes = 160;
   block.cached_bytes =
       kAllocationsBytes + sizeof(Block) +
@@ -204,14 +204,14 @@ void Bodies::flush(storage::Batch& to) {
     }
     block.dirty = false;
   }
-  open_ = false;  // What is stored does not grow.
+  open_ = false;  // A stored block does not grow.
   unwritten_bytes_ = 0;
   trim();
 }
 
 void Bodies::trim() {
   released_.clear();
-  // Few at a time: those that are dirty have to stay, and are passed over.
+  // One call checks only a few blocks. Dirty blocks must stay in memory and are skipped.
   constexpr int kLooksMax = 64;
   for (int looks = 0; looks < kLooksMax && cached_bytes_ > limits_.cache_bytes_max; ++looks) {
     if (blocks_.at(stored_.front())->dirty) {

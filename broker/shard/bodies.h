@@ -1,10 +1,10 @@
-// The bodies of messages, once a shard, however many queues refer to them.
+// Bodies stores each message body once in a shard, however many queues refer to it.
 //
-// Bodies of one entry lie together in blocks, so that a row costs little a message; a block has a
-// count of references for each of its items and goes when all are 0. In memory is what is new or in
-// use; the rest is read when it is needed.
+// The bodies of one entry are stored together in blocks, so that many messages share the cost of a
+// row. A block has a reference count for each item and is removed when all counts are 0. Blocks
+// that are new or in use are in memory; the others are read on demand.
 //
-// Owned by the shard, used on its thread.
+// The shard owns this object and uses it on the shard's thread.
 #pragma once
 
 #include <list>
@@ -20,11 +20,11 @@
 namespace godwit::shard {
 
 struct BodyLimits {
-  // A block ends with the message that reaches one of these: what is kept because of a neighbour
-  // stays little.
+  // A block takes no message beyond these limits, unless that message is its first. So one
+  // referenced body keeps only few bytes of its neighbours in the store.
   std::size_t block_items_max = 64;
   std::size_t block_bytes_max = std::size_t{16} << 10U;
-  // Blocks that are in the store and also in memory.
+  // This limits the blocks that are in the store and also in memory.
   std::size_t cache_bytes_max = std::size_t{4} << 20U;
 };
 
@@ -40,49 +40,48 @@ class Bodies {
          const BodyLimits& limits)
       : keys_(keys), reader_(reader), writer_(writer), limits_(limits) {}
 
-  // `last`: as it was saved.
+  // `last` is the newest block number, as it was saved.
   void load(records::BlockNumber last) { last_ = last; }
   [[nodiscard]] records::BlockNumber last() const { return last_; }
 
-  // An entry of so many bytes begins: its bodies get blocks of their own. Ends the life of all
-  // views.
+  // Begins an entry, whose bodies get blocks of their own. All views become invalid.
   void begin_entry(records::ShardTime time, std::size_t entry_bytes);
-  // Nobody refers to it yet.
+  // Adds a body with a reference count of 0.
   [[nodiscard]] records::BodyRef add(ByteView record);
   void hold(records::BodyRef body);
   void release(records::BodyRef body);
-  // Valid until the next entry, also if it is released. Nothing: it cannot be read, which the
-  // reader keeps.
+  // Returns a view that is valid until the next entry, even if the body is released. Returns
+  // nothing if the body cannot be read; the reader keeps the error.
   [[nodiscard]] std::optional<View> read(records::BodyRef body);
 
-  // What is new or has other counts becomes rows.
+  // Writes new blocks and changed reference counts as rows.
   void flush(storage::Batch& to);
-  // Of what is not written, about.
+  // Returns the approximate size of the bodies that are not flushed yet.
   [[nodiscard]] std::size_t unwritten_bytes() const { return unwritten_bytes_; }
 
  private:
   struct Block {
     records::ShardTime time;
-    std::optional<Bytes> messages;       // Nothing: in the store only.
-    std::size_t room = 0;                // Reserved for `messages`, so that views into it hold.
-    std::vector<std::uint32_t> offsets;  // Of each item in `messages`.
+    std::optional<Bytes> messages;       // Empty if the bodies are only in the store.
+    std::size_t room = 0;                // Capacity of `messages`, reserved to keep views valid.
+    std::vector<std::uint32_t> offsets;  // Offset of each item in `messages`.
     std::vector<std::uint32_t> counts;
-    std::uint32_t held = 0;  // Items whose count is not 0.
+    std::uint32_t held = 0;  // Number of items whose count is not 0.
     bool dirty = false;
-    // Where it is among those that are in the store too; nothing while it is not there.
+    // The block's position in `stored_`; empty while the block is not in the store.
     std::optional<std::list<records::BlockNumber>::iterator> stored;
     std::size_t cached_bytes = 0;
   };
 
   [[nodiscard]] Block& open_block(std::size_t record_bytes);
-  // Null: cannot be read.
+  // Returns null if the block cannot be read.
   [[nodiscard]] Block* find(records::BlockNumber number);
   [[nodiscard]] bool load_messages(records::BlockNumber number, Block& block);
   void mark_dirty(records::BlockNumber number, Block& block);
   void forget(records::BlockNumber number);
   void note_stored(records::BlockNumber number, Block& block);
   void count_cached(Block& block);
-  // Takes it out of memory.
+  // Removes the block from the blocks in memory, and returns it.
   [[nodiscard]] std::unique_ptr<Block> take_out(records::BlockNumber number);
   void trim();
 
@@ -92,17 +91,17 @@ class Bodies {
   BodyLimits limits_;
   std::unordered_map<records::BlockNumber, std::unique_ptr<Block>> blocks_;
   std::vector<records::BlockNumber> dirty_;
-  std::list<records::BlockNumber> stored_;  // In memory too, the oldest first.
+  std::list<records::BlockNumber> stored_;  // Stored blocks that are in memory, oldest first.
   std::size_t cached_bytes_ = 0;
-  std::vector<std::unique_ptr<Block>> released_;  // In this entry; views point into them.
+  std::vector<std::unique_ptr<Block>> released_;  // Blocks freed in this entry, kept for views.
   records::BlockNumber last_;
   records::ShardTime time_;
   std::size_t entry_bytes_ = 0;
-  bool open_ = false;  // The last block takes more.
+  bool open_ = false;  // True if the last block takes more bodies.
   std::size_t unwritten_bytes_ = 0;
 };
 
-// The lifetime of its message is over.
+// Says whether the lifetime of the message is over.
 [[nodiscard]] bool has_expired(const Bodies::View& body, records::ShardTime now);
 
 }  // namespace godwit::shard

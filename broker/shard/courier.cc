@@ -56,7 +56,7 @@ void Courier::put_in_queue(DurableSession& session, QueueRow row) {
     return session.queue.size() < session.row.queue_messages_max &&
            session.row.queued_bytes + size <= session.row.queue_bytes_max;
   };
-  // An empty queue would have no room for it either.
+  // The message would not fit even into an empty queue.
   if (size > session.row.queue_bytes_max || session.row.queue_messages_max == 0) {
     drop_for_room(session, row.message);
     return;
@@ -91,11 +91,11 @@ std::optional<QueueRow> Courier::pop(DurableSession& session) {
   return row;
 }
 
-// --- out -----------------------------------------------------------------------------------------
+// --- sending -------------------------------------------------------------------------------------
 
-// A new connection is sent as much as it takes, whatever the last one has left without PUBCOMP:
-// PUBREL does not count. Who never sends PUBCOMP has that once; else each connection would add to
-// it.
+// A new connection gets its full Receive Maximum even if the last one left messages without
+// PUBCOMP, because a PUBREL does not count. A client that never sends PUBCOMP gets this extra room
+// only once; otherwise the window would grow with each connection.
 std::size_t Courier::window_max(const DurableSession& session) {
   return std::min<std::size_t>(kPacketIdsMax, 2 * std::size_t{session.row.receive_maximum});
 }
@@ -129,7 +129,7 @@ void Courier::begin_connection(DurableSession& session) {
   }
   sessions_.touch(session);
   if (session.aside != nullptr) {
-    ask_again(session);  // Others are there by now.
+    ask_again(session);  // The group may have other members by now.
   }
   fill(session);
 }
@@ -253,16 +253,16 @@ void Courier::tell_again(const DurableSession& session, Effects& effects) {
     } else if (const auto body = entry.row.sent == session.row.epoch
                                      ? bodies_.read(entry.row.message.body)
                                      : std::nullopt) {
-      // Its owner knows what has come already.
+      // The session's owner knows which deliveries it has received already.
       effects.deliveries.push_back(delivery_of(session, entry, *body));
     }
   }
 }
 
-// --- acknowledged --------------------------------------------------------------------------------
+// --- acknowledgements ----------------------------------------------------------------------------
 
 Courier::Place Courier::find(DurableSession& session, mqtt::PacketId packet_id) {
-  // Clients acknowledge in order, so the first is nearly always it.
+  // Clients acknowledge in order, so the first entry nearly always matches.
   return std::find_if(session.window.begin(), session.window.end(),
                       [&](const InFlight& entry) { return entry.row.packet_id == packet_id; });
 }
@@ -317,7 +317,7 @@ void Courier::acknowledge(DurableSession& session, Ack ack) {
     return;
   }
   if (expected == WindowState::kAwaitPubcomp) {
-    // Its quota is kept until here on the connection that sent it (section 4.9).
+    // Until PUBCOMP, a message uses the quota of the connection that sent it (section 4.9).
     session.used -= entry->row.sent == session.row.epoch && session.used > 0 ? 1 : 0;
   } else {
     release_message(session, *entry);

@@ -1,5 +1,5 @@
-// Of the courier: messages of shared groups (P-11). They come to a session by its group and may go
-// back there; and a group has a session itself.
+// This part of the courier handles messages of shared groups (P-11). Such a message comes to a
+// session from its group and may return there. A group also has a session of its own.
 #include <utility>
 
 #include "broker/records/group_list.h"
@@ -13,7 +13,7 @@ using records::QueuedMessage;
 using records::QueueRow;
 using records::WindowState;
 
-// --- of a member ---------------------------------------------------------------------------------
+// --- the session of a member ---------------------------------------------------------------------
 
 std::optional<std::string> Courier::share_of(const QueuedMessage& message) const {
   const auto body = message.of_group ? bodies_.read(message.body) : std::nullopt;
@@ -39,10 +39,10 @@ bool Courier::give_back(DurableSession& session, const QueuedMessage& message) {
     return false;
   }
   const auto options = sessions_.subscription(session, *share);
-  if (options && !options->group && session.connected()) {  // Its home counts what it has.
+  if (options && !options->group && session.connected()) {  // The group's home keeps count.
     effects_->events.emplace_back(ShareFreed{session.owner(), *share});
   }
-  leave_to_others(session, message);  // Also if the session has left.
+  leave_to_others(session, message);  // This applies even if the session has left the group.
   if (!std::exchange(session.row.is_crowded, true)) {
     crowding_.push_back(session.number);
   }
@@ -63,7 +63,7 @@ bool Courier::is_unwanted(const DurableSession& session, const QueueRow& row,
   return !options || options->is_barred;
 }
 
-// --- of a group's session ------------------------------------------------------------------------
+// --- the session of a group ----------------------------------------------------------------------
 
 std::optional<QueueRow> Courier::take_oldest(DurableSession& group) {
   if (group.queue.empty()) {
@@ -121,7 +121,7 @@ void Courier::ask_again(DurableSession& group) {
   sessions_.touch(*group.aside);
 }
 
-// Behind what waits in the queue: the window is in the order of its sequences.
+// Messages that were set aside follow the queued ones, because the window is ordered by sequence.
 void Courier::take_from_aside(DurableSession& group) {
   DurableSession& aside = *group.aside;
   while (group.queue.empty() && has_room(group) && !aside.queue.empty()) {

@@ -1,6 +1,6 @@
-// A session as its shard keeps it, and where it is connected.
+// A DurableSession is a session as its shard keeps it, including where its client is connected.
 //
-// Owned by the shard's Sessions, used on its thread.
+// The shard's Sessions owns it and uses it on the shard's thread.
 #pragma once
 
 #include <functional>
@@ -23,51 +23,51 @@ namespace godwit::shard {
 struct InFlight {
   records::QueueSequence sequence;
   records::WindowRow row;
-  // Counts the packet ids that were given out; 0: before the state was read. So the id of a newer
-  // one is known to be free without a search.
+  // The value of DurableSession::issued when this packet id was assigned; 0 if the message was
+  // loaded from the store. It shows without a search that the next packet id is free.
   std::uint64_t issue = 0;
-  bool stored = false;  // The store has a row of it.
-  bool dirty = true;    // And it is another one.
+  bool stored = false;  // The store has a row for this message.
+  bool dirty = true;    // The row in the store is missing or out of date.
 };
 
 struct DurableSession {
   records::SessionNumber number;
   records::SessionRow row;
-  routing::Subscriber slot;  // In the topic index.
-  FilterId group_filter;     // In that of groups, if `members` has ever had one.
+  routing::Subscriber slot;  // The session's id in the topic index.
+  FilterId group_filter;     // Filter in the index of groups, once the group has had a member.
   session::SubscriptionList subscriptions;
-  Fifo<InFlight> window;      // In the order of their sequences.
-  std::uint32_t used = 0;     // Of the Receive Maximum, on this connection.
-  std::size_t to_resend = 0;  // Of the window: what this connection has not been sent.
-  std::uint64_t issued = 0;   // Packet ids since the state was read.
+  Fifo<InFlight> window;      // Messages in flight, ordered by sequence.
+  std::uint32_t used = 0;     // Part of the Receive Maximum that this connection uses.
+  std::size_t to_resend = 0;  // Messages in the window that this connection has not been sent.
+  std::uint64_t issued = 0;   // Number of packet ids assigned since the state was loaded.
   Queue queue;
-  std::uint64_t window_bytes = 0;  // Of the messages in the window.
+  std::uint64_t window_bytes = 0;  // Total size of the messages in the window.
   std::map<mqtt::PacketId, records::Qos2Row> received_qos2;
   RetainedReads reads;
-  // Of the session of a shared group of several nodes; nothing: it is a client's, or a group's on a
-  // node alone, which its home cares for.
+  // The members, if this is the session of a shared group in a cluster. It is null for a client,
+  // and for a group on a single node, whose home keeps track of the members.
   std::unique_ptr<Members> members;
-  // Of the session of a group on a node alone: the one in which messages wait that no member who is
-  // there may see. Null: there were none yet.
+  // A group on a single node has this second session for messages that no present member may see.
+  // It is null until there is such a message.
   DurableSession* aside = nullptr;
-  // Subscriptions to shared groups, which bring no messages here by themselves.
+  // Shared subscriptions bring no messages to this session by themselves.
   std::map<std::string, records::SubscriptionRecord, std::less<>> shared;
-  // While it is connected: wills of its client are due, or on their way (wills.h).
+  // True while wills of the connected client are due or in transit (wills.h).
   bool awaits_wills = false;
   bool stored = false;
   bool dirty = false;
 
   [[nodiscard]] bool connected() const { return row.attachment != records::Attachment(); }
-  // Connected, and nobody else can still act for it (P-9), nor is anything to come that its client
-  // has left behind (P-22).
+  // Says whether the client is connected, no former owner can still act for the session (P-9), and
+  // no will that the client has left behind is still to arrive (P-22).
   [[nodiscard]] bool deliverable() const {
     return connected() && (row.formers.empty() || planted(Mutant::kOpensBeforeFenced)) &&
            !awaits_wills;
   }
-  // Shared groups may give it something.
+  // Says whether shared groups may give messages to the session.
   [[nodiscard]] bool takes_shares() const { return deliverable() && !row.is_crowded; }
-  // It has ended with its connection, but for those who were connected before: whoever comes next
-  // has to wait for them too (P-9).
+  // Says whether the session has ended with its connection but still has former owners. The next
+  // connection has to wait for them too (P-9).
   [[nodiscard]] bool waits_for_formers() const {
     return !connected() && row.expiry_interval_seconds == 0 && !row.formers.empty();
   }

@@ -1,6 +1,8 @@
-// What follows from an entry. The leader's node does it; the other replicas throw it away.
+// Effects are the results of an entry. The leader's node carries them out; other replicas drop
+// them.
 //
-// Events first, in order; then deliveries, in order. Values; views live until the next entry.
+// Events come first, in order, and then deliveries, in order. Effects are values, but their views
+// are valid only until the next entry.
 #pragma once
 
 #include <cstdint>
@@ -29,24 +31,24 @@ using records::WrongAck;
 struct Attached {
   records::Attachment attachment;
   records::LaneId process;
-  records::LaneSequence last;           // Of its lane.
+  records::LaneSequence last;           // Last accepted sequence of the process's lane.
   records::LaneSequence first_message;  // See AttachmentRow.
 };
 
-// Everything of the lane up to here is taken (P-2).
+// The shard has accepted all messages of the lane up to `last` (P-2).
 struct LaneTaken {
   records::LaneId lane;
   records::LaneSequence last;
 };
-// Nothing was changed: the lane has no row, or `expected` is the next it takes.
+// The shard has rejected a batch: the lane has no row, or the next sequence must be `expected`.
 struct LaneRefused {
   records::LaneId lane;
   records::LaneSequence expected;
   bool unknown = false;
 };
 
-// A session subscribes to this filter at QoS 1 or 2 from now on, or does so no more: publishes that
-// match have to come here.
+// A session has begun or ceased to subscribe to this filter at QoS 1 or 2. While it subscribes,
+// matching publishes must come to this shard.
 struct RouteChanged {
   TenantId tenant;
   std::string filter;
@@ -54,17 +56,18 @@ struct RouteChanged {
   records::SessionNumber session = {};
 };
 
-// This is its topic's retained message from now on; with an empty payload the topic has none.
+// The record is the new retained message of its topic. An empty payload means that there is none.
 struct Kept {
   std::string record;
 };
 
-// To be sent to a destination by this shard's lane: `sequence` is its place there.
+// A message must be sent to a destination by this shard's lane. `sequence` is its place in the
+// lane.
 struct OutboxAdded {
   records::Destination destination;
   records::LaneSequence sequence;
 };
-// To be matched and proposed as WillFire.
+// A will is due. The leader has to find its destinations and propose WillFire.
 struct WillDue {
   records::SessionNumber session;
   records::WillNumber will;
@@ -77,7 +80,7 @@ using Event = std::variant<Attached, Opened, OpenRefused, Fence, LaneTaken, Lane
                            RouteChanged, Kept, Qos2Received, Qos2Completed, SendPubrel, WrongAck,
                            ShareFreed, OutboxAdded, WillDue, SessionEnded>;
 
-// Messages that were not kept for a session, by reason.
+// Counts the messages that were dropped for a session, by reason.
 struct Dropped {
   std::uint64_t queue_full = 0;
   std::uint64_t expired = 0;
@@ -90,7 +93,7 @@ struct Effects {
   std::vector<Delivery> deliveries;
   Dropped dropped;
   std::uint64_t sessions_expired = 0;
-  std::uint64_t sessions_abandoned = 0;  // Their owners could no longer log in.
+  std::uint64_t sessions_abandoned = 0;  // Sessions ended because their user cannot log in.
 
   void clear() {
     events.clear();

@@ -16,7 +16,7 @@ std::vector<Attachment> Lanes::attach(Attachment attachment, const records::Atta
                                       records::ShardTime now) {
   std::vector<Attachment> ended;
   for (const auto& [other, its] : attachments_) {
-    // Not itself: an entry that attaches twice has one index.
+    // Skip the new attachment itself: two Attach commands in one entry have the same index.
     if (other != attachment && (its.node == row.node || its.process == row.process)) {
       ended.push_back(other);
     }

@@ -1,6 +1,7 @@
-// Who may own sessions of this shard, and what their lanes have brought (P-2, P-7).
+// Lanes records which processes may own sessions of this shard, and how far the shard has accepted
+// the messages of each lane (P-2, P-7).
 //
-// Owned by the shard, used on its thread.
+// The shard owns this object and uses it on the shard's thread.
 #pragma once
 
 #include <map>
@@ -20,30 +21,30 @@ class Lanes {
       : keys_(keys), reader_(reader), writer_(writer) {}
   void load();
 
-  // The process gets an attachment and a lane. Returns the attachments that end thereby: those of
-  // the node's earlier processes.
+  // Gives the process an attachment and a lane. Returns the attachments that this ends: the earlier
+  // ones of the same node or process.
   [[nodiscard]] std::vector<records::Attachment> attach(records::Attachment attachment,
                                                         const records::AttachmentRow& row,
                                                         records::ShardTime now);
-  // Its lane stays until its node has a newer process: what was sent before may still be repeated
-  // (P-2), and the process goes on with it when it is back, however long that takes.
+  // Ends an attachment. The lane stays until the node has a newer process: earlier messages may
+  // still be resent (P-2), and the process continues the lane when it returns, however late.
   void detach(records::Attachment attachment);
   [[nodiscard]] bool attached(records::Attachment attachment) const {
     return attachments_.contains(attachment);
   }
-  // A process of it is.
+  // Says whether a process of this node is attached.
   [[nodiscard]] bool is_attached(NodeId node) const;
-  // False: the process has asked for it before, and what came of that may be over.
+  // Returns false if the process has sent this Open before; that connection may have ended since.
   [[nodiscard]] bool may_open(records::Attachment attachment, std::uint64_t number) const;
   void opened(records::Attachment attachment, std::uint64_t number);
-  // What is known of a process that is attached.
+  // Returns the attachment and lane position of a process, or nothing if it is not attached.
   [[nodiscard]] std::optional<Attached> find(const records::LaneId& process) const;
   [[nodiscard]] const std::map<records::Attachment, records::AttachmentRow>& attachments() const {
     return attachments_;
   }
 
-  // What has been taken of a lane; nothing: it has no row. Shards need no attachment: theirs begin
-  // with their first message.
+  // Returns the last accepted sequence of a lane, or nothing if the lane has no row. A shard needs
+  // no attachment: its lane begins with its first message.
   [[nodiscard]] std::optional<records::LaneSequence> last(const records::LaneId& lane) const;
   void take(const records::LaneId& lane, records::LaneSequence last, records::ShardTime now);
 

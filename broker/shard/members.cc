@@ -36,7 +36,7 @@ void Members::hear(const records::MemberNews& news, const records::Target& targe
   auto member = all_.find(target.client_id);
   if (member == all_.end()) {
     if (news.kind == Kind::kLeft || news.kind == Kind::kFinished) {
-      return;  // It had left already.
+      return;  // The member has left already.
     }
     member = all_.emplace(std::string(target.client_id), Row()).first;
   }
@@ -68,8 +68,8 @@ const Members::One* Members::next(std::string_view topic, std::uint64_t publishe
   if (first->second.strategy == ShareStrategy::kRoundRobin) {
     return first;
   }
-  // D. Thaler, C. Ravishankar: "A Name-Based Mapping Scheme for Rendezvous" (1996): who comes or
-  // goes moves only its own share.
+  // D. Thaler, C. Ravishankar: "A Name-Based Mapping Scheme for Rendezvous" (1996). When a member
+  // joins or leaves, only its own share of the messages moves.
   const bool by_topic = first->second.strategy == ShareStrategy::kHashTopic;
   const HashKey key{by_topic ? siphash({}, as_bytes(topic)) : publisher, 0};
   const auto highest = std::ranges::max_element(ready_, {}, [&](const Turn& turn) {

@@ -1,11 +1,11 @@
-// Who is a member of a shared group, and whose turn it is (P-11).
+// Members holds the members of a shared group and chooses the receiver of each message (P-11).
 //
-// A member has room while it has not been given more than it takes at a time. Of those with room
-// the one that was given something the longest time ago is next; by topic or publisher it is the
-// one with the highest hash, whatever its room. All of it is in rows, so every replica chooses the
-// same.
+// With round robin, a connected member has room while it has fewer unfinished messages than its
+// window. Among the members with room, the one that got a message least recently is next. With a
+// choice by topic or publisher, the connected member with the highest hash is next, whatever its
+// window. All this state is in rows, so every replica makes the same choice.
 //
-// Part of the group's session; owned by the shard. Pure.
+// This object is part of the group's session, which the shard owns. The class is pure.
 #pragma once
 
 #include <cstdint>
@@ -25,21 +25,21 @@ class Members {
   using Row = records::MemberRow;
 
   void load(std::string_view client_id, records::MemberRow row);
-  // What its shard says; `target` says of whom.
+  // Applies news from a member's shard. `target` names the member.
   void hear(const records::MemberNews& news, const records::Target& target);
 
-  // Who gets the next message: a client id, and what is known of it. Null: nobody has room.
-  // `topic`, `publisher`: of that message.
+  // next() returns the client id and row of the member that gets the next message, or null if no
+  // member has room. `topic` and `publisher` are those of the message.
   using One = std::pair<const std::string, Row>;
   [[nodiscard]] const One* next(std::string_view topic, std::uint64_t publisher) const;
-  // Somebody may get one.
+  // Says whether any member can take a message.
   [[nodiscard]] bool has_room() const { return !ready_.empty(); }
-  // It is given a message from this place of the queue.
+  // Records that the member gets the message at the place `turn` of the group's queue.
   void give(const One& member, records::QueueSequence turn);
 
   [[nodiscard]] bool empty() const { return all_.empty(); }
 
-  // Rows that have changed: `visit(client id, row)`, null: it is gone.
+  // Calls `visit(client id, row)` for each changed row. A null row means that the member has left.
   template <class Visit>
   void take_changes(Visit visit) {
     for (const std::string& client_id : std::exchange(changed_, {})) {
@@ -60,7 +60,7 @@ class Members {
   void update(One& member, Change change);
 
   std::map<std::string, Row, std::less<>> all_;  // By client id.
-  std::set<Turn> ready_;                         // Those with room.
+  std::set<Turn> ready_;                         // Members that have room.
   std::set<std::string> changed_;
 };
 

@@ -1,7 +1,7 @@
-// Messages that this shard has promised to bring to shards and nodes: one lane a destination,
-// with sequences that any leader resends alike (P-3).
+// Outboxes holds the messages that this shard has promised to deliver to shards and nodes. Each
+// destination has one lane, and every leader resends a message with the same sequence (P-3).
 //
-// Owned by the shard, used on its thread.
+// The shard owns this object and uses it on the shard's thread.
 #pragma once
 
 #include <deque>
@@ -21,18 +21,18 @@ class Outboxes {
       : keys_(keys), reader_(reader), writer_(writer) {}
   void load();
 
-  // Its place in the destination's lane.
+  // Adds a message and returns its sequence in the destination's lane.
   records::LaneSequence add(const records::Destination& destination, records::OutboxRow row);
-  // The place of the next one.
+  // Returns the sequence that the next message gets.
   [[nodiscard]] records::LaneSequence next(const records::Destination& destination) const;
-  // Of the newest; 0: there was none.
+  // Returns the sequence of the newest message, or 0 if there has been none.
   [[nodiscard]] records::LaneSequence last(const records::Destination& destination) const {
     return records::LaneSequence(next(destination).value() - 1);
   }
-  // The destination has everything up to `sequence`: those rows.
+  // Removes and returns the rows up to `done.sequence`, which the destination has acknowledged.
   [[nodiscard]] std::vector<records::OutboxRow> done(const records::OutboxDone& done);
 
-  // What has to be sent (again), in order.
+  // Visits the messages that have to be sent or resent, in order.
   template <class Visit>
   void for_each(Visit visit) const {
     for (const auto& [destination, box] : boxes_) {
@@ -43,20 +43,20 @@ class Outboxes {
       }
     }
   }
-  // Null: it is not there (any more).
+  // Returns null if the message is not in the outbox.
   [[nodiscard]] const records::OutboxRow* find(const records::Destination& destination,
                                                records::LaneSequence sequence) const;
-  // Something is there up to this place.
+  // Says whether the outbox holds a message with a sequence up to `until`.
   [[nodiscard]] bool waits(const records::Destination& destination,
                            records::LaneSequence until) const;
-  // Some of them are for shards.
+  // Says whether any message waits for a shard.
   [[nodiscard]] bool wait_for_shards() const;
-  // Messages that wait, in bytes.
+  // Returns the total size of the waiting messages.
   [[nodiscard]] std::size_t bytes() const { return bytes_; }
 
  private:
   struct Box {
-    records::LaneSequence first{1};  // Of `rows`, which lie behind each other.
+    records::LaneSequence first{1};  // Sequence of the first row; the others follow without gaps.
     std::deque<records::OutboxRow> rows;
   };
 

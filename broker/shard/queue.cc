@@ -48,7 +48,7 @@ bool Queue::read_page(const QueueStore& store) {
     return false;
   }
   for (QueueRow& row : *page) {
-    // Rows that have left the queue stay in their page until it goes.
+    // Rows that have left the queue stay in their page until the page is removed.
     if (row.sequence >= head_.row) {
       reading_.push_back(std::move(row));
     }

@@ -1,10 +1,10 @@
-// The messages that wait for one session, in order. The newest are in memory until the state is
-// written; then they are pages in the store, and read back page by page when their turn comes, each
-// found by its key: nobody walks over what was removed before.
+// A Queue holds the messages that wait for one session, in order. The newest are in memory until
+// the state is written. Then they are pages in the store, which are read back one by one when they
+// are needed. Each page is found by its key, so no read scans over removed rows.
 //
 //   front ──► rows of the page that is being read │ pages in the store │ rows not written ◄── back
 //
-// Owned by its session, used on the shard's thread.
+// The session owns its queue, which is used on the shard's thread.
 #pragma once
 
 #include "base/fifo.h"
@@ -17,7 +17,7 @@ namespace godwit::shard {
 
 inline constexpr std::size_t kPageRowsMax = 64;
 
-// What a queue needs of its shard for one call.
+// The parts of the shard that a queue needs for one call.
 struct QueueStore {
   const records::Keys& keys;
   StateReader& reader;
@@ -27,35 +27,37 @@ struct QueueStore {
 
 class Queue {
  public:
-  // Where the stored rows begin: the sequence in the key of the first page, or one before it, and
-  // the first row of it that is still there.
+  // The start of the stored rows. `page` is the sequence in the key of the first page, or a lower
+  // one. `row` is the first row of that page that is still in the queue.
   struct Head {
     records::QueueSequence page{1};
     records::QueueSequence row{1};
   };
   Queue() = default;
-  // As it was written: `stored` rows, all in the store.
+  // Restores a queue of `stored` rows, which are all in the store.
   Queue(std::uint32_t stored, Head head) : stored_(stored), head_(head) {}
 
   [[nodiscard]] bool empty() const { return size() == 0; }
   [[nodiscard]] std::size_t size() const { return reading_.size() + stored_ + unwritten_.size(); }
 
   void push(records::QueueRow row) { unwritten_.push_back(std::move(row)); }
-  // Null: it cannot be read, which the reader keeps. Not of an empty queue.
+  // Returns null if the row cannot be read; the reader keeps the error. The queue must not be
+  // empty.
   [[nodiscard]] const records::QueueRow* front(const QueueStore& store);
-  // After front().
+  // Removes the first row. Call front() before it.
   records::QueueRow pop(const QueueStore& store);
 
-  // Rows that are in memory only become pages.
+  // Writes the rows that are only in memory as pages.
   void flush(const QueueStore& store, storage::Batch& to);
-  // To be written with it.
+  // Returns the head, which must be written together with the pages.
   [[nodiscard]] Head head() const;
 
  private:
   [[nodiscard]] bool read_page(const QueueStore& store);
 
-  Fifo<records::QueueRow> reading_;  // Of the page at `head_`, which goes with its last row.
-  std::uint32_t stored_ = 0;         // Rows in pages that are not read yet.
+  // The remaining rows of the page at `head_`. The page is removed with its last row.
+  Fifo<records::QueueRow> reading_;
+  std::uint32_t stored_ = 0;  // Rows in pages that are not read yet.
   Head head_;
   Fifo<records::QueueRow> unwritten_;
 };

@@ -1,10 +1,11 @@
-// Retained messages that a session still waits for, and which of them are too old for it by now:
-// those of topics whose newer messages were queued for it meanwhile (P-10).
+// RetainedReads tracks the subscriptions of a session that still wait for retained messages. A
+// retained message is outdated if a newer message of its topic was queued meanwhile (P-10).
 //
 //   SUBSCRIBE t/#      t/1 "new" comes live        retained t/1 "old" is read for it
 //   begin("t/#", 7)    saw(hash of t/1, 7)         is_outdated("t/#", hash of t/1)
 //
-// Part of a session's state: its row has it while something is read. Pure.
+// This object is part of a session's state, and is stored with the session while a read lasts. The
+// class is pure.
 #pragma once
 
 #include <cstddef>
@@ -21,22 +22,23 @@ namespace godwit::shard {
 
 class RetainedReads {
  public:
-  // More topics than these are not remembered: a subscriber may get an older message of the rest
-  // behind a newer one.
+  // At most this many topics are remembered. For further topics, a subscriber may get an older
+  // message after a newer one.
   static constexpr std::size_t kLiveTopicsMax = 10'000;
 
   using Positions = std::vector<records::RetainedPosition>;
 
-  // A subscription waits for them from this place in the session's queue on. If it does already,
-  // that place stays, for what was read for it before may still come. `read`: what has come.
+  // Notes that a subscription waits for retained messages from the place `since` in the session's
+  // queue. If it waits already, the earlier place stays, because messages of the earlier read may
+  // still come. `read` says how far the retained messages have come.
   void begin(std::string_view filter, records::QueueSequence since, Positions read);
   void end(std::string_view filter);
-  // 0: it does not wait.
+  // Returns 0 if the subscription does not wait for retained messages.
   [[nodiscard]] records::QueueSequence since(std::string_view filter) const;
   [[nodiscard]] Positions read(std::string_view filter) const;
   [[nodiscard]] bool empty() const { return reads_.empty(); }
 
-  // A message with RETAIN was queued at this place.
+  // Notes that a message with RETAIN was queued at the place `at`.
   void saw(std::uint64_t topic_hash, records::QueueSequence at);
   [[nodiscard]] bool is_outdated(std::string_view filter, std::uint64_t topic_hash) const;
 

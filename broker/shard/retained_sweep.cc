@@ -26,7 +26,7 @@ void RetainedSweep::advance(records::ShardTime now) {
   if (seen < looks) {
     next_.clear();
   } else {
-    next_.push_back(std::byte{0});  // The one behind it.
+    next_.push_back(std::byte{0});  // This is the smallest key after the last one checked.
   }
 }
 

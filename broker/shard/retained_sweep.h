@@ -1,10 +1,10 @@
-// Takes retained messages off the disk whose lifetime is over.
+// RetainedSweep removes expired retained messages from the disk.
 //
-// Nobody gets them any more, so each replica does that for itself, when its state is written, and
-// no entry says so. Every message with a lifetime that is kept pays for a look at a few others: so
-// there are never many more than live.
+// No client gets such messages, so each replica removes them by itself when its state is written,
+// without a log entry. For each message that is stored with a lifetime, the sweep checks a few
+// others. So the store never holds many more messages than are alive.
 //
-// Owned by the shard, used on its thread.
+// The shard owns this object and uses it on the shard's thread.
 #pragma once
 
 #include "broker/records/keys.h"
@@ -18,20 +18,20 @@ class RetainedSweep {
   RetainedSweep(const records::Keys& keys, StateReader& reader, StateWriter& writer)
       : keys_(keys), reader_(reader), writer_(writer) {}
 
-  // A message with a lifetime is.
+  // Notes that a retained message with a lifetime was stored.
   void kept() { looks_ += kLooksEach; }
-  // Looks at what was paid for, and goes on there the next time.
+  // Checks as many rows as the calls of kept() have added up. The next call continues after them.
   void advance(records::ShardTime now);
 
  private:
   static constexpr std::size_t kLooksEach = 4;
-  static constexpr std::size_t kLooksMax = 1024;  // At a time.
+  static constexpr std::size_t kLooksMax = 1024;  // Most rows that one call checks.
 
   const records::Keys& keys_;
   StateReader& reader_;
   StateWriter& writer_;
   std::size_t looks_ = 0;
-  Bytes next_;  // A key; empty: the first.
+  Bytes next_;  // Key at which the sweep continues; empty means the first row.
 };
 
 }  // namespace godwit::shard

@@ -1,4 +1,4 @@
-// What sessions are in the store: their rows, and back.
+// This file writes sessions to the store as rows, and loads them again.
 #include <string>
 #include <utility>
 

@@ -37,7 +37,7 @@ records::SubscriptionRecord record_of(routing::SubscriptionBits bits,
           .retained_pending = bits.retained_pending != 0};
 }
 
-// What waits aside for a group is in a session of this name.
+// Returns the name of the session that holds the messages that a group has set aside.
 std::string aside_of_group(const std::string& client_id) { return client_id + '+'; }
 
 // No client has such an id (MQTT-1.5.4-2).
@@ -48,7 +48,8 @@ std::size_t shared_cost(std::string_view filter) {
   return kListedBytes + filter.size();
 }
 
-// What several subscriptions of one session say together: MQTT-3.3.4-2, and the identifiers of all.
+// Merges two matching subscriptions of one session (MQTT-3.3.4-2). The caller collects their
+// Subscription Identifiers.
 routing::SubscriptionBits together(routing::SubscriptionBits one, routing::SubscriptionBits other) {
   one.qos = other.qos > one.qos ? other.qos : one.qos;
   one.retain_as_published = one.retain_as_published | other.retain_as_published;
@@ -95,7 +96,7 @@ std::vector<Receiver>& Sessions::match(TenantId tenant, mqtt::TopicName topic,
   matches_.clear();
   receivers_.clear();
   index_.match(tenant, topic, matches_);
-  // The order of the tree depends on this process; a session's matches have to come together.
+  // The order of the tree depends on this process. Sorting puts a session's matches together.
   std::sort(matches_.begin(), matches_.end(), [](const routing::Match& a, const routing::Match& b) {
     return a.subscriber < b.subscriber;
   });
@@ -114,8 +115,8 @@ std::vector<Receiver>& Sessions::match(TenantId tenant, mqtt::TopicName topic,
     }
   }
   for (Receiver& receiver : receivers_) {
-    // Places and so the order of identifiers differ between replicas that have and have not been
-    // restarted.
+    // Places in the list, and so the order of identifiers, differ between a replica that has
+    // restarted and one that has not.
     std::sort(receiver.identifiers.begin(), receiver.identifiers.end());
   }
   return receivers_;
@@ -139,8 +140,8 @@ void Sessions::find_group_by(DurableSession& group, std::string_view filter) {
 }
 
 std::size_t Sessions::bytes() const {
-  constexpr std::size_t kListedBytes = 200;       // In the tables above.
-  constexpr std::size_t kSubscriptionBytes = 16;  // Beside the index.
+  constexpr std::size_t kListedBytes = 200;       // A session's entries in the lookup tables.
+  constexpr std::size_t kSubscriptionBytes = 16;  // A subscription's memory outside the index.
   return by_number_.size() * (sizeof(DurableSession) + kListedBytes) + 2 * id_bytes_ +
          index_.bytes() + index_.size() * kSubscriptionBytes + shared_bytes_;
 }
@@ -323,13 +324,13 @@ std::vector<records::Subscribe::One> Sessions::subscriptions(const DurableSessio
   for (const auto& [filter, options] : session.shared) {
     all.push_back({filter, options});
   }
-  // Places in the list differ between replicas that have and have not been restarted.
+  // Places in the list differ between a replica that has restarted and one that has not.
   std::sort(all.begin(), all.end(),
             [](const auto& a, const auto& b) { return a.filter < b.filter; });
   return all;
 }
 
-// With the last of them goes what is known of live topics, which is in the session's row.
+// The end of the last read clears the live topics, which changes the session's row.
 void Sessions::end_reads(DurableSession& session, std::string_view filter) {
   if (!session.reads.live_topics().empty()) {
     touch(session);
@@ -367,7 +368,7 @@ void Sessions::unsubscribe(DurableSession& session, std::string_view filter) {
   if (!bits) {
     return;
   }
-  // The last of the list comes in its place.
+  // The last subscription of the list moves into the free place.
   if (const auto moved = session.subscriptions.remove(bits->place)) {
     routing::SubscriptionBits there = *index_.bits(*moved, session.slot);
     there.place = bits->place;

@@ -1,6 +1,6 @@
-// The durable sessions of a shard: found by number, by client id and by topic.
+// Sessions holds the persistent sessions of a shard and finds them by number, client id and topic.
 //
-// Owned by the shard, used on its thread.
+// The shard owns this object and uses it on the shard's thread.
 #pragma once
 
 #include <memory>
@@ -18,18 +18,18 @@
 
 namespace godwit::shard {
 
-// A session that a message matches, with what all its matching subscriptions say together.
+// A session that a message matches, with the merged options of all its matching subscriptions.
 struct Receiver {
   DurableSession* session = nullptr;
   routing::SubscriptionBits bits;
   std::vector<std::uint32_t> identifiers;
 };
 
-// Publishes that match it have to come to this shard, or, of a shared subscription, to that of its
-// group: what is sent at QoS 0 takes no way through a log.
+// Says whether matching publishes must come to this shard or, for a shared subscription, to the
+// shard of its group. Messages that are sent at QoS 0 do not go through a log.
 [[nodiscard]] bool brings_messages(const records::Subscribe::One& subscription);
 
-// What waits in the queues of all sessions, for metrics.
+// The totals of the queues of all sessions, for metrics.
 struct Queued {
   std::int64_t messages = 0;
   std::int64_t bytes = 0;
@@ -37,66 +37,66 @@ struct Queued {
 
 class Sessions {
  public:
-  // `hash_key`: of this process, for the tables of names that clients choose.
+  // `hash_key` is this process's key for the tables of names that clients choose.
   Sessions(HashKey hash_key, const records::Keys& keys, StateReader& reader, StateWriter& writer);
 
-  // Everything from rows; `last` is the newest number that was given out.
+  // Loads all sessions from their rows. `last` is the newest session number that was assigned.
   void load(records::SessionNumber last);
   [[nodiscard]] records::SessionNumber last() const { return last_; }
 
-  // Null: there is none.
+  // Returns null if there is no such session.
   [[nodiscard]] DurableSession* find(records::SessionNumber number);
   [[nodiscard]] DurableSession* find(TenantId tenant, std::string_view client_id);
-  // What a command of this ownership is about; null if the ownership is over (P-8).
+  // Returns the session that a command refers to, or null if that ownership has ended (P-8).
   [[nodiscard]] DurableSession* find(const records::Owned& by);
   [[nodiscard]] DurableSession& create(TenantId tenant, std::string_view client_id);
-  // Records where its client is connected. An empty attachment means nowhere.
+  // Records where the session's client is connected. An empty attachment means nowhere.
   void attach(DurableSession& session, records::Attachment attachment);
-  // Nobody finds it any more, by client id or topic. What it has is given back by `take_back`.
+  // Ends a session, so that no client id or topic finds it. `take_back` releases its messages.
   void end(DurableSession& session);
 
   void subscribe(DurableSession& session, const records::Subscribe::One& one);
-  // Nothing: it does not subscribe to that.
+  // Returns nothing if the session does not subscribe to this filter.
   [[nodiscard]] std::optional<records::SubscriptionRecord> subscription(
       const DurableSession& session, std::string_view filter) const;
-  // All of them, shared ones too, in the order of their filters.
+  // Returns all subscriptions of the session, shared ones too, sorted by filter.
   [[nodiscard]] std::vector<records::Subscribe::One> subscriptions(
       const DurableSession& session) const;
   void unsubscribe(DurableSession& session, std::string_view filter);
 
-  // Sessions that have to be told, each once; `publisher` is left out where it asked for that. The
-  // result lives until the next call.
+  // Returns each session that matches the topic once. A subscription with No Local does not match
+  // if its client is `publisher`. The result is valid until the next call.
   [[nodiscard]] std::vector<Receiver>& match(TenantId tenant, mqtt::TopicName topic,
                                              std::uint64_t publisher);
 
-  // Groups of several nodes that match it and have members, in an order that all replicas have.
+  // Returns the groups of a cluster that match the topic and have members. The order is the same on
+  // all replicas.
   [[nodiscard]] std::vector<DurableSession*> match_groups(TenantId tenant, mqtt::TopicName topic);
-  // From now on it is one of them.
+  // Lets match_groups() find the group by this filter.
   void find_group_by(DurableSession& group, std::string_view filter);
 
-  // Gives back up to `rows` messages of sessions that have ended, each to `let_go`. False: nothing
-  // is left.
+  // Passes up to `rows` messages of ended sessions to `let_go`. Returns false if none are left.
   using LetGo = std::function<void(const records::QueuedMessage& message, bool in_flight)>;
   bool take_back(std::size_t rows, const LetGo& let_go);
   [[nodiscard]] bool has_ended() const { return !ended_.empty(); }
 
-  // It is the session of a shared group of several nodes.
+  // Returns the members of a shared group in a cluster. `group` is the group's session.
   [[nodiscard]] static Members& members_of(DurableSession& group);
-  // Made if there is none.
+  // Returns the session for the messages that the group sets aside, and creates it if necessary.
   [[nodiscard]] DurableSession& aside_of(DurableSession& group);
 
   void touch(DurableSession& session);
-  // Rows of all that has changed.
+  // Writes the rows of all sessions that have changed.
   void flush(storage::Batch& to);
 
-  // Without those of shared groups.
+  // Counts the sessions of clients, not those of shared groups.
   [[nodiscard]] std::size_t size() const { return by_key_.size() - groups_; }
-  // Counts those of them whose client is not connected.
+  // Counts the sessions whose client is not connected.
   [[nodiscard]] std::size_t absent_count() const { return size() - connected_; }
   [[nodiscard]] Queued& queued() { return queued_; }
-  // Of all sessions, without those of shared groups.
+  // Counts the subscriptions of all sessions, without shared subscriptions.
   [[nodiscard]] std::size_t subscription_count() const { return index_.size(); }
-  // Of memory, about: of sessions and subscriptions, without queues.
+  // Returns the approximate memory of sessions and subscriptions, without queues.
   [[nodiscard]] std::size_t bytes() const;
   template <class Visit>
   void for_each(Visit visit) {
@@ -119,13 +119,13 @@ class Sessions {
   void load_received_qos2();
   void load_in_flight(DurableSession& session, records::QueueSequence sequence,
                       records::WindowRow row);
-  // Of a row that names its session; null, and noted, if there is none.
+  // Returns the session that a row's key names. If it is missing, notes the error and returns null.
   [[nodiscard]] DurableSession* owner_of(ByteView key);
-  // No retained messages are read for this subscription any more.
+  // Ends the read of retained messages for this subscription.
   void end_reads(DurableSession& session, std::string_view filter);
   void index(DurableSession& session, mqtt::TopicFilter filter,
              const records::SubscriptionRecord& options);
-  // Of one session; false if `rows` were not enough.
+  // Passes one session's messages to `let_go`. Returns false if `rows` was not enough.
   bool take_back(DurableSession& session, std::size_t& rows, const LetGo& let_go);
   void flush_session(DurableSession& session, storage::Batch& to);
   void write_members(DurableSession& group);
@@ -137,14 +137,14 @@ class Sessions {
   records::SessionNumber last_;
   std::unordered_map<records::SessionNumber, std::unique_ptr<DurableSession>> by_number_;
   std::unordered_map<session::SessionKey, DurableSession*, session::SessionKeyHash> by_key_;
-  std::size_t groups_ = 0;        // How many of these are of shared groups.
-  std::size_t connected_ = 0;     // How many of the others have their client.
-  std::size_t id_bytes_ = 0;      // Of their client ids.
-  std::size_t shared_bytes_ = 0;  // Of shared subscriptions.
+  std::size_t groups_ = 0;        // Number of sessions in `by_key_` that belong to shared groups.
+  std::size_t connected_ = 0;     // Number of clients' sessions that are connected.
+  std::size_t id_bytes_ = 0;      // Total size of the client ids in `by_key_`.
+  std::size_t shared_bytes_ = 0;  // Memory of shared subscriptions.
   std::vector<DurableSession*> by_slot_;
   std::vector<std::uint32_t> free_slots_;
   routing::TopicIndex index_;
-  routing::TopicIndex group_index_;  // Of the sessions of groups of several nodes.
+  routing::TopicIndex group_index_;  // Sessions of shared groups in a cluster, by filter.
   std::set<records::SessionNumber> ended_;
   std::vector<records::SessionNumber> dirty_;
   std::vector<routing::Match> matches_;

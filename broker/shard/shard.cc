@@ -74,8 +74,7 @@ Result<void, ApplyError> Shard::apply(std::uint64_t index, ByteView bytes, Effec
   tell_finished(false);
   sessions_.take_back(setup_.take_back_max, [this](const records::QueuedMessage& message,
                                                    bool in_flight) { let_go(message, in_flight); });
-  // What has come of that is not kept in memory, which a restart forgets, nor followed to its end,
-  // which may be far.
+  // Follow-up work goes to the log now: memory is lost on restart, and the chain may be long.
   tell_crowding();
   for (const records::QueuedMessage& unwanted : courier_.take_unwanted()) {
     let_go(unwanted, false, true);
@@ -105,7 +104,7 @@ void Shard::begin_entry(ShardTime time, std::size_t entry_bytes) {
       end_session(session);
       continue;
     }
-    // It ends with the last of them (P-9).
+    // The session ends when its last former owner is gone (P-9).
     stop_expiry(session);
     session.row.expiry_interval_seconds = 0;
     wills_.hasten(number, counters_.time);

@@ -1,13 +1,13 @@
-// A data shard: the deterministic state machine behind one Raft group. Entries of the log go in;
+// A data shard is the deterministic state machine behind one Raft group. Entries of the log go in;
 // rows and effects come out.
 //
 //   entry ──► apply ──► Effects (the leader's node does them)
 //                └────► what has changed in memory ──► flush ──► one batch of rows
 //
-// Two replicas that have applied the same entries hold the same state, whenever each of them was
-// flushed or restarted: nothing depends on a clock, on chance, or on what lies in memory.
+// Two replicas that have applied the same entries hold the same state, no matter when each was
+// flushed or restarted. Nothing depends on a clock, on chance, or on what is cached in memory.
 //
-// Owned by a shard thread, used on it. Pure.
+// A shard thread owns the shard, and only that thread uses it. The class is pure.
 #pragma once
 
 #include <functional>
@@ -26,70 +26,73 @@
 
 namespace godwit::shard {
 
-// So many epochs a leader may give by itself between two entries (P-12).
+// A leader may assign this many epochs by itself between two entries (P-12).
 inline constexpr std::uint64_t kEpochsAnEntry = std::uint64_t{1} << 20U;
 
 struct ShardSetup {
   ShardId shard;
-  std::uint32_t generation = 0;  // Of the state (P-15).
-  HashKey hash_key;              // Of this process.
-  // Of several nodes: what is retained is told (Kept), and groups know their members.
+  std::uint32_t generation = 0;  // Generation of the state (P-15).
+  HashKey hash_key;              // Hash key of this process.
+  // In a cluster the shard reports retained messages (Kept), and groups know their members.
   bool is_clustered = false;
-  std::uint16_t shard_count = 1;  // Of the cluster.
+  std::uint16_t shard_count = 1;  // Number of shards in the cluster.
   BodyLimits bodies;
-  // What one entry may do beside its commands: messages of ended sessions that it gives back, and
-  // sessions that it lets expire. The next entry goes on.
+  // These limit the work of one entry beside its commands: the messages of ended sessions that it
+  // releases, and the sessions that it expires. The next entry continues the work.
   std::size_t take_back_max = 4096;
   std::size_t expire_max = 256;
 };
 
-// The replica cannot go on: what it has read or is told to apply is damaged, or of a later version.
-// Nothing of it may be written any more.
+// The replica cannot continue: a row or an entry is damaged, or comes from a later version. The
+// state of the replica must not be written any more.
 struct ApplyError {
   std::string text;
 };
 
 class Shard {
  public:
-  // `reader` shows what was flushed, also what is not written yet; it outlives the shard.
+  // `reader` shows all flushed rows, even those that are not written yet. It outlives the shard.
   Shard(const ShardSetup& setup, const storage::Reader& reader);
 
-  // Once, before anything else.
+  // Loads the state. Call it once, before any other method.
   Result<void, ApplyError> load();
 
-  // The next entry of the log: its index, and the bytes of records::Entry.
+  // Applies the next entry of the log. `entry` is an encoded records::Entry.
   Result<void, ApplyError> apply(std::uint64_t index, ByteView entry, Effects& effects);
 
-  // Everything that has changed since the last one, as rows. From here on `reader` must show them.
+  // Returns all changes since the last flush as rows. From now on `reader` must show these rows.
   [[nodiscard]] storage::Batch flush();
-  // How much that is, about (P-15 bounds it).
+  // Returns the approximate size of the changes that are not flushed yet (P-15 bounds it).
   [[nodiscard]] std::size_t unwritten_bytes() const;
 
-  // The retained messages of this shard's topics, in no order: each record, and the time from which
-  // its lifetime counts. Those whose lifetime is over are among them.
+  // Visits the retained messages of this shard's topics in no order, expired ones included. Each
+  // record comes with the time from which its lifetime counts.
   using VisitRetained = std::function<void(records::ShardTime time, ByteView record)>;
   Result<void, ApplyError> for_each_retained(const VisitRetained& visit);
 
-  // --- looking, for whoever leads --------------------------------------------------------------
+  // --- queries for the leader --------------------------------------------------------------------
 
   [[nodiscard]] ShardId id() const { return setup_.shard; }
   [[nodiscard]] records::ShardTime time() const { return counters_.time; }
-  // An entry with a time at or after this has something to do; nothing: none has (P-14).
+  // Returns the earliest time at which an entry has timed work to do, or nothing if there is no
+  // such work (P-14).
   [[nodiscard]] std::optional<records::ShardTime> next_deadline() const;
-  // What was told of the sessions of a process, and may be lost: which former connections have to
-  // end, and what is in flight. Changes nothing; views in it live until the next entry.
+  // Repeats the effects for the sessions of one process, because they may be lost: the fences of
+  // former connections, and the messages in flight. The state does not change. Views in `effects`
+  // are valid until the next entry.
   void tell_again(records::Attachment attachment, Effects& effects);
   [[nodiscard]] const Lanes& lanes() const { return lanes_; }
-  // The newest ownership that an entry has given.
+  // Returns the newest epoch that an entry has assigned.
   [[nodiscard]] records::Epoch last_epoch() const { return counters_.last_epoch; }
   [[nodiscard]] const Outboxes& outboxes() const { return outboxes_; }
   [[nodiscard]] const Wills& wills() const { return wills_; }
-  // What clients keep here without being connected, in bytes of memory and without queues, about.
+  // Returns the approximate memory of sessions and wills, without queues. Clients occupy it even
+  // while they are not connected.
   [[nodiscard]] std::size_t session_bytes() const { return sessions_.bytes() + wills_.bytes(); }
   [[nodiscard]] Sessions& sessions() { return sessions_; }
 
  private:
-  // One a command, in shard_*.cc.
+  // Each command has one overload, in shard_*.cc.
   void operator()(const records::Attach& attach);
   void operator()(const records::Open& open);
   void operator()(const records::Fenced& fenced);
@@ -110,32 +113,32 @@ class Shard {
   void begin_entry(records::ShardTime time, std::size_t entry_bytes);
   // Gives a session to a connection.
   void connect(DurableSession& session, const records::Open& open);
-  // The session that is opened: the one that is there, or a new one.
+  // Returns the session that `open` opens: the existing session, or a new one.
   DurableSession& session_for(const records::Open& open);
   // Ends the session of a user who can no longer log in, and returns a new one for `open` (P-17).
   DurableSession& replace_abandoned(DurableSession& there, records::Open open);
-  // Nobody is left who could still act for it.
+  // Starts to serve the session's connection, once no former owner can act for the session.
   void begin_connection(DurableSession& session);
   void end_connection(DurableSession& session, bool keeps_will);
   void arm_will(DurableSession& session, const std::optional<records::Will>& will);
-  // The connection that brought it has ended, and not by its client's DISCONNECT.
+  // Schedules the will of a connection that has ended without a DISCONNECT from its client.
   void leave_will(DurableSession& session, const records::WillRow& will, records::ShardTime due);
-  // It has, at one of the places for which it was meant.
+  // Notes that the will has arrived at one of its destinations.
   void will_arrived(records::WillNumber number);
-  // It has no former owners any more (P-9).
+  // Ends a session, which must have no former owners left (P-9).
   void end_session(DurableSession& session);
-  // Of a subscription that has changed, was made or has ended.
+  // Reports the route of a subscription that was made, changed or removed, if the route changes.
   void tell_route(const DurableSession& session, std::string_view filter,
                   const std::optional<records::SubscriptionRecord>& before,
                   const std::optional<records::SubscriptionRecord>& after);
-  // The same, for the group of a shared one.
+  // Tells a shared group that a subscription to it was made, changed or removed.
   void change_member(const DurableSession& session, std::string_view filter,
                      const std::optional<records::SubscriptionRecord>& before,
                      const std::optional<records::SubscriptionRecord>& after);
-  // Another ownership begins (P-8).
+  // Gives the session a new epoch, because its ownership changes (P-8).
   void raise_epoch(DurableSession& session);
-  // Those of its former owners who speak for it no more. Returns how many. `keeps_will`: theirs are
-  // due now.
+  // Removes the former owners for which `has_ended` is true, and returns their number. With
+  // `keeps_will`, their wills are due now.
   template <class Predicate>
   std::size_t end_formers(DurableSession& session, const Predicate& has_ended,
                           bool keeps_will = true);
@@ -143,20 +146,21 @@ class Shard {
   // Shortens the expiry interval of absent sessions, counted from when their clients left.
   void limit_expiry(std::uint32_t seconds_max);
   void end_attachment(records::Attachment attachment);
-  // `message` is what `record` says.
+  // `message` is the decoded `record`.
   void publish(ByteView record, const records::MessageRecord& message);
-  // Retained messages of its topic that are read for this session are older, if any are read.
+  // Notes a live message while retained messages are read for the session, so that the older
+  // retained message of its topic is left out.
   static void note_live(const records::MessageRecord& message, DurableSession& session);
-  // For this session alone; `copy` says how it has subscribed.
+  // Gives a message to this session only. `copy` holds the options of the subscription.
   void give(DurableSession& session, ByteView record, records::QueuedMessage copy);
-  // It is its topic's retained message from now on.
+  // Stores the message as the retained message of its topic.
   void keep(ByteView record, const records::MessageRecord& message);
 
-  // What of a batch is not too old for the session by now.
+  // Gives the session those retained messages of the batch that are not outdated for it.
   void give_retained(DurableSession& session, const records::RetainedBatch& batch,
                      const records::SubscriptionRecord& options);
 
-  // A message that is being published: its body is kept once, and only if somebody gets it.
+  // A message that is being published. Its body is stored once, and only if a session gets it.
   struct Published {
     ByteView record;
     std::optional<records::BodyRef> body;
@@ -165,40 +169,45 @@ class Shard {
   // Says whether the entry that is applied denies this topic to the session.
   [[nodiscard]] bool is_denied(std::string_view topic, records::SessionNumber session) const;
   void give_to_subscribers(const records::MessageRecord& message, Published& published);
-  // To the sessions of those groups that it names and that are here.
+  // Gives the message to the sessions of the groups that it names, if they are in this shard.
   void give_to_groups(const records::MessageRecord& message, Published& published);
-  // From a group's session to one of its members; back to the group if that cannot have it.
+  // Gives a group's message to the member that it names, or back to the group if that member cannot
+  // take it.
   void give_to_member(ByteView record, const records::MessageRecord& message);
-  // It does not get it, and has room for another. Null: it is no member any more.
+  // Tells the group that the target member does not get this message and has room for another.
+  // Returns the member's session, or null if it is no longer a member.
   const DurableSession* free_member(const records::MessageRecord& message);
   void give_back(const Bodies::View& body, bool later = false);
-  // As it is after it has waited here, for nobody yet; at QoS 0 if its lifetime is over
-  // (grow_older). Nothing: the replica fails.
+  // Returns the message without its groups, and with its lifetime reduced by the time that it has
+  // waited here. An expired message has QoS 0 (grow_older). Returns nothing, and the replica fails,
+  // if the record cannot be read.
   [[nodiscard]] std::optional<records::MessageRecord> age(const Bodies::View& body);
-  // The same, but nothing also if its lifetime is over.
+  // Works like age(), but also returns nothing if the message has expired.
   [[nodiscard]] std::optional<records::MessageRecord> take_waited(const Bodies::View& body);
-  // Its next home is that shard, which may be this one.
+  // Passes the message to the shard `to`, which may be this shard.
   void pass_on(const records::MessageRecord& message, ShardId to, bool later = false);
-  // Of several nodes (shard_members.cc).
+  // The next methods, in shard_members.cc, serve the shared groups of a cluster.
   [[nodiscard]] static records::MemberNews::Kind standing_of(const DurableSession& session);
   void tell_groups(const DurableSession& session, records::MemberNews::Kind kind);
-  // Those of sessions whose queue was full or is empty again.
+  // Informs the groups of each session whose queue has become full or is empty again.
   void tell_crowding();
-  // The same, of a node alone: homes of groups hear it by way of the session's front.
+  // On a single node, tells the homes of a session's groups whether its queue has room. The event
+  // reaches them through the session's front.
   void tell_room(const DurableSession& session);
   void tell_group(const DurableSession& session, std::string_view filter,
                   const records::SubscriptionRecord& options, records::MemberNews news,
                   bool later = false);
-  // `later`: in the next entry at the soonest, also in this shard.
+  // With `later`, a group gets the news in the next entry at the earliest, even in this shard.
   void tell_finished(bool later);
   void hear_of_member(const records::MessageRecord& message);
   [[nodiscard]] DurableSession& group_session(TenantId tenant, records::GroupId id);
-  // Its members get what waits, as far as they have room.
+  // Gives the group's queued messages to its members, as far as they have room.
   void serve(DurableSession& group);
-  // Its session has no use for it any more. `later`: as in tell_group.
+  // Releases a message that its session no longer needs. A message of a shared group may return to
+  // the group; `later` works as in tell_group.
   void let_go(const records::QueuedMessage& message, bool in_flight, bool later = false);
 
-  // Nothing, and the replica fails: it cannot be read.
+  // Reads the next message. Returns nothing, and the replica fails, if it cannot be read.
   [[nodiscard]] std::optional<records::MessageRecord> take_message(BigEndianReader& from);
   void send(const records::Destinations& destinations, const records::OutboxRow& row,
             std::uint32_t& waiting);
@@ -221,9 +230,9 @@ class Shard {
   Wills wills_;
   RetainedSweep retained_sweep_;
   std::set<std::pair<records::ShardTime, records::SessionNumber>> expiries_;
-  std::uint64_t index_ = 0;               // Of the entry that is applied.
-  Effects* effects_ = nullptr;            // The same.
-  std::vector<records::Denial> denials_;  // The same.
+  std::uint64_t index_ = 0;               // Index of the entry that is being applied.
+  Effects* effects_ = nullptr;            // Effects of the entry that is being applied.
+  std::vector<records::Denial> denials_;  // Denials of the entry that is being applied.
   std::string error_;
 };
 

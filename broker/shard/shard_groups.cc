@@ -1,6 +1,6 @@
-// Messages of shared groups that have durable members (P-11). Such a message has one home at any
-// time: the session of its group, the lane to a member's shard, that member's session, or the lane
-// back.
+// This file moves the messages of shared groups that have persistent members (P-11). Such a message
+// is in exactly one place at any time: the session of its group, the lane to a member's shard, that
+// member's session, or the lane back.
 #include <algorithm>
 #include <utility>
 
@@ -16,10 +16,10 @@ namespace {
 
 struct Member {
   DurableSession* session = nullptr;
-  std::optional<records::SubscriptionRecord> options;  // Nothing: it has gone, or left the group.
+  std::optional<records::SubscriptionRecord> options;  // Empty if it has gone or left the group.
 };
 
-// For whom the message is.
+// Finds the member that is the target of the message.
 Member find_member(Sessions& sessions, const MessageRecord& message) {
   DurableSession* session = sessions.find(message.tenant, message.target->client_id);
   return {session, session == nullptr ? std::nullopt
@@ -33,7 +33,7 @@ void Shard::operator()(const records::GroupAssign& assign) {
   const auto group = session == nullptr ? std::nullopt : records::group_of(session->row.client_id);
   const auto body = group ? courier_.take_out(*session, assign.packet_id) : std::nullopt;
   auto message = body ? age(*body) : std::nullopt;
-  if (message) {  // Also if it has expired: its member has kept room for it (free_member).
+  if (message) {  // Even an expired message is sent: its member keeps room for it (free_member).
     message->target = records::Target{.client_id = assign.client_id,
                                       .filter = assign.filter,
                                       .group = *group,
@@ -66,7 +66,7 @@ void Shard::pass_on(const MessageRecord& message, ShardId to, bool later) {
   Bytes record;
   records::append_record(record, message);
   if (to == setup_.shard && !later) {
-    // Not `message`: what it looks at may be gone when others get it.
+    // Decode the copy: the bytes behind `message` may be freed while other sessions get it.
     BigEndianReader reader(record);
     publish(record, records::take_record(reader).value());
     return;
@@ -77,7 +77,7 @@ void Shard::pass_on(const MessageRecord& message, ShardId to, bool later) {
 
 void Shard::give_to_member(ByteView record, const MessageRecord& message) {
   const auto [session, options] = find_member(sessions_, message);
-  // One who has gone, or left, or may not see it, gets nothing new.
+  // A member gets no new message if it is away, has left the group, or may not see the message.
   if (options && options->qos != mqtt::Qos::kAtMostOnce && session->deliverable() &&
       !options->is_barred) {
     records::QueuedMessage copy = copy_by(*options, message);
@@ -126,7 +126,7 @@ void Shard::give_to_groups(const MessageRecord& message, Published& published) {
       return;
     }
     if (setup_.is_clustered && records::shard_of(group, setup_.shard_count) != setup_.shard) {
-      return;  // Its own shard has the same message.
+      return;  // The group's own shard gets the same message.
     }
     DurableSession* session = setup_.is_clustered && !message.is_for_groups_only
                                   ? &group_session(message.tenant, group)
@@ -140,7 +140,7 @@ void Shard::give_to_groups(const MessageRecord& message, Published& published) {
 }
 
 void Shard::let_go(const records::QueuedMessage& message, bool in_flight, bool later) {
-  // MQTT-4.8.2-5: what a client may have received at QoS 2 is for no other.
+  // MQTT-4.8.2-5: a message that a client may have received at QoS 2 goes to no other client.
   const bool goes_back = message.of_group && !(in_flight && message.qos == mqtt::Qos::kExactlyOnce);
   if (const auto body = goes_back ? bodies_.read(message.body) : std::nullopt) {
     give_back(*body, later);

@@ -1,11 +1,12 @@
-// Shared groups of several nodes (P-11). Their shard knows the members, wherever their sessions
-// are, and gives each message to one that has room:
+// This file implements shared groups in a cluster (P-11). The shard of a group knows the members,
+// wherever their sessions are, and gives each message to a member that has room:
 //
 //   member's shard ── news ──────────────► group's shard: members, queue
 //                  ◄── message, a target ──┘
 //
-// Both ways are lanes of shards, so news and messages come once and in order, whoever leads. Only
-// what a member of the same shard has finished may come an entry later.
+// Both directions use lanes between shards, so news and messages arrive once and in order under any
+// leader. Only the news that a member in the same shard has finished messages may come an entry
+// later.
 #include <algorithm>
 #include <utility>
 
@@ -23,7 +24,7 @@ namespace {
 // A message may come before the news of the first member, or after the last has left.
 constexpr auto kUnclaimedMax = std::chrono::minutes(1);
 constexpr std::uint32_t kUnclaimedMessagesMax = 10'000;
-// What a member has at a time at most: it is in one entry of a log.
+// A member has at most this many messages at a time, because one log entry carries them.
 constexpr std::uint16_t kWindowMax = 256;
 constexpr std::uint64_t kUnclaimedBytesMax = std::uint64_t{16} << 20U;
 
@@ -41,7 +42,7 @@ void Shard::tell_groups(const DurableSession& session, MemberNews::Kind kind) {
   }
 }
 
-// A group of this shard may give its messages to the next one at once, whose queue is full too.
+// A group in this shard may at once give its messages to another member, whose queue is full too.
 void Shard::tell_crowding() {
   std::vector<records::SessionNumber> changed = courier_.take_crowding();
   for (; !changed.empty(); changed = courier_.take_crowding()) {
@@ -68,7 +69,7 @@ void Shard::tell_group(const DurableSession& session, std::string_view filter,
     return;
   }
   if (options.is_barred && news.kind == MemberNews::Kind::kConnected) {
-    news.kind = MemberNews::Kind::kAway;  // It stays a member.
+    news.kind = MemberNews::Kind::kAway;  // The session stays a member.
   }
   news.shard = setup_.shard;
   news.window = std::min(session.row.receive_maximum, kWindowMax);
@@ -112,7 +113,7 @@ void Shard::hear_of_member(const MessageRecord& message) {
   const bool was_empty = members.empty();
   members.hear(*news, *message.target);
   if (members.empty()) {
-    end_session(group);  // E-032: with what waits.
+    end_session(group);  // E-032: the queued messages are dropped with the group.
     return;
   }
   if (was_empty) {

@@ -1,4 +1,4 @@
-// What is published, received, acknowledged and passed on.
+// These commands publish, receive, acknowledge and forward messages.
 #include <algorithm>
 #include <utility>
 
@@ -31,7 +31,7 @@ void Shard::operator()(const records::PublishBatch& batch) {
     if (!message) {
       return;
     }
-    // What was taken before is answered and nothing more (P-2).
+    // A message that was accepted before is only acknowledged, not published again (P-2).
     if (sequence >= expected || planted(Mutant::kPublishesRepeats)) {
       publish(rest.first(rest.size() - messages.left()), *message);
     }
@@ -57,7 +57,7 @@ void Shard::publish(ByteView record, const MessageRecord& message) {
     return;
   }
   if (message.qos == mqtt::Qos::kAtMostOnce) {
-    ++effects_->dropped.expired;  // On its way; it only fills its place in a lane.
+    ++effects_->dropped.expired;  // The message expired in transit; it only fills a lane slot.
     if (message.target && !planted(Mutant::kExpiredKeepsRoom)) {
       const DurableSession* session = free_member(message);
       if (session != nullptr && session->connected()) {
@@ -89,7 +89,7 @@ void Shard::publish(ByteView record, const MessageRecord& message) {
 void Shard::give_copy(Published& published, DurableSession& session, records::QueuedMessage copy) {
   if (!published.body) {
     published.body = bodies_.add(published.record);
-    // Else it would be gone if the first receiver has no room for it.
+    // Without this reference the body is freed if the first receiver has no room for it.
     bodies_.hold(*published.body);
   }
   copy.body = *published.body;
@@ -106,9 +106,9 @@ bool Shard::is_denied(std::string_view topic, records::SessionNumber session) co
 void Shard::give_to_subscribers(const MessageRecord& message, Published& published) {
   for (Receiver& receiver : sessions_.match(message.tenant, message.topic, message.publisher)) {
     const mqtt::Qos qos = mqtt::lower(message.qos, receiver.bits.granted_qos());
-    if (qos != mqtt::Qos::kAtMostOnce) {  // Those take no way through a log.
+    if (qos != mqtt::Qos::kAtMostOnce) {  // QoS 0 does not go through a log.
       note_live(message, *receiver.session);
-      // What goes out at once is judged by the client's own node, whose rules may be newer.
+      // The client's own node checks a message that is sent at once; its rules may be newer.
       if (!denials_.empty() && !courier_.sends_at_once(*receiver.session) &&
           is_denied(message.topic.text(), receiver.session->number)) {
         ++effects_->dropped.not_authorized;
@@ -184,7 +184,7 @@ void Shard::send(const records::Destinations& destinations, const records::Outbo
     add_shard(shard, naming(records::GroupList(its)));
   }
   for (const NodeId node : destinations.nodes) {
-    if (lanes_.is_attached(node)) {  // Else nobody is connected there.
+    if (lanes_.is_attached(node)) {  // No client is connected to a node that is not attached.
       add(node, naming(groups));
     }
   }
@@ -258,8 +258,8 @@ void Shard::operator()(const records::Acks& acks) {
     }
     return;
   }
-  // The client came back so soon that its Open overtook these. Nothing was sent to the new
-  // connection yet, and what the old one has acknowledged need not be (P-8).
+  // The client reconnected so soon that its Open overtook these acknowledgements. The new
+  // connection has been sent nothing yet, and need not get what the old one acknowledged (P-8).
   DurableSession* session = acks.count_until_fenced ? sessions_.find(acks.by.session) : nullptr;
   if (session != nullptr && !session->row.ended &&
       std::ranges::count(session->row.formers, acks.by.epoch, &records::Former::epoch) > 0) {
@@ -272,9 +272,9 @@ void Shard::operator()(const records::Acks& acks) {
 void Shard::operator()(const records::WillFire& fire) {
   const records::DueWillRow* will = wills_.to_publish(fire.will, counters_.time);
   if (will == nullptr) {
-    return;  // Fired before, or cancelled while this was on its way.
+    return;  // The will was published before, or cancelled while this command was in transit.
   }
-  std::uint32_t places = 1;  // This shard.
+  std::uint32_t places = 1;  // This shard is the first destination.
   send(fire.destinations, {.message = will->message, .time = counters_.time, .will = fire.will},
        places);
   if (!planted(Mutant::kWillFiresTwice)) {

@@ -1,5 +1,5 @@
-// Retained messages: the shard of a topic keeps the newest, and a durable session gets those that
-// its subscription matches (P-10).
+// The shard of a topic stores its newest retained message, and a persistent session gets the
+// retained messages that its subscription matches (P-10).
 #include <utility>
 
 #include "broker/records/row_codec.h"
@@ -16,8 +16,8 @@ void Shard::keep(ByteView record, const MessageRecord& message) {
     tell(Kept{std::string(as_text(record))});
   }
   Bytes key = keys_.retained(message.tenant, message.topic.text());
-  // MQTT-3.3.1-6: an empty payload removes what was there; so does one that lives no longer than
-  // now (E-076).
+  // MQTT-3.3.1-6: an empty payload removes the retained message. A message with no lifetime left
+  // does so too (E-076).
   const bool is_over = message.lifetime && message.lifetime->count() == 0;
   if (message.payload.empty() || is_over) {
     if (!planted(Mutant::kRetainedStays)) {
@@ -72,7 +72,7 @@ void Shard::operator()(const records::RetainedBatch& batch) {
                            ? std::nullopt
                            : sessions_.subscription(*session, batch.filter);
   if (!options) {
-    return;  // Unsubscribed meanwhile.
+    return;  // The batch is a repeat, or its epoch or subscription has ended.
   }
   session->row.retained_taken = batch.number;
   sessions_.touch(*session);

@@ -1,4 +1,4 @@
-// Who owns a session, and what it subscribes to.
+// These commands change the owner of a session and its subscriptions.
 #include <algorithm>
 #include <utility>
 
@@ -15,14 +15,15 @@ Fence fence_of(const DurableSession& session, const records::Former& former) {
   return {{former.attachment, former.connection, session.number, former.epoch}, session.owner()};
 }
 
-// A will that the takeover publishes waits for the word of the former owner, whose client may have
-// said goodbye just before. One with a delay is dropped if the session goes on (MQTT-3.1.3-9).
+// A will that the takeover publishes waits for the former owner's reply, because the client may
+// have sent DISCONNECT just before. A will with a delay is dropped if the session continues
+// (MQTT-3.1.3-9).
 records::Former former_of(const DurableSession& there, const records::Open& next) {
   const records::SessionRow& row = there.row;
   records::Former former{row.epoch, row.attachment, row.connection, row.will};
   const bool goes_on = !next.clean_start && row.expiry_interval_seconds != 0;
   const bool is_too_soon = goes_on && row.will && row.will->will.delay_seconds != 0;
-  // Without a CONNACK there is nobody of whom others could think that he is there.
+  // A connection without a CONNACK leaves no will: other clients cannot have seen it as online.
   if (is_too_soon || !there.deliverable()) {
     former.will.reset();
   }
@@ -75,13 +76,13 @@ void Shard::operator()(const records::OwnerLost& lost) {
   if (found == lanes_.attachments().end()) {
     return;
   }
-  // Whoever was connected there is not any more, and nobody waits for them (P-21).
+  // The node's clients are no longer connected, so no message waits for them any more (P-21).
   const NodeId node = found->second.node;
   end_attachment(lost.attachment);
   (*this)(records::OutboxDone{node, outboxes_.last(node)});
 }
 
-// P-7: epochs of its sessions rise, and their wills and expiry start.
+// P-7: the attachment's sessions get new epochs, and their will delays and expiry intervals start.
 void Shard::end_attachment(Attachment attachment) {
   lanes_.detach(attachment);
   std::vector<records::SessionNumber> numbers;
@@ -128,12 +129,12 @@ void Shard::operator()(const records::Open& open) {
     tell(OpenRefused{open.attachment, open.connection, OpenRefusal::kNotAuthorized});
     return;
   }
-  // Asked again, because the answer was lost (P-9).
+  // The request is a repeat, because the reply was lost (P-9).
   if (there != nullptr && !is_stranger && there->row.attachment == open.attachment &&
       there->row.connection == open.connection) {
     if (there->deliverable()) {
       tell(Opened{there->owner(), there->row.session_present});
-      // What is new in this entry is in the window too, behind the older ones.
+      // The deliveries of this entry are in the window too, and are resent after the older ones.
       std::erase_if(effects_->deliveries, [&](const Delivery& delivery) {
         return delivery.owner.session == there->number;
       });
@@ -146,7 +147,7 @@ void Shard::operator()(const records::Open& open) {
     return;
   }
   if (!lanes_.may_open(open.attachment, open.number)) {
-    // It had one, and somebody else has the session since.
+    // This Open was applied before, and its connection has lost the session since.
     tell(OpenRefused{open.attachment, open.connection, OpenRefusal::kAttachmentEnded});
     return;
   }
@@ -194,9 +195,9 @@ DurableSession& Shard::session_for(const records::Open& open) {
 
 void Shard::connect(DurableSession& session, const records::Open& open) {
   stop_expiry(session);
-  // Before a will of this session was due, its client is back (MQTT-3.1.3-9).
+  // The client is back, so wills of this session that are not due yet are cancelled (MQTT-3.1.3-9).
   wills_.cancel(session.number, counters_.time);
-  session.row.session_present = session.row.epoch != Epoch();  // A new one has none yet.
+  session.row.session_present = session.row.epoch != Epoch();  // A new session has no epoch.
   raise_epoch(session);
   session.row.user_name = open.user_name;
   // "Yes" outranks "no", and both outrank "unknown".
@@ -248,7 +249,7 @@ std::size_t Shard::end_formers(DurableSession& session, const Predicate& has_end
 }
 
 void Shard::operator()(const records::Fenced& fenced) {
-  // Whoever has asked may own it no more; what the former owner says is true all the same.
+  // The former owner's reply is valid even if the connection that asked has lost the session.
   DurableSession* session = sessions_.find(fenced.by.session);
   if (session == nullptr || session->row.ended) {
     return;
@@ -290,7 +291,7 @@ void Shard::end_connection(DurableSession& session, bool keeps_will) {
   }
   const std::uint32_t interval = session.row.expiry_interval_seconds;
   if (session.waits_for_formers() && !planted(Mutant::kForgetsFormers)) {
-    wills_.hasten(session.number, counters_.time);  // The rest goes with the last of them.
+    wills_.hasten(session.number, counters_.time);  // The session ends with its last former owner.
   } else if (interval == 0) {
     end_session(session);
   } else if (interval != kNever) {
@@ -404,7 +405,7 @@ void Shard::change_member(const DurableSession& session, std::string_view filter
                           const std::optional<records::SubscriptionRecord>& before,
                           const std::optional<records::SubscriptionRecord>& after) {
   if (after && after->qos != mqtt::Qos::kAtMostOnce) {
-    // It may have closed its connection behind this.
+    // The client may have closed its connection since it subscribed.
     tell_group(session, filter, *after, {.kind = standing_of(session)});
   } else if (before) {
     tell_group(session, filter, *before, {.kind = MemberNews::Kind::kLeft});

@@ -1,7 +1,8 @@
-// Reading a shard's rows. An error cannot be answered in the middle of an entry, so it is kept:
-// what was read after it is empty, and whoever applies the entry looks before anything is believed.
+// StateReader reads a shard's rows. An error cannot be handled in the middle of an entry, so the
+// reader keeps it and the failed read returns nothing. The code that applies the entry checks
+// error() before it trusts any result.
 //
-// Owned by the shard, used on its thread.
+// The shard owns this object and uses it on the shard's thread.
 #pragma once
 
 #include <cstdint>
@@ -16,10 +17,10 @@ namespace godwit::shard {
 
 class StateReader {
  public:
-  // What is read: the overlay in front of the node's store. It outlives this.
+  // `reader` is the overlay in front of the node's store. It outlives this object.
   explicit StateReader(const storage::Reader& reader) : reader_(reader) {}
 
-  // The value without its seal; nothing if there is no such row, or an error.
+  // Returns the value without its seal, or nothing if there is no such row or the read fails.
   [[nodiscard]] std::optional<Bytes> get(storage::Table table, ByteView key);
 
   // Calls `visit(key, value)` with the first row of a range, if there is one.
@@ -37,7 +38,7 @@ class StateReader {
                 Result<Value, records::RecordError> (*decode)(ByteView), Visit visit) {
     read_some(table, prefix, prefix, SIZE_MAX, decode, std::move(visit));
   }
-  // The same with up to `rows` of them, from the key `first` on. Returns how many there were.
+  // Works like read_all(), for up to `rows` rows from the key `first` on. Returns their number.
   template <class Value, class Visit>
   std::size_t read_some(storage::Table table, ByteView prefix, ByteView first, std::size_t rows,
                         Result<Value, records::RecordError> (*decode)(ByteView), Visit visit) {
@@ -53,7 +54,7 @@ class StateReader {
     return rows;
   }
 
-  // What a decoder said; nothing if it was an error, which is kept.
+  // Returns a decoder's value. If decoding has failed, keeps the error and returns nothing.
   template <class Value>
   [[nodiscard]] std::optional<Value> take(Result<Value, records::RecordError> decoded,
                                           ByteView key) {
@@ -63,10 +64,10 @@ class StateReader {
     }
     return *std::move(decoded);
   }
-  // A row that has to be there is not.
+  // Notes the error that a required row is missing.
   void note_missing(ByteView key);
 
-  // The first one; empty: none. For a human: which row, what is wrong with it.
+  // Returns the first error, or an empty text. It tells a person which row has which fault.
   [[nodiscard]] const std::string& error() const { return error_; }
 
  private:

@@ -8,7 +8,7 @@ namespace godwit::shard {
 
 void StateWriter::put_new(storage::Table table, Bytes key, Bytes value) {
   bytes_ += key.size() + value.size();
-  // What was removed and comes again may still be in the store.
+  // A row that was removed and is put again may still be in the store.
   auto [at, added] = changes_.at(place(table)).try_emplace(std::move(key));
   at->second.is_new = added || at->second.is_new;
   at->second.value = std::move(value);

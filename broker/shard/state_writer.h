@@ -1,7 +1,7 @@
-// Changes of rows that wait to be written. What is put and removed again before that never becomes
-// a row (P-15).
+// StateWriter holds the changes of rows that wait to be written. A new row that is removed again
+// before the flush never reaches the store (P-15).
 //
-// Owned by the shard, used on its thread.
+// The shard owns this object and uses it on the shard's thread.
 #pragma once
 
 #include <map>
@@ -15,14 +15,14 @@ namespace godwit::shard {
 
 class StateWriter {
  public:
-  // A row that is not in the store.
+  // Puts a row that is not in the store yet.
   void put_new(storage::Table table, Bytes key, Bytes value);
-  // A row that may be.
+  // Puts a row that may be in the store already.
   void put(storage::Table table, Bytes key, Bytes value);
   void remove(storage::Table table, const Bytes& key);
 
-  // What has changed of a table, in the order of its keys: `visit(key, value)`, where null means
-  // that the row goes.
+  // Calls `visit(key, value)` for each changed row of a table, in the order of the keys. A null
+  // value means that the row is removed.
   template <class Visit>
   void for_each(storage::Table table, Visit visit) const {
     for (const auto& [key, change] : changes_.at(place(table))) {
@@ -33,15 +33,15 @@ class StateWriter {
     return changes_.at(place(table)).contains(key);
   }
 
-  // All of it, sealed; from here on it is in the store.
+  // Moves all changes to the batch, sealed. From now on the rows count as stored.
   void flush(storage::Batch& to);
-  // About what it holds.
+  // Returns the approximate size of the changes.
   [[nodiscard]] std::size_t size_bytes() const { return bytes_; }
 
  private:
   struct Change {
-    std::optional<Bytes> value;  // Nothing: removed.
-    bool is_new = false;         // The store does not have it.
+    std::optional<Bytes> value;  // Empty if the row is removed.
+    bool is_new = false;         // The store does not have the row.
   };
   using Changes = std::map<Bytes, Change, storage::KeyLess>;
 

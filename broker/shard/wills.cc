@@ -100,7 +100,7 @@ void Wills::published(WillNumber number, std::uint32_t places) {
   bytes_ -= will.message.size();
   will.message.clear();
   will.places = places;
-  waiting_.erase({will.due, number});  // After a restart it was there once more.
+  waiting_.erase({will.due, number});  // A restart puts a due will into `waiting_` again.
   save(number, will);
 }
 

@@ -1,7 +1,8 @@
-// Wills of connections that have ended: they wait until they are due, then until they are published
-// (P-5), and are remembered until they have arrived: what their clients say next comes behind them.
+// Wills holds the wills of connections that have ended. A will waits until it is due, and then
+// until it is published (P-5). It is remembered until it has arrived everywhere, so that the next
+// messages of its client follow it.
 //
-// Owned by the shard, used on its thread.
+// The shard owns this object and uses it on the shard's thread.
 #pragma once
 
 #include <map>
@@ -26,30 +27,30 @@ class Wills {
   void load();
 
   void add(records::WillNumber number, records::DueWillRow will);
-  // The session was resumed, or its next connection has begun, before these were due
-  // (MQTT-3.1.3-9).
+  // Cancels the session's wills that are not due yet, because the session was resumed or its next
+  // connection has begun (MQTT-3.1.3-9).
   void cancel(records::SessionNumber session, records::ShardTime now);
-  // The session has ended: its wills wait no longer.
+  // Makes the wills of a session due now, because the session has ended.
   void hasten(records::SessionNumber session, records::ShardTime now);
-  // Those that became due; each is told once.
+  // Returns the wills that have become due, each only once.
   [[nodiscard]] std::vector<WillDue> take_due(records::ShardTime now);
-  // To be published. Null: it is not due, was published before, or is not there any more.
+  // Returns the will to publish, or null if it is not due, was published before, or is gone.
   [[nodiscard]] const records::DueWillRow* to_publish(records::WillNumber number,
                                                       records::ShardTime now) const;
-  // It is on its way to so many places.
+  // Notes that the will is published and in transit to `places` destinations.
   void published(records::WillNumber number, std::uint32_t places);
-  // One of them has it. After the last nothing is left of it, and this was it.
+  // Notes that one destination has the will. After the last one, removes the will and returns it.
   std::optional<records::DueWillRow> arrived(records::WillNumber number);
-  // Some of this client are there: due, or on their way, if it is connected.
+  // Says whether this client has any wills here. If it is connected, they are due or in transit.
   [[nodiscard]] bool has_any_of(TenantId tenant, const std::string& client_id) const;
 
-  // Null: not there.
+  // Returns null if there is no such will.
   [[nodiscard]] const records::DueWillRow* find(records::WillNumber number) const;
-  // When the next one is due.
+  // Returns the time at which the next will is due.
   [[nodiscard]] std::optional<records::ShardTime> next_due() const;
-  // Of memory, about.
+  // Returns the approximate memory of all wills.
   [[nodiscard]] std::size_t bytes() const { return bytes_; }
-  // For a new leader: those that are due and not published.
+  // Returns the wills that are due and not published, for a new leader.
   [[nodiscard]] std::vector<WillDue> due() const;
 
  private:
@@ -58,7 +59,7 @@ class Wills {
   [[nodiscard]] static Client client_of(const records::DueWillRow& will) {
     return {will.tenant, will.client_id};
   }
-  // Of this session, those that wait for a time after `now`.
+  // Returns the wills of this session that are due later than `now`.
   [[nodiscard]] std::vector<records::WillNumber> not_due(records::SessionNumber session,
                                                          records::ShardTime now) const;
   void insert(records::WillNumber number, records::DueWillRow will);
@@ -74,7 +75,7 @@ class Wills {
   std::map<records::WillNumber, records::DueWillRow> wills_;
   std::set<std::pair<records::SessionNumber, records::WillNumber>> by_session_;
   std::multiset<Client> clients_;
-  std::set<std::pair<records::ShardTime, records::WillNumber>> waiting_;  // Not due yet.
+  std::set<std::pair<records::ShardTime, records::WillNumber>> waiting_;  // Wills not due yet.
 };
 
 }  // namespace godwit::shard
