@@ -14,14 +14,14 @@ using replica::SnapshotRefusal;
 
 namespace {
 
-// All generations of a shard's state have this in front.
+// Returns the key prefix that all generations of a shard's state share.
 Bytes prefix_of_all(raft::GroupId group) {
   Bytes prefix = prefix_of(group, 0);
   prefix.resize(prefix.size() - sizeof(std::uint32_t));
   return prefix;
 }
 
-// Adds the removal of a range to `batch` if there is something in it.
+// Adds the removal of a range to `batch` unless the range is empty.
 Result<void, storage::StorageError> remove_if_any(const storage::Reader& store,
                                                   storage::Table table, storage::KeyRange range,
                                                   storage::Batch& batch) {
@@ -67,10 +67,10 @@ Result<void, storage::StorageError> Arrivals::add(const storage::Reader& store, 
 Arrivals::Taken Arrivals::take(NodeId from, ByteView bytes, const replica::Driver& driver) {
   const auto chunk = replica::read_chunk(bytes);
   if (!chunk) {
-    unreachable(from);  // It could be of any.
+    unreachable(from);  // An unreadable chunk could belong to any snapshot of that node.
   }
   for (auto& [group, replica] : replicas_) {
-    // Another leader has brought the log meanwhile.
+    // Drop a snapshot whose entries another leader has replicated meanwhile.
     if (replica.arrival && !replica.arrival->complete &&
         std::get<raft::InstallSnapshot>(replica.arrival->message.body).meta.last.index <=
             driver.find(group)->commit()) {

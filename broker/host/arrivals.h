@@ -1,11 +1,11 @@
-// Snapshots that come from other nodes (P-15).
+// Receives snapshots from other nodes (P-15).
 //
-//   chunk ──► checked ──► rows of a new generation, staged ──► all there: the core is asked
-//                core does not need it ──► the rows go        it is the state now ──► the old rows
-//                go
+//   chunk ──► checked ──► staged as rows of a new generation ──► complete: offered to the Raft core
+//     the core does not need the snapshot ──► the new rows are removed
+//     the snapshot becomes the state      ──► the old rows are removed
 //
-// A replica takes one at a time, and of that one chunk at a time is on its way to the disk. What a
-// crash leaves of one goes at the next start.
+// A replica receives one snapshot at a time and writes one chunk of it at a time. Rows that a crash
+// leaves behind are removed at the next start.
 //
 // Owned by the host, used on its thread. Pure.
 #pragma once
@@ -23,30 +23,30 @@
 
 namespace godwit::host {
 
-// How the keys of a shard's state begin.
+// Returns the key prefix of one generation of a shard's state.
 [[nodiscard]] Bytes prefix_of(raft::GroupId group, std::uint32_t generation);
 
 class Arrivals {
  public:
-  // Both outlive it.
+  // `queue` and `probe` outlive this object.
   Arrivals(replica::CommitQueue& queue, Probe& probe) : queue_(queue), probe_(probe) {}
 
-  // A replica of this node starts with this generation of its state. What the store has of others
-  // goes.
+  // Adds a local replica that starts with this generation of its state. Removes the rows of its
+  // other generations from the store.
   Result<void, storage::StorageError> add(const storage::Reader& store, raft::GroupId group,
                                           raft::ReplicaId replica, std::uint32_t generation);
 
-  // A message: all of its rows are there, and the core is to be asked. After a refusal nothing more
-  // of that snapshot is taken.
+  // Takes one chunk. Returns the message for the Raft core when all rows have arrived. After a
+  // refusal, no further chunk of that snapshot is accepted.
   Result<std::optional<raft::Message>, replica::SnapshotRefusal> take(
       NodeId from, ByteView bytes, const replica::Driver& driver);
-  // The core does not need it.
+  // Drops a snapshot that the Raft core does not need.
   void dismiss(raft::GroupId group) { drop(group, replicas_.at(group)); }
-  // It is the state now, and nobody reads the old one.
+  // Removes the old generation. Call it when the snapshot is the state and the old one is unused.
   void installed(raft::GroupId group);
-  // Nothing more comes from there.
+  // Drops the incomplete snapshots from that node.
   void unreachable(NodeId node);
-  // So many of the changes that were staged are written.
+  // Notes that the oldest `count` staged changes are written, and appends their chunks to `taken`.
   void written(std::size_t count, std::vector<ChunkTaken>& taken);
 
  private:
@@ -55,12 +55,12 @@ class Arrivals {
     std::uint32_t generation = 0;
     raft::Message message;
     replica::SnapshotIntake intake;
-    bool complete = false;  // The core has it.
+    bool complete = false;  // The Raft core has received the message.
   };
   struct Replica {
     raft::ReplicaId id;
-    std::uint32_t generation = 0;  // Of its state.
-    std::uint32_t newest = 0;      // That ever began; none is used twice.
+    std::uint32_t generation = 0;  // Generation of the current state.
+    std::uint32_t newest = 0;      // Highest generation ever begun; none is used twice.
     std::optional<Arrival> arrival;
   };
   using Taken = Result<std::optional<raft::Message>, replica::SnapshotRefusal>;
@@ -75,7 +75,7 @@ class Arrivals {
   replica::CommitQueue& queue_;
   Probe& probe_;
   std::map<raft::GroupId, Replica> replicas_;
-  std::deque<std::optional<ChunkTaken>> staged_;  // Not written yet, in order.
+  std::deque<std::optional<ChunkTaken>> staged_;  // Changes that are not written yet, in order.
 };
 
 }  // namespace godwit::host

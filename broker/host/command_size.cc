@@ -7,7 +7,7 @@
 namespace godwit::host {
 namespace {
 
-// Of numbers and flags, about.
+// These sizes are estimates for the numbers and flags.
 constexpr std::size_t kCommandBytes = 64;
 constexpr std::size_t kSubscriptionBytes = 48;
 constexpr std::size_t kFilterBytes = 8;

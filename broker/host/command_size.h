@@ -1,4 +1,4 @@
-// What a command brings into an entry of the log, beside what every command costs.
+// Estimates the size and the work that a command adds to a log entry.
 #pragma once
 
 #include <cstddef>
@@ -9,12 +9,12 @@ namespace godwit::host {
 
 [[nodiscard]] std::size_t bytes_of(const records::Command& command);
 
-// Estimates how many messages a shard sends when it applies the command. Its bytes do not say that:
-// each acknowledgement makes room for a message, and a session that opens gets a window of them.
+// Estimates how many messages a shard sends when it applies the command. The size does not show
+// that: each acknowledgement makes room for a message, and an opened session gets a full window.
 [[nodiscard]] std::size_t work_of(const records::Command& command);
 
-// Somebody hears of it and can begin anew. What ends something is taken however much waits: nobody
-// would say it again, and there is no more of it than of what it is about.
+// Returns whether the sender learns of a refusal and can start again. A command that ends something
+// is always accepted: it would never be resent, and the things it ends limit its number.
 [[nodiscard]] bool can_be_refused(const records::Command& command);
 
 }  // namespace godwit::host

@@ -13,8 +13,8 @@ using records::Letter;
 namespace {
 
 // Leases do not wait for room with the rest of a draft, because clients depend on them. But only a
-// lease that prolongs an attachment may overtake: behind the end of one there may be an Opened that
-// is void, and its reader refuses that only as long as it has no lease (P-7).
+// lease that extends an attachment may overtake. A stale Opened may follow the end of an
+// attachment, and the reader refuses that Opened only while it has no lease (P-7).
 Letter take_leases(Letter& draft) {
   Letter urgent{.lease_request = std::exchange(draft.lease_request, 0),
                 .statuses = std::exchange(draft.statuses, {})};
@@ -63,7 +63,8 @@ void Correspondence::Partner::has_read(std::uint64_t last) {
 
 Correspondence::Partner* Correspondence::with_room(NodeId node) {
   const auto found = partners_.find(node);
-  // What joins a draft while older pieces wait would have no time of its own.
+  // A draft gets its timestamp only after older pieces are sent, so a message that is added before
+  // then would not show how long it waited.
   const bool has_room = found != partners_.end() && found->second.is_heard &&
                         found->second.unsent.empty() &&
                         found->second.unread_bytes + found->second.brought_bytes < kUnreadBytesMax;
@@ -76,7 +77,7 @@ bool Correspondence::bring(NodeId node, const std::string& record) {
     return false;
   }
   partner->brought_bytes += record.size();
-  // The first front hands it on to the others.
+  // The first front passes the message on to the other fronts.
   partner->draft.answers.push_back({ThreadIndex(0), records::ForNode{.record = record}});
   return true;
 }
@@ -105,7 +106,7 @@ bool Correspondence::hear(const records::Relayed& message) {
     partner.is_over = true;
     return true;
   }
-  // The first letter says nothing.
+  // The first letter of a conversation is empty, so it cannot have overtaken the message.
   return message.conversation == partner.theirs && !partner.is_over && partner.read <= 1;
 }
 
@@ -116,7 +117,7 @@ Correspondence::Heard Correspondence::hear(NodeId from, const Letter& letter, In
   }
   Partner& partner = known->second;
   if (letter.number == 1) {
-    partner.owes_answer = true;  // Also if it comes again: the last answer was lost.
+    partner.owes_answer = true;  // A repeat needs an answer too: the last answer was lost.
     if (letter.from != partner.process || letter.conversation > partner.theirs) {
       if (letter.from != partner.process) {
         partner.delay = {};
@@ -131,13 +132,13 @@ Correspondence::Heard Correspondence::hear(NodeId from, const Letter& letter, In
     return {};
   }
   if (partner.is_over) {
-    partner.owes_answer = true;  // If they do not know, they will see that they are not heard.
+    partner.owes_answer = true;  // The answer shows the peer that its letters are not read.
     return {};
   }
   const bool is_first_again = letter.number == 1 && partner.read == 1;
   if (!is_first_again && letter.number != partner.read + 1) {
     if (letter.number > partner.read && !planted(Mutant::kReadsBehindGap)) {
-      partner.theirs = 0;  // They will see that they are not heard.
+      partner.theirs = 0;  // The answer shows the peer that its letters are not read.
       partner.owes_answer = true;
     }
     if (!planted(Mutant::kReadsBehindGap)) {
@@ -164,7 +165,7 @@ void Correspondence::take(Instant now, std::vector<LetterTo>& letters) {
   for (auto& [node, partner] : partners_) {
     const bool owes_word = partner.owes_answer || partner.untold_bytes >= kUntoldBytesMax;
     if (!partner.is_heard) {
-      partner.draft = {};  // It will be written again when they read.
+      partner.draft = {};  // The content is written again when the conversation opens.
       partner.brought_bytes = 0;
       if (now < partner.next_try && !owes_word) {
         continue;

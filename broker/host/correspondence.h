@@ -1,14 +1,14 @@
-// The letters between this process and those of other nodes. One draft for each grows during a turn
-// and goes out at its end.
+// Exchanges letters between this process and the processes of other nodes. The draft for each node
+// grows during a turn and is sent at the end of the turn.
 //
-// Letters of a conversation are read in order and without a gap. When one may be lost, its writer
-// begins another; that is open when the other side has read its first letter, and then everything
-// between the two begins anew. Until then only that first letter is written.
+// The letters of a conversation are read in order and without gaps. When a letter may be lost, the
+// writer begins a new conversation. It opens when the peer has read its first letter, and then both
+// sides restart their exchange. Until then, the writer sends only that first letter.
 //
 //   writer: begin anew ──► letter 1, empty ──► reader: "hears" in its next letter ──► writer: open
 //
-// Each letter says how far the other side's were read. While much is on its way there, the draft
-// waits and grows; what may be lost does not go into it then, and leases go ahead of it.
+// Each letter acknowledges the peer's letters. While too many bytes are unacknowledged, the draft
+// waits and grows. Messages that may be lost are then left out, and leases overtake the draft.
 //
 // Owned by the host, used on its thread. Pure.
 #pragma once
@@ -28,87 +28,87 @@ namespace godwit::host {
 
 class Correspondence {
  public:
-  // While the other side does not answer, a first letter goes out so often.
+  // The first letter is resent at this interval until the peer answers.
   static constexpr Duration kRetryInterval = std::chrono::milliseconds(100);
-  // Of messages, filters and the like: on their way to a node and not read there.
+  // This limits the bytes of messages, filters and the like that a node has not acknowledged.
   static constexpr std::size_t kUnreadBytesMax = std::size_t{8} << 20U;
-  // Of one letter, unless one message is longer: with what is unread, less than a stream between
-  // nodes holds (peer::Settings).
+  // This limits one letter, unless a single message is longer. Together with the unacknowledged
+  // bytes, it is less than a stream between nodes holds (peer::Settings).
   static constexpr std::size_t kLetterBytesMax = std::size_t{4} << 20U;
-  // Read here, and not said so: then a letter goes out if there is nothing else to say.
+  // After reading this many bytes, this side acknowledges them even if it has nothing else to send.
   static constexpr std::size_t kUntoldBytesMax = std::size_t{256} << 10U;
 
   explicit Correspondence(const records::LaneId& self) : self_(self) {}
 
-  // A node that has a replica of the same shards.
+  // Adds a node that has replicas of the same shards.
   void add(NodeId node) { partners_.try_emplace(node); }
   [[nodiscard]] bool has_partners() const { return !partners_.empty(); }
 
   [[nodiscard]] std::vector<NodeId> partners() const;
 
-  // What goes out at the end of this turn, if anybody reads it.
+  // Returns the draft for that node. It is sent at the end of the turn if the conversation is open.
   [[nodiscard]] records::Letter& to(NodeId node) { return partners_.at(node).draft; }
   [[nodiscard]] bool is_open(NodeId node) const;
-  // Of messages and the like.
+  // Returns whether the peers have acknowledged all letters that carry messages and the like.
   [[nodiscard]] bool is_all_read() const {
     return std::ranges::all_of(partners_,
                                [](const auto& one) { return one.second.unread.empty(); });
   }
-  // A message for what is connected there. False: it does not go, because too much is on its way
-  // or nobody reads.
+  // Adds a message for the clients of that node. Returns false and drops the message if too many
+  // bytes are in flight or the conversation is not open.
   [[nodiscard]] bool bring(NodeId node, const std::string& record);
-  // The same for one that this process does not reach, by way of `by` (P-20).
+  // Like the above, but `by` relays the message to a node that this process cannot reach (P-20).
   [[nodiscard]] bool bring(NodeId by, records::Relayed message);
-  // What a message says that goes there by way of another node.
+  // Returns the conversation number that a relayed message to that node carries.
   [[nodiscard]] std::uint64_t conversation_with(NodeId node) const;
-  // A message has come that way. False: it is not to be read, because something that its writer has
-  // said later may have been. What it has said directly before is not read any more.
+  // Checks a relayed message. Returns false if it must be dropped, because something newer from its
+  // writer may have been read. From now on, the writer's older direct letters are ignored.
   [[nodiscard]] bool hear(const records::Relayed& message);
-  // Something that was written may be lost.
+  // Begins a new conversation, because a letter to that node may be lost.
   void lost(NodeId node) { partners_[node].begin_anew(); }
 
   struct Heard {
-    bool in_order = false;            // Else it is not to be read.
-    bool opens = false;               // Everything between the two begins anew, before it is read.
-    std::chrono::milliseconds age{};  // Of what it says, as far as that was held up.
+    bool in_order = false;            // If false, the letter must be ignored.
+    bool opens = false;               // Both sides restart before this letter is read.
+    std::chrono::milliseconds age{};  // Time for which the letter was delayed.
   };
   [[nodiscard]] Heard hear(NodeId from, const records::Letter& letter, Instant now);
 
-  // Finishes the drafts that say something, or have to be there.
+  // Finishes the drafts that have content or must be sent even when empty.
   void take(Instant now, std::vector<LetterTo>& letters);
-  // When one has to go out without news.
+  // Returns when a letter is next due even if there is nothing new to send.
   [[nodiscard]] Instant next_deadline() const;
 
  private:
   struct Partner {
     records::Letter draft;
     std::uint64_t ours = 1;     // The conversation that this side writes.
-    std::uint64_t written = 0;  // Letters of it.
-    bool is_heard = false;      // The other side has read its first one.
-    records::LaneId process;    // The other side's,
-    std::uint64_t theirs = 0;   // the conversation that it writes; 0: something of it was lost.
-    std::uint64_t read = 0;     // Letters of it.
+    std::uint64_t written = 0;  // Number of letters written in `ours`.
+    bool is_heard = false;      // The peer has read the first letter of `ours`.
+    records::LaneId process;    // The peer's process.
+    std::uint64_t theirs = 0;   // The conversation that the peer writes; 0 after a lost letter.
+    std::uint64_t read = 0;     // Number of letters read in `theirs`.
     Delay delay;
-    bool is_over = false;      // What came by way of another node is newer than all of it.
-    bool owes_answer = false;  // They wait to be told that theirs is read.
+    bool is_over = false;      // A relayed message is newer than all letters of `theirs`.
+    bool owes_answer = false;  // The peer waits to learn whether its letters are read.
     Instant next_try = Instant::min();
 
     struct Written {
       std::uint64_t number;
       std::size_t bytes;
     };
-    std::deque<records::Letter> unsent;  // Of a draft that was long.
-    std::deque<Written> unread;          // Of this side's letters.
+    std::deque<records::Letter> unsent;  // Remaining pieces of a long draft.
+    std::deque<Written> unread;          // Sent letters that are not acknowledged yet.
     std::size_t unread_bytes = 0;
-    std::size_t brought_bytes = 0;  // By `bring`, in the draft.
-    std::size_t untold_bytes = 0;   // Of the other side's: read.
+    std::size_t brought_bytes = 0;  // Bytes that `bring` has added to the draft.
+    std::size_t untold_bytes = 0;   // Bytes read from the peer and not acknowledged yet.
 
     [[nodiscard]] bool has_news() const { return !unsent.empty() || !draft.empty(); }
     void begin_anew();
     void has_read(std::uint64_t last);
   };
 
-  // To write a message to; null if too much is on its way there, or nobody reads.
+  // Returns null if too many bytes are in flight to that node or the conversation is not open.
   [[nodiscard]] Partner* with_room(NodeId node);
   [[nodiscard]] records::Letter write(Partner& partner, records::Letter letter) const;
 

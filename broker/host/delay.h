@@ -1,6 +1,5 @@
-// How much longer than usual something was on its way from another process. The two clocks have
-// nothing in common but their pace, so what counts is the quickest way of the last half minute at
-// least.
+// Measures how much longer than usual a letter from another process took. The two clocks share only
+// their rate, so the baseline is the fastest transit of at least the last half minute.
 //
 // Owned by the correspondence. Pure.
 #pragma once
@@ -15,9 +14,9 @@ namespace godwit::host {
 
 class Delay {
  public:
-  // `written`: when, by the clock over there.
+  // Returns the delay of a letter. `written` is its send time on the sender's clock.
   std::chrono::milliseconds hear(std::chrono::milliseconds written, Instant now) {
-    // With how far the clocks are apart.
+    // The transit time includes the offset between the two clocks.
     const auto way =
         std::chrono::floor<std::chrono::milliseconds>(now.time_since_epoch()) - written;
     if (now - turned_ >= kMemory) {
@@ -32,7 +31,8 @@ class Delay {
   static constexpr Duration kMemory = std::chrono::seconds(30);
 
   std::chrono::milliseconds quickest_ = std::chrono::milliseconds::max();
-  std::chrono::milliseconds before_ = std::chrono::milliseconds::max();  // Of the time before that.
+  // Fastest transit of the previous period.
+  std::chrono::milliseconds before_ = std::chrono::milliseconds::max();
   Instant turned_{};
 };
 

@@ -1,4 +1,4 @@
-// The times and bounds with which a node drives its Raft groups.
+// A node drives its Raft groups with these times and limits.
 #pragma once
 
 #include "cluster/replica/driver.h"
@@ -7,18 +7,18 @@ namespace godwit::host {
 
 [[nodiscard]] inline replica::DriverOptions driver_options(bool is_clustered) {
   replica::DriverOptions options;
-  // The driver looks at the time after so many bytes of entries.
+  // The driver checks the time after applying this many bytes of entries.
   options.raft.apply_bytes_max = std::size_t{16} << 10U;
   options.readies_per_turn_max = 64;
   if (!is_clustered) {
-    options.log_entries_kept = 0;  // There are no followers that could ask for old ones.
+    options.log_entries_kept = 0;  // No follower can ask for old entries.
     return options;
   }
-  // The heartbeats of 64 groups are most of what an idle node does. Three may be lost before
-  // somebody stands for election.
+  // The heartbeats of 64 groups are most of an idle node's work. Three heartbeats may be lost
+  // before a follower starts an election.
   options.raft.heartbeat_interval = std::chrono::milliseconds(250);
   options.raft.tells_commits = false;
-  // A group has two entries in flight. What all groups send to a slow node has to fit its stream.
+  // A group has two entries in flight. The data of all groups for a slow node must fit its stream.
   options.raft.in_flight_bytes_max = std::size_t{1} << 20U;
   // A log may grow to twice this, which makes a gigabyte for 64 groups.
   options.log_bytes_kept = std::size_t{8} << 20U;

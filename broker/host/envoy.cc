@@ -11,8 +11,8 @@
 namespace godwit::host {
 namespace {
 
-// Whose client has gone without an answer: what was done for it is to be undone, and whoever has
-// its session by now is not to be disturbed.
+// This epoch marks an Open whose client left before the answer. Work that was done for the client
+// must be undone, and whichever connection has the session by now must keep it.
 constexpr records::Epoch kGone{1};
 
 }  // namespace
@@ -22,7 +22,7 @@ void Envoy::ask(Request request, Answers& answers) {
       open != nullptr && open->registered != records::Epoch()) {
     const auto client = registered_.find(open->connection);
     if (client == registered_.end()) {
-      answers.tell(request.from, Done{request.token});  // It has a session by now.
+      answers.tell(request.from, Done{request.token});  // The client has a session by now.
       return;
     }
     *open = client->second;
@@ -73,9 +73,9 @@ void Envoy::greet_again(Answers& answers) {
   sent_ = planted(Mutant::kAsksOnlyOnce) && !asked_.empty() ? asked_.rbegin()->first : Token();
 }
 
-// At QoS 2 clients go on when they have heard that a step is done (section 4.3.3), also if they had
-// repeated it. Such a repeat in front of the next step would undo that: a PUBREL ends the next
-// message with its packet id, and a PUBLISH in front of its PUBREL is published anew.
+// At QoS 2 a client continues once a step is acknowledged (section 4.3.3), even if it had repeated
+// that step. Resending such a repeat before the next step is harmful: a PUBREL would end the next
+// message with its packet id, and a PUBLISH before its PUBREL would be published again.
 void Envoy::forget_repeats(Answers& answers) {
   using Exchange = std::tuple<records::SessionNumber, records::Epoch, mqtt::PacketId>;
   std::set<Exchange> begun;
@@ -114,7 +114,7 @@ Envoy::AllAsked::iterator Envoy::end(AllAsked::iterator one, std::optional<Refus
 
 void Envoy::welcomed(const records::Welcome& welcome, Answers& answers) {
   believed_ = leader_;
-  // A second one comes if it has greeted twice: what was asked under the first is refused.
+  // Two greetings get two welcomes. If the attachment differs, requests under the first one fail.
   const bool is_first = attachment_ == records::Attachment();
   is_attached(welcome.attachment, answers);
   if (is_first) {
@@ -134,13 +134,13 @@ void Envoy::answered(const Answer& answer, Answers& answers) {
   const Token number = refused != nullptr ? refused->token : std::get<Done>(answer).token;
   const auto found = asked_.find(number);
   if (found == asked_.end()) {
-    return;  // It was asked twice, and has its answer.
+    return;  // The request was sent twice and is already answered.
   }
   if (refused == nullptr) {
     const bool is_registered = remember(found->second.request.command);
     end(found, std::nullopt, answers);
     if (is_registered && number > sent_ && has_greeted_) {
-      greet_again(answers);  // The leader will read a greeting that does not name this client yet.
+      greet_again(answers);  // The greeting in flight does not name this client yet.
     }
   } else if (std::holds_alternative<records::Qos2Receive>(found->second.request.command)) {
     turn_away(found, answers);
@@ -149,7 +149,7 @@ void Envoy::answered(const Answer& answer, Answers& answers) {
   }
 }
 
-// The next leader knows nothing of it, and may be asked for what is behind it.
+// The next leader does not know of the refusal, and might get the client's later publishes.
 void Envoy::turn_away(AllAsked::iterator refused, Answers& answers) {
   turned_away_.refused(refused->second.request.command);
   for (auto one = asked_.begin(); one != asked_.end();) {
@@ -171,7 +171,7 @@ bool Envoy::remember(records::Command& done) {
   }
   open->attachment = client->second.attachment;
   open->registered = client->second.registered;
-  open->number = 0;  // As its leader keeps it.
+  open->number = 0;  // The leader stores it with this number too.
   client->second = *open;
   return true;
 }
@@ -251,8 +251,8 @@ void Envoy::write(records::Letter& letter, Lane& lane, Instant now, bool may_own
   write_requests(letter.requests, now, may_own, answers);
 }
 
-// An Open that was done is undone only when its attachment ends. A publish that was done is known
-// by its packet id when its client says it again.
+// An applied Open is undone only when its attachment ends, so it is resent until then. An applied
+// publish is recognised by its packet id when the client resends it.
 bool Envoy::is_too_late(const Asked& asked, Instant now) const {
   return now >= asked.request.until &&
          (asked.sent_under != attachment_ ||

@@ -1,9 +1,9 @@
-// This process's way to a shard of several nodes, whoever leads it. What fronts ask waits here
-// until a leader is known and has welcomed this process, goes there in order, and is asked again if
-// no answer has come when the way was lost, or somebody else leads.
+// An Envoy is this process's client of a replicated shard, whichever node leads it. Requests of the
+// fronts wait here until a leader is known and has welcomed this process, and are then sent in
+// order. Unanswered requests are resent when the connection is lost or the leader changes.
 //
-// So a shard can take a request twice, always in order: what it does with the second one changes
-// nothing. The exceptions are not asked again (forget_repeats).
+// A shard can therefore get a request twice, always in order, and the second copy changes nothing.
+// Requests for which that does not hold are not resent (forget_repeats).
 //
 // Owned by the host, used on its thread. Pure.
 #pragma once
@@ -22,50 +22,51 @@ namespace godwit::host {
 
 class Envoy {
  public:
-  // `limits` outlive it.
+  // `limits` outlives this object.
   Envoy(ShardId shard, const HostLimits& limits) : shard_(shard), limits_(limits) {}
 
   void ask(Request request, Answers& answers);
 
-  // Who leads it now, perhaps this node; nothing: nobody that is known.
+  // Sets the current leader, which may be this node. Empty means that no leader is known.
   void serve(std::optional<NodeId> leader, Answers& answers);
   [[nodiscard]] std::optional<NodeId> leader() const { return leader_; }
-  // It leads as far as anybody knows, and what it has said since it welcomed this process has come
-  // without a gap. A former leader is late: the next one says everything again.
+  // Returns whether `node` is the last known leader and its messages since its welcome have arrived
+  // without a gap. Messages of a former leader are stale: the next leader resends everything.
   [[nodiscard]] bool believes(NodeId node) const { return believed_ == node; }
-  // What the two have said to each other may be lost.
+  // Restarts with a greeting, because messages to or from the leader may be lost.
   void greet_again(Answers& answers);
-  // Its leave to own sessions has ended: perhaps the leader does not know it any more.
+  // Greets again, unless the last greeting is recent. Call it when the lease to own sessions has
+  // expired: the leader may have forgotten this process.
   void greet_late(Instant now, Answers& answers);
   void welcomed(const records::Welcome& welcome, Answers& answers);
-  // So its leader says; 0: not any more.
+  // Takes the attachment that the leader reports for this process; 0 means that it has ended.
   void is_attached(records::Attachment attachment, Answers& answers);
-  // The leader has said something of a batch of the lane.
+  // Notes that the leader has answered a batch of the lane.
   void lane_answered() { batches_out_ -= batches_out_ > 0 ? 1 : 0; }
-  // Done or refused by the leader, by the token that this envoy has given it.
+  // Takes the leader's Done or Refused, which carries the token that this envoy assigned.
   void answered(const Answer& answer, Answers& answers);
-  // The leader says something of a client.
+  // Takes the leader's event about a client.
   void hear(const records::SessionEvent& event);
-  // A registered client has gone, or one for which an Open is asked.
+  // Notes that a client has left that is registered or has a pending Open.
   void leave(records::ConnectionNumber connection);
-  // Those of this process that only the leader knows (P-12).
+  // Returns the clients of this process that only the leader knows (P-12).
   [[nodiscard]] std::vector<records::Open> registered() const;
-  // Those that have gone since it heard of them.
+  // Returns the registered clients that have left since the leader learned of them.
   [[nodiscard]] std::vector<records::Unregistered> take_left() { return std::exchange(left_, {}); }
-  // The leader says of a packet id that it does not know it: no wonder if it was asked twice.
+  // Marks the packet id as known if its PUBREL was resent: the first copy may have released it.
   void forgive(records::Qos2Completed& completed) const;
-  // There is something for the leader.
+  // Returns whether there is something to send to the leader.
   [[nodiscard]] bool has_news(const Lane& lane) const {
     return !has_greeted_ || lane.has_unsent() || has_requests() || !left_.empty();
   }
   [[nodiscard]] bool has_requests() const {
     return !asked_.empty() && asked_.rbegin()->first > sent_;
   }
-  // Appends what the leader has to hear now.
-  // `may_own`: sessions that are opened may stay.
+  // Appends everything that is due for the leader.
+  // `may_own` says whether this process has the lease to keep the sessions that it opens.
   void write(records::Letter& letter, Lane& lane, Instant now, bool may_own, Answers& answers);
-  // The same for a leader in this process. What nobody waits for any more is refused instead,
-  // unless a leader may have done it.
+  // Appends only the requests, as a leader in this process needs. An expired request is refused
+  // instead, unless a leader may have applied it.
   void write_requests(std::vector<Request>& requests, Instant now, bool may_own, Answers& answers);
 
   [[nodiscard]] bool is_idle() const { return asked_.empty() && left_.empty(); }
@@ -73,49 +74,50 @@ class Envoy {
  private:
   struct Asked {
     std::size_t bytes;
-    Request request;  // With its own token.
+    Request request;  // Carries the token of the front.
     bool again = false;
-    bool is_gone = false;                 // The client of an Open.
-    records::Attachment sent_under = {};  // The last time.
+    bool is_gone = false;                 // The client of this Open has left.
+    records::Attachment sent_under = {};  // Attachment under which it was last sent.
   };
   using AllAsked = std::map<Token, Asked>;
 
-  // Whoever waits for it hears what became of it, and no leader is asked any more. Returns the next
-  // one.
+  // Tells the requester the result and removes the request, so that it is never resent. Returns the
+  // next request.
   AllAsked::iterator end(AllAsked::iterator one, std::optional<Refusal> refused, Answers& answers);
-  // The same of a QoS 2 publish, and of all that its client has said behind it.
+  // Refuses a QoS 2 publish and all later QoS 2 publishes of its client.
   void turn_away(AllAsked::iterator refused, Answers& answers);
   void forget_repeats(Answers& answers);
-  // Returns whether it is an Open that the leader has answered without the log.
+  // Returns whether `done` is an Open that the leader has answered without the log.
   bool remember(records::Command& done);
-  // Nobody waits for it any more, or it says what may not be true any more.
+  // Returns whether the request has expired: its sender has stopped waiting, or it may be stale.
   [[nodiscard]] bool is_too_late(const Asked& asked, Instant now) const;
 
   const ShardId shard_;
   const HostLimits& limits_;
   std::optional<NodeId> leader_;
-  std::optional<NodeId> believed_;  // Also while nobody is known to lead.
+  std::optional<NodeId> believed_;  // Stays set while no leader is known.
   bool has_greeted_ = false;
   Instant greeted_ = Instant::min();
-  records::Attachment attachment_;  // 0: not welcome yet.
+  records::Attachment attachment_;  // 0 until the leader's welcome arrives.
   TurnedAway turned_away_;
-  AllAsked asked_;  // By its own tokens, which grow.
-  Token sent_;      // The last one that the leader has heard.
-  // As the next leader will hear of them; one without a client hash is answered, and not done yet.
+  AllAsked asked_;  // Keyed by this envoy's tokens, which increase.
+  Token sent_;      // Token of the last request sent to the leader.
+  // Holds the registered clients as they are reported to the next leader. An entry without a client
+  // hash has its Opened event but not yet its Done.
   std::map<records::ConnectionNumber, records::Open> registered_;
   std::vector<records::Unregistered> left_;
-  std::map<records::ConnectionNumber, Token> opens_;  // Of those in `asked_`.
+  std::map<records::ConnectionNumber, Token> opens_;  // Tokens of the Opens in `asked_`.
   std::size_t bytes_ = 0;
-  std::size_t batches_out_ = 0;  // Of the lane, without an answer.
+  std::size_t batches_out_ = 0;  // Number of unanswered batches of the lane.
   std::uint64_t numbers_ = 0;
 };
 
-// Which shard a token of an envoy is about.
+// Returns the shard that an envoy's token belongs to.
 [[nodiscard]] constexpr ShardId shard_of(Token number) {
   return ShardId(static_cast<std::uint16_t>(number.value() >> 48U));
 }
 
-// Its place among those.
+// Returns the token's sequence number within its shard.
 [[nodiscard]] constexpr std::uint64_t place_of(Token number) {
   return number.value() & ((std::uint64_t{1} << 48U) - 1);
 }

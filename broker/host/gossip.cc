@@ -8,11 +8,11 @@
 namespace godwit::host {
 namespace {
 
-// A short interruption is over before the shards have moved.
+// Wait this long, because a short interruption ends before the shards could move.
 constexpr Duration kPatience = std::chrono::seconds(3);
-// A node of which nothing new comes for so long is taken for dead.
+// A node counts as dead when no new status of it arrives for this long.
 constexpr Duration kSilence = std::chrono::seconds(3);
-// What a node has said before it died may come so much later over another one.
+// The last status of a dead node may arrive this much later through another node.
 constexpr Duration kDetour = std::chrono::milliseconds(1'500);
 
 }  // namespace
@@ -41,7 +41,7 @@ bool Gossip::hear(const records::NodeStatus& status, Instant now) {
   }
   Member& member = found->second;
   if (status.node == self_) {
-    // Of the process that ran here before: what this one says next is newer.
+    // The status is from an earlier process of this node. Our next version must be higher.
     member.status.version = status.version;
     return false;
   }

@@ -1,10 +1,10 @@
-// What every node says of itself once a second, as far as it has come here: from the node, or over
-// others (P-20). Of two statements the one with the higher version counts, so no order is needed.
+// Holds the status that each node publishes once a second, received directly or through other nodes
+// (P-20). The status with the higher version wins, so the order of arrival does not matter.
 //
-// Two nodes may run and not reach each other, while a third reaches both: then that one has to
-// lead, or clients of one of the two would have no way to their sessions.
+// Two running nodes may not reach each other while a third reaches both. The third must then lead,
+// or the clients of one of the two could not reach their sessions.
 //
-// Nothing that clients are promised rests on it. Owned by the host, used on its thread. Pure.
+// No guarantee to clients depends on gossip. Owned by the host, used on its thread. Pure.
 #pragma once
 
 #include <map>
@@ -22,45 +22,45 @@ class Gossip {
   explicit Gossip(NodeId self) : self_(self) { add(self); }
 
   struct Member {
-    records::NodeStatus status;      // Version 0: it has not come yet.
-    Instant heard = Instant::min();  // Its last news.
-    std::optional<Instant> lost_at;  // Since then this node does not reach it.
+    records::NodeStatus status;      // Version 0 means that none has arrived yet.
+    Instant heard = Instant::min();  // Arrival time of the newest status.
+    std::optional<Instant> lost_at;  // Time since which this node cannot reach the member.
   };
 
-  // A node of the cluster. Of others nothing is heard.
+  // Adds a node of the cluster. The status of any other node is ignored.
   void add(NodeId node) { members_[node].status.node = node; }
   [[nodiscard]] const std::map<NodeId, Member>& members() const { return members_; }
 
-  // As this node finds it, now and then.
+  // Records whether this node reaches `node`. The host calls it periodically.
   void see(NodeId node, bool is_reached, Instant now);
-  // What this node says from now on. Its version is given here.
+  // Sets this node's own status and gives it the next version.
   void say(records::NodeStatus status);
-  // By whomever. False: it is not news.
+  // Takes a status, whichever node passed it on. Returns false if it is not new.
   bool hear(const records::NodeStatus& status, Instant now);
-  // All that has come, for another node.
+  // Returns all known statuses, to be sent to another node.
   [[nodiscard]] std::vector<records::NodeStatus> told() const;
 
-  // A node that reaches both, if one is known.
+  // Returns a node that this one reaches and that reaches `node`, if one is known.
   [[nodiscard]] std::optional<NodeId> way_to(NodeId node) const;
-  // For some seconds this node has not reached one that runs.
+  // Returns whether this node has failed to reach a running node for some seconds.
   [[nodiscard]] bool misses_somebody(Instant now) const;
-  // It reaches all that run, as far as is known here.
+  // Returns whether `node` reaches all running nodes, as far as is known here.
   [[nodiscard]] bool is_complete(NodeId node, Instant now) const;
-  // This node reaches it, or others do.
+  // Returns whether this node or any other reaches `node`.
   [[nodiscard]] bool runs(NodeId node, Instant now) const;
-  // Some lack space on their disks, and the others are no majority that could keep what is
-  // published (P-6).
+  // Returns whether some nodes lack disk space and the rest are not a majority that could store
+  // published messages (P-6).
   [[nodiscard]] bool is_full(Instant now) const;
-  // The other nodes that are there and have space are a majority without this one.
+  // Returns whether the other running nodes with disk space are a majority without this node.
   [[nodiscard]] bool others_have_space(Instant now) const;
-  // It neither stops nor waits for its disk.
+  // Returns whether `node` is neither stopping nor waiting for its disk.
   [[nodiscard]] bool may_lead(NodeId node) const {
     const records::NodeStatus& status = members_.at(node).status;
     return !status.is_leaving && !status.waits_for_disk;
   }
 
  private:
-  // It runs, or was lost only a moment ago.
+  // Returns whether `node` runs or became unreachable only a moment ago.
   [[nodiscard]] bool is_there(NodeId node, Instant now) const;
   [[nodiscard]] bool says_it_reaches(NodeId node, NodeId other) const;
 

@@ -1,5 +1,5 @@
-// The processes that own sessions of a shard, as its leader knows them: each greets, is attached by
-// an entry if it is not yet (P-7), and is welcome from then on.
+// Guests are the processes that own sessions of a shard, as its leader knows them. Each one greets,
+// is attached by a log entry unless it is attached already (P-7), and is then welcomed.
 //
 // Owned by a seat, used on its thread.
 #pragma once
@@ -14,11 +14,11 @@
 
 namespace godwit::host {
 
-// From a greeting to the next one, which asks again whatever has no answer.
+// A visit lasts from one greeting to the next, after which the guest resends unanswered requests.
 using Visit = std::uint64_t;
 
-// An Open of a guest that is not done before its client may begin, or somebody else came behind it
-// (P-9): the word of that can be lost, and then it is asked again.
+// A guest's Open is not done until its client may begin or another connection has taken over (P-9).
+// The notice of that can be lost, and then the guest resends the Open.
 struct Opening {
   ThreadIndex thread;
   Token token;
@@ -28,18 +28,18 @@ struct Guest {
   NodeId node;
   records::LaneId process;
   Visit visit = 0;
-  // Of the shard's lane to its node, the first message that is for this process.
+  // This is the first message for this process in the shard's lane to its node.
   records::LaneSequence first_message;
-  records::Attachment attachment;  // 0: not welcome yet.
-  bool is_attaching = false;       // An entry will say under what.
+  records::Attachment attachment;  // 0 until the guest is welcomed.
+  bool is_attaching = false;       // A pending log entry will assign the attachment.
   std::map<records::ConnectionNumber, Opening> openings;
-  // Its clients that the last leader had registered, until it is welcome.
+  // Holds the guest's clients that the previous leader had registered, until the guest is welcomed.
   std::optional<std::vector<records::Open>> registered = {};
 };
 
 class Guests {
  public:
-  // Of each node there is one at a time.
+  // Adds a guest and replaces any earlier guest of the same node.
   void greet(NodeId node, const records::LaneId& process, std::vector<records::Open> registered) {
     leave(node);
     all_.push_back({.node = node,
@@ -50,13 +50,13 @@ class Guests {
   void leave(NodeId node) {
     std::erase_if(all_, [&](const Guest& guest) { return guest.node == node; });
   }
-  // Whoever has greeted since is another matter.
+  // Removes the guest with this attachment. A guest that has greeted again since then stays.
   void leave(records::Attachment attachment) {
     std::erase_if(all_, [&](const Guest& guest) { return guest.attachment == attachment; });
   }
   void clear() { all_.clear(); }
 
-  // Each is null if there is none.
+  // Each `find` returns null if there is no such guest.
   [[nodiscard]] Guest* find(const records::LaneId& process) {
     return find_if([&](const Guest& guest) { return guest.process == process; });
   }
@@ -66,17 +66,17 @@ class Guests {
   [[nodiscard]] Guest* find(NodeId node) {
     return find_if([&](const Guest& guest) { return guest.node == node; });
   }
-  // 0: it is not here.
+  // Returns 0 if the node has no guest here.
   [[nodiscard]] Visit visit_of(NodeId node) {
     const Guest* guest = find(node);
     return guest == nullptr ? 0 : guest->visit;
   }
-  // 0: it is not welcome, or not yet.
+  // Returns 0 if the node has no guest that has been welcomed.
   [[nodiscard]] records::Attachment attachment_of(NodeId node) {
     const Guest* guest = find(node);
     return guest == nullptr ? records::Attachment() : guest->attachment;
   }
-  // It has greeted, and nothing was done about it.
+  // Returns a guest whose greeting has not been handled yet, or null.
   [[nodiscard]] Guest* next_new() {
     return find_if([](const Guest& guest) {
       return guest.attachment == records::Attachment() && !guest.is_attaching;

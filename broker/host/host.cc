@@ -117,7 +117,7 @@ void Host::met(NodeId node, bool knows_verdicts) {
   }
 }
 
-// --- what has arrived ----------------------------------------------------------------------------
+// --- input ---------------------------------------------------------------------------------------
 
 void Host::take(records::ShardMail& mail) {
   for (Publish& one : mail.publishes) {
@@ -159,7 +159,7 @@ void Host::give_up(const std::vector<records::GivenUp>& all) {
     by_sessions.at(one.sessions.value()) = &one;
   }
   const auto is_theirs = [&](ThreadIndex front, const records::MessageRecord& message) {
-    // The hash by which its client's session was placed.
+    // `publisher` is the hash that assigned the client's session to its shard.
     const records::GivenUp* one =
         message.publisher == 0 ? nullptr : by_sessions[message.publisher % seats_.size()];
     return one != nullptr && one->of_front.value_or(front) == front;
@@ -201,7 +201,7 @@ void Host::turn() {
     ask_own_seats();
     ask_leaders(ports_.clock.now());
   }
-  // What was committed has made room for more.
+  // The committed entries have made room for new ones.
   propose();
   hurry_routes();
   if (driver_.has_work()) {
@@ -223,7 +223,7 @@ void Host::count_holdings() {
   for (const auto& [shard, seat] : seats_) {
     all.session_bytes += static_cast<std::int64_t>(seat->shard().session_bytes());
     if (!seat->leads()) {
-      continue;  // Another node counts them.
+      continue;  // The shard's leader counts its sessions and messages.
     }
     ++all.shards_led;
     shard::Sessions& sessions = seat->shard().sessions();
@@ -253,7 +253,7 @@ void Host::propose() {
     next = next == seats_.end() ? seats_.begin() : next;
     const std::size_t before = bytes_in_flight;
     if (!propose(next->first, *next->second, bytes_in_flight, now) && !proposes_first_) {
-      // If it has just had an entry, it waits behind all others.
+      // A shard that has just proposed an entry waits behind all others.
       const auto skipped = static_cast<std::uint16_t>(bytes_in_flight > before ? 1 : 0);
       proposes_first_ = ShardId(next->first.value() + skipped);
     }
@@ -277,8 +277,8 @@ bool Host::propose(ShardId shard, Seat& seat, std::size_t& bytes_in_flight, Inst
     const std::size_t bytes = (*entry)->size();
     const auto proposed = driver_.propose(group_of(shard), std::array{*std::move(entry)});
     if (!proposed) {
-      // It led a moment ago: what it was asked is unknown, and asked again by whoever cares. The
-      // limits of a seat are within those of raft, so nothing else can be wrong.
+      // Leadership has just ended: the outcome of the requests is unknown, and their senders may
+      // resend them. A seat's limits are within those of Raft, so no other error is possible.
       CHECK(proposed.error() == raft::ProposeError::kNotLeader);
       seat.proposed({}, 0);
       seat.follow(answers_);
@@ -355,8 +355,8 @@ void Host::forget_routes_told() {
 
 bool Host::is_idle() const {
   if (correspondence_.has_partners()) {
-    // Without a majority no shard has a leader, and nothing more can be hoped for. Behind what was
-    // published its publishers' sessions are closed.
+    // Without a majority no shard gets a leader, so waiting is useless. The sessions of publishers
+    // are closed after their messages.
     const std::vector<NodeId> partners = correspondence_.partners();
     const auto reached = static_cast<std::size_t>(std::ranges::count_if(
         partners, [&](NodeId node) { return correspondence_.is_open(node); }));
@@ -377,7 +377,7 @@ bool Host::is_idle() const {
 
 void Host::save_all() {
   for (auto& [shard, seat] : seats_) {
-    // What is changed while the last save is on its way comes back from the log.
+    // Changes made while the last save is in progress are recovered from the log.
     if (failure_.empty() && !seat->saving() &&
         seat->saved_index() != driver_.find(group_of(shard))->log().applied()) {
       queue_.save(seat->save());

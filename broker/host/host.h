@@ -1,9 +1,9 @@
-// The shards of one thread: a driver of their Raft groups, a seat for each, and the way between
-// fronts, logs, state machines and the commit thread.
+// A Host runs the shards of one thread. It has one driver for their Raft groups and a Seat for each
+// shard, and it connects fronts, logs, state machines and the commit thread.
 //
-// A turn: hand in what has arrived (requests, publishes, what the commit thread has finished, what
-// other nodes say), call `turn`, and take what it made: answers for the fronts, work for the commit
-// thread, frames and snapshots for other nodes.
+// In each turn, the caller hands in the input (requests, publishes, finished work of the commit
+// thread, messages of other nodes), calls `turn`, and takes the output: answers for the fronts,
+// work for the commit thread, and frames and snapshots for other nodes.
 //
 // Thread: one shard thread, or an I/O thread that has the shards beside its front. Pure.
 #pragma once
@@ -42,7 +42,7 @@ struct HostPorts {
   MetricSheet& metrics;
 };
 
-// What the commit thread has finished, by the work it was given.
+// Describes a CommitWork that the commit thread has finished.
 struct Finished {
   replica::WriteNumber number;
   std::vector<raft::GroupId> states;
@@ -60,11 +60,11 @@ class Host final : private replica::Transport,
        const replica::DriverOptions& options);
   ~Host() override;
 
-  // A shard of this node starts, from what was recovered or created. The error says why it cannot.
+  // Starts a shard of this node from its recovered or new state. The error says why that failed.
   Result<void, shard::ApplyError> add(ShardId shard, raft::ReplicaId replica,
                                       raft::Recovered recovered, std::uint32_t generation);
-  // The same in two steps, of which the first takes the time: several threads may each read a
-  // shard.
+  // These two functions do the same in two steps. `read` is the slow step, and several threads may
+  // each read a shard.
   [[nodiscard]] Result<std::unique_ptr<Seat>, shard::ApplyError> read(
       ShardId shard, const raft::Recovered& recovered, std::uint32_t generation) const;
   Result<void, shard::ApplyError> add(std::unique_ptr<Seat> seat, raft::ReplicaId replica,
@@ -72,35 +72,35 @@ class Host final : private replica::Transport,
 
   // Call this after all shards are added. `logins` outlives the last turn; it may be null.
   void use(const access::Logins* logins);
-  // From now on these rules decide what is queued in the shards that are led here. Before the first
-  // call, which comes after all shards are added, everything is queued.
+  // Sets the rules that decide which messages the shards led here queue. The first call comes after
+  // all shards are added; until then, every message is queued.
   void set_policy(const access::Policy& policy);
-  // That node has connected, and its version does or does not know verdicts (Seat::write_verdicts).
+  // Notes that a node has connected, and whether its version knows verdicts (Seat::write_verdicts).
   void met(NodeId node, bool knows_verdicts);
 
-  // --- what has arrived ------------------------------------------------------------------------
+  // --- input -------------------------------------------------------------------------------------
 
-  // All that a front has to say in a turn; its memory is given back.
+  // Takes all the mail of one turn of a front, and clears `mail` for reuse.
   void take(records::ShardMail& mail);
   void request(Request request);
   void publish(Publish publish);
-  // A front knows these routes.
+  // Notes that a front knows these routes.
   void heard(const records::RoutesTold& routes);
   void finish(const Finished& finished);
 
   // --- from other nodes (host_peers.cc) --------------------------------------------------------
 
   void receive(NodeId from, replica::Frame frame);
-  // In the order in which they were sent.
+  // Letters must be handed in in the order in which they were sent.
   void receive(NodeId from, records::Letter letter);
-  // A frame or letter to this node was lost, or it cannot be reached.
+  // Notes that a frame or letter to `node` was lost, or that `node` is unreachable.
   void unreachable(NodeId node);
-  // That node, which may be this one, runs but is late with what it says (raft::Raft::delayed).
+  // Notes that `node`, which may be this one, runs but sends late (raft::Raft::delayed).
   void delayed(NodeId node);
-  // The next chunk of a snapshot; when it is written, ToPeers::taken says so, and no other may come
-  // before. Refused: the snapshot is over, and nothing has changed.
+  // Takes the next chunk of a snapshot. No further chunk may come until ToPeers::taken reports that
+  // this one is written. A refusal ends the snapshot and leaves the state unchanged.
   Result<void, replica::SnapshotRefusal> receive_chunk(NodeId from, ByteView chunk);
-  // What became of a SnapshotToSend; nothing: it did not arrive.
+  // Reports the result of a SnapshotToSend. `sent` is empty if the snapshot did not arrive.
   void snapshot_sent(replica::SnapshotId id, raft::GroupId group, raft::ReplicaId to,
                      std::optional<raft::LogPosition> sent);
 
@@ -109,46 +109,48 @@ class Host final : private replica::Transport,
   void turn();
   [[nodiscard]] Answers take_answers() { return std::exchange(answers_, {}); }
   [[nodiscard]] std::vector<replica::CommitWork> take_work() { return queue_.take(); }
-  // Of a node alone: nothing.
+  // The result is always empty on a single node.
   [[nodiscard]] ToPeers take_to_peers() { return std::exchange(to_peers_, {}); }
-  // Not empty: a replica cannot go on, and the process has to end. For a human.
+  // Returns a text for the operator if a replica cannot continue. The process must then exit.
   [[nodiscard]] const std::string& failure() const { return failure_; }
   [[nodiscard]] bool has_work() const { return driver_.has_work(); }
   [[nodiscard]] Instant next_deadline() const;
-  // By then a heartbeat is to be sent or answered.
+  // Returns the time by which a heartbeat must be sent or answered.
   [[nodiscard]] Instant next_heartbeat() const { return ports_.clock.now() + heartbeat_interval_; }
 
-  // What subscribed when it was loaded: the routes that fronts have to know before their first
-  // publish. Later ones are told.
+  // Visits the routes of the loaded subscriptions, which fronts must know before their first
+  // publish. Later changes come as RouteTold answers.
   void for_each_route(const std::function<void(const RouteTold&)>& visit);
 
-  // Shared groups that have a session, in all shards.
+  // Visits the shared groups that have a session, in all shards.
   void for_each_group(const std::function<void(TenantId, records::GroupId)>& visit);
 
-  // Of a node alone: every shard knows this process, and has what others had for it at the start.
-  // So nobody reads a retained message that a newer one is on its way to replace.
+  // Returns, on a single node, whether every shard has attached this process and has taken what
+  // other shards had for it at the start. Then no client reads a retained message while a newer one
+  // is on its way to replace it.
   [[nodiscard]] bool has_settled() const;
-  // The routes among the answers are not told: whoever asks knows them by for_each_route.
+  // Removes the routes from the pending answers: the caller gets them from for_each_route.
   void forget_routes_told();
-  // Nothing that was asked is under way, and nothing is owed to anybody.
+  // Returns whether no request is in progress and nothing remains to be sent.
   [[nodiscard]] bool is_idle() const;
-  // This node will stop: other nodes are to lead its shards. When it is idle, they do if they can.
+  // Prepares this node to stop by transferring the leadership of its shards. Once the host is idle,
+  // other nodes lead them if they can.
   void leave();
-  // Any thread may read the metrics in it.
+  // Any thread may read the metrics in the probe.
   [[nodiscard]] const Probe& probe() const { return probe_; }
-  // For others to know: how many are connected to this process, and whether little is free on its
-  // disk.
+  // These two set what other nodes learn by gossip: the number of clients of this process, and
+  // whether its disk is nearly full.
   void has_clients(std::uint64_t count) { clients_ = count; }
   void lacks_space(bool lacks) { lacks_space_ = lacks; }
-  // All nodes, as they are known here.
+  // Returns the status of all nodes, as far as it is known here.
   [[nodiscard]] const Gossip& gossip() const { return gossip_; }
-  // Clients can have sessions of every shard here.
+  // Returns whether clients of this node can have sessions in every shard.
   [[nodiscard]] bool is_ready() const { return is_ready_; }
 
-  // Everything that has changed goes to the commit thread now: before an orderly end.
+  // Hands all changed state to the commit thread now. Call it before an orderly shutdown.
   void save_all();
   [[nodiscard]] Seat& seat(ShardId shard) { return *seats_.at(shard); }
-  // This node's replica of it.
+  // Returns this node's Raft replica of the shard.
   [[nodiscard]] const raft::Raft& core(ShardId shard) const {
     return *driver_.find(group_of(shard));
   }
@@ -170,13 +172,13 @@ class Host final : private replica::Transport,
 
   // Letters (host_letters.cc).
   void write_letters();
-  // What fronts ask of shards that are led here.
+  // Passes the requests of local fronts to the shards that are led here.
   void ask_own_seats();
-  // What this process or another one asks of a shard that is led here.
+  // Passes a request of this or another process to a shard that is led here.
   void ask(Seat& seat, Request request, NodeId asker);
   void admit(Seat& seat);
   [[nodiscard]] bool has_lease(ShardId shard) const;
-  // The two begin anew.
+  // Restarts the exchange with that node, because a new conversation has opened.
   void meet(NodeId node);
   void read(NodeId from, records::Letter& letter);
   void read_as_owner(NodeId from, records::Letter& letter);
@@ -184,25 +186,26 @@ class Host final : private replica::Transport,
   void hear(const records::LaneNews& news);
   void hear(Answers::One one);
   void rewind(Lane& lane, LaneSequence expected);
-  // Null: it is not led here.
+  // Returns null if the shard is not led here.
   [[nodiscard]] Seat* leading_seat(ShardId shard);
-  // To the fronts of this process, or of others.
+  // Passes the answers on to the fronts of this process or of other processes.
   void hand_on(Answers& answers);
   void tell(const Guest& guest, ThreadIndex to, Answer answer);
   void bring_batch(ShardId to, records::PublishBatch batch);
   void bring(const records::NodePublish& message);
-  // By way of a node that reaches it (P-20). False: none does, or there is no need.
+  // Relays a message through a node that reaches `to` (P-20). Returns false if no node can take it,
+  // or if `to` is reachable directly.
   [[nodiscard]] bool bring_around(NodeId to, const std::string& record);
   void hear(NodeId from, records::Relayed message);
-  // What is published there at QoS 0, unless it comes too late (P-22).
+  // Passes a QoS 0 message of another node to the fronts, unless it comes too late (P-22).
   void hear(records::ForNode message);
-  // To where the lane begins.
+  // Tells the source of a lane which number shard `by` has taken or expects.
   void tell_lane(ShardId by, const records::LaneId& lane, LaneSequence sequence, bool is_taken);
-  // What the shards led here have of that one, to whoever leads it.
+  // Tells the leader of `source` how much of its lanes the shards led here have taken.
   void tell_taken(ShardId source);
-  // All that shards led here have for it.
+  // Resends all messages that the shards led here have for shard `to`.
   void resend_outboxes(ShardId to);
-  // Another node that leads it; nothing: this one, or nobody that is known.
+  // Returns the node that leads the shard, or nothing if that is this node or is unknown.
   [[nodiscard]] std::optional<NodeId> leader_of(ShardId shard) const;
   void receive_guests(ShardId shard, Seat& seat);
   void welcome(ShardId shard, Seat& seat, const shard::Attached& attached);
@@ -214,7 +217,7 @@ class Host final : private replica::Transport,
   // Leaders (host_leaders.cc).
   void keep_leaders_calm(Instant now);
   void hand_over_leaders(Instant now);
-  // Who should lead it instead of this node; nothing: nobody.
+  // Returns the replica that should lead the shard instead of this node, if any.
   [[nodiscard]] std::optional<raft::ReplicaId> successor(ShardId shard, Seat& seat) const;
   [[nodiscard]] bool waits_for_disk(Instant now) const;
   [[nodiscard]] bool keeps_up(ShardId shard, Seat& seat, const raft::Member& member) const;
@@ -225,12 +228,13 @@ class Host final : private replica::Transport,
   void answer_lease_request(NodeId node, LeaseRequest& request, Instant now);
   void ask_for_leases(NodeId node, records::Letter& letter, Instant now);
   void tell_standings();
-  // Somebody waits until every node knows routes that were committed in this turn.
+  // Tells followers at once of this turn's commits that change routes, because a client waits until
+  // every node knows them.
   void hurry_routes();
-  // Fronts have been told of this entry's, and are asked whether they know them.
+  // Asks the fronts to confirm the routes of this entry, which they have already been sent.
   void know_routes(ShardId shard, Seat& seat, raft::LogIndex index);
   void heard(ShardId shard, const records::RoutesTold& routes);
-  // It is led here, and a quorum has confirmed that.
+  // Renews this process's lease for a shard that is led here, as far as a quorum has confirmed.
   void confirm(ShardId shard);
 
   // Retained messages (host_retained.cc).
@@ -240,20 +244,21 @@ class Host final : private replica::Transport,
       ShardId shard,
       const std::function<void(ByteView record, std::chrono::milliseconds age)>& visit);
   [[nodiscard]] std::set<std::pair<TenantId, std::string>> retained_topics(ShardId shard);
-  // Another state has taken the place of one with these topics.
+  // Sends the fronts all retained messages after a snapshot has replaced the state. `before` has
+  // the topics of the old state.
   void tell_all_retained(ShardId shard, std::set<std::pair<TenantId, std::string>> before);
   void ask_leaders(Instant now);
-  // Of a shard that is led here.
+  // Starts a Raft read (ReadIndex) on a shard that is led here.
   void read_index(const records::ReadQuery& query, NodeId asker);
   void answer_readers();
-  // On its way from one shard to another, where it will be kept.
+  // Identifies a message in transit from one shard to another, which will retain it.
   struct Promised {
     ShardId from;
     ShardId to;
     LaneSequence sequence;
   };
   struct BehindOutboxes {
-    Reads::Reader reader;  // As it goes on.
+    Reads::Reader reader;  // The reader as it enters its second round.
     std::vector<Promised> promised;
   };
   [[nodiscard]] std::vector<Promised> promised_by_all();
@@ -263,24 +268,24 @@ class Host final : private replica::Transport,
   void propose();
   // `bytes_in_flight` counts the entries of all shards. Returns false if a large entry has to wait.
   bool propose(ShardId shard, Seat& seat, std::size_t& bytes_in_flight, Instant now);
-  // Whoever leads it next is asked, not this node.
+  // Returns whether a leadership transfer is in progress. Requests then wait for the next leader.
   [[nodiscard]] bool is_handed_over(ShardId shard) const;
-  // Of one shard a turn: often all have changed in the same moment, and clients would wait for all.
+  // Saves at most one shard a turn: often all are due at once, and clients would wait for them all.
   void save_due();
   void give_fetched();
   void count_holdings();
   void fail_with(ShardId shard, const std::string& text);
   void tell_routes(ShardId shard, const shard::Effects& effects);
   void for_each_route_of(ShardId shard, const std::function<void(const RouteTold&)>& visit);
-  // What follows from an entry of a shard that is led here.
+  // Performs the effects of an entry of a shard that is led here.
   void perform(ShardId shard, Seat& seat, const shard::Effects& effects);
   void resend_outbox(ShardId shard, const records::Destination& to, LaneSequence from);
-  // A shard has refused what came too early by another's lane.
+  // Resends a lane from `expected` on, after shard `to` has refused a batch that came too early.
   void close_gap(ShardId from, ShardId to, LaneSequence expected);
   void send_outbox(ShardId shard, const records::Destination& to, LaneSequence sequence,
                    const records::OutboxRow& row);
 
-  // Effects, one each.
+  // Performer has one handler for each kind of effect.
   struct Performer;
 
   const HostPorts ports_;
@@ -296,39 +301,39 @@ class Host final : private replica::Transport,
   NodeRoutes node_routes_;
   Leases leases_;
   Gossip gossip_;
-  std::set<NodeId> earlier_nodes_;  // Their version did not know verdicts when they last connected.
-  std::set<NodeId> met_nodes_;      // They have connected since this process began.
+  std::set<NodeId> earlier_nodes_;  // Nodes that last connected without support for verdicts.
+  std::set<NodeId> met_nodes_;      // Nodes that have connected since this process began.
   Speakers speakers_;
-  std::map<NodeId, std::deque<LeaseRequest>> lease_requests_;  // Of others, the last ones.
-  Instant next_look_ = Instant::min();                         // For leases that have ended.
+  std::map<NodeId, std::deque<LeaseRequest>> lease_requests_;  // Each node's latest requests.
+  Instant next_look_ = Instant::min();                         // Next check for expired leases.
   bool has_caught_up_ = false;
-  bool is_ready_ = false;  // As it was then.
+  bool is_ready_ = false;  // Result of the last lease check.
   Instant next_hand_over_ = Instant::min();
   bool leaving_ = false;
   std::uint64_t clients_ = 0;
   bool lacks_space_ = false;
   ShardId saved_last_;
-  std::optional<ShardId> proposes_first_;  // It is set while a full entry has to wait.
+  std::optional<ShardId> proposes_first_;  // Set while a full entry has to wait.
   Terms terms_;
   Reads reads_;
   struct Reader {
     NodeId node;
     std::uint64_t number = 0;  // ReadQuery::number.
   };
-  std::map<raft::ReadToken, Reader> readers_;  // Of shards that are led here.
+  std::map<raft::ReadToken, Reader> readers_;  // Pending reads of shards that are led here.
   std::uint64_t last_read_ = 0;
   std::vector<BehindOutboxes> behind_outboxes_;
   Arrivals arrivals_;
-  // Of each replica elsewhere the newest snapshot that is on its way there.
+  // Holds the newest snapshot in transit to each remote replica.
   std::map<std::pair<raft::GroupId, raft::ReplicaId>, replica::SnapshotId> sending_;
-  std::optional<replica::StoredState> opened_;  // Between `snapshot` and `send_snapshot`.
-  // By source and destination, from where a lane was sent again last.
+  std::optional<replica::StoredState> opened_;  // Set between `snapshot` and `send_snapshot`.
+  // Holds the number from which each lane was last resent, keyed by source and destination.
   std::map<std::pair<ShardId, ShardId>, LaneSequence> gaps_;
   Answers answers_;
   ToPeers to_peers_;
-  bool has_room_ = true;                  // For more sessions.
-  bool has_applied_ = false;              // In this turn.
-  std::vector<ShardId> with_new_routes_;  // The same, of those that are led here.
+  bool has_room_ = true;                  // There is memory for more sessions.
+  bool has_applied_ = false;              // An entry was applied or a role changed in this turn.
+  std::vector<ShardId> with_new_routes_;  // Shards led here whose routes changed in this turn.
   std::string failure_;
 };
 

@@ -1,5 +1,5 @@
-// What follows from the entries that a host applies: effects become answers to fronts, lanes
-// between shards, and words for other nodes.
+// Performs the effects of the entries that a host applies. They become answers to fronts, lane
+// messages between shards, and messages for other nodes.
 #include <utility>
 
 #include "broker/host/host.h"
@@ -11,13 +11,13 @@ using records::Destination;
 
 namespace {
 
-// Wills and messages to this node's clean sessions have no connection of their own; one front of
-// all takes them.
+// Wills and messages for this node's clean sessions belong to no connection, so one front takes
+// them all.
 constexpr ThreadIndex kRouter{0};
 
 }  // namespace
 
-// --- effects, one each ---------------------------------------------------------------------------
+// --- one handler for each effect -----------------------------------------------------------------
 
 struct Host::Performer {
   Host& host;
@@ -27,7 +27,7 @@ struct Host::Performer {
   void tell(const shard::Owner& owner, records::SessionEvent event) const {
     answer(owner, Told{shard, std::move(event)});
   }
-  // Whoever is not welcome yet is told when it is.
+  // A process that is not welcomed yet gets the answer after its welcome.
   void answer(const shard::Owner& owner, Answer answer) const {
     if (is_here(owner)) {
       host.hear({thread_of(owner.connection), std::move(answer)});
@@ -36,18 +36,19 @@ struct Host::Performer {
       host.tell(*guest, thread_of(owner.connection), std::move(answer));
     }
   }
-  // Connections of earlier processes are gone, and their numbers are given out again: what is read
-  // back from the log after a start is not for those that have them now.
+  // Connections of earlier processes are gone, and their numbers are reused. Entries that are
+  // replayed after a start must not reach the connections that have those numbers now.
   [[nodiscard]] bool is_here(const shard::Owner& owner) const {
     return owner.attachment == seat.attachment() || planted(Mutant::kTellsFormerOwners);
   }
   [[nodiscard]] bool knows(const shard::Owner& owner) const {
     return is_here(owner) || seat.guests().find(owner.attachment) != nullptr;
   }
-  // Nobody's connection is meant.
+  // This event concerns no connection.
   void operator()(const shard::SessionEnded& /*ended*/) const {}
   void operator()(const shard::Attached& attached) const {
-    // Also the attachments of earlier processes are read back, and of those who wait elsewhere.
+    // The attachment may also be a replayed one of an earlier process, or belong to a process that
+    // waits at another node.
     host.welcome(shard, seat, attached);
   }
   void operator()(const shard::Opened& opened) const {
@@ -73,7 +74,7 @@ struct Host::Performer {
   void operator()(const shard::SendPubrel& pubrel) const { tell(pubrel.owner, pubrel); }
   void operator()(const shard::WrongAck& wrong) const { tell(wrong.owner, wrong); }
   void operator()(const shard::ShareFreed& freed) const { tell(freed.owner, freed); }
-  // Told of every entry, whoever leads.
+  // Host::apply reports these two events for every entry, on leaders and followers.
   void operator()(const shard::Kept& /*kept*/) const {}
   void operator()(const shard::RouteChanged& /*changed*/) const {}
 
@@ -108,12 +109,12 @@ struct Host::Performer {
   }
 };
 
-// --- what the log says ---------------------------------------------------------------------------
+// --- events of the log ---------------------------------------------------------------------------
 
 void Host::role_changed(raft::GroupId group, const raft::RoleChange& change) {
   Seat& of = seat(shard_of(group));
   const ShardId shard = shard_of(group);
-  has_applied_ = true;  // It is counted by whoever leads it.
+  has_applied_ = true;  // Count again, because only its leader counts a shard's holdings.
   Envoy& envoy = envoys_.at(shard);
   if (const auto loss = terms_.end(shard, change.term, ports_.clock.now())) {
     probe_.leader_lost(*loss);
@@ -130,8 +131,8 @@ void Host::role_changed(raft::GroupId group, const raft::RoleChange& change) {
   envoy.serve(identity_.node, answers_);
   keep_leaders_calm(ports_.clock.now());
   gaps_.clear();
-  // What was promised before is promised still, from here to others and from others to here;
-  // destinations know what they have.
+  // The outboxes still have to be delivered, from this shard and to it. Destinations recognise the
+  // messages that they already have.
   for (auto& [other, seat_of_other] : seats_) {
     if (planted(Mutant::kOutboxNotResent)) {
       break;
@@ -154,7 +155,7 @@ void Host::apply(raft::GroupId group, const raft::Entry& entry,
   if (!failure_.empty()) {
     return;
   }
-  // Effects come before the word that it is done.
+  // The effects are sent before the answers that report the requests as done.
   Answers done;
   const auto applied = to.apply(entry, configuration, ports_.clock.now(), done);
   if (!applied) {
@@ -180,7 +181,7 @@ void Host::apply(raft::GroupId group, const raft::Entry& entry,
 
 raft::LogIndex Host::durable(raft::GroupId group) { return seat(shard_of(group)).saved_index(); }
 
-// --- what follows --------------------------------------------------------------------------------
+// --- effects -------------------------------------------------------------------------------------
 
 void Host::tell_routes(ShardId shard, const shard::Effects& effects) {
   for (const shard::Event& event : effects.events) {
@@ -191,8 +192,8 @@ void Host::tell_routes(ShardId shard, const shard::Effects& effects) {
   }
 }
 
-// The client may use the packet id again when it hears of it. So its node has to hear in the same
-// letter that the request is done, or it could ask the next leader again (letter_pieces.h).
+// The client may reuse the packet id once it learns of this event. So its node must learn in the
+// same letter that the request is done, or it could resend it to the next leader (letter_pieces.h).
 static bool ends_exchange(const shard::Event& event) {
   return std::holds_alternative<shard::Qos2Received>(event) ||
          std::holds_alternative<shard::Qos2Completed>(event);
@@ -232,7 +233,7 @@ void Host::resend_outbox(ShardId shard, const Destination& to, LaneSequence from
 }
 
 void Host::close_gap(ShardId from, ShardId to, LaneSequence expected) {
-  // All that is behind a gap is refused, and answers one by one: the first of them is enough.
+  // Each batch after a gap gets its own refusal. Only the first refusal needs to cause a resend.
   LaneSequence& last = gaps_[{from, to}];
   if (expected > last) {
     last = expected;

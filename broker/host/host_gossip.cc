@@ -1,4 +1,4 @@
-// What this node says of itself, and hears of all (P-20).
+// Builds this node's status and takes the statuses of all nodes (P-20).
 #include <algorithm>
 #include <iterator>
 #include <utility>
@@ -25,7 +25,7 @@ void Host::hear(const std::vector<records::NodeStatus>& statuses) {
   const Instant now = ports_.clock.now();
   for (const records::NodeStatus& status : statuses) {
     if (gossip_.hear(status, now) && node_routes_.differ(status)) {
-      // The two tell each other all of them again.
+      // A new conversation makes the two nodes exchange all their routes again.
       probe_.node_routes_differed();
       correspondence_.lost(status.node);
     }
@@ -36,7 +36,7 @@ void Host::leave() {
   leaving_ = true;
   gossip_.say(status());
   for (const NodeId node : correspondence_.partners()) {
-    leases_.ask_again(node);  // It comes with that.
+    leases_.ask_again(node);  // The status travels with the lease request.
   }
 }
 

@@ -1,5 +1,5 @@
-// Which node leads which shard: they are spread over all nodes, handed on before one stops, and
-// kept by those who reach everybody (P-20).
+// Decides which node leads which shard. Leadership is spread over all nodes, transferred before a
+// node stops, and kept on nodes that reach all others (P-20).
 #include <algorithm>
 
 #include "broker/host/host.h"
@@ -7,13 +7,13 @@
 namespace godwit::host {
 namespace {
 
-// After a shard has come to this node, for things to settle.
+// Transfers pause this long after this node becomes a shard's leader, so that the cluster settles.
 constexpr Duration kCalm = std::chrono::seconds(3);
-// Between two that go: the clients of each pause for a moment.
+// Transfers are this far apart, because each one briefly pauses the clients of its shard.
 constexpr Duration kHandOverInterval = std::chrono::milliseconds(100);
-// Longer than a write takes on a disk that is merely busy.
+// This is longer than a write takes on a disk that is merely busy.
 constexpr Duration kDiskPatience = std::chrono::seconds(3);
-// So few entries are sent before anybody notices.
+// A successor may lag by this many entries: sending so few causes no noticeable delay.
 constexpr std::uint64_t kLagMax = 1'000;
 
 }  // namespace
@@ -52,7 +52,8 @@ std::optional<raft::ReplicaId> Host::successor(ShardId shard, Seat& seat) const 
     });
   }
   if (!leaving_) {
-    // Only while everybody is there: the next leader would wait for a lost owner's lease anew.
+    // Rebalance only while all nodes are up: a new leader would restart the wait for the lease of a
+    // lost owner.
     const raft::Member& home = members[shard.value() % members.size()];
     const bool is_whole = std::ranges::all_of(members, [&](const raft::Member& member) {
       return member.node == identity_.node || is_fit(member);
@@ -63,17 +64,17 @@ std::optional<raft::ReplicaId> Host::successor(ShardId shard, Seat& seat) const 
   return find(is_fit);
 }
 
-// Whoever leads has to write before it answers, however quick the others are.
+// A leader must write to its own disk before it answers, however fast the followers are.
 bool Host::waits_for_disk(Instant now) const {
   const auto since = driver_.writes_since();
   return since && now >= *since + kDiskPatience;
 }
 
-// It runs, and has nearly all that this node has.
+// Returns whether the member runs and has nearly all of this node's log.
 bool Host::keeps_up(ShardId shard, Seat& seat, const raft::Member& member) const {
   const raft::Leader* leader = core(shard).leader();
   if (leader == nullptr) {
-    return false;  // Its seat hears of that later in this turn.
+    return false;  // Leadership has ended; the seat learns that later in this turn.
   }
   const auto peer = std::ranges::find(leader->peers(), member.replica, &raft::Progress::replica);
   return peer != leader->peers().end() && peer->state() == raft::ProgressState::kReplicate &&

@@ -1,5 +1,5 @@
-// For how long a host may own sessions and know routes without a word of their leaders, and how
-// long it waits for others of whom it hears nothing (P-1, P-7).
+// Leases limit how long a host may own sessions and rely on routes without hearing from their
+// leaders, and how long a leader waits for a silent node (P-1, P-7).
 #include <algorithm>
 #include <utility>
 
@@ -9,7 +9,7 @@
 namespace godwit::host {
 namespace {
 
-// Leases last for seconds.
+// This interval is short enough, because leases last for seconds.
 constexpr Duration kLookInterval = std::chrono::milliseconds(100);
 
 }  // namespace
@@ -33,7 +33,7 @@ void Host::keep_leases(Instant now) {
   hand_on(done);
   if (looks) {
     next_look_ = now + kLookInterval;
-    // Once after the start it has to have what the others have: then one of them may stop.
+    // After its start, this node must catch up with the others once. Then one of them may stop.
     has_caught_up_ = has_caught_up_ || std::ranges::all_of(seats_, [&](const auto& one) {
                        return leases_.knows_routes(one.first, now);
                      });
@@ -62,7 +62,7 @@ void Host::tell_standings() {
   }
 }
 
-// --- what others ask -----------------------------------------------------------------------------
+// --- lease requests of other nodes ---------------------------------------------------------------
 
 void Host::answer_lease_requests(Instant now) {
   for (auto& [node, requests] : lease_requests_) {
@@ -77,7 +77,7 @@ void Host::answer_lease_requests(Instant now) {
 void Host::answer_lease_request(NodeId node, LeaseRequest& request, Instant now) {
   for (auto& [shard, seat] : seats_) {
     if (!seat->leads()) {
-      request.answered.insert(shard);  // Somebody else answers, or the next request is.
+      request.answered.insert(shard);  // Left to another node, or to the next request.
       continue;
     }
     const auto confirmed = core(shard).quorum_confirmed_at();
@@ -115,7 +115,7 @@ void Host::know_routes(ShardId shard, Seat& seat, raft::LogIndex index) {
   } else if (!seat.leads()) {
     leases_.knows(shard, index);
   }
-  tell_standings();  // Whoever is let in may also stay.
+  tell_standings();  // A front needs the lease to keep the clients that it lets in.
 }
 
 void Host::heard(const records::RoutesTold& routes) {
@@ -129,18 +129,18 @@ void Host::heard(const records::RoutesTold& routes) {
 void Host::heard(ShardId shard, const records::RoutesTold& routes) {
   Seat& of = seat(shard);
   const auto leader = leader_of(shard);
-  // If it is led here, that is looked at in each turn.
+  // A shard that is led here needs no message: it checks the known routes in each turn.
   if (of.front_routes().heard(routes) && leader) {
     correspondence_.to(*leader).routes_known.push_back({shard, of.known_routes().value()});
   }
 }
 
-// --- what this one asks --------------------------------------------------------------------------
+// --- lease requests of this node -----------------------------------------------------------------
 
 void Host::ask_for_leases(NodeId node, records::Letter& letter, Instant now) {
   const std::uint64_t request = leases_.ask(node, now);
   if (request == 0) {
-    return;  // The last one may still be in this letter.
+    return;  // The previous request may still be in this draft, and must stay.
   }
   letter.lease_request = request;
   letter.statuses = gossip_.told();

@@ -1,5 +1,5 @@
-// A host's side towards the processes of other nodes: those who own sessions of shards that are led
-// here, and those who lead shards of which sessions are owned here.
+// Exchanges letters with the processes of other nodes: those that own sessions of shards led here,
+// and those that lead shards whose sessions are owned here.
 #include <utility>
 
 #include "broker/host/host.h"
@@ -12,7 +12,8 @@ using records::Letter;
 
 namespace {
 
-// What may come behind something newer that its receiver has heard elsewhere.
+// Adds the letter's delay to the age of its messages. They may arrive after newer messages that
+// their receiver got at another node.
 void grow_older(Letter& letter, std::chrono::milliseconds age) {
   for (Answers::One& one : letter.answers) {
     if (auto* message = std::get_if<records::ForNode>(&one.answer)) {
@@ -24,7 +25,7 @@ void grow_older(Letter& letter, std::chrono::milliseconds age) {
   }
 }
 
-// Nothing: another node may say it.
+// Returns the shard whose leader alone may send this answer, or nothing if any node may send it.
 std::optional<ShardId> said_by_leader_of(const Answer& answer) {
   if (const auto* told = std::get_if<Told>(&answer)) {
     return told->shard;
@@ -62,7 +63,7 @@ void Host::meet(NodeId node) {
   leases_.ask_again(node);
   node_routes_.meet(node);
   for (auto& [shard, envoy] : envoys_) {
-    seat(shard).guests().leave(node);  // It greets again.
+    seat(shard).guests().leave(node);  // The node will greet again.
     if (envoy.leader() == node) {
       envoy.greet_again(answers_);
       resend_outboxes(shard);
@@ -90,7 +91,7 @@ void Host::read(NodeId from, Letter& letter) {
   read_as_leader(from, letter);
 }
 
-// What leaders say of their shards to this process, which has clients there.
+// Reads what leaders send about their shards to this process, which has clients there.
 void Host::read_as_owner(NodeId from, records::Letter& letter) {
   for (const records::Lease& lease : letter.leases) {
     leases_.renewed(from, lease);
@@ -98,7 +99,7 @@ void Host::read_as_owner(NodeId from, records::Letter& letter) {
     if (envoy == envoys_.end()) {
       continue;
     }
-    leases_.knows(lease.shard, seat(lease.shard).applied());  // No entry may follow for long.
+    leases_.knows(lease.shard, seat(lease.shard).applied());  // The next entry may be far off.
     if (envoy->second.leader() == from) {
       envoy->second.is_attached(lease.attachment, answers_);
     }
@@ -119,7 +120,7 @@ void Host::read_as_owner(NodeId from, records::Letter& letter) {
   for (Answers::One& one : letter.answers) {
     const auto shard = said_by_leader_of(one.answer);
     const auto envoy = shard ? envoys_.find(*shard) : envoys_.end();
-    // The next leader has been asked all of it again, and a packet id may be in use anew.
+    // Ignore a former leader: the next one gets all requests again, and a packet id may be reused.
     const bool is_late = envoy != envoys_.end() && !envoy->second.believes(from) &&
                          !planted(Mutant::kHearsFormerLeaders);
     if (one.to.value() < identity_.thread_count && !is_late) {
@@ -128,7 +129,7 @@ void Host::read_as_owner(NodeId from, records::Letter& letter) {
   }
 }
 
-// What owners and other shards want of those that are led here.
+// Reads what owners and other shards send to the shards that are led here.
 void Host::read_as_leader(NodeId from, records::Letter& letter) {
   for (const records::RoutesKnown& known : letter.routes_known) {
     if (Seat* seat = leading_seat(known.shard)) {
@@ -139,13 +140,13 @@ void Host::read_as_leader(NodeId from, records::Letter& letter) {
     if (Seat* seat = leading_seat(greeting.shard)) {
       seat->guests().greet(from, letter.from, std::move(greeting.clients));
       if (seat->knows_all()) {
-        receive_guests(greeting.shard, *seat);  // What is read behind it comes behind its clients.
+        receive_guests(greeting.shard, *seat);  // Its clients must come before later requests.
       }
     }
   }
-  // Whoever has not greeted since this node leads, or was dismissed, does not know that yet.
-  // Between what is read here there may be more that was not: it greets, and says all again in
-  // order.
+  // Ignore a process that has not greeted since this node became leader, or that was dismissed. It
+  // does not know that yet, and some of its messages may have been skipped. It will greet and
+  // resend everything in order.
   const auto has_greeted = [&](Seat& seat) {
     return seat.guests().visit_of(from) != 0 || planted(Mutant::kHearsTheUnwelcome);
   };
@@ -251,7 +252,7 @@ void Host::write_letters() {
   for (auto& [shard, envoy] : envoys_) {
     const auto leader = envoy.leader();
     if (leader && envoy.has_news(seat(shard).lane()) &&
-        correspondence_.is_open(*leader)) {  // Never with this node itself.
+        correspondence_.is_open(*leader)) {  // Never open with this node itself.
       envoy.write(correspondence_.to(*leader), seat(shard).lane(), now, leases_.may_own(shard, now),
                   answers_);
     }
@@ -338,7 +339,7 @@ void Host::tell_lane(ShardId by, const records::LaneId& lane, LaneSequence seque
   }
 }
 
-// Its last leader may have heard of it, or nobody: it was not known then who leads.
+// The acknowledgement may have gone to the previous leader, or nowhere if no leader was known.
 void Host::tell_taken(ShardId source) {
   const records::LaneId lane = records::lane_of(source);
   for (const auto& [shard, seat] : seats_) {
@@ -354,7 +355,7 @@ void Host::bring_batch(ShardId to, records::PublishBatch batch) {
     seat->take_from_lane(std::move(batch));
   } else if (const auto leader = leader_of(to)) {
     correspondence_.to(*leader).batches.push_back({to, std::move(batch)});
-  }  // Else it is sent again when somebody leads.
+  }  // Otherwise the batch is resent when the shard has a leader.
 }
 
 void Host::bring(const records::NodePublish& message) {
@@ -380,11 +381,11 @@ void Host::hear(records::ForNode message) {
     probe_.message_overtaken();
     return;
   }
-  // The first front hands it on to the others.
+  // The first front passes the message on to the other fronts.
   answers_.tell(ThreadIndex(0), std::move(message));
 }
 
-// One hop and no more: whoever passes it on has it from its writer.
+// A message is relayed only once: a node passes it on only if it came directly from its writer.
 void Host::hear(NodeId from, records::Relayed message) {
   if (message.to == identity_.node) {
     if (correspondence_.hear(message)) {
@@ -411,14 +412,14 @@ void Host::resend_outboxes(ShardId to) {
 std::optional<NodeId> Host::leader_of(ShardId shard) const {
   const raft::Raft* replica = driver_.find(group_of(shard));
   if (replica == nullptr) {
-    return std::nullopt;  // There is none; whatever is for it waits for ever.
+    return std::nullopt;  // The shard does not exist; messages for it wait forever.
   }
   const auto leader = replica->configuration().node_of(replica->role().leader);
-  // Its core may lead already, and its seat hear of that later in this turn.
+  // The Raft core may already lead while the seat learns that only later in this turn.
   return leader == identity_.node ? std::nullopt : leader;
 }
 
-// --- those who own sessions ----------------------------------------------------------------------
+// --- processes that own sessions -----------------------------------------------------------------
 
 void Host::receive_guests(ShardId shard, Seat& seat) {
   for (const Guest& guest : seat.guests().all()) {
@@ -438,7 +439,8 @@ void Host::welcome(ShardId shard, Seat& seat, const shard::Attached& attached) {
   const records::Welcome welcome{shard, attached.attachment, attached.last};
   auto registered = std::exchange(guest->registered, std::nullopt);
   if (guest->node == identity_.node) {
-    // Under another attachment it would greet again, and there is nobody but itself to hear that.
+    // Reset the envoy first if the attachment has changed. Otherwise it would ignore the welcome
+    // and wait for the answer to a new greeting, which a node never sends to itself.
     envoys_.at(shard).is_attached(welcome.attachment, answers_);
     envoys_.at(shard).welcomed(welcome, answers_);
     registered = envoys_.at(shard).registered();

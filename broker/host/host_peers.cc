@@ -1,4 +1,5 @@
-// A host's side towards other nodes: the ports of its driver, and what comes from there.
+// Implements the ports of the Raft driver towards other nodes, and takes the input from those
+// nodes.
 #include <map>
 #include <utility>
 
@@ -8,7 +9,7 @@
 
 namespace godwit::host {
 
-// --- what has arrived ----------------------------------------------------------------------------
+// --- input ---------------------------------------------------------------------------------------
 
 void Host::receive(NodeId from, replica::Frame frame) { driver_.receive(from, std::move(frame)); }
 
@@ -34,7 +35,7 @@ Result<void, replica::SnapshotRefusal> Host::receive_chunk(NodeId from, ByteView
     replica::Frame frame;
     frame.messages.push_back(*std::move(message));
     driver_.receive(from, std::move(frame));
-    // A core is ahead of its disk only while it waits for a snapshot to be the state there.
+    // A Raft core is ahead of its disk only while it waits for an accepted snapshot to be stored.
     const raft::Log& log = driver_.find(group)->log();
     if (log.applied() <= log.durable()) {
       arrivals_.dismiss(group);
@@ -45,7 +46,8 @@ Result<void, replica::SnapshotRefusal> Host::receive_chunk(NodeId from, ByteView
 
 void Host::snapshot_sent(replica::SnapshotId id, raft::GroupId group, raft::ReplicaId to,
                          std::optional<raft::LogPosition> sent) {
-  // Whoever is elected again begins another one, and the follower drops the first.
+  // Only the newest snapshot counts: a re-elected leader starts another, and the follower drops the
+  // first.
   if (const auto newest = sending_.find({group, to});
       newest != sending_.end() && newest->second == id) {
     sending_.erase(newest);
@@ -90,7 +92,7 @@ void Host::install(raft::GroupId group, const raft::InstallSnapshot& snapshot) {
   if (!failure_.empty()) {
     return;
   }
-  // How many sessions more subscribe to it than before.
+  // Counts, for each filter, how many more sessions subscribe to it than before.
   std::map<std::pair<TenantId, std::string>, std::int64_t> routes;
   for_each_route_of(shard, [&](const RouteTold& route) { --routes[{route.tenant, route.filter}]; });
   auto retained = retained_topics(shard);

@@ -1,6 +1,6 @@
-// Retained messages of several nodes (P-10): each has a replica of every shard, and its fronts are
-// told of what that keeps. Before a client reads there, everything that was acknowledged is to have
-// come so far.
+// Handles retained messages in a cluster (P-10). Each node has a replica of every shard and tells
+// its fronts what the replicas retain. Before a client reads on a node, every acknowledged message
+// must have arrived there.
 #include <algorithm>
 #include <set>
 #include <string>
@@ -11,7 +11,7 @@
 
 namespace godwit::host {
 
-// --- what shards keep ----------------------------------------------------------------------------
+// --- retained messages for the fronts ------------------------------------------------------------
 
 void Host::tell_retained(ShardId shard, std::string record, std::chrono::milliseconds age) {
   answers_.tell(records::home_of(shard, identity_.thread_count),
@@ -64,7 +64,7 @@ void Host::tell_all_retained(ShardId shard, std::set<std::pair<TenantId, std::st
   }
 }
 
-// --- who reads them ------------------------------------------------------------------------------
+// --- reads ---------------------------------------------------------------------------------------
 
 void Host::ask_leaders(Instant now) {
   look_at_outboxes();
@@ -111,7 +111,7 @@ void Host::read_ready(raft::GroupId group, raft::ReadToken token) {
   }
 }
 
-// Whoever has asked does so again.
+// The node that asked repeats its query.
 void Host::read_lost(raft::GroupId /*group*/, raft::ReadToken token) { readers_.erase(token); }
 
 void Host::answer_readers() {
@@ -136,7 +136,7 @@ void Host::answer_readers() {
   }
 }
 
-// The last message to keep on each way from one shard to another: what is before it comes first.
+// Returns the last message to be retained in each lane between shards; earlier ones arrive first.
 std::vector<Host::Promised> Host::promised_by_all() {
   std::vector<Promised> promised;
   for (const auto& [source, seat] : seats_) {

@@ -1,5 +1,5 @@
-// This process's lane to one shard (P-2): messages in order, each with its place, kept until the
-// shard has taken it. Whatever is lost on the way is sent again alike.
+// A Lane is this process's stream to one shard (P-2). Its messages are numbered in order and kept
+// until the shard has taken them. A message that is lost on the way is resent under its number.
 //
 // Owned by a seat, used on its thread. Pure.
 #pragma once
@@ -18,7 +18,7 @@ namespace godwit::host {
 
 class Lane {
  public:
-  // A batch causes about so many copies at most, which take a few milliseconds to apply.
+  // A batch causes at most about this many copies, which take a few milliseconds to apply.
   static constexpr std::size_t kBatchCopiesMax = 4'096;
 
   // `receivers_of` says how many sessions of the shard get the message of a record.
@@ -27,28 +27,28 @@ class Lane {
       : id_(id), receivers_of_(std::move(receivers_of)) {}
 
   void add(Publish publish, Instant now);
-  // The next messages that were not sent, up to `bytes_max` of records but at least one; nothing:
-  // all were. Their lifetimes are less by what they have waited here, in whole seconds (P-14).
+  // Returns the next unsent messages, up to `bytes_max` of records but at least one, or nothing if
+  // all are sent. Their lifetimes are reduced by the whole seconds that they waited here (P-14).
   [[nodiscard]] std::optional<records::PublishBatch> next_batch(std::size_t bytes_max, Instant now);
-  // The shard has taken everything up to `last`: those are answered.
+  // Answers and removes the messages up to `last`, which the shard has taken.
   void taken(records::LaneSequence last, Answers& answers);
-  // Another leader has taken everything up to `last`, and nothing behind it.
+  // Resumes after a leader's welcome: the shard has taken everything up to `last` and nothing more.
   void welcomed(records::LaneSequence last, Answers& answers);
-  // Refuses what waits and `is_given_up`, which is told from which front it is. Its places are
-  // filled with nothing, for a lane has no gaps; whatever of it is taken already stays.
+  // Refuses the waiting messages that `is_given_up` selects by front and record. Empty records
+  // replace them, because a lane has no gaps. Messages that the shard has already taken stay there.
   using IsGivenUp = std::function<bool(ThreadIndex from, const records::MessageRecord&)>;
   void give_up(const IsGivenUp& is_given_up, Answers& answers);
-  // From here on it has to be sent (again). True: the shard has said several times that it lacks
-  // what it had taken, so nothing can follow there (after `godwit recover --accept-loss`, or a
-  // lie). What waits is refused, and so must be what comes, until the process has a new lane by a
-  // start.
+  // Sends (again) from `expected` on. Returns true if the shard has reported several times that it
+  // lacks messages it had taken (after `godwit recover --accept-loss`, or by a false report). The
+  // lane is then lost: waiting messages are refused, and the caller must refuse new ones until a
+  // restart gives the process a new lane.
   [[nodiscard]] bool rewind(records::LaneSequence expected, Answers& answers);
   [[nodiscard]] bool is_lost() const { return denials_ >= kDenialsMax; }
-  // What was sent may be lost.
+  // Resends all waiting messages, because those that were sent may be lost.
   void rewind() { sent_ = 0; }
 
   [[nodiscard]] bool has_unsent() const { return sent_ < waiting_.size(); }
-  // The sequence number that the next message gets.
+  // Returns the sequence number that the next message gets.
   [[nodiscard]] records::LaneSequence end() const {
     return records::after(first_, waiting_.size());
   }
@@ -59,26 +59,26 @@ class Lane {
   [[nodiscard]] const records::LaneId& id() const { return id_; }
 
  private:
-  // A word that is late, and no loss, comes once.
+  // A refusal that is merely late, and does not mean data loss, comes only once.
   static constexpr int kDenialsMax = 3;
 
-  // A shorter batch is not worth matching a message for.
+  // A batch of up to this many messages is not worth the cost of counting its receivers.
   static constexpr std::size_t kBatchMessagesUnchecked = 8;
 
-  // The first message stands for all: a burst mostly goes to the same sessions.
+  // Estimates from the first message alone, because a burst mostly goes to the same sessions.
   [[nodiscard]] std::size_t batch_messages_max() const;
 
   records::LaneId id_;
   ReceiversOf receivers_of_;
-  records::LaneSequence first_{1};  // Of `waiting_`.
+  records::LaneSequence first_{1};  // Sequence number of the first message in `waiting_`.
   struct Waiting {
     Publish publish;
     Instant since;
   };
   std::deque<Waiting> waiting_;
-  std::size_t sent_ = 0;  // Of `waiting_`.
+  std::size_t sent_ = 0;  // Number of messages in `waiting_` that are sent.
   std::size_t bytes_ = 0;
-  int denials_ = 0;  // Since the shard has taken something.
+  int denials_ = 0;  // Reports of missing messages since the shard last took one.
 };
 
 }  // namespace godwit::host
