@@ -62,7 +62,7 @@ void CommitCycle::create(std::span<const NewReplica> replicas, const storage::Ba
   batch_.append(beside);
   store_.write(batch_, storage::Sync::kYes);
   batch_.clear();
-  // Last: a marker without rows would be a loss.
+  // The markers are written last: a marker without rows would look like data loss.
   write_markers(storage::Sync::kYes);
 }
 
@@ -76,7 +76,8 @@ CycleReport CommitCycle::run(std::span<const CommitWork> works) {
   CycleReport report{.synced = wants_sync(works)};
   bool new_hard_state = false;
   for (const CommitWork& work : works) {
-    // What was durable before it was asked for, so also before a snapshot that is written here.
+    // A mark names a position that was durable before this work, so also before any snapshot that
+    // is written here. Marks therefore go first.
     for (const Mark& mark : work.marks) {
       Replica& marked = replica(mark.group);
       marked.marker.acknowledged = mark.durable;
@@ -103,7 +104,7 @@ CycleReport CommitCycle::run(std::span<const CommitWork> works) {
                                                                         : storage::Sync::kNo);
     batch_.clear();
   }
-  // A term or vote is in the marker before it is used (P-13); how far the log is may come late.
+  // A term or vote is synced to the marker before it is used (P-13); the log position may lag.
   write_markers(new_hard_state ? storage::Sync::kYes : storage::Sync::kNo);
   return report;
 }
@@ -135,8 +136,8 @@ void CommitCycle::add_snapshot(Replica& replica, raft::GroupId group,
   replica.state_changed = true;
   replica.log_end = last.index;
   if (replica.marker.acknowledged > last) {
-    // The end of the old log was never committed. Said before it is gone, or a crash between would
-    // look like a loss.
+    // The end of the old log was never committed. The marker is moved back before that log is
+    // removed; otherwise a crash between the two writes would look like data loss.
     replica.marker.acknowledged = last;
     replica.marker_changed = true;
     write_markers(storage::Sync::kYes);
@@ -154,14 +155,15 @@ void CommitCycle::add_entries(Replica& replica, const GroupWrite& write) {
 
 void CommitCycle::add_state(const StateWrite& write) {
   Replica& to = replica(write.group);
-  // Whoever still reads a state that is replaced finds everything there. The rows go with it.
+  // The rows of a replaced state are written too, because that state may still be read. They are
+  // removed together with it.
   batch_.append(*write.rows);
   if (write.generation != to.state.generation && !planted(Mutant::kWritesReplacedState)) {
     return;
   }
   CHECK(write.applied.last.index >= to.state.applied.last.index);
-  // Applied is what was committed, and committed here is only what is durable here: the record of
-  // each entry is in this batch or an earlier one.
+  // An entry is applied only when it is committed and durable on this node, so its log record is in
+  // this batch or an earlier one.
   CHECK(write.applied.last.index <= to.log_end);
   to.state.applied = write.applied;
   to.state_changed = true;
@@ -187,7 +189,7 @@ void CommitCycle::add_rows_of_replicas() {
 }
 
 void CommitCycle::write_markers(storage::Sync sync) {
-  std::vector<Bytes> bytes;  // What the markers point into.
+  std::vector<Bytes> bytes;  // `markers` points into these buffers.
   std::vector<storage::Marker> markers;
   bytes.reserve(replicas_.size());
   for (auto& [group, one] : replicas_) {

@@ -1,18 +1,18 @@
-// The commit cycle of a node (P-15): what all groups want on disk becomes one batch and at most one
+// The commit cycle of a node (P-15) writes the changes of all groups as one batch, with at most one
 // sync.
 //
 //   shard threads ── CommitWork ──► CommitCycle::run ──► one Batch ──► Store::write(sync)
 //                ◄── it is done ──
 //
-// A cycle is synced only for log records and hard state. Applied state and truncations ride along,
-// or are written unsynced when there is nothing else: should power take those away, the log still
-// has what they came from. Acknowledgements follow the end of a cycle.
+// A cycle is synced only for log records and hard state. Applied state and truncations join that
+// batch, or are written unsynced when there is nothing else: if a power loss drops them, they can
+// be rebuilt from the log. Acknowledgements are sent after the cycle ends.
 //
-// The state of a peer's snapshot is staged first, under a generation of its own: rows that nobody
-// reads. The write with its InstallSnapshot makes them the state, in one synced batch with the new
-// start of the log.
+// The state in a peer's snapshot is first staged under its own generation, where its rows are not
+// read. The write that carries its InstallSnapshot makes these rows the current state, in one
+// synced batch with the new start of the log.
 //
-// Pure: the thread that turns it, and the queue before it, are the application's.
+// Pure: the application owns the thread that runs the cycle and the queue that feeds it.
 #pragma once
 
 #include <map>
@@ -26,28 +26,28 @@
 
 namespace godwit::replica {
 
-// The rows of a state machine, as it was when it had applied `applied`.
+// The changed rows of a state machine that has applied the log up to `applied`.
 struct StateWrite {
   raft::GroupId group;
-  std::uint32_t generation = 0;  // Of the state; `applied` says nothing of one that was replaced.
+  std::uint32_t generation = 0;  // State generation; `applied` is ignored if it was replaced.
   raft::SnapshotMeta applied;
-  const storage::Batch* rows = nullptr;  // The overlay's, until it is told that they are written.
+  const storage::Batch* rows = nullptr;  // The overlay owns them until it is told they are written.
 };
 
-// Changes of rows that nobody reads: of a state that is still coming, or of one that is over.
+// Changes to rows that are not read: their state is still arriving or has been discarded.
 struct StagedRows {
   raft::GroupId group;
   storage::Batch rows;
 };
 
-// A snapshot whose rows are staged, as the core and the log store pass it on: its data names their
-// generation.
+// Once the rows of a snapshot are staged, the core and the log store pass on only their generation,
+// as the snapshot's data. These functions encode and decode it.
 [[nodiscard]] raft::Payload name_generation(std::uint32_t generation);
 [[nodiscard]] std::uint32_t generation_of(const raft::InstallSnapshot& snapshot);
 
 struct Compaction {
   raft::GroupId group;
-  raft::LogIndex last;  // Up to here.
+  raft::LogIndex last;  // Last entry to remove.
 };
 
 struct Mark {
@@ -55,9 +55,9 @@ struct Mark {
   raft::LogPosition durable;
 };
 
-// What one shard thread wants done, in its order.
+// The disk work that one shard thread requests, in the order of its requests.
 struct CommitWork {
-  // The driver's; 0 if there are no writes.
+  // The driver's number for `writes`; 0 if there are no writes.
   WriteNumber number;
   std::vector<GroupWrite> writes;
   std::vector<StateWrite> states;
@@ -71,17 +71,17 @@ struct CommitWork {
   }
 };
 
-// Something in them has to be on disk before anything follows from it: their cycle is synced.
+// Returns true if the cycle must sync: `works` has data that must be on disk before it is used.
 [[nodiscard]] bool wants_sync(std::span<const CommitWork> works);
 
-// A replica that did not exist, and the members its group begins with.
+// A replica to create, with the initial members of its group.
 struct NewReplica {
   raft::GroupId group;
   raft::ReplicaId replica;
   raft::Configuration members;
 };
 
-// What a cycle did, for metrics.
+// The results of one cycle, for metrics.
 struct CycleReport {
   bool synced = false;
   std::size_t entries = 0;
@@ -93,19 +93,19 @@ class CommitCycle {
  public:
   CommitCycle(storage::Store& store, storage::MarkerStore& markers);
 
-  // A replica of this node that was found, before any work of its group comes.
+  // Registers a replica that recovery found. Call it before any work of its group arrives.
   void add(raft::GroupId group, const Recovery& recovery);
-  // New ones instead, with one write. They and the rows `beside` are durable when this returns; a
-  // crash leaves all of them or none.
+  // Creates new replicas with one write. The replicas and the rows `beside` are durable when this
+  // returns; a crash leaves all of them or none.
   void create(std::span<const NewReplica> replicas, const storage::Batch& beside = {});
   void create(raft::GroupId group, raft::ReplicaId replica, const raft::Configuration& members);
 
-  // Everything in `works` is durable when this returns, except what a cycle does not sync for. An
-  // error of the disk ends the process.
+  // Writes `works`. The data is durable on return, except the kinds that a cycle does not sync for.
+  // A disk error ends the process.
   CycleReport run(std::span<const CommitWork> works);
 
  private:
-  // What is on disk of a replica, as far as later rows depend on it.
+  // The stored state of a replica, as far as later writes depend on it.
   struct Replica {
     StateRow state;
     EndMarker marker;
@@ -126,7 +126,7 @@ class CommitCycle {
   storage::Store& store_;
   storage::MarkerStore& markers_;
   std::map<raft::GroupId, Replica> replicas_;
-  storage::Batch batch_;  // Of the running cycle; keeps its memory.
+  storage::Batch batch_;  // Batch of the running cycle; its memory is reused.
 };
 
 }  // namespace godwit::replica

@@ -5,7 +5,7 @@
 namespace godwit::replica {
 
 void CommitQueue::write(WriteNumber number, std::vector<GroupWrite> writes) {
-  // One write a work, because each is answered by its number.
+  // A CommitWork holds at most one write, because each write is confirmed by its number.
   if (gathered_.empty() || !gathered_.back().writes.empty()) {
     gathered_.emplace_back();
   }

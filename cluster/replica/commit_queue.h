@@ -1,12 +1,12 @@
-// A shard thread's side of the commit cycle: gathers what its driver and its state machines want on
-// disk during a turn, to be handed over at the end of it.
+// CommitQueue is a shard thread's side of the commit cycle. It collects the disk work of the driver
+// and the state machines during a turn; the thread hands that work over at the end of the turn.
 #pragma once
 
 #include "cluster/replica/commit_cycle.h"
 
 namespace godwit::replica {
 
-// Thread: the shard thread's. The reader is the node's store and outlives it.
+// Thread: the shard thread. The reader is the node's store and outlives the queue.
 class CommitQueue final : public LogStore {
  public:
   explicit CommitQueue(const storage::Reader& store) : store_(store) {}
@@ -15,13 +15,13 @@ class CommitQueue final : public LogStore {
   void fetch(raft::GroupId group, const raft::Fetch& fetch) override;
   void compact(raft::GroupId group, raft::LogIndex last) override;
   void mark(raft::GroupId group, raft::LogPosition durable) override;
-  // The state of a group as of now; the overlay keeps the rows until they are written.
+  // Queues the current state of a group. The overlay keeps the rows until they are written.
   void save(StateWrite state);
   void stage(StagedRows rows);
 
-  // What has gathered, in order.
+  // Removes and returns the collected work, in order.
   [[nodiscard]] std::vector<CommitWork> take();
-  // Entries that were asked for, to be given to the driver in the next turn.
+  // The result of a fetch, which the driver receives in the next turn.
   struct Answer {
     raft::GroupId group;
     Result<raft::Fetched, storage::StorageError> fetched;

@@ -10,7 +10,7 @@
 namespace godwit::replica {
 namespace {
 
-// While nothing is written nothing is to be marked; what waits for the state machine is not urgent.
+// Without writes there is nothing to mark, and compaction behind the state machine is not urgent.
 constexpr Duration kIdleHouseKeepingInterval = std::chrono::seconds(1);
 
 }  // namespace
@@ -57,7 +57,7 @@ void Driver::touch(Group& group) {
   }
 }
 
-// --- what has arrived ----------------------------------------------------------------------------
+// --- incoming events -----------------------------------------------------------------------------
 
 void Driver::receive(NodeId from, Frame frame) {
   const Instant now = ports_.clock.now();
@@ -84,7 +84,7 @@ void Driver::written(WriteNumber number) {
   for (const Write::Part& part : write.parts) {
     Group* to = group(part.group);
     if (to == nullptr || to->replica != part.replica) {
-      continue;  // Removed meanwhile.
+      continue;  // The replica was removed during the write.
     }
     Group::Waiting waiting = to->take_written(part.persist);
     if (waiting.snapshot && !planted(Mutant::kSkipsInstall)) {
@@ -194,7 +194,7 @@ void Driver::turn() {
 
 void Driver::continue_turn() {
   Gathered gathered = std::exchange(waiting_messages_, {});
-  // What is touched from here on, and what is left over, waits for the next turn.
+  // Groups that are touched from here on, or have work left over, wait for the next turn.
   std::vector<Group*> had_their_time;
   for (const raft::GroupId id : std::exchange(dirty_, {})) {
     Group& one = *groups_.at(id);
@@ -204,7 +204,7 @@ void Driver::continue_turn() {
       continue;
     }
     if (is_served) {
-      had_their_time.push_back(&one);  // It comes behind those that still wait.
+      had_their_time.push_back(&one);  // This group goes behind the groups that still wait.
     } else {
       touch(one);
     }
@@ -216,9 +216,9 @@ void Driver::continue_turn() {
   hand_over(std::move(gathered));
 }
 
-// A group keeps its place until it has applied all that was committed when its time began. With
-// equal shares instead, a slow node would fall ever further behind in the groups that it follows,
-// while those that it leads went on taking work at full speed.
+// A group keeps its place in the queue until it has applied all that was committed when its service
+// began. With equal time shares, a slow node would fall ever further behind in the groups that it
+// follows, while the groups that it leads would accept work at full speed.
 bool Driver::serve(Group& group, Gathered& gathered) {
   const raft::Log& log = group.raft.log();
   bool has_begun = false;

@@ -1,11 +1,12 @@
-// Drives all Raft groups of one shard thread: brings events to the cores, and does what they say.
+// Driver runs all Raft groups of one shard thread: it passes events to the cores and performs the
+// actions that they request.
 //
-// A turn: the thread hands in what has arrived (receive, written, fetched, propose …), then calls
-// `turn`, which lets time pass, and gathers what all groups want into one write, one frame a node,
-// and calls of the state machine. Acknowledgements and other messages that need the disk leave in
-// the turn after their write is done.
+// In a turn the thread first passes in its events (receive, written, fetched, propose …) and then
+// calls `turn`. That call checks the timeouts and collects the output of all groups into one write,
+// one frame per node, and calls of the state machine. Acknowledgements and other messages that
+// depend on the disk are sent in the turn after their write is done.
 //
-// Thread: the shard thread's. Owns its groups; the ports outlive it.
+// Thread: the shard thread. The driver owns its groups; the ports outlive it.
 #pragma once
 
 #include <deque>
@@ -39,20 +40,20 @@ struct Ports {
 
 struct DriverOptions {
   raft::Options raft;
-  // Entries behind the durable state that stay on disk for slow followers.
+  // Number of entries that stay on disk for slow followers although the durable state covers them.
   std::uint64_t log_entries_kept = 10'000;
-  // No more than twice as many bytes of a log stay, however few entries they are.
+  // A log is compacted to about this size when it exceeds twice this size, however few its entries.
   std::size_t log_bytes_kept = std::size_t{32} << 20U;
-  // How many more stay for a follower that is brought up by a snapshot, so that it does not need
-  // another one when it has that.
+  // Maximum number of additional entries that stay for a follower that receives a snapshot, so that
+  // it does not need a second snapshot after the first.
   std::uint64_t log_entries_held_max = 10'000'000;
-  // Of one group in one turn, so that a restarted or a busy one leaves time for the others.
+  // Limit per group and turn, so that a restarted or busy group leaves time for the others.
   std::size_t readies_per_turn_max = 16;
-  // A turn applies entries for this long, and then only sends and writes. The time doubles from
-  // turn to turn while entries are left over, up to the second value.
+  // A turn applies entries for `apply_time`, and then only sends and writes. The time doubles from
+  // turn to turn while entries are left over, up to `apply_time_max`.
   Duration apply_time = std::chrono::milliseconds(2);
   Duration apply_time_max = std::chrono::milliseconds(64);
-  // A group with more than this in memory applies what it can, whatever the time.
+  // A group with more log bytes than this in memory applies all it can, ignoring the time limit.
   std::size_t unapplied_bytes_max = std::size_t{8} << 20U;
 };
 
@@ -63,21 +64,21 @@ class Driver {
   Driver(const Driver&) = delete;
   Driver& operator=(const Driver&) = delete;
 
-  // A replica of this node starts, from what the storage found and `judge` made of it.
+  // Starts a replica on this node from the stored state, as `judge` returned it.
   void add(raft::Identity identity, raft::Recovered recovered);
-  // It ends; what is still on its way to the disk is not told to it.
+  // Stops the replica. It is not told when its pending writes finish.
   void remove(raft::GroupId group);
 
-  // --- what has arrived ------------------------------------------------------------------------
+  // --- incoming events -------------------------------------------------------------------------
 
   void receive(NodeId from, Frame frame);
   void written(WriteNumber number);
   void fetched(raft::GroupId group, raft::Fetched fetched);
   void snapshot_sent(raft::GroupId group, raft::ReplicaId to,
                      std::optional<raft::LogPosition> sent);
-  // A frame to this node was lost, or it cannot be reached.
+  // Reports that a frame to `node` was lost, or that `node` cannot be reached.
   void unreachable(NodeId node);
-  // That node, which may be this one, runs but is late with its messages.
+  // Reports that `node`, which may be this node, is running but sends its messages late.
   void delayed(NodeId node);
 
   // --- requests of this node -------------------------------------------------------------------
@@ -87,26 +88,26 @@ class Driver {
   Result<raft::Proposed, raft::ProposeError> change_configuration(
       raft::GroupId group, const raft::Configuration& target);
   Result<void, raft::ProposeError> read(raft::GroupId group, raft::ReadToken token);
-  // Of a group that is led here (raft::Options::tells_commits).
+  // Sends the commit index to the followers if this node leads (see raft::Options::tells_commits).
   void tell_commit(raft::GroupId group);
   Result<void, raft::ProposeError> transfer_leadership(raft::GroupId group, raft::ReplicaId target);
 
   // --- the turn --------------------------------------------------------------------------------
 
   void turn();
-  // Does what was requested since `turn`, in the time that it has left. No timeout is looked at:
-  // the messages that would prevent it may have arrived meanwhile, and have not been handed in.
+  // Handles the requests made since `turn`, in the time that the turn has left. It checks no
+  // timeouts: messages that would prevent one may have arrived without being passed in yet.
   void continue_turn();
-  // Something is left to do, whatever the time.
+  // Returns true if work is pending, so that another turn is due at once.
   [[nodiscard]] bool has_work() const { return !dirty_.empty(); }
-  // Without news, the next turn is due then.
+  // Returns the time at which the next turn is due if no event arrives earlier.
   [[nodiscard]] Instant next_deadline() const;
 
-  // --- looking ---------------------------------------------------------------------------------
+  // --- queries ---------------------------------------------------------------------------------
 
-  // Null: no such group here.
+  // Returns null if this driver has no such group.
   [[nodiscard]] const raft::Raft* find(raft::GroupId group) const;
-  // When the oldest write was handed over that is not done yet. Nothing: all are.
+  // Returns when the oldest unfinished write was handed over, or nothing if all writes are done.
   [[nodiscard]] std::optional<Instant> writes_since() const;
 
  private:
@@ -120,42 +121,42 @@ class Driver {
     };
     std::vector<Part> parts;
   };
-  // What the turn has gathered.
+  // The output that a turn has collected.
   struct Gathered {
     std::vector<GroupWrite> writes;
     std::map<NodeId, Frame> frames;
   };
 
   [[nodiscard]] Group* group(raft::GroupId id);
-  // Asks the core of a group; what follows from it is done by the next turn.
+  // Passes a request to the core of a group; the next turn performs the resulting actions.
   template <class Request>
   [[nodiscard]] std::invoke_result_t<Request, raft::Raft&> ask(raft::GroupId group_id,
                                                                Request request);
   void touch(Group& group);
   void tick_due(Instant now);
-  // Does what the group has ready. Returns false if the time ran out before it was served.
+  // Performs the group's pending actions. Returns false if the time ran out before it was served.
   bool serve(Group& group, Gathered& gathered);
-  // Does what one ready of a group says.
+  // Performs the actions in one Ready of a group.
   void perform(Group& group, raft::Ready ready, Gathered& gathered);
   void post(const Group& group, std::vector<raft::Message> messages, Gathered& gathered);
   void send_snapshot(Group& group, raft::ReplicaId to);
   void answer_reads(Group& group);
   void hand_over(Gathered gathered);
-  // At most a mark interval after each write: end markers and compaction.
+  // Updates end markers and compacts logs. Runs at most kMarkInterval after each write.
   void keep_house();
-  // As far as nobody waits for it.
+  // Compacts the log up to `wanted`, except for entries that are held for a follower.
   void compact(Group& group, raft::LogIndex wanted);
 
   Ports ports_;
   DriverOptions options_;
   std::map<raft::GroupId, std::unique_ptr<Group>> groups_;
   std::vector<raft::GroupId> dirty_;
-  std::deque<Write> writes_;  // Not written yet.
+  std::deque<Write> writes_;  // Unfinished writes, oldest first.
   WriteNumber last_write_;
-  Gathered waiting_messages_;  // Of finished writes, for the next turn's frames.
+  Gathered waiting_messages_;  // Messages of finished writes, for the next turn's frames.
   Instant next_house_keeping_;
-  Duration apply_time_;  // This turn has so much,
-  Instant apply_until_;  // which ends then.
+  Duration apply_time_;  // Time that this turn may spend on applying entries.
+  Instant apply_until_;  // End of `apply_time_` in this turn.
   bool is_behind_ = false;
 };
 

@@ -5,7 +5,7 @@
 namespace godwit::replica {
 namespace {
 
-// Both were synced before they were used, so the later one is the promise that counts.
+// Both hard states were synced before they were used, so the newer one is binding.
 void take_newer(raft::HardState& found, const raft::HardState& marked) {
   if (planted(Mutant::kIgnoresMarkersVote)) {
     return;
@@ -30,7 +30,7 @@ raft::Recovered judge(Found found, const std::optional<EndMarker>& marker) {
     take_newer(recovered.hard_state, marker->hard_state);
   }
   const bool has_data = end.index > raft::LogIndex(0) || recovered.hard_state.term > raft::Term(0);
-  // By Raft's comparison: a later term may well have made the log shorter.
+  // Positions are compared as in Raft, term first: a later term may have made the log shorter.
   const bool forgot = marker ? end < marker->acknowledged : has_data;
   if ((forgot && !planted(Mutant::kIgnoresEndMarker)) ||
       (found.damaged && !planted(Mutant::kIgnoresDamage))) {

@@ -1,8 +1,8 @@
-// The end marker of one replica, and how a start is judged by it (P-13).
+// The end marker of one replica, and the check for lost entries at startup (P-13).
 //
 // A damaged tail of a log looks like a write that a crash has cut off. So a small file beside the
-// log says how far this replica has acknowledged, and its term and vote. The marker may lag behind
-// the log, never the other way round.
+// log records how far this replica has acknowledged, and its term and vote. The marker may lag
+// behind the log, but is never ahead of it.
 //
 // Values; pure.
 #pragma once
@@ -14,7 +14,7 @@
 
 namespace godwit::replica {
 
-// The position goes into the marker at most this often, and never on the way of an acknowledgement.
+// The position is written to the marker at most this often; an acknowledgement never waits for it.
 inline constexpr Duration kMarkInterval = std::chrono::milliseconds(100);
 
 struct EndMarker {
@@ -24,19 +24,19 @@ struct EndMarker {
   friend bool operator==(const EndMarker&, const EndMarker&) = default;
 };
 
-// The newest entry that is there.
+// Returns the position of the newest recovered entry, or the applied position if there is none.
 [[nodiscard]] raft::LogPosition end_of(const raft::Recovered& recovered);
 
-// What the store found when it opened.
+// The data that the store found when it opened.
 struct Found {
   raft::Recovered recovered;
-  // Bytes were dropped that were not the unfinished end of the last write.
+  // True if bytes were dropped that were not the unfinished end of the last write.
   bool damaged = false;
 };
 
-// The state to start from: the newer term and vote of both, and amnesiac if anything that was
-// acknowledged may be missing. `marker` is nothing if it is not there or not whole, which for a
-// replica with data is a loss too.
+// Returns the state to start from. It has the newer term and vote of the store and the marker, and
+// is amnesiac if an acknowledged entry may be missing. `marker` is empty if the marker is missing
+// or damaged, which also counts as a loss for a replica that has data.
 [[nodiscard]] raft::Recovered judge(Found found, const std::optional<EndMarker>& marker);
 
 }  // namespace godwit::replica

@@ -76,13 +76,13 @@ raft::LogIndex Group::compactable(raft::LogIndex wanted, std::uint64_t held_max)
   for (const Held& held : std::exchange(held_, {})) {
     const raft::Progress* peer = peer_of(held.follower);
     if (peer == nullptr) {
-      continue;  // This replica leads no more, or that one has left.
+      continue;  // This replica is no longer the leader, or the follower has left.
     }
     const raft::LogIndex has = std::max(held.last, peer->match());
     const bool has_caught_up = peer->match() >= std::max(held.last, wanted);
     if (!has_caught_up && wanted.value() <= has.value() + held_max) {
       held_.push_back(held);
-      // An append names the entry before it, so that stays too.
+      // An AppendRequest names the entry before its first, so that entry stays too.
       last = std::min(last, raft::previous(has));
     }
   }

@@ -1,7 +1,7 @@
-// One replica with what its driver keeps beside the core: what the state machine has, which reads
-// wait for it, which messages wait for the disk, and where peers live.
+// A Group is one replica: its Raft core and the driver's data about it. That data is the applied
+// index, reads that wait for that index, messages that wait for the disk, and addresses of peers.
 //
-// Owned by the driver, used on its thread.
+// The driver owns the group and uses it on the driver's thread.
 #pragma once
 
 #include <deque>
@@ -27,10 +27,10 @@ class Group {
   [[nodiscard]] raft::LogIndex applied() const { return applied_; }
 
   void await_read(raft::ReadState read) { reads_.push_back(read); }
-  // The next read whose index is applied.
+  // Removes and returns the oldest read if its index is applied.
   [[nodiscard]] std::optional<raft::ReadToken> take_read();
 
-  // Remembers what waits for the storage; finds it again when that is done, in order.
+  // The snapshot and messages that wait for one write. They are taken in order as writes finish.
   struct Waiting {
     raft::PersistNumber number;
     std::optional<raft::InstallSnapshot> snapshot;
@@ -38,26 +38,26 @@ class Group {
   };
   void await_write(Waiting waiting) { waiting_.push_back(std::move(waiting)); }
   [[nodiscard]] Waiting take_written(raft::PersistNumber number);
-  // The state machine was replaced.
+  // Records that a snapshot has replaced the state of the state machine.
   void installed(const raft::SnapshotMeta& meta);
 
-  // A snapshot up to `last` is on its way to a follower: what comes after that stays in the log
-  // until the follower has it, or the snapshot did not arrive.
+  // Records that a snapshot up to `last` is being sent to a follower. The entries after `last` stay
+  // in the log until the follower has them or the transfer fails.
   void hold_log(raft::ReplicaId follower, raft::LogIndex last);
   void release_log(raft::ReplicaId follower);
-  // How much of the log up to `wanted` nobody waits for. Who is more than `held_max` behind is
-  // given up.
+  // Returns the highest index up to `wanted` that is not held for a follower. The hold ends for a
+  // follower that is more than `held_max` entries behind.
   [[nodiscard]] raft::LogIndex compactable(raft::LogIndex wanted, std::uint64_t held_max);
 
-  // Answers go where questions came from, also to replicas that this configuration does not know.
+  // Records a sender's node, so that replies also reach replicas outside the current configuration.
   void note_address(raft::ReplicaId replica_there, NodeId node);
   [[nodiscard]] std::optional<NodeId> address_of(raft::ReplicaId replica_there) const;
 
-  bool dirty = false;         // Waits for the end of the turn.
-  raft::LogIndex apply_goal;  // It keeps its place among those until it has applied this.
-  raft::LogPosition marked;   // What the end marker was told.
-  raft::LogIndex compacted;   // What the log has dropped.
-  LogSize log_size;           // Of what is applied.
+  bool dirty = false;         // The group is queued for the end of the turn.
+  raft::LogIndex apply_goal;  // The group keeps its place in that queue up to this index.
+  raft::LogPosition marked;   // Last position reported to the end marker.
+  raft::LogIndex compacted;   // Last index removed from the log.
+  LogSize log_size;           // Size of the applied part of the log.
 
  private:
   struct Address {
@@ -66,18 +66,18 @@ class Group {
   };
   struct Held {
     raft::ReplicaId follower;
-    raft::LogIndex last;  // Of its snapshot.
+    raft::LogIndex last;  // Last index in the follower's snapshot.
   };
 
-  // Null: this replica does not lead it.
+  // Returns null if this replica is not the leader of `follower`.
   [[nodiscard]] const raft::Progress* peer_of(raft::ReplicaId follower) const;
 
   raft::LogIndex applied_;
-  raft::Configuration configuration_;  // As applied.
+  raft::Configuration configuration_;  // Configuration at `applied_`.
   std::deque<raft::ReadState> reads_;
   std::deque<Waiting> waiting_;
   std::vector<Held> held_;
-  std::vector<Address> addresses_;  // At most kAddressesMax; the oldest goes.
+  std::vector<Address> addresses_;  // At most kAddressesMax; the oldest is dropped first.
 };
 
 }  // namespace godwit::replica

@@ -1,7 +1,7 @@
-// How long a log is, in bytes: entries differ by a factor of a million, and a disk is full of
-// bytes.
+// LogSize tracks the size of a log in bytes. A count of entries does not bound the disk space,
+// because their sizes differ by a factor of a million.
 //
-// Part of a group; used on its thread. Pure.
+// It is part of a Group and is used on that group's thread. Pure.
 #pragma once
 
 #include <cstddef>
@@ -22,7 +22,7 @@ class LogSize {
     runs_.back().bytes += bytes;
     bytes_ += bytes;
   }
-  // What is there from before, as far as is known: so much, from one entry to the other.
+  // Accounts for the entries `first` to `last` that exist at startup; `bytes` is an estimate.
   void begin(raft::LogIndex first, raft::LogIndex last, std::size_t bytes) {
     if (first > last) {
       return;
@@ -34,7 +34,7 @@ class LogSize {
       bytes_ += bytes / runs;
     }
   }
-  // Entries up to there are gone.
+  // Records that the entries up to `last` are removed.
   void remove(raft::LogIndex last) {
     for (; !runs_.empty() && runs_.front().last <= last; runs_.pop_front()) {
       bytes_ -= runs_.front().bytes;
@@ -42,7 +42,7 @@ class LogSize {
   }
 
   [[nodiscard]] std::size_t bytes() const { return bytes_; }
-  // Up to where it can be shortened if so many bytes are to stay; 0: nowhere.
+  // Returns the last index that can be removed if at least `bytes` must stay; 0 means none.
   [[nodiscard]] raft::LogIndex last_before(std::size_t bytes) const {
     raft::LogIndex last;
     std::size_t left = bytes_;

@@ -1,4 +1,4 @@
-// The port to the disk, as far as consensus goes.
+// LogStore is the port through which consensus uses the disk.
 #pragma once
 
 #include <vector>
@@ -12,30 +12,30 @@ namespace godwit::replica {
 struct WriteNumberTag;
 using WriteNumber = StrongId<WriteNumberTag, std::uint64_t>;
 
-// One request of one group. Its messages stay with the driver.
+// One persist request of one group. The messages that wait for it stay with the driver.
 struct GroupWrite {
   raft::GroupId group;
   raft::ReplicaId replica;
   raft::Persist persist;
 };
 
-// Thread: the shard thread's; answers come to it by the driver's mailbox. Implemented by the commit
-// thread (P-15) and in the simulator.
+// Thread: the shard thread; replies reach it through the driver's mailbox. CommitQueue implements
+// this port for the commit thread (P-15), and the simulator has its own implementation.
 class LogStore {
  public:
   virtual ~LogStore() = default;
 
-  // Everything of one turn, in order. Durable as a whole or not at all, and not before what was
-  // written earlier; then Driver::written. Hard state goes to the end marker, synced, before it is
-  // told (P-13). An error ends the process: there is no way to say that a write has failed.
+  // Writes all requests of one turn, in order. They become durable atomically, and not before
+  // earlier writes; then Driver::written is called. Hard state is also synced to the end marker
+  // before that call (P-13). An error ends the process: a write cannot report a failure.
   virtual void write(WriteNumber number, std::vector<GroupWrite> writes) = 0;
-  // Reads entries back for a follower; answered by Driver::fetched, with the true position of the
-  // entry before the first (that entry may be compacted: then it is the end of the durable state),
-  // or with no entries if the first is gone. A wrong position is asked for again, for ever.
+  // Reads entries back for a follower; the reply goes to Driver::fetched. It has the true position
+  // of the entry before the first (if that entry is compacted, this is the end of the durable
+  // state), or no entries if the first is gone. After a wrong position the fetch repeats forever.
   virtual void fetch(raft::GroupId group, const raft::Fetch& fetch) = 0;
-  // Entries up to `last` are not needed: they are in the state machine's durable state.
+  // Allows the entries up to `last` to be removed: the state machine's durable state covers them.
   virtual void compact(raft::GroupId group, raft::LogIndex last) = 0;
-  // For the end marker, at most every 100 ms: durable up to here (P-13).
+  // Tells the end marker that the log is durable up to `durable`, at most every 100 ms (P-13).
   virtual void mark(raft::GroupId group, raft::LogPosition durable) = 0;
 };
 

@@ -86,7 +86,7 @@ class MessageWriter {
 
 // --- reading -------------------------------------------------------------------------------------
 
-// Reads on after a mistake, of which the first counts; what is read then is thrown away.
+// Reader continues after an error and keeps only the first; values read after it are discarded.
 class Reader {
  public:
   explicit Reader(ByteView bytes) : bytes_(bytes) {}
@@ -107,7 +107,7 @@ class Reader {
     const std::uint64_t size = u32();
     return bytes_.run(size);
   }
-  // Below `end`, a power of two.
+  // Reads flags, which must be below `end`, a power of two.
   std::uint64_t flags(std::uint64_t end) {
     const std::uint64_t value = u8();
     if (value >= end) {
@@ -209,7 +209,7 @@ raft::MessageBody read_install_snapshot(Reader& reader) {
 raft::MessageBody read_timeout_now(Reader& /*reader*/) { return raft::TimeoutNow{}; }
 raft::MessageBody read_outcast(Reader& reader) { return raft::Outcast{reader.index()}; }
 
-// By the type less one, which is also the place in MessageBody.
+// The index is the message type minus one, which is also the index in MessageBody.
 constexpr std::array kReaders = {read_vote_request,     read_vote_reply,  read_append_request,
                                  read_append_reply,     read_heartbeat,   read_heartbeat_reply,
                                  read_install_snapshot, read_timeout_now, read_outcast};

@@ -1,11 +1,11 @@
-// A message between replicas as bytes, for whatever moves them.
+// The byte encoding of messages between replicas, for any transport.
 //
 // Numbers are big-endian, u8 to u64; a position is term u64, index u64. Unused bits of flags are 0.
 //
 //   format u8 = 1, type u8, group u32, from u64, to u64, term u64, then by type:
 //   1 VoteRequest      last position, flags u8 (1: pre-vote, 2: transfer)
 //   2 VoteReply        flags u8 (1: granted, 2: pre-vote)
-//   3 AppendRequest    previous position, commit u64, round u64, count u32, so many entries:
+//   3 AppendRequest    previous position, commit u64, round u64, count u32, then for each entry:
 //                      term u64, index u64, kind u8, length u32, payload
 //   4 AppendReply      round u64, matched u64, last u64, flags u8 (1: counts, 2: rejection),
 //                      with a rejection: rejected u64, hint position
@@ -15,7 +15,7 @@
 //   8 TimeoutNow       nothing
 //   9 Outcast          acknowledged u64
 //
-// Numbers and types are never used for anything else again. Pure; thread: any.
+// Format and type numbers are never reused for another meaning. Pure; thread: any.
 #pragma once
 
 #include <cstddef>
@@ -27,13 +27,13 @@
 namespace godwit::replica {
 
 enum class DecodeErrorKind : std::uint8_t {
-  kTruncated,  // Fewer bytes than the message says that it has.
-  kTrailing,   // More.
+  kTruncated,  // The input ends before the message does.
+  kTrailing,   // Bytes follow the end of the message.
   kUnknownFormat,
   kUnknownType,
-  kBadFlags,  // A bit that means nothing.
+  kBadFlags,  // An undefined bit is set.
   kUnknownEntryKind,
-  kBadConfiguration,  // Of a snapshot. An entry's is the core's to judge.
+  kBadConfiguration,  // A snapshot's configuration is invalid. The core checks those in entries.
 };
 [[nodiscard]] std::string_view name_of(DecodeErrorKind kind);
 
@@ -43,10 +43,11 @@ struct DecodeError {
   friend bool operator==(const DecodeError&, const DecodeError&) = default;
 };
 
-// Appends.
+// Appends the encoded message to `to`.
 void encode(const raft::Message& message, Bytes& to);
 
-// All of `bytes` is one message. Payloads are copied; nothing is allocated that is not there.
+// Decodes `bytes` as exactly one message. Payloads are copied; memory is allocated only for data
+// that is present, whatever a length field claims.
 [[nodiscard]] Result<raft::Message, DecodeError> decode_message(ByteView bytes);
 
 }  // namespace godwit::replica

@@ -10,7 +10,7 @@ namespace {
 using storage::StorageError;
 using storage::Table;
 
-// The value of a row that has to be there, read by `read`.
+// Reads a row that must exist and decodes it with `read`.
 template <class Value>
 Result<Value, StorageError> read_row(const storage::Reader& store, ByteView key,
                                      Result<Value, StorageError> (*read)(ByteView, ByteView)) {
@@ -24,8 +24,8 @@ Result<Value, StorageError> read_row(const storage::Reader& store, ByteView key,
   return read(key, **row);
 }
 
-// Entries behind the applied one as long as each is whole and follows the one before. Says in
-// `recovery.damage` why not all are used.
+// Reads the entries after the applied index while each is intact and follows the one before. If
+// some cannot be used, `recovery.damage` gets the reason.
 Result<void, StorageError> read_log(const storage::Reader& store, raft::GroupId group,
                                     Recovery& recovery) {
   raft::Recovered& found = recovery.recovered;
@@ -44,7 +44,7 @@ Result<void, StorageError> read_log(const storage::Reader& store, raft::GroupId 
     }
     recovery.log_end = index_of((*row)->key);
     if (!recovery.damage.empty()) {
-      continue;  // Of no use, but its index has to be known.
+      continue;  // The entry is unusable, but `log_end` must include its index.
     }
     auto entry = read_entry((*row)->key, (*row)->value);
     if (!entry) {
@@ -58,7 +58,7 @@ Result<void, StorageError> read_log(const storage::Reader& store, raft::GroupId 
   }
 }
 
-// Of what is applied. Entries are looked at here and there: to read them all could take minutes.
+// Estimates the size of the applied part of the log from samples: a full read could take minutes.
 Result<std::size_t, StorageError> old_log_bytes(const storage::Reader& store, raft::GroupId group,
                                                 const StateRow& state) {
   constexpr std::uint64_t kLooks = 32;
@@ -84,7 +84,7 @@ EndMarker marker_of(const raft::Recovered& recovered, const std::optional<EndMar
           .acknowledged = marker ? marker->acknowledged : raft::LogPosition{}};
 }
 
-// What the marker says is not here.
+// Describes what is missing according to the marker.
 std::string missing(const Recovery& recovery, const std::optional<EndMarker>& marker) {
   if (!marker) {
     return "the end marker is missing or damaged";
@@ -101,7 +101,7 @@ std::optional<EndMarker> read_marker(const storage::MarkerStore& markers, raft::
   return bytes ? decode_marker(*bytes) : std::nullopt;
 }
 
-// Which entry was at `index`, from the log or the durable state; nothing if neither has it.
+// Returns the position of entry `index` from the log or the durable state, if either has it.
 Result<std::optional<raft::LogPosition>, StorageError> position_at(const storage::Reader& store,
                                                                    raft::GroupId group,
                                                                    raft::LogIndex index) {
@@ -160,7 +160,7 @@ Result<std::optional<Recovery>, StorageError> recover(const storage::Reader& sto
     return fail(read.error());
   }
   const auto old_bytes = old_log_bytes(store, group, recovery.state);
-  recovery.recovered.old_log_bytes = old_bytes ? *old_bytes : 0;  // Damage there costs nothing.
+  recovery.recovered.old_log_bytes = old_bytes ? *old_bytes : 0;  // Damage there is harmless.
   const bool was_amnesiac = hard_state->amnesiac;
   recovery.recovered = judge(
       {.recovered = std::move(recovery.recovered), .damaged = !recovery.damage.empty()}, marker);
@@ -178,11 +178,11 @@ void accept_loss(storage::Store& store, storage::MarkerStore& markers, raft::Gro
   whole.hard_state.amnesiac = false;
   storage::Batch rows;
   put_hard_state(rows, group, whole.hard_state);
-  // What lies behind a hole would be found again.
+  // Remove the entries after a hole, or the next start would find them again.
   const storage::KeyRange behind = log_range(group, next(whole.acknowledged.index));
   rows.remove_range(Table::kLog, behind.first, behind.end);
   store.write(rows, storage::Sync::kYes);
-  // Last, because it is what says that something is missing.
+  // The marker is written last, because it is the evidence that something is missing.
   markers.write(std::array{storage::Marker{group.value(), encode_marker(whole)}},
                 storage::Sync::kYes);
 }

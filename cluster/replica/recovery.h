@@ -1,4 +1,4 @@
-// What a start finds in the store, and reading old entries back.
+// These functions recover a replica from the store at startup and read old entries back.
 //
 // Thread: any that may read the store.
 #pragma once
@@ -14,29 +14,30 @@
 
 namespace godwit::replica {
 
-// A replica that lived here.
+// The stored state of a replica of this node.
 struct Recovery {
   raft::ReplicaId replica;
-  // Judged by the end marker: amnesiac if anything that was acknowledged may be missing.
+  // This state is checked against the end marker: amnesiac if an acknowledged entry may be missing.
   raft::Recovered recovered;
   StateRow state;
-  EndMarker marker;        // As it is now.
-  raft::LogIndex log_end;  // The last index that a row has, also one that is of no use.
-  std::string damage;      // For a human: what is missing or damaged, and where; or empty.
+  EndMarker marker;        // Current content of the end marker.
+  raft::LogIndex log_end;  // Highest index that has a row, even an unusable one.
+  std::string damage;      // Message that names what is missing or damaged, and where; or empty.
 };
 
-// Nothing: no replica of this group was ever created here. An error is one that the disk reports;
-// damage that only costs entries is in the recovery.
+// Returns nothing if no replica of this group was ever created here. Returns an error if the disk
+// reports one, or if a row of the replica in the table `node` is missing or damaged. Damage that
+// only loses log entries is reported in the Recovery.
 [[nodiscard]] Result<std::optional<Recovery>, storage::StorageError> recover(
     const storage::Reader& store, const storage::MarkerStore& markers, raft::GroupId group);
 
-// What may be missing is given up: the replica is whole with what is here. Only for a node alone
-// whose owner has said so; in a cluster others may count on what it forgot. Durable when this
-// returns.
+// Accepts the loss of any missing entries: the replica counts as complete with the data it has. Use
+// it only on a single node whose operator has asked for it; in a cluster, other nodes may rely on
+// the lost entries. The change is durable when this returns.
 void accept_loss(storage::Store& store, storage::MarkerStore& markers, raft::GroupId group,
                  const Recovery& recovery);
 
-// What Fetch asked for (LogStore::fetch). No entries: the first is gone.
+// Reads the entries that `fetch` requests (LogStore::fetch). Returns none if the first is gone.
 [[nodiscard]] Result<raft::Fetched, storage::StorageError> read_entries(
     const storage::Reader& store, raft::GroupId group, const raft::Fetch& fetch);
 

@@ -66,7 +66,7 @@ raft::LogPosition read_position(BigEndianReader& reader) {
   return {term, raft::LogIndex(reader.number(8))};
 }
 
-// Nothing: a flag that means nothing here.
+// Returns nothing if an unknown flag is set.
 std::optional<raft::HardState> read_hard_state(BigEndianReader& reader) {
   raft::HardState state;
   state.term = raft::Term(reader.number(8));
@@ -80,7 +80,7 @@ tl::unexpected<StorageError> damaged(ByteView key, std::string_view what) {
   return fail(StorageError{ErrorKind::kDamaged, fmt::format("the row {} {}", to_hex(key), what)});
 }
 
-// The value behind its seal and format.
+// Checks the seal and the format of a value, and returns a reader for the rest.
 Result<BigEndianReader, StorageError> open_row(ByteView key, ByteView value) {
   const auto sealed = storage::unseal(key, value);
   if (!sealed) {
@@ -94,7 +94,7 @@ Result<BigEndianReader, StorageError> open_row(ByteView key, ByteView value) {
   return reader;
 }
 
-// All of a value of fixed size has been read.
+// Returns true if a value of fixed size has been read exactly to its end.
 bool complete(const BigEndianReader& reader) { return reader.ok() && reader.left() == 0; }
 
 }  // namespace

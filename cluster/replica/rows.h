@@ -1,7 +1,7 @@
-// What consensus keeps in the store, and in the end marker, byte by byte.
+// The byte layout of the consensus data in the store and in the end marker.
 //
-// Numbers are big-endian. Every value is sealed (storage/seal.h). Formats and letters are never
-// used for anything else again.
+// Numbers are big-endian. The value of every row is sealed (storage/seal.h). Format numbers and key
+// letters are never reused for another meaning.
 //
 //   table node   'R' group u32 → format u8 = 1, replica u64
 //                'H' group u32 → format u8 = 1, term u64, vote u64, flags u8 (1: amnesiac)
@@ -24,9 +24,9 @@
 
 namespace godwit::replica {
 
-// How far the durable state machine is, and where it is.
+// StateRow records how far the durable state has applied the log, and where its rows are.
 struct StateRow {
-  // Rows of the state have it in their keys: a snapshot is written under the next one (P-15).
+  // The keys of the state contain the generation; a snapshot is written under a new one (P-15).
   std::uint32_t generation = 0;
   raft::SnapshotMeta applied;
   raft::LogIndex log_first{1};
@@ -39,7 +39,7 @@ struct StateRow {
 [[nodiscard]] Bytes hard_state_key(raft::GroupId group);
 [[nodiscard]] Bytes state_key(raft::GroupId group);
 [[nodiscard]] Bytes log_key(raft::GroupId group, raft::LogIndex index);
-// The log of a group from `first` on.
+// Returns the key range of a group's log from `first` on.
 [[nodiscard]] storage::KeyRange log_range(raft::GroupId group, raft::LogIndex first);
 
 // --- writing -------------------------------------------------------------------------------------
@@ -48,23 +48,23 @@ void put_replica(storage::Batch& batch, raft::GroupId group, raft::ReplicaId rep
 void put_hard_state(storage::Batch& batch, raft::GroupId group, const raft::HardState& state);
 void put_state(storage::Batch& batch, raft::GroupId group, const StateRow& state);
 void put_entry(storage::Batch& batch, raft::GroupId group, const raft::Entry& entry);
-// Entries from `first` to `last`, both gone.
+// Removes the entries from `first` to `last`, both included.
 void remove_entries(storage::Batch& batch, raft::GroupId group, raft::LogIndex first,
                     raft::LogIndex last);
 [[nodiscard]] Bytes encode_marker(const EndMarker& marker);
 
 // --- reading -------------------------------------------------------------------------------------
 
-// All say what is wrong with the value that was found under `key`.
+// Each function decodes the value found under `key`; its error says what is wrong with the value.
 [[nodiscard]] Result<raft::ReplicaId, storage::StorageError> read_replica(ByteView key,
                                                                           ByteView value);
 [[nodiscard]] Result<raft::HardState, storage::StorageError> read_hard_state(ByteView key,
                                                                              ByteView value);
 [[nodiscard]] Result<StateRow, storage::StorageError> read_state(ByteView key, ByteView value);
 [[nodiscard]] Result<raft::Entry, storage::StorageError> read_entry(ByteView key, ByteView value);
-// The index in a log key, which the value of a damaged row does not tell.
+// Returns the index in a log key. It is available even if the value of the row is damaged.
 [[nodiscard]] raft::LogIndex index_of(ByteView log_key);
-// Nothing: not whole, or of a format that is not known.
+// Returns nothing if the marker is incomplete or has an unknown format.
 [[nodiscard]] std::optional<EndMarker> decode_marker(ByteView bytes);
 
 }  // namespace godwit::replica

@@ -1,16 +1,16 @@
-// A snapshot on its way between two nodes: a series of chunks, each of them bytes that whoever
-// moves them need not understand.
+// A snapshot travels between two nodes as a series of chunks. The transport treats each chunk as
+// opaque bytes.
 //
 // Numbers are big-endian.
 //
 //   format u8 = 1, kind u8, snapshot u64, number u32 (from 0), then by kind:
-//   1 begin  what is said to the peer's core: message_codec.h, an InstallSnapshot without data
-//   2 rows   so many: table u8, length u32, key, length u32, value
-//   3 end    u64, how many rows there were
-//   and behind that u32, the CRC-32C of everything before it
+//   1 begin  the message for the peer's core: message_codec.h, an InstallSnapshot without data
+//   2 rows   for each row: table u8, length u32, key, length u32, value
+//   3 end    u64, the total number of rows
+//   every chunk ends with u32, the CRC-32C of everything before it
 //
-// A key is without the prefix of its state, and a value without its seal: both are made anew where
-// it arrives (P-15). Numbers of kinds and tables are never used for anything else again.
+// Keys are sent without the prefix of their state, and values without their seal: the receiver adds
+// both again (P-15). The numbers of kinds and tables are never reused for another meaning.
 // Pure; thread: any.
 #pragma once
 
@@ -27,36 +27,36 @@
 
 namespace godwit::replica {
 
-// Drawn by the sender for each attempt, so that chunks of two are never mixed.
+// The sender picks a random id for each attempt, so that chunks of two attempts are never mixed.
 struct SnapshotIdTag;
 using SnapshotId = StrongId<SnapshotIdTag, std::uint64_t>;
 
-// A chunk is cut when it has reached `kChunkBytes`; the last row may make it longer.
+// A chunk ends when it has reached `kChunkBytes`; its last row may make it longer.
 inline constexpr std::size_t kChunkBytes = std::size_t{1} << 20U;
-inline constexpr std::size_t kChunkBytesMax = std::size_t{48} << 20U;  // A row is never cut.
+inline constexpr std::size_t kChunkBytesMax = std::size_t{48} << 20U;  // A row is never split.
 
-// What a state consists of, and in which order it travels. In a chunk a table is its place here.
+// The tables of a state, in the order of transfer. A chunk names a table by its index here.
 inline constexpr std::array kStateTables = {storage::Table::kShard,    storage::Table::kSession,
                                             storage::Table::kQueue,    storage::Table::kMessage,
                                             storage::Table::kRetained, storage::Table::kGroup};
 
-// Why a chunk, and with it its snapshot, is not taken.
+// The reason why a chunk, and with it the whole snapshot, is refused.
 enum class SnapshotRefusal : std::uint8_t {
-  kTooLarge,       // A chunk, or all of them together.
-  kDamaged,        // The checksum is wrong, or the bytes are no chunk.
-  kUnknownFormat,  // Of a later version.
-  kOutOfOrder,     // Not the next chunk of the snapshot that is being taken, or not its next row.
-  kCutOff,         // It ends with fewer rows than it says, or more.
-  kWrongReplica,   // For a replica that is not here.
-  kNotNeeded,      // What is here is as new, or another one is being installed.
+  kTooLarge,       // One chunk or the whole snapshot exceeds its limit.
+  kDamaged,        // The checksum is wrong, or the bytes are not a valid chunk.
+  kUnknownFormat,  // The chunk has the format of a later version.
+  kOutOfOrder,     // The chunk or row is not the next one of the snapshot being received.
+  kCutOff,         // The number of rows differs from the count in the end chunk.
+  kWrongReplica,   // The addressed replica is not on this node.
+  kNotNeeded,      // The replica has this state or a later term, or is installing a snapshot.
 };
 inline constexpr std::size_t kSnapshotRefusals = 7;
-// A word for logs and metrics.
+// Returns the name used in logs and metrics.
 [[nodiscard]] std::string_view name_of(SnapshotRefusal refusal);
 
 enum class ChunkKind : std::uint8_t { kBegin = 1, kRows, kEnd };
 
-// `body` is a view into what was read.
+// `body` is a view into the bytes given to `read_chunk`.
 struct Chunk {
   SnapshotId snapshot;
   std::uint32_t number = 0;
@@ -64,19 +64,19 @@ struct Chunk {
   ByteView body;
 };
 
-// Writes a chunk without its body, which is appended next; then `seal_chunk`.
+// Returns the header of a chunk. The caller appends the body and then calls `seal_chunk`.
 [[nodiscard]] Bytes begin_chunk(SnapshotId snapshot, std::uint32_t number, ChunkKind kind);
 void seal_chunk(Bytes& chunk);
 [[nodiscard]] Result<Chunk, SnapshotRefusal> read_chunk(ByteView bytes);
 
 // A row in the body of a chunk.
 struct StateRowView {
-  std::size_t table = 0;  // Its place in kStateTables.
+  std::size_t table = 0;  // Index in kStateTables.
   ByteView key;
   ByteView value;
 };
 void append_row(Bytes& chunk, const StateRowView& row);
-// Nothing: the bytes are no row.
+// Returns nothing if the bytes are not a valid row.
 [[nodiscard]] std::optional<StateRowView> take_row(BigEndianReader& from);
 
 }  // namespace godwit::replica

@@ -100,7 +100,7 @@ Result<void, StorageError> SnapshotSource::fill(Bytes& chunk) {
 
 Result<std::optional<Bytes>, StorageError> SnapshotSource::finish(Bytes chunk) {
   seal_chunk(chunk);
-  if (chunk.size() > kChunkBytesMax) {  // It could not be taken anywhere.
+  if (chunk.size() > kChunkBytesMax) {  // Every receiver would refuse this chunk.
     return fail(StorageError{storage::ErrorKind::kDamaged, "a row is too long for a snapshot"});
   }
   ++number_;

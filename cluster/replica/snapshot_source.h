@@ -1,5 +1,5 @@
-// The state of a group as its store has it, as chunks for a peer that lags (P-15). Only one chunk
-// is in memory at a time, however large the state is.
+// SnapshotSource reads the stored state of a group as chunks for a peer that lags (P-15). Only one
+// chunk is in memory at a time, however large the state is.
 #pragma once
 
 #include <memory>
@@ -12,33 +12,33 @@
 
 namespace godwit::replica {
 
-// How the keys of a group's state begin, in every table of kStateTables.
+// Returns the key prefix of a group's state, which is the same in every table of kStateTables.
 using PrefixOf = Bytes (*)(raft::GroupId group, std::uint32_t generation);
 
-// What was written last, whatever is written or applied later.
+// A fixed view of the state as last written; later writes and applied entries do not change it.
 struct StoredState {
   std::unique_ptr<storage::Reader> rows;
-  StateRow state;  // Read from the same rows.
+  StateRow state;  // Read from `rows`.
 };
 
-// Nothing: the store has no state of the group yet.
+// Returns nothing if the store has no state of the group yet.
 [[nodiscard]] Result<std::optional<StoredState>, storage::StorageError> open_state(
     const storage::Store& store, raft::GroupId group);
 
-// Thread: one, which need not be the shard's. The store outlives it.
+// Thread: any one thread, not necessarily the shard thread. The store outlives the source.
 class SnapshotSource {
  public:
-  // `message`: what is said to the peer's core, an InstallSnapshot of this state.
+  // `message` is for the peer's core and holds an InstallSnapshot of this state.
   SnapshotSource(SnapshotId snapshot, const raft::Message& message, StoredState state,
                  PrefixOf prefix_of, std::size_t chunk_bytes = kChunkBytes);
 
-  // The next chunk; nothing behind the last one. After an error, which is one of this node's disk,
-  // the source is of no more use.
+  // Returns the next chunk, or nothing after the last one. An error comes from this node's disk and
+  // makes the source unusable.
   [[nodiscard]] Result<std::optional<Bytes>, storage::StorageError> next();
 
  private:
-  // Rows of the current table, and those after it, until the chunk is full; one at least, if there
-  // is one.
+  // Appends rows of the current and the following tables until the chunk is full. It appends at
+  // least one row if any is left.
   [[nodiscard]] Result<void, storage::StorageError> fill(Bytes& chunk);
   [[nodiscard]] Result<std::optional<Bytes>, storage::StorageError> finish(Bytes chunk);
 
@@ -47,9 +47,9 @@ class SnapshotSource {
   StoredState state_;
   Bytes prefix_;
   std::size_t chunk_bytes_;
-  std::uint32_t number_ = 0;  // Of the next chunk.
-  std::size_t table_ = 0;     // Its place in kStateTables; behind the last one: all rows are sent.
-  std::unique_ptr<storage::Cursor> cursor_;  // In `table_`; null: not begun.
+  std::uint32_t number_ = 0;  // Number of the next chunk.
+  std::size_t table_ = 0;     // Index in kStateTables; past the end when all rows are sent.
+  std::unique_ptr<storage::Cursor> cursor_;  // Position in `table_`; null before its scan begins.
   std::uint64_t rows_ = 0;
   bool ended_ = false;
 };

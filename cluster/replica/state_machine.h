@@ -1,4 +1,4 @@
-// The port to what the log is for.
+// StateMachine is the port to the state that the log replicates.
 #pragma once
 
 #include <optional>
@@ -9,29 +9,30 @@
 
 namespace godwit::replica {
 
-// Serves all groups of a thread. Thread: the shard thread's.
+// Serves all groups of a thread. Thread: the shard thread.
 class StateMachine {
  public:
   virtual ~StateMachine() = default;
 
-  // The next entry, once and in order; of any kind, because the index counts. `configuration` is in
-  // force from this entry on, and belongs into every durable state and snapshot.
+  // Applies the next entry; each comes once and in order. Entries of all kinds come, because each
+  // advances the applied index. `configuration` is in force from this entry on, and must be stored
+  // with every durable state and snapshot.
   virtual void apply(raft::GroupId group, const raft::Entry& entry,
                      const raft::Configuration& configuration) = 0;
-  // How far a state that would survive a crash goes.
+  // Returns the applied index of the state that would survive a crash.
   virtual raft::LogIndex durable(raft::GroupId group) = 0;
-  // The state to send to a peer that lags; nothing while there is none.
+  // Returns the state to send to a peer that lags, or nothing if there is no such state yet.
   virtual std::optional<raft::InstallSnapshot> snapshot(raft::GroupId group) = 0;
-  // The store has made this snapshot durable: go on from it.
+  // Replaces the state with this snapshot, which the store has made durable.
   virtual void install(raft::GroupId group, const raft::InstallSnapshot& snapshot) = 0;
 };
 
-// What else the node wants to know. Thread: the shard thread's.
+// Observer tells the node about role changes and reads. Thread: the shard thread.
 class Observer {
  public:
   virtual ~Observer() = default;
   virtual void role_changed(raft::GroupId group, const raft::RoleChange& change) = 0;
-  // What the state machine says now is linearizable for this read.
+  // Reports that this read is linearizable if it is answered from the state machine now.
   virtual void read_ready(raft::GroupId group, raft::ReadToken token) = 0;
   virtual void read_lost(raft::GroupId group, raft::ReadToken token) = 0;
 };

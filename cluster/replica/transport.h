@@ -1,4 +1,4 @@
-// The port to other nodes.
+// Transport is the port to other nodes.
 #pragma once
 
 #include <vector>
@@ -8,22 +8,22 @@
 
 namespace godwit::replica {
 
-// All that one turn has to say to one node, of all groups. Heartbeats of all groups fall on the
-// same turn, so they share a frame.
+// A frame holds the messages of all groups for one node in one turn. Heartbeats of all groups are
+// due in the same turn, so they share a frame.
 struct Frame {
   std::vector<raft::Message> messages;
 };
 
-// Thread: the shard thread's. Implemented in cluster/peer and in the simulator.
+// Thread: the shard thread. Host (broker/host) and the simulator implement this port.
 class Transport {
  public:
   virtual ~Transport() = default;
 
-  // Never blocks and never fails: a frame that does not arrive is told by Driver::unreachable.
+  // Never blocks and never fails: a lost frame is reported through Driver::unreachable.
   virtual void send(NodeId to, Frame frame) = 0;
-  // A snapshot of any size, beside the frames. The peer's driver receives `message`, whose body is
-  // an InstallSnapshot, when all of it is there. What became of it is told by
-  // Driver::snapshot_sent.
+  // Sends a snapshot of any size, separately from the frames. The peer's driver receives `message`,
+  // whose body is an InstallSnapshot, when the whole snapshot has arrived. The outcome is reported
+  // through Driver::snapshot_sent.
   virtual void send_snapshot(NodeId to, raft::Message message) = 0;
 };
 
