@@ -6,9 +6,9 @@
 #include "base/mutant.h"
 #endif
 
-// jemalloc reads its options here. Without a thread of its own it gives memory back only while the
-// program allocates, so a node that is quiet after a storm would keep all of it. And by default it
-// returns blocks of 8 MiB at once, so that every large message would pay for new pages.
+// jemalloc reads its options here. Without a background thread it frees memory only while the
+// program allocates, so a node that is idle after a load peak would keep all of it. By default it
+// also returns blocks of 8 MiB at once, so every large message would pay for new pages.
 extern "C" {
 // NOLINTNEXTLINE(cppcoreguidelines-avoid-non-const-global-variables)
 const char* malloc_conf = "background_thread:true,max_background_threads:1,oversize_threshold:0";
@@ -16,7 +16,7 @@ const char* malloc_conf = "background_thread:true,max_background_threads:1,overs
 
 int main(int argc, char** argv) {
 #ifdef GODWIT_MUTANTS
-  // So that tests/checker meets planted bugs in a whole broker.
+  // This lets tests/checker run a whole broker with a planted bug.
   if (const char* number = std::getenv("PLANTED_BUG"); number != nullptr) {
     godwit::plant_mutant(static_cast<std::uint32_t>(std::atoi(number)));
   }

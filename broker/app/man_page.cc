@@ -28,7 +28,7 @@ constexpr std::string_view kExitStatus =
     ".TP\n\\fB3\\fR\nThe disk failed.\n"
     ".TP\n\\fB27\\fR\nThe time of \\fBsub --timeout\\fR was over.\n";
 
-// Text of a line: what roff would take for its own is escaped, `words` in backticks are bold.
+// Returns the text as one roff line: special characters are escaped, `words` in backticks are bold.
 std::string roff_escaped(std::string_view text) {
   std::string line;
   bool bold = false;
@@ -54,7 +54,7 @@ std::string paragraph(std::string_view text) { return ".PP\n" + roff_escaped(tex
 
 std::string bold(std::string_view text) { return "\\fB" + roff_escaped(text) + "\\fR"; }
 
-// "-c, --config FILE" and what it means.
+// Returns the entry of one argument: its names, such as "-c, --config FILE", and its help text.
 std::string entry_of(const ArgumentInfo& argument, bool flag) {
   std::string names;
   for (const std::string& name : argument.names) {
@@ -99,7 +99,8 @@ class Commands {
     return text + footer_of(command);
   }
 
-  // Flags that several commands share are described once. `group`: the one that was pointed to.
+  // Flags that several commands share are described once, and later commands refer to that place.
+  // `group` is the last group for which such a reference was written.
   std::string flag_of(const CommandInfo& command, const ArgumentInfo& flag, std::string& group) {
     if (std::ranges::find(flag.names, "--help") != flag.names.end()) {
       return "";
@@ -134,7 +135,7 @@ class Commands {
 
   struct Shared {
     std::string group;
-    std::string command;  // Where it is described.
+    std::string command;  // The command under which the group is described.
   };
   std::vector<Shared> shared_;
 };

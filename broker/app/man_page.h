@@ -1,4 +1,4 @@
-// `godwit man`: the page godwit(1).
+// `godwit man` prints the manual page godwit(1).
 #pragma once
 
 #include <string>
@@ -7,7 +7,7 @@
 
 namespace godwit::app {
 
-// In roff with the macros of man(7); ASCII.
+// Returns the page as ASCII roff with the macros of man(7).
 [[nodiscard]] std::string man_page(const CommandInfo& root);
 
 }  // namespace godwit::app

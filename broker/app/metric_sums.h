@@ -1,7 +1,8 @@
 // Reads metrics across the sheets of all threads: rows with the same name are added up, whatever
 // their labels.
 //
-// Thread: any. The sheets outlive it, and all their rows exist before it does.
+// Any thread may use it. The sheets must outlive it, and must have all their rows before it is
+// constructed.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +19,7 @@ class MetricSums {
  public:
   explicit MetricSums(std::span<const MetricSheet* const> sheets);
 
-  // 0 for a name that nobody counts.
+  // Returns 0 if no sheet has a metric of that name.
   [[nodiscard]] std::int64_t read(std::string_view name) const;
 
  private:

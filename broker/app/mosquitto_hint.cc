@@ -9,7 +9,7 @@
 namespace godwit::app {
 namespace {
 
-// Nearly every mosquitto.conf has one of these.
+// Nearly every mosquitto.conf has one of these options.
 constexpr std::string_view kMosquittoOptions =
     " acl_file address allow_anonymous auth_plugin autosave_interval bind_address cafile certfile "
     "connection connection_messages include_dir keyfile listener log_dest log_timestamp log_type "
@@ -20,7 +20,7 @@ constexpr std::string_view kMosquittoOptions =
 
 struct LineKinds {
   std::size_t all = 0;
-  std::size_t ours = 0;  // Tables, assignments and rules.
+  std::size_t ours = 0;  // Lines in Godwit's syntax: tables, assignments and rules.
   std::size_t options = 0;
   std::size_t acl = 0;
 

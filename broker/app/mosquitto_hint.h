@@ -1,4 +1,4 @@
-// Recognises a file of Mosquitto that was given as one of ours. Pure.
+// Recognises a Mosquitto file that was given in place of a Godwit file. The code is pure.
 #pragma once
 
 #include <string>
@@ -8,8 +8,8 @@
 
 namespace godwit::app {
 
-// `problems` is what a parser has found in `text`. If the text is a mosquitto.conf or an ACL file,
-// one sentence that names the import command takes their place.
+// `problems` holds the errors that a parser has found in `text`. If the text is a mosquitto.conf or
+// an ACL file, the result is one sentence that names the import command instead.
 [[nodiscard]] Problems or_mosquitto_hint(Problems problems, std::string_view text,
                                          const std::string& file);
 

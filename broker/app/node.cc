@@ -65,7 +65,7 @@ access::Digest256 random_key() {
   return key;
 }
 
-// That clients may not take.
+// Returns the number of file descriptors that are reserved for HTTP and the store.
 std::uint64_t files_of_others(const Config& config) {
   const auto of_store = static_cast<std::uint64_t>(storage::rocks::RowsOptions().open_files_max);
   return config.http.connections_max + (config.storage.enabled ? of_store : 0);
@@ -221,7 +221,7 @@ void Node::build_reload() {
   }
 }
 
-// The sheets are complete: whoever counts has been built.
+// Call this only after all parts that have metrics are built, so that the sheets are complete.
 std::vector<const MetricSheet*> Node::sheets() const {
   std::vector<const MetricSheet*> all = {&service_metrics_, &pool_metrics_};
   for (const std::unique_ptr<IoShare>& share : shares_) {
@@ -287,7 +287,7 @@ void Node::build_service() {
     service_.every(std::chrono::seconds(config_.sys_interval_seconds),
                    [this] { publish_sys_topics(); });
   }
-  // This thread also answers /livez, so the watchdog is fed for exactly as long as that says yes.
+  // This thread also serves /livez, so the watchdog is notified exactly as long as /livez answers.
   if (const std::optional<Duration> period = needs_.manager.alive_period()) {
     service_.every(*period, [this] { needs_.manager.alive(); });
   }
@@ -299,7 +299,7 @@ void Node::build_http() {
   }
   net::HttpServerSettings settings;
   settings.connections_max = config_.http.connections_max;
-  // The two rooms do not know each other: here a request of one becomes a request of the other.
+  // The rooms net and admin do not know each other, so this converts requests and responses.
   auto handle = [this](const net::HttpRequest& request) {
     admin::Response response = handlers_->handle({.target = request.target});
     return net::HttpResponse{.status = response.status,
@@ -337,7 +337,7 @@ void Node::publish_sys_topics() {
   }
   net::IoMail mail(std::move(publishes));
   if (!shares_.front()->thread().mailbox().post(mail)) {
-    sys_topics_->forget();  // The thread is busy: all of them the next time.
+    sys_topics_->forget();  // The mailbox is full, so publish all topics next time.
   }
 }
 

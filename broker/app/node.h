@@ -1,7 +1,7 @@
-// One running broker: its parts, in the order in which they are built. What happens at the end
-// stands in shutdown.cc.
+// A Node is one running broker. Its parts are declared in the order in which they are built. The
+// order of start and stop is in shutdown.cc.
 //
-// Owner: `serve`. Thread: the owner's; what the service thread calls back is private.
+// `serve` owns it and calls it on its own thread. The service thread calls only private methods.
 #pragma once
 
 #include <atomic>
@@ -40,24 +40,24 @@ class Node {
   struct Needs {
     const Clock& clock;
     LogfmtSink& sink;
-    StopRequest& stop;             // Asked by signals.
-    const ConfigSources& sources;  // Read again by SIGHUP.
+    StopRequest& stop;             // Signals request the stop through this.
+    const ConfigSources& sources;  // A reload (SIGHUP) reads them again.
     const net::TlsTicketKey& ticket_key;
     const ServiceManager& manager;
-    bool hang_up_ends = false;  // Otherwise SIGHUP reloads.
+    bool hang_up_ends = false;  // True: SIGHUP stops the node. False: SIGHUP reloads.
   };
 
-  // Builds everything and binds all addresses, so that whatever can be wrong is known before a
-  // client is let in.
+  // Builds all parts and binds all addresses, so that every problem is known before a client is
+  // accepted.
   [[nodiscard]] static Result<std::unique_ptr<Node>, Problems> build(Loaded loaded,
                                                                      const Needs& needs);
-  // Stops if it was started.
+  // Stops the node if it was started.
   ~Node();
   Node(const Node&) = delete;
   Node& operator=(const Node&) = delete;
 
   void start();
-  // Tells clients, drains, and returns when all threads have ended.
+  // Disconnects the clients, drains their output, and returns when all threads have ended.
   void stop();
 
   [[nodiscard]] const std::vector<BoundAddress>& bound() const { return bound_; }
@@ -72,25 +72,25 @@ class Node {
   void build_service();
   void build_http();
   void build_reload();
-  // By thread.
+  // Returns the mailboxes of the I/O threads, by thread index.
   [[nodiscard]] std::vector<net::IoMailbox*> mailboxes() const;
   [[nodiscard]] std::vector<const MetricSheet*> sheets() const;
   [[nodiscard]] NodeOperations::Health health() const;
-  // Writes down how far the other nodes are, if there are any.
+  // Writes the progress ledger of the other nodes to disk, if this node is part of a cluster.
   void keep_progress();
   void bind_http(Problems& problems);
   void publish_sys_topics();
   void take_signal(int signal);
 
   const Config config_;
-  const LoadedFiles files_;  // As they were at the start.
+  const LoadedFiles files_;  // The files as they were read at the start.
   const Needs needs_;
   const Log log_;
   const Instant built_at_;
   std::vector<BoundAddress> bound_;
   bool started_ = false;
 
-  // Null: sessions live in memory.
+  // Both are null if sessions are kept in memory only.
   const std::unique_ptr<NodeStore> store_;
   const std::unique_ptr<NodeShards> shards_;
 
@@ -100,7 +100,7 @@ class Node {
   CurrentLogins logins_;
   MetricSheet pool_metrics_;
   net::AuthenticationPool pool_;
-  const std::uint32_t connections_max_;  // What the open files allow.
+  const std::uint32_t connections_max_;  // The configured limit, capped by the open-file limit.
   net::ConnectionLimit connection_limit_;
   std::vector<std::unique_ptr<IoShare>> shares_;
 
@@ -111,7 +111,8 @@ class Node {
   std::unique_ptr<NodeOperations> operations_;
   std::unique_ptr<admin::Handlers> handlers_;
   net::ServiceThread service_;
-  // After the service thread, on which they run: destroyed before it is, but after its stop.
+  // These run on the service thread and are declared after it. They are destroyed after that thread
+  // has stopped, but before `service_` is destroyed.
   Listeners listeners_;
   std::unique_ptr<net::HttpServer> http_;
   std::unique_ptr<Reload> reload_;

@@ -12,7 +12,7 @@ namespace {
 
 // One letter may carry a batch for every shard.
 constexpr std::size_t kQueueBytesMax = std::size_t{128} << 20U;
-// A copy of a store that lacks no more than this much time may go unnoticed.
+// An old copy of a store may go unnoticed if it is at most this much out of date.
 constexpr Duration kProgressInterval = std::chrono::milliseconds(200);
 // One send holds the largest entry of a log, or the largest chunk of a snapshot.
 constexpr std::size_t kPeerSendBytesMax = std::size_t{50} << 20U;
@@ -23,7 +23,7 @@ static_assert(kClusterEntryBytesMax < replica::kChunkBytesMax &&
 
 std::string listen_address(const std::string& bind) {
   const auto addresses = parse_bind(bind).value();
-  // Both families for "*"; of localhost the first.
+  // "*" listens on IPv4 and IPv6; localhost listens on its first address only.
   return bind.starts_with("*") ? address_text("::", addresses.front().port)
                                : address_text(addresses.front().ip, addresses.front().port);
 }
@@ -85,7 +85,7 @@ void NodePeers::connect() {
 
 void NodePeers::stop() {
   if (peers_ != nullptr) {
-    peers_->stop();  // From then on nobody brings anything.
+    peers_->stop();  // After this, nothing arrives from other nodes.
   }
   post_.close();
 }

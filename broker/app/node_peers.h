@@ -1,10 +1,11 @@
-// The way between this node and the others of its cluster: streams, what goes over them, and whom
-// they lead to.
+// NodePeers connects this node to the other nodes of its cluster. It holds the streams, the
+// transport that uses them, and the identities of the other nodes.
 //
 //   host ──► send ──► PostOffice ──► Peers ══► another node
 //   host ◄── NewsReceiver ◄──────────────┘
 //
-// Owner: the node's shards; ends before the store. Thread: the owner's where nothing is said.
+// NodeShards owns it, and it is destroyed before the store. The owner's thread calls it, except
+// where a method says otherwise.
 #pragma once
 
 #include <memory>
@@ -26,8 +27,8 @@
 
 namespace godwit::app {
 
-// A cluster replicates no larger message. An entry travels in one piece, and the heartbeats of all
-// shards wait behind it. This size reaches two followers at 200 Mbit/s before a lease ends.
+// A cluster replicates no larger message. A log entry is sent in one piece, and the heartbeats of
+// all shards wait behind it. This size reaches two followers at 200 Mbit/s before a lease expires.
 inline constexpr std::size_t kClusterMessageBytesMax = std::size_t{32} << 20U;
 // A record also has the topic and the destinations.
 inline constexpr std::size_t kClusterRecordBytesMax =
@@ -35,7 +36,7 @@ inline constexpr std::size_t kClusterRecordBytesMax =
 
 class NodePeers {
  public:
-  // They outlive it.
+  // These objects must outlive NodePeers.
   struct Needs {
     post::NewsReceiver& news;
     LogSink& sink;
@@ -44,11 +45,11 @@ class NodePeers {
     ClusterPlan plan;
     peer::Id disk;
     peer::Id process;
-    std::string directory;  // Of the store.
+    std::string directory;  // The directory of the store.
     std::uint16_t shard_count = 0;
-    std::uint64_t entries_at_start = 0;  // As NodeStore counts them.
+    std::uint64_t entries_at_start = 0;  // See NodeStore::entries_at_start.
   };
-  // Listens, and speaks with nobody yet. All problems.
+  // Starts to listen, but talks to no other node before `connect`. The error lists all problems.
   [[nodiscard]] static Result<std::unique_ptr<NodePeers>, Problems> listen(
       const ClusterConfig& config, const ClusterCertificate& certificate, const Self& self,
       const Needs& needs);
@@ -69,12 +70,13 @@ class NodePeers {
   void send(host::ToPeers to_peers) { post_.send(std::move(to_peers)); }
   void refuse(const post::ChunkFrom& chunk) { post_.refuse(chunk); }
   void meet(const post::Met& met);
-  // Tells the other nodes a few times a second how much is committed here, if that has changed.
+  // Tells the other nodes a few times a second how many entries are committed here, if that number
+  // has changed.
   void tell_progress(const host::Host& host, Instant now);
-  // Else this node must not take part in anything yet.
+  // This node must not take part in anything before it has met all other nodes.
   [[nodiscard]] bool has_met_all() const { return companions_.knows_all(); }
 
-  // Its methods say which thread may call them.
+  // Each method of OldCopyWatch says which thread may call it.
   [[nodiscard]] OldCopyWatch& old_copies() { return old_copies_; }
 
   [[nodiscard]] std::vector<const MetricSheet*> sheets() const {
@@ -92,7 +94,7 @@ class NodePeers {
   Instant next_progress_ = Instant::min();
   BootClock clock_;
   crypto::KernelRandom random_;
-  MetricSheet metrics_;  // The peer thread's.
+  MetricSheet metrics_;  // The peer thread writes these metrics.
   MetricSheet log_metrics_;
   peer::GrpcLog grpc_log_;
   post::PostOffice post_;

@@ -17,11 +17,12 @@
 namespace godwit::app {
 namespace {
 
-// Batches of other nodes; each of their streams has a credit of its own.
+// This limits the batches from other nodes that wait for the host. Each stream also has its own
+// flow control credit.
 constexpr std::size_t kNewsWaitingMax = 1'000;
 
-// What waits is bounded by the fronts, which stop reading from those who are ahead of the disk;
-// these are for what they do not count, and refuse instead.
+// The fronts bound the waiting work: they stop reading from clients that are ahead of the disk.
+// These limits cover what the fronts do not count, and they refuse requests instead.
 host::HostLimits make_limits(const Config& config, const ClusterPlan& plan) {
   return {.waiting_bytes_max = std::size_t{256} << 20U,
           .record_bytes_max = plan.is_alone() ? records::kRecordBytesMax : kClusterRecordBytesMax,
@@ -42,8 +43,8 @@ host::HostIdentity make_identity(const NodeStore& store, std::uint16_t thread_co
   return identity;
 }
 
-// Calls `job` with every number below `count`, on as many threads as there are processors. A shard
-// is long to read (a million sessions take seconds), and each is read apart.
+// Calls `job` with every number below `count`, on as many threads as there are processors. Reading
+// a shard is slow (a million sessions take seconds), and shards are read independently.
 void on_all_processors(std::size_t count, const std::function<void(std::size_t)>& job) {
   std::atomic<std::size_t> next = 0;
   const auto work = [&] {
@@ -143,7 +144,7 @@ void NodeShards::settle() {
       host_.finish(host::finished(work));
     }
   }
-  // Fronts are introduced to all routes.
+  // `introduce` gives every front all routes, so the route updates collected so far are not needed.
   host_.forget_routes_told();
 }
 

@@ -1,12 +1,13 @@
-// The shards of a node at work: a host beside the front of the first I/O thread, the commit thread,
-// and the way of all fronts to them (front/shard_port.h).
+// NodeShards runs the shards of a node. It holds the host, which runs beside the front of the first
+// I/O thread, the commit thread, and the port of each front (front/shard_port.h).
 //
 //   front 0 ── exchange ──► host ──► CommitThread ──┐
 //   front n ── inbox_ ─────►  ▲  ◄── inbox_ ────────┤
 //        ◄── IoMailbox n ─────┘ ───► NodePeers ─────┘
 //
-// Owner: the node; ends after the I/O threads. Thread: the owner's before they start and after they
-// have ended; between, each port its front's, and the host that of the first.
+// The node owns it, and it is destroyed after the I/O threads. The owner's thread uses it before
+// the I/O threads start and after they have ended. In between, each port belongs to the thread of
+// its front, and the host belongs to the first I/O thread.
 #pragma once
 
 #include <atomic>
@@ -36,28 +37,29 @@ class NodeShards final : private CommitReceiver,
                          private post::NewsReceiver,
                          private host::TurnOutput {
  public:
-  // Loads all shards. The error says which cannot go on, and why. The store outlives it.
+  // Loads all shards. The error says which cannot start, and why. `store` must outlive the result.
   [[nodiscard]] static Result<std::unique_ptr<NodeShards>, Problems> load(
       NodeStore& store, const Config& config, const access::Policy& policy, const Log& log);
   ~NodeShards() override;
 
-  // What the settings of fronts say of shards.
+  // Returns the part of a front's settings that describes the shards.
   [[nodiscard]] front::ShardSettings settings() const;
   [[nodiscard]] front::ShardPort& port(ThreadIndex thread) { return *ports_[thread.value()]; }
-  // `mailboxes`: of all I/O threads; `waker`: rings the bell of the first.
+  // `mailboxes` holds the mailboxes of all I/O threads; `waker` wakes the first I/O thread.
   void connect(std::vector<net::IoMailbox*> mailboxes, Waker& waker);
   // Call this before `start`. `logins` outlives the I/O threads.
   void use(const access::Logins& logins) { host_.use(&logins); }
-  // Other access rules are in force from now on. Call this after `connect`. Thread: any.
+  // Replaces the access rules. Call this after `connect`. Thread: any.
   void set_policy(const access::Policy& policy) { inbox_->post_always(policy); }
-  // Tells a front, before it has clients, what durable sessions subscribe to and what is retained.
+  // Gives a front the subscriptions of persistent sessions and the retained messages. Call this
+  // before the front has clients.
   void introduce(front::Front& front);
 
-  // Of a cluster: listens for the other nodes, who are let in from `start` on. All problems with
-  // that.
+  // Listens for the other nodes of a cluster, which are accepted from `start` on. The error lists
+  // all problems.
   [[nodiscard]] Result<void, Problems> listen(const ClusterConfig& config,
                                               const ClusterCertificate& certificate, LogSink& sink);
-  // For connections to and from other nodes that are made from now on. Thread: any.
+  // Sets the certificate for new connections to and from other nodes. Thread: any.
   void renew(const peer::Tls& certificate) {
     if (peers_ != nullptr) {
       peers_->renew(certificate);
@@ -65,11 +67,11 @@ class NodeShards final : private CommitReceiver,
   }
 
   void start();
-  // After the I/O threads have ended: what is in memory only is written, so that the next start has
-  // no log to go through.
+  // Writes the state that is only in memory, so that the next start has no log to replay. Call this
+  // after the I/O threads have ended.
   void stop();
 
-  // After `listen`.
+  // Call this after `listen`.
   [[nodiscard]] std::vector<const MetricSheet*> sheets() const;
   // Tells whether clients have to wait for the shards, and why. Thread: any.
   [[nodiscard]] admin::Readiness readiness() const {
@@ -78,18 +80,18 @@ class NodeShards final : private CommitReceiver,
   // Returns null for a node that is alone.
   [[nodiscard]] NodePeers* peers() { return peers_.get(); }
   [[nodiscard]] ClusterView& cluster() { return cluster_; }
-  // These two belong to the service thread. The second tells every node if this one is late with
-  // its heartbeats, so that none of them takes it for dead.
+  // Only the service thread calls these two. `announce_delay` tells every node if this node is late
+  // with its heartbeats, so that no node considers it dead.
   [[nodiscard]] LeaderWatch& watch() { return watch_; }
   void announce_delay();
 
  private:
-  // In shard_ports.cc.
+  // These are defined in shard_ports.cc.
   class Here;   // The port of the thread that has the host.
-  class There;  // Of another one.
+  class There;  // The port of every other I/O thread.
   [[nodiscard]] std::unique_ptr<front::ShardPort> make_port(ThreadIndex thread);
 
-  // That front asks for nothing more.
+  // A front sends this when it has no more requests.
   struct Goodbye {};
   using InboxItem = std::variant<records::ShardMail, std::vector<host::Finished>,
                                  std::vector<post::News>, access::Policy, Goodbye>;
@@ -97,13 +99,14 @@ class NodeShards final : private CommitReceiver,
 
   NodeShards(NodeStore& store, const Config& config, const Log& log);
   [[nodiscard]] Result<void, Problems> add_shards();
-  // Until every shard is led here and knows this process: before that, clients would be refused.
+  // Runs the host until every shard is led here, has attached this process, and has taken what
+  // other shards had for it. Before that, clients would be refused.
   void settle();
   void finished(std::vector<host::Finished> finished) override;
-  // NewsReceiver.
+  // These implement NewsReceiver.
   [[nodiscard]] bool has_room() const override;
   void hear(std::vector<post::News> news) override;
-  // TurnOutput, in shard_ports.cc.
+  // These implement TurnOutput, in shard_ports.cc.
   void write(std::vector<replica::CommitWork> work) override;
   void send(host::ToPeers to_peers) override;
   void answer(ThreadIndex front, std::vector<records::Answer>& answers) override;
@@ -118,18 +121,18 @@ class NodeShards final : private CommitReceiver,
   const host::HostIdentity identity_;
   host::Host host_;
   host::ShardTurn turn_;
-  std::vector<records::Answer>* first_answers_ = nullptr;  // The first front lends it for a turn.
+  std::vector<records::Answer>* first_answers_ = nullptr;  // The first front's buffer, for a turn.
   LeaderWatch watch_;
   std::vector<ShardId> shards_;
   CommitThread commit_thread_;
-  std::unique_ptr<Inbox> inbox_;  // From `connect` on.
+  std::unique_ptr<Inbox> inbox_;  // Null before `connect`.
   std::vector<net::IoMailbox*> mailboxes_;
   std::vector<std::unique_ptr<front::ShardPort>> ports_;
   std::atomic<std::size_t> news_waiting_ = 0;
   std::atomic<admin::Readiness> readiness_ = admin::Readiness::kReady;
-  std::atomic<bool> is_over_ = false;  // The host has nothing more to do for anybody.
+  std::atomic<bool> is_over_ = false;  // True when the host has finished all work at a stop.
   ClusterView cluster_;
-  std::unique_ptr<NodePeers> peers_;  // Null: this node is alone.
+  std::unique_ptr<NodePeers> peers_;  // Null if this node is alone.
 };
 
 }  // namespace godwit::app

@@ -17,7 +17,7 @@ namespace {
 
 namespace rocks = storage::rocks;
 
-// Of looks at the disk, one in so many asks for more than its free space.
+// One call of `look` in this many also reads statistics, tidies the store and restores the ballast.
 constexpr std::uint32_t kLooksPerStats = 10;
 
 tl::unexpected<Problems> refuse_store(std::string text) {
@@ -253,7 +253,7 @@ void NodeStore::look(bool cluster_is_full) {
   if (looks_++ % kLooksPerStats == 0) {
     probe_.measured(opened_.rows.store->stats());
     opened_.rows.store->tidy(lacks_space_);
-    // It may have been given up at the start, and the next full disk will need it again.
+    // The start may have released the ballast, and the next full disk will need it again.
     hold_ballast();
   }
 }
@@ -273,10 +273,10 @@ void NodeStore::tell_cluster_full(bool is_full) {
 void NodeStore::look_at_space() {
   const auto space = directory_.space().measure();
   if (!space) {
-    return;  // What was true a second ago has to do.
+    return;  // Keep the result of the last measurement.
   }
   const bool was_low = lacks_space_;
-  // A little more has to be free again, so that it does not change every second.
+  // Leaving the low state takes 10 % more free space, so that the state does not flip every second.
   const bool low =
       space->free_bytes < space->watermark_bytes + (was_low ? space->watermark_bytes / 10 : 0);
   lacks_space_ = low;

@@ -1,11 +1,11 @@
-// What a node has on its disk, opened: its rows, its markers, the commit cycle over both, and the
-// shards that were found or made.
+// NodeStore is the opened store of a node: its rows, its end markers, the commit cycle that writes
+// both, and the shards that were found or created.
 //
 //   NodeStore::open ──► take_shards ──► Host::add …
 //                  └──► cycle ──► CommitThread
 //
-// Owner: the node; ends after the commit thread and everybody who reads rows. Threads: as each
-// method says; without a word, the owner's at the start.
+// The node owns it, and it is destroyed after the commit thread and all readers of rows. The
+// owner's thread calls it at the start, except where a method names another thread.
 #pragma once
 
 #include <atomic>
@@ -28,7 +28,7 @@
 
 namespace godwit::app {
 
-// As host::Host::add wants it.
+// A FoundShard holds what host::Host::add needs to know of one shard.
 struct FoundShard {
   ShardId shard;
   raft::ReplicaId replica;
@@ -38,13 +38,13 @@ struct FoundShard {
 
 class NodeStore final : public EndKeeper {
  public:
-  // Opens the store of the directory, or makes one. Refused, with what to do: a directory that
-  // belongs to somebody else or is in use, a damaged store, one that lacks something that was
-  // acknowledged, another number of shards, other nodes than it was made with.
+  // Opens the store in the directory, or creates one. It fails, with advice, if the directory has
+  // another owner or is in use, or if the store is damaged, lacks acknowledged data, or was created
+  // with another number of shards or with other nodes.
   [[nodiscard]] static Result<std::unique_ptr<NodeStore>, Problems> open(
       const StorageConfig& config, const Log& log, ClusterPlan plan = {});
 
-  // Once, for the host.
+  // Hands the shards over to the host. Call this once.
   [[nodiscard]] std::vector<FoundShard> take_shards() { return std::move(shards_); }
   [[nodiscard]] std::uint16_t shard_count() const { return shard_count_; }
   // Returns the sum of the last log indexes of all shards, as they were found.
@@ -52,30 +52,31 @@ class NodeStore final : public EndKeeper {
   [[nodiscard]] const ClusterPlan& plan() const { return plan_; }
   [[nodiscard]] const std::string& directory() const { return path_; }
   [[nodiscard]] const storage::rocks::Identity& identity() const { return *directory_.identity(); }
-  // Thread: any reads.
+  // Any thread may read the rows.
   [[nodiscard]] const storage::Store& rows() const { return *opened_.rows.store; }
-  // For the commit thread.
+  // The commit thread uses these three.
   [[nodiscard]] replica::CommitCycle& cycle() { return cycle_; }
 
   void keep_synced_end() override;
   void sync_and_keep_end() override;
 
-  // By which sessions and messages grow older.
+  // Returns the time that is used for the expiry of sessions and messages.
   [[nodiscard]] const NodeTime& time() const { return time_; }
 
-  // Once a second: what time it is, how full the disk is, and now and then what else the metrics
-  // say and whether there is room for a ballast that was given up. `cluster_is_full`: no majority
-  // of the nodes has space (Gossip). Thread: the service thread.
+  // Saves the node's time and measures the free space. Some calls also update the other metrics and
+  // restore a released ballast if there is space. `cluster_is_full` means that no majority of the
+  // nodes has space (Gossip). The service thread calls this once a second.
   void look(bool cluster_is_full);
-  // Less than the reserve is free on this disk. Thread: the same.
+  // Returns true if less than the reserve is free on this disk. Thread: the service thread.
   [[nodiscard]] bool lacks_space() const { return lacks_space_; }
-  // Here, or in the cluster: what would make the store grow is refused (P-6). Thread: any.
+  // Returns true if this node or the cluster lacks space. Requests that would make the store grow
+  // are then refused (P-6). Thread: any.
   [[nodiscard]] bool space_is_low() const { return space_is_low_.load(std::memory_order_relaxed); }
   [[nodiscard]] const std::atomic<bool>& space_word() const { return space_is_low_; }
   [[nodiscard]] const MetricSheet& metrics() const { return metrics_; }
 
  private:
-  // What RocksDB keeps references to, so it stays where it is.
+  // RocksDB keeps references into this struct, so it must not move.
   struct Ground {
     explicit Ground(const Log& its_log) : log(its_log), disk_failure(its_log) {}
     const Log log;
@@ -88,7 +89,7 @@ class NodeStore final : public EndKeeper {
             storage::rocks::OpenedStore opened, const std::string& path, ClusterPlan plan);
   [[nodiscard]] Result<void, Problems> load_shards(const StorageConfig& config);
   [[nodiscard]] Result<void, Problems> load_found_shards(const std::string& directory);
-  // They were made for these nodes, and this one of them.
+  // Checks that the stored shards were created for this many nodes, and for this node's number.
   [[nodiscard]] Result<void, Problems> check_members(const std::string& directory) const;
   void create_shards(std::uint16_t count);
   void look_at_space();
@@ -109,7 +110,7 @@ class NodeStore final : public EndKeeper {
   const std::string fingerprint_;  // A label of the metrics points into it.
   MetricSheet metrics_;
   StoreProbe probe_{metrics_};
-  std::uint32_t looks_ = 0;  // The service thread's, as the next two.
+  std::uint32_t looks_ = 0;  // Only the service thread uses this and the next two fields.
   bool lacks_space_ = false;
   bool cluster_is_full_ = false;
   std::atomic<bool> space_is_low_{false};

@@ -43,13 +43,13 @@ NodeTime::NodeTime(const std::string& directory, const Clock& clock, const WallC
   const std::string path = directory + "/" + std::string(kClockFile);
   if (const auto last = read_times(path)) {
     least_wall_ = last->wall;
-    // A wall clock that was set back in between says nothing.
+    // If the wall clock was set back between the two runs, no time has passed.
     at_start_ = last->node + (at_start_ > last->wall ? at_start_ - last->wall : 0);
   }
   file_ = storage::rocks::Descriptor(
       ::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600));
   keep();
-  // Once, so that a loss of power leaves this or a later note.
+  // The file is synced once, so that a power loss leaves these times or later ones.
   if (file_ && ::fsync(file_.get()) == 0) {
     static_cast<void>(storage::rocks::sync_folder(directory));
   }
@@ -65,13 +65,13 @@ std::uint64_t NodeTime::now() const {
 void NodeTime::keep() {
   Bytes value;
   put_big_endian(value, now(), kNumberBytes);
-  // Of a machine that has just started it may be years behind, and what it makes up for later is no
-  // time that has passed.
+  // The wall clock of a machine that has just booted may be years behind. Its later correction must
+  // not count as elapsed time.
   const bool may_be_unset = clock_.now() - started_ < std::chrono::hours(1);
   put_big_endian(value, may_be_unset ? std::max(wall_now(), least_wall_) : wall_now(),
                  kNumberBytes);
   storage::seal(as_bytes(kClockFile), value);
-  // If it fails, the next start takes the times that were kept before.
+  // If the write fails, the next start uses the times that were written before.
   static_cast<void>(file_ && storage::rocks::write_at(file_.get(), value, 0));
 }
 

@@ -1,11 +1,11 @@
-// The time by which sessions and messages of this node grow older (P-14). While the node runs it
-// goes on with the node's own clock, and between two runs with the wall's: a machine that learns
-// only after its start what year it is must not end every session at the next one.
+// NodeTime is the time by which sessions and messages of this node expire (P-14). It advances with
+// the node's own clock while the node runs, and with the wall clock between two runs. A machine
+// that learns the date only after it has booted must not expire every session at its next start.
 //
-// The file `clock` of the node's directory has both times, a second old at most: node u64, wall
+// The file `clock` in the node's directory holds both times, at most a second old: node u64, wall
 // u64 (milliseconds since 1970, big-endian), sealed with the name of the file.
 //
-// Thread: one at a time, the owner's at the start and the service thread afterwards.
+// One thread uses it at a time: the owner's thread at the start, then the service thread.
 #pragma once
 
 #include <cstdint>
@@ -18,12 +18,14 @@ namespace godwit::app {
 
 class NodeTime {
  public:
-  // Without the file, or if it is damaged, time begins with the wall's. The clocks outlive it.
+  // If the file is missing or damaged, the time starts at the wall clock's time. The clocks must
+  // outlive this object.
   NodeTime(const std::string& directory, const Clock& clock, const WallClock& wall);
 
-  // Milliseconds since 1970, as far as the wall was right when the store was made.
+  // Returns milliseconds since 1970, if the wall clock was right when the store was created.
   [[nodiscard]] std::uint64_t now() const;
-  // To be called once a second. Not synced: what the kernel has written last will do.
+  // Writes both times to the file; call it once a second. It does not sync, because the last
+  // version that the kernel has written is good enough.
   void keep();
 
  private:
@@ -33,7 +35,7 @@ class NodeTime {
   const WallClock& wall_;
   const Instant started_;
   std::uint64_t at_start_;
-  std::uint64_t least_wall_ = 0;  // That was ever noted.
+  std::uint64_t least_wall_ = 0;  // The wall time that the file held at the start.
   storage::rocks::Descriptor file_;
 };
 

@@ -28,7 +28,7 @@ OldCopyWatch::OldCopyWatch(Self self, Log log)
       text ? storage::unseal(as_bytes(kProgressFile), as_bytes(*text)) : std::nullopt;
   ledger_ = ProgressLedger::decode(value.value_or(ByteView()));
   kept_ = ledger_.encode();
-  // The ledger only grows and is written in place, so the rest of a damaged file has to go.
+  // The ledger only grows and is written in place, so a damaged file must be truncated.
   const int flags = O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW | (value ? 0 : O_TRUNC);
   file_ = storage::rocks::Descriptor(::open(path.c_str(), flags, 0600));
 }

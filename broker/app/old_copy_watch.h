@@ -1,8 +1,9 @@
-// Notices that the store of this node, or of another one, was replaced by an older copy, and says
-// so in the log and in a metric. It refuses nobody and has no part in consensus.
+// Detects that the store of this node, or of another node, was replaced by an older copy, and
+// reports it in the log and in a metric. It refuses no node and has no part in consensus.
 //
-// A copy looks whole to the node that starts with it, so only the others can tell. Nodes send each
-// other progress notes, each keeps a ledger of them, and a finding goes back in the next note.
+// A copy looks complete to the node that starts with it, so only the other nodes can detect it.
+// Nodes send each other progress notes and keep a ledger of them. A node that detects an old copy
+// says so in its next note to the affected node.
 //
 // The ledger is the file `progress` of the node's directory, sealed with that name. The file is not
 // synced: an earlier version of it is still true, and a damaged one is ignored.
@@ -35,19 +36,20 @@ class OldCopyWatch {
   };
   OldCopyWatch(Self self, Log log);
 
-  // The streams to that node are open, and it has to be told everything again.
+  // Notes that the streams to `node` have opened, so that the progress note is sent to it again.
   void meet(NodeId node, std::uint32_t level);
   void hear(const post::ProgressFrom& from);
   // Calls `send` for each node whose note has changed. `send` returns false if it could not send.
   using Send = std::function<bool(NodeId, const post::ProgressNote&)>;
   void tell(std::uint64_t committed, const Send& send);
-  // Leaders have found that this node lacks entries which it had acknowledged to them.
+  // Reports that leaders have found this node to lack entries which it had acknowledged to them.
   void was_cast_out();
 
   // Any thread may call these two.
   [[nodiscard]] bool is_old_copy() const { return old_copy_.read() != 0; }
   [[nodiscard]] const MetricSheet& metrics() const { return metrics_; }
-  // Writes the ledger if it has changed. The service thread calls this, or the owner after its end.
+  // Writes the ledger if it has changed. The service thread calls this, or the owner after that
+  // thread has ended.
   void keep();
 
  private:
@@ -57,13 +59,13 @@ class OldCopyWatch {
   Metric& old_copy_;
   bool was_told_ = false;
   bool was_cast_out_ = false;
-  // The last note that went to each node that understands notes.
+  // This holds the last note that was sent to each node that understands notes.
   std::map<NodeId, std::optional<post::ProgressNote>> told_;
 
-  std::mutex mutex_;       // The service thread reads the ledger, but never writes under the lock.
+  std::mutex mutex_;       // The service thread locks it to read the ledger, not to write the file.
   ProgressLedger ledger_;  // Only the host's thread changes it, under mutex_.
 
-  // These two belong to whoever calls `keep`.
+  // Only the thread that calls `keep` uses these two.
   storage::rocks::Descriptor file_;
   Bytes kept_;
 };

@@ -10,7 +10,8 @@
 namespace godwit::app {
 namespace {
 
-// Listeners, pollers, logs, files read at start, other nodes.
+// This many descriptors are reserved for listeners, pollers, logs, files that are read at the
+// start, and connections to other nodes.
 constexpr std::uint64_t kOwnFiles = 256;
 
 }  // namespace
@@ -31,7 +32,7 @@ std::uint64_t raise_open_files_limit() {
 std::uint32_t connections_that_fit(std::uint32_t wanted, std::uint64_t open_files,
                                    std::uint64_t others) {
   const std::uint64_t kept = kOwnFiles + others;
-  // On a very low limit the process takes its own share of files last.
+  // If the limit is very low, clients get half of it instead of what the reserve leaves.
   const std::uint64_t fitting = open_files > 2 * kept ? open_files - kept : open_files / 2;
   return static_cast<std::uint32_t>(
       std::clamp<std::uint64_t>(fitting, 1, std::max<std::uint32_t>(wanted, 1)));
@@ -40,7 +41,7 @@ std::uint32_t connections_that_fit(std::uint32_t wanted, std::uint64_t open_file
 void fill_standard_descriptors() {
   for (int descriptor = 0; descriptor < 3; ++descriptor) {
     if (::fcntl(descriptor, F_GETFD) < 0) {
-      // The lowest free number is this one.
+      // `open` returns the lowest free number, which is `descriptor`.
       CHECK(::open("/dev/null", O_RDWR) == descriptor);
     }
   }

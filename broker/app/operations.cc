@@ -15,7 +15,7 @@ admin::Readiness NodeOperations::readiness() const {
   if (health.shards != Readiness::kReady) {
     return health.is_old_copy ? Readiness::kOldCopy : health.shards;
   }
-  // If no node takes publishes, all stay ready: subscribers have to fetch what fills the disks.
+  // If no node accepts publishes, all stay ready: subscribers must fetch what fills the disks.
   return health.lacks_space && health.others_have_space ? Readiness::kDiskSpace : Readiness::kReady;
 }
 

@@ -1,6 +1,7 @@
-// What the administrator's side may ask of a node, and the state that only exists for it.
+// NodeOperations answers the administration requests for a node, and holds the state that only they
+// need.
 //
-// Owner: the node. Thread: `set_phase` the owner's, the rest the service thread's.
+// The node owns it. The owner's thread calls `set_phase`; the service thread calls the rest.
 #pragma once
 
 #include <atomic>
@@ -26,7 +27,7 @@ class NodeOperations final : public admin::Operations {
   };
   using HealthNow = std::function<Health()>;
   using Cluster = std::function<std::vector<admin::ClusterNode>()>;
-  // The sheets outlive it.
+  // The sheets must outlive this object.
   NodeOperations(std::vector<const MetricSheet*> sheets, HealthNow health, Cluster cluster)
       : sheets_(std::move(sheets)), health_(std::move(health)), cluster_(std::move(cluster)) {}
 

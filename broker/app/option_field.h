@@ -1,4 +1,4 @@
-// Turns a member of Config into the field of a row. Only for the files that hold rows.
+// Turns a member of Config into the field of a row. Only the files that hold rows include this.
 //
 //   .field = OPTION_FIELD(config.limits.memory_budget_bytes)
 //   .field = OPTION_FIELD(config.listeners.tcp.at(instance).bind)
@@ -18,7 +18,7 @@ namespace godwit::app {
 
 namespace option_field {
 
-// The choices of an enumeration, in the order of its enumerators.
+// kChoices lists the names of an enumeration's values, in the order of its enumerators.
 template <class Enum>
 inline constexpr std::string_view kChoices[] = {""};
 template <>
@@ -52,7 +52,7 @@ OptionValue to_value(const Field& field) {
   }
 }
 
-// `name` was checked against the row's choices.
+// The caller has checked `name` against the row's choices.
 template <class Enum>
 Enum choice(std::string_view name) {
   std::size_t number = 0;

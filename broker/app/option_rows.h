@@ -1,4 +1,4 @@
-// The rows of the table, in five files because there are many. For config_table.cc only.
+// The rows of the option table are split over five files. Only config_table.cc uses this header.
 #pragma once
 
 #include <span>
@@ -7,15 +7,15 @@
 
 namespace godwit::app {
 
-// Everything but listeners and bounds.
+// Returns the rows that none of the functions below returns.
 [[nodiscard]] std::span<const Option> general_option_rows();
-// The sections `listener.*`, `tls` and `tls.certificate`.
+// Returns the rows of the sections `listener.*`, `tls` and `tls.certificate`.
 [[nodiscard]] std::span<const Option> listener_option_rows();
-// The section `storage`.
+// Returns the rows of the section `storage`.
 [[nodiscard]] std::span<const Option> storage_option_rows();
-// The section `cluster`.
+// Returns the rows of the section `cluster`.
 [[nodiscard]] std::span<const Option> cluster_option_rows();
-// The section `limits`.
+// Returns the rows of the section `limits`.
 [[nodiscard]] std::span<const Option> limit_option_rows();
 
 }  // namespace godwit::app

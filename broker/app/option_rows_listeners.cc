@@ -1,5 +1,5 @@
-// Listeners of different kinds share most of their options: a row here is a call that gives the
-// name and the field to what the option is in every kind.
+// Listeners of different kinds share most of their options. Each shared option is a function here,
+// and a row calls it with the name and the field for one kind.
 
 #include <algorithm>
 #include <array>
@@ -10,7 +10,7 @@
 namespace godwit::app {
 namespace {
 
-// As the target of a GET line: printable, without the marks that end or part it.
+// The path must be valid as the target of a GET line: printable ASCII without blank, `?` and `#`.
 std::string_view refuse_path(std::string_view path) {
   const bool plain = std::ranges::all_of(
       path, [](char c) { return c > ' ' && c < '\x7f' && c != '?' && c != '#'; });
@@ -19,7 +19,7 @@ std::string_view refuse_path(std::string_view path) {
              : "must begin with `/` and be printable ASCII without blank, `?` and `#`";
 }
 
-// "https://app.example", "http://localhost:8000" or "null", as browsers send them.
+// Accepts an origin as browsers send it: "https://app.example", "http://localhost:8000" or "null".
 bool is_origin(std::string_view word) {
   const std::size_t scheme = word.find("://");
   const bool plain = std::ranges::all_of(word, [](char c) { return c > ' ' && c < '\x7f'; });

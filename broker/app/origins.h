@@ -1,6 +1,6 @@
-// Where the value of each option comes from: "default", "godwit.toml:12", "--set".
+// Origins records where the value of each option comes from: "default", "godwit.toml:12", "--set".
 //
-// Thread: any, once written.
+// Any thread may read it after the last write.
 #pragma once
 
 #include <cstddef>
@@ -15,22 +15,22 @@ inline constexpr std::string_view kDefaultOrigin = "default";
 
 class Origins {
  public:
-  // `name`: of an option, or of a repeatable section that stands in a file; the last one counts.
+  // `name` names an option, or a repeatable section that a file has. The last call for a name wins.
   void note(std::string_view name, std::size_t instance, std::string_view origin);
 
-  // kDefaultOrigin if nobody set it.
+  // Returns kDefaultOrigin if no source has set the option.
   [[nodiscard]] std::string_view of(std::string_view name, std::size_t instance = 0) const;
 
-  // How a sentence about this option begins: "godwit.toml:12: listener.tls.bind". An option that
-  // nobody set stands where its section does, or nowhere.
+  // Returns the start of a message about this option: "godwit.toml:12: listener.tls.bind". An
+  // option that is not set gets the origin of its section, or no origin.
   [[nodiscard]] std::string place(std::string_view name, std::size_t instance = 0) const;
 
  private:
   std::map<std::pair<std::string, std::size_t>, std::string, std::less<>> origins_;
 };
 
-// The option of one instance as `--set` takes it: "listener.tls.1.bind"; of the first instance the
-// name alone.
+// Returns the name of one instance's option as `--set` takes it: "listener.tls.1.bind". The name
+// for the first instance has no number.
 [[nodiscard]] std::string instance_name(std::string_view option, std::size_t instance);
 
 }  // namespace godwit::app

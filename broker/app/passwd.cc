@@ -20,7 +20,7 @@ tl::unexpected<Problems> refuse_user(std::string text) {
   return fail(Problems{Error{std::move(text)}});
 }
 
-// Returns the text if it has no mistakes.
+// Returns the text of the file if it parses without errors.
 Result<std::string, Problems> read_password_file(const std::string& file) {
   Result<std::string> text = read_text_file(file, kPasswordFileBytesMax);
   if (!text) {

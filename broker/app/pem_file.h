@@ -1,4 +1,4 @@
-// Certificates, keys and revocation lists as they stand in files; judged by who uses them.
+// Reads certificates, keys and revocation lists from files. The caller validates them.
 #pragma once
 
 #include <string>
@@ -8,8 +8,8 @@
 
 namespace godwit::app {
 
-// Returns the file as PEM, also if it is DER. It may have 4 MiB, more than any bundle of
-// authorities.
+// Returns the file as PEM, also if it is DER. The file may have up to 4 MiB, which is more than any
+// CA bundle needs.
 [[nodiscard]] Result<net::TlsText> read_pem(const std::string& file);
 
 }  // namespace godwit::app

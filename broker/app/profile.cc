@@ -19,8 +19,8 @@ constexpr std::array kDevelopmentSettings = {
     ProfileSetting{.option = "storage.ballast_bytes", .value = "0"},
 };
 
-// Clients on a network that nobody trusts: what one of them can cost is less, and what is only
-// needed by unusual clients has to be asked for.
+// These settings are for clients on an untrusted network. One client can use fewer resources, and
+// what only unusual clients need must be configured explicitly.
 constexpr std::array kHardenedSettings = {
     ProfileSetting{.option = "listener.tls.minimum_version", .value = "1.3"},
     ProfileSetting{.option = "listener.wss.minimum_version", .value = "1.3"},
@@ -87,7 +87,7 @@ void apply_profile(Config& config, Origins& origins) {
                                                  .value = Untyped{std::string(setting.value)},
                                                  .origin = origin,
                                                  .base_folder = {}});
-    CHECK(value);  // A row of the table above.
+    CHECK(value);  // The value comes from a table above, so it is valid.
     const Section& section = section_of(*option);
     const std::size_t count = section.repeatable() ? section.size(config) : 1;
     for (std::size_t instance = 0; instance < count; ++instance) {

@@ -1,6 +1,6 @@
-// Profiles: what is set together for one purpose. The settings of a profile go before the defaults
-// and after everything that a file, the environment or a flag says; what a profile forbids is in
-// config_check.cc and cannot be set away.
+// A profile is a group of settings for one purpose. Its settings override the defaults; a file, the
+// environment or a flag overrides them. config_check.cc holds what a profile forbids, and no
+// setting can lift that.
 #pragma once
 
 #include <optional>
@@ -14,26 +14,26 @@
 namespace godwit::app {
 
 struct ProfileSetting {
-  std::string_view option;  // Of a repeatable section: in every instance that stands.
-  std::string_view value;   // As after `--set`.
+  std::string_view option;  // In a repeatable section, it is set in every instance.
+  std::string_view value;   // The value in the syntax of `--set`.
 };
 
 struct ProfileDescription {
   Profile profile;
   std::string_view name;
-  std::string_view help;  // What it is for and what it forbids; sentences.
+  std::string_view help;  // Sentences that say what the profile is for and what it forbids.
   std::span<const ProfileSetting> settings;
 };
 
 [[nodiscard]] std::span<const ProfileDescription> profiles();
 [[nodiscard]] const ProfileDescription& description_of(Profile profile);
-// Nothing if there is none of that name.
+// Returns nothing if no profile has that name.
 [[nodiscard]] std::optional<Profile> parse_profile(std::string_view name);
-// "development, default, hardened".
+// Returns "development, default, hardened".
 [[nodiscard]] std::string profile_names();
 
-// Writes the settings of config.profile wherever `origins` says that nobody else has set anything.
-// Every instance of a listener stands already.
+// Applies the settings of config.profile to each option that no other source has set, according to
+// `origins`. All instances of listeners must exist already.
 void apply_profile(Config& config, Origins& origins);
 
 }  // namespace godwit::app

@@ -1,8 +1,8 @@
-// Remembers how many committed entries each other node has reported, and notices when a later
-// process of that node starts with fewer. A node reports only what is committed and synced. No
-// crash and no loss of power takes that away, so the store must be an older copy.
+// Remembers how many committed entries each other node has reported, and detects when a later
+// process of that node starts with fewer. A node reports only entries that are committed and
+// synced. Neither a crash nor a power loss removes those, so the store must be an older copy.
 //
-// As bytes it has, for each node: node u64, process 16 bytes, committed u64, had u64.
+// The encoding has, for each node: node u64, process 16 bytes, committed u64, had u64.
 //
 // The class is pure, and its owner's thread uses it.
 #pragma once
@@ -21,7 +21,7 @@ class ProgressLedger {
   struct Entry {
     peer::Id process{};  // The last process of that node that has reported.
     std::uint64_t committed = 0;
-    // If this process started on an old copy, this is what the node had before. Else it is 0.
+    // If this process started on an old copy, this is the node's earlier count. Otherwise it is 0.
     std::uint64_t had = 0;
   };
 

@@ -11,7 +11,7 @@
 namespace godwit::app {
 namespace {
 
-// What follows the name of a packet in its line.
+// Formats the details that follow the name of a packet in its line.
 struct PacketDetails {
   std::string operator()(const mqtt::Connack& packet) const {
     return fmt::format(" ({})", static_cast<int>(packet.reason_code));

@@ -24,7 +24,7 @@ bool is_among(char letter, std::string_view letters) {
   return letters.find(letter) != std::string_view::npos;
 }
 
-// Takes the digits at the front of `rest`, if there are any. False if the number is too large.
+// Consumes the digits at the front of `rest`, if any. Returns false if the number is too large.
 bool take_width(std::string_view& rest, std::size_t& width) {
   const auto [end, error] = std::from_chars(rest.data(), rest.data() + rest.size(), width);
   rest.remove_prefix(static_cast<std::size_t>(end - rest.data()));
@@ -43,7 +43,7 @@ std::int64_t nanoseconds_of(MessageFormat::Time time) {
   return std::chrono::nanoseconds(time.time_since_epoch() % std::chrono::seconds(1)).count();
 }
 
-// The fields that are properties. One that the message lacks is empty.
+// Returns the value of a field that is a property, or an empty text if the message lacks it.
 std::string property_text(char field, const mqtt::Publish& message) {
   using Id = mqtt::PropertyId;
   constexpr std::array<std::pair<char, Id>, 8> kIds = {{{'A', Id::kTopicAlias},

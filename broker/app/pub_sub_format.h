@@ -1,4 +1,4 @@
-// How `godwit sub` writes a message: a format such as "%t %p", or a line of JSON.
+// MessageFormat says how `godwit sub` prints a message: by a format such as "%t %p", or as JSON.
 #pragma once
 
 #include <chrono>
@@ -17,18 +17,18 @@ class MessageFormat {
  public:
   using Time = std::chrono::system_clock::time_point;
 
-  // The payload and a line end.
+  // The default format prints the payload and a line end.
   MessageFormat() : parts_{{.field = 'p'}} {}
-  // docs/operations/pub-sub.md lists the sequences, which are those of mosquitto_sub. A line end
-  // follows. The error names the place.
+  // Parses a format. docs/operations/pub-sub.md lists the sequences, which are those of
+  // mosquitto_sub. A line end follows each message. The error names the position of the mistake.
   [[nodiscard]] static Result<MessageFormat> parse(std::string_view text);
-  // An object a line (message_json).
+  // Returns the format that prints one JSON object per line (message_json).
   [[nodiscard]] static MessageFormat json();
 
   void omit_line_end() { ends_line_ = false; }
-  // JSON gets a line for each member.
+  // Prints each member of a JSON object on its own line.
   void indent_json() { is_pretty_ = true; }
-  // Says whether it prints the payload, a line end and nothing else.
+  // Says whether the format prints the payload, a line end and nothing else.
   [[nodiscard]] bool is_payload_line() const;
 
   // Appends the message as it is to be printed. Times are printed in the local time zone. Returns
@@ -41,7 +41,7 @@ class MessageFormat {
 
   struct Part {
     char field = kText;     // The letter behind "%", or one of the two constants.
-    std::string text = {};  // Of kText; of '@' it is the letter for strftime.
+    std::string text = {};  // The literal text for kText; the strftime letter for '@'.
     std::size_t width = 0;
     std::size_t width_max = std::string::npos;
     bool pads_right = false;
@@ -49,7 +49,8 @@ class MessageFormat {
   };
 
   void add_text(char letter);
-  // These take a sequence off `rest`, which begins behind its "%" or "\". False if there is none.
+  // These consume one sequence from `rest`, which begins after its "%" or "\". They return false if
+  // there is no valid sequence.
   [[nodiscard]] bool take_field(std::string_view& rest);
   [[nodiscard]] bool take_escape(std::string_view& rest);
   [[nodiscard]] std::optional<std::string> value_of(const Part& part, const mqtt::Publish& message,

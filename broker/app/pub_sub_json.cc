@@ -13,7 +13,7 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-// snake_case of a property's name: "Content Type" is content_type.
+// Returns a property's name in snake_case: "Content Type" becomes content_type.
 std::string json_name(mqtt::PropertyId id) {
   std::string name(mqtt::find_property_rule(static_cast<std::uint8_t>(id))->name);
   for (char& letter : name) {
@@ -27,7 +27,7 @@ void add_property(Json& object, const mqtt::Property& property) {
   const std::string name = json_name(property.id);
   switch (property.id) {
     case mqtt::PropertyId::kUserProperty:
-      // A list: names may repeat, and their order means something.
+      // User properties are a list, because names may repeat and their order matters.
       object["user_properties"].push_back({property.text, property.value});
       return;
     case mqtt::PropertyId::kSubscriptionIdentifier:
@@ -58,7 +58,7 @@ void add_json_member(std::string& members, std::string_view name, std::string_vi
   members += fmt::format("{}{}:{}", members.empty() ? "" : ",", json_string(name), value);
 }
 
-// The names of user properties may repeat, which an object of the library does not allow.
+// Builds the text by hand: names of user properties may repeat, which the library's objects forbid.
 std::string mosquitto_properties(const mqtt::Publish& message) {
   std::string members;
   std::string pairs;
@@ -83,7 +83,7 @@ std::string mosquitto_properties(const mqtt::Publish& message) {
   return members;
 }
 
-// The library also accepts a byte order mark, and stops reading at a zero byte.
+// The library alone would accept a byte order mark, and would stop reading at a zero byte.
 bool is_json(std::string_view text) {
   return !text.starts_with('\xEF') && text.find('\0') == std::string_view::npos &&
          Json::accept(text);

@@ -10,7 +10,7 @@
 namespace godwit::app {
 namespace {
 
-// Appends what is there. False at the end.
+// Appends the bytes of one read to `text`. Returns false at the end of the input.
 Result<bool> read_once(int descriptor, std::string& text) {
   std::array<char, std::size_t{64} << 10U> chunk;
   const ssize_t count = ::read(descriptor, chunk.data(), chunk.size());
@@ -51,7 +51,7 @@ Result<void> LineReader::fill() {
     return fail(more.error());
   }
   at_end_ = !*more;
-  // Only what has no line end yet is left from before.
+  // Only an incomplete line is left from earlier reads, so `searched_` is its length.
   if (searched_ > bytes_max_) {
     return fail(Error{fmt::format("a line of standard input has over {} bytes", bytes_max_)});
   }

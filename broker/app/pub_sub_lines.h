@@ -1,5 +1,5 @@
-// Standard input as messages: all of it, or a line at a time without blocking for more than there
-// is.
+// Reads standard input as messages: all of it as one, or line by line without waiting for more
+// input than is available.
 #pragma once
 
 #include <cstddef>
@@ -11,7 +11,7 @@
 
 namespace godwit::app {
 
-// All of standard input, waiting for its end; at most `bytes_max`.
+// Reads to the end of the input and returns all of it. More than `bytes_max` bytes are an error.
 [[nodiscard]] Result<std::string> read_to_end(int descriptor, std::size_t bytes_max);
 
 class LineReader {
@@ -22,10 +22,10 @@ class LineReader {
 
   // Reads once; call it when the descriptor is readable.
   [[nodiscard]] Result<void> fill();
-  // The next line without its end; none until more is there. Valid until the next fill. The last
-  // one need not have an end.
+  // Returns the next line without its line end, or nothing until more is read. The view is valid
+  // until the next `fill`. The last line of the input needs no line end.
   [[nodiscard]] std::optional<std::string_view> next();
-  // Nothing more comes, and every line was taken.
+  // Returns true if the input has ended and every line was taken.
   [[nodiscard]] bool done() const { return at_end_ && begin_ == buffer_.size(); }
   [[nodiscard]] int descriptor() const { return descriptor_; }
 
@@ -33,8 +33,8 @@ class LineReader {
   const int descriptor_;
   const std::size_t bytes_max_;
   std::string buffer_;
-  std::size_t begin_ = 0;     // Of what was not taken.
-  std::size_t searched_ = 0;  // There is no line end before it.
+  std::size_t begin_ = 0;     // Offset of the first byte that `next` has not returned.
+  std::size_t searched_ = 0;  // The search for a line end resumes at this offset.
   bool at_end_ = false;
 };
 

@@ -24,7 +24,7 @@ bool names_packet(std::string_view word) {
   return std::ranges::find(kPropertyPackets, in_lower_case(word)) != kPropertyPackets.end();
 }
 
-// One -D. The views point into its text.
+// A GivenProperty is one parsed -D. The views in `property` point into the flag's text.
 struct GivenProperty {
   std::string packet;
   std::string name;
@@ -74,7 +74,7 @@ Result<void> read_property_value(const mqtt::PropertyRule& rule, GivenProperty& 
   return {};
 }
 
-// Takes the next word off `rest`. False if it is the last one.
+// Moves the next word from `rest` to `word`. Returns false if it is the last word.
 bool take_property_word(std::string_view& rest, std::string_view& word) {
   const std::size_t end = rest.find(kPropertyWordSeparator);
   word = rest.substr(0, end);

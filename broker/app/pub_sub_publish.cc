@@ -1,4 +1,4 @@
-// `godwit pub`.
+// This file implements `godwit pub`.
 #include <fmt/format.h>
 #include <unistd.h>
 
@@ -14,7 +14,7 @@
 namespace godwit::app {
 namespace {
 
-// What a PUBLISH can carry, nearly; the broker's own limit comes first.
+// This is about the most that a PUBLISH can carry; the broker's own limit applies first.
 constexpr std::size_t kPayloadBytesMax = mqtt::kPacketSizeCeiling;
 
 class Publisher final : public PubSubSession {
@@ -63,7 +63,7 @@ class Publisher final : public PubSubSession {
     return std::string();
   }
 
-  // Hands one message over.
+  // Passes one message to the client.
   Outcome publish(std::string_view payload) {
     const auto id = client().publish({.topic = mqtt::TopicName::from_checked(command_.topic),
                                       .payload = as_bytes(payload),
@@ -78,14 +78,15 @@ class Publisher final : public PubSubSession {
     if (client::is_passing(id.error())) {
       return Outcome::kWait;
     }
-    if (client().online()) {  // Otherwise the end was reported already.
+    if (client().online()) {  // Otherwise the disconnect is already reported.
       report(fmt::format("cannot publish {} bytes: {}", payload.size(),
                          client::request_error_text(id.error())));
     }
     return Outcome::kFailed;
   }
 
-  // The same, waiting while the broker or the network is busy. False if it is over.
+  // Publishes one message, and waits while the broker or the network is busy. Returns false if the
+  // message cannot be sent or the connection has ended.
   bool publish_in_time(std::string_view payload) {
     Outcome outcome = publish(payload);
     while (outcome == Outcome::kWait && turn()) {
@@ -139,7 +140,7 @@ class Publisher final : public PubSubSession {
     }
   }
 
-  // Waits for what is not acknowledged yet.
+  // Waits for the outstanding acknowledgements, disconnects, and returns the exit code.
   int end() {
     while (client().in_flight() > 0 && client().online() && !interrupted() && turn()) {
     }

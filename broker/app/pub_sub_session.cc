@@ -37,7 +37,7 @@ std::string_view hint(mqtt::ReasonCode reason) {
   }
 }
 
-// " (its own words)", or nothing.
+// Returns " (text)", or an empty string if `text` is empty.
 std::string own_words(std::string_view text) {
   return text.empty() ? std::string() : fmt::format(" ({})", text);
 }
@@ -87,7 +87,7 @@ bool PubSubSession::connect(Instant deadline) {
   auto stream = make_client_stream(settings_.transport, random_);
   if (!stream) {
     report(stream.error().text);
-    exit_code_ = kExitUsage;  // A file that it names is wrong.
+    exit_code_ = kExitUsage;  // A file that the transport names is unusable.
     return false;
   }
   client::ClientEvents& events = *this;
@@ -139,7 +139,7 @@ void PubSubSession::take_signals() {
 
 int PubSubSession::finish() {
   client_.disconnect();
-  // A second signal does not wait for a goodbye.
+  // A second signal ends the wait for a clean disconnect.
   interrupted_ = false;
   pollfd signals{.fd = signals_, .events = POLLIN, .revents = 0};
   while (connection_ && !interrupted_ && connection_->turn(kNever, {&signals, 1})) {

@@ -1,6 +1,6 @@
-// What `pub` and `sub` have in common: one connection from CONNECT to DISCONNECT, signals, and what
-// is said on standard error when it goes wrong. They do not reconnect: a script that wants to, runs
-// them again.
+// PubSubSession is the common part of `pub` and `sub`: one connection from CONNECT to DISCONNECT,
+// signals, and error messages on standard error. The commands do not reconnect; a script that wants
+// to reconnect runs them again.
 //
 // Thread: main.
 #pragma once
@@ -29,31 +29,32 @@ class PubSubSession : protected client::ClientEvents {
   ~PubSubSession() override;
 
  protected:
-  // `name`: of the subcommand, for what it says.
+  // `name` is the name of the subcommand, which error messages show.
   PubSubSession(std::string_view name, const PubSubConnection& connection);
 
-  // Connects, and waits for the broker's yes, until `deadline`. False after a report or a signal.
+  // Connects, and waits until `deadline` for a successful CONNACK. Returns false after a reported
+  // error, a signal or the deadline.
   [[nodiscard]] bool connect(Instant deadline = kNever);
-  // One turn of the connection, with `others` to wait for. False when it is over, was interrupted,
-  // or has failed: then `finish`.
+  // Runs one turn of the connection, and also waits for `others`. Returns false if the connection
+  // has ended or failed, or a signal has arrived; the caller then calls `finish`.
   [[nodiscard]] bool turn(Instant until = kNever, std::span<pollfd> others = {});
-  // DISCONNECT, if there is somebody to tell, and the rest of the output. The exit code.
+  // Sends DISCONNECT if still connected, writes the remaining output, and returns the exit code.
   [[nodiscard]] int finish();
 
-  // Says it on standard error; the exit code is kExitFailure from here on.
+  // Prints `text` on standard error, and sets the exit code to kExitFailure.
   void report(std::string_view text);
-  // Says it on standard error, and leaves the exit code as it is.
+  // Prints `text` on standard error, and leaves the exit code as it is.
   void warn(std::string_view text) const;
   void set_exit_code(int code) { exit_code_ = code; }
 
   [[nodiscard]] client::Client& client() { return client_; }
   [[nodiscard]] Random& chance() { return random_; }
   [[nodiscard]] Instant now() const { return clock_.now(); }
-  // SIGINT, SIGTERM or SIGHUP came.
+  // Returns true if SIGINT, SIGTERM or SIGHUP has arrived.
   [[nodiscard]] bool interrupted() const { return interrupted_; }
   [[nodiscard]] bool failed() const { return exit_code_ != kExitOk; }
 
-  // Where a subcommand has no use for an event.
+  // `refused` and `disconnected` report an error. The other handlers do nothing by default.
   void connected(const client::Connected& connected) override;
   void refused(const client::Refusal& refusal) final;
   void message(const mqtt::Publish& message) override;
@@ -74,7 +75,7 @@ class PubSubSession : protected client::ClientEvents {
   client::Client client_;
   std::optional<net::ClientConnection> connection_;
   std::vector<pollfd> others_;
-  int signals_ = -1;  // Open after `connect`; before, a signal ends the process at once.
+  int signals_ = -1;  // `connect` opens this signalfd; until then a signal ends the process.
   bool interrupted_ = false;
   int exit_code_ = kExitOk;
 };

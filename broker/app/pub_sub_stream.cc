@@ -52,7 +52,7 @@ Result<void> add_ca_folder(const std::string& folder, net::TlsText& ca) {
 
 Result<net::TlsCertificate> read_certificate(const ClientTransport& transport) {
   auto chain = read_pem(transport.cert_file);
-  // One file may hold both.
+  // One file may hold both the certificate and the key.
   auto key = read_pem(transport.key_file.empty() ? transport.cert_file : transport.key_file);
   if (!chain || !key) {
     return fail(std::move(chain ? key.error() : chain.error()));

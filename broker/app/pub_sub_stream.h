@@ -1,4 +1,4 @@
-// The layers between a client's socket and its packets.
+// Builds the TLS and WebSocket layers between a client's socket and its packets.
 #pragma once
 
 #include <memory>
@@ -10,8 +10,8 @@
 
 namespace godwit::app {
 
-// Null for plain TCP. Reads the files that the transport names. The error is a sentence about what
-// cannot be used. `random` outlives the stream.
+// Returns null for plain TCP. Reads the files that the transport names. The error is a sentence
+// that says what cannot be used. `random` must outlive the stream.
 [[nodiscard]] Result<std::unique_ptr<net::Stream>> make_client_stream(
     const ClientTransport& transport, Random& random);
 

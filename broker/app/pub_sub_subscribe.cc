@@ -1,4 +1,4 @@
-// `godwit sub`.
+// This file implements `godwit sub`.
 #include <fmt/format.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -18,14 +18,14 @@
 namespace godwit::app {
 namespace {
 
-// Text that is gathered before it is written, within one turn.
+// Within one turn, output is buffered up to this size before it is written.
 constexpr std::size_t kTextBytesMax = std::size_t{64} << 10U;
-// Live messages come among the retained ones: so long after the first of those, and after each
-// retained one, the next may still come.
+// Live messages may arrive between retained messages. After the first live message, --retained-only
+// waits this long for each further retained message.
 constexpr Duration kRetainedPause = std::chrono::seconds(1);
-// The topics of retained messages that wait to be removed take at most so many bytes.
+// The topics of retained messages that wait to be removed take at most this many bytes.
 constexpr std::size_t kRemovalBytesMax = std::size_t{256} << 20U;
-// At the end the program waits so long for the next removal to be acknowledged.
+// At the end the program waits this long for the next removal to be acknowledged.
 constexpr Duration kRemovalWait = std::chrono::seconds(30);
 
 bool output_is_file() {
@@ -52,7 +52,7 @@ class Subscriber final : public PubSubSession {
       }
     }
     write();
-    // Not over by itself, not interrupted: the time was up.
+    // The command has not finished, failed or been interrupted, so it has timed out.
     if (!done_ && !failed() && !interrupted() && now() >= deadline) {
       set_exit_code(kExitTimeout);
     }
@@ -61,7 +61,7 @@ class Subscriber final : public PubSubSession {
   }
 
  private:
-  // Sends the requests; false after a report.
+  // Sends UNSUBSCRIBE and SUBSCRIBE as needed. Returns false after it has reported an error.
   bool ask() {
     if (!command_.unsubscribe.empty()) {
       std::vector<mqtt::TopicFilter> filters;
@@ -160,7 +160,7 @@ class Subscriber final : public PubSubSession {
       warns_of_line_end_ = false;
       warn("a line end is added behind this binary payload; -N leaves it out");
     }
-    // The lines of --debug are written at once, and the message has its place among them.
+    // --debug writes its lines at once, so the message is written now to keep the order.
     if (text_.size() >= kTextBytesMax || command_.connection.debug) {
       write();
     }
@@ -175,7 +175,7 @@ class Subscriber final : public PubSubSession {
     removals_.emplace_back(topic);
   }
 
-  // Sends as many as the window and the network take now.
+  // Sends as many removals as the window and the network accept now.
   void send_removals() {
     while (!removals_.empty() && client().online()) {
       const std::string& topic = removals_.front();
@@ -222,8 +222,8 @@ class Subscriber final : public PubSubSession {
     }
   }
 
-  // Nothing more is wanted. The broker hears it at once, so that it sends no more, unless
-  // removals are still under way.
+  // Stops taking messages. Disconnects at once, so that the broker sends no more, unless removals
+  // are still in progress.
   void end() {
     done_ = true;
     if (removals_.empty() && client().in_flight() == 0) {
@@ -250,7 +250,7 @@ class Subscriber final : public PubSubSession {
   std::size_t removal_bytes_ = 0;
   Instant removals_until_ = kNever;
   std::uint64_t count_ = 0;
-  Instant retained_until_ = kNever;  // Of those that --retained-only wants.
+  Instant retained_until_ = kNever;  // --retained-only stops waiting at this time.
   bool done_ = false;
   bool has_failed_ = false;
 };

@@ -62,7 +62,7 @@ bool read_user(std::string_view text, ClientUrl& url) {
   return url.user_name.has_value();
 }
 
-// "host", "host:1883", "[::1]", "[::1]:1883".
+// Parses "host", "host:1883", "[::1]" or "[::1]:1883".
 bool read_host(std::string_view text, ClientUrl& url) {
   std::string_view rest;
   if (text.starts_with('[')) {

@@ -1,4 +1,4 @@
-// Where a client connects to, as one text:
+// A URL says in one text where a client connects to:
 //
 //   mqtt://user:password@host:1883/topic    mqtts:// for TLS
 //   ws://user:password@host:80/path         wss:// for TLS
@@ -20,15 +20,15 @@ struct ClientUrl {
   std::optional<std::uint16_t> port;
   std::optional<std::string> user_name;
   std::optional<std::string> password;
-  std::string topic;  // Of mqtt and mqtts; or empty.
-  std::string path;   // Of ws and wss, with its slash; or empty.
+  std::string topic;  // The topic of an mqtt or mqtts URL; may be empty.
+  std::string path;   // The path of a ws or wss URL, with its slash; may be empty.
 };
 
 // User name, password and topic may be percent-encoded; a path is passed on as it is. The error is
 // a whole sentence.
 [[nodiscard]] Result<ClientUrl> parse_client_url(std::string_view text);
 
-// Where servers listen unless they say otherwise.
+// Returns the standard port of the transport.
 [[nodiscard]] std::uint16_t default_port(bool tls, bool websocket);
 
 }  // namespace godwit::app

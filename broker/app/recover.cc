@@ -26,7 +26,7 @@ tl::unexpected<Problems> refuse_recovery(std::string text) {
   return fail(Problems{Error{std::move(text)}});
 }
 
-// Said when what can be read was not the node's state at any moment.
+// Returns the error for readable data that was never the node's state at any moment.
 Error no_way_on(const std::string& directory) {
   return Error{
       fmt::format("{}: this is no loss that could be accepted: what is left was never the state of "
@@ -34,7 +34,7 @@ Error no_way_on(const std::string& directory) {
                   directory)};
 }
 
-// Said of a loss that only the node itself could stand.
+// Returns the error for a node of a cluster: only a node that is alone can accept a loss.
 Error others_count_on_it(const std::string& directory) {
   return Error{
       fmt::format("{}: this is a node of a cluster, and the others count on what it has "
@@ -54,7 +54,7 @@ class EndWithCode final : public rocks::Fatal {
   }
 };
 
-// An opened store, and what is said about it.
+// Recovery examines an opened store, prints its findings, and accepts a loss if told to.
 class Recovery {
  public:
   Recovery(const RecoverCommand& command, rocks::OpenedStore& opened, const Say& say)
@@ -135,7 +135,7 @@ class Recovery {
     return finish();
   }
 
-  // The rows end before the first shard was made, or lack what says how many there are.
+  // Handles rows that end before the first shard was created, or that lack the number of shards.
   Result<RecoverOutcome, Problems> nothing_left(const std::string& why) {
     const auto first = rows().scan(storage::Table::kNode, {})->next();
     if (!first || *first) {
@@ -172,7 +172,7 @@ Result<RecoverOutcome, Problems> recover_store(const RecoverCommand& command, co
   if (!file_exists(command.directory)) {
     return refuse_recovery(fmt::format("{}: there is no such directory", command.directory));
   }
-  // Takes the lock, so no node is running on it.
+  // This takes the directory's lock, so no node is running on it.
   auto directory = rocks::NodeDirectory::open(command.directory, {});
   if (!directory) {
     return refuse_recovery(std::move(directory.error().text));

@@ -1,5 +1,5 @@
-// `godwit recover`: shows what a start would find in a store, and makes the loss official of one
-// that lacks something, so that the node starts again.
+// `godwit recover` shows what a start would find in a store. If the store lacks data, the command
+// can accept the loss, so that the node starts again.
 #pragma once
 
 #include <functional>
@@ -10,18 +10,18 @@
 
 namespace godwit::app {
 
-// Takes a line without its end.
+// A Say prints one line, which it gets without a line end.
 using Say = std::function<void(std::string_view line)>;
 
 struct RecoverOutcome {
   bool starts = false;  // The node would start now.
 };
 
-// The errors are those of a store that cannot be opened at all.
+// Fails if the store cannot be opened or read, or if its loss cannot be accepted.
 [[nodiscard]] Result<RecoverOutcome, Problems> recover_store(const RecoverCommand& command,
                                                              const Say& say);
 
-// The whole subcommand. Returns the exit code.
+// Runs the subcommand and returns the exit code.
 [[nodiscard]] int run_recover(const RecoverCommand& command);
 
 }  // namespace godwit::app

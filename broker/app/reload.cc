@@ -57,7 +57,7 @@ ReloadProbe::ReloadProbe(MetricSheet& sheet)
 void ReloadProbe::configuration(bool applied) {
   configuration_[applied ? 1 : 0]->increment();
   configuration_failed_ = !applied;
-  // What was applied has read the files of TLS too.
+  // A successful reload has also read the TLS files.
   tls_failed_ = tls_failed_ && !applied;
   set_failed();
 }
@@ -95,11 +95,12 @@ void Reload::everything() {
     refuse(wanted.error());
     return;
   }
-  // What needs a restart stays as it is; the rest has to fit to that.
+  // Options that need a restart keep their values, and the reloaded options must be valid with
+  // them.
   const Config next = with_reloadable(running_, wanted->config);
   Problems problems;
   check_combinations(next, wanted->origins, problems);
-  // Before the files are read, so that a change in between is seen by the next look.
+  // The stamp is taken before the files are read, so that the next check sees a change in between.
   const std::string stamp = tls_files_stamp(next);
   const auto files = load_files(next, ticket_key_);
   if (!files) {
@@ -149,7 +150,7 @@ void Reload::apply(const Config& wanted, const LoadedFiles& files) {
   needs_.pool.replace(needs_.logins.authenticators());
   users_ = files.access.users;
   log_warnings(needs_.log, files.access);
-  // Every subscription is looked at again then.
+  // The policy is sent only if the rules have changed, because every subscription is checked again.
   if (std::exchange(rules_, files.access.rules) != files.access.rules) {
     if (needs_.shards != nullptr) {
       needs_.shards->set_policy(*files.access.policy);
@@ -186,7 +187,7 @@ void Reload::look_at_tls_files() {
     crypto::fill_random(ticket_key_);
     ticket_key_since_ = needs_.clock.now();
   }
-  // Read after the look, so that a change in between is seen by the next one.
+  // The files are read after the stamp is taken, so that the next check sees a change in between.
   const auto certificates = load_certificates(running_, ticket_key_);
   if (certificates) {
     take(*certificates);
@@ -195,7 +196,8 @@ void Reload::look_at_tls_files() {
     needs_.log.info("certificates_reloaded");
     return;
   }
-  // A certificate and its key are not replaced in one moment: the next look may find them whole.
+  // A certificate and its key are not replaced atomically, so the next check may find a valid pair.
+  // The same refused files are reported only once.
   if (std::exchange(refused_stamp_, stamp) == stamp) {
     return;
   }

@@ -1,10 +1,11 @@
-// Takes over what has changed in the configuration and its files while the broker runs.
+// Applies changes of the configuration and its files while the broker runs.
 //
-// All or nothing: everything is read and judged before anything is changed, and what is wrong
-// leaves the running state as it was, with a line for each problem and a metric. Connections stay;
-// new certificates and users hold for those that come later, new rules at once for all.
+// A reload is all or nothing: it reads and validates everything before it changes anything. If
+// there are problems, the running state stays as it is, each problem is logged, and a metric is
+// set. Connections stay open. New certificates and users apply to later connections; new rules
+// apply to all connections at once.
 //
-// Owner: the node. Thread: the service thread's, after the constructor.
+// The node owns it. After the constructor, only the service thread uses it.
 #pragma once
 
 #include <array>
@@ -31,15 +32,15 @@ class ReloadProbe {
  public:
   explicit ReloadProbe(MetricSheet& sheet);
 
-  // Of the configuration, or of the files of TLS alone.
+  // These count a reload of the whole configuration, and a reload of the TLS files alone.
   void configuration(bool applied);
   void tls(bool applied);
-  // The files in use are those that stand there again.
+  // Notes that the TLS files on disk are again the files in use.
   void tls_is_as_before();
   void first_expiry(std::int64_t seconds_since_1970) { expiry_->set(seconds_since_1970); }
 
  private:
-  std::array<Metric*, 2> configuration_{};  // Refused, applied.
+  std::array<Metric*, 2> configuration_{};  // Counters of refused and of applied reloads.
   void set_failed();
 
   std::array<Metric*, 2> tls_{};
@@ -51,7 +52,7 @@ class ReloadProbe {
 
 class Reload {
  public:
-  // All outlive it.
+  // These objects must outlive Reload.
   struct Needs {
     const ConfigSources& sources;
     const AuthenticatorPorts& ports;
@@ -62,20 +63,20 @@ class Reload {
     CurrentLogins& logins;
     std::vector<net::IoMailbox*> mailboxes;
     Listeners& listeners;
-    NodeShards* shards;  // Null: there are none.
+    NodeShards* shards;  // Null if the node has no store.
     MetricSheet& metrics;
   };
-  // `running`, `files`: what the broker was started with.
+  // `running` and `files` are what the broker was started with.
   Reload(Config running, const LoadedFiles& files, const net::TlsTicketKey& ticket_key,
          const Needs& needs);
 
-  // Reads everything again. Blocks for as long as files take to be read.
+  // Reloads the configuration and all its files. Blocks while the files are read.
   void everything();
-  // Looks whether files of TLS have changed, and whether the ticket key is old.
+  // Reloads the certificates if a TLS file has changed or the ticket key is due for replacement.
   void look_at_tls_files();
 
  private:
-  // Nothing of what went before can be opened with a key that is gone.
+  // The ticket key is replaced at this age, so that earlier sessions can no longer be decrypted.
   static constexpr Duration kTicketKeyAge = std::chrono::hours(24);
 
   void refuse(const Problems& problems);
@@ -87,10 +88,10 @@ class Reload {
   ReloadProbe probe_;
   net::TlsTicketKey ticket_key_;
   Instant ticket_key_since_;
-  access::PasswordFile users_;        // In use; a reload says how they differ.
-  std::optional<std::string> rules_;  // Of the policy in use.
-  std::string stamp_;                 // Of the files in use.
-  std::string refused_stamp_;         // Of those that were refused last; told once.
+  access::PasswordFile users_;        // The users in use; a reload logs how they change.
+  std::optional<std::string> rules_;  // The rules of the policy in use.
+  std::string stamp_;                 // The stamp of the TLS files in use.
+  std::string refused_stamp_;         // The stamp of the last refused files; logged once.
 };
 
 }  // namespace godwit::app

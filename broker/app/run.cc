@@ -60,7 +60,7 @@ struct RunCommand {
   }
 };
 
-// The only place where the process's own is looked at.
+// This is the only place that reads the environment of the process.
 Environment process_environment() {
   Environment variables;
   for (char** variable = environ; variable != nullptr && *variable != nullptr; ++variable) {

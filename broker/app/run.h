@@ -1,4 +1,4 @@
-// The whole program behind main().
+// Runs the whole program for main(), and returns the exit code.
 #pragma once
 
 namespace godwit::app {

@@ -32,7 +32,7 @@ int run(const ConfigSources& sources, Loaded loaded, const net::TlsTicketKey& ti
   DescriptorOutput output(STDERR_FILENO);
   LogfmtSink sink(output, clock, wall_clock, config.log.level);
   const Log log(sink);
-  // A broker that is only tried out ends with its terminal.
+  // A broker in development mode ends when its terminal closes.
   const bool hang_up_ends = config.profile == Profile::kDevelopment && !is_under_nohup;
   hear_early_signals(hang_up_ends);
   log_start(log, config, loaded.files.access);
@@ -69,11 +69,11 @@ int run(const ConfigSources& sources, Loaded loaded, const net::TlsTicketKey& ti
 int run_serve(const ServeCommand& command) {
   const bool is_under_nohup = hang_up_is_ignored();
   hear_early_signals(/*hang_up_ends=*/false);
-  // A peer or a reader of the log that has gone is an error value of the call.
+  // A write to a closed connection or log pipe must return an error instead of ending the process.
   std::signal(SIGPIPE, SIG_IGN);
-  // So is a file that may not grow: the store then says which one before the process ends.
+  // So must a write beyond the file size limit: the store then names the file before it exits.
   std::signal(SIGXFSZ, SIG_IGN);
-  static_cast<void>(raise_open_files_limit());  // The store opens hundreds.
+  static_cast<void>(raise_open_files_limit());  // The store opens hundreds of files.
   net::TlsTicketKey ticket_key;
   crypto::fill_random(ticket_key);
   auto loaded = load_all(command.sources, ticket_key);

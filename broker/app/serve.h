@@ -1,4 +1,4 @@
-// `godwit serve`: from a configuration to a running broker, until it is told to stop.
+// `godwit serve` loads the configuration and runs a broker until it is told to stop.
 #pragma once
 
 #include "broker/app/cli.h"
@@ -7,7 +7,7 @@ namespace godwit::app {
 
 // Returns the exit code.
 [[nodiscard]] int run_serve(const ServeCommand& command);
-// `godwit config check`.
+// Runs `godwit config check`.
 [[nodiscard]] int run_config_check(const ConfigCheckCommand& command);
 
 }  // namespace godwit::app

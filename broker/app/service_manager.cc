@@ -17,12 +17,12 @@
 namespace godwit::app {
 namespace {
 
-// Two signs of life in a row may be lost before the watchdog ends the process.
+// Two keep-alive messages in a row may be lost before the watchdog ends the process.
 constexpr std::int64_t kSignsPerWatchdogTimeout = 4;
 constexpr std::chrono::microseconds kAlivePeriodMin = std::chrono::milliseconds(1);
 constexpr std::chrono::microseconds kAlivePeriodMax = std::chrono::hours(1);
 constexpr std::chrono::seconds kTimeToCloseStore{90};
-// A manager that is busy gets this long to make room for a change of state.
+// A message about a change of state waits this long if the manager's socket is full.
 constexpr timeval kPatienceWithManager{.tv_sec = 5, .tv_usec = 0};
 
 std::string_view manager_variable(const Environment& environment, std::string_view name) {
@@ -57,7 +57,7 @@ std::error_code send_datagram(int socket, std::string_view to, std::string_view 
   }
   std::ranges::copy(to, std::begin(address.sun_path));
   if (to.starts_with('@')) {
-    address.sun_path[0] = '\0';  // The name is an abstract one.
+    address.sun_path[0] = '\0';  // The socket is in the abstract namespace.
   }
   const auto size = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + to.size());
   while (::sendto(socket, message.data(), message.size(), flags | MSG_NOSIGNAL,
@@ -77,7 +77,7 @@ ServiceManager::ServiceManager(const Environment& environment, const Log& log)
     return;
   }
   alive_period_ = alive_period_of(environment);
-  // A failure shows with the first message.
+  // If this fails, sending the first message reports it.
   socket_ = storage::rocks::Descriptor(::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0));
   ::setsockopt(socket_.get(), SOL_SOCKET, SO_SNDTIMEO, &kPatienceWithManager,
                sizeof kPatienceWithManager);

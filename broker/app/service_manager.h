@@ -21,8 +21,8 @@ class ServiceManager {
   ServiceManager(const Environment& environment, const Log& log);
 
   void opening_store() const;
-  // The listeners are open, or a reload is over. A node does not wait for its cluster here, because
-  // whoever starts nodes one after the other would wait for ever.
+  // Reports that the listeners are open, or that a reload is over. A node does not wait for its
+  // cluster first, because a script that starts nodes one after the other would wait for ever.
   void ready() const;
   void reloading() const;
   // Asks for the time to drain and to close the store, whatever the unit's timeout is.
@@ -38,7 +38,8 @@ class ServiceManager {
   const Log log_;
   const std::string address_;
   std::optional<Duration> alive_period_;
-  // It stays open, because clients may have taken every descriptor when the watchdog is due.
+  // The socket stays open, because clients may have taken every descriptor when the watchdog is
+  // due.
   storage::rocks::Descriptor socket_;
 };
 

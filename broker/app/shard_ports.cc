@@ -1,4 +1,5 @@
-// How fronts reach the shards of their node: beside the host, or by mail.
+// These ports connect fronts to the shards of their node: directly on the host's thread, or by mail
+// from other threads.
 #include <iterator>
 #include <utility>
 
@@ -45,7 +46,8 @@ class NodeShards::Here final : public front::ShardPort {
     if (!shards_.host_.is_idle()) {
       return false;
     }
-    // Until now others could wait for the word of every front: what it knows, whom it has let go.
+    // The other fronts may end only now: until here, a request could wait for any front to confirm
+    // a route or a closed connection.
     if (!shards_.is_over_.exchange(true)) {
       for (std::size_t thread = 1; thread < shards_.mailboxes_.size(); ++thread) {
         shards_.mailboxes_[thread]->post_always(net::ShardAnswers{});
@@ -116,7 +118,7 @@ class NodeShards::Here final : public front::ShardPort {
 
   NodeShards& shards_;
   host::ShardTurn& turn_;
-  std::size_t said_goodbye_ = 0;  // Other fronts.
+  std::size_t said_goodbye_ = 0;  // Number of other fronts that have sent Goodbye.
   std::vector<InboxItem> items_;  // Reused from turn to turn.
 };
 
@@ -132,7 +134,7 @@ void NodeShards::send(host::ToPeers to_peers) {
 
 void NodeShards::answer(ThreadIndex front, std::vector<records::Answer>& answers) {
   if (front != ThreadIndex(0)) {
-    // Bounded by what was asked, so it never waits for room.
+    // The number of requests bounds the answers, so this never waits for space in the mailbox.
     mailboxes_[front.value()]->post_always(net::ShardAnswers{std::exchange(answers, {})});
   } else if (first_answers_->empty()) {
     first_answers_->swap(answers);
@@ -149,12 +151,12 @@ class NodeShards::There final : public front::ShardPort {
   void exchange(records::ShardMail& mail, std::vector<records::Answer>& /*answers*/,
                 Instant /*now*/) override {
     if (!mail.empty()) {
-      // Bounded by what clients may leave unanswered.
+      // The limits on the clients' unanswered requests bound this mail.
       shards_.inbox_->post_always(std::exchange(mail, {}));
     }
   }
   [[nodiscard]] Instant next_deadline() const override { return kNever; }
-  void leave() override {}  // The host hears of it on its own thread.
+  void leave() override {}  // The first front tells the host, on the host's thread.
 
   [[nodiscard]] bool finish() override {
     if (!std::exchange(said_goodbye_, true)) {

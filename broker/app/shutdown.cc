@@ -1,4 +1,4 @@
-// The order in which a node starts and ends. Whatever feeds others ends before them.
+// This file orders the start and the stop of a node. A part that feeds others stops before them.
 
 #include <memory>
 
@@ -8,7 +8,7 @@ namespace godwit::app {
 
 void Node::start() {
   started_ = true;
-  // Whoever is asked runs before whoever asks.
+  // Each part starts before the parts that send requests to it.
   pool_.start();
   if (shards_ != nullptr) {
     shards_->start();
@@ -32,30 +32,30 @@ void Node::stop() {
     return;
   }
   started_ = false;
-  // 1. Load balancers look elsewhere (/readyz is 503), nobody new is let in.
+  // 1. /readyz returns 503 to turn load balancers away, and no new connection is accepted.
   operations_->set_phase(NodeOperations::Phase::kStopping);
   listeners_.close();
-  // 2. All fronts at once: wills go out, clients are told 0x8B, what they are owed is written.
+  // 2. All fronts stop at once: they publish wills, send 0x8B to clients, and write pending output.
   for (const std::unique_ptr<IoShare>& share : shares_) {
     share->thread().begin_stop();
   }
   for (const std::unique_ptr<IoShare>& share : shares_) {
     share->thread().join();
   }
-  // 3. What shards hold in memory goes to the disk, so that the next start is short.
+  // 3. The shards write their in-memory state to disk, so that the next start is fast.
   if (shards_ != nullptr) {
     shards_->stop();
   }
-  // 4. Nobody asks for passwords any more; late answers went to mailboxes that still exist.
+  // 4. No more password checks are requested; late answers go to mailboxes that still exist.
   pool_.stop();
-  // 5. Health and a second signal were served until here.
+  // 5. The service thread stops last, so health requests and a second signal are served until here.
   service_.stop();
   keep_progress();
 }
 
 Node::~Node() {
   stop();
-  service_.stop();  // Of a node that was never started, too.
+  service_.stop();  // This is also needed for a node that was never started.
 }
 
 }  // namespace godwit::app

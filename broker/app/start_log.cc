@@ -83,7 +83,7 @@ void log_cluster(const Log& log, const Config& config) {
   log.info("cluster", {{"members", config.cluster.members}, {"self", config.cluster.self}});
 }
 
-// P-16: what an acknowledgement means here.
+// P-16: the log says what an acknowledgement means on this node.
 void log_durability(const Log& log, const Config& config) {
   if (!config.storage.enabled) {
     log.warn("sessions_in_memory",

@@ -1,4 +1,4 @@
-// What the log says of a start: plainly, what is on and what is not safe.
+// Writes the log lines of a start, which say plainly what is enabled and what is not safe.
 #pragma once
 
 #include "base/log.h"

@@ -1,4 +1,5 @@
-// How the process is told to stop: the first signal asks, the second one insists.
+// StopRequest tells the process to stop. The first signal requests an orderly stop, and a second
+// signal ends the process at once.
 #pragma once
 
 #include <condition_variable>
@@ -10,7 +11,7 @@ namespace godwit::app {
 // Thread: any.
 class StopRequest {
  public:
-  // True the first time.
+  // Returns true for the first request only. `why` must be a string literal.
   bool request(std::string_view why) {
     const std::lock_guard lock(mutex_);
     if (!why_.empty()) {
@@ -21,7 +22,7 @@ class StopRequest {
     return true;
   }
 
-  // Sleeps until somebody asks; why. Texts are literals.
+  // Blocks until a stop is requested, and returns the reason.
   [[nodiscard]] std::string_view wait() {
     std::unique_lock lock(mutex_);
     bell_.wait(lock, [this] { return !why_.empty(); });
@@ -29,7 +30,7 @@ class StopRequest {
   }
 
  private:
-  // Waiting for one event that happens once: no mailbox needed.
+  // The event happens only once, so a condition variable is enough and no mailbox is needed.
   std::mutex mutex_;
   std::condition_variable bell_;
   std::string_view why_;  // Guarded by mutex_.

@@ -1,4 +1,4 @@
-// What happens at the disk, as events. Metrics are described in docs/operations/metrics.md.
+// These probes turn events of the disk into metrics, which docs/operations/metrics.md describes.
 //
 // Each probe is written by one thread: CommitProbe by the commit thread, StoreProbe by the service
 // thread.

@@ -1,7 +1,7 @@
-// What the store of a node has of its shards, as a start and `godwit recover` find it.
+// Reads the shards in the store of a node, for a start and for `godwit recover`.
 //
-// The number of shards is a row of its own, written with them and never changed: table node, 'N' →
-// format u8 = 1, number u16, sealed.
+// The number of shards is a row of its own, written with the shards and never changed: table node,
+// 'N' → format u8 = 1, number u16, sealed.
 //
 // Thread: any that may read the store.
 #pragma once
@@ -20,19 +20,19 @@
 namespace godwit::app {
 
 void put_shard_count(std::uint16_t count, storage::Batch& batch);
-// Nothing: no shard was ever made here, and nothing says that there was one.
+// Returns nothing if no shard was ever created here: the store has no trace of one.
 [[nodiscard]] Result<std::optional<std::uint16_t>, storage::StorageError> read_shard_count(
     const storage::Reader& rows, const storage::MarkerStore& markers);
 
 struct StoredShard {
   ShardId shard;
-  // Nothing: what the replica needs to start cannot be read.
+  // This is empty if the data that the replica needs to start cannot be read.
   std::optional<replica::Recovery> recovery;
-  // For a human: why it may lack something that was acknowledged; empty: it has everything.
+  // This tells the user why the shard may lack acknowledged data; empty means nothing is missing.
   std::string missing;
 };
 
-// In order.
+// Returns the shards in the order of their ids.
 [[nodiscard]] std::vector<StoredShard> read_shards(const storage::Reader& rows,
                                                    const storage::MarkerStore& markers,
                                                    std::uint16_t count);

@@ -12,7 +12,7 @@
 namespace godwit::app {
 namespace {
 
-// A topic whose value is the sum of one or two metrics.
+// A SysSum is a topic whose value is the sum of one or two metrics.
 struct SysSum {
   std::string_view topic;
   std::string_view metric;
@@ -49,7 +49,7 @@ constexpr std::array kSysCounts = {
     SysSum{"retained messages/count", "godwit_retained_messages"},
 };
 
-// These stand below load/.
+// These topics are below load/.
 constexpr std::array kSysLoads = {
     kPacketsReceived,
     kPacketsSent,
@@ -84,8 +84,8 @@ void SysTopics::sample() {
 void SysTopics::add_clients(std::vector<SysMessage>& all) {
   const std::int64_t connected = sums_.read("godwit_connections");
   clients_max_ = std::max(clients_max_, connected);
-  // In a cluster the node that counts a session need not be the one that has its connection, so
-  // the difference of the two is of use only without a store.
+  // In a cluster the node that counts a session need not be the node that has its connection, so
+  // sessions minus connections is correct only without a store.
   const std::int64_t absent =
       durability_ == "memory" ? std::max<std::int64_t>(0, sums_.read("godwit_sessions") - connected)
                               : sums_.read("godwit_shard_sessions_absent");

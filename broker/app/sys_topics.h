@@ -1,7 +1,8 @@
-// The topics below $SYS/broker/. They have the names and meanings that dashboards for Mosquitto
-// expect (docs/operations/mosquitto.md), and all of them are computed from the metrics.
+// SysTopics produces the topics below $SYS/broker/. They have the names and meanings that
+// dashboards for Mosquitto expect (docs/operations/mosquitto.md), and all are computed from the
+// metrics.
 //
-// Pure: reads counters, gives messages. Thread: the service thread.
+// The class is pure: it reads counters and returns messages. The service thread uses it.
 #pragma once
 
 #include <array>
@@ -24,22 +25,23 @@ struct SysMessage {
 
 class SysTopics {
  public:
-  // `durability`: what acknowledgements mean here (P-16); a literal.
+  // `durability` says what acknowledgements mean on this node (P-16). It must be a string literal.
   SysTopics(std::span<const MetricSheet* const> sheets, Instant started,
             std::string_view durability);
 
-  // Looks at the number of clients, so that clients/maximum sees peaks between two publications.
+  // Samples the number of clients, so that clients/maximum sees peaks between two publications.
   void sample();
-  // All topics the first time, later those whose value has changed: the messages are retained.
+  // Returns all topics the first time. Later it returns only the topics whose value has changed,
+  // because the messages are retained.
   [[nodiscard]] std::vector<SysMessage> collect(Instant now);
-  // The last ones did not arrive: all of them the next time.
+  // Makes the next `collect` return all topics. Call this if the last messages were not delivered.
   void forget() { last_.clear(); }
 
  private:
-  // The moving averages of one counter, in events a minute.
+  // A Load holds the moving averages of one counter, in events per minute.
   struct Load {
-    std::int64_t count = 0;               // At `loads_at_`.
-    std::array<double, 3> averages = {};  // Over 1, 5 and 15 minutes.
+    std::int64_t count = 0;               // The counter's value at `loads_at_`.
+    std::array<double, 3> averages = {};  // Averages over 1, 5 and 15 minutes.
   };
 
   void add_clients(std::vector<SysMessage>& all);
@@ -51,7 +53,7 @@ class SysTopics {
   std::int64_t clients_max_ = 0;
   std::vector<Load> loads_;
   Instant loads_at_;
-  std::vector<std::string> last_;  // Payloads in the order of the topics; empty before the first.
+  std::vector<std::string> last_;  // The last payload of each topic; empty before `collect`.
 };
 
 }  // namespace godwit::app

@@ -34,8 +34,8 @@ constexpr std::array kWideEncodings = {
     WideEncoding{"UTF-32", 4, false}, WideEncoding{"UTF-32", 4, true},
     WideEncoding{"UTF-16", 2, false}, WideEncoding{"UTF-16", 2, true}};
 
-// A text without a mark shows its encoding by its ASCII characters, whose other bytes are zero.
-// UTF-8 text has no zero bytes, and random bytes have few.
+// A text without a byte order mark shows its encoding by its ASCII characters, whose other bytes
+// are zero. UTF-8 text has no zero bytes, and random bytes have few.
 bool looks_like(const WideEncoding& encoding, std::string_view bytes) {
   std::size_t units = 0;
   std::size_t ascii = 0;
@@ -75,9 +75,9 @@ void append_code_point(std::string& text, std::uint32_t point) {
   }
 }
 
-// Returns false at the first unit that is not valid. `text` then holds what stands before it.
+// Returns false at the first invalid code unit. `text` then holds everything before that unit.
 bool wide_to_utf8(const WideEncoding& encoding, std::string_view bytes, std::string& text) {
-  text.reserve(bytes.size() / 2 * 3);  // It never grows, so it leaves no copy of a secret behind.
+  text.reserve(bytes.size() / 2 * 3);  // No reallocation leaves a copy of a secret behind.
   for (std::size_t at = 0; at < bytes.size(); at += encoding.unit_bytes) {
     if (at + encoding.unit_bytes > bytes.size()) {
       return false;
@@ -107,7 +107,7 @@ std::string with_line_feeds(std::string_view text) {
     const std::size_t end = std::min(text.find_first_of(ends), text.size());
     std::string_view line = text.substr(0, end);
     text.remove_prefix(end);
-    // Files that were joined have a mark in the middle.
+    // Concatenated files have a byte order mark in the middle.
     while (line.starts_with(kUtf8Mark)) {
       line.remove_prefix(kUtf8Mark.size());
     }

@@ -1,5 +1,5 @@
-// Turns text as editors and shells save it into UTF-8 with line feeds. Every text file that people
-// bring passes through here, so that no parser has to know encodings. Pure.
+// Turns text as editors and shells save it into UTF-8 with line feeds. Every text file that users
+// provide passes through here, so that no parser has to know encodings. The code is pure.
 #pragma once
 
 #include <string>
@@ -19,7 +19,7 @@ namespace godwit::app {
 // Says whether the bytes begin like UTF-16 or UTF-32.
 [[nodiscard]] bool is_wide_text(std::string_view bytes);
 
-// Returns the first line of a secret. A password may be any bytes, so those that cannot be decoded
+// Returns the first line of a secret. A password may be any bytes, so bytes that cannot be decoded
 // are taken as they are. Blanks belong to the secret.
 [[nodiscard]] access::SecretBytes first_line_of_secret(std::string_view bytes);
 

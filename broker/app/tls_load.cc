@@ -82,7 +82,7 @@ std::string look_of(const std::string& file) {
                      look.st_mtim.tv_nsec);
 }
 
-// Judged like those of a listener: gRPC would say little of what is wrong.
+// Validates the cluster's files like those of a listener, because gRPC's errors say little.
 ClusterCertificate load_cluster_certificate(const ClusterConfig& config, PemReader& reader,
                                             Problems& problems) {
   if (config.certificate_file.empty()) {
@@ -127,7 +127,7 @@ TlsContexts load_listeners(const Config& config, const net::TlsTicketKey& ticket
       settings.ticket_key = ticket_key;
     }
     if (problems.size() != before) {
-      return;  // What could not be read need not be judged too.
+      return;  // Files that could not be read are not validated.
     }
     auto context = net::TlsContext::server(settings);
     if (context) {

@@ -1,4 +1,4 @@
-// Reads the files of TLS, for clients and for other nodes.
+// Reads the TLS files for connections with clients and with other nodes.
 #pragma once
 
 #include <cstdint>
@@ -13,31 +13,31 @@
 
 namespace godwit::app {
 
-// One for each listener, in the order of kListenerKinds and of the configuration; null for those
-// without TLS.
+// This holds one context for each listener, in the order of kListenerKinds and of the
+// configuration. The context of a listener without TLS is null.
 using TlsContexts = std::vector<std::shared_ptr<const net::TlsContext>>;
 
-// For other nodes.
+// This certificate is for connections with other nodes.
 struct ClusterCertificate {
-  std::shared_ptr<const net::TlsContext> judged;  // Like a listener's. Null: there is none.
+  std::shared_ptr<const net::TlsContext> judged;  // The validated context; null if there is none.
   peer::Tls texts;
 };
 
 struct Certificates {
   TlsContexts listeners;
   ClusterCertificate cluster;
-  std::vector<std::string> warnings;  // They name what has expired or is not yet valid.
+  std::vector<std::string> warnings;  // Warnings about what has expired or is not yet valid.
 };
 
-// All mistakes of all files at once.
+// Reads and validates all TLS files. The error lists all problems of all files.
 [[nodiscard]] Result<Certificates, Problems> load_certificates(const Config& config,
                                                                const net::TlsTicketKey& ticket_key);
 
-// How all these files look from outside: changes when one is replaced, by a rename or by a symbolic
-// link that moves (as mounted secrets do). Missing files have a look too.
+// Returns a stamp of the metadata of all TLS files. It changes when a file is replaced, by a rename
+// or by a changed symbolic link (as with mounted secrets). A missing file has a stamp too.
 [[nodiscard]] std::string tls_files_stamp(const Config& config);
 
-// When the first of the certificates expires, in seconds since 1970; 0 if there is none.
+// Returns the earliest expiry of the certificates, in seconds since 1970, or 0 if there is none.
 [[nodiscard]] std::int64_t first_expiry_seconds(const Certificates& certificates);
 
 }  // namespace godwit::app

@@ -1,4 +1,4 @@
-// What this program is, from the build.
+// The build sets these values, which identify the program.
 #pragma once
 
 #include <string_view>
@@ -7,6 +7,6 @@ namespace godwit::app {
 
 extern const std::string_view kVersion;   // "0.1.0"
 extern const std::string_view kBuild;     // "release"
-extern const std::string_view kRevision;  // Of the source; "unknown" outside a repository.
+extern const std::string_view kRevision;  // The source revision; "unknown" outside a repository.
 
 }  // namespace godwit::app

@@ -9,12 +9,12 @@
 
 namespace godwit::app {
 
-// The start logs all of them, and a reload those of the files that it has read.
+// The start logs all warnings; a reload logs the warnings of the files that it has read.
 void log_warnings(const Log& log, const Loaded& loaded);
 void log_warnings(const Log& log, const Access& access);
 void log_warnings(const Log& log, const Certificates& certificates);
 
-// Prints them on standard error, for commands that have no log.
+// Prints the warnings on standard error, for commands that have no log.
 void print_warnings(const Loaded& loaded);
 void print_warnings(const std::vector<std::string>& warnings);
 
