@@ -1,9 +1,9 @@
-// Private to the room: the one reader of bytes from a peer. Every decoder reads through it, and no
-// read leaves the packet.
+// Private to the room: the only reader of bytes from a peer. Every decoder reads through it, and no
+// read goes past the end of the packet.
 //
-// A failure sticks: the first one is kept, the cursor moves to its end, and later reads give zero.
-// So a decoder reads straight on and asks once. A field that does not fit is reported at its first
-// byte; what else is wrong with it, at the byte that is wrong.
+// The cursor keeps its first error, moves to the end, and returns zero for later reads. So a
+// decoder reads all fields and checks for an error once. A truncated field is reported at its first
+// byte; any other error is reported at the offending byte.
 #pragma once
 
 #include <cstddef>
@@ -20,15 +20,15 @@ namespace godwit::mqtt {
 
 class Cursor {
  public:
-  // `offset` is that of the first of `bytes` in its packet.
+  // `offset` is the position of `bytes` in their packet.
   Cursor(ByteView bytes, std::size_t offset)
       : begin_(bytes.data()), size_(bytes.size()), base_(offset) {}
   explicit Cursor(const Frame& frame) : Cursor(frame.body, frame.header_size()) {}
 
   [[nodiscard]] bool ok() const { return error_.reason == ReasonCode::kSuccess; }
-  // Only after a failure.
+  // The error is meaningful only after a failure.
   [[nodiscard]] const DecodeError& error() const { return error_; }
-  // Of the next byte, from the start of the packet.
+  // Returns the offset of the next byte from the start of the packet.
   [[nodiscard]] std::size_t offset() const { return base_ + at_; }
   [[nodiscard]] std::size_t remaining() const { return size_ - at_; }
   [[nodiscard]] bool empty() const { return at_ == size_; }
@@ -42,14 +42,14 @@ class Cursor {
   void refuse_malformed(std::size_t offset, std::string_view what) {
     refuse(ReasonCode::kMalformedPacket, offset, what);
   }
-  // E-113: what stands behind the last field of a packet.
+  // E-113: refuses any bytes after the last field of a packet.
   void refuse_surplus() {
     if (!empty()) {
       refuse_malformed(offset(), "surplus bytes behind the last field");
     }
   }
 
-  // `what` says which field is cut off when it does not fit: "keep alive is cut off".
+  // `what` is the error text for a truncated field, for example "keep alive is cut off".
   std::uint8_t u8(std::string_view what) { return static_cast<std::uint8_t>(big_endian(1, what)); }
   std::uint16_t u16(std::string_view what) {
     return static_cast<std::uint16_t>(big_endian(2, what));
@@ -79,7 +79,7 @@ class Cursor {
     return 0;
   }
 
-  // `size` is at most what remains.
+  // `size` must not exceed remaining().
   ByteView take(std::size_t size) {
     DCHECK(size <= remaining());
     const ByteView view{begin_ + at_, size};
@@ -87,9 +87,9 @@ class Cursor {
     return view;
   }
 
-  // All that is left.
+  // Consumes and returns all remaining bytes.
   ByteView rest() { return take(remaining()); }
-  // The same, without taking it.
+  // Returns all remaining bytes without consuming them.
   [[nodiscard]] ByteView unread() const { return {begin_ + at_, remaining()}; }
 
   // Section 1.5.6: two bytes of length, then that many bytes.
@@ -103,7 +103,7 @@ class Cursor {
     return take(size);
   }
 
-  // Section 1.5.4, not looked at yet: for topics, whose check covers UTF-8.
+  // Reads a string (section 1.5.4) without checking it. The check of a topic covers UTF-8 itself.
   std::string_view unchecked_text(std::string_view what) { return as_text(binary(what)); }
 
   std::string_view text(std::string_view what) {

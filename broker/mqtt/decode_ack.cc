@@ -16,7 +16,7 @@ bool is_return_code_3x(std::uint8_t code, ProtocolVersion version) {
   return code <= 2 || (code == 0x80 && version == ProtocolVersion::k3_1_1);
 }
 
-// One code a filter, at least one (MQTT-3.9.3-2, MQTT-3.11.3-2).
+// Reads one code per filter, and at least one (MQTT-3.9.3-2, MQTT-3.11.3-2).
 ByteView read_reason_codes(Cursor& cursor, PacketType type, const DecodeContext& context) {
   const std::size_t begin = cursor.offset();
   const ByteView codes = cursor.rest();

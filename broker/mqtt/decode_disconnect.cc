@@ -9,7 +9,7 @@ namespace {
 template <class Ping>
 DecodeResult<Ping> decode_ping(const Frame& frame) {
   Cursor cursor(frame);
-  refuse_wrong_flags(cursor, frame, ProtocolVersion::k5_0);  // The same in all versions.
+  refuse_wrong_flags(cursor, frame, ProtocolVersion::k5_0);  // All versions have the same flags.
   return finish(cursor, Ping{});                             // MQTT-3.12.4-1
 }
 
@@ -52,7 +52,7 @@ DecodeResult<Auth> decode_auth(const Frame& frame, const DecodeContext& context)
   refuse_wrong_flags(cursor, frame, context.version);  // MQTT-3.15.1-1
   Auth packet;
   if (cursor.empty()) {
-    // E-086: the short form stands for success, which only a server says.
+    // E-086: the short form means success, which only a server may send.
     if (!reason_code_allowed(packet.reason_code, frame.type, context.sender)) {
       cursor.refuse(ReasonCode::kProtocolError, cursor.offset(), "AUTH without a reason code");
     }

@@ -1,5 +1,5 @@
-// PUBLISH: the hot path. The packet is built where the caller gets it, and each look at the topic
-// name is at eight bytes.
+// Decodes PUBLISH, the hot path. The packet is built in place in the caller's result, and the topic
+// name is checked eight bytes at a time.
 #include "base/check.h"
 #include "broker/mqtt/decoder.h"
 #include "broker/mqtt/read_fields.h"
@@ -20,7 +20,7 @@ void read_publish_flags(Cursor& cursor, std::uint8_t flags, Publish& packet) {
   }
 }
 
-// Empty where 5.0 may have a topic alias instead.
+// The topic may be empty in 5.0, where a topic alias can replace it.
 TopicName read_published_topic(Cursor& cursor, const DecodeContext& context) {
   const std::size_t topic_at = cursor.offset();
   const std::string_view text = cursor.unchecked_text("topic name is cut off");  // MQTT-3.3.2-1

@@ -35,7 +35,7 @@ struct PacketRow {
   Decode decode;
 };
 
-// By packet type. Which end may send it: MQTT 5.0, table 2-1; E-111.
+// The rows are indexed by packet type and say which side may send it (MQTT 5.0, table 2-1; E-111).
 constexpr std::array<PacketRow, 16> kPacketRows = {{
     {false, false, nullptr},
     {true, false, connect},

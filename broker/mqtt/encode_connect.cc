@@ -53,7 +53,7 @@ void encode(const Connect& packet, Bytes& out) {
   writer.u8(connect_flags(packet));
   writer.u16(packet.keep_alive_seconds);
   writer.properties(packet.properties, packet.version);
-  writer.text(packet.client_id);  // MQTT-3.1.3-1: the order from here on.
+  writer.text(packet.client_id);  // MQTT-3.1.3-1 sets the order of the payload fields.
   if (packet.will) {
     writer.properties(packet.will->properties, packet.version);
     writer.text(packet.will->topic.text());

@@ -1,4 +1,4 @@
-// PUBLISH: the hot path, and its acknowledgements.
+// Encodes PUBLISH, the hot path, and its acknowledgements.
 #include "broker/mqtt/encoder.h"
 #include "broker/mqtt/packet_writer.h"
 
@@ -8,12 +8,12 @@ namespace {
 constexpr std::size_t kMessageExpirySize = 5;
 constexpr std::size_t kTopicAliasSize = 3;
 
-// Properties that the struct has fields for: the fields are what is written.
+// Returns whether Publish has a field for this property. The encoder writes the field instead.
 bool is_field(PropertyId id) {
   return id == PropertyId::kTopicAlias || id == PropertyId::kMessageExpiryInterval;
 }
 
-// Calls `visit` with each stretch of the list that is not such a property.
+// Calls `visit` with each run of the list between the properties for which is_field() is true.
 template <class Visit>
 void for_each_written_part(PropertiesView properties, Visit visit) {
   const ByteView raw = properties.raw();
@@ -33,8 +33,8 @@ void for_each_written_part(PropertiesView properties, Visit visit) {
 }
 
 struct PublishSizes {
-  std::size_t properties = 0;  // The list without its length.
-  bool is_list_whole = true;   // Nothing is left out of the list that the packet came with.
+  std::size_t properties = 0;  // Size of the list without its length prefix.
+  bool is_list_whole = true;   // No property of the packet's list is skipped.
   std::size_t before_payload = 0;
   std::size_t remaining = 0;
 };
@@ -114,7 +114,7 @@ void encode(const PublishAck& packet, ProtocolVersion version, Bytes& out) {
   std::size_t size = 2;
   if (is_v5(version)) {
     check_reason_code(packet.reason_code, packet.type);
-    // E-086: success is not written, and no properties are not either.
+    // E-086: an empty property list is omitted, and then so is a reason code of success.
     if (!packet.properties.empty()) {
       size += 1 + PacketWriter::properties_size(packet.properties, version);
     } else if (packet.reason_code != ReasonCode::kSuccess) {

@@ -1,4 +1,4 @@
-// Requests for filters and their answers, the small packets, and `encode` for any packet.
+// Encodes SUBSCRIBE, UNSUBSCRIBE, their replies, the small packets, and the Packet variant.
 #include "broker/mqtt/encoder.h"
 
 #include "broker/mqtt/packet_writer.h"
@@ -10,8 +10,8 @@ namespace {
 constexpr std::uint8_t kRequestFlags = 0b0010;  // MQTT-3.8.1-1, MQTT-3.10.1-1
 constexpr std::size_t kPacketIdSize = 2;
 
-// What a version has for a code of SUBACK. 3.1.1: MQTT-3.9.3-2; 3.1 has no failure, and a
-// subscription that will get nothing is granted like any other (E-097).
+// Translates a SUBACK code for `version` (3.1.1: MQTT-3.9.3-2). 3.1 has no failure code, so a
+// refused subscription is reported as granted and receives nothing (E-097).
 std::uint8_t suback_code(std::uint8_t code, ProtocolVersion version) {
   constexpr std::uint8_t kFailure = 0x80;
   if (is_v5(version)) {
@@ -24,7 +24,7 @@ std::uint8_t suback_code(std::uint8_t code, ProtocolVersion version) {
   return version == ProtocolVersion::k3_1 ? 0 : kFailure;
 }
 
-// DISCONNECT and AUTH, whose fields may be left out from behind (E-086).
+// DISCONNECT and AUTH may omit their trailing fields (E-086).
 struct ShortForm {
   FixedHeader header;
   ReasonCode reason_code;

@@ -1,11 +1,11 @@
-// From packets to bytes, appended to a buffer that the caller owns and reuses.
+// Encodes packets and appends the bytes to a buffer that the caller owns and reuses.
 //
-// The encoder trusts its caller (a wrong field is our bug: CHECK) but writes nothing that a
-// version does not have: properties and reason codes vanish for 3.x (E-116), and failures in a
+// The encoder trusts its caller: a wrong field is our bug and fails a CHECK. It writes nothing that
+// a version lacks. Properties and reason codes are omitted for 3.x (E-116), and failures in a
 // SUBACK become 0x80 in 3.1.1 and QoS 0 in 3.1 (E-097).
 //
-// Of a PUBLISH the fields topic_alias and message_expiry_interval are written, and the properties
-// of the same meaning in its list are not: so no alias of one connection slips into another.
+// In a PUBLISH the encoder writes the fields topic_alias and message_expiry_interval, and skips
+// these two properties in the list. So an alias of one connection never leaks into another.
 #pragma once
 
 #include <cstddef>
@@ -17,11 +17,10 @@
 
 namespace godwit::mqtt {
 
-void encode(const Connect& packet, Bytes& out);  // Its own field is the version.
+void encode(const Connect& packet, Bytes& out);  // The version is a field of the packet.
 void encode(const Connack& packet, ProtocolVersion version, Bytes& out);
 // The fields `message_expiry_interval` and `topic_alias` are written as properties in front of
-// `properties`, unless the list already contains them (a packet that was decoded): they travel
-// once.
+// `properties`. If the list also contains them, as in a decoded packet, those copies are skipped.
 void encode(const Publish& packet, ProtocolVersion version, Bytes& out);
 void encode(const PublishAck& packet, ProtocolVersion version, Bytes& out);
 void encode(const Subscribe& packet, ProtocolVersion version, Bytes& out);
@@ -34,11 +33,11 @@ void encode(const Disconnect& packet, ProtocolVersion version, Bytes& out);
 void encode(const Auth& packet, ProtocolVersion version, Bytes& out);
 void encode(const Packet& packet, ProtocolVersion version, Bytes& out);
 
-// The size that `encode` would append, for the check against a receiver's Maximum Packet Size
-// (MQTT-3.1.2-24): fixed header included.
+// Returns the size that `encode` would append, including the fixed header. It serves the check
+// against a receiver's Maximum Packet Size (MQTT-3.1.2-24).
 [[nodiscard]] std::size_t encoded_size(const Publish& packet, ProtocolVersion version);
 
-// The number of bytes of a Variable Byte Integer, 1 to 4 (section 1.5.5).
+// Returns the number of bytes of a Variable Byte Integer, 1 to 4 (section 1.5.5).
 [[nodiscard]] constexpr std::size_t varint_size(std::uint32_t value) {
   if (value < 128) {
     return 1;

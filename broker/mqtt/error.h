@@ -1,4 +1,4 @@
-// What a decoder says of bytes that are not MQTT.
+// The error that a decoder returns for bytes that are not valid MQTT.
 #pragma once
 
 #include <cstddef>
@@ -10,8 +10,8 @@
 namespace godwit::mqtt {
 
 struct DecodeError {
-  ReasonCode reason;      // What a 5.0 peer is told: 0x81 malformed, 0x82 protocol error, ...
-  std::size_t offset;     // Of the first offending byte, from the start of the packet.
+  ReasonCode reason;      // Code for a 5.0 peer: 0x81 malformed, 0x82 protocol error, ...
+  std::size_t offset;     // Offset of the first offending byte in the packet.
   std::string_view what;  // A literal for the log: "packet identifier is 0".
 };
 

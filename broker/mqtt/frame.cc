@@ -5,7 +5,7 @@ namespace {
 
 constexpr std::size_t kLengthBytesMax = 4;
 
-// The fixed header, once it is all there.
+// The sizes that a complete fixed header gives.
 struct Header {
   std::size_t size = 0;  // 0: more bytes are needed.
   std::size_t packet_size = 0;

@@ -1,4 +1,4 @@
-// Cuts a stream of bytes into packets: fixed header and remaining length, nothing else.
+// Splits a byte stream into packets. It reads only the fixed header with the remaining length.
 #pragma once
 
 #include <cstddef>
@@ -21,15 +21,14 @@ struct Frame {
   [[nodiscard]] std::size_t header_size() const { return bytes.size() - body.size(); }
 };
 
-// The size of the whole packet that begins at the start of `input`, as soon as its length field
-// is complete; none if more bytes are needed to tell. So a reader can take a long packet straight
-// into a buffer of its own. Errors: 0x81 for a length field of five bytes, a padded one
-// (MQTT-1.5.5-1) or packet type 0; 0x95 over `maximum_packet_size`, decided before the body is
-// there (E-059).
+// Returns the size of the whole packet at the start of `input` as soon as its length field is
+// complete, and none before that. So a reader can read a long packet directly into a separate
+// buffer. The error is 0x81 for a length field of five bytes, a padded length (MQTT-1.5.5-1) or
+// packet type 0. It is 0x95 above `maximum_packet_size`, even before the body has arrived (E-059).
 [[nodiscard]] DecodeResult<std::optional<std::size_t>> peek_packet_size(
     ByteView input, std::uint32_t maximum_packet_size);
 
-// The packet at the start of `input`; none if it is not complete yet. Errors as above.
+// Returns the packet at the start of `input`; none if it is incomplete. The errors are as above.
 [[nodiscard]] DecodeResult<std::optional<Frame>> next_frame(ByteView input,
                                                             std::uint32_t maximum_packet_size);
 

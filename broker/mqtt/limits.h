@@ -1,5 +1,5 @@
-// Bounds of the codec. Each has a name, a default and an option; what is over one is an error
-// value with its own reason code, never a guess.
+// The limits of the codec. Each limit has a name, a default and an option. Input above a limit
+// yields an error with that limit's reason code; the codec never guesses.
 #pragma once
 
 #include <cstdint>
@@ -11,11 +11,12 @@ namespace godwit::mqtt {
 inline constexpr std::uint32_t kPacketSizeCeiling = 268'435'455 + 5;
 
 struct CodecLimits {
-  // Whole packets, fixed header included (0x95). Announced in CONNACK.
+  // Maximum size of a packet, including the fixed header (0x95). CONNACK announces it.
   std::uint32_t maximum_packet_size = 4U << 20U;
-  // Levels of a topic name (0x90) or filter (0x8F).
+  // Maximum number of levels in a topic name (0x90) or filter (0x8F).
   std::uint16_t topic_levels_max = 128;
-  // User properties of one packet; of a CONNECT and its will, each (0x97 in a DISCONNECT).
+  // Maximum number of user properties in one packet (0x97 in a DISCONNECT). A CONNECT and its will
+  // are counted separately.
   std::uint16_t user_properties_max = 64;
 };
 

@@ -16,7 +16,7 @@ bool is_stored(const Property& property) {
          property.id != PropertyId::kWillDelayInterval;
 }
 
-// The raw bytes of the properties that are kept, as the parts between those that are not.
+// Calls `visit` with the raw bytes of the properties that are stored, and skips the others.
 template <class Visit>
 void for_each_stored_part(PropertiesView properties, Visit visit) {
   const ByteView raw = properties.raw();
@@ -103,7 +103,7 @@ void MessageRef::release() {
 
 namespace {
 
-// MQTT-3.3.2-6, E-075: whole seconds, never below 0.
+// MQTT-3.3.2-6, E-075: the time waited counts in whole seconds and is never negative.
 std::chrono::seconds waited(const Message& message, Instant now) {
   return std::max(std::chrono::seconds(0),
                   std::chrono::duration_cast<std::chrono::seconds>(now - message.received()));

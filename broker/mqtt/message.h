@@ -1,8 +1,8 @@
 // An application message that outlives its packet: queued, retained, or a will.
 //
-// One allocation holds the counter, the fields and the bytes. Immutable once made. The reference
-// count is plain, so a message never leaves the thread that made it; what goes to another thread
-// is mailed as bytes and made again there.
+// One allocation holds the reference count, the fields and the bytes. A message is immutable. The
+// count is not atomic, so a message never leaves the thread that created it. Another thread gets
+// the bytes by mail and creates its own message.
 #pragma once
 
 #include <cstddef>
@@ -24,17 +24,18 @@ class Message {
 
   [[nodiscard]] TopicName topic() const;
   [[nodiscard]] ByteView payload() const;
-  // As received, without Topic Alias, Message Expiry Interval and Will Delay Interval.
+  // Returns the received properties, except Topic Alias, Message Expiry Interval and Will Delay
+  // Interval.
   [[nodiscard]] PropertiesView properties() const;
   [[nodiscard]] Qos qos() const { return qos_; }
   [[nodiscard]] bool retain() const { return retain_; }
-  // Message Expiry Interval as received, in seconds (MQTT-3.3.2-5, -6).
+  // Returns the Message Expiry Interval as received (MQTT-3.3.2-5, -6).
   [[nodiscard]] std::optional<std::uint32_t> expiry_interval_seconds() const;
-  // When it arrived here; the interval above counts from then.
+  // Returns the time at which the message arrived here. The expiry interval counts from that time.
   [[nodiscard]] Instant received() const { return received_; }
   [[nodiscard]] bool expired(Instant now) const { return now >= deadline(); }
   [[nodiscard]] Instant deadline() const;
-  // What it costs a queue: the bytes of this allocation.
+  // Returns the size of this allocation, which is what the message counts for in a queue.
   [[nodiscard]] std::size_t size_bytes() const;
 
  private:
@@ -72,8 +73,8 @@ class MessageRef {
   }
   ~MessageRef() { release(); }
 
-  // Copies what must live on out of a packet's view. Topic Alias, Message Expiry Interval and Will
-  // Delay Interval are taken out of the properties; the packet's topic must be the resolved one.
+  // Copies the message out of a packet's views. Topic Alias, Message Expiry Interval and Will Delay
+  // Interval are removed from the properties. The packet's topic alias must already be resolved.
   [[nodiscard]] static MessageRef make(const Publish& publish, Instant received);
 
   [[nodiscard]] explicit operator bool() const { return message_ != nullptr; }
@@ -85,13 +86,14 @@ class MessageRef {
   Message* message_ = nullptr;
 };
 
-// The packet that delivers `message`, as views into it. The caller sets packet id, DUP, RETAIN and
-// the lower QoS; the Message Expiry Interval left at `now` is in its own field, to be written in
-// front of the properties.
+// Returns the packet that delivers `message`, as views into the message. The caller sets packet id,
+// DUP, RETAIN and the lower QoS. The Message Expiry Interval that remains at `now` is in its own
+// field, which is written in front of the properties.
 [[nodiscard]] Publish to_publish(const Message& message, Instant now);
 
-// When that packet would have had to arrive for the message to keep its deadline: seconds are whole
-// in packets and not in waiting. For those who make a message of the packet again.
+// Returns the arrival time to use when the packet from to_publish() becomes a message again, so
+// that the deadline stays the same. A packet counts whole seconds, but the time waited has a
+// fraction.
 [[nodiscard]] Instant arrival_of_rest(const Message& message, Instant now);
 
 }  // namespace godwit::mqtt

@@ -15,7 +15,7 @@ bool FilterRequests::next(FilterRequest& request) {
   request.filter = TopicFilter::from_checked(cursor.unchecked_text(kCutOff));
   request.options =
       with_options_ ? to_subscription_options(cursor.u8(kCutOff)) : SubscriptionOptions{};
-  // The list was checked before, or is our own: what does not parse was damaged in our hands.
+  // The list is already checked or the broker wrote it, so a parse error means our own bug.
   CHECK(cursor.ok());
   raw_ = cursor.unread();
   return true;

@@ -1,7 +1,7 @@
-// One struct a packet, for all versions: views over the bytes they were decoded from, and what the
-// encoder takes. Fields that a version does not have keep their defaults.
+// Each packet has one struct for all versions. The decoder fills it with views of the input bytes,
+// and the encoder takes it as input. Fields that a version does not have keep their defaults.
 //
-// Lifetime: as long as the bytes behind them. What must live longer is copied by its keeper.
+// A struct is valid as long as the bytes that it refers to. A caller copies what must live longer.
 #pragma once
 
 #include <cstdint>
@@ -32,7 +32,7 @@ struct Will {
 
 struct Connect {
   ProtocolVersion version = ProtocolVersion::k5_0;
-  std::string_view client_id;  // Empty: the server is asked to make one up.
+  std::string_view client_id;  // If empty, the server is asked to assign an id.
   bool clean_start = false;    // 3.x: Clean Session.
   std::uint16_t keep_alive_seconds = 0;
   std::optional<Will> will;
@@ -42,13 +42,13 @@ struct Connect {
   bool is_bridge = false;  // The protocol level has kBridgeBit.
 };
 
-// A broker that connects as a bridge sets this bit in the protocol level of 3.1 or 3.1.1. It stands
-// for No Local and Retain As Published, which these versions lack. No standard has it (E-094).
+// A broker that connects as a bridge sets this bit in the protocol level of 3.1 or 3.1.1. It means
+// No Local and Retain As Published, which these versions lack. No standard defines it (E-094).
 inline constexpr unsigned kBridgeBit = 0x80;
 
 struct Connack {
   bool session_present = false;
-  // 3.x: return codes travel; 1 to 5 are read as 0x84, 0x85, 0x88, 0x86, 0x87.
+  // 3.x sends return codes instead; 1 to 5 are read as 0x84, 0x85, 0x88, 0x86, 0x87.
   ReasonCode reason_code = ReasonCode::kSuccess;
   PropertiesView properties;
 };
@@ -61,13 +61,13 @@ struct Publish {
   Qos qos = Qos::kAtMostOnce;
   bool dup = false;
   bool retain = false;
-  // Read off the properties while they were checked, so that the hot path asks no list. The encoder
-  // writes these two fields, and not what `properties` says of the same.
+  // The decoder fills these two fields while it checks the properties, so the hot path searches no
+  // list. The encoder writes these fields and skips the same two properties in `properties`.
   std::uint16_t topic_alias = 0;                         // 0: none.
   std::optional<std::uint32_t> message_expiry_interval;  // Seconds.
 };
 
-// PUBACK, PUBREC, PUBREL and PUBCOMP: four packets of one shape.
+// PUBACK, PUBREC, PUBREL and PUBCOMP have the same layout.
 struct PublishAck {
   PacketType type = PacketType::kPuback;
   PacketId packet_id = kNoPacketId;
@@ -77,7 +77,7 @@ struct PublishAck {
 
 enum class RetainHandling : std::uint8_t { kSend = 0, kSendIfNew = 1, kDoNotSend = 2 };
 
-// MQTT 5.0, 3.8.3.1. In 3.x only the QoS travels.
+// MQTT 5.0, 3.8.3.1. A 3.x packet carries only the QoS.
 struct SubscriptionOptions {
   Qos qos = Qos::kAtMostOnce;
   bool no_local = false;
@@ -88,17 +88,18 @@ struct SubscriptionOptions {
 
 struct FilterRequest {
   TopicFilter filter;
-  SubscriptionOptions options;  // Defaults in UNSUBSCRIBE.
+  SubscriptionOptions options;  // Default values in an UNSUBSCRIBE.
 };
 
-// The checked filters of a SUBSCRIBE or UNSUBSCRIBE as they lie in the packet, at least one.
+// A view of the checked filters of a SUBSCRIBE or UNSUBSCRIBE. A packet has at least one filter.
 class FilterRequests {
  public:
   FilterRequests() = default;
-  // `with_options`: whether an option byte follows each filter (SUBSCRIBE). `raw` was checked.
+  // `with_options` says whether an option byte follows each filter (SUBSCRIBE). `raw` must already
+  // be checked.
   FilterRequests(ByteView raw, bool with_options) : raw_(raw), with_options_(with_options) {}
 
-  // Takes the next request off this list: false at its end. Copy the list to walk it twice.
+  // Takes the next request off this list; returns false at the end. Copy the list to walk it twice.
   bool next(FilterRequest& request);
   [[nodiscard]] ByteView raw() const { return raw_; }
 
@@ -116,7 +117,7 @@ struct Subscribe {
 struct Suback {
   PacketId packet_id = kNoPacketId;
   PropertiesView properties;
-  ByteView reason_codes;  // One a filter, in the order of the request; 0x80 is 3.1.1's failure.
+  ByteView reason_codes;  // One code per filter, in request order; 0x80 is failure in 3.1.1.
 };
 
 struct Unsubscribe {
@@ -144,7 +145,7 @@ struct Auth {
   PropertiesView properties;
 };
 
-// Every packet, for what treats them all alike: tests, fuzzers, the client side.
+// Any packet, for code that treats all packets alike: tests, fuzzers and the client side.
 using Packet = std::variant<Connect, Connack, Publish, PublishAck, Subscribe, Suback, Unsubscribe,
                             Unsuback, Pingreq, Pingresp, Disconnect, Auth>;
 

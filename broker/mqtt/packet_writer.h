@@ -1,4 +1,4 @@
-// Private to the room: the parts that several packets share when they are written.
+// Private to the room: writes the parts that several packets share.
 #pragma once
 
 #include <cstddef>
@@ -43,14 +43,14 @@ class PacketWriter : public Writer {
     u16(id.value());
   }
   void reason_code(ReasonCode code) { u8(static_cast<std::uint8_t>(code)); }
-  // Property length and list; nothing before 5.0 (E-116).
+  // Writes the property length and the list. Writes nothing for 3.x (E-116).
   void properties(PropertiesView properties, ProtocolVersion version) {
     if (is_v5(version)) {
       varint(static_cast<std::uint32_t>(properties.raw().size()));  // MQTT-2.2.2-1
       raw(properties.raw());
     }
   }
-  // What `properties` writes.
+  // Returns the number of bytes that `properties` writes.
   [[nodiscard]] static std::size_t properties_size(PropertiesView properties,
                                                    ProtocolVersion version) {
     if (!is_v5(version)) {
@@ -62,7 +62,7 @@ class PacketWriter : public Writer {
   }
 };
 
-// A code that neither end may put into this packet is our bug (annex B).
+// A code that neither client nor server may send in this packet is our bug (annex B).
 inline void check_reason_code(ReasonCode code, PacketType type) {
   CHECK(reason_code_allowed(code, type, Sender::kServer) ||
         reason_code_allowed(code, type, Sender::kClient));

@@ -10,8 +10,8 @@ namespace {
 
 constexpr std::string_view kCutOff = "property is cut off";
 
-// `ReadText` is &Cursor::text where the bytes are a peer's, &Cursor::unchecked_text where they
-// were checked before.
+// `ReadText` is &Cursor::text for bytes from a peer, and &Cursor::unchecked_text for bytes that are
+// already checked.
 template <auto ReadText>
 void read_value(Cursor& cursor, PropertyType type, Property& property) {
   switch (type) {
@@ -42,7 +42,8 @@ void read_value(Cursor& cursor, PropertyType type, Property& property) {
 
 constexpr bool is_number(PropertyType type) { return type < PropertyType::kString; }
 
-// The rule for the identifier at `cursor`, if the packet may carry it and has not already.
+// Reads a property identifier and returns its rule. Returns null if the property is unknown, not
+// allowed here, or illegally repeated.
 const PropertyRule* read_rule(Cursor& cursor, PropertyPlace place, Sender sender,
                               std::uint64_t present) {
   const std::size_t at = cursor.offset();
@@ -150,7 +151,7 @@ bool PropertiesView::Walk::next(Property& property) {
   }
   Cursor cursor(rest_, 0);
   const PropertyRule* rule = find_property_rule(cursor.varint(kCutOff));
-  // The list was checked before, or is our own: what does not parse was damaged in our hands.
+  // The list is already checked or the broker wrote it, so a parse error means our own bug.
   CHECK(rule != nullptr);
   property = Property{};
   property.id = rule->id;

@@ -1,4 +1,4 @@
-// A list of properties as it lies in a packet, and its writer.
+// A list of properties in wire format, and its writer.
 #pragma once
 
 #include <cstdint>
@@ -12,30 +12,31 @@
 
 namespace godwit::mqtt {
 
-// A checked list: raw bytes without the length in front. Copying the raw bytes is how properties
-// are passed on (MQTT-3.3.2-17, -18). Borrowed from the packet or from whoever stores them.
+// A checked list, as raw bytes without the length prefix. Properties are forwarded by copying these
+// bytes (MQTT-3.3.2-17, -18). The view borrows them from the packet or from their owner.
 class PropertiesView {
  public:
   PropertiesView() = default;
 
-  // Checks types, places, repeats, ranges and strings against the table. `offset` is that of
-  // `raw` in its packet, for the error. Errors as in conformance annex A: 0x81 for unknown, not
-  // allowed here, or cut off; 0x82 for repeated or out of range; 0x97 over user_properties_max.
+  // Checks types, places, repeats, ranges and strings against the table. `offset` is the position
+  // of `raw` in its packet, for the error. Errors follow conformance annex A: 0x81 for a property
+  // that is unknown, not allowed here or truncated; 0x82 for one that is repeated or out of range;
+  // 0x97 above user_properties_max.
   [[nodiscard]] static DecodeResult<PropertiesView> check(ByteView raw, PropertyPlace place,
                                                           Sender sender, const CodecLimits& limits,
                                                           std::size_t offset);
-  // For bytes that `check` has accepted or PropertiesWriter has written.
+  // `raw` must have passed `check` or come from PropertiesWriter.
   [[nodiscard]] static PropertiesView from_checked(ByteView raw) { return PropertiesView(raw); }
 
   [[nodiscard]] ByteView raw() const { return raw_; }
   [[nodiscard]] bool empty() const { return raw_.empty(); }
 
-  // Walks the list: false at its end.
+  // Iterates over the list; next() returns false at the end.
   class Walk {
    public:
     explicit Walk(ByteView raw) : rest_(raw) {}
     bool next(Property& property);
-    // Bytes of the list not walked yet.
+    // Returns the number of bytes that are not yet read.
     [[nodiscard]] std::size_t rest_size() const { return rest_.size(); }
 
    private:
@@ -43,7 +44,7 @@ class PropertiesView {
   };
   [[nodiscard]] Walk walk() const { return Walk(raw_); }
 
-  // The first property with this id; one pass over the list.
+  // Returns the first property with this id, in one pass over the list.
   [[nodiscard]] std::optional<Property> find(PropertyId id) const;
   [[nodiscard]] std::optional<std::uint32_t> number(PropertyId id) const;
   [[nodiscard]] std::optional<std::string_view> text(PropertyId id) const;
@@ -62,7 +63,7 @@ class PropertiesWriter {
  public:
   explicit PropertiesWriter(Bytes& out) : out_(&out) {}
 
-  void number(PropertyId id, std::uint32_t value);           // Width by the property's type.
+  void number(PropertyId id, std::uint32_t value);           // The property's type sets the width.
   void text(PropertyId id, std::string_view value);          // kString and kBinary.
   void pair(std::string_view name, std::string_view value);  // User Property.
   void add(const Property& property);

@@ -35,7 +35,7 @@ constexpr bool kNotTopic = false;
 using enum PropertyId;
 using enum PropertyType;
 
-// Annex A of the conformance list. Texts have no range: 0, 0.
+// The rows follow annex A of the conformance list. Texts have no range and use 0, 0.
 constexpr std::array kRules = {
     PropertyRule{kPayloadFormatIndicator, "Payload Format Indicator", kByte, kMessage, kPublish,
                  kNowhere, 0, 1},
@@ -92,7 +92,7 @@ constexpr std::array kRules = {
 
 constexpr std::size_t kIdLimit = 0x2B;
 
-// Position in kRules plus one, by identifier; 0 for one that does not exist.
+// Maps an identifier to its position in kRules plus one, or to 0 if the identifier is unknown.
 constexpr std::array<std::uint8_t, kIdLimit> index_rules() {
   std::array<std::uint8_t, kIdLimit> index{};
   for (std::size_t i = 0; i < kRules.size(); ++i) {

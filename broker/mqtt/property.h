@@ -53,7 +53,7 @@ enum class PropertyType : std::uint8_t {
   kStringPair
 };
 
-// Where a list of properties stands. A will has a list of its own inside CONNECT.
+// The places where a list of properties can appear. A will has its own list inside CONNECT.
 enum class PropertyPlace : std::uint8_t {
   kConnect = 1,
   kConnack = 2,
@@ -78,22 +78,22 @@ struct PropertyRule {
   PropertyId id;
   std::string_view name;  // "Session Expiry Interval"
   PropertyType type;
-  PropertyPlaces from_client;  // Where a client may send it.
-  PropertyPlaces from_server;  // Where a server may send it.
-  PropertyPlaces repeatable;   // Where it may stand more than once.
-  std::uint32_t minimum;       // Of numbers, both ends included.
+  PropertyPlaces from_client;  // Places where a client may send the property.
+  PropertyPlaces from_server;  // Places where a server may send the property.
+  PropertyPlaces repeatable;   // Places where the property may appear more than once.
+  std::uint32_t minimum;       // Range of a numeric value; both ends are included.
   std::uint32_t maximum;
-  bool is_topic = false;  // Its text is a topic name: no wildcard, not empty (Response Topic).
-  ReasonCode out_of_range = ReasonCode::kProtocolError;  // For a number outside its range.
+  bool is_topic = false;  // The text is a topic name: no wildcard, not empty (Response Topic).
+  ReasonCode out_of_range = ReasonCode::kProtocolError;  // Error for a number out of range.
 };
 
-// All rows, in order of their identifiers.
+// Returns all rows, in the order of their identifiers.
 [[nodiscard]] std::span<const PropertyRule> property_rules();
 
-// Null for an identifier that the standard does not know.
+// Returns null for an identifier that the standard does not define.
 [[nodiscard]] const PropertyRule* find_property_rule(std::uint32_t id);
 
-// One property of a list, as a view. Which members mean something follows from the type.
+// One property of a list, as a view. The property's type determines which members are set.
 struct Property {
   PropertyId id{};
   std::uint32_t number = 0;  // kByte, kU16, kU32, kVarint

@@ -35,7 +35,7 @@ void refuse_wrong_flags(Cursor& cursor, const Frame& frame, ProtocolVersion vers
                                 frame.type == PacketType::kUnsubscribe;
   std::uint8_t flags = frame.flags;
   if (has_reserved_bit && version == ProtocolVersion::k3_1) {
-    flags &= static_cast<std::uint8_t>(~kDup);  // E-098: a repeat.
+    flags &= static_cast<std::uint8_t>(~kDup);  // E-098: 3.1 sets DUP on a resend.
   }
   if (flags != (has_reserved_bit ? kReserved : 0)) {
     cursor.refuse_malformed(0, "reserved flags of the fixed header are wrong");

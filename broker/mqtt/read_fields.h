@@ -14,10 +14,10 @@
 
 namespace godwit::mqtt {
 
-// What one pass over a list of properties finds.
+// The result of one pass over a list of properties.
 struct CheckedProperties {
   PropertiesView view;
-  std::uint64_t present = 0;  // Bit n: the property with identifier n.
+  std::uint64_t present = 0;  // Bit n is set if the property with identifier n is present.
   std::uint16_t topic_alias = 0;
   std::optional<std::uint32_t> message_expiry_interval;
 
@@ -26,30 +26,32 @@ struct CheckedProperties {
   }
 };
 
-// Checks the list that `list` holds from here to its end. Fills a new `checked`; after a failure it
-// means nothing.
+// Checks the properties from the position of `list` to its end. Fills `checked`, which must be
+// newly constructed and is meaningless after a failure.
 void check_properties(Cursor& list, PropertyPlace place, const DecodeContext& context,
                       CheckedProperties& checked);
 
-// Property length and list; nothing before 5.0, which has none. Means nothing after a failure.
+// Reads the property length and the list; reads nothing for 3.x, which has no properties. The
+// result is meaningless after a failure.
 CheckedProperties read_properties(Cursor& cursor, PropertyPlace place,
                                   const DecodeContext& context);
 
-// MQTT-2.1.3-1: the reserved flags of every type but PUBLISH.
+// MQTT-2.1.3-1: checks the reserved flags of every packet type except PUBLISH.
 void refuse_wrong_flags(Cursor& cursor, const Frame& frame, ProtocolVersion version);
 
-// Two bytes, not 0 (MQTT-2.2.1-3).
+// Reads a two-byte packet identifier, which must not be 0 (MQTT-2.2.1-3).
 PacketId read_packet_id(Cursor& cursor);
 
-// One byte out of the table for the packet (annex B).
+// Reads a one-byte reason code, which must be allowed for this packet (annex B).
 ReasonCode read_reason_code(Cursor& cursor, PacketType type, Sender sender);
 
-// Topics that must not be empty. Those of PUBLISH may be: it looks for itself and calls
-// refuse_topic.
+// These functions read a topic that must not be empty. The topic of a PUBLISH may be empty, so its
+// decoder does its own check and calls refuse_topic.
 TopicName read_topic_name(Cursor& cursor, const CodecLimits& limits, std::string_view cut_off);
 TopicFilter read_topic_filter(Cursor& cursor, const CodecLimits& limits);
 
-// `offset` is that of the text in its packet; `too_many_levels` the code for a name or a filter.
+// `offset` is the position of the text in its packet. `too_many_levels` is the reason code for that
+// error, which differs between names and filters.
 void refuse_topic(Cursor& cursor, const TopicFault& fault, std::size_t offset,
                   ReasonCode too_many_levels);
 

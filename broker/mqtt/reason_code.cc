@@ -29,8 +29,8 @@ struct ReasonRow {
   Types from_server;
 };
 
-// Annex B of the conformance list. 0x8C is not in the standard's DISCONNECT table, only in its
-// overview of all codes: it is not allowed there.
+// The rows follow annex B of the conformance list. 0x8C is not allowed in a DISCONNECT: the
+// standard lists it there only in its overview of all codes, not in the DISCONNECT table.
 constexpr std::array kReasonRows = {
     ReasonRow{ReasonCode::kSuccess, "success", kOnPuback | kOnPubrel | kOnDisconnect,
               kOnConnack | kOnPuback | kOnPubrel | kOnRequestAcks | kOnDisconnect | kOnAuth},
@@ -99,7 +99,7 @@ constexpr std::array kReasonRows = {
               "wildcard_subscriptions_not_supported", 0, kOnSuback | kOnDisconnect},
 };
 
-// Position in kReasonRows plus one, by code; 0 for a code that the standard does not name.
+// Maps a code to its position in kReasonRows plus one, or to 0 if the standard does not define it.
 constexpr std::array<std::uint8_t, 256> index_rows() {
   std::array<std::uint8_t, 256> index{};
   for (std::size_t i = 0; i < kReasonRows.size(); ++i) {

@@ -1,5 +1,5 @@
-// Reason codes of MQTT 5.0, section 2.4. Used for all versions inside the broker; what a 3.x
-// client gets to see is decided where its packets are encoded.
+// Reason codes of MQTT 5.0, section 2.4. The broker uses them internally for all versions; the
+// encoder decides what a 3.x client receives.
 #pragma once
 
 #include <cstdint>
@@ -60,16 +60,17 @@ enum class ReasonCode : std::uint8_t {
   return static_cast<std::uint8_t>(code) >= 0x80;
 }
 
-// "not_authorized": for logs and metric labels. "unknown" for a value the standard does not name.
+// Returns a name for logs and metric labels, such as "not_authorized". Returns "unknown" for a
+// value that the standard does not define.
 [[nodiscard]] std::string_view reason_code_name(ReasonCode code);
 
-// Whether the tables of the standard (conformance annex B) allow `code` in a packet of this type
-// from this end. MQTT-3.2.2-8, MQTT-3.4.2-1, MQTT-3.5.2-1, MQTT-3.6.2-1, MQTT-3.7.2-1,
+// Returns whether the tables of the standard (conformance annex B) allow `code` in a packet of this
+// type from this sender. MQTT-3.2.2-8, MQTT-3.4.2-1, MQTT-3.5.2-1, MQTT-3.6.2-1, MQTT-3.7.2-1,
 // MQTT-3.9.3-2, MQTT-3.11.3-2, MQTT-3.14.2-1, MQTT-3.15.2-1.
 [[nodiscard]] bool reason_code_allowed(ReasonCode code, PacketType type, Sender sender);
 
-// The return code of a 3.x CONNACK for a refusal (E-116); none where 3.x has no word for it, and
-// the connection is closed without a packet.
+// Returns the 3.x CONNACK return code for a refusal (E-116). Returns none if 3.x has no such code;
+// the connection is then closed without a packet.
 [[nodiscard]] std::optional<std::uint8_t> connack_return_code(ReasonCode code);
 
 }  // namespace godwit::mqtt

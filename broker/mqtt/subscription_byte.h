@@ -14,7 +14,7 @@ inline constexpr std::uint8_t kSubscriptionRetainHandlingMask = 0b0011'0000;
 inline constexpr unsigned kSubscriptionRetainHandlingShift = 4;
 inline constexpr std::uint8_t kSubscriptionReserved = 0b1100'0000;
 
-// For a byte that was checked.
+// `byte` must already be checked.
 [[nodiscard]] constexpr SubscriptionOptions to_subscription_options(std::uint8_t byte) {
   return SubscriptionOptions{
       .qos = static_cast<Qos>(byte & kSubscriptionQosMask),

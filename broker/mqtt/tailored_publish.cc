@@ -12,7 +12,8 @@ bool has_packet_id(ByteView encoded) {
   return (std::to_integer<unsigned>(encoded[0]) & 0x06U) != 0;
 }
 
-// Reads the variable byte integer at `at` and moves behind it. Written by us, or checked before.
+// Reads the variable byte integer at `at` and advances `at` past it. The bytes must be valid: the
+// broker wrote them or has checked them.
 std::size_t take_varint(ByteView bytes, std::size_t& at) {
   std::size_t value = 0;
   unsigned shift = 0;

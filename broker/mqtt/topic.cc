@@ -16,26 +16,27 @@ constexpr std::size_t kTextSizeMax = 65'535;
 constexpr std::uint64_t kLowBitOfBytes = 0x0101010101010101U;
 constexpr std::uint64_t kHighBitOfBytes = 0x8080808080808080U;
 
-// Has a bit set if one of eight bytes is 0x00; possibly also if one is over 0x7F.
+// The result is nonzero if one of the eight bytes is 0x00, and possibly if one is above 0x7F.
 constexpr std::uint64_t marks_zero(std::uint64_t word) {
   return (word - kLowBitOfBytes) & kHighBitOfBytes;
 }
 
-// Whether eight bytes are ASCII without U+0000, '+' and '#'. May say no too often, never yes.
+// Returns whether eight bytes are ASCII without U+0000, '+' and '#'. A false result may be wrong; a
+// true result never is.
 bool is_plain(std::uint64_t word) {
   const std::uint64_t marks = word | marks_zero(word) | marks_zero(word ^ (kLowBitOfBytes * '+')) |
                               marks_zero(word ^ (kLowBitOfBytes * '#'));
   return (marks & kHighBitOfBytes) == 0;
 }
 
-// The same for a text that is not empty.
+// Applies the check above to a text, which must not be empty.
 bool is_plain(std::string_view text) {
   std::uint64_t word = 0;
   if (text.size() < sizeof word) {
     for (const char c : text) {
       word = (word << 8U) | static_cast<std::uint8_t>(c);
     }
-    // Filled up with a plain letter.
+    // The word is padded with a plain letter.
     return is_plain(word | (kLowBitOfBytes * 'a') << (8 * text.size()));
   }
   for (std::size_t at = 0; at + sizeof word <= text.size(); at += sizeof word) {
@@ -49,7 +50,7 @@ bool is_plain(std::string_view text) {
   return is_plain(word);
 }
 
-// The offset of the '/' that opens one level more than allowed (E-093).
+// Returns the offset of the '/' that starts the first level above the limit (E-093).
 std::optional<std::size_t> find_surplus_level(std::string_view text, std::size_t levels_max) {
   if (text.size() < levels_max) {
     return std::nullopt;
@@ -63,7 +64,7 @@ std::optional<std::size_t> find_surplus_level(std::string_view text, std::size_t
   return std::nullopt;
 }
 
-// Empty, too long, not UTF-8: the same for names and filters.
+// Finds the faults that names and filters share: empty, too long, or not UTF-8.
 std::optional<TopicFault> find_text_fault(std::string_view text) {
   if (text.empty()) {
     return TopicFault{TopicError::kEmpty, 0};
@@ -91,8 +92,8 @@ std::optional<std::size_t> find_misplaced_wildcard(std::string_view pattern) {
   return std::nullopt;
 }
 
-// MQTT-4.8.2-1, MQTT-4.8.2-2: a name of one or more characters without wildcard, '/', and more.
-// `text` begins with the prefix.
+// MQTT-4.8.2-1, MQTT-4.8.2-2: a share name has at least one character and no wildcard, and is
+// followed by '/' and a filter. `text` begins with the prefix.
 std::optional<std::size_t> find_share_name_fault(std::string_view text) {
   const std::size_t begin = kSharePrefix.size();
   const std::size_t end = text.find_first_of("/+#", begin);
@@ -108,7 +109,7 @@ std::optional<std::size_t> find_share_name_fault(std::string_view text) {
 }  // namespace
 
 bool is_plain_topic_name(std::string_view text, const CodecLimits& limits) {
-  // One level more than slashes: a short text cannot have too many.
+  // A text has one level more than it has slashes, so a short text cannot have too many levels.
   return !text.empty() && text.size() < limits.topic_levels_max && is_plain(text);
 }
 
@@ -194,7 +195,7 @@ bool matches(TopicFilter filter, TopicName name) {
   std::string_view given_level;
   while (wanted.next(wanted_level)) {
     if (wanted_level == "#") {
-      return true;  // Takes the parent level as well: "a/#" matches "a".
+      return true;  // '#' also matches the parent level: "a/#" matches "a".
     }
     if (!given.next(given_level)) {
       return false;

@@ -1,7 +1,7 @@
-// Topic names and topic filters that are valid because they exist (MQTT 5.0, section 4.7).
+// Types for topic names and topic filters that are already validated (MQTT 5.0, section 4.7).
 //
-// Both are views: they borrow their text from a packet or from whoever stores it. Comparison is
-// byte by byte, without normalising or case folding (MQTT-4.7.3-4).
+// Both types are views: they borrow their text from a packet or from its owner. Comparison is byte
+// by byte, without normalising or case folding (MQTT-4.7.3-4).
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,7 @@ enum class TopicError : std::uint8_t {
   kNotUtf8,            // MQTT-1.5.4-1, MQTT-4.7.3-2
   kWildcardInName,     // MQTT-4.7.0-1, MQTT-3.3.2-2
   kWildcardMisplaced,  // MQTT-4.7.1-1, MQTT-4.7.1-2
-  kTooManyLevels,      // Our bound (E-093).
+  kTooManyLevels,      // The broker's own limit (E-093).
   kShareNameInvalid,   // MQTT-4.8.2-1, MQTT-4.8.2-2
 };
 
@@ -27,7 +27,7 @@ class TopicLevels {
  public:
   explicit TopicLevels(std::string_view text) : rest_(text) {}
 
-  // False when there are no more; else `level` is the next one.
+  // Sets `level` to the next level. Returns false if there are no more levels.
   bool next(std::string_view& level) {
     if (done_) {
       return false;
@@ -49,16 +49,16 @@ class TopicLevels {
 // A topic name: at least one character, no wildcard.
 class TopicName {
  public:
-  TopicName() = default;  // Empty: "none". Only a PUBLISH with a topic alias carries it.
+  TopicName() = default;  // An empty name means "none". Only a PUBLISH with a topic alias has one.
 
   [[nodiscard]] static std::optional<TopicError> check(std::string_view text,
                                                        const CodecLimits& limits);
-  // For text that `check` has accepted, here or before it was stored.
+  // `text` must have passed `check`, either now or before it was stored.
   [[nodiscard]] static TopicName from_checked(std::string_view text) { return TopicName(text); }
 
   [[nodiscard]] std::string_view text() const { return text_; }
   [[nodiscard]] bool empty() const { return text_.empty(); }
-  // MQTT-4.7.2-1: filters that begin with a wildcard do not match it.
+  // MQTT-4.7.2-1: filters that begin with a wildcard do not match such a name.
   [[nodiscard]] bool begins_with_dollar() const { return !text_.empty() && text_[0] == '$'; }
   [[nodiscard]] TopicLevels levels() const { return TopicLevels(text_); }
   friend bool operator==(TopicName, TopicName) = default;
@@ -76,15 +76,15 @@ class TopicFilter {
 
   [[nodiscard]] static std::optional<TopicError> check(std::string_view text,
                                                        const CodecLimits& limits);
-  // For text that `check` has accepted, here or before it was stored.
+  // `text` must have passed `check`, either now or before it was stored.
   [[nodiscard]] static TopicFilter from_checked(std::string_view text);
 
-  // As the client wrote it: what UNSUBSCRIBE compares (MQTT-3.10.4-1, E-027).
+  // Returns the filter as the client wrote it, which UNSUBSCRIBE compares (MQTT-3.10.4-1, E-027).
   [[nodiscard]] std::string_view text() const { return text_; }
-  // What is matched against topic names.
+  // Returns the part of the filter that is matched against topic names.
   [[nodiscard]] std::string_view pattern() const { return text_.substr(pattern_offset_); }
   [[nodiscard]] bool is_shared() const { return pattern_offset_ != 0; }
-  // Empty unless shared.
+  // Returns an empty name unless the filter is shared.
   [[nodiscard]] std::string_view share_name() const;
   [[nodiscard]] bool has_wildcard() const {
     return pattern().find_first_of("+#") != std::string_view::npos;
@@ -97,8 +97,8 @@ class TopicFilter {
   std::uint32_t pattern_offset_ = 0;
 };
 
-// Whether `filter` (its pattern) matches `name`, level by level and literally by the rules of
-// section 4.7. Slow on purpose and short: the oracle of every index, and good for single checks.
+// Returns whether the pattern of `filter` matches `name`, following section 4.7 level by level. The
+// code is short and slow on purpose: it is the test oracle of every index, and suits single checks.
 [[nodiscard]] bool matches(TopicFilter filter, TopicName name);
 
 }  // namespace godwit::mqtt

@@ -1,4 +1,4 @@
-// Private to the room: where a topic breaks the rules, for decoders that report an offset.
+// Private to the room: finds where a topic breaks the rules, for decoders that report an offset.
 #pragma once
 
 #include <cstddef>
@@ -11,11 +11,11 @@ namespace godwit::mqtt {
 
 struct TopicFault {
   TopicError error;
-  std::size_t offset;  // Of the first offending byte in the text.
+  std::size_t offset;  // Offset of the first offending byte in the text.
 };
 
-// Decides most topic names with one look at eight bytes. May say no to a good name, which then
-// takes the slow way below; never yes to a bad one.
+// Accepts most topic names by checking eight bytes at a time. It may return false for a valid name,
+// which then takes the slow check below. It never returns true for an invalid name.
 [[nodiscard]] bool is_plain_topic_name(std::string_view text, const CodecLimits& limits);
 
 [[nodiscard]] std::optional<TopicFault> find_topic_name_fault(std::string_view text,

@@ -1,4 +1,4 @@
-// The small words of the standard: protocol version, packet type, QoS, packet identifier.
+// The basic types of the standard: protocol version, packet type, QoS, packet identifier.
 #pragma once
 
 #include <cstdint>
@@ -36,17 +36,17 @@ enum class PacketType : std::uint8_t {
   kAuth = 15,
 };
 
-// "PUBLISH"; "RESERVED" for 0.
+// Returns a name such as "PUBLISH", or "RESERVED" for type 0.
 [[nodiscard]] std::string_view packet_type_name(PacketType type);
 
 enum class Qos : std::uint8_t { kAtMostOnce = 0, kAtLeastOnce = 1, kExactlyOnce = 2 };
 
 [[nodiscard]] constexpr Qos lower(Qos a, Qos b) { return a < b ? a : b; }
 
-// Which end sent a packet: some packets, properties and reason codes belong to one end only.
+// The sender of a packet. Some packets, properties and reason codes are allowed for one side only.
 enum class Sender : std::uint8_t { kClient, kServer };
 
-// 1 to 65,535; 0 stands for "none" and never travels.
+// A packet identifier is 1 to 65,535. The value 0 means "none" and is never sent.
 struct PacketIdTag;
 using PacketId = StrongId<PacketIdTag, std::uint16_t>;
 inline constexpr PacketId kNoPacketId{0};

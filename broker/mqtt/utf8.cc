@@ -9,15 +9,14 @@ namespace {
 constexpr std::uint64_t kLowBits = 0x0101010101010101U;
 constexpr std::uint64_t kHighBits = 0x8080808080808080U;
 
-// Whether eight bytes are all between 0x01 and 0x7F. A byte of 0x00 borrows into its high bit;
-// without high bits in `word`, no other byte does before the lowest zero.
+// Returns whether all eight bytes are between 0x01 and 0x7F. The subtraction sets the high bit of a
+// 0x00 byte. If `word` has no high bits, it sets none in the bytes below the lowest zero byte.
 bool is_plain_ascii(std::uint64_t word) { return ((word | (word - kLowBits)) & kHighBits) == 0; }
 
-// The next bytes of a sequence after its first one, by the first one: how many follow and the
-// range of the first of them (Unicode 15, table 3-7). The range is what keeps out overlong forms,
-// surrogates and values over U+10FFFF.
+// The first byte of a sequence determines its total size and the range of its second byte (Unicode
+// 15, table 3-7). The range excludes overlong forms, surrogates and values above U+10FFFF.
 struct Sequence {
-  std::size_t size;  // 0: no sequence begins so.
+  std::size_t size;  // 0 means that no sequence begins with this byte.
   std::uint8_t second_min;
   std::uint8_t second_max;
 };
@@ -42,7 +41,7 @@ Sequence sequence_of(std::uint8_t first) {
   return {0, 0, 0};
 }
 
-// The size of the character at the start of `text`, which is not empty; 0 if it breaks the rules.
+// Returns the size of the first character of `text`, which is not empty; 0 if it breaks the rules.
 std::size_t character_size(std::string_view text) {
   const auto byte = [text](std::size_t i) { return static_cast<std::uint8_t>(text[i]); };
   if (byte(0) < 0x80) {

@@ -10,7 +10,7 @@
 
 namespace godwit::mqtt {
 
-// The offset of the first byte that breaks the rules; none if `text` is good.
+// Returns the offset of the first byte that breaks the rules; none if `text` is valid.
 [[nodiscard]] std::optional<std::size_t> find_invalid_utf8(std::string_view text);
 
 }  // namespace godwit::mqtt

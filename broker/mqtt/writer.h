@@ -1,4 +1,4 @@
-// Private to the room: writes a stretch of known size at the end of a buffer, which grows once.
+// Private to the room: appends a known number of bytes to a buffer, which grows only once.
 #pragma once
 
 #include <cstddef>
@@ -14,7 +14,7 @@ namespace godwit::mqtt {
 
 class Writer {
  public:
-  // Appends `size` bytes to `out`, which the writes fill to the last byte.
+  // Appends `size` bytes to `out`. The following writes must fill them exactly.
   Writer(Bytes& out, std::size_t size) {
     const std::size_t before = out.size();
     out.resize(before + size);
@@ -25,7 +25,7 @@ class Writer {
   Writer& operator=(const Writer&) = delete;
   ~Writer() { DCHECK(at_ == end_); }
 
-  // What `text` and `binary` write. A longer field cannot travel: our bug.
+  // Returns the size that `text` or `binary` writes. A field too long to encode is our bug.
   [[nodiscard]] static std::size_t text_size(std::string_view text) {
     CHECK(text.size() <= 65'535);
     return 2 + text.size();
@@ -41,7 +41,7 @@ class Writer {
     u16(static_cast<std::uint16_t>(value >> 16U));
     u16(static_cast<std::uint16_t>(value & 0xFFFFU));
   }
-  // MQTT-1.5.5-1: the shortest form.
+  // MQTT-1.5.5-1: writes the shortest form.
   void varint(std::uint32_t value) {
     while (value >= 0x80U) {
       put(static_cast<std::uint8_t>(value | 0x80U));
