@@ -9,8 +9,8 @@
 namespace godwit::routing {
 namespace {
 
-// From here on a hash is faster than looking from the start. It is dropped well below, so that a
-// set which swings around the limit does not build it each time.
+// From this size on, a hash is faster than a linear search. The hash is dropped at a much smaller
+// size, so that a set whose size oscillates around the limit does not rebuild it each time.
 constexpr std::size_t kIndexedFrom = 32;
 constexpr std::size_t kPlainBelow = kIndexedFrom / 2;
 
@@ -35,12 +35,12 @@ void PositionIndex::build(std::span<const Entry> entries) {
 }
 
 std::size_t PositionIndex::home(std::uint32_t key) const {
-  // Fibonacci hashing: spreads neighbours as far apart as can be.
+  // Fibonacci hashing spreads consecutive keys as far apart as possible.
   const auto bits = static_cast<unsigned>(std::countr_zero(slots_.size()));
   return static_cast<std::size_t>((key * std::uint64_t{0x9E3779B97F4A7C15U}) >> (64U - bits));
 }
 
-// The slot of `key`, or the free one where it would be.
+// Returns the slot of `key`, or the free slot where it would be inserted.
 std::size_t PositionIndex::slot_of(std::span<const Entry> entries, std::uint32_t key) const {
   std::size_t slot = home(key);
   while (slots_[slot] != kAbsent && entries[slots_[slot]].key != key) {
@@ -67,7 +67,7 @@ void PositionIndex::remove(std::vector<Entry>& entries, std::uint32_t position) 
   slots_[slot_of(entries, entries.back().key)] = position;
   entries[position] = entries.back();
   entries.pop_back();
-  // Those behind the hole in the same run move up unless that takes them in front of their home
+  // Later entries of the same run move into the hole, unless that puts them before their home slot
   // (Knuth, volume 3, 6.4, algorithm R).
   for (std::size_t at = (hole + 1) & mask; slots_[at] != kAbsent; at = (at + 1) & mask) {
     const std::size_t its_home = home(entries[slots_[at]].key);
@@ -167,7 +167,7 @@ void EntryPool::take_out(EntrySet& set, EntryList& its_list, std::uint32_t posit
   bytes_ += its_list.bytes();
 }
 
-// At most once in as many removals as there are entries left, so that it costs each a constant.
+// Runs at most once per n removals, where n entries are left, so the amortized cost is constant.
 void EntryPool::shrink(EntryList& its_list) {
   its_list.entries.shrink_to_fit();
   if (its_list.entries.size() < kPlainBelow) {

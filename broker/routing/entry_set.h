@@ -1,9 +1,10 @@
-// Who subscribed to one filter: a set of (key, value) pairs of four bytes each.
+// The subscribers of one filter, as a set of (key, value) pairs. Key and value are four bytes each.
 //
-// Three sizes, because almost all filters have one subscriber and a few have a hundred thousand:
-// one entry lies in the tree's node; some are an array that is searched from its start; many are
-// an array with a hash from key to position, so that coming and going stays constant in time while
-// a fan-out still walks an array. An entry that goes is replaced by the last: there is no order.
+// The set has three forms, because almost all filters have one subscriber and a few have a hundred
+// thousand. A single entry is stored in the tree's node. A few entries are an array that is
+// searched linearly. Many entries are an array with a hash from key to position, so adding and
+// removing take constant time while a fan-out still walks an array. The last entry replaces a
+// removed entry, so the set has no order.
 //
 // Pure; owned by one FilterTree and used on its thread.
 #pragma once
@@ -18,14 +19,14 @@
 
 namespace godwit::routing {
 
-// The two largest keys are taken: they tell an EntrySet what it holds.
+// The two largest keys are reserved: they mark an EntrySet as empty or as having a list.
 struct Entry {
   std::uint32_t key = 0;
   std::uint32_t value = 0;
 };
 
-// From key to position in an array of entries, by open addressing with linear probing. Keys are
-// numbers that the broker gave out one after the other, so the hash needs no secret.
+// Maps a key to its position in an array of entries, by open addressing with linear probing. The
+// broker assigns the keys sequentially, so the hash needs no secret.
 class PositionIndex {
  public:
   static constexpr std::uint32_t kAbsent = UINT32_MAX;
@@ -36,23 +37,23 @@ class PositionIndex {
   [[nodiscard]] std::size_t bytes() const { return slots_.capacity() * sizeof(std::uint32_t); }
 
   [[nodiscard]] std::uint32_t find(std::span<const Entry> entries, std::uint32_t key) const;
-  // The last entry is new.
+  // Indexes the last entry, which the caller has just appended.
   void added(std::span<const Entry> entries);
-  // Takes the entry at `position` out of `entries` too: the last one comes in its place.
+  // Removes the entry at `position` from the index and from `entries`; the last entry moves there.
   void remove(std::vector<Entry>& entries, std::uint32_t position);
 
  private:
   [[nodiscard]] std::size_t home(std::uint32_t key) const;
   [[nodiscard]] std::size_t slot_of(std::span<const Entry> entries, std::uint32_t key) const;
 
-  std::vector<std::uint32_t> slots_;  // A power of two of them, at least twice the entries.
+  std::vector<std::uint32_t> slots_;  // The size is a power of two, at least twice the entries.
 };
 
 struct EntryList;
 struct EntryListTag;
 using EntryListIndex = StrongId<EntryListTag, std::uint32_t>;
 
-// Eight bytes in a node. Its entries are reached through the pool that filled it.
+// An EntrySet takes eight bytes in a node. The pool that added its entries gives access to them.
 class EntrySet {
  public:
   [[nodiscard]] bool empty() const { return only_.key == kNoEntry; }
@@ -63,10 +64,10 @@ class EntrySet {
   static constexpr std::uint32_t kList = UINT32_MAX - 1;
 
   [[nodiscard]] bool has_list() const { return only_.key == kList; }
-  // Only without a list.
+  // Requires a set without a list.
   [[nodiscard]] bool is_only(std::uint32_t key) const { return only_.key == key; }
 
-  Entry only_{.key = kNoEntry, .value = 0};  // With a list, `value` is its number.
+  Entry only_{.key = kNoEntry, .value = 0};  // With a list, `value` is the list's index.
 };
 static_assert(sizeof(EntrySet) == 8);
 
@@ -83,13 +84,13 @@ struct EntryList {
 class EntryPool {
  public:
   [[nodiscard]] std::span<const Entry> entries(const EntrySet& set) const;
-  // Null if `key` is not in the set. Valid until the set is changed.
+  // Returns null if `key` is not in the set. The pointer is valid until the set changes.
   [[nodiscard]] std::uint32_t* find(EntrySet& set, std::uint32_t key);
-  // Adds the entry or replaces the value of its key. The value before; none if the entry is new.
+  // Adds the entry or replaces the value of its key. Returns the old value; none for a new entry.
   std::optional<std::uint32_t> put(EntrySet& set, Entry entry);
-  // True if it was there.
+  // Returns true if `key` was in the set.
   bool erase(EntrySet& set, std::uint32_t key);
-  // Of the lists; what lies in a set itself is not counted.
+  // Returns the size of the lists. An entry that is stored in the EntrySet itself is not counted.
   [[nodiscard]] std::size_t bytes() const { return bytes_; }
 
  private:

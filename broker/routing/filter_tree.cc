@@ -5,7 +5,7 @@
 namespace godwit::routing {
 namespace {
 
-// The parent of the roots of tenants, which are found like literal children.
+// The parent of every tenant's root. Roots are looked up like literal children.
 constexpr NodeIndex kAboveRoots{};
 
 }  // namespace
@@ -13,8 +13,8 @@ constexpr NodeIndex kAboveRoots{};
 FilterTree::FilterTree(const HashKey& key)
     : hash_of_{key}, levels_(key), literals_(nodes_, hash_of_) {}
 
-// The numbers are ours and not a client's, but a client can steer the order in which they are
-// given out; so the mix has a secret, though it is no SipHash.
+// The broker assigns the numbers, but a client can influence their order. So the hash uses a
+// secret, although it is not SipHash.
 std::uint32_t FilterTree::HashOfNode::operator()(NodeIndex parent, std::uint32_t word) const {
   std::uint64_t mixed = (std::uint64_t{parent.value()} << 32U | word) ^ key.k0;
   mixed = (mixed ^ mixed >> 32U) * 0x9E3779B97F4A7C15U;
@@ -76,7 +76,7 @@ std::string_view FilterTree::level_of(const Node& node) const {
   return &nodes_[nodes_[node.parent].plus] == &node ? "+" : "#";
 }
 
-// From its end to its beginning, as the nodes are linked; twice, because the length comes first.
+// Walks from the last level to the first, along the parent links. A first pass computes the length.
 void FilterTree::pattern(NodeIndex node, std::string& out) const {
   std::size_t size = 0;
   for (NodeIndex at = node; nodes_[at].parent != kAboveRoots; at = nodes_[at].parent) {
@@ -87,7 +87,7 @@ void FilterTree::pattern(NodeIndex node, std::string& out) const {
   for (NodeIndex at = node; nodes_[at].parent != kAboveRoots; at = nodes_[at].parent) {
     const std::string_view level = level_of(nodes_[at]);
     level.copy(&out[end - level.size()], level.size());
-    end -= level.size() + 1;  // Wraps behind the first level, where it is used no more.
+    end -= level.size() + 1;  // Wraps after the first level, but is then no longer used.
   }
 }
 
@@ -113,7 +113,7 @@ NodeIndex FilterTree::find_or_make_root(TenantId tenant) {
 NodeIndex FilterTree::find_or_make_child(NodeIndex parent, std::string_view level) {
   if (level == "+" || level == "#") {
     NodeIndex& child = level == "+" ? nodes_[parent].plus : nodes_[parent].hash;
-    // Blocks never move, so the reference outlives the making of another node.
+    // Blocks never move, so the reference stays valid when another node is created.
     if (child == NodeIndex{}) {
       child = make_node(parent, 0);
     }
@@ -141,7 +141,7 @@ NodeIndex FilterTree::make_node(NodeIndex parent, std::uint32_t word) {
   return node;
 }
 
-// Takes away `node` and those above it that hold nothing any more.
+// Removes `node` and its ancestors, as far as they have no entries and no children.
 void FilterTree::prune(NodeIndex node) {
   while (node != kAboveRoots) {
     const Node& its = nodes_[node];
@@ -188,7 +188,7 @@ std::span<const NodeIndex> FilterTree::match(TenantId tenant, mqtt::TopicName to
   return hits_;
 }
 
-// Adds what matches to hits_.
+// Adds the matching nodes to hits_.
 void FilterTree::walk(TenantId tenant, mqtt::TopicName topic) {
   fitting_.clear();
   const NodeIndex root = literal_child(kAboveRoots, tenant.value());
@@ -206,15 +206,15 @@ void FilterTree::walk(TenantId tenant, mqtt::TopicName topic) {
   }
   for (const NodeIndex node : fitting_) {
     hit(node);
-    // `a/#` takes the parent `a` too (4.7.1.2).
+    // `a/#` also matches the parent `a` (4.7.1.2).
     hit(nodes_[node].hash);
   }
 }
 
-// One level down: from the nodes that fit so far to those that fit with `level`.
+// Descends one level: replaces the nodes that match so far with their children that match `level`.
 void FilterTree::step(std::string_view level, bool wildcards) {
   fitting_next_.clear();
-  // Looked up when the first node asks for it, and once.
+  // The level is looked up at most once, when the first node needs it.
   LevelIndex word;
   bool word_known = false;
   for (const NodeIndex index : fitting_) {

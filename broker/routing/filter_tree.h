@@ -1,15 +1,15 @@
 // The tree of topic filters, level by level, with a set of entries where a filter ends.
 //
-// TopicIndex keeps subscribers in it, RouteTable destinations; both are four bytes of key and four
-// of value to the tree. A node costs 32 bytes and 4 to 8 for its bucket, wherever it hangs: its
-// literal children are found by one keyed hash over (parent, level) for the whole tree, so no node
-// has a table of its own; its children `+` and `#` are numbers in the node.
+// TopicIndex stores subscribers in the tree, and RouteTable stores destinations; to the tree both
+// are a four-byte key and a four-byte value. Every node costs 32 bytes, plus 4 to 8 for its bucket.
+// One keyed hash table over (parent, level) finds the literal children for the whole tree, so no
+// node has its own table. The children `+` and `#` are indexes in the node.
 //
-// Matching walks the topic once and carries the set of nodes that fit so far. Nothing recurses, so
-// the depth of a filter costs no stack (E-093); a topic is left as soon as no filter fits.
+// Matching walks the topic once and tracks the set of nodes that match so far. It does not recurse,
+// so the depth of a filter costs no stack (E-093). It stops as soon as no filter can match.
 //
-// Pure; owned by one index and used on its thread. `match` uses scratch space of the tree: not for
-// two threads at a time.
+// Pure; owned by one index and used on its thread. `match` uses scratch space of the tree, so two
+// threads must not call it at the same time.
 #pragma once
 
 #include <cstdint>
@@ -40,24 +40,24 @@ class FilterTree {
   FilterTree& operator=(const FilterTree&) = delete;
 
   struct Put {
-    NodeIndex node;                         // Where the filter ends.
-    std::optional<std::uint32_t> replaced;  // The value before; none if the entry is new.
+    NodeIndex node;                         // The node at which the filter ends.
+    std::optional<std::uint32_t> replaced;  // The old value; none if the entry is new.
   };
   // Adds the entry or replaces the value of its key.
   Put put(TenantId tenant, mqtt::TopicFilter filter, Entry entry);
-  // Where the filter ends; none if it has no entries. A node belongs to one filter for as long as
-  // that has an entry, and keeps its number.
+  // Returns the node at which the filter ends; none if the filter has no entries. A filter keeps
+  // its node and that node's index as long as it has an entry.
   [[nodiscard]] NodeIndex find(TenantId tenant, mqtt::TopicFilter filter) const;
-  // Null if the filter has no entry of this key, or the node is none. Valid until the tree is
-  // changed.
+  // Returns null if the filter has no entry with this key, or if `node` is none. The pointer is
+  // valid until the tree changes.
   [[nodiscard]] std::uint32_t* find(NodeIndex node, std::uint32_t key);
-  // True if it was there. Nodes and levels that nobody uses any more are given back.
+  // Returns true if the entry existed. Frees the nodes and levels that become unused.
   bool erase(NodeIndex node, std::uint32_t key);
-  // The pattern of the filter that ends here, put together from its levels.
+  // Builds, from its levels, the pattern of the filter that ends at `node`.
   void pattern(NodeIndex node, std::string& out) const;
 
-  // The nodes whose filters match, each once and with at least one entry. Valid until the next
-  // call. Allocates only while its scratch space grows.
+  // Returns the nodes whose filters match. Each node appears once and has at least one entry. The
+  // result is valid until the next call. Allocates only while the scratch space grows.
   [[nodiscard]] std::span<const NodeIndex> match(TenantId tenant, mqtt::TopicName topic);
   [[nodiscard]] std::span<const Entry> entries(NodeIndex node) const {
     return pool_.entries(nodes_[node].entries);
@@ -65,16 +65,16 @@ class FilterTree {
 
   [[nodiscard]] std::size_t size() const { return size_; }
   [[nodiscard]] std::size_t node_count() const { return node_count_; }
-  // What all that costs, about: without the slack of blocks and tables.
+  // Returns the approximate memory use, without the unused space of blocks and tables.
   [[nodiscard]] std::size_t bytes() const {
     return node_count_ * kNodeBytes + levels_.bytes() + pool_.bytes();
   }
 
  private:
-  // Two of them fill a line of the cache, and none lies across the edge of one.
+  // Two nodes fill a cache line, and no node crosses a line boundary.
   struct alignas(32) Node {
     NodeIndex parent;
-    std::uint32_t word = 0;  // LevelIndex of a literal level; of the root of a tenant, the tenant.
+    std::uint32_t word = 0;  // LevelIndex of a literal level; in a tenant's root, the TenantId.
     NodeIndex next;
     NodeIndex plus;
     NodeIndex hash;
@@ -82,10 +82,12 @@ class FilterTree {
     EntrySet entries;
   };
   static_assert(sizeof(Node) == 32);  // Six numbers of four bytes, and eight for the entries.
-  static constexpr std::size_t kNodeBytes = sizeof(Node) + sizeof(NodeIndex);  // With its bucket.
-  // What a subscription may cost, if nobody else has its filter but others have its words: on two
-  // threads a node with its bucket in the index of one and in the routes of the other (2 x 36), and
-  // a number in its session's list, with as much slack (8). A level of its own would add 2 x 36.
+  // Includes the bucket.
+  static constexpr std::size_t kNodeBytes = sizeof(Node) + sizeof(NodeIndex);
+  // This is the memory budget of a subscription whose filter is unique but whose levels are shared.
+  // With two threads it needs a node and a bucket in the index of one thread and in the routes of
+  // the other (2 x 36), and a FilterId in its session's list with as much unused space (8). A
+  // unique level would add 2 x 36.
   static_assert(2 * kNodeBytes + 2 * sizeof(FilterId) <= 150);
 
   struct HashOfNode {
@@ -113,7 +115,7 @@ class FilterTree {
   EntryPool pool_;
   std::size_t size_ = 0;
   std::size_t node_count_ = 0;
-  std::uint64_t changes_ = 0;  // Of what some topic matches.
+  std::uint64_t changes_ = 0;  // Number of changes that may affect a match result.
   MatchMemo<NodeIndex> memo_;
 
   // Scratch space of match().

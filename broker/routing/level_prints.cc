@@ -43,7 +43,7 @@ void LevelPrints::read(TenantId tenant, std::string_view text, std::uint32_t lev
   sums_.resize(1);
   std::string_view level;
   for (mqtt::TopicLevels levels(text); length() < levels_max && levels.next(level);) {
-    // The same word means something else at another level.
+    // The position is mixed in, so that one word hashes differently at different levels.
     const std::uint64_t here = mix(siphash(key_, as_bytes(level)) + length() * kSpread);
     sums_.push_back(sums_.back() + here);
   }

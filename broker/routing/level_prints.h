@@ -1,12 +1,13 @@
-// Fingerprints of topic filters, so that a topic finds each filter that matches it by one probe for
-// each *shape* there is: which levels are `+`, how many there are, and whether `#` follows (V.
-// Srinivasan, S. Suri, G. Varghese, "Packet classification using tuple space search", 1999).
+// Fingerprints ("prints") of topic filters let a topic find all matching filters with one lookup
+// per *shape*. A shape says which levels are `+`, how many levels there are, and whether `#`
+// follows (V. Srinivasan, S. Suri, G. Varghese, "Packet classification using tuple space search",
+// 1999).
 //
 //   filter   site/+/machine/#   shape (length 3, + at 1, open)   print of site . machine
 //   topic    site/7/machine/x   the same shape                   the same print
 //
-// Two filters may have the same print by chance, never by choice: the levels go through a keyed
-// hash. Pure; scratch space of one table.
+// Two filters may have the same print by chance, but a client cannot force that, because the levels
+// go through a keyed hash. Pure; scratch space of one table.
 #pragma once
 
 #include <cstdint>
@@ -20,10 +21,10 @@
 namespace godwit::routing {
 
 struct Shape {
-  std::uint64_t plus = 0;    // The levels that are `+`, from the lowest bit.
-  std::uint32_t length = 0;  // Levels, without `#`.
-  bool open = false;         // `#` follows.
-  bool too_deep = false;     // It has a `+` behind level 63: there is no print for it.
+  std::uint64_t plus = 0;    // Bit n is set if level n is `+`.
+  std::uint32_t length = 0;  // Number of levels, without `#`.
+  bool open = false;         // The filter ends with `#`.
+  bool too_deep = false;     // The filter has a `+` after level 63, so it has no print.
   friend bool operator==(const Shape&, const Shape&) = default;
 
   [[nodiscard]] bool is_exact() const { return plus == 0 && !open && !too_deep; }
@@ -36,20 +37,20 @@ class LevelPrints {
   explicit LevelPrints(const HashKey& key) : key_(key), sums_(1) {}
 
   void read(TenantId tenant, mqtt::TopicName topic) { read(tenant, topic.text(), UINT32_MAX); }
-  // With the `+` as it stands there; print(shape) leaves it out again.
+  // Reads a filter, hashing `+` like any other level; print(shape) leaves those levels out.
   void read(TenantId tenant, mqtt::TopicFilter filter, const Shape& shape) {
     read(tenant, filter.pattern(), shape.length);
   }
 
-  // Of what was read.
+  // Returns the number of levels that were read.
   [[nodiscard]] std::uint32_t length() const {
     return static_cast<std::uint32_t>(sums_.size() - 1);
   }
-  // Whether filters of this shape can match the topic that was read, but for the rule of `$`.
+  // Returns whether filters of this shape can match the topic that was read. Ignores the `$` rule.
   [[nodiscard]] bool fits(const Shape& shape) const {
     return shape.open ? shape.length <= length() : shape.length == length();
   }
-  // Of the literal levels of a shape that fits. Never 0.
+  // Returns the print of the literal levels of a shape that fits. The print is never 0.
   [[nodiscard]] std::uint64_t print(const Shape& shape) const;
 
  private:
@@ -57,7 +58,7 @@ class LevelPrints {
 
   HashKey key_;
   std::uint64_t tenant_ = 0;
-  std::vector<std::uint64_t> sums_;  // Of the levels before each, and of all.
+  std::vector<std::uint64_t> sums_;  // Element n is the sum of the hashes of the first n levels.
 };
 
 }  // namespace godwit::routing

@@ -12,7 +12,7 @@ LevelTable::Level& LevelTable::Level::operator=(Level&& other) noexcept {
   hash_ = other.hash_;
   size_ = other.size_;
   text_ = other.text_;
-  other.size_ = 0;  // A block, if there was one, is ours now.
+  other.size_ = 0;  // This object now owns the block, if there is one.
   return *this;
 }
 

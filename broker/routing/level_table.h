@@ -1,8 +1,8 @@
-// The texts of filter levels, each kept once and known by a number (interning).
+// The texts of filter levels. Each text is stored once and identified by a number (interning).
 //
-// Topics repeat few words in many places: "temperature" costs its bytes once, and a node of the
-// tree compares numbers. Clients choose the words, so the hash is keyed.
-// Pure; owned by one FilterTree and used on its thread.
+// Topics repeat a few words in many places. "temperature" is stored once, and a node of the tree
+// compares numbers. Clients choose the words, so the hash is keyed. Pure; owned by one FilterTree
+// and used on its thread.
 #pragma once
 
 #include <cstdint>
@@ -25,20 +25,21 @@ class LevelTable {
   LevelTable(const LevelTable&) = delete;
   LevelTable& operator=(const LevelTable&) = delete;
 
-  // None if no filter has this level: then only wildcards can match it.
+  // Returns none if no filter has this level; then only wildcards can match it.
   [[nodiscard]] LevelIndex find(std::string_view text) const;
-  // Finds or makes the level and counts one more user of it.
+  // Finds or creates the level and increments its reference count.
   [[nodiscard]] LevelIndex acquire(std::string_view text);
-  // One user less; the text goes with the last.
+  // Decrements the reference count, and frees the text when the count reaches 0.
   void release(LevelIndex index);
-  // Valid until the level is released for the last time.
+  // The text is valid until the level is released for the last time.
   [[nodiscard]] std::string_view text(LevelIndex index) const { return levels_[index].text(); }
 
   [[nodiscard]] std::size_t bytes() const { return bytes_; }
 
  private:
-  // Texts up to kInlineMax bytes lie in the level itself, which covers the words and most ids of
-  // real topics; longer ones in a block of their own. 32 bytes, plus four for its bucket.
+  // A text of up to kInlineMax bytes is stored in the Level itself, which covers the words and most
+  // ids of real topics. A longer text has its own block. A Level takes 32 bytes, plus four for its
+  // bucket.
   class Level {
    public:
     static constexpr std::size_t kInlineMax = 16;
@@ -53,7 +54,7 @@ class LevelTable {
     void assign(std::string_view text, std::uint32_t hash);
     [[nodiscard]] std::string_view text() const;
     [[nodiscard]] std::uint32_t hash() const { return hash_; }
-    // With its bucket, and the block if it has one.
+    // Returns the size including the bucket and the text block, if there is one.
     [[nodiscard]] std::size_t bytes() const {
       return sizeof(Level) + sizeof(LevelIndex) + (size_ > kInlineMax ? size_ : 0);
     }
@@ -68,7 +69,7 @@ class LevelTable {
     std::uint32_t size_ = 0;
     union {
       char inline_text[kInlineMax];
-      char* block;  // Owned, where size_ > kInlineMax.
+      char* block;  // Owned; used if size_ > kInlineMax.
     } text_;
   };
   static_assert(sizeof(Level) == 32);

@@ -1,5 +1,5 @@
 // A hash table of numbered items that grows and shrinks by one bucket at a time (W. Litwin, "Linear
-// hashing", 1980): no pause in which a million items are placed anew, about eight bytes an item.
+// hashing", 1980). It never pauses to rehash a million items, and takes about eight bytes per item.
 //
 // Chains run through `Item::next`. Pure; owned by one index and used on its thread.
 #pragma once
@@ -14,8 +14,8 @@
 
 namespace godwit::routing {
 
-// `HashOf` gives 32 bits for an item, from a hash that is keyed if clients choose the items.
-// `Items` gives the item of an Index by `[]`; Index 0 is none.
+// `HashOf` returns a 32-bit hash of an item; the hash must be keyed if clients choose the items.
+// `Items` returns the item of an Index by `[]`; Index 0 means none.
 template <class Item, class Index, class HashOf, class Items = Slab<Item, Index>>
 class LinearHash {
  public:
@@ -23,7 +23,7 @@ class LinearHash {
   LinearHash(Items& items, HashOf hash_of)
       : items_(&items), hash_of_(hash_of), buckets_(kBucketsMin) {}
 
-  // The item of this hash for which `is_it` holds, or none.
+  // Returns the item with this hash for which `is_it` is true, or none.
   template <class IsIt>
   [[nodiscard]] Index find(std::uint32_t hash, IsIt is_it) const {
     Index at = buckets_[bucket(hash)];
@@ -57,8 +57,8 @@ class LinearHash {
  private:
   static constexpr std::size_t kBucketsMin = 8;
 
-  // With n buckets, 2^k <= n < 2^(k+1): k+1 bits of the hash name the bucket, or k where the one
-  // they name does not exist yet.
+  // With n buckets and 2^k <= n < 2^(k+1), k+1 bits of the hash select the bucket. If that bucket
+  // does not exist yet, k bits select it.
   [[nodiscard]] std::size_t bucket(std::uint32_t hash) const {
     const std::size_t floor = std::bit_floor(buckets_.size());
     const std::size_t wide = hash & (2 * floor - 1);
@@ -70,7 +70,7 @@ class LinearHash {
     buckets_[bucket] = index;
   }
 
-  // The new bucket takes its share of the one that differs in the top bit only.
+  // Adds a bucket by splitting the bucket whose number differs only in the top bit.
   void grow() {
     const std::size_t added = buckets_.size();
     const std::size_t split = added - std::bit_floor(added);

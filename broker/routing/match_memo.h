@@ -1,13 +1,13 @@
-// The last answers of a tree of filters: publishers say the same topics again and again, and a walk
+// A cache of the recent match results of a filter tree. Publishers repeat their topics, and a walk
 // down the tree hashes each level twice.
 //
-// Direct-mapped: a topic has one place, and the last one there stays. An answer holds until the
-// tree's next change. Long topics and answers of many nodes are not kept; they cost what they cost
-// without this. The hash has no secret on purpose: who makes topics collide gains a walk, which is
-// what any new topic costs.
+// The cache is direct-mapped: a topic has one slot, and the newest result replaces the older one. A
+// result is valid until the tree changes. Long topics and results with many nodes are not cached,
+// and cost a normal walk. The hash has no secret on purpose: a forced collision causes only a walk,
+// which any new topic causes too.
 //
-// Pure; owned by one tree and used on its thread. No memory before the first answer, then 104 KiB
-// or, with more nodes, a little more.
+// Pure; owned by one tree and used on its thread. The cache allocates nothing before the first
+// result, and then 104 KiB, or a little more with a larger kNodes.
 #pragma once
 
 #include <algorithm>
@@ -30,7 +30,7 @@ class MatchMemo {
   static constexpr std::size_t kTopicBytesMax = 64;
   static constexpr std::size_t kNodesMax = kNodes;
 
-  // `change`: how often the tree has changed. Valid until the next `keep`.
+  // `change` is the tree's change counter. The result is valid until the next `keep`.
   [[nodiscard]] std::optional<std::span<const Node>> find(TenantId tenant, std::string_view topic,
                                                           std::uint64_t change) const {
     if (places_ == nullptr || topic.size() > kTopicBytesMax) {
@@ -63,7 +63,7 @@ class MatchMemo {
 
  private:
   struct Answer {
-    std::uint64_t change = UINT64_MAX;  // No tree gets there.
+    std::uint64_t change = UINT64_MAX;  // No change counter reaches this value.
     TenantId tenant;
     std::uint8_t topic_size = 0;
     std::uint8_t node_count = 0;

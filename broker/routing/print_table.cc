@@ -8,8 +8,8 @@
 namespace godwit::routing {
 namespace {
 
-// Wishes to ten lines, above and below which there is one line more or less. Fuller lines would
-// have more behind them.
+// The table grows by a line above kFull wishes per ten lines, and shrinks by a line below kSparse.
+// Fuller lines would need more overflow lines.
 constexpr std::size_t kFull = 38;
 constexpr std::size_t kSparse = 15;
 
@@ -55,8 +55,8 @@ PrintTable::Removed PrintTable::remove(std::uint64_t print, Number destination) 
   return Removed::kLast;
 }
 
-// With n lines, 2^k <= n < 2^(k+1): k+1 bits name the line, or k where the one they name does not
-// exist yet.
+// With n lines and 2^k <= n < 2^(k+1), k+1 bits of the print select the line. If that line does not
+// exist yet, k bits select it.
 std::size_t PrintTable::line_of(std::uint64_t print) const {
   const std::size_t floor = std::bit_floor(lines_.size());
   const std::size_t wide = print & (2 * floor - 1);
@@ -92,7 +92,7 @@ void PrintTable::put(std::uint64_t print, std::uint32_t wish) {
   at->wishes[static_cast<std::size_t>(place - at->prints.begin())] = wish;
 }
 
-// The last of the chain takes its place.
+// Removes the wish at `from` and moves the last wish of the chain there.
 void PrintTable::take_out(std::uint64_t print, Place from) {
   Line* last = &lines_[line_of(print)];
   Line* before = nullptr;
@@ -103,7 +103,7 @@ void PrintTable::take_out(std::uint64_t print, Place from) {
   const auto at = static_cast<std::size_t>(free - last->prints.begin()) - 1;
   from.line->prints[from.at] = last->prints[at];
   from.line->wishes[from.at] = last->wishes[at];
-  last->prints[at] = 0;  // Perhaps the same.
+  last->prints[at] = 0;  // This may be the slot `from` itself.
   if (at == 0 && before != nullptr) {
     more_.give_back(std::exchange(before->next, LineIndex{}));
     --more_count_;

@@ -1,8 +1,8 @@
-// Who wants what, by fingerprints of filters: five wishes to a line of the cache, so that a look
-// costs one line whether there is anything or not.
+// Maps fingerprints of filters to destinations. A *wish* is one destination's interest in one
+// filter. Five wishes fit in a cache line, so a lookup costs one line whether it hits or misses.
 //
-// Grows and shrinks by one line at a time (linear_hash.h): ten million filters never wait for a
-// move. Pure; owned by one route table and used on its thread.
+// The table grows and shrinks by one line at a time (linear_hash.h), so it never pauses to rehash
+// ten million filters. Pure; owned by one route table and used on its thread.
 #pragma once
 
 #include <array>
@@ -20,16 +20,16 @@ namespace godwit::routing {
 
 class PrintTable {
  public:
-  // Who wants it; below kDestinationsMax.
+  // The number of a destination; it is below kDestinationsMax.
   using Number = std::uint32_t;
   static constexpr Number kDestinationsMax = 1U << 24U;
 
-  // One wish more of this destination; true: its first.
+  // Increments the count of this destination's wish for `print`. Returns true if the wish is new.
   bool add(std::uint64_t print, Number destination);
   enum class Removed : std::uint8_t { kNothing, kOneOfSeveral, kLast };
   Removed remove(std::uint64_t print, Number destination);
 
-  // To be called some time before for_each.
+  // Call this some time before for_each.
   void prefetch(std::uint64_t print) const {
     if (lines_.size() > 0) {
       __builtin_prefetch(&lines_[line_of(print)]);
@@ -49,7 +49,7 @@ class PrintTable {
     }
   }
 
-  // Wishes, each destination's for a filter once.
+  // Returns the number of distinct (print, destination) pairs.
   [[nodiscard]] std::size_t size() const { return size_; }
   [[nodiscard]] std::size_t bytes() const { return (lines_.size() + more_count_) * sizeof(Line); }
 
@@ -61,9 +61,10 @@ class PrintTable {
   struct LineTag;
   using LineIndex = StrongId<LineTag, std::uint32_t>;  // 0: none.
   struct alignas(64) Line {
-    std::array<std::uint64_t, kPlaces> prints{};  // 0: free. Those of a chain are at its front.
-    std::array<std::uint32_t, kPlaces> wishes{};  // Destination, and how often.
-    LineIndex next{};                             // Among more_: this one is full.
+    // 0 means free. The used slots of a chain are at its front.
+    std::array<std::uint64_t, kPlaces> prints{};
+    std::array<std::uint32_t, kPlaces> wishes{};  // Destination number and reference count.
+    LineIndex next{};                             // Overflow line in more_, if this line is full.
   };
   static_assert(sizeof(Line) == 64);
   struct Place {
@@ -78,17 +79,18 @@ class PrintTable {
   [[nodiscard]] Place find(std::uint64_t print, Number destination);
   void put(std::uint64_t print, std::uint32_t wish);
   void take_out(std::uint64_t print, Place from);
-  // Places all that a line and those behind it have anew.
+  // Moves the wishes of a line and of its overflow lines into dealt_, for the caller to reinsert.
   void deal(std::size_t number);
   void grow();
   void shrink();
 
   GrowingBlocks<Line> lines_;
-  Slab<Line, LineIndex> more_;  // Behind lines that are full.
+  Slab<Line, LineIndex> more_;  // Overflow lines of the lines that are full.
   std::size_t more_count_ = 0;
   std::size_t size_ = 0;
-  std::map<std::pair<std::uint64_t, Number>, std::uint64_t> beyond_count_;  // Above kCountMax.
-  std::vector<std::pair<std::uint64_t, std::uint32_t>> dealt_;              // Scratch space.
+  // The part of each reference count that exceeds kCountMax.
+  std::map<std::pair<std::uint64_t, Number>, std::uint64_t> beyond_count_;
+  std::vector<std::pair<std::uint64_t, std::uint32_t>> dealt_;  // Scratch space.
 };
 
 }  // namespace godwit::routing

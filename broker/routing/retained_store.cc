@@ -13,12 +13,12 @@
 namespace godwit::routing {
 namespace {
 
-// Stands for the place behind the last topic under `parent`.
+// A search key for the position after the last topic under `parent`.
 struct BehindSubtree {
   std::string_view parent;
 };
 
-// The key of a message is its topic, read where it lies: a topic is stored once.
+// The key of a message is the topic inside the message, so each topic is stored only once.
 struct ByTopic {
   using is_transparent = void;
 
@@ -39,16 +39,16 @@ struct ByTopic {
 
 using Messages = std::set<mqtt::MessageRef, ByTopic>;
 
-// How many entries a slice may look at for each that it may return.
+// Number of entries that a slice may examine for each message that it may return.
 constexpr std::size_t kLooksPerMessage = 64;
 
-// MQTT-3.3.1-6, -7: an empty payload only removes. So does an interval of 0, which is over when it
-// begins (E-076).
+// MQTT-3.3.1-6, -7: an empty payload only removes the old message. So does an expiry interval of 0,
+// because such a message expires on arrival (E-076).
 bool is_kept(const mqtt::Message& message) {
   return !message.payload().empty() && !message.expired(message.received());
 }
 
-// The first at or behind `place`. The next entry is asked first, because it often is the one.
+// Returns the first entry at or after `place`. That is often the next entry, so it is tried first.
 template <class Place>
 Messages::iterator advance_to(Messages& messages, Messages::iterator at, const Place& place) {
   ++at;
@@ -69,7 +69,7 @@ struct RetainedStore::State {
     return messages.erase(at);
   }
 
-  // `replaced`: the bytes of the topic's message; 0: it has none.
+  // `replaced` is the size of the topic's current message, or 0 if the topic has none.
   [[nodiscard]] bool is_full_for(std::size_t new_bytes, std::size_t replaced) const {
     return bytes + new_bytes - replaced > limits.bytes_max ||
            (replaced == 0 && size >= limits.messages_max);
@@ -81,7 +81,7 @@ struct RetainedStore::State {
   std::size_t bytes = 0;
   std::string target;  // Scratch space of read().
 
-  // Where remove_expired() goes on.
+  // The position at which remove_expired() continues.
   TenantId sweep_tenant;
   std::string sweep_after;
 };
@@ -110,7 +110,7 @@ RetainOutcome RetainedStore::set(TenantId tenant, mqtt::MessageRef message) {
   const std::size_t replaced = present ? (*at)->size_bytes() : 0;
   s.bytes += message->size_bytes() - replaced;
   if (present) {
-    // The node is used again, so that a topic with a new value every second allocates nothing here.
+    // The node is reused, so that a topic with a new value every second allocates nothing here.
     const auto behind = std::next(at);
     auto node = messages.extract(at);
     node.value() = std::move(message);
@@ -152,12 +152,12 @@ bool RetainedStore::contains(TenantId tenant, mqtt::TopicName topic) const {
   return found != state_->tenants.end() && found->second.contains(topic.text());
 }
 
-// Six parameters: a struct would only rename them at its few calls.
+// The function has six parameters, because a struct would only rename them at its few call sites.
 // NOLINTNEXTLINE(readability-function-size)
 bool RetainedStore::read(TenantId tenant, mqtt::TopicFilter filter, Instant now,
                          std::size_t count_max, std::string& after,
                          std::vector<mqtt::MessageRef>& out) {
-  CHECK(count_max > 0);  // Else no call would get any further.
+  CHECK(count_max > 0);  // Otherwise no call would make progress.
   const auto found = state_->tenants.find(tenant);
   if (found == state_->tenants.end()) {
     return false;

@@ -1,8 +1,8 @@
-// Retained messages by topic (section 3.3.1.3), in order, so that a wildcard subscription reads
-// only the ranges that can match and a long answer can be given in slices.
+// Retained messages (section 3.3.1.3), ordered by topic. A wildcard subscription therefore reads
+// only the ranges that can match, and a long result can be returned in slices.
 //
-// Pure and single-threaded: each topic has one home (by hash of tenant and topic), an I/O thread
-// today and a shard later, so two publishers cannot leave two different last values.
+// Pure and single-threaded. Each topic has one home, an I/O thread chosen by the hash of tenant and
+// topic, so two publishers cannot leave two different last values.
 #pragma once
 
 #include <cstddef>
@@ -32,37 +32,38 @@ class RetainedStore {
   RetainedStore& operator=(RetainedStore&&) noexcept;
   ~RetainedStore();
 
-  // MQTT-3.3.1-5 to -7: replaces the message of the topic; an empty payload removes it and is
-  // never kept, nor is one whose expiry interval is 0 (E-076): such a message counts as empty.
-  // All others are kept, whatever the limits: their clients may know by then that they are.
+  // MQTT-3.3.1-5 to -7: replaces the message of the topic. A message with an empty payload or with
+  // an expiry interval of 0 (E-076) removes the old message and is not stored. All other messages
+  // are stored even above the limits, because their publishers may already have an acknowledgement.
   RetainOutcome set(TenantId tenant, mqtt::MessageRef message);
 
-  // Makes room for one more message of this size, so that it takes none from the others.
+  // Raises the limits by one message of this size, so that it takes no room from other messages.
   void raise_limits_by_one(std::size_t bytes);
 
-  // Whether a message of `bytes` for this topic would be beyond the limits. One that replaces
-  // another is judged by bytes only.
+  // Returns whether a message of `bytes` for this topic would exceed the limits. A message that
+  // replaces another is checked against the byte limit only.
   [[nodiscard]] bool is_full_for(TenantId tenant, mqtt::TopicName topic, std::size_t bytes) const;
-  // What may come until they are reached.
+  // Returns the number of messages and bytes that still fit within the limits.
   [[nodiscard]] RetainedLimits left() const;
-  // Of the topic's message, which may have expired; 0: it has none.
+  // Returns the size of the topic's message, which may have expired; 0 if the topic has none.
   [[nodiscard]] std::size_t bytes_of(TenantId tenant, mqtt::TopicName topic) const;
-  // Whether the topic has a message, which may have expired.
+  // Returns whether the topic has a message, which may have expired.
   [[nodiscard]] bool contains(TenantId tenant, mqtt::TopicName topic) const;
 
-  // Appends up to `count_max` messages whose topics match and come after `after` (empty: from the
-  // start) in the store's own order. Expired ones are removed instead (E-039). `after` becomes the
-  // last topic looked at; true if there may be more. Looks at no more than about 64 × `count_max`
-  // entries a call, so that a slice has a bound even if little matches.
+  // Appends up to `count_max` messages whose topics match and follow `after` in the store's order;
+  // an empty `after` reads from the start. Expired messages are removed instead (E-039). Sets
+  // `after` to the last topic examined, and returns true if there may be more. One call examines at
+  // most about 64 × `count_max` entries, so a slice is bounded even if few topics match.
   bool read(TenantId tenant, mqtt::TopicFilter filter, Instant now, std::size_t count_max,
             std::string& after, std::vector<mqtt::MessageRef>& out);
 
-  // Removes expired messages that nobody reads, so that they do not fill the limits (E-039): looks
-  // at the next `look_max` entries, going round over the calls. Returns how many it removed.
+  // Removes expired messages that nobody reads, so that they do not fill the limits (E-039). Each
+  // call examines the next `look_max` entries, wrapping around at the end. Returns the number
+  // removed.
   std::size_t remove_expired(Instant now, std::size_t look_max);
 
   [[nodiscard]] std::size_t size() const;
-  // Sum of Message::size_bytes(); the order costs another 48 bytes a message.
+  // Returns the sum of Message::size_bytes(). The ordered set costs another 48 bytes per message.
   [[nodiscard]] std::size_t bytes() const;
 
  private:

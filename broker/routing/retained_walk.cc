@@ -5,17 +5,17 @@
 namespace godwit::routing {
 namespace {
 
-// The first text behind all that begin with '$', which no filter with a leading wildcard matches.
+// This text sorts right after all topics that begin with '$', which no leading wildcard matches.
 constexpr std::string_view kAfterDollar = "%";
 
-// The topic ended above where the filter goes on with `level`: what can match lies under the
-// topic, and as long as the filter is literal it is known where.
+// Handles a topic that ends where the filter continues with `level`. The next possible match lies
+// under the topic, and the filter's literal levels say where.
 void seek_below(std::string_view topic, std::string_view level, mqtt::TopicLevels rest,
                 std::string& target) {
   target.assign(topic).push_back('/');
   while (level != "+") {
     target.append(level);
-    // Not further at `#`: it takes the text gathered so far as its parent.
+    // The target ends before `#`, because `#` also matches its parent, the text built so far.
     if (!rest.next(level) || level == "#") {
       return;
     }
@@ -23,7 +23,8 @@ void seek_below(std::string_view topic, std::string_view level, mqtt::TopicLevel
   }
 }
 
-// Nothing more under the parent: the next sibling of the deepest level that `+` took may match.
+// Leaves a subtree that has no more matches. The next sibling of the deepest level that `+` matched
+// may still match.
 WalkStep leave(std::string_view topic, std::size_t plus_end, std::string& target) {
   if (plus_end == std::string_view::npos) {
     return WalkStep::kEnd;
@@ -40,15 +41,15 @@ WalkStep walk_step(mqtt::TopicFilter filter, mqtt::TopicName topic, std::string&
   mqtt::TopicLevels topic_levels = topic.levels();
   std::string_view wanted;
   std::string_view level;
-  std::size_t begin = 0;                          // Of `level` in the topic.
-  std::size_t plus_end = std::string_view::npos;  // End of the last level that `+` took.
+  std::size_t begin = 0;                          // Offset of `level` in the topic.
+  std::size_t plus_end = std::string_view::npos;  // End of the last level that `+` matched.
   while (filter_levels.next(wanted)) {
     const bool wildcard = wanted == "+" || wanted == "#";
     if (begin == 0 && wildcard && topic.begins_with_dollar()) {
       target = kAfterDollar;  // MQTT-4.7.2-1
       return WalkStep::kSeek;
     }
-    // `a/#` takes `a` itself, so it is asked before whether the topic goes on.
+    // `a/#` matches `a` itself, so `#` is checked before the next level of the topic is read.
     if (wanted == "#") {
       return WalkStep::kTake;
     }
@@ -66,7 +67,7 @@ WalkStep walk_step(mqtt::TopicFilter filter, mqtt::TopicName topic, std::string&
     }
     begin += level.size() + 1;
   }
-  // The filter ended. Deeper topics do not match; its own end was the deepest that could.
+  // The filter has ended, so a topic with more levels does not match.
   return topic_levels.next(level) ? leave(text, plus_end, target) : WalkStep::kTake;
 }
 

@@ -1,7 +1,7 @@
-// Where the next topic is that a filter can match, seen from a topic in topic_order.
+// Finds where the next topic that a filter can match is, starting from a topic in topic_order.
 //
-// This is what lets `a/+/c` over a million retained messages read a few entries per child of `a`
-// instead of all of them. Pure functions; nothing is allocated but the text to go to.
+// With it, `a/+/c` over a million retained messages reads a few entries per child of `a` instead of
+// all entries. Pure functions; only the target text is allocated.
 #pragma once
 
 #include <cstdint>
@@ -13,13 +13,13 @@
 namespace godwit::routing {
 
 enum class WalkStep : std::uint8_t {
-  kTake,          // The topic matches. Go on with the one after it.
-  kSeek,          // Does not match, nor does any before `target`.
-  kLeaveSubtree,  // Does not match, nor does any up to the last one under `target`.
-  kEnd,           // Neither it nor any later one matches.
+  kTake,          // The topic matches. Continue with the next topic.
+  kSeek,          // No topic matches from this one until just before `target`.
+  kLeaveSubtree,  // No topic matches from this one through the last one under `target`.
+  kEnd,           // Neither this topic nor any later topic matches.
 };
 
-// `target` is only written where the step speaks of it; its storage is reused.
+// Writes `target` only for kSeek and kLeaveSubtree, and reuses its storage.
 [[nodiscard]] WalkStep walk_step(mqtt::TopicFilter filter, mqtt::TopicName topic,
                                  std::string& target);
 

@@ -22,8 +22,8 @@ struct Before {
 
 }  // namespace
 
-// Destinations are few (threads, nodes, shards, groups) and filters many, so filters name them by
-// small numbers.
+// There are few destinations (threads, nodes, shards, groups) and many filters, so filters refer to
+// destinations by small numbers.
 class RouteTable::State {
  public:
   explicit State(const HashKey& key) : levels_(key), others_(key) {}
@@ -71,8 +71,8 @@ class RouteTable::State {
   using Number = PrintTable::Number;
   struct Slot {
     Destination destination;
-    std::size_t filters = 0;   // That name it. 0: the slot is free.
-    std::uint64_t search = 0;  // The last one that found it.
+    std::size_t filters = 0;   // Number of filters that use this destination; 0 means free.
+    std::uint64_t search = 0;  // The last search that found this destination.
   };
   struct Used {
     Shape shape;
@@ -93,8 +93,8 @@ class RouteTable::State {
     return at->second;
   }
 
-  // Null: its filters are with the others. Exact filters take no place: a topic has one shape of
-  // that kind, its own.
+  // Returns null if filters of this shape go to others_. Exact filters need no entry in shapes_,
+  // because only one exact shape fits a topic: the one with the topic's length.
   Used* find(const Shape& shape) {
     if (shape.is_exact()) {
       return &exact_;
@@ -126,7 +126,7 @@ class RouteTable::State {
     return !put.replaced;
   }
 
-  // True: it was the last wish of this destination.
+  // Returns true if this was the destination's last reference to the filter.
   bool remove(TenantId tenant, mqtt::TopicFilter filter, Number number) {
     const Shape shape = shape_of(filter);
     if (Used* used = find(shape)) {
@@ -141,7 +141,7 @@ class RouteTable::State {
         case PrintTable::Removed::kOneOfSeveral:
           return false;
         case PrintTable::Removed::kNothing:
-          break;  // Its shape had no place when it came.
+          break;  // shapes_ was full when the filter was added, so it may be in others_.
       }
     }
     const NodeIndex node = others_.find(tenant, filter);

@@ -1,14 +1,15 @@
-// The node's view of who else wants a topic: from filters to destinations: other
-// I/O threads, and in a cluster nodes (clean sessions) and shards (durable ones).
+// Maps filters to the other destinations that want matching messages: other I/O threads, and in a
+// cluster also nodes (for clean sessions) and shards (for persistent sessions).
 //
-// It knows filters by their fingerprints (level_prints.h): a topic costs one look for each shape of
-// filters there is, a filter 20 to 25 bytes, whatever its text. Only the first 64 shapes have that;
-// filters of others are few, or somebody's attack, and lie in a tree (filter_tree.h).
+// The table stores fingerprints of filters (level_prints.h). A topic costs one lookup per shape in
+// use, and a filter costs 20 to 25 bytes, whatever its text. Only the first 64 shapes use
+// fingerprints. Filters of further shapes are rare, or an attack, and go to a tree (filter_tree.h).
 //
-// The destination matches exactly again, so a destination too many costs a hop, never a delivery;
-// one too few would lose messages and must not happen (P-1).
+// The destination matches each message again, exactly. So an extra destination costs a hop but
+// never causes a wrong delivery. A missing destination would lose messages and must not occur
+// (P-1).
 //
-// Pure and single-threaded: readers never lock because each has its own.
+// Pure and single-threaded: readers never lock, because each reader has its own table.
 #pragma once
 
 #include <cstddef>
@@ -29,10 +30,10 @@ struct Destination {
     kNodeAtQos0,  // A node that wants only what is published at QoS 0.
     kShard,
     kGroup,
-    kGroupAtNodes  // A shared group with members who are connected somewhere.
+    kGroupAtNodes  // A shared group with members that are connected to some node.
   };
   Kind kind = Kind::kIoThread;
-  std::uint64_t number = 0;  // Of the ThreadIndex, NodeId, ShardId or shared group.
+  std::uint64_t number = 0;  // The ThreadIndex, NodeId, ShardId or id of the shared group.
 
   [[nodiscard]] static Destination of(ThreadIndex thread) {
     return {Kind::kIoThread, thread.value()};
@@ -41,7 +42,7 @@ struct Destination {
     return {takes_all ? Kind::kNode : Kind::kNodeAtQos0, node.value()};
   }
   [[nodiscard]] static Destination of(ShardId shard) { return {Kind::kShard, shard.value()}; }
-  // One whose messages are kept in a shard.
+  // Returns the destination for a shared group whose messages are stored in a shard.
   [[nodiscard]] static Destination of_group(std::uint64_t group) { return {Kind::kGroup, group}; }
   [[nodiscard]] static Destination of_group_at_nodes(std::uint64_t group) {
     return {Kind::kGroupAtNodes, group};
@@ -56,18 +57,18 @@ class RouteTable {
   RouteTable& operator=(RouteTable&&) noexcept;
   ~RouteTable();
 
-  // A destination's interest in a filter is counted: as many removes as adds end it. True if this
-  // was the first.
+  // A destination's interest in a filter is reference-counted: it ends after as many removes as
+  // adds. Returns true if this is the first reference.
   bool add(TenantId tenant, mqtt::TopicFilter filter, Destination destination);
-  // True if this was the last.
+  // Returns true if this was the last reference.
   bool remove(TenantId tenant, mqtt::TopicFilter filter, Destination destination);
 
   // Appends each interested destination once.
   void lookup(TenantId tenant, mqtt::TopicName topic, std::vector<Destination>& out) const;
 
-  // With no foreign destination at all the hot path does not even look.
+  // Returns true if the table has no destination; the hot path then skips the lookup.
   [[nodiscard]] bool empty() const;
-  // What it costs, about.
+  // Returns the approximate memory use.
   [[nodiscard]] std::size_t bytes() const;
 
  private:

@@ -8,7 +8,7 @@
 namespace godwit::routing {
 namespace {
 
-// Both are numbered by us, so no client can choose colliding keys.
+// The broker assigns both numbers, so no client can choose colliding keys.
 std::uint64_t session_number(const SharedMember& member) {
   return std::uint64_t{member.thread.value()} << 32U | member.subscriber.value();
 }
@@ -37,7 +37,7 @@ void MemberRing::remove(std::uint32_t member) {
   if (!contains(member)) {
     return;
   }
-  // The last one takes its place: its turn comes a little earlier.
+  // The last member moves into the freed position, so its turn comes a little earlier.
   const std::uint32_t place = place_[member];
   place_[order_.back()] = place;
   order_[place - 1U] = order_.back();
@@ -64,7 +64,7 @@ void SharedGroup::join(const SharedMember& member) {
   const std::uint32_t index = free_.back();
   free_.pop_back();
   entries_[index] = {.member = member};
-  // A former tenant of its slot has left before: mail of one thread keeps its order.
+  // Any earlier session in this slot has already left, because mail from one thread stays in order.
   by_session_[session_number(member)] = index;
 }
 
@@ -175,8 +175,9 @@ std::optional<SharedMember> SharedGroup::after(const SharedMember& last, bool us
   return entries_[next].member;
 }
 
-// The highest of all members' hashes: who comes or goes moves only its own share. D. Thaler,
-// C. Ravishankar: "Using name-based mappings to increase hit rates" (1998).
+// Returns the member with the highest hash, so a member that joins or leaves moves only its own
+// share of messages. D. Thaler, C. Ravishankar: "Using name-based mappings to increase hit rates"
+// (1998).
 std::uint32_t SharedGroup::by_hash(std::uint64_t hash) const {
   const auto weight = [&](std::uint32_t index) {
     return mix_hash(hash ^ mix_hash(session_number(entries_[index].member)));

@@ -1,11 +1,12 @@
-// The members of one shared subscription ($share/name/filter) and whose turn it is (MQTT 5.0,
-// 4.8.2; PROTOCOL P-11).
+// The members of one shared subscription ($share/name/filter), and the choice of the member that
+// gets the next message (MQTT 5.0, 4.8.2; PROTOCOL P-11).
 //
-// Credit: how many more QoS 1 and 2 messages a member may hold unacknowledged. A message goes only
-// to a connected member with credit; without one it stays with the group. So a slow member gets
-// less, and nobody's message waits behind it. (The two hashes promise an order instead.)
+// A member's credit is the number of further QoS 1 and 2 messages that it may hold unacknowledged.
+// A message goes only to a connected member with credit; if there is none, the message stays with
+// the group. So a slow member gets fewer messages and delays no other member. (The two hash
+// strategies ignore credit and guarantee an order instead.)
 //
-// Choosing costs a step, or with the two hashes a step a connected member.
+// Choosing a member takes constant time, or with a hash strategy one step per connected member.
 //
 // Thread: that of the group's home. Pure.
 #pragma once
@@ -24,16 +25,16 @@ namespace godwit::routing {
 
 using mqtt::ShareStrategy;
 
-// A session, as its thread numbers it, in one of its memberships.
+// One membership of a session. The session is identified by the number that its thread gave it.
 struct SharedMember {
   ThreadIndex thread;
   Subscriber subscriber;
   std::uint32_t generation = 0;
-  std::uint16_t share = 0;  // Which of its shared subscriptions.
+  std::uint16_t share = 0;  // The session's number of the shared subscription.
   friend bool operator==(const SharedMember&, const SharedMember&) = default;
 };
 
-// Some of a group's members in a ring: adding, removing and taking the next cost a step.
+// A subset of a group's members, in a ring. add(), remove() and next() take constant time.
 class MemberRing {
  public:
   void add(std::uint32_t member);
@@ -44,57 +45,57 @@ class MemberRing {
   [[nodiscard]] bool empty() const { return order_.empty(); }
   [[nodiscard]] const std::vector<std::uint32_t>& members() const { return order_; }
   [[nodiscard]] std::uint32_t next();
-  // The one behind this, which is in it.
+  // Returns the member that follows `member`, which must be in the ring.
   [[nodiscard]] std::uint32_t after(std::uint32_t member) const {
     return order_[place_[member] % order_.size()];
   }
 
  private:
   std::vector<std::uint32_t> order_;
-  std::vector<std::uint32_t> place_;  // In order_, plus one; 0: not in it.
+  std::vector<std::uint32_t> place_;  // Position in order_ plus one; 0 means not in the ring.
   std::size_t next_ = 0;
 };
 
 class SharedGroup {
  public:
-  // A session subscribes; nothing if it is a member already (E-028). It begins disconnected.
+  // Adds a member, initially disconnected. Does nothing if it is already a member (E-028).
   void join(const SharedMember& member);
   void leave(const SharedMember& member);
-  // The member's client has come: it takes at most `window` messages at a time, and has `held` of
-  // them already; or it has gone. Unknown members are ignored here and below: mail about one that
-  // has left may be under way.
+  // Records that the member's client has connected. It accepts at most `window` messages at a time
+  // and already has `held` of them. This function and those below ignore unknown members, because
+  // mail about a member that has left may still arrive.
   void connected(const SharedMember& member, std::uint16_t window, std::uint16_t held);
   void disconnected(const SharedMember& member);
-  // Its client is there, and takes no messages until it has `connected` again.
+  // Skips a member whose client is still present, until `connected` is called for it again.
   void pass_over(const SharedMember& member);
-  // Some may see others than before.
+  // Records that the access rights of some members may have changed.
   void rights_changed() { ++version_; }
-  // It has finished so many messages.
+  // Records that the member has finished `credit` messages.
   void add_credit(const SharedMember& member, std::uint16_t credit);
 
-  // For a QoS 0 message: a connected member; none if nobody is.
+  // Returns a connected member for a QoS 0 message; none if no member is connected.
   [[nodiscard]] std::optional<SharedMember> choose(ShareStrategy strategy, std::uint64_t hash);
-  // For a QoS 1 or 2 message: one with credit, of which one is used up. The hashes pay no heed to
-  // credit: what belongs to one member waits for it, in its session's queue.
+  // Returns a member with credit for a QoS 1 or 2 message, and uses one credit. The hash strategies
+  // choose regardless of credit: a message waits for its member in that session's queue.
   [[nodiscard]] std::optional<SharedMember> assign(ShareStrategy strategy, std::uint64_t hash);
-  // For a message that this one has refused: the connected member behind it, with credit or
-  // without, so that each is asked once. None if the last one is not connected any more.
+  // Returns the connected member after `last`, for a message that `last` has refused. Credit is not
+  // required, so that each member is asked once. Returns none if `last` is no longer connected.
   [[nodiscard]] std::optional<SharedMember> after(const SharedMember& last, bool uses_credit);
 
   [[nodiscard]] std::size_t size() const { return by_session_.size(); }
-  // Those who take messages.
+  // Returns the number of members that accept messages.
   [[nodiscard]] std::size_t connected_count() const { return connected_.members().size(); }
-  // These, and those who are passed over.
+  // Returns connected_count() plus the number of members that pass_over() has excluded.
   [[nodiscard]] std::size_t present_count() const { return present_; }
-  // Another number than before if others take messages by now, or may see others.
+  // The version changes when the members that accept messages, or their access rights, change.
   [[nodiscard]] std::uint32_t version() const { return version_; }
-  // Some member has credit.
+  // Returns whether any member has credit.
   [[nodiscard]] bool ready() const { return !with_credit_.empty(); }
 
  private:
   struct Entry {
     SharedMember member;
-    std::int32_t credit = 0;  // Below 0: it has more than its window.
+    std::int32_t credit = 0;  // Negative if the member holds more than its window.
     std::uint16_t credit_max = 0;
     bool is_present = false;
   };
@@ -109,7 +110,7 @@ class SharedGroup {
   std::vector<std::uint32_t> free_;
   std::unordered_map<std::uint64_t, std::uint32_t> by_session_;  // By thread and subscriber.
   MemberRing connected_;
-  MemberRing with_credit_;  // A part of connected_.
+  MemberRing with_credit_;  // A subset of connected_.
   std::size_t present_ = 0;
   std::uint32_t version_ = 0;
 };

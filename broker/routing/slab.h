@@ -1,8 +1,8 @@
-// Items of one type under small numbers, in blocks: no copy when it grows, no allocation per item,
-// and four bytes instead of a pointer for whoever refers to one.
+// A slab stores items of one type in blocks and identifies them by small numbers. Growing copies no
+// item, no item needs its own allocation, and a reference takes four bytes instead of a pointer.
 //
-// Number 0 is never given out and stands for "none". Blocks stay until the slab goes, so its
-// memory is that of its fullest moment. Pure; owned by one tree and used on its thread.
+// Number 0 is never assigned and means "none". Blocks stay until the slab is destroyed, so its
+// memory use stays at its peak. Pure; owned by one tree and used on its thread.
 #pragma once
 
 #include <array>
@@ -24,7 +24,7 @@ class Slab {
   Slab(const Slab&) = delete;
   Slab& operator=(const Slab&) = delete;
 
-  // A number for an item in its default state.
+  // Allocates an item in its default state and returns its number.
   [[nodiscard]] Index take() {
     if (free_ != Index{}) {
       const Index index = free_;
@@ -57,7 +57,7 @@ class Slab {
   static constexpr std::size_t kBlockItems = 256;
   using Block = std::array<Item, kBlockItems>;
 
-  // Block 0 is made with the first item; its item 0 is the one that is never given out.
+  // Block 0 is allocated with the first item. Item 0 of that block is never assigned.
   std::vector<std::unique_ptr<Block>> blocks_;
   std::size_t end_ = 1;
   Index free_{};

@@ -1,4 +1,4 @@
-// What an index keeps of a subscription: all that delivery must know, in four bytes.
+// An index stores these four bytes per subscription. They hold all that delivery needs.
 #pragma once
 
 #include <cstdint>
@@ -9,20 +9,20 @@
 namespace godwit::routing {
 
 struct SubscriptionBits {
-  // Subscriptions that one subscriber can have at a time.
+  // Maximum number of subscriptions of one subscriber.
   static constexpr std::uint32_t kPlacesMax = 1U << 24U;
 
   std::uint32_t qos : 2 = 0;
   std::uint32_t no_local : 1 = 0;
   std::uint32_t retain_as_published : 1 = 0;
-  // The policy allows every topic that this filter matches: nothing to ask at delivery.
+  // The policy allows every topic that this filter matches, so delivery needs no check.
   std::uint32_t all_topics_allowed : 1 = 0;
-  // A Subscription Identifier, which has 28 bits, lies with its keeper.
+  // The subscription has a Subscription Identifier (28 bits), which the owner of the index stores.
   std::uint32_t has_identifier : 1 = 0;
-  // Its keeper's: a durable session's retained messages have not all come (broker/shard).
+  // A persistent session has not yet received all retained messages. broker/shard sets this bit.
   std::uint32_t retained_pending : 1 = 0;
   std::uint32_t reserved : 1 = 0;
-  // Where its keeper finds it in the list of this subscriber.
+  // Position of the subscription in the subscriber's list, which the owner of the index maintains.
   std::uint32_t place : 24 = 0;
 
   void set_place(std::uint32_t wanted) {

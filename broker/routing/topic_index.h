@@ -1,11 +1,11 @@
-// The exact index of topic filters: which subscribers match a topic name (section 4.7).
+// The exact index of topic filters finds the subscribers that match a topic name (section 4.7).
 //
-// Pure and single-threaded: each I/O thread has its own, filled with the subscriptions of its
-// sessions. Matching allocates nothing beyond the vector that the caller reuses, and its cost
-// follows the number of filters that match, not of those that exist. Levels are interned once,
-// with a keyed hash, because clients choose them.
+// Pure and single-threaded: each I/O thread has its own index, with the subscriptions of its
+// sessions. Matching allocates nothing beyond the vector that the caller reuses. Its cost depends
+// on the number of matching filters, not on the total. Levels are interned with a keyed hash,
+// because clients choose them.
 //
-// Only the pattern of a filter counts here: share names are the caller's matter.
+// The index uses only the pattern of a filter; the caller handles share names.
 #pragma once
 
 #include <cstddef>
@@ -23,7 +23,7 @@
 
 namespace godwit::routing {
 
-// Whoever subscribes, as its keeper numbers it: a session slot of an I/O thread.
+// A subscriber is a number that the owner of the index assigns: a session slot of an I/O thread.
 struct SubscriberTag;
 using Subscriber = StrongId<SubscriberTag, std::uint32_t>;
 
@@ -40,31 +40,31 @@ class TopicIndex {
   ~TopicIndex();
 
   struct Insertion {
-    FilterId filter;                           // Its number as long as anybody subscribes to it.
+    FilterId filter;                           // The filter's id, valid while it has a subscriber.
     std::optional<SubscriptionBits> replaced;  // None if the subscription is new.
   };
   // Adds the subscription, or replaces its bits (MQTT-3.8.4-3).
   Insertion insert(TenantId tenant, mqtt::TopicFilter filter, Subscriber subscriber,
                    SubscriptionBits bits);
-  // None if nobody subscribes to it.
+  // Returns none if the filter has no subscriber.
   [[nodiscard]] FilterId find(TenantId tenant, mqtt::TopicFilter filter) const;
 
-  // Of a subscription; none if there is none, as for a FilterId of none.
+  // Returns the bits of a subscription; none if it does not exist or if `filter` is none.
   [[nodiscard]] std::optional<SubscriptionBits> bits(FilterId filter, Subscriber subscriber) const;
-  // The subscription must be there.
+  // The subscription must exist.
   void set_bits(FilterId filter, Subscriber subscriber, SubscriptionBits bits);
-  // True if it was there. Nodes and levels that nobody uses any more are given back.
+  // Returns true if the subscription existed. Frees the nodes and levels that become unused.
   bool erase(FilterId filter, Subscriber subscriber);
-  // The text of a filter that somebody subscribes to, without a share name.
+  // Writes the text of a filter, without a share name, to `out`. The filter must have a subscriber.
   void pattern(FilterId filter, std::string& out) const;
 
-  // Appends one Match per matching subscription; a subscriber with several matching filters comes
-  // several times. The order is that of the tree, not of subscribing.
+  // Appends one Match per matching subscription, so a subscriber with several matching filters
+  // appears several times. The order follows the tree, not the time of subscribing.
   void match(TenantId tenant, mqtt::TopicName topic, std::vector<Match>& out) const;
 
-  // Subscriptions held.
+  // Returns the number of subscriptions.
   [[nodiscard]] std::size_t size() const;
-  // What it costs to hold them, about.
+  // Returns the approximate memory use.
   [[nodiscard]] std::size_t bytes() const;
 
  private:

@@ -1,7 +1,7 @@
-// The order of topics in which a subtree is one range: bytes as they are, but '/' below all others.
+// This order of topics makes each subtree one range. It is byte order, except that '/' sorts first.
 //
-// Then `a` is followed by everything under `a/` and only then by `a!` or `ab`, and within a parent
-// the children come in the order of their level's bytes. Pure functions.
+// So `a` is followed by everything under `a/`, and only then by `a!` or `ab`. The children of one
+// parent are in the byte order of their level. Pure functions.
 #pragma once
 
 #include <algorithm>
@@ -25,7 +25,7 @@ namespace godwit::routing {
   return a.size() < b.size();
 }
 
-// Whether `topic` is `parent` or lies under it.
+// Returns whether `topic` is `parent` or lies under it.
 [[nodiscard]] inline bool in_subtree(std::string_view topic, std::string_view parent) {
   return topic.starts_with(parent) &&
          (topic.size() == parent.size() || topic[parent.size()] == '/');
