@@ -1,5 +1,5 @@
-// Bounds of sessions and connections. Each has a name, a default, an option and a metric; all are
-// documented in docs/operations/limits.md.
+// The limits of sessions and connections. Each limit has a name, a default, an option and a metric,
+// and is documented in docs/operations/limits.md.
 #pragma once
 
 #include <cstddef>
@@ -13,42 +13,48 @@ namespace godwit::session {
 struct SessionLimits {
   mqtt::CodecLimits codec;
 
-  // From the end of the handshake to a complete CONNECT (E-109). Password checks do not count.
+  // Time allowed from the end of the handshake to a complete CONNECT (E-109). Password checks do
+  // not count.
   Duration connect_deadline = std::chrono::seconds(5);
-  // From the login on, of a client that waits for nothing but its session, which a node that is
-  // lost may own until its lease has ended (P-7).
+  // Time allowed, from its login on, for a client that waits only for its session. A lost node may
+  // own that session until its lease has expired (P-7).
   Duration session_deadline = std::chrono::seconds(15);
-  // The largest CONNECT; also all that is read before authentication.
+  // Maximum size of a CONNECT. The broker reads no more than this before authentication.
   std::uint32_t connect_packet_size_max = 64U << 10U;
   std::uint32_t client_id_bytes_max = 1024;
 
-  // The longest keep alive that is granted, in seconds; 5.0 clients are told (Server Keep Alive).
-  // 0: as asked for. Without a bound a client may ask for none.
+  // The longest keep alive that the broker grants to a 5.0 client (Server Keep Alive). 0 means no
+  // limit: a client gets what it requests, and may also turn keep alive off.
   std::uint16_t keep_alive_seconds_max = 0;
 
-  // Receive Maximum announced to 5.0 clients: unfinished QoS 1 and 2 publishes (0x93 beyond).
+  // The Receive Maximum that is announced to 5.0 clients. A client with more unfinished QoS 1 and 2
+  // publishes gets 0x93.
   std::uint16_t receive_maximum = 64;
-  // Unacknowledged QoS 1 and 2 messages on the way to one client; its own Receive Maximum may be
-  // lower (E-054).
+  // Maximum number of QoS 1 and 2 messages in flight to one client. The client's own Receive
+  // Maximum may be lower (E-054).
   std::uint16_t send_window_max = 1'000;
 
-  // Topic Alias Maximum announced to 5.0 clients (0x94 beyond), and the most that one is given of
-  // our own; its own maximum may be lower. 0: none.
+  // The Topic Alias Maximum that is announced to 5.0 clients (0x94 if exceeded). It also limits the
+  // aliases that the broker assigns for one client, whose own maximum may be lower. 0 means none.
   std::uint16_t topic_alias_maximum = 32;
-  // Bytes of the topics behind the aliases of one connection, in each direction: 0x97 beyond; our
-  // own topics are sent in full.
+  // Maximum bytes of the aliased topics of one connection, in each direction. Above the limit, an
+  // alias from the client gets 0x97, and the broker sends its own topics in full.
   std::size_t topic_alias_bytes_max = std::size_t{64} << 10U;
 
-  // Messages that wait for one session; the oldest is dropped when one more comes, and counted.
+  // Maximum number of messages queued for one session. One more message drops the oldest, and the
+  // drop is counted.
   std::uint32_t queue_messages_max = 10'000;
-  // The same again for what is in flight to a kept session: beyond it messages queue.
+  // Maximum bytes queued for one session. As many bytes again may be in flight to a persistent
+  // session; further messages are queued.
   std::size_t queue_bytes_max = std::size_t{64} << 20U;
-  // Bytes that wait for one socket. Beyond it QoS 0 is dropped and counted, QoS 1 and 2 queue; with
-  // another maximum_packet_size of answers on top of it, no more input is read.
+  // Maximum bytes that wait for one socket. Above the limit, QoS 0 messages are dropped and
+  // counted, and QoS 1 and 2 messages are queued. If replies add another maximum_packet_size, the
+  // broker stops reading input.
   std::size_t write_buffer_max = std::size_t{1} << 20U;
 
   std::uint32_t subscriptions_max = 10'000;
-  // Session Expiry Interval that is granted, in seconds; UINT32_MAX: as asked for, for ever too.
+  // The longest Session Expiry Interval that the broker grants. UINT32_MAX grants any request,
+  // including "never expires".
   std::uint32_t session_expiry_seconds_max = UINT32_MAX;
 };
 

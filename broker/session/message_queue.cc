@@ -51,7 +51,7 @@ OutgoingMessage MessageQueue::pop() {
   --count_;
   bytes_ -= message.size_bytes();
   if (count_ == 0) {
-    // A burst is over; its ring is given back unless it is small.
+    // The burst is over, so the ring is freed unless it is small.
     constexpr std::size_t kKeep = 64;
     if (ring_.size() > kKeep) {
       ring_.clear();

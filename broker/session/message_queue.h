@@ -1,5 +1,5 @@
-// The messages that wait for one session: its client is away, its window is full, or its socket
-// does not take more. Bounded in messages and bytes; the oldest goes when one more comes.
+// The queue holds the messages of one session while its client is offline, its window is full, or
+// its socket accepts no more. It is bounded in messages and bytes, and drops the oldest when full.
 #pragma once
 
 #include <cstddef>
@@ -14,12 +14,12 @@ namespace godwit::session {
 
 class MessageQueue {
  public:
-  // Returns those that had to go to make room, oldest first; the new one itself if it alone is over
-  // the limit.
+  // Returns the messages that were dropped to make room, oldest first. Returns the new message
+  // itself if it alone exceeds the limit.
   [[nodiscard]] std::vector<OutgoingMessage> push(OutgoingMessage message,
                                                   const SessionLimits& limits);
 
-  // Without that.
+  // Returns whether push() would drop nothing.
   [[nodiscard]] bool has_room_for(const OutgoingMessage& message,
                                   const SessionLimits& limits) const {
     return count_ < limits.queue_messages_max &&
@@ -28,19 +28,21 @@ class MessageQueue {
 
   [[nodiscard]] const OutgoingMessage& front() const { return ring_[head_]; }
   OutgoingMessage pop();
-  // Takes out, in their order, those of a shared subscription: of this one, or of any if 0.
+  // Removes and returns, in order, the messages of the shared subscription `share`, or of all
+  // shared subscriptions if `share` is 0.
   [[nodiscard]] std::vector<OutgoingMessage> take_shared(std::uint16_t share);
 
   [[nodiscard]] bool empty() const { return count_ == 0; }
   [[nodiscard]] std::size_t size() const { return count_; }
-  // Of the messages, as if this queue held them alone.
+  // Returns the total size of the messages, counted as if no other queue shared them.
   [[nodiscard]] std::size_t bytes() const { return bytes_; }
 
  private:
   void append(OutgoingMessage message);
   void grow();
 
-  ThinVector<OutgoingMessage> ring_;  // Power of two, or empty: an idle session pays nothing.
+  // The size is a power of two, or 0 so that an idle session allocates nothing.
+  ThinVector<OutgoingMessage> ring_;
   std::uint32_t head_ = 0;
   std::uint32_t count_ = 0;
   std::size_t bytes_ = 0;

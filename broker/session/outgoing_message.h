@@ -10,18 +10,18 @@
 namespace godwit::session {
 
 struct OutgoingMessage {
-  // In flight it may be empty: then it is never sent again.
+  // The reference may be empty while the message is in flight; the message is then never resent.
   mqtt::MessageRef message;
-  mqtt::Qos qos = mqtt::Qos::kAtLeastOnce;  // The lower of published and granted.
+  mqtt::Qos qos = mqtt::Qos::kAtLeastOnce;  // The lower of published and granted QoS.
   bool retain = false;                      // RETAIN as it is to be sent.
-  // The shared subscription it comes from, by its number in the session; 0: none.
+  // The session's number of the shared subscription that the message comes from; 0 means none.
   std::uint16_t share = 0;
-  std::uint32_t publisher = 0;  // A hash of who it comes from, for that group.
-  // Its packet id where the group's messages are kept; none: they are not.
+  std::uint32_t publisher = 0;  // Hash of the publisher, for the shared group.
+  // The message's packet id in the store of the group's messages; kNoPacketId if it is not stored.
   mqtt::PacketId kept = mqtt::kNoPacketId;
   SubscriptionIdentifiers identifiers;
 
-  // As if the message were its alone. Not in flight.
+  // Returns the size as if no other session shared the message. Must not be called in flight.
   [[nodiscard]] std::size_t size_bytes() const {
     return message->size_bytes() + identifiers.view().size_bytes();
   }

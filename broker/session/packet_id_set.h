@@ -1,8 +1,8 @@
-// The packet identifiers of QoS 2 messages that were received and not yet released
-// (MQTT-4.3.3-10). Small and sorted: clients count upwards, so adding and removing touch the ends.
+// The packet identifiers of QoS 2 messages that were received and not yet released (MQTT-4.3.3-10).
+// The set is a small sorted array: clients count upwards, so changes happen at its ends.
 //
-// Bounded by its keeper: receive_maximum on each connection of a 5.0 client, and by the 65,535 ids
-// there are.
+// The owner limits the set to receive_maximum on each connection of a 5.0 client. It never exceeds
+// the 65,535 possible ids.
 #pragma once
 
 #include <cstddef>
@@ -14,9 +14,9 @@ namespace godwit::session {
 
 class PacketIdSet {
  public:
-  // False if it was there.
+  // Returns false if `id` was already in the set.
   bool insert(mqtt::PacketId id);
-  // False if it was not there.
+  // Returns false if `id` was not in the set.
   bool erase(mqtt::PacketId id);
   [[nodiscard]] bool contains(mqtt::PacketId id) const;
   [[nodiscard]] std::size_t size() const { return ids_.size(); }

@@ -29,12 +29,12 @@ void SendWindow::begin_connection(std::uint16_t limit) {
 
 mqtt::PacketId SendWindow::add(OutgoingMessage outgoing) {
   DCHECK(has_room() && outgoing.qos != mqtt::Qos::kAtMostOnce);
-  // At most half full, so that the next free place is near; 65,536 places hold every id.
+  // The table stays at most half full, so a free slot is near. 65,536 slots hold every id.
   if (std::size_t{count_} * 2 >= table_.size() && table_.size() < 65'536) {
     grow();
   }
   const std::size_t mask = table_.size() - 1;
-  // MQTT-2.2.1-4: never 0, never a busy one.
+  // MQTT-2.2.1-4: the id is never 0 and never already in use.
   do {
     ++last_id_;
   } while (last_id_ == 0 || table_[last_id_ & mask].state != SendState::kFree);
@@ -62,7 +62,7 @@ mqtt::PacketId SendWindow::add(OutgoingMessage outgoing) {
 const InFlight* SendWindow::next_resend() {
   while (!resend_.empty()) {
     InFlight* entry = find(resend_.back());
-    // Acknowledged meanwhile, from a packet that was under way: nothing to repeat.
+    // An acknowledgement has arrived in the meantime, so the entry needs no resend.
     if (entry == nullptr || entry->uses_quota) {
       resend_.pop_back();
       continue;
@@ -107,7 +107,7 @@ AckOutcome SendWindow::pubrec(mqtt::PacketId id, bool error) {
     return AckOutcome::kFinished;
   }
   if (entry->state == SendState::kAwaitPubrec) {
-    // MQTT-4.3.3-6: from here on only PUBREL is repeated, so the message is let go.
+    // MQTT-4.3.3-6: from now on only PUBREL is resent, so the message is released.
     release_message(*entry);
     entry->state = SendState::kAwaitPubcomp;
     entry->order = next_order_++;
@@ -165,7 +165,7 @@ void SendWindow::finish(InFlight& entry) {
 void SendWindow::grow() {
   ThinVector<InFlight> old = std::exchange(table_, {});
   table_.resize(old.empty() ? 8 : old.size() * 2);
-  // Twice as many places keep apart what was apart before.
+  // Ids that have different slots also have different slots in a table of twice the size.
   for (InFlight& entry : old) {
     if (entry.state == SendState::kFree) {
       continue;

@@ -1,11 +1,11 @@
 // The QoS 1 and 2 messages that are on their way to one client and not yet acknowledged, with
 // their packet identifiers (sections 4.3, 4.4 and 4.9).
 //
-// A table addressed by the packet id itself: the window chooses the ids, so it chooses those whose
-// place is free. No hashing and no allocation while it does not grow.
+// The window is a table indexed by packet id. It assigns the ids itself, and picks ids whose slot
+// is free. It needs no hashing, and allocates only when it grows.
 //
-// What is in the window never expires and is never dropped; on a new connection it is sent again,
-// in the old order, with the old ids (MQTT-4.4.0-1, E-070).
+// A message in the window never expires and is never dropped. On a new connection it is resent, in
+// the original order and with its original id (MQTT-4.4.0-1, E-070).
 #pragma once
 
 #include <cstdint>
@@ -20,56 +20,57 @@ namespace godwit::session {
 enum class SendState : std::uint8_t { kFree, kAwaitPuback, kAwaitPubrec, kAwaitPubcomp };
 
 struct InFlight {
-  mqtt::MessageRef message;  // Empty for a clean session: it is never sent again.
-  std::uint64_t order = 0;   // Rises with each first sending and each PUBREC.
+  mqtt::MessageRef message;  // Empty for a clean session, which never resends.
+  std::uint64_t order = 0;   // Resend order; set at the first send and again at PUBREC.
   mqtt::PacketId packet_id;
   SendState state = SendState::kFree;
   bool uses_quota = false;  // Counts against the receiver's Receive Maximum on this connection.
   bool retain = false;      // RETAIN as it was first sent.
-  std::uint16_t share = 0;  // As in OutgoingMessage; so is the publisher.
+  std::uint16_t share = 0;  // See OutgoingMessage, also for `publisher`.
   std::uint32_t publisher = 0;
-  mqtt::PacketId kept = mqtt::kNoPacketId;  // The same.
+  mqtt::PacketId kept = mqtt::kNoPacketId;  // See OutgoingMessage.
   SubscriptionIdentifiers identifiers;
 };
 
-// What an acknowledgement meant.
+// The result of processing an acknowledgement.
 enum class AckOutcome : std::uint8_t {
   kFinished,     // The exchange is over; its id is free.
-  kSendPubrel,   // PUBREC taken (again): answer PUBREL (MQTT-4.3.3-4, E-069).
+  kSendPubrel,   // PUBREC accepted, perhaps a repeat: send PUBREL (MQTT-4.3.3-4, E-069).
   kUnknown,      // No such id in flight.
   kWrongPacket,  // PUBACK for QoS 2 or PUBREC for QoS 1: a protocol error (E-069).
 };
 
 class SendWindow {
  public:
-  // A connection begins: at most `limit` unacknowledged messages on it. What is left from earlier
-  // connections waits to be sent again; take it with next_resend (E-051).
+  // Starts a connection that allows at most `limit` unacknowledged messages. Messages left from
+  // earlier connections must be resent; next_resend returns them (E-051).
   void begin_connection(std::uint16_t limit);
 
-  // Room for one more message, and nothing older still to be sent again. Ids may run out before the
-  // quota does: an exchange that only lacks its PUBCOMP uses no quota on later connections (E-052).
+  // Returns whether one more message fits and nothing waits to be resent. Ids may run out before
+  // the quota does: an exchange that lacks only its PUBCOMP uses no quota on later connections
+  // (E-052).
   [[nodiscard]] bool has_room() const {
     return used_ < limit_ && count_ < kPacketIdsMax && resend_.empty();
   }
 
-  // Puts a message in flight and names it. Only if has_room(), and not with QoS 0.
+  // Puts a message in flight and returns its packet id. Requires has_room() and QoS 1 or 2.
   mqtt::PacketId add(OutgoingMessage outgoing);
 
   [[nodiscard]] bool has_resend() const { return !resend_.empty(); }
-  // The next message or PUBREL to send again; null when there is none, or no quota for it.
+  // Returns the next message or PUBREL to resend; null if there is none, or no quota for it.
   [[nodiscard]] const InFlight* next_resend();
 
   AckOutcome puback(mqtt::PacketId id);
   AckOutcome pubrec(mqtt::PacketId id, bool error);
   AckOutcome pubcomp(mqtt::PacketId id);
 
-  // Where the message with this id came from.
+  // The origin of a message in flight.
   struct Origin {
-    std::uint16_t share = 0;  // A shared subscription; 0: none, or no such id.
+    std::uint16_t share = 0;  // Shared subscription number; 0 if none, or if the id is unknown.
     mqtt::PacketId kept = mqtt::kNoPacketId;
   };
   [[nodiscard]] Origin origin_of(mqtt::PacketId id) const;
-  // What is not acknowledged, in no order.
+  // Visits each unacknowledged entry, in no particular order.
   template <class Visit>
   void for_each(Visit visit) const {
     for (const InFlight& entry : table_) {
@@ -79,10 +80,10 @@ class SendWindow {
     }
   }
 
-  // At most so many are unacknowledged on this connection.
+  // Returns the maximum number of unacknowledged messages on this connection.
   [[nodiscard]] std::uint16_t limit() const { return limit_; }
   [[nodiscard]] std::size_t size() const { return count_; }
-  // Of the messages that are kept to be sent again.
+  // Returns the total size of the messages that are stored for resending.
   [[nodiscard]] std::size_t bytes() const { return bytes_; }
 
  private:
@@ -93,8 +94,8 @@ class SendWindow {
   void finish(InFlight& entry);
   void grow();
 
-  ThinVector<InFlight> table_;         // Power of two; entry of id i at i modulo its size.
-  ThinVector<mqtt::PacketId> resend_;  // Newest first: taken from the back.
+  ThinVector<InFlight> table_;         // The size is a power of two; id i is at i modulo the size.
+  ThinVector<mqtt::PacketId> resend_;  // Ids to resend, newest first; taken from the back.
   std::uint64_t next_order_ = 0;       // 32 bits would wrap within a day of a busy session.
   std::size_t bytes_ = 0;
   std::uint16_t last_id_ = 0;

@@ -1,9 +1,9 @@
-// The state that MQTT calls a session (section 4.1): what outlives a connection if the client
-// asked for it.
+// The state that MQTT calls a session (section 4.1). It outlives a connection if the client
+// requests that.
 //
-// Two kinds, told apart by the expiry interval alone: a *clean* one (interval 0) ends with its
-// connection, so nothing is kept that would only serve a resume; a *kept* one waits for its client.
-// Kept ones live in memory for now.
+// The expiry interval alone decides the kind of a session. A *clean* session (interval 0) ends with
+// its connection, so it stores nothing that only a resume would need. A *kept* (persistent) session
+// waits for its client. This struct lives only in memory.
 //
 // Owner: the session table of one front. Thread: its I/O thread. Pure.
 #pragma once
@@ -21,19 +21,19 @@
 
 namespace godwit::session {
 
-// UINT32_MAX: never expires (E-002).
+// A session with this expiry interval never expires (E-002).
 inline constexpr std::uint32_t kNeverExpires = UINT32_MAX;
 
 struct Session {
   SessionKey key;
-  // Who opened it; nobody else resumes it (P-17).
+  // The principal that opened the session; no other principal may resume it (P-17).
   access::Principal principal;
   std::uint32_t expiry_interval_seconds = 0;
   bool by_certificate = false;  // A client certificate has proven the user name on a connection.
-  // Of this ownership at the client id's home (P-12).
+  // The epoch that the client id's home has given to this ownership of the session (P-12).
   std::uint64_t epoch = 0;
 
-  SubscriptionList subscriptions;  // Without the shared ones.
+  SubscriptionList subscriptions;  // All subscriptions except the shared ones.
   Shares shares;
   SendWindow window;
   MessageQueue queue;

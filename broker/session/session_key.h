@@ -1,4 +1,4 @@
-// Under what a session is found: the tenant and the client identifier (P-17, MQTT-3.1.3-2).
+// The key of a session is its tenant and its client identifier (P-17, MQTT-3.1.3-2).
 #pragma once
 
 #include <cstddef>
@@ -17,13 +17,13 @@ struct SessionKey {
   friend bool operator==(const SessionKey&, const SessionKey&) = default;
 };
 
-// Of something that a tenant's clients have named. Keyed, so that they cannot choose what collides.
+// Hashes a name that a client has chosen. The hash is keyed, so clients cannot force collisions.
 [[nodiscard]] inline std::uint64_t hash_of(HashKey key, TenantId tenant, std::string_view name) {
   return siphash(key, as_bytes(name)) ^ (tenant.value() * 0x9E3779B97F4A7C15U);
 }
 
-// Keyed, because clients choose their ids. The same key on all threads of a process: the home of
-// a client id follows from it.
+// The hash is keyed, because clients choose their ids. All threads of a process use the same key,
+// because the hash determines the home of a client id.
 class SessionKeyHash {
  public:
   explicit SessionKeyHash(HashKey key) : key_(key) {}

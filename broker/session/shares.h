@@ -1,5 +1,5 @@
 // The memberships of one session in shared groups, by number, and its shared subscriptions, by
-// filter. Most sessions have none: eight bytes.
+// filter. Most sessions have none, and then the object takes eight bytes.
 //
 // Thread: the session's. Pure.
 #pragma once
@@ -20,20 +20,20 @@ namespace godwit::session {
 
 // A membership in a shared group.
 struct Share {
-  std::uint64_t group = 0;  // As its home knows it.
+  std::uint64_t group = 0;  // The id of the group at its home.
   mqtt::Qos qos = mqtt::Qos::kAtMostOnce;
   bool retain_as_published = false;
-  bool all_topics_allowed = false;  // The policy need not be asked.
-  // Its client may not have what the group gives, by the rules as they are now: the group passes it
-  // over.
+  bool all_topics_allowed = false;  // Delivery needs no policy check.
+  // The current access rules deny the group's messages to this client, so the group skips it.
   bool is_barred = false;
   std::uint32_t identifier = 0;  // Subscription Identifier; 0: none.
-  // Messages of the group that this session has and its client has not finished: in its window, and
-  // by a hash also in its queue.
+  // Number of the group's messages that the session holds and its client has not finished. They are
+  // in the window, and with a hash strategy also in the queue.
   std::uint32_t held = 0;
-  // Messages that were finished, of which the group has not been told yet.
+  // Number of finished messages that are not yet reported to the group.
   std::uint16_t released = 0;
-  // Unsubscribed: kept for what is in flight, which goes back if the session ends.
+  // The client has unsubscribed. The membership stays for the messages in flight, which return to
+  // the group if the session ends.
   bool left = false;
 };
 
@@ -41,7 +41,8 @@ class Shares {
  public:
   static constexpr std::size_t kMax = UINT16_MAX;
 
-  // Its number, never 0. A number is used again only when all others have been. Only below kMax.
+  // Adds a membership and returns its number, which is never 0. A number is reused only after all
+  // others have been used. Requires size() < kMax.
   std::uint16_t add(std::uint64_t group) {
     CHECK(size() < kMax);
     if (table_ == nullptr) {
@@ -59,7 +60,7 @@ class Shares {
     }
   }
 
-  // Null if there is none of this number. Valid until it is erased.
+  // Returns the membership, or null for an unknown number. The pointer is valid until it is erased.
   [[nodiscard]] Share* find(std::uint16_t number) {
     if (table_ == nullptr) {
       return nullptr;
@@ -77,8 +78,8 @@ class Shares {
   }
   [[nodiscard]] bool empty() const { return size() == 0; }
 
-  // The subscriptions, by the filter's text as the client wrote it (MQTT-3.10.4-1), each with the
-  // number of its membership. A membership may stay for a while without one.
+  // Subscriptions are keyed by the filter text as the client wrote it (MQTT-3.10.4-1), and map to
+  // the number of their membership. A membership may outlive its subscription for a while.
   void subscribe(std::string_view filter, std::uint16_t number) {
     table_->by_filter.insert_or_assign(std::string(filter), number);
   }
@@ -90,7 +91,7 @@ class Shares {
       table_->by_filter.clear();
     }
   }
-  // 0: not subscribed.
+  // Returns the membership number for `filter`, or 0 if the session does not subscribe to it.
   [[nodiscard]] std::uint16_t number_of(std::string_view filter) const {
     if (table_ == nullptr) {
       return 0;
@@ -98,7 +99,7 @@ class Shares {
     const auto found = table_->by_filter.find(filter);
     return found == table_->by_filter.end() ? std::uint16_t{0} : found->second;
   }
-  // The session's queue was full: until it is empty, groups pass the session over.
+  // Returns whether the queue has been full and is not yet empty; groups then skip the session.
   [[nodiscard]] bool is_crowded() const { return table_ != nullptr && table_->is_crowded; }
   void set_crowded(bool is_crowded) {
     if (table_ != nullptr) {
@@ -106,20 +107,20 @@ class Shares {
     }
   }
 
-  // Of a session whose window is elsewhere: which message in flight came from which membership.
+  // Records the membership of a message in flight, for a session whose window is in its shard.
   void note_in_flight(mqtt::PacketId id, std::uint16_t share) { table_->in_flight[id] = share; }
-  // 0: from none.
+  // Removes the record of message `id` and returns its membership number, or 0 if it has none.
   [[nodiscard]] std::uint16_t take_in_flight(mqtt::PacketId id) {
     const auto found =
         table_ == nullptr ? decltype(Table::in_flight)::node_type() : table_->in_flight.extract(id);
     return found.empty() ? std::uint16_t{0} : found.mapped();
   }
 
-  // How many subscriptions.
+  // Returns the number of subscriptions.
   [[nodiscard]] std::size_t subscribed() const {
     return table_ == nullptr ? 0 : table_->by_filter.size();
   }
-  // With (filter, number). None may come or go meanwhile.
+  // Calls visit(filter, number) for each subscription. `visit` must not add or remove any.
   template <class Visit>
   void for_each_filter(Visit visit) const {
     if (table_ == nullptr) {
@@ -130,7 +131,7 @@ class Shares {
     }
   }
 
-  // With (number, share), in the order of numbers. None may be added or erased meanwhile.
+  // Calls visit(number, share) in the order of numbers. `visit` must not add or erase a membership.
   template <class Visit>
   void for_each(Visit visit) const {
     if (table_ == nullptr) {
@@ -149,7 +150,7 @@ class Shares {
     std::uint16_t last = 0;
     bool is_crowded = false;
   };
-  std::unique_ptr<Table> table_;  // Null until the first.
+  std::unique_ptr<Table> table_;  // Null until the first membership is added.
 };
 
 }  // namespace godwit::session

@@ -1,5 +1,5 @@
-// Subscription Identifiers (MQTT 5.0, 3.8.2.1.2): what a message that waits for a session takes
-// along of its subscriptions'.
+// The Subscription Identifiers (MQTT 5.0, 3.8.2.1.2) that a message carries while it waits for a
+// session. They come from the subscriptions that the message matched.
 //
 // Thread: the session's. Pure.
 #pragma once
@@ -11,7 +11,7 @@
 
 namespace godwit::session {
 
-// The identifiers of one copy of a message, fixed when it matched. Eight bytes if there are none.
+// The identifiers of one copy of a message, fixed when it matched. An empty list takes 8 bytes.
 class SubscriptionIdentifiers {
  public:
   SubscriptionIdentifiers() = default;
@@ -30,7 +30,7 @@ class SubscriptionIdentifiers {
   }
 
  private:
-  std::unique_ptr<std::uint32_t[]> data_;  // Their number, then they.
+  std::unique_ptr<std::uint32_t[]> data_;  // The count, followed by the identifiers.
 };
 
 }  // namespace godwit::session

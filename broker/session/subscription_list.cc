@@ -5,8 +5,8 @@
 namespace godwit::session {
 namespace {
 
-// The last comes in the place of one that goes. Memory goes back in steps that cost a removal a
-// constant.
+// Replaces the value at `place` with the last value. Memory is freed in steps, so that a removal
+// takes amortized constant time.
 template <class T>
 void take_out(ThinVector<T>& values, std::uint32_t place) {
   values[place] = values.back();

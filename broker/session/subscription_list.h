@@ -1,8 +1,8 @@
-// What a session subscribes to, without shared subscriptions: four bytes each.
+// The subscriptions of a session, except the shared ones. Each takes four bytes.
 //
-// A subscription is known by its place. The topic index has it in each of its entries, so what a
-// filter's text leads to there leads on to the list at once, however long it is; and from the list
-// the number of the filter leads back, to its options and its text, which the index alone keeps.
+// A subscription is identified by its place in the list. Each entry of the topic index stores that
+// place, so a lookup by filter text reaches the list entry in one step, however long the list is.
+// The FilterId in the list leads back to the options and the text, which only the index stores.
 //
 // Thread: the session's. Pure.
 #pragma once
@@ -19,15 +19,16 @@ namespace godwit::session {
 class SubscriptionList {
  public:
   [[nodiscard]] std::uint32_t size() const { return static_cast<std::uint32_t>(filters_.size()); }
-  // By place.
+  // Returns the filters, indexed by place.
   [[nodiscard]] std::span<const FilterId> filters() const {
     return {filters_.begin(), filters_.end()};
   }
 
-  // Its place is the number of those before it. `identifier`: Subscription Identifier (MQTT 5.0,
-  // 3.8.2.1.2); 0: none.
+  // Appends a subscription; its place is the previous size(). `identifier` is the Subscription
+  // Identifier (MQTT 5.0, 3.8.2.1.2), or 0 for none.
   void add(FilterId filter, std::uint32_t identifier);
-  // The last one comes in its place, unless it was the last: then none is returned.
+  // Removes the subscription at `place` and moves the last one there. Returns the moved filter, or
+  // none if the removed subscription was the last.
   std::optional<FilterId> remove(std::uint32_t place);
 
   void set_identifier(std::uint32_t place, std::uint32_t identifier);
@@ -35,7 +36,7 @@ class SubscriptionList {
 
  private:
   ThinVector<FilterId> filters_;
-  // Of the same places. Empty until one is set: few clients of a broker use them.
+  // Identifiers by place. The vector is empty until one is set, because few clients use them.
   ThinVector<std::uint32_t> identifiers_;
 };
 static_assert(sizeof(SubscriptionList) == 16);
