@@ -17,8 +17,8 @@ Candidate::Candidate(Self& self, CampaignKind kind)
     if (kind.pre_vote) {
       self.send_in(next(self.term()), member.replica, request);
     } else {
-      // A candidate that forgot its own request could come back with a shorter log and count the
-      // answers to this one.
+      // The request waits until the state is durable. Otherwise the candidate could restart with a
+      // shorter log and count the replies to this request.
       self.send_when_durable(member.replica, request, Mutant::kStandsUnpersisted);
     }
   }

@@ -1,6 +1,6 @@
-// The candidate's part: ask whether an election could be won (pre-vote), then hold it.
+// The candidate role: it asks whether it could win an election (pre-vote), then holds the election.
 //
-// Thread: the group's. Lives while its replica stands.
+// Thread: the group's. The object exists while its replica is a candidate.
 #pragma once
 
 #include <vector>
@@ -20,7 +20,8 @@ struct CampaignKind {
 
 class Candidate {
  public:
-  // A pre-vote speaks of the next term; an election has entered it and voted for itself.
+  // A pre-vote asks about the next term. In a real election, `self` has already entered that term
+  // and voted for itself.
   Candidate(Self& self, CampaignKind kind);
 
   [[nodiscard]] bool pre_vote() const { return kind_.pre_vote; }
@@ -28,9 +29,9 @@ class Candidate {
 
   [[nodiscard]] Transition tick(const Self& self) const;
   [[nodiscard]] Transition reply(const Self& self, ReplicaId from, const VoteReply& reply);
-  // Something became durable. Once the hard state of this election is, the own vote counts.
+  // Handles a finished write. The candidate's own vote counts once its hard state is durable.
   [[nodiscard]] Transition persisted(const Self& self);
-  // What the votes so far add up to.
+  // Counts the votes so far and returns the resulting transition.
   [[nodiscard]] Transition count(const Self& self) const;
 
  private:

@@ -12,7 +12,7 @@ bool has(const std::vector<Member>& members, ReplicaId replica) {
                      [&](const Member& member) { return member.replica == replica; });
 }
 
-// Sorts one list and says what is wrong with it alone.
+// Sorts one list and checks it without regard to the other lists.
 std::optional<ConfigurationError> check_list(std::vector<Member>& members, std::size_t most) {
   if (members.size() > most) {
     return ConfigurationError::kTooManyMembers;

@@ -1,7 +1,7 @@
-// Who belongs to a group: voters, learners, and while a change is under way the voters it leaves
-// (joint consensus, thesis section 4.3).
+// The members of a group: voters, learners and, during a change, the outgoing voters (joint
+// consensus, thesis section 4.3).
 //
-// Values; pure. A Configuration that came through `make` or `decode` is valid.
+// These are pure value types. A Configuration that comes from `make` or `decode` is valid.
 #pragma once
 
 #include <cstdint>
@@ -14,11 +14,11 @@
 
 namespace godwit::raft {
 
-inline constexpr std::size_t kVotersMax = 9;    // In each half of a joint configuration.
-inline constexpr std::size_t kLearnersMax = 9;  // Beside them.
+inline constexpr std::size_t kVotersMax = 9;    // Limit for each half of a joint configuration.
+inline constexpr std::size_t kLearnersMax = 9;  // Limit for learners, in addition to the voters.
 
-// A copy, and the node that keeps it. The core only ever compares replicas; nodes are for whoever
-// sends the messages.
+// A replica and the node that hosts it. The core identifies members by replica; the node is for the
+// code that sends the messages.
 struct Member {
   ReplicaId replica;
   NodeId node;
@@ -31,14 +31,14 @@ enum class ConfigurationError : std::uint8_t {
   kNoVoter,
   kTooManyMembers,
   kReplicaTwice,    // The same replica twice in one half, or as voter and learner.
-  kReplicaZero,     // Nobody has the id 0.
+  kReplicaZero,     // 0 is not a valid replica id.
   kTwoNodesForOne,  // One replica on two nodes.
   kBadEncoding,     // Only from decode.
 };
 
 class Configuration {
  public:
-  // Nobody: what a replica believes that was just created to be added to a group.
+  // Has no members. A replica that was just created to join a group starts with this configuration.
   Configuration() = default;
 
   // `outgoing` is empty unless the configuration is joint. A learner may be an outgoing voter.
@@ -50,28 +50,29 @@ class Configuration {
   };
   [[nodiscard]] static Result<Configuration, ConfigurationError> make(Parts parts);
 
-  // The bytes of an entry of kind kConfiguration; docs/internals/raft.md has them one by one.
+  // Returns the payload of a kConfiguration entry; docs/internals/raft.md describes each byte.
   [[nodiscard]] Bytes encode() const;
   [[nodiscard]] static Result<Configuration, ConfigurationError> decode(ByteView bytes);
 
-  // Sorted by replica.
+  // Each list is sorted by replica.
   [[nodiscard]] const std::vector<Member>& voters() const { return parts_.voters; }
   [[nodiscard]] const std::vector<Member>& outgoing() const { return parts_.outgoing; }
   [[nodiscard]] const std::vector<Member>& learners() const { return parts_.learners; }
 
   [[nodiscard]] bool empty() const { return parts_.voters.empty(); }
   [[nodiscard]] bool joint() const { return !parts_.outgoing.empty(); }
-  // In either half.
+  // Returns whether `replica` is a voter in either half.
   [[nodiscard]] bool is_voter(ReplicaId replica) const;
   [[nodiscard]] bool is_member(ReplicaId replica) const;
   [[nodiscard]] std::optional<NodeId> node_of(ReplicaId replica) const;
-  // Every replica once, sorted.
+  // Returns every member once, sorted.
   [[nodiscard]] std::vector<Member> members() const;
 
-  // The way to `target`: one step if only learners change, else the joint configuration between.
+  // Returns the next configuration on the way to `target`: `target` itself if only learners change,
+  // otherwise the joint configuration between the two.
   [[nodiscard]] Result<Configuration, ConfigurationError> step_towards(
       const Configuration& target) const;
-  // Of a joint configuration: the one it leads to.
+  // Returns the configuration that this joint configuration leads to.
   [[nodiscard]] Configuration without_outgoing() const;
 
   friend bool operator==(const Configuration&, const Configuration&) = default;

@@ -21,7 +21,7 @@ void ConfigurationHistory::truncate_from(LogIndex index) {
     return;
   }
   while (rows_.back().index >= index) {
-    // The first row is applied, and what is applied is never truncated.
+    // The first row is applied, and applied entries are never truncated.
     CHECK(rows_.size() > 1);
     rows_.pop_back();
   }

@@ -17,16 +17,18 @@ class ConfigurationHistory {
   ConfigurationHistory(LogIndex index, Configuration configuration);
 
   void append(LogIndex index, Configuration configuration);
-  // The entries from `index` on are gone.
+  // Drops the configurations at or after `index`.
   void truncate_from(LogIndex index);
-  // What is applied is never truncated: rows before the one in force at `index` are not needed.
+  // Drops the rows before the one in force at `index`. Applied entries are never truncated, so
+  // those rows are not needed again.
   void forget_before(LogIndex index);
 
   [[nodiscard]] const Configuration& latest() const { return rows_.back().configuration; }
-  // A voter of the latest, or of one before it while the latest is not committed: until then the
-  // old ones may need its log, and nobody else's may be enough (thesis, section 4.2.2).
+  // Returns whether `replica` is a voter of the latest configuration, or of an earlier one while
+  // its successor is uncommitted. Until that commit, the replica may be the only one whose log is
+  // complete enough to win an election (thesis, section 4.2.2).
   [[nodiscard]] bool may_stand(ReplicaId replica, LogIndex commit) const;
-  // The index of the entry that brought the latest.
+  // Returns the index of the entry that holds the latest configuration.
   [[nodiscard]] LogIndex latest_index() const { return rows_.back().index; }
 
  private:

@@ -1,4 +1,4 @@
-// What a group agrees on: the entries of its log.
+// The entries of a group's log.
 #pragma once
 
 #include <cstddef>
@@ -10,15 +10,15 @@
 
 namespace godwit::raft {
 
-// Numbers are on disk and on the wire.
+// These numbers are stored on disk and sent on the wire.
 enum class EntryKind : std::uint8_t {
   kCommand = 0,        // For the state machine; the core never looks inside.
   kNoOp = 1,           // The first entry of a leader (thesis, section 3.6.2).
   kConfiguration = 2,  // An encoded Configuration; in force from its append on (section 4.1).
 };
 
-// Bytes that nobody changes, shared by the log, the messages to all followers and the write to
-// disk. Null is the same as empty.
+// Immutable bytes, shared by the log, the messages to all followers and the write to disk. Null is
+// the same as empty.
 using Payload = std::shared_ptr<const Bytes>;
 
 [[nodiscard]] inline Payload make_payload(ByteView bytes) {
@@ -33,7 +33,7 @@ struct Entry {
 
   [[nodiscard]] LogPosition position() const { return {term, index}; }
   [[nodiscard]] ByteView bytes() const { return payload ? ByteView(*payload) : ByteView(); }
-  // What the limits count: the payload and what goes with it.
+  // Returns the size that counts against limits: the payload plus a fixed overhead.
   [[nodiscard]] std::size_t size_bytes() const { return bytes().size() + 32; }
 };
 

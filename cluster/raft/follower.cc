@@ -8,8 +8,8 @@
 namespace godwit::raft {
 namespace {
 
-// Leaves the entries of `request` that are not committed here, behind a `previous` that is not
-// before the commit, unless there are none.
+// Removes from `request` the entries that are already committed here, and advances `previous`. If
+// entries remain, `previous` is then at or after the commit index.
 void skip_committed(const Log& log, AppendRequest& request) {
   if (request.previous.index >= log.commit()) {
     return;
@@ -62,7 +62,7 @@ Transition Follower::tick(Self& self) {
     return Stay{};
   }
   if (!self.may_stand()) {
-    // It only waits; and a deadline that has passed would keep its driver turning.
+    // This replica may only wait. An expired deadline would keep its driver in a busy loop.
     wait_again(self);
     return Stay{};
   }
@@ -84,7 +84,7 @@ void Follower::append(Self& self, AppendRequest request) {
     self.truncate_from(next(end));
   }
   take_entries(self, std::move(request.entries));
-  // An old message says less than is known; what is committed matches every leader.
+  // A stale request must not lower `matched_`. Committed entries match every leader's log.
   matched_ = std::max({matched_, std::min(end, log.last().index), log.commit()});
   learn_commit(self, request.commit);
   AppendReply reply{.round = request.round,
@@ -112,7 +112,7 @@ void Follower::take_entries(Self& self, std::vector<Entry> entries) {
       continue;
     }
     if (term) {
-      // The leader's log wins (paper, section 5.3); what is committed was skipped before.
+      // The leader's log wins (paper, section 5.3). Committed entries were skipped earlier.
       if (planted(Mutant::kKeepsConflict)) {
         continue;
       }
@@ -147,7 +147,7 @@ void Follower::install(Self& self, InstallSnapshot snapshot) {
   if (last.index > log.commit() || planted(Mutant::kSnapshotGoesBack)) {
     if (log.matches(last) ||
         (planted(Mutant::kSnapshotKeepsTail) && last.index <= log.last().index)) {
-      // Everything up to there is here already (paper, figure 13, rule 6).
+      // The log already has all entries of the snapshot (paper, figure 13, rule 6).
       matched_ = std::max(matched_, last.index);
       log.commit_to(std::max(log.commit(), last.index));
     } else {
@@ -170,7 +170,7 @@ Transition Follower::timeout_now(const Self& self, ReplicaId from) const {
 }
 
 void Follower::outcast(Self& self, ReplicaId from, const Outcast& outcast) const {
-  // Only the leader can tell, and only of what is indeed not here.
+  // Accept this only from the leader, and only if the acknowledged entry is really missing here.
   if (from == leader_ && outcast.acknowledged > self.log.last().index) {
     self.probe.replica_forgot();
     self.become_amnesiac();

@@ -1,6 +1,6 @@
-// The follower's part: take what the leader sends, or stand for election when it is silent.
+// The follower role: it accepts the leader's messages, and starts an election if they stop.
 //
-// Thread: the group's. Lives while its replica follows.
+// Thread: the group's. The object exists while its replica is a follower.
 #pragma once
 
 #include "base/time.h"
@@ -10,8 +10,9 @@
 
 namespace godwit::raft {
 
-// What is committed is in every later leader's log (leader completeness; paper, section 5.4.3), so
-// no correct leader of this term or a later one sends this.
+// Returns whether `request` contradicts a committed entry. No correct leader of this or a later
+// term sends such a request, because every later leader has all committed entries (leader
+// completeness; paper, section 5.4.3).
 [[nodiscard]] bool contradicts_committed(const Log& log, const AppendRequest& request);
 
 class Follower {
@@ -23,7 +24,7 @@ class Follower {
 
   [[nodiscard]] Transition tick(Self& self);
 
-  // What is not contradicts_committed.
+  // `request` must not contradict a committed entry (contradicts_committed).
   void append(Self& self, AppendRequest request);
   void heartbeat(Self& self, const Heartbeat& heartbeat);
   void install(Self& self, InstallSnapshot snapshot);
@@ -31,27 +32,28 @@ class Follower {
   [[nodiscard]] Transition timeout_now(const Self& self, ReplicaId from) const;
   void outcast(Self& self, ReplicaId from, const Outcast& outcast) const;
 
-  // A message of the term's leader arrived. False: the term has another.
+  // Records a message from the leader `from`. Returns false if this term has another leader.
   [[nodiscard]] bool hear(Self& self, ReplicaId from);
   void delayed(Self& self, ReplicaId replica);
   void unreachable(ReplicaId replica) { has_lost_leader_ = has_lost_leader_ || replica == leader_; }
-  // There is nobody to wait for.
+  // Starts an election at the next tick, because there is no leader to wait for.
   void stand_at_once(const Self& self) { deadline_ = self.now; }
-  // A vote was given: its candidate gets time.
+  // Restarts the election timeout, for example to give a candidate time after voting for it.
   void wait_again(Self& self) { deadline_ = self.now + self.draw_election_timeout(); }
 
  private:
-  // Commits what the leader has committed, as far as this log is known to be the leader's.
+  // Adopts the leader's commit index, as far as this log is known to match the leader's.
   void learn_commit(Self& self, LogIndex commit) const;
   void reject(Self& self, const AppendRequest& request) const;
-  // Appends what is new. The previous entry matches, and nothing committed is contradicted.
+  // Appends the new entries. The previous entry matches, and no committed entry is contradicted.
   void take_entries(Self& self, std::vector<Entry> entries);
 
   ReplicaId leader_;
   Instant deadline_;
-  // The leader's node may have restarted since, and then it leads no more however busy it is.
+  // True if the leader was unreachable since its last message. Its node may have restarted and lead
+  // no more, so its delay notes are ignored.
   bool has_lost_leader_ = false;
-  LogIndex matched_;  // This log is the leader's of this term up to here, durable or not.
+  LogIndex matched_;  // This log matches the current leader's up to here, durable or not.
 };
 
 }  // namespace godwit::raft

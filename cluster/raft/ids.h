@@ -1,7 +1,7 @@
 // The numbers of the Raft paper, each with a type of its own.
 //
-// Sections are those of "Consensus: Bridging Theory and Practice" (D. Ongaro, 2014; "thesis") and
-// of "In Search of an Understandable Consensus Algorithm" (extended version; "paper").
+// Section numbers refer to "Consensus: Bridging Theory and Practice" (D. Ongaro, 2014; "thesis")
+// and to "In Search of an Understandable Consensus Algorithm" (extended version; "paper").
 #pragma once
 
 #include <compare>
@@ -24,25 +24,26 @@ using LogIndex = StrongId<LogIndexTag, std::uint64_t>;
 struct GroupIdTag;
 using GroupId = StrongId<GroupIdTag, std::uint32_t>;
 
-// One copy of a group. Never used again: a node that lost its disk, or forgot what it acknowledged,
-// comes back under a new one (P-13). 0 is nobody.
+// One replica of a group. An id is never reused: a node that lost its disk, or forgot what it
+// acknowledged, comes back under a new id (P-13). 0 means no replica.
 struct ReplicaIdTag;
 using ReplicaId = StrongId<ReplicaIdTag, std::uint64_t>;
 
-// Counts the leader's rounds of messages within its term. An answer repeats the round it answers,
-// so the leader knows that the answer was given after that round had begun.
+// Numbers the leader's rounds of messages within its term. A reply repeats the round of its
+// request, so the leader knows that the reply was sent after that round began.
 struct RoundTag;
 using Round = StrongId<RoundTag, std::uint64_t>;
 
-// Counts what a replica asked its storage to make durable, in order, since it was started.
+// Numbers a replica's requests to its storage, in order, since the replica started.
 struct PersistNumberTag;
 using PersistNumber = StrongId<PersistNumberTag, std::uint64_t>;
 
-// What a reader gives to ReadIndex and gets back; the caller's own.
+// Identifies a ReadIndex request. The caller chooses it and gets it back with the answer.
 struct ReadTokenTag;
 using ReadToken = StrongId<ReadTokenTag, std::uint64_t>;
 
-// Above these nothing is believed: a peer that says so is broken, and adding to them cannot wrap.
+// Larger values are refused, because only a broken peer sends them. Adding to a value within these
+// limits cannot overflow.
 inline constexpr Term kTermMax{std::uint64_t{1} << 56};
 inline constexpr LogIndex kLogIndexMax{std::uint64_t{1} << 56};
 
@@ -52,14 +53,14 @@ inline constexpr LogIndex kLogIndexMax{std::uint64_t{1} << 56};
 [[nodiscard]] constexpr PersistNumber next(PersistNumber number) {
   return PersistNumber(number.value() + 1);
 }
-// The index before; not of 0.
+// Returns the index before `index`, which must not be 0.
 [[nodiscard]] constexpr LogIndex previous(LogIndex index) { return LogIndex(index.value() - 1); }
 [[nodiscard]] constexpr LogIndex plus(LogIndex index, std::uint64_t entries) {
   return LogIndex(index.value() + entries);
 }
 
-// An entry named by term and index. The order is the one by which a voter judges a candidate's log:
-// the later term, and with the same term the longer log (paper, section 5.4.1).
+// Identifies an entry by term and index. Positions are ordered as a voter compares logs: the later
+// term wins, and with equal terms the longer log (paper, section 5.4.1).
 struct LogPosition {
   Term term;
   LogIndex index;

@@ -1,5 +1,4 @@
-// The leader's state and requests; leader_replies.cc has what it does with answers, and
-// leader_sending.cc what it sends.
+// The leader's state and requests. leader_replies.cc handles replies, and leader_sending.cc sends.
 #include "cluster/raft/leader.h"
 
 #include <algorithm>
@@ -47,7 +46,7 @@ LogPosition Leader::append(Self& self, EntryKind kind, std::span<const Payload> 
     self.append({self.term(), next(self.log.last().index), kind, payload});
   }
   if (kind == EntryKind::kConfiguration) {
-    // In force from now on (thesis, section 4.1).
+    // A configuration takes effect when it is appended (thesis, section 4.1).
     follow_configuration(self);
   }
   wants_flush_ = true;
@@ -68,8 +67,8 @@ std::optional<ProposeError> Leader::refuses_change(const Self& self) const {
   if (transfer_) {
     return ProposeError::kTransferring;
   }
-  // The bug in the first description of membership changes: without a commit in its own term a
-  // leader may not know of a change that is committed already.
+  // Without a commit in its own term, a leader may not know of a change that is already committed.
+  // The first published description of membership changes had this bug.
   if (!committed_in_term(self) && !planted(Mutant::kChangesBeforeNoOp)) {
     return ProposeError::kNoCommitYet;
   }
@@ -105,12 +104,12 @@ Transition Leader::tick(Self& self) {
     transfer_.reset();
   }
   if (self.now >= next_heartbeat_) {
-    // On the same instants for all groups of a node, so that their heartbeats share a frame.
+    // All groups of a node send heartbeats at the same instants, so that these share a frame.
     const Duration interval = self.options.heartbeat_interval;
     next_heartbeat_ = Instant((self.now.time_since_epoch() / interval + 1) * interval);
     begin_round(self);
   }
-  // Without a quorum for that long others may have elected a leader (thesis, section 6.2).
+  // After this long without a quorum, others may have elected a leader (thesis, section 6.2).
   if (self.now >= quorum_deadline(self) && !planted(Mutant::kNoCheckQuorum)) {
     self.probe.leader_without_quorum();
     return BecomeFollower{};
@@ -134,7 +133,7 @@ std::optional<Instant> Leader::lease_until(const Self& self) const {
   if (!rounds_.confirmed_at() || (lease_given_up_ && !planted(Mutant::kLeaseOutlivesTransfer))) {
     return std::nullopt;
   }
-  // Whoever answered that round votes for nobody before this, by a clock that runs a little faster.
+  // No replica that answered that round votes before this time, even if its clock is a little fast.
   return *rounds_.confirmed_at() +
          self.options.election_timeout_min * (100 - self.options.lease_margin_percent) / 100;
 }

@@ -1,7 +1,7 @@
-// The leader's part: append, replicate, count, commit (paper, section 5.3).
+// The leader role: it appends, replicates and commits entries (paper, section 5.3).
 //
-// Thread: the group's. Lives while its replica leads. Events change what is known; messages with
-// entries go out in `flush`, once a turn, so that whatever a turn brought travels together.
+// Thread: the group's. The object exists while its replica leads. Events update its state; `flush`
+// sends the entries once a turn, so that all entries of a turn travel together.
 #pragma once
 
 #include <optional>
@@ -33,7 +33,7 @@ class Leader {
   void snapshot_sent(ReplicaId to, std::optional<LogPosition> sent);
   void unreachable(ReplicaId replica);
   void delayed(const Self& self) { delayed_at_ = self.now; }
-  // This log's durable part grew.
+  // Called when more of the leader's own log has become durable.
   void persisted(Self& self) { advance(self); }
 
   // --- requests --------------------------------------------------------------------------------
@@ -46,11 +46,12 @@ class Leader {
   [[nodiscard]] std::optional<ProposeError> transfer(const Self& self, ReplicaId target);
   void tell_commit() { tells_commit_ = wants_flush_ = true; }
 
-  // --- what follows ----------------------------------------------------------------------------
+  // --- output ----------------------------------------------------------------------------------
 
-  // Sends what there is to send. Then, of a leader that has left its group: follow.
+  // Sends everything that is pending. Returns BecomeFollower if the leader is no longer a voter and
+  // that change is committed.
   [[nodiscard]] Transition flush(Self& self);
-  // A flush has something to do.
+  // Returns whether flush() has work to do.
   [[nodiscard]] bool wants_flush() const { return wants_flush_ || rounds_.wants_round(); }
   [[nodiscard]] std::vector<ReadToken> take_reads() { return rounds_.take_all_reads(); }
 
@@ -68,43 +69,44 @@ class Leader {
 
   [[nodiscard]] Progress* peer(ReplicaId replica);
   [[nodiscard]] bool committed_in_term(const Self& self) const;
-  // The leader steps down then, unless a quorum answers before.
+  // Returns when the leader steps down unless a quorum answers first.
   [[nodiscard]] Instant quorum_deadline(const Self& self) const;
-  // The members of a new configuration become peers, others are forgotten.
+  // Makes the members of a new configuration peers, and drops all other peers.
   void follow_configuration(const Self& self);
 
   void begin_round(Self& self);
   void confirm_rounds(Self& self);
-  // After any news of what is durable where: commit, and what follows from it.
+  // Commits the entries that a quorum has made durable, and answers reads that waited for a commit.
   void advance(Self& self);
   void answer_reads(Self& self);
-  // What every answer says.
+  // The fields that every reply has.
   struct Answer {
     Round round;
-    LogIndex claimed;  // As in this log up to here.
+    LogIndex claimed;  // The sender claims that its log matches the leader's up to here.
     LogIndex last;
     bool counts = true;
   };
-  // Notes it. Null: its sender has forgotten what it acknowledged, and is to be left alone.
+  // Records a reply. Returns null if the sender has lost entries that it had acknowledged; the
+  // caller then ignores the rest of the reply.
   Result<Progress*, Refusal> hear(Self& self, ReplicaId from, const Answer& answer);
   void take_match(Self& self, Progress& progress, LogIndex matched);
   void take_rejection(const Self& self, Progress& progress, const AppendRejection& rejection);
   void continue_transfer(Self& self);
 
-  // A joint configuration that is committed has done its work.
+  // Appends the final configuration once the joint configuration is committed.
   void leave_joint(Self& self);
   void send_entries(Self& self, Progress& progress);
   void send_append(Self& self, Progress& progress, LogPosition before, std::vector<Entry> entries);
 
   Rounds rounds_;
   std::vector<Progress> peers_;  // Without the leader itself; sorted by replica.
-  LogIndex term_start_;          // The no-op's.
+  LogIndex term_start_;          // Index of this term's no-op entry.
   Instant next_heartbeat_;
   Instant delayed_at_ = Instant::min();
   std::optional<Transfer> transfer_;
-  bool lease_given_up_ = false;  // Somebody was asked to stand while it lasts.
+  bool lease_given_up_ = false;  // TimeoutNow was sent in this term.
   bool wants_flush_ = true;
-  bool tells_commit_ = false;  // With the next flush.
+  bool tells_commit_ = false;  // The next flush sends the commit index.
 };
 
 }  // namespace godwit::raft

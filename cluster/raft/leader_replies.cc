@@ -1,4 +1,4 @@
-// What the leader learns from answers, and what it commits by it.
+// The leader's handling of replies, and the commits that follow from them.
 #include <algorithm>
 
 #include "base/check.h"
@@ -18,7 +18,7 @@ Result<Progress*, Refusal> Leader::hear(Self& self, ReplicaId from, const Answer
   }
   progress->heard(answer.round, answer.counts);
   if (progress->forgot(answer.round, answer.last)) {
-    // It acknowledged more than it has. Nothing it says counts any more (P-13).
+    // The peer has lost entries that it acknowledged. Its replies no longer count (P-13).
     if (progress->counts()) {
       self.probe.replica_forgot();
     }
@@ -89,7 +89,7 @@ void Leader::take_rejection(const Self& self, Progress& progress,
   if (!progress.rejection_is_news(rejection.rejected)) {
     return;
   }
-  // Nothing behind the hint can be common; nor anything of ours there of a later term.
+  // The logs cannot match after the hint, nor where our entry has a later term than the hint.
   const LogIndex hint = std::min(rejection.hint.index, self.log.last().index);
   const LogPosition common = hint > self.log.memory_start().index
                                  ? self.log.last_not_after(hint, rejection.hint.term)
@@ -111,7 +111,8 @@ void Leader::confirm_rounds(Self& self) {
 }
 
 void Leader::answer_reads(Self& self) {
-  // Before that it may not know all that is committed (thesis, section 6.4).
+  // Until it commits in its term, a leader may not know the full commit index (thesis,
+  // section 6.4).
   if (!committed_in_term(self) && !planted(Mutant::kReadsBeforeNoOp)) {
     return;
   }
@@ -142,7 +143,7 @@ void Leader::advance(Self& self) {
   if (reached <= self.log.commit()) {
     return;
   }
-  // Only entries of this term commit by counting; older ones with them (paper, figure 8).
+  // Only entries of this term commit by counting; older entries commit with them (paper, figure 8).
   if (self.log.term_at(reached) != self.term() && !planted(Mutant::kCountsOldTerms)) {
     return;
   }

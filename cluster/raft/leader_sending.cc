@@ -1,5 +1,5 @@
-// What the leader sends: rounds of heartbeats, entries as far as each peer's window allows, and the
-// end of a transfer or of its own membership.
+// The leader's sending: rounds of heartbeats, entries as far as each peer's window allows, and the
+// last messages of a leadership transfer or of the leader's own removal.
 #include <algorithm>
 #include <array>
 #include <utility>
@@ -75,7 +75,7 @@ void Leader::fetched(Self& self, Fetched fetched) {
     return;
   }
   progress->fetched();
-  // More than was asked for would be refused by the peer, again and again.
+  // The peer would refuse a request with too many entries, on every retry.
   CHECK(fetched.entries.size() <= self.options.append_entries_max);
   if (next(fetched.previous.index) == progress->next_index()) {
     send_append(self, *progress, fetched.previous, std::move(fetched.entries));
@@ -88,14 +88,14 @@ void Leader::continue_transfer(Self& self) {
   }
   const Progress* target = peer(transfer_->target);
   if (target == nullptr) {
-    transfer_.reset();  // A change of the configuration took it away.
+    transfer_.reset();  // A configuration change removed the target.
     return;
   }
   if (target->match() != self.log.last().index && !planted(Mutant::kTransferInHaste)) {
     return;
   }
   transfer_->asked = true;
-  // The message may arrive at any later time, and whoever it makes stand needs no silence of ours.
+  // TimeoutNow may arrive at any later time, and the election that it starts ignores our lease.
   lease_given_up_ = true;
   self.send(target->replica(), TimeoutNow{});
 }
@@ -109,8 +109,8 @@ void Leader::leave_joint(Self& self) {
 }
 
 Transition Leader::flush(Self& self) {
-  // Here and not where the commit is noticed: that is in the middle of a peer's answer, and the
-  // peers are about to change.
+  // Leaving a joint configuration changes `peers_`. So it happens here and not at the commit, which
+  // is noticed while a peer's reply is being handled.
   leave_joint(self);
   wants_flush_ = false;
   if (rounds_.wants_round()) {
@@ -130,7 +130,7 @@ Transition Leader::flush(Self& self) {
       progress.told_commit(self.log.commit());
     }
   }
-  // The last message said that the change is committed (thesis, section 4.2.2).
+  // A removed leader steps down after it has announced the commit (thesis, section 4.2.2).
   return left && !planted(Mutant::kRemovedLeaderStays) ? Transition(BecomeFollower{})
                                                        : Transition(Stay{});
 }

@@ -90,7 +90,7 @@ void Log::reset(LogPosition last) {
   first_on_disk_ = next(last.index);
   entries_.clear();
   commit_ = asked_ = applied_ = last.index;
-  // Durable with the request that carries the snapshot, and no earlier one.
+  // The log becomes durable with the request that carries the snapshot, not with an earlier one.
   durable_ = LogIndex(0);
   for (Request& request : requests_) {
     request.last = LogIndex(0);

@@ -1,13 +1,12 @@
-// The log of one replica: the part of it that is in memory, and how far it has come.
+// The log of one replica: the entries in memory, and how far it is durable, committed and applied.
 //
 //        on disk only    |               in memory                    |
 //   ─────────────────────┼────────────┬───────────┬──────────────────┤
 //   first_on_disk     memory_start  applied     commit   durable     last
 //                        (any order of commit and durable; applied <= both)
 //
-// Entries leave the memory when they are applied and there are more than the cache holds. What was
-// asked to be made durable is remembered until it is, so that a write which a truncation has
-// overtaken is not taken for more than it still is.
+// Applied entries are dropped from memory when the cache is full. The log tracks each persist
+// request until it is durable, so that entries truncated in the meantime do not count as durable.
 //
 // Owned by the replica, used on its thread.
 #pragma once
@@ -25,58 +24,60 @@ namespace godwit::raft {
 
 class Log {
  public:
-  // `start`: the newest applied entry. `entries`: what comes after it, durable.
+  // `start` is the newest applied entry. `entries` are the durable entries after it.
   Log(LogPosition start, LogIndex first_on_disk, std::vector<Entry> entries);
 
-  // --- looking ---------------------------------------------------------------------------------
+  // --- queries ---------------------------------------------------------------------------------
 
   [[nodiscard]] LogPosition last() const;
   [[nodiscard]] LogIndex commit() const { return commit_; }
   [[nodiscard]] LogIndex durable() const { return durable_; }
   [[nodiscard]] LogIndex applied() const { return applied_; }
-  // The newest entry that is not in memory, or 0.
+  // Returns the newest entry that has been dropped from memory, or position 0.
   [[nodiscard]] LogPosition memory_start() const { return start_; }
   [[nodiscard]] LogIndex first_on_disk() const { return first_on_disk_; }
   [[nodiscard]] std::size_t memory_bytes() const { return memory_bytes_; }
   [[nodiscard]] std::size_t uncommitted_bytes() const { return uncommitted_bytes_; }
 
-  // Nothing: not in memory, or after the end.
+  // Returns nothing if `index` is before memory_start() or after the last entry.
   [[nodiscard]] std::optional<Term> term_at(LogIndex index) const;
   [[nodiscard]] bool matches(LogPosition position) const {
     return term_at(position.index) == position.term;
   }
-  // The last position at or before `index` whose term is at most `term`, as far as memory goes.
+  // Returns the last position at or before `index` whose term is at most `term`. The search stops
+  // at memory_start().
   [[nodiscard]] LogPosition last_not_after(LogIndex index, Term term) const;
-  // The entries from `first` on, which must be in memory, up to these limits but at least one.
+  // Returns the entries from `first` on, which must be in memory. The limits do not apply to the
+  // first entry.
   [[nodiscard]] std::vector<Entry> entries_from(LogIndex first, std::size_t entries_max,
                                                 std::size_t bytes_max) const;
 
-  // --- growing ---------------------------------------------------------------------------------
+  // --- changes ---------------------------------------------------------------------------------
 
-  // Directly after the last.
+  // The entry must directly follow the last entry.
   void append(Entry entry);
-  // Never what is committed.
+  // `index` must be above the commit index.
   void truncate_from(LogIndex index);
-  // The log is nothing but `last` now, whatever it was.
+  // Drops all entries and restarts the log after `last`.
   void reset(LogPosition last);
-  // Never goes back. Only entries that are there.
+  // Raises the commit index and never lowers it. `index` must not be after the last entry.
   void commit_to(LogIndex index);
 
-  // --- being durable ---------------------------------------------------------------------------
+  // --- durability ------------------------------------------------------------------------------
 
-  // The entries to ask the storage for, each once.
+  // An entry is "unasked" until it is taken for a persist request, which happens once.
   [[nodiscard]] bool has_unasked() const { return asked_ < last().index; }
   [[nodiscard]] std::vector<Entry> take_unasked();
-  // A request was made; all entries so far are in it or in an earlier one.
+  // Records a persist request. All entries so far are in this request or in an earlier one.
   void requested(PersistNumber number);
   // Returns whether `durable` moved.
   bool persisted(PersistNumber number);
-  // Numbers above it are not durable yet.
+  // Returns whether any persist request is not durable yet.
   [[nodiscard]] bool requests_pending() const { return !requests_.empty(); }
 
-  // --- being applied ---------------------------------------------------------------------------
+  // --- applying --------------------------------------------------------------------------------
 
-  // Committed and durable but not taken yet.
+  // Returns whether any entry is committed and durable but not taken yet.
   [[nodiscard]] bool has_committed() const { return applied_ < apply_limit(); }
   [[nodiscard]] std::vector<Entry> take_committed(std::size_t bytes_max);
   // Drops applied entries from memory until the rest fits `cache_bytes_max`.
@@ -86,7 +87,7 @@ class Log {
  private:
   struct Request {
     PersistNumber number;
-    LogIndex last;  // Of the entries in it or before it that are still in the log.
+    LogIndex last;  // Last entry of this or an earlier request that is still in the log.
   };
 
   [[nodiscard]] LogIndex apply_limit() const;

@@ -1,7 +1,7 @@
-// What replicas of one group say to each other.
+// The messages between the replicas of one group.
 //
-// Every message names its group, both ends and the sender's term. A message may be lost, late,
-// twice or out of order; nothing in the core relies on anything else.
+// Every message names its group, its sender, its receiver and the sender's term. The core allows
+// for messages that are lost, delayed, duplicated or reordered.
 #pragma once
 
 #include <optional>
@@ -14,10 +14,10 @@
 
 namespace godwit::raft {
 
-// RequestVote (paper, section 5.2), and the question before it (PreVote, thesis section 9.6). The
-// term of a pre-vote's message is the one the sender would stand for.
+// RequestVote (paper, section 5.2), or the PreVote before it (thesis, section 9.6). The message of
+// a pre-vote carries the term in which the sender would be a candidate.
 struct VoteRequest {
-  LogPosition last;  // Of the candidate's log, durable there.
+  LogPosition last;  // Last entry of the candidate's log, durable there (except in a pre-vote).
   bool pre_vote = false;
   bool transfer = false;  // The leader itself asked for this election (section 3.10).
 };
@@ -27,8 +27,8 @@ struct VoteReply {
   bool pre_vote = false;
 };
 
-// AppendEntries (paper, section 5.3) with at least one entry, or as a probe or news of a commit
-// with none.
+// AppendEntries (paper, section 5.3). A request without entries probes the follower's log and
+// announces the commit index.
 struct AppendRequest {
   LogPosition previous;
   LogIndex commit;
@@ -36,9 +36,10 @@ struct AppendRequest {
   std::vector<Entry> entries;  // Directly after `previous`, in order.
 };
 
-// Why an append was not taken: there is nothing, or something else, at `rejected`. `hint` is the
-// last position at or before it whose term is not later than the leader's term there: the leader
-// need not ask for anything behind it (paper, end of section 5.3, by term instead of by step).
+// The reason for rejecting an append: the log has no entry, or a different one, at `rejected`.
+// `hint` is the last position at or before `rejected` whose term is not later than the leader's
+// term there. The leader need not try any later position (paper, end of section 5.3; it goes back
+// by terms instead of by single entries).
 struct AppendRejection {
   LogIndex rejected;
   LogPosition hint;
@@ -46,13 +47,15 @@ struct AppendRejection {
 
 struct AppendReply {
   Round round;
-  LogIndex matched;  // Durable at the sender up to here, as in the leader's log. 0 in a rejection.
-  LogIndex last;     // Where the sender's log ends, durable or not.
-  bool counts = true;  // False: an amnesiac replica (P-13), which counts for nothing.
+  // The sender's log is durable and matches the leader's up to here. 0 in a rejection.
+  LogIndex matched;
+  LogIndex last;       // Last index of the sender's log, durable or not.
+  bool counts = true;  // False for an amnesiac replica (P-13), which counts in no quorum.
   std::optional<AppendRejection> rejection;
 };
 
-// Small and the same for every group, so that a node sends those of all its groups in one frame.
+// A heartbeat is small and has the same form for every group, so that a node sends the heartbeats
+// of all its groups in one frame.
 struct Heartbeat {
   LogIndex commit;
   Round round;
@@ -60,31 +63,31 @@ struct Heartbeat {
 
 struct HeartbeatReply {
   Round round;
-  LogIndex received;  // The sender's log is the leader's up to here, durable or not.
-  LogIndex matched;   // As in AppendReply, in case that one was lost.
+  LogIndex received;  // The sender's log matches the leader's up to here, durable or not.
+  LogIndex matched;   // As in AppendReply, in case that reply was lost.
   LogIndex last;
   bool counts = true;
 };
 
-// What stands for a log that is no longer there.
+// Describes a snapshot, which replaces the part of a log that is gone.
 struct SnapshotMeta {
-  LogPosition last;             // The newest entry in it.
+  LogPosition last;             // The newest entry in the snapshot.
   Configuration configuration;  // In force at `last`.
   friend bool operator==(const SnapshotMeta&, const SnapshotMeta&) = default;
 };
 
-// InstallSnapshot (paper, section 7). The state itself travels apart, in chunks; this is said to
-// the core when all of it has arrived. `data` is whatever the two drivers understand: a handle, or
-// bytes.
+// InstallSnapshot (paper, section 7). The state travels separately, in chunks; the core gets this
+// message when all chunks have arrived. Only the two drivers interpret `data`: a handle, or bytes.
 struct InstallSnapshot {
   SnapshotMeta meta;
   Payload data;
 };
 
-// Leadership transfer: stand for election at once (thesis, section 3.10).
+// Tells the target of a leadership transfer to start an election at once (thesis, section 3.10).
 struct TimeoutNow {};
 
-// The leader saw this replica answer below what it had acknowledged: it has forgotten (P-13).
+// Tells a replica that it has lost entries: it reported a log that ends before an index that it had
+// acknowledged (P-13).
 struct Outcast {
   LogIndex acknowledged;
 };

@@ -8,7 +8,7 @@ namespace {
 
 using Checked = Result<void, Refusal>;
 
-// Nothing is at index 0, and nothing else is of term 0.
+// Index 0 holds no entry, and it is the only index with term 0.
 bool possible(LogPosition position, Term newest) {
   return position.index <= kLogIndexMax && position.term <= newest &&
          (position.index == LogIndex(0)) == (position.term == Term(0));
@@ -25,7 +25,7 @@ class Check {
   Check(const Message& message, const Options& options) : message_(message), options_(options) {}
 
   Checked operator()(const VoteRequest& request) const {
-    // A candidate has entered its term with a log of earlier ones.
+    // A candidate's log holds only entries from terms before that of its request.
     const bool fine = possible(request.last, message_.term) && request.last.term < message_.term;
     return fine ? Checked() : fail(Refusal::kImpossibleIndex);
   }

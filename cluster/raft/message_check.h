@@ -1,4 +1,4 @@
-// What can be said against a message without looking at more than the replica's identity.
+// The checks of a message that need no state of the replica other than its identity.
 #pragma once
 
 #include "base/result.h"
@@ -8,8 +8,8 @@
 
 namespace godwit::raft {
 
-// Whether `message` could come from a correct peer of `replica` in `group`. What depends on the log
-// or the role is checked where it is used.
+// Checks whether `message` could come from a correct peer of `replica` in `group`. Fields whose
+// validity depends on the log or the role are checked where they are used.
 [[nodiscard]] Result<void, Refusal> check_message(const Message& message, GroupId group,
                                                   ReplicaId replica, const Options& options);
 

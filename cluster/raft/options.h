@@ -1,5 +1,5 @@
-// The bounds and times of one replica. Every one has a default that holds for three nodes in one
-// place; all replicas of a group must agree on the election timeout.
+// The limits and timeouts of one replica. The defaults suit three nodes at one site. All replicas
+// of a group must have the same election timeout.
 #pragma once
 
 #include <chrono>
@@ -11,32 +11,32 @@ namespace godwit::raft {
 
 struct Options {
   Duration heartbeat_interval = std::chrono::milliseconds(100);
-  // A follower stands for election after a time without a leader that is drawn between these. Until
-  // the first has passed it votes for nobody, which is what a leader's lease rests on.
+  // A follower starts an election after a random time without a leader, between these two values.
+  // Until the minimum has passed it votes for nobody; the leader's lease relies on this.
   Duration election_timeout_min = std::chrono::milliseconds(1000);
   Duration election_timeout_max = std::chrono::milliseconds(2000);
-  // A replica whose node says that it is merely late (Raft::delayed) is waited for at most so long.
+  // The longest wait for a replica whose node reports that it is only late (Raft::delayed).
   Duration delay_max = std::chrono::seconds(5);
-  // Followers hear of each commit at once. Else with the next message that goes there anyway, or
-  // when Raft::tell_commit asks: an idle group then sends half as much for an entry.
+  // If true, followers learn of each commit at once. If false, they learn of it with the next
+  // message or on Raft::tell_commit; an idle group then sends half as much for an entry.
   bool tells_commits = true;
-  // How much of election_timeout_min a leader's lease leaves out, in percent: the clocks of two
-  // nodes may differ in speed by half of it.
+  // The leader's lease is shorter than election_timeout_min by this percentage. The clock rates of
+  // two nodes may differ by half of it.
   unsigned lease_margin_percent = 10;
 
-  std::size_t append_bytes_max =
-      std::size_t{256} * 1024;             // Entries of one AppendRequest, but at least one.
-  std::size_t append_entries_max = 1024;   // The same in number.
-  std::size_t in_flight_appends_max = 32;  // Sent to one follower and not answered.
+  // Limit on the bytes of entries in one AppendRequest. The first entry is sent even if larger.
+  std::size_t append_bytes_max = std::size_t{256} * 1024;
+  std::size_t append_entries_max = 1024;   // Limit on the entries in one AppendRequest.
+  std::size_t in_flight_appends_max = 32;  // Limit on unacknowledged appends to one follower.
   std::size_t in_flight_bytes_max = std::size_t{4} * 1024 * 1024;
-  std::size_t entry_bytes_max = std::size_t{16} * 1024 * 1024;  // One payload.
-  std::size_t uncommitted_bytes_max =
-      std::size_t{32} * 1024 * 1024;  // A leader refuses further proposals.
-  std::size_t apply_bytes_max =
-      std::size_t{1024} * 1024;  // Handed out by one ready(), but at least one entry.
-  std::size_t log_cache_bytes_max =
-      std::size_t{1024} * 1024;  // Applied entries kept for slow followers.
-  std::size_t reads_max = 4096;  // Waiting for their round.
+  std::size_t entry_bytes_max = std::size_t{16} * 1024 * 1024;  // Limit on one payload.
+  // Above this, a leader refuses further proposals.
+  std::size_t uncommitted_bytes_max = std::size_t{32} * 1024 * 1024;
+  // Limit on the committed entries that one ready() returns. The first is returned even if larger.
+  std::size_t apply_bytes_max = std::size_t{1024} * 1024;
+  // Applied entries stay in memory for slow followers while the log there is within this size.
+  std::size_t log_cache_bytes_max = std::size_t{1024} * 1024;
+  std::size_t reads_max = 4096;  // Limit on reads that wait for their round to be confirmed.
 };
 
 }  // namespace godwit::raft

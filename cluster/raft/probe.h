@@ -1,6 +1,6 @@
-// What a core counts. One probe serves all groups of a thread.
+// The metrics of the Raft core. One probe serves all groups of a thread.
 //
-// Thread: that of the sheet.
+// Thread: the thread that owns the MetricSheet.
 #pragma once
 
 #include <array>
@@ -43,7 +43,7 @@ class Probe {
   Metric* forgot_;
 };
 
-// A word for logs, metrics and tests.
+// Returns the name that logs, metrics and tests use.
 [[nodiscard]] std::string_view name_of(Refusal refusal);
 [[nodiscard]] std::string_view name_of(ProposeError error);
 

@@ -1,4 +1,4 @@
-// What the leader knows of one peer, and how it sends to it (thesis, section 10.2.1).
+// The leader's replication state for one peer, with its flow control (thesis, section 10.2.1).
 //
 //              rejection, silence, nothing is known
 //        ┌──────────────────────────────────────────────┐
@@ -30,12 +30,12 @@ enum class ProgressState : std::uint8_t { kProbe, kReplicate, kFetch, kSnapshot 
 
 class Progress {
  public:
-  // Nothing is known: `next_index` is a guess.
+  // The peer's log is not known yet, so `next_index` is a guess.
   Progress(ReplicaId replica, LogIndex next_index) : replica_(replica), next_(next_index) {}
 
   [[nodiscard]] ReplicaId replica() const { return replica_; }
   [[nodiscard]] ProgressState state() const { return state_; }
-  // Durable there.
+  // The peer's log is durable and matches the leader's up to this index.
   [[nodiscard]] LogIndex match() const { return match_; }
   // The first entry to send.
   [[nodiscard]] LogIndex next_index() const { return next_; }
@@ -45,41 +45,42 @@ class Progress {
   [[nodiscard]] std::size_t in_flight_bytes() const { return in_flight_bytes_; }
   [[nodiscard]] std::size_t in_flight() const { return in_flight_.size(); }
 
-  // An append may go now.
+  // Returns whether an append may be sent now.
   [[nodiscard]] bool may_send(const Options& options) const;
 
   // --- sending ---------------------------------------------------------------------------------
 
-  // An append was sent in `round`: entries up to `last` of so many bytes, or none (0 bytes).
+  // Records an append sent in `round`, with entries up to `last`; `bytes` is 0 if it had none.
   void sent(LogIndex last, std::size_t bytes, Round round);
   void told_commit(LogIndex commit) { told_commit_ = commit; }
-  // While the state is not probe or replicate, nothing is sent.
+  // Enters the fetch state. Appends are sent only in the states probe and replicate.
   void fetch();
-  // What was to be fetched is there: on as before.
+  // Returns to the state before the fetch, because the entries have been read.
   void fetched() { state_ = resume_; }
   void await_snapshot() { state_ = ProgressState::kSnapshot; }
-  // The snapshot was sent up to `last`, or failed (0): probe once the peer has been heard again.
+  // Records that a snapshot up to `last` was sent, or failed (0). Probing resumes when the peer
+  // next replies.
   void snapshot_done(LogIndex last);
-  // Careful from here on: one append after `match`, or after `next_index`.
+  // Enters the probe state: one append at a time, starting after `match` or at `next_index`.
   void probe();
   void probe_from(LogIndex next_index);
 
-  // --- hearing ---------------------------------------------------------------------------------
+  // --- replies ---------------------------------------------------------------------------------
 
-  // The peer answered something of `round`; `counts` as it said.
+  // Records a reply to `round`. `counts` is the flag in that reply.
   void heard(Round round, bool counts);
-  // Durable there up to `match`, said in answer to `round` while the newest was `current`. Returns
-  // whether that was news.
+  // Records that the peer's log is durable up to `match`; `current` is the leader's newest round.
+  // Returns whether the match index rose.
   bool matched(LogIndex match, Round current);
-  // An answer to `round`, which began after the last probe: if that was lost, another may go.
+  // Allows another probe if the answered `round` began after the last probe, which may be lost.
   void retry_probe(Round round);
-  // A rejection that is not an old one: the place it speaks of is still open.
+  // Returns whether a rejection is current, and not a stale reply about an index that is settled.
   [[nodiscard]] bool rejection_is_news(LogIndex rejected) const;
-  // An answer to `round` says that the peer's log is ours up to `received`, though everything up to
-  // next_index was sent before that round: something was lost.
+  // Returns whether appends were lost: everything before next_index was sent before `round`, but
+  // the reply to that round says that the peer's log matches ours only up to `received`.
   [[nodiscard]] bool lost_tail(Round round, LogIndex received) const;
-  // An answer to `round`, which began when `match` was known already, says that the log there ends
-  // before it: the peer has forgotten what it acknowledged (P-13).
+  // Returns whether the peer has lost entries that it acknowledged (P-13): `round` began after
+  // `match` was known, but the reply says that the peer's log ends before `match`.
   [[nodiscard]] bool forgot(Round round, LogIndex last) const;
   void cast_out() { counts_ = false; }
 
@@ -91,8 +92,8 @@ class Progress {
 
   ReplicaId replica_;
   ProgressState state_ = ProgressState::kProbe;
-  ProgressState resume_ = ProgressState::kProbe;  // When a fetch ends.
-  bool probe_sent_ = false;                       // And not answered.
+  ProgressState resume_ = ProgressState::kProbe;  // The state to return to after a fetch.
+  bool probe_sent_ = false;                       // A probe is waiting for its reply.
   bool counts_ = true;
   LogIndex match_;
   LogIndex next_;

@@ -1,6 +1,7 @@
 // The arithmetic of majorities, over one half of a configuration or both.
 //
-// Pure functions. `value_of(replica)` says what a replica has reached; it is asked for voters only.
+// The functions are pure. `value_of(replica)` returns the value that a replica has reached; it is
+// called for voters only.
 #pragma once
 
 #include <algorithm>
@@ -17,7 +18,7 @@ namespace godwit::raft {
 
 [[nodiscard]] constexpr std::size_t majority_of(std::size_t voters) { return voters / 2 + 1; }
 
-// The greatest value that a majority of `voters`, which are not none, has reached.
+// Returns the greatest value that a majority of `voters` has reached. `voters` must not be empty.
 template <class Value, class ValueOf>
 [[nodiscard]] Value majority_value(const std::vector<Member>& voters, ValueOf value_of) {
   CHECK(!voters.empty() && voters.size() <= kVotersMax);
@@ -30,7 +31,7 @@ template <class Value, class ValueOf>
   return values[majority_of(voters.size()) - 1];
 }
 
-// The same over a configuration: both halves have to have reached it (thesis, section 4.3).
+// Returns the greatest value that a majority of each half has reached (thesis, section 4.3).
 template <class Value, class ValueOf>
 [[nodiscard]] Value quorum_value(const Configuration& configuration, ValueOf value_of) {
   const Value incoming = majority_value<Value>(configuration.voters(), value_of);
@@ -44,7 +45,7 @@ template <class Value, class ValueOf>
 enum class Vote : std::uint8_t { kPending, kGranted, kRefused };
 enum class Election : std::uint8_t { kOpen, kWon, kLost };
 
-// What `vote_of(replica)` adds up to: lost as soon as one half can no longer be won.
+// Counts the votes. The election is lost as soon as one half can no longer be won.
 template <class VoteOf>
 [[nodiscard]] Election tally(const Configuration& configuration, VoteOf vote_of) {
   const auto half = [&](const std::vector<Member>& voters) {

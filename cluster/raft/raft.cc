@@ -50,7 +50,7 @@ void Raft::become_follower(Term term, ReplicaId leader) {
 void Raft::campaign(bool pre_vote, bool transfer) {
   if (!pre_vote || planted(Mutant::kPreVoteRaisesTerm)) {
     if (self_.term() >= kTermMax) {
-      return;  // Nobody counts that far; a hostile peer may have tried.
+      return;  // Elections never reach this term, but a hostile peer may have sent it.
     }
     self_.probe.election_started();
     self_.enter(next(self_.term()));
@@ -184,7 +184,7 @@ Result<void, ProposeError> Raft::transfer_leadership(ReplicaId target) {
   return refused ? fail(*refused) : Result<void, ProposeError>();
 }
 
-// --- what to do ----------------------------------------------------------------------------------
+// --- output --------------------------------------------------------------------------------------
 
 bool Raft::has_ready() const {
   return self_.has_output() || told_role_ != role() ||

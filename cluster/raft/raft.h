@@ -4,12 +4,12 @@
 //            while (raft.has_ready()) { Ready ready = raft.ready(); ... }
 //            raft.persisted(number)            when the storage has made a request durable
 //
-// No clock, socket, disk, thread or chance inside; what it needs of them is handed in. It never
-// blocks and never throws, and a message of a peer, however wrong, is refused with a reason and
-// changes nothing. A CHECK that fails is our bug and ends the process.
+// The core has no clock, socket, disk, thread or randomness; the driver passes in what it needs.
+// The core never blocks and never throws. An invalid message from a peer is refused with a reason
+// and changes nothing. A failed CHECK is our bug and ends the process.
 //
-// Thread: the shard thread of its group. Owned by whoever drives the group (cluster/replica).
-// docs/internals/raft.md explains the core; the papers are named in ids.h.
+// Thread: the shard thread of its group. Owner: the driver of the group (cluster/replica).
+// docs/internals/raft.md explains the core; ids.h names the papers.
 #pragma once
 
 #include <span>
@@ -33,12 +33,13 @@ namespace godwit::raft {
 // Entries read back from disk for a follower, in answer to a Fetch.
 struct Fetched {
   ReplicaId to;
-  LogPosition previous;        // Of the entry before the first.
-  std::vector<Entry> entries;  // Directly after `previous`; none: they are gone, send a snapshot.
+  LogPosition previous;  // Position of the entry before the first of `entries`.
+  // The entries directly after `previous`. Empty means that they are gone: send a snapshot.
+  std::vector<Entry> entries;
 };
 
-// Where a batch of proposals ended up in the leader's log. An entry is committed when one of this
-// term is handed out at its index, and lost when one of another term is.
+// The position of a batch of proposals in the leader's log. A proposal is committed when ready()
+// returns an entry of this term at its index, and lost when it returns an entry of another term.
 struct Proposed {
   LogPosition first;
   LogPosition last;
@@ -52,22 +53,24 @@ class Raft {
 
   // --- events ----------------------------------------------------------------------------------
 
-  // Time passes. Call at least once a heartbeat interval, and before other events of a turn.
+  // Advances the time. Call it at least once a heartbeat interval, and first in each turn.
   void tick(Instant now);
-  // A message of a peer. Refused: counted already, and nothing changed.
+  // Handles a message from a peer. A refused message is already counted and has changed nothing.
   Result<void, Refusal> step(Message message, Instant now);
-  // Everything up to and including this request is durable.
+  // Reports that everything up to and including this request is durable.
   void persisted(PersistNumber number);
-  // The answer to a Fetch.
+  // Delivers the answer to a Fetch.
   void fetched(Fetched fetched);
   // The storage has dropped its log up to and including `index`, which is applied and durable.
   void compacted(LogIndex index);
   // A snapshot that `ready()` asked for has been handed to the peer, or could not be.
   void snapshot_sent(ReplicaId to, std::optional<LogPosition> sent);
-  // Messages to this replica did not arrive: send carefully until it answers.
+  // Reports that messages to `replica` did not arrive. A leader then sends it one append at a time
+  // until it answers.
   void unreachable(ReplicaId replica);
-  // That replica, which may be this one, runs but is late with its messages. A follower gives such
-  // a leader more time, and a leader its quorum. No lease and no read rests on this.
+  // Reports that `replica`, which may be this one, is running but late with its messages. A
+  // follower then waits longer for that leader, and a leader for its quorum. No lease or read
+  // relies on this.
   void delayed(ReplicaId replica, Instant now);
 
   // --- requests of this node -------------------------------------------------------------------
@@ -77,22 +80,22 @@ class Raft {
   // Makes `target` (not joint) the configuration, through a joint one if voters change. One change
   // at a time; the leader leaves the joint configuration by itself.
   Result<Proposed, ProposeError> change_configuration(const Configuration& target);
-  // Why commands would not be taken now; nothing: they would.
+  // Returns why commands would be refused now, or nothing if they would be accepted.
   [[nodiscard]] std::optional<ProposeError> refuses_proposals() const;
   // Asks for an index from which a read is linearizable; the answer comes by Ready::reads.
   Result<void, ProposeError> read(ReadToken token);
-  // Followers are to hear of what is committed now; of use without Options::tells_commits.
+  // Sends the commit index to the followers now. Only useful if Options::tells_commits is off.
   void tell_commit();
   // Hands leadership to a voter, or gives up after an election timeout.
   Result<void, ProposeError> transfer_leadership(ReplicaId target);
 
-  // --- what to do ------------------------------------------------------------------------------
+  // --- output ----------------------------------------------------------------------------------
 
   [[nodiscard]] bool has_ready() const;
   // With Apply::kLater the committed entries stay for a later call.
   [[nodiscard]] Ready ready(Apply apply = Apply::kNow);
 
-  // --- looking ---------------------------------------------------------------------------------
+  // --- queries ---------------------------------------------------------------------------------
 
   [[nodiscard]] RoleChange role() const;
   [[nodiscard]] Term term() const { return self_.term(); }
@@ -100,16 +103,18 @@ class Raft {
   [[nodiscard]] LogIndex commit() const { return self_.log.commit(); }
   [[nodiscard]] const Log& log() const { return self_.log; }
   [[nodiscard]] const Configuration& configuration() const { return self_.configuration(); }
-  // Of the entry that brought it; it is committed if that is.
+  // Returns the index of the entry that holds the configuration; both commit together.
   [[nodiscard]] LogIndex configuration_index() const { return self_.configurations.latest_index(); }
-  // The next time something happens by itself; the driver may sleep until then.
+  // Returns when the next timer expires; the driver may sleep until then.
   [[nodiscard]] Instant next_deadline() const;
-  // The leader's: the latest instant of which a quorum has confirmed since that this replica led
-  // then. P-1 and P-7 are built on it. Nothing: not leader, or not confirmed in this term.
+  // Returns the latest instant at which this replica is known to have led, as confirmed later by a
+  // quorum. P-1 and P-7 rely on it. Returns nothing if it is not leader, or not yet confirmed in
+  // this term.
   [[nodiscard]] std::optional<Instant> quorum_confirmed_at() const;
-  // Before this instant nobody else can have become leader; in the past if that cannot be said.
+  // Returns an instant before which no other replica can become leader. Without a valid lease, the
+  // result is empty or in the past.
   [[nodiscard]] std::optional<Instant> lease_until() const;
-  // The leader's view of its peers; null elsewhere.
+  // Returns the leader's view of its peers, or null in other roles.
   [[nodiscard]] const Leader* leader() const { return std::get_if<Leader>(&role_); }
 
  private:
@@ -119,17 +124,19 @@ class Raft {
   void campaign(bool pre_vote, bool transfer);
   void become_leader();
   void follow(Transition transition);
-  // A single node: its own quorum.
+  // Returns whether this replica is the only voter, and so its own quorum.
   [[nodiscard]] bool sole_voter() const;
-  // In this term. Whoever hands the group to a sole voter leads it until that is committed, and its
-  // lease rests on the silence of the voter (section 6.4.1).
+  // Returns whether no other replica can lead in this term. A leader that hands the group to a sole
+  // voter leads until that change is committed, and its lease relies on that voter not starting an
+  // election (section 6.4.1).
   [[nodiscard]] bool nobody_else_leads() const;
 
-  // What a message's term means before its content does (paper, section 5.1). False: done with it.
+  // Handles the term of a message before its content (paper, section 5.1). Returns false if the
+  // message needs no further handling.
   bool settle_term(const Message& message);
   void answer_old_term(const Message& message);
   [[nodiscard]] Follower* follower_of(ReplicaId leader_replica);
-  // One for each kind of body, in the term that is settled.
+  // Each overload handles one kind of body, after settle_term.
   Result<void, Refusal> take(const Message& message, const VoteRequest& request);
   Result<void, Refusal> take(const Message& message, const VoteReply& reply);
   Result<void, Refusal> take(const Message& message, AppendRequest& request);
@@ -142,7 +149,7 @@ class Raft {
 
   Self self_;
   Role role_;
-  RoleChange told_role_;  // By ready().
+  RoleChange told_role_;  // The role that ready() last reported.
 };
 
 }  // namespace godwit::raft

@@ -1,4 +1,4 @@
-// What a message means: first its term, then its content for the role.
+// Handling of a message: first its term, then its content according to the role.
 #include <algorithm>
 
 #include "cluster/raft/message_check.h"
@@ -54,25 +54,25 @@ bool Raft::settle_term(const Message& message) {
   const auto* reply = std::get_if<VoteReply>(&message.body);
   if ((request != nullptr && request->pre_vote) ||
       (reply != nullptr && reply->pre_vote && reply->granted)) {
-    return true;  // A term that has not begun.
+    return true;  // A pre-vote names a term that has not begun.
   }
   become_follower(message.term, is_from_leader(message) ? message.from : ReplicaId(0));
   return true;
 }
 
-// Who lives in an old term learns of the new one by any answer, and stops leading or standing.
+// Any reply tells a leader or candidate of an old term the new term, and makes it step down.
 void Raft::answer_old_term(const Message& message) {
-  // Not a VoteReply: it would carry our term, and a candidate of that term would count it as an
-  // answer to its present request.
+  // The reply is not a VoteReply: that would carry our term, and a candidate of that term would
+  // count it as an answer to its current request.
   if (is_from_leader(message) || std::holds_alternative<VoteRequest>(message.body)) {
     self_.send(message.from, HeartbeatReply{});
   }
 }
 
-// The follower that the message of this term's one leader is for, or nothing.
+// Returns the follower role for a message from `leader_replica`; null if another replica leads.
 Follower* Raft::follower_of(ReplicaId leader_replica) {
   if (std::holds_alternative<Candidate>(role_)) {
-    become_follower(self_.term(), leader_replica);  // Another has won (paper, section 5.2).
+    become_follower(self_.term(), leader_replica);  // Another candidate won (paper, section 5.2).
   }
   auto* follower = std::get_if<Follower>(&role_);
   return follower != nullptr && follower->hear(self_, leader_replica) ? follower : nullptr;

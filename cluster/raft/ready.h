@@ -1,5 +1,5 @@
-// What the core wants done. `Raft::ready()` hands it over once; whoever drives the core does all of
-// it, in any order but for what is said here.
+// The output of the core. `Raft::ready()` returns each item once. The driver carries out all items,
+// in any order unless a comment here says otherwise.
 #pragma once
 
 #include <cstdint>
@@ -13,11 +13,11 @@
 
 namespace godwit::raft {
 
-// What must never be forgotten (paper, figure 2). The state of a replica without a disk of its own
-// yet is the default.
+// The persistent state of a replica (paper, figure 2). The default values are those of a replica
+// that has nothing on disk yet.
 struct HardState {
   Term term;
-  ReplicaId vote;         // In `term`; 0: nobody yet.
+  ReplicaId vote;         // The vote in `term`; 0 means none yet.
   bool amnesiac = false;  // P-13: never votes and never counts again under this replica id.
   friend bool operator==(const HardState&, const HardState&) = default;
 };
@@ -28,17 +28,17 @@ struct HardState {
 struct Persist {
   PersistNumber number;
   std::optional<HardState> hard_state;
-  // Replaces the whole log and state. Before `entries`.
+  // The snapshot replaces the whole log and state. It takes effect before `entries`.
   std::optional<InstallSnapshot> snapshot;
-  // Directly after each other. Whatever the log holds from the first one's index on is replaced.
+  // Consecutive entries. They replace everything in the log from the index of the first one on.
   std::vector<Entry> entries;
   std::vector<Message> messages;
 
   [[nodiscard]] bool writes() const { return hard_state || snapshot || !entries.empty(); }
 };
 
-// A read that was asked for with `Raft::read`: once the state machine has applied `index`, what it
-// says is linearizable (thesis, section 6.4).
+// The answer to `Raft::read`: once the state machine has applied `index`, a read from it is
+// linearizable (thesis, section 6.4).
 struct ReadState {
   ReadToken token;
   LogIndex index;
@@ -49,7 +49,7 @@ struct Fetch {
   ReplicaId to;
   LogIndex first;
   std::size_t entries_max = 0;
-  std::size_t bytes_max = 0;  // But at least one entry.
+  std::size_t bytes_max = 0;  // The first entry is returned even if it is larger.
 };
 
 enum class RoleName : std::uint8_t { kFollower, kPreCandidate, kCandidate, kLeader };
@@ -65,13 +65,14 @@ enum class Apply : std::uint8_t { kNow, kLater };
 
 struct Ready {
   std::optional<RoleChange> role;  // The last change, if any.
-  std::optional<Persist> persist;  // At most one; messages inside wait for it.
-  std::vector<Message> messages;   // May go at once, also beside `persist`.
-  std::vector<Entry> committed;    // Apply in this order, all kinds. Durable here already.
+  std::optional<Persist> persist;  // The messages inside wait until it is durable.
+  std::vector<Message> messages;   // These may be sent at once, without waiting for `persist`.
+  std::vector<Entry> committed;    // Entries of all kinds, already durable here. Apply in order.
   std::vector<ReadState> reads;
-  std::vector<ReadToken> lost_reads;  // Leadership ended first: ask the new leader.
+  std::vector<ReadToken> lost_reads;  // Reads pending when leadership ended: ask the new leader.
   std::vector<Fetch> fetches;
-  std::vector<ReplicaId> snapshots;  // Send each one a snapshot; then `Raft::snapshot_sent`.
+  // Replicas to send a snapshot to; then call `Raft::snapshot_sent`.
+  std::vector<ReplicaId> snapshots;
 };
 
 }  // namespace godwit::raft

@@ -1,4 +1,4 @@
-// What a replica starts from.
+// The state from which a replica starts.
 #pragma once
 
 #include <cstddef>
@@ -12,12 +12,12 @@ namespace godwit::raft {
 
 struct Recovered {
   HardState hard_state;
-  // The state machine's durable state: everything up to `applied.last` is in it. A replica that was
-  // just created for a running group has nothing: term 0, index 0, nobody.
+  // The state machine's durable state includes everything up to `applied.last`. A replica that was
+  // just created for a running group has term 0, index 0 and no members.
   SnapshotMeta applied;
-  // The first index the log on disk still has; older ones are gone and need a snapshot.
+  // The first index that is still in the log on disk. Only a snapshot can replace older entries.
   LogIndex log_first{1};
-  // Of the entries from there to `applied.last`, about: so much room they take.
+  // Approximate size of the entries from `log_first` to `applied.last`.
   std::size_t old_log_bytes = 0;
   // The log from the entry after `applied.last` on, as far as it is durable.
   std::vector<Entry> entries;

@@ -1,4 +1,5 @@
-// Why something was not taken. None of it is our bug: peers and callers may do all of this.
+// The reasons for refusing a message or a request. Peers and callers may cause any of them; none is
+// a bug of the core.
 #pragma once
 
 #include <cstddef>
@@ -6,15 +7,15 @@
 
 namespace godwit::raft {
 
-// A message from a peer that cannot be right, whatever was lost or delayed. It changes nothing and
-// is counted (Probe::message_refused).
+// The reasons why a peer's message cannot be valid, even allowing for loss and delay. Such a
+// message changes nothing and is counted (Probe::message_refused).
 enum class Refusal : std::uint8_t {
-  kWrongGroup,              // Not this group.
-  kWrongReplica,            // Meant for another replica, or from this one or nobody.
+  kWrongGroup,              // Meant for another group.
+  kWrongReplica,            // Meant for another replica, or sent by this one or by id 0.
   kImpossibleTerm,          // Above kTermMax, or 0.
   kImpossibleIndex,         // Above kLogIndexMax, or an answer to what was never sent.
-  kBadEntries,              // Not directly after each other, terms that fall, or of the future.
-  kBadConfiguration,        // A configuration that is none.
+  kBadEntries,              // Indexes not consecutive, or terms that fall or exceed the message's.
+  kBadConfiguration,        // An invalid or empty configuration.
   kTooLarge,                // More than the limits allow.
   kTwoLeaders,              // Another leader in a term that has one.
   kConflictsWithCommitted,  // Contradicts what is committed here.
@@ -22,16 +23,16 @@ enum class Refusal : std::uint8_t {
 };
 inline constexpr std::size_t kRefusals = 10;
 
-// Why the core did not do what its own node asked.
+// The reasons why the core refuses a request of its own node.
 enum class ProposeError : std::uint8_t {
   kNotLeader,
-  kTransferring,   // Leadership is being handed away; ask again in a moment.
+  kTransferring,   // A leadership transfer is in progress; try again shortly.
   kBusy,           // Too much is uncommitted, or too many reads wait.
   kTooLarge,       // A payload above entry_bytes_max.
   kChangePending,  // Another change of the configuration is under way.
   kNoCommitYet,    // The leader has committed nothing in its term yet.
   kBadConfiguration,
-  kNotAVoter,  // Leadership can go to a voter only, and not to oneself.
+  kNotAVoter,  // The target of a transfer must be a voter other than the leader.
 };
 
 }  // namespace godwit::raft

@@ -15,7 +15,7 @@ Self::Self(Setup setup, Instant start)
       configurations(setup.recovered.applied.last.index,
                      std::move(setup.recovered.applied.configuration)),
       now(start),
-      // Whether a leader was heard just before the restart is not on disk, so it is assumed.
+      // The disk does not record whether a leader was heard just before the restart, so assume it.
       heard_leader_at(planted(Mutant::kVotesAfterRestart) ? Instant() : start),
       random_(setup.random),
       hard_state_(setup.recovered.hard_state) {
@@ -128,7 +128,7 @@ void Self::take_output(Ready& ready, Apply apply) {
     ready.persist = std::move(persist);
   }
   ready.messages = std::exchange(messages_, {});
-  // Nothing is on its way to the disk, so all of it is durable.
+  // If messages remain here, no write is pending, so the state that they wait for is durable.
   for (Message& message : durable_messages_) {
     ready.messages.push_back(std::move(message));
   }

@@ -1,5 +1,5 @@
-// What a replica is in every role: its identity, term and vote, its log and configurations, and the
-// messages it wants sent. Roles change it; `Raft` owns it.
+// The state that a replica has in every role: its identity, term and vote, its log and
+// configurations, and its outgoing messages. The roles change it; `Raft` owns it.
 //
 // Thread: the group's.
 #pragma once
@@ -26,13 +26,13 @@ class Self {
 
   [[nodiscard]] const HardState& hard_state() const { return hard_state_; }
   [[nodiscard]] Term term() const { return hard_state_.term; }
-  // A higher one; nobody is voted for in it yet.
+  // Enters a higher term and clears the vote.
   void enter(Term term);
   void vote_for(ReplicaId candidate);
-  // P-13. Cannot be taken back.
+  // Marks this replica as amnesiac (P-13). The mark is permanent.
   void become_amnesiac();
 
-  // May be elected, as far as it knows.
+  // Returns whether this replica may be elected, as far as it knows.
   [[nodiscard]] bool may_stand() const {
     return !hard_state_.amnesiac && configurations.may_stand(replica, log.commit());
   }
@@ -40,26 +40,26 @@ class Self {
   // --- log and configuration -------------------------------------------------------------------
 
   [[nodiscard]] const Configuration& configuration() const { return configurations.latest(); }
-  // Appends and, if it is a configuration, puts it in force. Those of peers were checked.
+  // Appends an entry; a configuration takes effect at once. Entries from peers are already checked.
   void append(Entry entry);
   void truncate_from(LogIndex index);
-  // Everything is what the snapshot says, once it is durable.
+  // Replaces the log and the configuration by those of the snapshot, and queues it for the storage.
   void install(InstallSnapshot snapshot);
 
   // --- messages --------------------------------------------------------------------------------
 
   void send(ReplicaId to, MessageBody body) { send_in(term(), to, std::move(body)); }
-  // For pre-votes, which speak of a term that has not begun.
+  // Sends with the given term. Pre-votes need this, because they name a term that has not begun.
   void send_in(Term term, ReplicaId to, MessageBody body);
-  // Goes when everything that is so far in hard state and log is durable.
-  // `too_soon`: the planted bug that does not wait.
+  // Sends the message once the present hard state and log are durable. `too_soon` is the planted
+  // bug that skips the wait.
   void send_when_durable(ReplicaId to, MessageBody body, std::optional<Mutant> too_soon = {});
 
   // --- time ------------------------------------------------------------------------------------
 
   [[nodiscard]] Duration draw_election_timeout();
-  // Too soon after a leader was heard, or may have been before a restart, to vote for another
-  // (thesis, section 4.2.3). A leader's lease rests on it.
+  // Returns whether it is too soon to vote for another replica: a leader was heard recently, or may
+  // have been just before a restart (thesis, section 4.2.3). The leader's lease relies on this.
   [[nodiscard]] bool heard_leader_recently() const {
     return now < heard_leader_at + options.election_timeout_min;
   }
@@ -67,11 +67,11 @@ class Self {
   // --- for ready() -----------------------------------------------------------------------------
 
   [[nodiscard]] bool has_output() const;
-  // Moves what is to be persisted and sent into `ready`.
+  // Moves the pending writes, messages and other output into `ready`.
   void take_output(Ready& ready, Apply apply);
   // Returns whether the log's durable part grew.
   bool persisted(PersistNumber number);
-  // Term and vote as they are now are durable.
+  // Returns whether the current term and vote are durable.
   [[nodiscard]] bool hard_state_durable() const {
     return !hard_state_changed_ && hard_state_request_ <= durable_request_;
   }
@@ -100,7 +100,7 @@ class Self {
   bool hard_state_changed_ = false;
   std::optional<InstallSnapshot> snapshot_;
   PersistNumber last_request_;
-  PersistNumber hard_state_request_;  // The last that had one.
+  PersistNumber hard_state_request_;  // The last request that carried a hard state.
   PersistNumber durable_request_;
   std::vector<Message> messages_;
   std::vector<Message> durable_messages_;

@@ -1,4 +1,4 @@
-// What a replica is made of.
+// The arguments for constructing a replica.
 #pragma once
 
 #include "base/random.h"
@@ -8,14 +8,14 @@
 
 namespace godwit::raft {
 
-// What does not change while a replica runs.
+// The ids of a replica, which do not change while it runs.
 struct Identity {
   GroupId group;
   ReplicaId replica;
 };
 
-// `recovered` is what the storage found, judged by the end marker (cluster/replica). `random` and
-// `probe` outlive the replica.
+// `recovered` is the state that the storage found, checked against the end marker
+// (cluster/replica). `random` and `probe` outlive the replica.
 struct Setup {
   Identity identity;
   Options options;

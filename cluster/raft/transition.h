@@ -1,4 +1,5 @@
-// How a role says what becomes of it: a role cannot replace itself while it runs.
+// A role returns a Transition to request the next role, because it cannot replace itself while its
+// own method runs.
 #pragma once
 
 #include <variant>
@@ -8,7 +9,7 @@
 namespace godwit::raft {
 
 struct Stay {};
-// In the same term; a higher one is seen before a message reaches a role.
+// The term stays the same: a higher term is handled before a message reaches a role.
 struct BecomeFollower {
   ReplicaId leader;  // 0: not known.
 };

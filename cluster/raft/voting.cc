@@ -17,7 +17,7 @@ bool answer_vote(Self& self, const Message& message, const VoteRequest& request)
   if (request.pre_vote) {
     const bool granted = may_vote && up_to_date && message.term > self.term();
     const VoteReply reply{.granted = granted, .pre_vote = true};
-    // A granted one repeats the term that was asked about, a refused one tells ours.
+    // A granted pre-vote repeats the requested term; a refused pre-vote carries our term.
     self.send_in(granted ? message.term : self.term(), message.from, reply);
     return false;
   }
