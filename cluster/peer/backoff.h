@@ -1,5 +1,5 @@
-// How long to wait before the next dial: twice as long after each failure, up to a bound, and half
-// of it by chance, so that nodes do not dial in step. Pure. Thread: the owner's.
+// The wait before the next dial doubles after each failure, up to a limit. Half of the wait is
+// random, so that nodes do not dial at the same time. Pure. Thread: the owner's.
 #pragma once
 
 #include <algorithm>

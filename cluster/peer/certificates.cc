@@ -18,8 +18,8 @@ grpc_ssl_certificate_config_reload_status fetch(void* certificates,
   return GRPC_SSL_CERTIFICATE_CONFIG_RELOAD_NEW;
 }
 
-// gRPC's C++ has no credentials of a server that can be renewed but those that watch files, and
-// these end the process when they find one empty (1.51).
+// The only renewable server credentials in gRPC's C++ API watch files, and they end the process if
+// a file is empty (1.51).
 class Renewable final : public grpc::ServerCredentials {
  public:
   explicit Renewable(Certificates& certificates) : certificates_(certificates) {}

@@ -1,5 +1,5 @@
-// What this node shows to others, and whom it believes. It may be renewed at any time: connections
-// that are made from then on have it, those that are there stay. Private to the room.
+// This node's certificate and key, and the CA that it trusts. They may be renewed at any time: new
+// connections use the new ones, and existing connections stay. Private to the room.
 //
 // Thread: any.
 #pragma once
@@ -15,15 +15,15 @@ namespace godwit::peer {
 
 class Certificates {
  public:
-  // Until the first time there are none, and connections are open: on loopback.
+  // Before the first call there are no certificates, and connections (loopback only) have no TLS.
   void renew(Tls tls);
 
-  // For one connection to another node.
+  // Returns the credentials for one connection to another node.
   [[nodiscard]] std::shared_ptr<grpc::ChannelCredentials> for_dialing() const;
-  // For a server that ends before this.
+  // Returns the credentials for a server, which must not outlive this object.
   [[nodiscard]] std::shared_ptr<grpc::ServerCredentials> for_listening();
 
-  // For gRPC, before each handshake of a server; null: they are those of the last time.
+  // gRPC calls this before each server handshake. Returns null if unchanged since the last call.
   [[nodiscard]] std::shared_ptr<const Tls> take_news();
 
  private:

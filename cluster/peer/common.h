@@ -1,4 +1,4 @@
-// What all streams of a node share. Private to the room. Thread: the peer thread.
+// The state that all streams of a node share. Private to the room. Thread: the peer thread.
 #pragma once
 
 #include <grpcpp/completion_queue.h>
@@ -29,7 +29,7 @@ struct Common {
 
   const Settings settings;
   const Certificates& certificates;
-  const Bytes hello;  // What this node says first.
+  const Bytes hello;  // This node's encoded Hello.
   grpc::ServerCompletionQueue& queue;
   Receiver& receiver;
   Clock& clock;
@@ -43,7 +43,7 @@ struct Common {
     return std::min(settings.self.features.max, other.features.max) >= kPulseLevel;
   }
 
-  // Everybody is asked to look at his deadlines at this time.
+  // At this time, all links and incoming streams check their deadlines.
   Instant next_look = kNever;
   void look_at(Instant when) { next_look = std::min(next_look, when); }
   Instant look_after(Duration delay) {
@@ -52,12 +52,12 @@ struct Common {
     return when;
   }
 
-  // A link or a stream has ended and may be thrown away, though not by its own callback.
+  // A link or a stream has ended and may be destroyed, though not in its own callback.
   bool something_over = false;
 
-  // `address`: as the other side says it, or as it was dialed.
+  // Counts and logs a refusal. `address` is the one in the Hello, or the one that was dialed.
   void refused(Refusal why, std::string_view address, StreamKind stream);
-  // Tells the receiver.
+  // Reports the outcome of these sends to the Receiver.
   void ended(NodeId to, StreamKind stream, std::span<const SendToken> tokens, Outcome outcome);
 };
 

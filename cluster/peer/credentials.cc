@@ -7,13 +7,13 @@
 namespace godwit::peer {
 namespace {
 
-// gRPC refuses what is longer while it reads the length. What is a little too long is left to us,
-// to be counted and to be told to the sender.
+// gRPC refuses an oversized message as soon as it reads the length. This margin lets a slightly
+// oversized batch reach our code, which counts it and tells the sender.
 constexpr std::size_t kOversizeSeen = std::size_t{64} * 1024;
-constexpr int kStreamsOfAConnection = 4;  // One is used.
+constexpr int kStreamsOfAConnection = 4;  // Only one stream is used.
 
-// gRPC would find out how much fits on the way, by a ping beside nearly every message. How much may
-// be under way is our own credit's affair.
+// By default gRPC estimates the capacity of the link, with a ping beside nearly every message. Our
+// own credit already limits the bytes in flight.
 template <class Set>
 void set_window(const Settings& settings, Set set) {
   set(GRPC_ARG_HTTP2_BDP_PROBE, 0);
@@ -31,12 +31,12 @@ std::shared_ptr<grpc::Channel> dial(const Settings& settings, const Certificates
   grpc::ChannelArguments arguments;
   // Channels with equal arguments would share one connection.
   arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);
-  // Neither proxies from the environment nor settings from DNS have a say between nodes.
+  // Connections between nodes ignore proxies from the environment and settings from DNS.
   arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);
   arguments.SetInt(GRPC_ARG_SERVICE_CONFIG_DISABLE_RESOLUTION, 1);
-  // A stream that was sent twice would break its numbers.
+  // A retried stream would repeat its batch numbers.
   arguments.SetInt(GRPC_ARG_ENABLE_RETRIES, 0);
-  // A packed message may be larger than it says.
+  // A compressed message may be larger than its stated length.
   arguments.SetInt(GRPC_ARG_ENABLE_PER_MESSAGE_DECOMPRESSION, 0);
   set_window(settings, [&](const char* name, int value) { arguments.SetInt(name, value); });
   arguments.SetInt(GRPC_ARG_KEEPALIVE_TIME_MS, milliseconds(settings.ping_interval));
@@ -60,7 +60,7 @@ void listen(grpc::ServerBuilder& builder, const Settings& settings, Certificates
   builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIME_MS, milliseconds(settings.ping_interval));
   builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, milliseconds(settings.ping_deadline));
   builder.AddChannelArgument(GRPC_ARG_HTTP2_MAX_PINGS_WITHOUT_DATA, 0);
-  // The others ping as often as we do; by default that is an attack.
+  // Other nodes ping as often as this one; by default gRPC treats that rate as an attack.
   builder.AddChannelArgument(GRPC_ARG_HTTP2_MIN_RECV_PING_INTERVAL_WITHOUT_DATA_MS,
                              milliseconds(settings.ping_interval / 2));
   builder.SetMaxReceiveMessageSize(static_cast<int>(settings.batch_bytes_max + kOversizeSeen));

@@ -1,4 +1,4 @@
-// How connections between nodes are made: gRPC's settings, which are all here with their reasons.
+// Creates the connections between nodes. credentials.cc has all gRPC settings, with their reasons.
 // Private to the room.
 #pragma once
 
@@ -13,12 +13,12 @@
 
 namespace godwit::peer {
 
-// A new connection with nothing in common with others: it resolves the name again.
+// Creates a connection that shares nothing with others, so it resolves the name again.
 [[nodiscard]] std::shared_ptr<grpc::Channel> dial(const Settings& settings,
                                                   const Certificates& certificates,
                                                   const std::string& address);
 
-// `port` is set when the server has started; 0: it cannot listen there.
+// `port` is set when the server has started; 0 means that it cannot listen on the address.
 void listen(grpc::ServerBuilder& builder, const Settings& settings, Certificates& certificates,
             int* port);
 

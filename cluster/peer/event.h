@@ -1,12 +1,12 @@
-// What gRPC is asked to tell, as members of whoever asked: the address of an event is the tag that
-// comes back out of the completion queue. Private to the room.
+// Completion events of gRPC operations, as members of the object that starts the operation. The
+// address of an event is the tag that the completion queue returns. Private to the room.
 #pragma once
 
 namespace godwit::peer {
 
 class Event {
  public:
-  // `ok`: as gRPC says it, which means another thing for each operation.
+  // `ok` comes from gRPC, and its meaning depends on the operation.
   virtual void happened(bool ok) = 0;
 
  protected:
@@ -18,7 +18,7 @@ class EventOf final : public Event {
  public:
   explicit EventOf(Owner& owner) : owner_(&owner) {}
   void happened(bool ok) override { (owner_->*method)(ok); }
-  // What gRPC takes; not `this`, whose address may differ.
+  // Returns the tag for gRPC: the address of the Event base, which may differ from `this`.
   [[nodiscard]] void* tag() { return static_cast<Event*>(this); }
 
  private:

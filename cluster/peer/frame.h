@@ -1,5 +1,5 @@
-// What streams between nodes carry: frames, many of them gathered in a batch, which is one message
-// of gRPC. The room knows a frame's header and its length; the body is the business of others.
+// Streams between nodes carry frames, gathered in batches. A batch is one gRPC message. This room
+// reads the header and the length of a frame, and leaves the body to other rooms.
 //
 // Numbers are big-endian.
 //
@@ -26,8 +26,8 @@
 
 namespace godwit::peer {
 
-// Each pair of nodes has one of each, in each direction, on connections of their own, so that none
-// waits behind another's bytes.
+// Each pair of nodes has one stream of each kind in each direction. Each stream has its own
+// connection, so that it never waits behind the bytes of another.
 enum class StreamKind : std::uint8_t { kRaft, kData, kStatus, kSnapshot, kCount };
 inline constexpr std::size_t kStreams = static_cast<std::size_t>(StreamKind::kCount);
 [[nodiscard]] std::string_view name_of(StreamKind stream);
@@ -35,11 +35,11 @@ inline constexpr std::size_t kStreams = static_cast<std::size_t>(StreamKind::kCo
 struct BatchNumberTag;
 using BatchNumber = StrongId<BatchNumberTag, std::uint64_t>;
 
-// Where a frame belongs, so that the receiver can judge it before it reads the body.
+// The header lets the receiver check a frame before it reads the body.
 struct FrameHeader {
   raft::GroupId group;
   raft::Term term;
-  std::uint16_t kind = 0;  // Of the sender's and the receiver's choice, a set for each stream.
+  std::uint16_t kind = 0;  // Defined by sender and receiver; each stream has its own set.
   friend bool operator==(const FrameHeader&, const FrameHeader&) = default;
 };
 
@@ -48,7 +48,7 @@ struct Frame {
   ByteView body;
 };
 
-// Frames to send, as they go out: encoded once, by whoever has them.
+// Frames in their wire format. The code that produces them encodes them, once.
 class Frames {
  public:
   void add(const FrameHeader& header, ByteView body);
@@ -69,7 +69,7 @@ struct Batch {
   BatchNumber number;
   std::vector<Frame> frames;  // Views into the bytes.
 };
-// All of `bytes` is one batch.
+// Decodes `bytes`, which must be exactly one batch.
 [[nodiscard]] Result<Batch, Refusal> decode_batch(ByteView bytes);
 
 [[nodiscard]] Bytes encode_receipt(BatchNumber number);

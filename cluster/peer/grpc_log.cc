@@ -11,7 +11,7 @@
 namespace godwit::peer {
 namespace {
 
-// gRPC takes a function and nothing to call it with.
+// gRPC takes a log function without a context argument, so the object has to be global.
 std::atomic<GrpcLog*> current;  // NOLINT(cppcoreguidelines-avoid-non-const-global-variables)
 
 void write_line(gpr_log_func_args* line) {
@@ -48,7 +48,8 @@ void GrpcLog::write(std::string_view file, std::string_view message) {
                       {{"what", message}, {"count", std::to_string(*count)}});
   }
   if (file.ends_with("tcp_server_posix.cc") && message.starts_with("Failed accept")) {
-    // This version of gRPC listens no more then (grpc/grpc 33656): no other node would ever get in.
+    // This version of gRPC stops listening after a failed accept (grpc/grpc 33656), so no other
+    // node could connect again.
     log_.error("cluster_port_lost", {{"what", message}});
     std::_Exit(EXIT_FAILURE);
   }

@@ -1,10 +1,10 @@
-// What gRPC says of itself, as lines of our log instead of its own on standard error.
+// Writes gRPC's error messages to our log instead of standard error.
 //
-// It is also the only place where gRPC tells of a TLS handshake that failed: whoever has no
-// certificate of the cluster is counted here.
+// gRPC reports a failed TLS handshake only in its log, so this class also counts the connections
+// that have no certificate of the cluster.
 //
-// Owner: the application, before and after all Peers. One a process, because there is one gRPC in
-// it. Thread: gRPC calls it on any; a lock guards its state, at the rate of errors.
+// Owner: the application; the object outlives all Peers. A process has only one, because gRPC's log
+// is global. Thread: gRPC calls it on any; a lock guards its state and is taken only for errors.
 #pragma once
 
 #include <mutex>
@@ -19,13 +19,13 @@ namespace godwit::peer {
 
 class GrpcLog {
  public:
-  // `metrics` belongs to this object alone. The clock outlives it.
+  // Only this object uses `metrics`. The clock outlives the object.
   GrpcLog(LogSink& sink, MetricSheet& metrics, const Clock& clock);
   ~GrpcLog();
   GrpcLog(const GrpcLog&) = delete;
   GrpcLog& operator=(const GrpcLog&) = delete;
 
-  // Called by gRPC: `file` is of its source.
+  // gRPC calls this; `file` is the gRPC source file that logs the message.
   void write(std::string_view file, std::string_view message);
 
  private:

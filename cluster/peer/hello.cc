@@ -20,7 +20,7 @@ bool read_id(const std::string& field, Id& id) {
   return true;
 }
 
-// Visible ASCII: it stands in logs and is compared with names of certificates.
+// An address must be visible ASCII, because it is logged and compared with names in certificates.
 bool is_address(std::string_view text) {
   return !host_of(text).empty() && text.size() <= kAddressBytesMax &&
          std::ranges::all_of(text, [](char letter) { return letter > ' ' && letter < '\x7f'; });
@@ -81,7 +81,7 @@ bool is_loopback(std::string_view address) {
   const std::string host(host_of(address));
   in_addr v4{};
   in6_addr v6{};
-  // Parsed, for a name like 127.example.com leads anywhere.
+  // The host is parsed as an IP address, because a name like 127.example.com may point anywhere.
   if (inet_pton(AF_INET, host.c_str(), &v4) == 1) {
     return ntohl(v4.s_addr) >> 24U == IN_LOOPBACKNET;
   }

@@ -1,7 +1,7 @@
-// How nodes introduce themselves: the first message of every stream, in both directions.
+// A node identifies itself with a Hello, the first message of every stream in both directions.
 //
-// An address is only where a node is found; who it is lies on its disk, and `process` tells a
-// restarted node from the one that was there before. Pure; thread: any.
+// An address only locates a node; its identity is stored on its disk. `process` distinguishes a
+// restarted node from its previous run. Pure; thread: any.
 #pragma once
 
 #include <array>
@@ -29,7 +29,7 @@ inline constexpr std::uint32_t kVerdictLevel = 3;
 // From this level on, a node that is late says so on the status stream (broker/post).
 inline constexpr std::uint32_t kDelayLevel = 3;
 
-// What a version of Godwit can speak, from the lowest level to the highest.
+// The range of feature levels that a version of Godwit supports.
 struct FeatureRange {
   std::uint32_t min = 1;
   std::uint32_t max = 3;
@@ -40,7 +40,7 @@ struct Identity {
   Id cluster{};
   NodeId node;
   Id disk{};
-  Id process{};  // Drawn at each start.
+  Id process{};  // Chosen at random at each start.
   FeatureRange features;
   std::string address;  // "name:port", by which the others know this node.
   friend bool operator==(const Identity&, const Identity&) = default;
@@ -48,7 +48,7 @@ struct Identity {
 
 struct Hello {
   Identity identity;
-  // What the receiver of batches takes before it has said that it took what came earlier.
+  // The number of bytes of batches that the receiver accepts beyond its last receipt.
   std::uint64_t credit_bytes = 0;
   friend bool operator==(const Hello&, const Hello&) = default;
 };
@@ -57,13 +57,13 @@ inline constexpr std::size_t kHelloBytesMax = 1024;
 inline constexpr std::size_t kAddressBytesMax = 300;  // A DNS name has at most 253.
 
 [[nodiscard]] Bytes encode(const Hello& hello);
-// Fields that this version does not know are passed over: a newer node may say more.
+// Skips fields that this version does not know, because a newer node may send more.
 [[nodiscard]] Result<Hello, Refusal> decode_hello(ByteView bytes);
 
-// "name" of "name:port"; of "[::1]:port" what stands in brackets.
+// Returns "name" for "name:port", and the part in brackets for "[::1]:port".
 [[nodiscard]] std::string_view host_of(std::string_view address);
-// Whether "name:port" is on this machine. Without TLS nobody proves who he is, so nobody from
-// elsewhere may be reached or listen.
+// Returns whether "name:port" is on this machine. Without TLS no node proves its identity, so a
+// node may dial and listen only on loopback.
 [[nodiscard]] bool is_loopback(std::string_view address);
 
 }  // namespace godwit::peer

@@ -9,7 +9,7 @@
 namespace godwit::peer {
 namespace {
 
-// How soon a batch is offered again that the receiver had no room for.
+// The delay before a batch is offered again when the Receiver had no room.
 constexpr Duration kOfferAgain = std::chrono::milliseconds(5);
 
 std::optional<StreamKind> kind_of(const std::string& method) {
@@ -31,7 +31,7 @@ IncomingStream::IncomingStream(Common& common, Owner& owner, grpc::AsyncGenericS
 
 void IncomingStream::was_called(bool ok) {
   if (!ok) {
-    state_ = State::kOver;  // The server has shut down; gRPC does not watch what never began.
+    state_ = State::kOver;  // The server has shut down; no "done" event follows.
     common_.something_over = true;
     return;
   }
@@ -89,7 +89,7 @@ Result<void, Refusal> IncomingStream::take(Bytes message) {
   held_->from = peer_.node;
   held_->process = peer_.process;
   held_->stream = kind_;
-  held_->bytes = std::move(message);  // Its frames stay where they are.
+  held_->bytes = std::move(message);  // The move keeps the views in `frames` valid.
   held_->frames = std::move(batch->frames);
   hand_over();
   return {};
@@ -199,7 +199,7 @@ void IncomingStream::look(Instant now) {
   }
 }
 
-// The other side is told the reason behind what was written before, if it reads that in time.
+// The other node gets the reason after any pending write, if it reads that write in time.
 void IncomingStream::refuse(Refusal why) {
   common_.refused(why, peer_.address, kind_);
   status_ = {grpc::StatusCode::FAILED_PRECONDITION, std::string(name_of(why))};

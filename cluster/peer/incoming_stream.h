@@ -3,7 +3,7 @@
 //   waiting ──► greeting ──► open ──► closing ──► over
 //      └───────────┴────────────────────▲
 //
-// At most one batch is held: the next is read when the receiver has taken it.
+// The stream holds at most one batch, and reads the next when the Receiver has taken it.
 //
 // Owner: the peer thread, which keeps it until it is over. Thread: the peer thread.
 #pragma once
@@ -21,8 +21,8 @@ class IncomingStream {
  public:
   class Owner {
    public:
-    // The call that was waited for is there: somebody else has to wait for the next. An error
-    // refuses it.
+    // Reports that the awaited call has arrived, so another stream has to wait for the next call.
+    // An error refuses the call.
     virtual Result<void, Refusal> called() = 0;
 
    protected:
@@ -40,7 +40,7 @@ class IncomingStream {
   [[nodiscard]] bool is_waiting() const { return state_ == State::kWaiting; }
   [[nodiscard]] bool is_greeting() const { return state_ == State::kGreeting; }
   [[nodiscard]] bool is_over() const { return state_ == State::kOver && !watching_; }
-  // Of whom; empty before he has said so.
+  // Returns the address of the other node; it is empty until the Hello has arrived.
   [[nodiscard]] const std::string& address() const { return peer_.address; }
 
  private:
@@ -59,7 +59,7 @@ class IncomingStream {
   void hand_over();
   void write(Bytes message);
   void confirm();
-  // Unless it looks sooner.
+  // Schedules look() after `delay`, unless it is already scheduled sooner.
   void look_after(Duration delay);
   void refuse(Refusal why);
   void leave();
@@ -80,7 +80,7 @@ class IncomingStream {
   EventOf<IncomingStream, &IncomingStream::finished> finished_{*this};
 
   State state_ = State::kWaiting;
-  bool reading_ = false;  // These four: gRPC holds an operation of that kind.
+  bool reading_ = false;  // These four flags mean that such a gRPC operation is pending.
   bool writing_ = false;
   bool finishing_ = false;
   bool watching_ = false;
@@ -88,9 +88,9 @@ class IncomingStream {
   StreamKind kind_ = StreamKind::kRaft;
   Identity peer_;
   ReceiveWindow window_;
-  std::optional<Received> held_;  // The receiver had no room for it.
-  // When to look: greeting, at the end of patience; open, to confirm what was taken, and to offer
-  // again what is held.
+  std::optional<Received> held_;  // A batch for which the Receiver had no room.
+  // The time at which look() acts. While greeting, it refuses a late Hello. While open, it sends a
+  // receipt and offers `held_` again. While closing, it cancels the call.
   Instant deadline_ = kNever;
 };
 

@@ -9,7 +9,7 @@
 namespace godwit::peer {
 namespace {
 
-constexpr std::size_t kReasonBytesMax = 200;  // Of the other side's words in our log.
+constexpr std::size_t kReasonBytesMax = 200;  // Limit on the other node's text in our log.
 
 }  // namespace
 
@@ -66,7 +66,7 @@ void Link::dial() {
   }
 }
 
-// gRPC has seen the certificate of the name that was dialed, so who says that address is the one.
+// gRPC has checked the certificate for the dialed name, so a Hello with that address is authentic.
 Result<void, Refusal> Link::greeted(const Hello& hello) {
   const Identity& other = hello.identity;
   if (other.address != address_) {

@@ -1,5 +1,5 @@
-// The way from this node to one other: dials its address, opens one stream of each kind, and begins
-// anew when one of them ends. Private to the room.
+// The link from this node to one other node. It dials the address, opens one stream of each kind,
+// and starts again when any of them ends. Private to the room.
 //
 //   resting ──► dialing ──► up ──► closing ──► resting, for a while
 //                  └────────────────▲
@@ -19,16 +19,16 @@ namespace godwit::peer {
 
 class Link final : public OutgoingStream::Owner {
  public:
-  // Dials at the next look.
+  // The link dials at the next call of look().
   Link(Common& common, std::string address);
 
-  // Who is at the other end; nothing unless the link is up.
+  // Returns the node at the other end, or nothing if the link is not up.
   [[nodiscard]] std::optional<NodeId> node() const;
   void send(StreamKind stream, SendToken token, Bytes frames);
 
   void look(Instant now);
   void pulse();
-  // For good: from here on it does not dial again.
+  // Closes the link permanently; it does not dial again.
   void close();
   [[nodiscard]] bool is_closed() const { return closed_; }
   [[nodiscard]] bool is_over() const { return closed_ && state_ == State::kResting; }
@@ -55,10 +55,10 @@ class Link final : public OutgoingStream::Owner {
   bool was_up_ = false;
   bool is_refused_ = false;  // The other node refused the last dial.
   RepeatFilter failed_dials_;
-  // Resting: when to dial. Dialing: when to give up.
+  // The time to dial while resting, or the time to give up while dialing.
   Instant deadline_;
   std::array<std::unique_ptr<OutgoingStream>, kStreams> streams_;
-  std::optional<Identity> peer_;  // As the first stream that was greeted says.
+  std::optional<Identity> peer_;  // The identity from the first Hello that was accepted.
 };
 
 }  // namespace godwit::peer

@@ -83,7 +83,7 @@ void OutgoingStream::started(bool ok) {
 void OutgoingStream::has_read(bool ok) {
   reading_ = false;
   if (!ok || state_ == State::kClosing) {
-    // Not cancelled here: the other side may have said why it ends the stream.
+    // The call is not cancelled here: the other node may have sent its reason for ending it.
     state_ = State::kClosing;
     finish_if_idle();
     return;
@@ -128,7 +128,7 @@ Result<void, Refusal> OutgoingStream::take(ByteView message) {
 void OutgoingStream::has_written(bool ok) {
   writing_ = false;
   if (!ok || state_ == State::kClosing) {
-    // What was read last says more than a failed write: reading ends the stream.
+    // The read tells more about the cause than a failed write, so has_read() ends the stream.
     finish_if_idle();
     return;
   }
@@ -149,7 +149,7 @@ void OutgoingStream::write_next() {
 
 void OutgoingStream::finish_if_idle() {
   if (state_ == State::kClosing && !starting_ && !reading_ && !writing_) {
-    starting_ = true;  // Nothing else is begun.
+    starting_ = true;  // This keeps Finish from being started twice.
     stream_->Finish(&status_, finished_.tag());
   }
 }

@@ -22,9 +22,9 @@ class OutgoingStream {
  public:
   class Owner {
    public:
-    // The other side has introduced itself. An error closes the stream.
+    // Called with the Hello of the other node. An error closes the stream.
     virtual Result<void, Refusal> greeted(const Hello& hello) = 0;
-    // The last call of a stream.
+    // Called when the stream has ended; no further call follows.
     virtual void over() = 0;
 
    protected:
@@ -34,7 +34,7 @@ class OutgoingStream {
   OutgoingStream(Common& common, Owner& owner, StreamKind kind, const std::string& address,
                  const std::shared_ptr<grpc::Channel>& channel);
 
-  // Only while open.
+  // The stream must be open.
   void send(NodeId to, SendToken token, Bytes frames);
   // Sends a pulse if the stream is open, is not writing, and the other side knows pulses.
   void pulse();
@@ -42,11 +42,12 @@ class OutgoingStream {
 
   [[nodiscard]] bool is_open() const { return state_ == State::kOpen; }
   [[nodiscard]] bool is_over() const { return state_ == State::kOver; }
-  // Appends what was pushed and not confirmed.
+  // Appends the tokens of all unconfirmed sends to `lost`.
   void lose_all(std::vector<SendToken>& lost) { queue_.lose_all(lost); }
-  // Why it ended, in the other side's words or gRPC's; empty: it was closed with the others.
+  // Returns why the stream ended: a refusal by either node, or gRPC's error. The text is empty if
+  // the stream was only closed along with the others.
   [[nodiscard]] std::string why() const;
-  // The other node has ended the stream with a refusal, and not because it stops.
+  // Returns whether the other node refused the stream for a reason other than its own shutdown.
   [[nodiscard]] bool was_refused() const;
 
  private:
@@ -79,18 +80,18 @@ class OutgoingStream {
   EventOf<OutgoingStream, &OutgoingStream::finished> finished_{*this};
 
   State state_ = State::kCalling;
-  bool starting_ = true;  // These three: gRPC holds an operation of that kind.
+  bool starting_ = true;  // These three flags mean that such a gRPC operation is pending.
   bool reading_ = false;
   bool writing_ = false;
 
-  std::optional<Refusal> refusal_;  // This side's.
+  std::optional<Refusal> refusal_;  // The reason, if this node refused the stream.
   NodeId to_;
   bool has_pulses_ = false;
   std::size_t credit_bytes_ = 0;
   SendQueue queue_;
 };
 
-// What the call of a stream is named: "/godwit.peer.v1/raft".
+// Returns the gRPC method name of a stream, such as "/godwit.peer.v1/raft".
 [[nodiscard]] const std::string& method_of(StreamKind kind);
 
 }  // namespace godwit::peer

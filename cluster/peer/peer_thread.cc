@@ -17,7 +17,7 @@ gpr_timespec due_after(Duration delay) {
                       gpr_time_from_nanos(delay.count(), GPR_TIMESPAN));
 }
 
-// "name:0" was asked for.
+// Replaces the 0 in "name:0" by the listening port.
 void fill_in_port(std::string& address, int port) {
   if (address.ends_with(":0")) {
     address.pop_back();
@@ -73,14 +73,14 @@ void PeerThread::stop() {
   auto quiet = quiet_->get_future();
   static_cast<void>(mailbox_.post_always(Stop{}));
   quiet.wait();
-  // A last call may come until the server is down, and the peer thread has to end it before it can
-  // close the queue. Nobody else rings any more, so it knows what this bell means.
+  // A last call may arrive until the server is down, and the peer thread has to end it before it
+  // can close the queue. No other thread calls wake() now, so this wake-up means "server is down".
   server_->Shutdown(std::chrono::system_clock::now());
   wake();
   runner_.join();
 }
 
-// Due in the past: gRPC rounds up to whole milliseconds, and would wait for the next one.
+// The alarm is set in the past: gRPC rounds up to whole milliseconds and would otherwise wait.
 void PeerThread::wake() {
   bell_.Set(queue_.get(), gpr_inf_past(GPR_CLOCK_MONOTONIC), has_mail_.tag());
 }
@@ -156,7 +156,7 @@ void PeerThread::has_mail(bool /*ok*/) {
   common_->something_over |= stopping_;
   take_mail();
   if (stopping_ && !bell_pending_) {
-    // Closed by now. What came in before that has rung the bell, or is about to.
+    // The mailbox is closed now. Mail posted before that has set the alarm, or is about to.
     take_mail();
   }
 }
@@ -214,7 +214,7 @@ void PeerThread::take(Connect& connect) {
   }
 }
 
-// Without certificates only who is on this machine.
+// Without certificates, only nodes on this machine are allowed.
 bool PeerThread::may_know(const std::string& address) const {
   if (common_->settings.tls || is_loopback(address)) {
     return true;
@@ -235,7 +235,7 @@ void PeerThread::take(const Stop& /*stop*/) {
   }
 }
 
-// --- streams of others ---------------------------------------------------------------------------
+// --- incoming streams ----------------------------------------------------------------------------
 
 void PeerThread::wait_for_call() {
   incoming_.push_back(std::make_unique<IncomingStream>(*common_, *this, service_));

@@ -1,11 +1,11 @@
-// The thread on which all streams between nodes live: it waits for gRPC's events and for mail.
-// Private to the room; others see Peers.
+// The thread that runs all streams between nodes. It waits for gRPC's events and for mail. Private
+// to the room; other rooms use Peers.
 //
-// gRPC wakes it, so mail does too: the bell is an alarm that is due at once. Mail is taken in only
-// when the bell is heard, because an alarm may not be set again before.
+// The thread waits inside gRPC, so mail wakes it with `bell_`, a gRPC alarm that is due at once.
+// The mailbox is drained only when the alarm has fired, because it must not be set again earlier.
 //
-// Owner: Peers. Thread: start, post and stop from its owner's, or where a line says so; the rest
-// happens on the peer thread.
+// Owner: Peers. Thread: the owner's for start, post and stop, unless a comment says otherwise; the
+// peer thread for the rest.
 #pragma once
 
 #include <grpcpp/alarm.h>
@@ -26,10 +26,10 @@ namespace godwit::peer {
 
 class PeerThread final : public Waker, public IncomingStream::Owner {
  public:
-  // Sends that wait to be taken in, and their bytes.
+  // Limits on the number and the bytes of the sends in the mailbox.
   static constexpr std::size_t kMailItemsMax = 4096;
   static constexpr std::size_t kMailBytesMax = std::size_t{256} * 1024 * 1024;
-  // Streams that wait for their first message.
+  // Limit on the streams that wait for their first message.
   static constexpr std::size_t kGreetingMax = 64;
 
   struct Send {
@@ -47,7 +47,7 @@ class PeerThread final : public Waker, public IncomingStream::Owner {
   // Listens before it returns.
   static Result<std::unique_ptr<PeerThread>> start(Settings settings, const Ports& ports);
 
-  // Thread: any. False: `send` is untouched.
+  // Thread: any. If it returns false, `send` is unchanged.
   [[nodiscard]] bool post(Send& send);
   void connect(std::vector<std::string> addresses) {
     static_cast<void>(mailbox_.post_always(Connect{std::move(addresses)}));
@@ -76,8 +76,8 @@ class PeerThread final : public Waker, public IncomingStream::Owner {
 
   Result<void, Refusal> called() override;
 
-  // In this order: certificates outlive the server, the queue what is on it, the server what it
-  // serves.
+  // The order matters: the certificates outlive the server, the queue outlives its operations, and
+  // the server outlives its streams.
   Certificates certificates_;
   std::unique_ptr<grpc::ServerCompletionQueue> queue_;
   grpc::AsyncGenericService service_;
@@ -95,8 +95,8 @@ class PeerThread final : public Waker, public IncomingStream::Owner {
   std::vector<std::unique_ptr<IncomingStream>> incoming_;
   Instant next_pulse_ = Instant::min();
   bool stopping_ = false;
-  bool bell_pending_ = false;  // While stopping: somebody is about to ring.
-  // Kept when all streams are over but the one that waits for a call.
+  bool bell_pending_ = false;  // While stopping: another thread is about to set `bell_`.
+  // This promise is fulfilled when all streams are over, except the one that waits for a call.
   std::optional<std::promise<void>> quiet_{std::in_place};
   bool server_is_down_ = false;
 

@@ -4,11 +4,10 @@
 //   (*peers)->connect({"godwit-1.godwit:7000", "godwit-2.godwit:7000"});
 //   (*peers)->send(to, StreamKind::kRaft, token, std::move(frames));
 //
-// Every node dials every other, sends on the streams that it opened, and receives on those that
-// others opened to it. One thread does all of it (ADR 0013).
+// Every node dials every other node. It sends on the streams that it opened, and receives on the
+// streams that others opened to it. One thread serves all streams (ADR 0013).
 //
-// Owner: the application. Thread: `connect`, `renew` and `send` from any; the rest from the
-// owner's.
+// Owner: the application. Thread: any for `connect`, `renew` and `send`; the owner's for the rest.
 #pragma once
 
 #include <memory>
@@ -25,7 +24,7 @@
 
 namespace godwit::peer {
 
-// They outlive the streams. `random` and `metrics` belong to the peer thread alone.
+// These objects outlive the streams. Only the peer thread uses `random` and `metrics`.
 struct Ports {
   Receiver& receiver;
   Clock& clock;
@@ -38,30 +37,30 @@ class PeerThread;
 
 class Peers final : public Sender {
  public:
-  // Listens, and knows nobody yet. The error is a sentence for whoever starts the node.
+  // Starts listening, with no peers yet. The error is a sentence for the operator.
   [[nodiscard]] static Result<std::unique_ptr<Peers>> start(const Settings& settings,
                                                             const Ports& ports);
   ~Peers() override;
   Peers(const Peers&) = delete;
   Peers& operator=(const Peers&) = delete;
 
-  // "name:port" by which this node is reached.
+  // Returns the "name:port" at which this node is reached.
   [[nodiscard]] const std::string& address() const;
-  // That is listened on.
+  // Returns the listening port.
   [[nodiscard]] int port() const;
 
-  // For connections that are made from now on; only if there have been some from the start. They
-  // have to be sound: a key that does not fit keeps everybody out.
+  // Replaces the certificates for new connections. Call it only if the node started with TLS. The
+  // certificates must be valid: with a key that does not match, no node can connect.
   void renew(Tls tls);
 
-  // All other nodes of the cluster, by address; this node's own is passed over. Replaces what was
-  // said before: streams to others are closed, and they are refused from then on.
+  // Sets the addresses of all other nodes of the cluster; this node's own address is skipped.
+  // Streams with nodes that are no longer listed are closed, and those nodes are refused from then
+  // on.
   void connect(std::vector<std::string> addresses);
 
   [[nodiscard]] bool send(NodeId to, StreamKind stream, SendToken token, Frames& frames) override;
 
-  // Closes all streams, tells the outcomes that are left, and returns when the receiver is called
-  // no more.
+  // Closes all streams and reports the remaining outcomes. The Receiver is not called afterwards.
   void stop();
 
  private:

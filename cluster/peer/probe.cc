@@ -5,7 +5,7 @@ namespace {
 
 constexpr auto kCounter = MetricKind::kCounter;
 
-// One row for each value of a label; what they count is in `row`.
+// Adds one row for each value of a label. `row` describes the metric.
 template <std::size_t count, class NameOf>
 std::array<Metric*, count> rows_of(MetricSheet& sheet, MetricName row, NameOf name) {
   std::array<Metric*, count> rows{};

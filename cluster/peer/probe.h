@@ -1,4 +1,4 @@
-// What happens between nodes, as events. Metrics are described in docs/operations/metrics.md.
+// The metrics of the streams between nodes, as events. docs/operations/metrics.md describes them.
 //
 // Thread: the peer thread.
 #pragma once
@@ -28,7 +28,7 @@ class Probe {
   void batch_received(StreamKind stream, std::size_t bytes) {
     received_bytes_[static_cast<std::size_t>(stream)]->add(static_cast<std::int64_t>(bytes));
   }
-  // The receiver has no room: the stream stands still.
+  // The Receiver has no room, so the stream is paused.
   void receiver_was_full() { receiver_full_->increment(); }
 
  private:

@@ -1,5 +1,5 @@
-// Messages of Raft groups as frames of the raft stream: kind 1, a frame a message, its body as
-// cluster/replica/message_codec.h has it. Pure; thread: any.
+// Encodes Raft messages as frames of the raft stream. Each message is one frame of kind 1, whose
+// body is defined by cluster/replica/message_codec.h. Pure; thread: any.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@ inline constexpr std::uint16_t kRaftMessage = 1;
 
 void add_message(const raft::Message& message, Frames& frames);
 
-// The messages of a batch. One that is malformed spoils all: its sender is broken.
+// Decodes the messages of a batch. One malformed message fails the batch: its sender is broken.
 [[nodiscard]] Result<replica::Frame, Refusal> read_messages(std::span<const Frame> frames);
 
 }  // namespace godwit::peer

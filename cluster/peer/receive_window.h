@@ -1,8 +1,8 @@
-// The receiver's side of a stream's numbers and credit: what may come next, and when to say what
-// was taken.
+// The receiver's side of a stream's batch numbers and credit. It decides which batch may come next,
+// and when to send a receipt.
 //
-// A receipt costs as much as a batch, and nobody is in a hurry to have it: it waits until a quarter
-// of the credit is used up, or for kReceiptDelay. Pure. Thread: the owner's.
+// A receipt costs as much as a batch and is not urgent, so it waits until a quarter of the credit
+// is used up, or for kReceiptDelay. Pure. Thread: the owner's.
 #pragma once
 
 #include <cstddef>
@@ -18,8 +18,8 @@ class ReceiveWindow {
 
   explicit ReceiveWindow(std::size_t credit_bytes) : credit_bytes_(credit_bytes) {}
 
-  // A batch has arrived, and the one before is taken. Its sender may know of fewer receipts than
-  // were given, never of more.
+  // Checks the number and the credit of a new batch; the previous batch must have been taken. The
+  // sender may have seen fewer receipts than were sent, but never more.
   [[nodiscard]] Result<void, Refusal> arrived(BatchNumber number, std::size_t bytes) {
     if (number.value() != arrived_.value() + 1) {
       return fail(Refusal::kReplayedBatch);
@@ -36,10 +36,10 @@ class ReceiveWindow {
     owed_bytes_ += arrived_bytes_;
   }
 
-  // Something was taken and the sender does not know.
+  // Returns whether a batch was taken and has no receipt yet.
   [[nodiscard]] bool owes() const { return owed_bytes_ > 0; }
   [[nodiscard]] bool owes_much() const { return owed_bytes_ >= credit_bytes_ / 4; }
-  // To be sent: all up to here is taken.
+  // Returns the number for the next receipt: all batches up to it are taken.
   [[nodiscard]] BatchNumber receipt() {
     owed_bytes_ = 0;
     return taken_;
@@ -49,8 +49,8 @@ class ReceiveWindow {
   const std::size_t credit_bytes_;
   BatchNumber arrived_;
   BatchNumber taken_;
-  std::size_t arrived_bytes_ = 0;  // Of the last one.
-  std::size_t owed_bytes_ = 0;     // Of what was taken since the last receipt.
+  std::size_t arrived_bytes_ = 0;  // Size of the last batch.
+  std::size_t owed_bytes_ = 0;     // Bytes taken since the last receipt.
 };
 
 }  // namespace godwit::peer

@@ -11,7 +11,7 @@
 
 namespace godwit::peer {
 
-// One batch. Frames are views into `bytes`, which is why it moves and is never copied.
+// One batch. It can be moved but not copied, because `frames` are views into `bytes`.
 struct Received {
   Received() = default;
   Received(Received&&) = default;
@@ -21,18 +21,18 @@ struct Received {
   ~Received() = default;
 
   NodeId from;
-  Id process{};  // Of that node.
+  Id process{};  // Process id of the sending node.
   StreamKind stream = StreamKind::kRaft;
   Bytes bytes;
   std::vector<Frame> frames;
 };
 
 enum class Outcome : std::uint8_t {
-  kDelivered,     // The peer's process has taken it.
-  kLost,          // The stream ended first: the peer may have taken it or not.
+  kDelivered,     // The peer's process has accepted the frames.
+  kLost,          // The stream ended first: the peer may or may not have the frames.
   kNotConnected,  // Nothing was sent.
-  kNoRoom,        // Nothing was sent: too much waits for this peer on this stream.
-  kTooLarge,      // Nothing was sent, nor will it ever be.
+  kNoRoom,        // Nothing was sent: the send queue of this stream is full.
+  kTooLarge,      // Nothing was sent, and a retry would fail too.
   kCount,
 };
 inline constexpr std::size_t kOutcomes = static_cast<std::size_t>(Outcome::kCount);
@@ -45,20 +45,20 @@ struct Sent {
   Outcome outcome = Outcome::kLost;
 };
 
-// Thread: called on the peer thread, which serves all peers: posts to a mailbox and returns.
+// Thread: the peer thread. It serves all peers, so each method only posts to a mailbox and returns.
 class Receiver {
  public:
   virtual ~Receiver() = default;
 
-  // False: no room. `received` is untouched and offered again soon; meanwhile nothing more is read
-  // of that stream, and its sender runs out of credit.
+  // Returns false if there is no room. `received` is then unchanged and is offered again soon.
+  // Meanwhile that stream is not read, and its sender runs out of credit.
   [[nodiscard]] virtual bool receive(Received& received) = 0;
-  // Every send comes back here exactly once, those of one stream in order.
+  // Reports the outcome of every send exactly once, and those of one stream in order.
   virtual void sent(const std::vector<Sent>& outcomes) = 0;
-  // All streams to a node are there: it can be sent to. `level`: of features, to speak with it.
+  // Reports that all streams to a node are open for sending. `level` is the feature level to use.
   virtual void peer_up(const Identity& peer, std::uint32_t level) = 0;
-  // They have ended, after the outcomes of what was under way. A node that comes back with another
-  // process id was started anew.
+  // Reports that the streams to a node have ended, after the outcomes of all pending sends. A node
+  // that comes back with another process id has restarted.
   virtual void peer_down(const Identity& peer) = 0;
 };
 

@@ -1,5 +1,5 @@
-// Why something of another node is not taken. Each has a counter (probe.h), and the node that is
-// refused is told the name.
+// The reasons for refusing a stream or a message of another node. Each reason has a counter
+// (probe.h), and the refused node is told its name.
 #pragma once
 
 #include <cstddef>
@@ -9,30 +9,30 @@
 namespace godwit::peer {
 
 enum class Refusal : std::uint8_t {
-  // Of a stream, by its first message.
+  // These refuse a stream at its start.
   kMalformedHello,
   kWrongCluster,
-  kWrongVersion,      // No feature level that both can speak.
-  kWrongAddress,      // Nobody of that address is known here, or another was dialed.
-  kWrongCertificate,  // It is made out to somebody else.
-  kOtherDisk,         // The node has lost its disk, or another has its number.
-  kNodeTwice,         // Another process with this node id is there: one directory, two nodes.
+  kWrongVersion,      // The nodes have no feature level in common.
+  kWrongAddress,      // The address is unknown here, or is not the one that was dialed.
+  kWrongCertificate,  // The certificate is for another name.
+  kOtherDisk,         // The node has lost its disk, or another node uses its id.
+  kNodeTwice,         // Another process has this node id: two nodes from one directory.
   kUnknownStream,
-  kLate,     // No first message in time.
-  kTooMany,  // Streams that wait for their first message.
+  kLate,     // The first message did not arrive in time.
+  kTooMany,  // Too many streams wait for their first message.
   kStopping,
-  // Of what comes later; it ends the stream.
+  // These refuse a later message, and end the stream.
   kMalformedBatch,
   kOversizeBatch,
-  kReplayedBatch,  // Not the number behind the last one.
+  kReplayedBatch,  // The batch number is not the next in sequence.
   kImpossibleTerm,
-  kOverCredit,        // More than it was told it may send.
-  kMalformedReceipt,  // Also one for what was never sent.
+  kOverCredit,        // The sender exceeded its credit.
+  kMalformedReceipt,  // Includes a receipt for a batch that was never sent.
   kCount,
 };
 inline constexpr std::size_t kRefusals = static_cast<std::size_t>(Refusal::kCount);
 
-// As in metrics: "wrong_cluster".
+// Returns the name that metrics use, such as "wrong_cluster".
 [[nodiscard]] std::string_view name_of(Refusal refusal);
 
 }  // namespace godwit::peer

@@ -24,7 +24,7 @@ class RepeatFilter {
  public:
   static constexpr Duration kFirstWait = std::chrono::minutes(1);
   static constexpr Duration kLongestWait = std::chrono::minutes(15);
-  // Further problems count as one, because a stranger can make up any number of them.
+  // Further problems count as one, because an unknown peer can cause any number of them.
   static constexpr std::size_t kProblemsMax = 32;
 
   // Returns how many occurrences the line stands for, or nothing if no line is due.

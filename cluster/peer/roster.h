@@ -1,7 +1,7 @@
-// Who the other nodes are: judges everybody who introduces himself, by whichever side dialed.
+// The roster knows the other nodes and checks the identity in every Hello, whichever side dialed.
 //
-// A node is known by its disk. One that comes back with another has forgotten what it acknowledged,
-// so it must not speak for the one that was there (P-13).
+// A node is identified by its disk. A node that comes back with another disk has lost what it
+// acknowledged, so it must not act as the former node (P-13).
 //
 // Pure. Thread: the owner's.
 #pragma once
@@ -18,20 +18,21 @@ namespace godwit::peer {
 
 class Roster {
  public:
-  // `disks`: of the nodes that have been here before.
+  // `disks` has the disk ids of the nodes that were met before.
   explicit Roster(Identity self, std::map<NodeId, Id> disks = {})
       : self_(std::move(self)), disks_(std::move(disks)) {}
 
-  // Those who may come, by address. Streams that are there already are not touched.
+  // Sets the addresses of the nodes that may connect. Existing streams are not affected.
   void expect(std::vector<std::string> addresses) { addresses_ = std::move(addresses); }
 
-  // The feature level to speak with `other`. `certified`: the names in the certificate that it has
-  // proved to hold; nothing: development mode, where nobody has one.
+  // Returns the feature level to use with `other`, or a refusal. `certified` has the names in the
+  // certificate that `other` has proved to hold. Without it no name is checked: in development
+  // mode, or if this node dialed and gRPC has checked the name.
   [[nodiscard]] Result<std::uint32_t, Refusal> judge(
       const Identity& other, const std::optional<std::vector<std::string>>& certified) const;
 
-  // A stream of a node that was judged begins; it ends. As long as a process has one, no other
-  // process is let in under the same node id.
+  // These record the start and the end of a stream from an accepted node. While a process has a
+  // stream, no other process is accepted under the same node id.
   void enter(const Identity& other);
   void leave(const Identity& other);
 

@@ -30,7 +30,7 @@ std::optional<SendQueue::Gathered> SendQueue::next(std::size_t credit_bytes) {
   Gathered batch{.number = last_};
   batch.parts.reserve(count + 1);
   batch.parts.push_back(encode_batch_head(last_));
-  std::size_t head = kBatchHeadBytes;  // Belongs to the first send.
+  std::size_t head = kBatchHeadBytes;  // The head is counted with the first send.
   for (; count > 0; --count) {
     Waiting one = std::move(waiting_.front());
     waiting_.pop_front();

@@ -1,7 +1,7 @@
-// What one stream has to send and what the peer has not confirmed yet, both within one bound.
+// The unsent and the unconfirmed sends of one stream, which share one size limit.
 //
-// Everything that was pushed comes out again exactly once: confirmed by a receipt, or lost with the
-// stream. Pure. Thread: the owner's.
+// Every pushed token is returned exactly once: confirmed by a receipt, or lost with the stream.
+// Pure. Thread: the owner's.
 #pragma once
 
 #include <deque>
@@ -12,18 +12,18 @@
 
 namespace godwit::peer {
 
-// What a sender calls one of its sends; it comes back with the outcome.
+// The sender's id for one send; it comes back with the outcome.
 struct SendTokenTag;
 using SendToken = StrongId<SendTokenTag, std::uint64_t>;
 
 class SendQueue {
  public:
-  // Several sends go out as one batch as long as it stays below this.
+  // Several sends are gathered into one batch as long as the batch stays within this size.
   static constexpr std::size_t kGatheredBytesMax = std::size_t{256} * 1024;
 
   explicit SendQueue(std::size_t bytes_max) : bytes_max_(bytes_max) {}
 
-  // A single send always has room when nothing else is there.
+  // A send of any size fits into an empty queue.
   [[nodiscard]] bool fits(std::size_t bytes) const {
     return held_bytes_ == 0 || held_bytes_ + bytes <= bytes_max_;
   }
@@ -31,16 +31,16 @@ class SendQueue {
 
   struct Gathered {
     BatchNumber number;
-    std::vector<Bytes> parts;  // The batch is these in order; the first is its head.
+    std::vector<Bytes> parts;  // The parts of the batch, in order; the first is its head.
   };
-  // The next batch, if there is one and the peer's credit covers it. One batch may always go when
-  // all before it are confirmed, however large it is.
+  // Returns the next batch, if there is one and the peer's credit covers it. A batch of any size
+  // may be sent when all earlier batches are confirmed.
   [[nodiscard]] std::optional<Gathered> next(std::size_t credit_bytes);
 
-  // The peer has taken all batches up to `number`: their tokens are appended to `delivered`.
+  // Handles a receipt for all batches up to `number`, and appends their tokens to `delivered`.
   [[nodiscard]] Result<void, Refusal> confirm(BatchNumber number,
                                               std::vector<SendToken>& delivered);
-  // The stream has ended.
+  // Empties the queue when the stream has ended, and appends all tokens to `lost`.
   void lose_all(std::vector<SendToken>& lost);
 
  private:
@@ -57,8 +57,8 @@ class SendQueue {
   const std::size_t bytes_max_;
   std::deque<Waiting> waiting_;
   std::deque<Sent> sent_;
-  std::size_t held_bytes_ = 0;         // Of both.
-  std::size_t unconfirmed_bytes_ = 0;  // Of what was sent, with the batches' heads.
+  std::size_t held_bytes_ = 0;         // Bytes of `waiting_` and `sent_`.
+  std::size_t unconfirmed_bytes_ = 0;  // Bytes of `sent_`, including the batch heads.
   BatchNumber last_;
   BatchNumber confirmed_;
 };

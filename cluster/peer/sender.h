@@ -1,4 +1,4 @@
-// The port to the streams, for those who send.
+// The port for sending on the streams.
 #pragma once
 
 #include "cluster/peer/frame.h"
@@ -11,9 +11,9 @@ class Sender {
  public:
   virtual ~Sender() = default;
 
-  // Never blocks. What becomes of it is told to the Receiver under `token`. False: too much is on
-  // its way already, or the streams have stopped; `frames` is untouched and nothing will be told.
-  // What a turn has for one peer and stream belongs into one call.
+  // Never blocks. The Receiver gets the outcome under `token`. Returns false if too much is pending
+  // or the streams have stopped; `frames` is then unchanged and no outcome follows. Pass all frames
+  // of a turn for one peer and stream in one call.
   [[nodiscard]] virtual bool send(NodeId to, StreamKind stream, SendToken token,
                                   Frames& frames) = 0;
 };

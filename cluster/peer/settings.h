@@ -1,4 +1,4 @@
-// How a node speaks with others, and the bounds of it.
+// The settings and limits of a node's connections to other nodes.
 #pragma once
 
 #include <cstddef>
@@ -11,34 +11,34 @@
 
 namespace godwit::peer {
 
-// Texts in PEM. Nobody is trusted but whom the cluster's own CA has certified.
+// PEM texts. Only certificates from the cluster's own CA are trusted.
 struct Tls {
   std::string cluster_ca;
-  std::string certificate;  // For the names by which others dial this node, and its chain.
+  std::string certificate;  // Certificate, with its chain, for the names that other nodes dial.
   std::string key;
 };
 
 struct Settings {
-  // Port 0 in its address stands for the one that is listened on.
+  // Port 0 in `self.address` stands for the listening port.
   Identity self;
   std::string listen = "127.0.0.1:0";
-  // Without, everybody must be on loopback (development mode).
+  // Without TLS, all nodes must be on loopback (development mode).
   std::optional<Tls> tls;
-  // Of the nodes that this one has met: whoever comes with another one is refused.
+  // Disk ids of the nodes that this node has met. A node that comes with another disk is refused.
   std::map<NodeId, Id> disks;
 
-  // Of one stream to one peer: what waits to be sent or confirmed. A send that is larger goes
-  // alone.
+  // Limit on the unsent and unconfirmed bytes of one stream to one peer. A larger send is accepted
+  // only when the queue is empty.
   std::size_t queue_bytes_max = std::size_t{32} * 1024 * 1024;
-  // Of one send, and so of one batch: an entry of the log has to fit.
+  // Limit on one send, and so on one batch. A log entry has to fit.
   std::size_t batch_bytes_max = std::size_t{20} * 1024 * 1024;
-  // What each stream of a peer may have under way to this node.
+  // Limit on the unconfirmed bytes that a peer may send to this node on each stream.
   std::size_t credit_bytes = std::size_t{8} * 1024 * 1024;
 
-  Duration hello_deadline = std::chrono::seconds(5);  // From dialing, or from the call.
+  Duration hello_deadline = std::chrono::seconds(5);  // Counted from the dial or the incoming call.
   Duration redial_first = std::chrono::milliseconds(100);
   Duration redial_longest = std::chrono::seconds(1);
-  // A connection on which nothing comes is asked, and given up when no answer comes.
+  // A silent connection is pinged, and closed if the ping is not answered.
   Duration ping_interval = std::chrono::seconds(3);
   Duration ping_deadline = std::chrono::seconds(3);
   // Pulses are sent so often that one may be late without causing a ping.
