@@ -1,4 +1,4 @@
-// Reads the files that say who may connect and what they may do.
+// Reads the password file and the rules file.
 #pragma once
 
 #include <functional>
@@ -19,15 +19,15 @@ namespace godwit::app {
 struct Access {
   access::PasswordFile users;
   std::shared_ptr<const access::Policy> policy;
-  std::optional<std::string> rules;  // Of which it was made; nothing: all is allowed.
+  std::optional<std::string> rules;  // Source text of `policy`; unset allows everything.
   bool password_file_is_readable_by_others = false;
 };
 
-// Without a rules file everything is allowed to whoever is let in; the front keeps $SYS to itself.
-// All mistakes of both files at once.
+// Loads both files and reports all their mistakes at once. Without a rules file an admitted client
+// may do everything, except that the front reserves $SYS for itself.
 [[nodiscard]] Result<Access, Problems> load_access(const AccessConfig& config);
 
-// What checking who somebody is needs of the machine. All outlive what is made with them.
+// The services that authentication needs. They outlive the authenticators that use them.
 struct AuthenticatorPorts {
   const access::PasswordHasher& hasher;
   const access::Sha256& sha256;
@@ -35,7 +35,7 @@ struct AuthenticatorPorts {
   const Log& log;
 };
 
-// SCRAM is offered as soon as one user has a verifier.
+// The result offers SCRAM if at least one user has a verifier.
 [[nodiscard]] std::shared_ptr<const access::Authenticators> make_authenticators(
     const Access& access, const AccessConfig& config, const AuthenticatorPorts& ports);
 

@@ -1,10 +1,10 @@
-// Where a listener binds, as written in the configuration.
+// Parses the address that a listener binds, as written in the configuration.
 //
 //   127.0.0.1:1883  [2001:db8::1]:1883    one address
 //   localhost:1883                        127.0.0.1 and, if the machine has it, ::1
 //   *:1883                                0.0.0.0 and, if the machine has IPv6, ::
 //
-// No other names: what a resolver answers may change, and a listener is no place for surprises.
+// Other host names are refused, because a resolver's answer may change unexpectedly.
 #pragma once
 
 #include <cstdint>
@@ -20,13 +20,13 @@ struct BindAddress {
   std::string ip;  // Without brackets.
   std::uint16_t port = 0;
   bool loopback = false;
-  bool optional = false;  // Left out when the machine does not know the address family.
+  bool optional = false;  // Skipped if the machine lacks the address family.
 };
 
 // The error is the end of a sentence: "… is not HOST:PORT …".
 [[nodiscard]] Result<std::vector<BindAddress>> parse_bind(std::string_view text);
 
-// "127.0.0.1:1883", "[::1]:1883".
+// Formats an address as "127.0.0.1:1883" or "[::1]:1883".
 [[nodiscard]] std::string address_text(std::string_view ip, std::uint16_t port);
 
 }  // namespace godwit::app

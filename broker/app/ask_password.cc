@@ -33,7 +33,7 @@ class Terminal {
   [[nodiscard]] int descriptor() const { return descriptor_; }
   void say(std::string_view text) const {
     if (::write(descriptor_, text.data(), text.size()) < 0) {
-      return;  // Then the read fails too.
+      return;  // The following read fails too and reports the error.
     }
   }
 
@@ -41,8 +41,8 @@ class Terminal {
   const int descriptor_;
 };
 
-// While it lives the terminal does not echo, and a signal that would end the process waits until
-// the echo is back.
+// Turns off the terminal's echo while this object lives. A signal that would end the process is
+// delayed until the echo is restored.
 class Silence {
  public:
   explicit Silence(const Terminal& terminal) : terminal_(terminal) {
@@ -70,10 +70,10 @@ class Silence {
     if (signals_ >= 0) {
       ::close(signals_);
     }
-    ::pthread_sigmask(SIG_SETMASK, &before_, nullptr);  // Here a waiting signal ends the process.
+    ::pthread_sigmask(SIG_SETMASK, &before_, nullptr);  // A pending signal ends the process here.
   }
 
-  // False: a signal came first.
+  // Returns false if a signal arrives before the input.
   [[nodiscard]] bool wait_for_input() const {
     std::array<pollfd, 2> ready{
         pollfd{.fd = terminal_.descriptor(), .events = POLLIN, .revents = 0},
@@ -103,10 +103,10 @@ Result<access::SecretBytes> ask(const Terminal& terminal, std::string_view quest
 }  // namespace
 
 Result<access::SecretBytes> read_password_line(int descriptor) {
-  // In UTF-32 the longest password, its mark and its line end take four bytes a character.
+  // UTF-32 takes four bytes a character, also for the byte order mark and the line end.
   constexpr std::size_t kInputBytesMax = 4 * (kPasswordBytesMax + 3);
   Bytes input;
-  input.reserve(kInputBytesMax);  // So that no growing leaves a copy behind.
+  input.reserve(kInputBytesMax);  // A reallocation would leave a copy of the password in memory.
   bool is_wide = false;
   while (input.size() < kInputBytesMax) {
     char byte = 0;

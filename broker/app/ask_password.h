@@ -1,4 +1,4 @@
-// Passwords from a human or a pipe. They are wiped from memory after use.
+// Reads passwords from a terminal or a pipe. They are wiped from memory after use.
 #pragma once
 
 #include "base/result.h"
@@ -6,10 +6,10 @@
 
 namespace godwit::app {
 
-// The first line of `descriptor`, without its end and as UTF-8 (text_decode.h).
+// Returns the first line of `descriptor` as UTF-8 (text_decode.h), without the line end.
 [[nodiscard]] Result<access::SecretBytes> read_password_line(int descriptor);
 
-// Asks on the terminal without echo, and once more, until a line is given or the answers differ.
+// Asks twice on the terminal, without echo. Fails if the two answers differ.
 [[nodiscard]] Result<access::SecretBytes> ask_password_twice();
 
 }  // namespace godwit::app

@@ -23,7 +23,7 @@ constexpr const char* kProgramFooter =
     "2 the command line, the configuration or the start is wrong, 3 the disk failed; 27 `godwit "
     "sub --timeout`.";
 
-// All subcommands, and which of them was chosen.
+// Holds all subcommands and finds the chosen one.
 class CommandLine {
  public:
   CommandLine() {
@@ -50,11 +50,11 @@ class CommandLine {
         return std::move(*command);
       }
     }
-    CHECK(false);  // One is required, and every one that can be parsed can be chosen.
+    CHECK(false);  // CLI11 requires a subcommand, and a parsed subcommand returns a command.
   }
 
  private:
-  // Makes one word of the three or four that -D takes in Mosquitto's form.
+  // Joins the three or four words that -D takes in Mosquitto's form into one word.
   std::vector<const char*> with_joined_properties(const std::vector<const char*>& given) {
     std::vector<const char*> words;
     for (std::size_t i = 0; i < given.size(); ++i) {
@@ -75,7 +75,7 @@ class CommandLine {
     return words;
   }
 
-  // CLI11 takes "--name=" for a flag whose value is the next word.
+  // Splits "--name=" into the flag and an empty value. CLI11 would take the next word as the value.
   std::vector<const char*> with_empty_values(const std::vector<const char*>& given) {
     std::vector<const char*> words;
     for (const std::string_view word : given) {
@@ -97,8 +97,8 @@ class CommandLine {
 
   CLI::App app_{"Godwit, a clustered MQTT broker", "godwit"};
   bool version_flag_ = false;
-  std::deque<std::string> names_;  // The words that were made here.
-  // In the order of the help.
+  std::deque<std::string> names_;  // Storage for the rewritten words.
+  // The help lists the subcommands in this order.
   const std::array<std::unique_ptr<Subcommand>, 10> subcommands_ = {
       add_serve(app_), add_config(app_), add_passwd(app_),     add_recover(app_), add_import(app_),
       add_pub(app_),   add_sub(app_),    add_completion(app_), add_man(app_),     add_version(app_),

@@ -1,4 +1,4 @@
-// The command line as values. Only cli*.cc know CLI11; see cli_subcommand.h.
+// The parsed command line, as plain values. Only cli*.cc use CLI11; see cli_subcommand.h.
 #pragma once
 
 #include <cstdint>
@@ -21,19 +21,19 @@ struct PasswdCommand {
   std::string user_name;
   bool erase = false;
   bool scram = false;  // A verifier for SCRAM-SHA-256 instead of an Argon2id hash.
-  std::uint32_t iterations = access::kScramIterationsMin;  // Of SCRAM.
-  bool from_standard_input = false;                        // One line, instead of asking twice.
+  std::uint32_t iterations = access::kScramIterationsMin;  // SCRAM iteration count.
+  bool from_standard_input = false;                        // Read one line instead of asking twice.
 };
 
 struct RecoverCommand {
   std::string directory;
-  bool accept_loss = false;  // Else nothing is changed.
+  bool accept_loss = false;  // If false, nothing is changed.
 };
 
 struct ImportCommand {
   std::string file;          // A mosquitto.conf, or an ACL or password file of Mosquitto.
-  std::string output = ".";  // The folder that gets our files.
-  bool force = false;        // Files that are there are replaced.
+  std::string output = ".";  // The folder for the translated files.
+  bool force = false;        // Replace existing files.
 };
 
 struct ConfigCheckCommand {
@@ -43,7 +43,7 @@ struct ConfigCheckCommand {
 struct ConfigShowCommand {
   ConfigSources sources;
   bool changed_only = false;
-  bool json = false;  // Else TOML.
+  bool json = false;  // If false, the output is TOML.
 };
 
 struct ConfigSampleCommand {};
@@ -52,7 +52,7 @@ struct ConfigReferenceCommand {};
 
 struct VersionCommand {};
 
-// Help that was asked for, or a mistake: what to print, and how to end.
+// Prints a text, such as requested help or a usage error, and exits with `exit_code`.
 struct PrintCommand {
   std::string text;
   int exit_code;
@@ -63,7 +63,7 @@ using Command =
                  ConfigShowCommand, ConfigSampleCommand, ConfigReferenceCommand, PubCommand,
                  SubCommand, VersionCommand, PrintCommand>;
 
-// The environment goes into the sources of whichever command reads a configuration.
+// Parses the arguments. A command that reads a configuration gets `environment` in its sources.
 [[nodiscard]] Command parse_command_line(int argc, const char* const* argv,
                                          const Environment& environment);
 

@@ -1,4 +1,4 @@
-// `godwit config` and what stands below it.
+// `godwit config` and its subcommands.
 
 #include <CLI/App.hpp>
 #include <CLI/Config.hpp>

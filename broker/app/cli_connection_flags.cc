@@ -19,12 +19,12 @@ namespace godwit::app {
 namespace {
 
 constexpr std::uint32_t kNeverExpires = std::numeric_limits<std::uint32_t>::max();
-// A session of a program that ran, and may run again.
+// A password file holds at most the longest password and a line end.
 constexpr std::size_t kPasswordFileMax = kPasswordBytesMax + 2;
 
 tl::unexpected<Error> misuse(std::string text) { return fail(Error{std::move(text)}); }
 
-// The first line.
+// Returns the first line of the file.
 Result<std::string> read_password(const std::string& path) {
   auto text = read_file_bytes(path, kPasswordFileMax);
   if (!text) {
@@ -188,7 +188,7 @@ Result<ClientTransport> ConnectionFlags::transport() const {
   } else if (host_) {
     transport.host = *host_;
   }
-  // A URL means the web's ports, flags mean those of our own listeners.
+  // A URL defaults to the web's standard ports; flags default to the ports of our own listeners.
   const std::uint16_t usual = transport.websocket && !url_
                                   ? (transport.tls ? 8084 : 8083)
                                   : default_port(transport.tls, transport.websocket);
@@ -206,7 +206,7 @@ Result<std::string> ConnectionFlags::client_id(mqtt::ProtocolVersion version) co
   if (id_prefix_) {
     return *id_prefix_ + std::to_string(::getpid());
   }
-  // In 3.1 the broker makes up no id, and need not take more than 23 characters.
+  // In MQTT 3.1 the broker assigns no id, and may refuse ids longer than 23 characters.
   if (id_.empty() && version == mqtt::ProtocolVersion::k3_1) {
     return fmt::format("godwit-{:016x}", crypto::KernelRandom().next_u64());
   }
@@ -254,7 +254,7 @@ Result<void> ConnectionFlags::read_session(client::ClientSettings& settings) con
     settings.limits.in_flight_max = *in_flight_max_ == 0 ? kMost : std::min(*in_flight_max_, kMost);
   }
   settings.clean_start = !keep_session_;
-  // An earlier run of this program has made the session.
+  // The client accepts a session that an earlier run of this program has created.
   settings.adopts_session = keep_session_;
   settings.session_expiry_seconds =
       session_expiry_seconds_.value_or(keep_session_ && is_v5 ? kNeverExpires : 0);

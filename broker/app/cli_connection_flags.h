@@ -1,4 +1,4 @@
-// The flags of `godwit pub` and `godwit sub` that say how to connect, and as whom.
+// The flags of `godwit pub` and `godwit sub` that set the connection and the client's identity.
 #pragma once
 
 #include <CLI/App.hpp>
@@ -15,9 +15,9 @@ class ConnectionFlags {
   // CLI11 keeps references to the members.
   void add_to(CLI::App& command);
 
-  // Out of all flags and files that they name. The error is a sentence.
+  // Builds the connection from the flags and the files that they name. The error is a sentence.
   [[nodiscard]] Result<PubSubConnection> connection() const;
-  // The topic in --url, or empty.
+  // Returns the topic in --url, or an empty string.
   [[nodiscard]] Result<std::string> url_topic() const;
 
  private:

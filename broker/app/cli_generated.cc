@@ -1,5 +1,4 @@
-// `godwit completion` and `godwit man`: what is written about the command line, from the tree
-// itself.
+// `godwit completion` and `godwit man`. Both generate their text from the CLI11 command tree.
 
 #include <CLI/App.hpp>
 #include <CLI/Config.hpp>

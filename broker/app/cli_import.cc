@@ -1,4 +1,4 @@
-// `godwit import` and what stands below it.
+// `godwit import` and its subcommands.
 
 #include <CLI/App.hpp>
 #include <CLI/Config.hpp>

@@ -14,7 +14,7 @@ namespace {
 
 constexpr const char* kGroup = "Flags of the configuration";
 
-// "trace|debug|info" of "trace debug info".
+// Turns "trace debug info" into "trace|debug|info".
 std::string either(std::string_view words) {
   std::string text(words);
   std::ranges::replace(text, ' ', '|');
@@ -38,7 +38,7 @@ std::string placeholder(const Option& option) {
   }
 }
 
-// The first sentence of the option's help, and what it is called in a file.
+// Returns the first sentence of the option's help, followed by its name in a file and its default.
 std::string flag_help(const Option& option) {
   std::string_view sentence = option.help.substr(0, option.help.find(". "));
   if (sentence.ends_with('.')) {

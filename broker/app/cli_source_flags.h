@@ -1,5 +1,5 @@
-// The flags that choose a configuration, the same for every subcommand that needs one: a row of the
-// table with a flag has it here.
+// The flags that choose a configuration, shared by every subcommand that needs one. They include
+// every flag that a row of the option table names.
 #pragma once
 
 #include <deque>
@@ -16,7 +16,7 @@ class App;
 
 namespace godwit::app {
 
-// Stays where it is once it was added: CLI11 keeps references to its values.
+// This object must not move after `add_to`, because CLI11 keeps references to its values.
 class SourceFlags {
  public:
   SourceFlags() = default;
@@ -25,7 +25,7 @@ class SourceFlags {
 
   void add_to(CLI::App& command);
 
-  // After the parse.
+  // Call this after parsing.
   [[nodiscard]] ConfigSources sources() const;
 
  private:

@@ -1,6 +1,6 @@
-// The subcommands of `godwit`, each in its own cli_*.cc: it adds itself with its flags, help and
-// exit codes to the tree of CLI11, and says afterwards whether it was chosen. A new one is a
-// function here, a line in cli.cc and an alternative of Command. Only cli_*.cc know CLI11.
+// The subcommands of `godwit`, each in its own cli_*.cc. A subcommand adds its flags, help and exit
+// codes to the CLI11 tree, and reports after parsing whether it was chosen. A new subcommand needs
+// a function here, a line in cli.cc and an alternative of Command. Only cli_*.cc use CLI11.
 //
 // Thread: main, before anything else has started.
 #pragma once
@@ -17,7 +17,7 @@ class App;
 
 namespace godwit::app {
 
-// Lives until the command line has been parsed, because CLI11 keeps references to its values.
+// A subcommand must live until parsing ends, because CLI11 keeps references to its values.
 class Subcommand {
  public:
   Subcommand() = default;
@@ -25,7 +25,8 @@ class Subcommand {
   Subcommand& operator=(const Subcommand&) = delete;
   virtual ~Subcommand() = default;
 
-  // What is to be done, or nothing if another one was chosen. After a parse without mistakes.
+  // Returns the command to run, or nothing if another subcommand was chosen. Call this after a
+  // successful parse.
   [[nodiscard]] virtual std::optional<Command> chosen() const = 0;
 };
 
@@ -36,13 +37,13 @@ class Subcommand {
 [[nodiscard]] std::unique_ptr<Subcommand> add_import(CLI::App& root);
 [[nodiscard]] std::unique_ptr<Subcommand> add_pub(CLI::App& root);
 [[nodiscard]] std::unique_ptr<Subcommand> add_sub(CLI::App& root);
-// They write about the whole tree, as it is when they were chosen.
+// These two subcommands describe the whole command tree as it is when `chosen` is called.
 [[nodiscard]] std::unique_ptr<Subcommand> add_completion(CLI::App& root);
 [[nodiscard]] std::unique_ptr<Subcommand> add_man(CLI::App& root);
 [[nodiscard]] std::unique_ptr<Subcommand> add_version(CLI::App& root);
 
-// Explains a flag that mosquitto_pub or mosquitto_sub has and ours lack, if the words of a command
-// line that could not be parsed have one.
+// Looks in a command line that failed to parse for a flag of mosquitto_pub or mosquitto_sub that
+// Godwit lacks. Returns a command that explains the flag, if there is one.
 [[nodiscard]] std::optional<Command> refuse_mosquitto_flag(std::span<const char* const> words);
 
 }  // namespace godwit::app

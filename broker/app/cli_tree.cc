@@ -24,7 +24,8 @@ std::vector<std::string> split_choices(std::string_view text) {
   return choices;
 }
 
-// "UINT" of "UINT:INT in [1 - 9]", which is how CLI11 adds what it checks; but all of "HOST:PORT".
+// Removes the checks that CLI11 appends to a type name: "UINT:INT in [1 - 9]" becomes "UINT".
+// "HOST:PORT" stays whole.
 std::string without_checks(const std::string& type) {
   const std::size_t colon = type.find(':');
   const bool capitals = colon != std::string::npos &&
@@ -47,7 +48,7 @@ ArgumentInfo read_argument(const CLI::Option& option) {
       argument.names.push_back("--" + name);
     }
   }
-  // A value that may be left out is not asked for.
+  // An optional value gets no placeholder.
   if (option.get_items_expected_min() > 0) {
     argument.placeholder = without_checks(option.get_type_name());
     argument.choices = split_choices(argument.placeholder);

@@ -1,6 +1,5 @@
-// The command line as values: what the tree of CLI11 holds, for whoever writes about it. The man
-// page and the completion of shells come from here, so they know every subcommand and flag that
-// the parser knows.
+// Describes the CLI11 command tree as plain values. The man page and the shell completions are
+// generated from these values, so they cover every subcommand and flag that the parser knows.
 #pragma once
 
 #include <string>
@@ -12,31 +11,31 @@ class App;
 
 namespace godwit::app {
 
-// A flag, or an argument without one.
+// A flag or a positional argument.
 struct ArgumentInfo {
-  std::vector<std::string> names;    // "-c", "--config"; of an argument its one name, "FILE".
-  std::string placeholder;           // "FILE", "HOST:PORT"; empty: takes no value.
-  std::vector<std::string> choices;  // The values, if they are few.
-  std::string group;                 // Flags that several subcommands share have a name for that.
+  std::vector<std::string> names;    // "-c", "--config"; for an argument "FILE".
+  std::string placeholder;           // "FILE", "HOST:PORT"; empty if there is no value.
+  std::vector<std::string> choices;  // The allowed values, if they are few.
+  std::string group;                 // Group name of flags that subcommands share.
   std::string help;
 
   [[nodiscard]] bool takes_value() const { return !placeholder.empty(); }
 };
 
 struct CommandInfo {
-  std::string name;  // With those above it: "godwit config show".
+  std::string name;  // The full name, such as "godwit config show".
   std::string help;
-  std::string footer;  // Paragraphs parted by empty lines.
+  std::string footer;  // Paragraphs separated by empty lines.
   std::vector<ArgumentInfo> arguments;
   std::vector<ArgumentInfo> flags;
   std::vector<CommandInfo> subcommands;
 };
 
-// A type name in lower case, `trace|debug|info`, is a list of choices; one in upper case says what
-// belongs there.
+// Reads the whole tree. A type name in lower case, such as `trace|debug|info`, is a list of
+// choices. A type name in upper case is a placeholder for the value.
 [[nodiscard]] CommandInfo read_command(const CLI::App& root);
 
-// "show" of "godwit config show".
+// Returns "show" for "godwit config show".
 [[nodiscard]] std::string last_word(const CommandInfo& command);
 
 }  // namespace godwit::app

@@ -1,4 +1,4 @@
-// The machine's clocks behind ports.
+// Implements the clock interfaces with the machine's clocks.
 #pragma once
 
 #include <chrono>
@@ -7,7 +7,7 @@
 
 namespace godwit::app {
 
-// CLOCK_BOOTTIME: goes on while the machine sleeps (P-7). Thread: any.
+// Reads CLOCK_BOOTTIME, which keeps running while the machine is suspended (P-7). Thread: any.
 class BootClock final : public Clock {
  public:
   [[nodiscard]] Instant now() const override;

@@ -40,7 +40,7 @@ std::array<std::byte, 16> agreement_of(const ClusterPlan& plan, std::uint16_t sh
 }
 
 std::string fingerprint_of(const ClusterPlan& plan, const storage::rocks::Id& id) {
-  // No store has 0 shards, so this is no part of what nodes show each other to be let in.
+  // No store has 0 shards, so this reveals nothing of the hash that nodes show in the handshake.
   const auto hash = agreement_of({.members = plan.members, .cluster = id}, 0);
   return to_hex(ByteView(hash).first(4));
 }

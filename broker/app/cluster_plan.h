@@ -1,5 +1,5 @@
-// Which nodes keep the shards together, and which of them this one is. Fixed when the cluster is
-// made.
+// The members of the cluster, and which member this node is. Both are fixed when the cluster is
+// created.
 #pragma once
 
 #include <array>
@@ -18,31 +18,30 @@
 namespace godwit::app {
 
 struct ClusterPlan {
-  std::vector<std::string>
-      members;  // "name:port", in the order of their numbers, which begin at 1.
+  std::vector<std::string> members;  // "name:port", ordered by node number, which starts at 1.
   NodeId self{1};
-  std::optional<storage::rocks::Id> cluster;  // Nothing: this node is alone.
+  std::optional<storage::rocks::Id> cluster;  // Unset if this node runs alone.
 
   [[nodiscard]] bool is_alone() const { return !cluster.has_value(); }
-  // Every node has a replica of every shard, with the number of the node.
+  // Every node has a replica of every shard. The replica's id is the node's number.
   [[nodiscard]] raft::Configuration replicas() const;
-  // Nothing: none of them.
+  // Returns nothing if no member has this address.
   [[nodiscard]] std::optional<NodeId> node_at(std::string_view address) const;
 };
 
-// Nodes that agree have the same: on the cluster's id, its members in their order, and the number
-// of shards. Others are refused when they introduce themselves, for one of them would take a node
-// for another one. Of a plan with a cluster. Says nothing of the id, which is a secret.
+// Returns a hash of the cluster id, the ordered members and the number of shards. A node with a
+// different hash is refused in the handshake, because it could mistake one node for another. `plan`
+// must have a cluster. The result does not reveal the id, which is a secret.
 [[nodiscard]] std::array<std::byte, 16> agreement_of(const ClusterPlan& plan,
                                                      std::uint16_t shard_count);
 
-// Returns eight hexadecimal digits by which metrics of two clusters are told apart. `id` is that of
-// the store's cluster, and cannot be guessed from the result.
+// Returns eight hexadecimal digits that distinguish the metrics of two clusters. `id` is the
+// cluster id in the store, and cannot be guessed from the result.
 [[nodiscard]] std::string fingerprint_of(const ClusterPlan& plan, const storage::rocks::Id& id);
 
-// The members of a configuration that lists them parted by blanks.
+// Splits the configuration's list of members at blanks.
 [[nodiscard]] std::vector<std::string> members_of(const ClusterConfig& config);
-// Of a configuration without mistakes (config_check.h).
+// `config` must have passed the checks in config_check.h.
 [[nodiscard]] ClusterPlan plan_of(const ClusterConfig& config);
 
 }  // namespace godwit::app

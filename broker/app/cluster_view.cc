@@ -35,7 +35,7 @@ std::vector<admin::ClusterNode> describe_nodes(const host::Gossip& gossip,
     one.address = addresses.at(node.value() - 1);
     one.state = state_of(gossip, member, now);
     if (!gossip.runs(node, now)) {
-      continue;  // Its clients and shards have gone to the others, who count them.
+      continue;  // The node's clients and shards have moved to other nodes, which count them.
     }
     one.clients = member.status.clients;
     one.shards_led = member.status.shards_led;

@@ -1,5 +1,5 @@
-// What the service thread and the cluster know of each other, exchanged once a second where the
-// host is: all nodes, for the administrator, and how this one is.
+// Passes status between the service thread and the host once a second, on the host's thread. The
+// administrator gets the status of all nodes, and the cluster gets the status of this node.
 #pragma once
 
 #include <atomic>
@@ -15,7 +15,7 @@
 
 namespace godwit::app {
 
-// Returns what /cluster says. `addresses` are those of the members in their order.
+// Returns the content of /cluster. `addresses` lists the members' addresses in their order.
 [[nodiscard]] std::vector<admin::ClusterNode> describe_nodes(
     const host::Gossip& gossip, const std::vector<std::string>& addresses, Instant now);
 
@@ -29,13 +29,13 @@ class ClusterView {
 
   // Thread: any.
   [[nodiscard]] std::vector<admin::ClusterNode> nodes() const;
-  // Connected to this node; the others hear of it.
+  // Sets the number of clients connected to this node. The other nodes learn it by gossip.
   void has_clients(std::uint64_t count) { clients_ = count; }
-  // The same of its disk, on which little is free.
+  // Sets whether this node's disk is nearly full. The other nodes learn it by gossip.
   void lacks_space(bool lacks) { lacks_space_ = lacks; }
-  // No majority could keep what is published (Gossip).
+  // Returns whether no majority has the disk space to store published messages (Gossip).
   [[nodiscard]] bool is_full() const { return is_full_; }
-  // The other nodes would take what this one refuses for lack of space (Gossip).
+  // Returns whether the other nodes could store what this node refuses for lack of space (Gossip).
   [[nodiscard]] bool others_have_space() const { return others_have_space_; }
 
  private:
@@ -44,7 +44,7 @@ class ClusterView {
   std::atomic<bool> lacks_space_ = false;
   std::atomic<bool> is_full_ = false;
   std::atomic<bool> others_have_space_;
-  Instant next_ = Instant::min();  // The host's thread.
+  Instant next_ = Instant::min();  // Used only by the host's thread.
 
   mutable std::mutex mutex_;
   std::vector<admin::ClusterNode> nodes_;

@@ -75,7 +75,7 @@ void CommitThread::sleep(std::unique_lock<std::mutex>& lock) {
 void CommitThread::turn() {
   const bool synced = replica::wants_sync(works_);
   if (end_is_newer_ && !synced) {
-    keep_end();  // Behind an unsynced write nobody could say any more where the synced ones end.
+    keep_end();  // After an unsynced write, the end of the synced writes is no longer known.
   }
   const Instant begun = needs_.clock.now();
   const replica::CycleReport report = needs_.cycle.run(works_);
@@ -88,7 +88,7 @@ void CommitThread::turn() {
   }
   needs_.receiver.finished(std::move(finished));
 
-  // Acknowledgements are on their way; what is left keeps nobody waiting.
+  // The acknowledgements are on their way, so the remaining steps do not delay them.
   works_.clear();
   probe_.cycle_done(report, ended - begun);
   end_is_newer_ = synced;

@@ -1,7 +1,7 @@
-// The thread of a node that turns its commit cycle (P-15): everything that gathered while one cycle
-// was written is the next one, with one write and at most one sync.
+// The thread that runs a node's commit cycle (P-15). All work that is posted while one cycle is
+// being written forms the next cycle, with one write and at most one sync.
 //
-//   shard threads ── post ──► what gathers ──► CommitCycle::run ──► finished ──► shard threads
+//   shard threads ── post ──► pending work ──► CommitCycle::run ──► finished ──► shard threads
 //
 // Owner: the node. Thread: `post` any, `start` and `stop` the owner's.
 #pragma once
@@ -19,29 +19,29 @@
 
 namespace godwit::app {
 
-// Where the shard threads hear of it.
+// Passes finished work back to the shard threads.
 class CommitReceiver {
  public:
   virtual ~CommitReceiver() = default;
-  // All of one cycle, in the order of the posts. Thread: the commit thread; must not block, because
-  // nothing is written meanwhile.
+  // Receives the results of one cycle, in posting order. Thread: the commit thread. The call must
+  // not block, because nothing is written meanwhile.
   virtual void finished(std::vector<host::Finished> finished) = 0;
 };
 
-// Keeps how far the rows are on disk, beside them: "The mark" in docs/internals/storage.md. Thread:
-// the commit thread's.
+// Stores, apart from the rows, the position up to which they are synced: see "The mark" in
+// docs/internals/storage.md. Thread: the commit thread.
 class EndKeeper {
  public:
   virtual ~EndKeeper() = default;
-  // After a synced write, before any other.
+  // Stores the mark. Call this after a synced write and before any other write.
   virtual void keep_synced_end() = 0;
-  // At any time: syncs what was written, and the word of it too.
+  // Syncs all writes, then stores and syncs the mark. This may be called at any time.
   virtual void sync_and_keep_end() = 0;
 };
 
 class CommitThread {
  public:
-  // All outlive it.
+  // The referenced objects outlive the CommitThread.
   struct Needs {
     replica::CommitCycle& cycle;
     EndKeeper& end_keeper;
@@ -50,29 +50,29 @@ class CommitThread {
   };
 
   explicit CommitThread(const Needs& needs) : needs_(needs) {}
-  // Stops if it was started.
+  // Stops the thread if it was started.
   ~CommitThread() { stop(); }
   CommitThread(const CommitThread&) = delete;
   CommitThread& operator=(const CommitThread&) = delete;
 
   void start();
-  // Returns when all that was posted is written and told. Nobody posts any more.
+  // Returns when all posted work is written and reported. `post` must not be called any more.
   void stop();
 
-  // Cheap; wakes the thread only if it sleeps. How much can wait is bounded by whoever posts: a
-  // shard has few entries and one state on their way.
+  // Queues work cheaply, and wakes the thread only if it sleeps. The callers bound the queue: a
+  // shard has only a few entries and one state in flight.
   void post(std::vector<replica::CommitWork> work);
 
   [[nodiscard]] const MetricSheet& metrics() const { return metrics_; }
 
  private:
-  // How old the word of the synced end may be.
+  // The stored mark lags behind a synced write by at most this time.
   static constexpr Duration kKeepInterval = replica::kMarkInterval;
 
   void run();
-  // Waits for work and takes all of it into `works_`; false: there is none and will be none.
+  // Waits for work and moves all of it into `works_`. Returns false if no more work will come.
   bool take();
-  // Nothing gathers: sleeps until something does, or the synced end is to be kept.
+  // Sleeps until work is posted or the mark is due. Stores the mark if it is due already.
   void sleep(std::unique_lock<std::mutex>& lock);
   void turn();
   void keep_end();
@@ -81,9 +81,9 @@ class CommitThread {
   MetricSheet metrics_;
   CommitProbe probe_{metrics_};
 
-  // The commit thread's.
-  std::vector<replica::CommitWork> works_;  // Of the running cycle; keeps its memory.
-  bool end_is_newer_ = false;               // Than what was kept.
+  // Only the commit thread uses these members.
+  std::vector<replica::CommitWork> works_;  // The running cycle's work; memory is reused.
+  bool end_is_newer_ = false;               // The synced end is past the stored mark.
   Instant next_keep_;
 
   std::mutex mutex_;

@@ -1,10 +1,10 @@
-// Which disk each other node of the cluster has, in the file `companions` of the node's directory.
+// Records the disk id of each other node, in the file `companions` of the node's directory.
 //
-// A node takes part in nothing before it has met all others once, and never again with one that
-// comes with another disk: that one has forgotten what it acknowledged, and two of three that
-// know nothing would be a majority (P-13, P-18).
+// A node takes no part in the cluster until it has met every other node once. It then refuses any
+// node that returns with a different disk. Such a node has lost what it acknowledged, and two empty
+// nodes of three would form a majority (P-13, P-18).
 //
-// The file: for each node, by number, node u64 and disk 16 bytes, sealed with the name of the file.
+// The file lists node u64 and disk 16 bytes for each node, by number, sealed with the file's name.
 //
 // Thread: one at a time.
 #pragma once
@@ -20,14 +20,14 @@ namespace godwit::app {
 
 class Companions {
  public:
-  // `count`: of the other nodes. The error is for whoever starts the node.
+  // `count` is the number of other nodes. The error text is meant for the operator.
   [[nodiscard]] static Result<Companions> load(const std::string& directory, std::size_t count);
 
-  // Whether the node of this directory has ever met another one, and so may have promised
+  // Returns whether the node of this directory has ever met another node, and so may have promised
   // something.
   [[nodiscard]] static bool are_in(const std::string& directory);
 
-  // Keeps it, before anything is said to that node. The error: the disk does not take it.
+  // Stores the node's disk id; call this before sending to that node. Fails if the write fails.
   [[nodiscard]] Result<void> meet(NodeId node, const peer::Id& disk);
   [[nodiscard]] bool knows_all() const { return disks_.size() >= count_; }
   [[nodiscard]] const std::map<NodeId, peer::Id>& disks() const { return disks_; }

@@ -10,7 +10,7 @@
 namespace godwit::app {
 namespace {
 
-// In the tables of the script.
+// The script's tables use these markers for kinds of values.
 constexpr std::string_view kFiles = "<files>";
 constexpr std::string_view kFolders = "<folders>";
 constexpr std::string_view kOptionNames = "<options>";
@@ -118,7 +118,7 @@ void add_command(const CommandInfo& command, Tables& tables) {
     }
   }
   add_row(tables.flags, command.name, word_list(flags));
-  // Where files and choices may both stand, files win: there are more of them.
+  // If the arguments allow both files and choices, files are offered: there are more of them.
   std::string arguments;
   for (const ArgumentInfo& argument : command.arguments) {
     const std::string values = values_of(argument);

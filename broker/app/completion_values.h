@@ -1,4 +1,4 @@
-// Says what a shell offers as the value of a flag or as an argument. All shells share it.
+// Decides what a shell offers as a flag's value or as an argument. All shells share this code.
 #pragma once
 
 #include <cstdint>
@@ -13,10 +13,10 @@ enum class CompletedBy : std::uint8_t { kNothing, kChoices, kFiles, kFolders, kO
 
 [[nodiscard]] CompletedBy completed_by(const ArgumentInfo& argument);
 
-// These are the names that `--set` takes.
+// Returns the option names that `--set` takes.
 [[nodiscard]] std::vector<std::string> completed_option_names();
 
-// Puts blanks between the words.
+// Joins the words with blanks.
 [[nodiscard]] std::string word_list(const std::vector<std::string>& words);
 
 }  // namespace godwit::app

@@ -1,4 +1,4 @@
-// The completion for zsh has one function a command, which describes it to `_arguments`.
+// The completion for zsh has one function per command, which describes the command to `_arguments`.
 
 #include <fmt/format.h>
 
@@ -35,7 +35,7 @@ constexpr std::string_view kZshSubcommands = R"( \
     argument) (( $+functions[${{0}}_$line[1]] )) && ${{0}}_$line[1] ;;
   esac)";
 
-// The result stands between single quotes in a specification.
+// Escapes text for use between single quotes in a zsh specification.
 std::string zsh_escaped(std::string_view text) {
   std::string result;
   for (const char letter : text) {

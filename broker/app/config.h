@@ -1,5 +1,5 @@
-// What a broker is started with: plain values, their defaults, units in the names. The options that
-// set them, with bounds and help, are the table in config_table.h.
+// The configuration of a broker: plain values with their defaults, and units in the names. The
+// table in config_table.h holds the options that set them, with bounds and help.
 #pragma once
 
 #include <cstddef>
@@ -23,21 +23,21 @@ using net::ClientCertificates;
 using net::PlacementRule;
 using net::TlsVersion;
 
-// When a publisher of QoS 1 is answered (P-16). QoS 2 and retained messages always wait for the
-// disk.
+// Decides when a QoS 1 message is acknowledged (P-16). QoS 2 and retained messages always wait for
+// the disk.
 enum class Durability : std::uint8_t {
-  kQuorumFsync,  // The message is on the disk of a quorum; on a node alone, on its own.
-  kMemory,       // It is on its way there: a crash may take the last moments.
+  kQuorumFsync,  // The message is on the disks of a quorum, or on the disk of a single node.
+  kMemory,       // The write is pending, so a crash may lose the latest messages.
 };
 
-// A certificate with the key it belongs to, as files in PEM.
+// A certificate and its key, as PEM files.
 struct TlsCertificateConfig {
-  std::string certificate_file;  // The server's own first, then the chain.
+  std::string certificate_file;  // The server's certificate first, then the chain.
   std::string key_file;
   std::string key_password;  // Secret. Empty: the key is not encrypted.
 };
 
-// What `listener.tls` and `listener.wss` have beyond an address.
+// The TLS settings of `listener.tls` and `listener.wss`.
 struct TlsListenerConfig {
   TlsCertificateConfig certificate;
   TlsVersion minimum_version = TlsVersion::k1_2;
@@ -47,14 +47,14 @@ struct TlsListenerConfig {
   CertificateIdentity identity = CertificateIdentity::kNone;
 };
 
-// What `listener.ws` and `listener.wss` have beyond an address.
+// The WebSocket settings of `listener.ws` and `listener.wss`.
 struct WebSocketConfig {
   std::string path = "/mqtt";
-  std::string origins;  // Parted by blanks. Empty: pages of any origin.
+  std::string origins;  // Separated by blanks. Empty allows any origin.
 };
 
-// One listener of any kind; listener_kind.h says which parts count. Loopback unless said otherwise:
-// MQTT without TLS on a network is a choice that somebody has to make.
+// One listener of any kind; listener_kind.h says which parts apply. The default address is
+// loopback, so that MQTT without TLS on a network is always an explicit choice.
 struct ListenerConfig {
   std::string bind = "localhost:1883";
   bool proxy_protocol = false;
@@ -63,7 +63,7 @@ struct ListenerConfig {
   WebSocketConfig websocket = {};
 };
 
-// The default plain listener stands until a source of settings names a listener of any kind.
+// The default plain listener exists only if no source of settings names a listener of any kind.
 struct ListenersConfig {
   std::vector<ListenerConfig> tcp{ListenerConfig{}};
   std::vector<ListenerConfig> tls = {};
@@ -71,11 +71,11 @@ struct ListenersConfig {
   std::vector<ListenerConfig> wss = {};
 };
 
-// What all TLS listeners share.
+// The settings that all TLS listeners share.
 struct TlsConfig {
-  std::uint32_t reload_check_seconds = 30;  // 0: files are not looked at.
+  std::uint32_t reload_check_seconds = 30;  // 0 disables the check for changed files.
   bool session_tickets = true;
-  std::vector<TlsCertificateConfig> certificates = {};  // Beyond the listeners' own; by SNI.
+  std::vector<TlsCertificateConfig> certificates = {};  // Additional certificates, chosen by SNI.
 };
 
 inline constexpr std::string_view kHttpOff = "off";
@@ -96,30 +96,30 @@ struct LogConfig {
   LogLevel level = LogLevel::kInfo;
 };
 
-// Where the node keeps what must survive it, and how much room that may take.
+// The location and the size limits of the node's persistent data.
 struct StorageConfig {
-  bool enabled = true;  // False: sessions and retained messages live in memory, and end with it.
+  bool enabled = true;  // If false, sessions and retained messages are only in memory.
   std::string directory = "/var/lib/godwit";
   std::uint64_t memory_bytes = std::uint64_t{64} << 20U;
-  std::uint16_t shards = 64;  // Fixed when the store is made.
+  std::uint16_t shards = 64;  // Fixed when the store is created.
   std::uint64_t ballast_bytes = std::uint64_t{256} << 20U;
-  // Of the disk: when less is free, what would grow the store is refused.
+  // Operations that would grow the store are refused when less than this share of the disk is free.
   std::uint8_t space_reserve_percent = 10;
   std::uint64_t space_reserve_bytes_max = std::uint64_t{2} << 30U;
 };
 
-// The nodes that keep the shards together; see cluster_plan.h.
+// The nodes that replicate the shards; see cluster_plan.h.
 struct ClusterConfig {
-  std::string members;  // Parted by blanks. Empty: this node is alone.
+  std::string members;  // Separated by blanks. Empty: this node runs alone.
   std::string self;
   std::string id;  // Secret.
   std::string bind = "localhost:7000";
-  std::string ca_file;  // Empty: no certificates, so everybody has to be on this machine.
+  std::string ca_file;  // Empty: no certificates, so all nodes must be on this machine.
   std::string certificate_file;
   std::string key_file;
 };
 
-// Bounds of the process; those of a session and of a packet are in `session`.
+// The limits of the process. The limits of a session and of a packet are in `session`.
 struct LimitsConfig {
   session::SessionLimits session;
   routing::RetainedLimits retained;
@@ -128,11 +128,11 @@ struct LimitsConfig {
   std::uint32_t authentication_queue_max = 1'000'000;
   Duration close_grace = std::chrono::seconds(5);
   Duration handshake_deadline = std::chrono::seconds(5);  // PROXY, TLS and WebSocket together.
-  std::uint32_t handshakes_max = 4'096;                   // Unfinished ones of the process.
+  std::uint32_t handshakes_max = 4'096;                   // Unfinished handshakes per process.
 };
 
-// How a message of a shared group finds its member (routing::ShareStrategy), or that there are
-// none.
+// Selects how a shared group picks the member for a message (routing::ShareStrategy), or disables
+// shared subscriptions.
 enum class SharedSubscriptions : std::uint8_t { kRoundRobin, kHashTopic, kHashClient, kOff };
 
 struct MqttConfig {
@@ -144,11 +144,11 @@ struct MqttConfig {
   bool server_has_moved = false;
 };
 
-// What is set and forbidden together; see profile.h.
+// A named set of settings and restrictions; see profile.h.
 enum class Profile : std::uint8_t { kDevelopment, kDefault, kHardened };
 
 struct Config {
-  Profile profile = Profile::kDefault;  // Of a flag or the environment, not of a file.
+  Profile profile = Profile::kDefault;  // Set by a flag or the environment, never by a file.
 
   std::uint16_t io_threads = 1;
   PlacementRule connection_placement = PlacementRule::kGather;

@@ -1,4 +1,4 @@
-// Judges settings against the table.
+// Checks settings against the option table and applies them.
 
 #include <fmt/format.h>
 
@@ -15,7 +15,7 @@
 namespace godwit::app {
 namespace {
 
-// Number of edits between two names, for "did you mean".
+// Returns the edit distance between two names, for "did you mean".
 std::size_t distance(std::string_view from, std::string_view to) {
   std::vector<std::size_t> row(to.size() + 1);
   std::iota(row.begin(), row.end(), std::size_t{0});
@@ -31,7 +31,7 @@ std::size_t distance(std::string_view from, std::string_view to) {
   return row.back();
 }
 
-// How long the settings make the list of this section; 0 if they say nothing about it.
+// Returns how many instances of the section the settings need, or 0 if they do not mention it.
 std::size_t instances_of(const Section& section, const std::vector<Setting>& settings) {
   std::size_t count = 0;
   for (const Setting& setting : settings) {
@@ -44,7 +44,7 @@ std::size_t instances_of(const Section& section, const std::vector<Setting>& set
   return count;
 }
 
-// Every instance that a setting is about exists from here on.
+// Creates every section instance that a setting refers to.
 void make_instances(const std::vector<Setting>& settings, Config& config) {
   const bool listener_named = std::ranges::any_of(settings, [](const Setting& setting) {
     const Option* option = find_option(setting.option);
@@ -68,7 +68,8 @@ void make_instances(const std::vector<Setting>& settings, Config& config) {
 std::string problem_text(const Option& option, const Setting& setting, const Error& error) {
   const std::string name = instance_name(option.name, setting.instance);
   if (option.type == OptionType::kAddress && error.text.starts_with('`')) {
-    return fmt::format("{}: {}: {}", setting.origin, name, error.text);  // Quotes the value.
+    // The error already quotes the value.
+    return fmt::format("{}: {}: {}", setting.origin, name, error.text);
   }
   if (option.secret) {
     return fmt::format("{}: {} {}", setting.origin, name, error.text);

@@ -1,5 +1,5 @@
-// What is different between the configuration that runs and one that was read again: what can be
-// taken over at once, and what needs a restart. Values in, values out; whoever reloads acts on it.
+// Compares the running configuration with a reloaded one, and sorts the differences into those that
+// apply at once and those that need a restart. The functions are pure; the caller acts on them.
 #pragma once
 
 #include <string>
@@ -9,9 +9,9 @@
 
 namespace godwit::app {
 
-// Values as `godwit config show` has them; a secret is "***".
+// Values are formatted as in `godwit config show`; a secret is "***".
 struct OptionChange {
-  std::string name;  // "listener.tls.1.key_file"; of a list with another length "listener.tls".
+  std::string name;  // "listener.tls.1.key_file", or "listener.tls" if the list's length differs.
   std::string before;
   std::string after;
 };
@@ -21,12 +21,12 @@ struct ConfigChanges {
   std::vector<OptionChange> restart;
 };
 
-// In the order of the table. Of lists with different lengths the instances that both have are
-// compared.
+// Returns the changes in the order of the option table. If two lists differ in length, only the
+// instances that both have are compared.
 [[nodiscard]] ConfigChanges compare_configs(const Config& running, const Config& wanted);
 
-// The running configuration with the reloadable options of `wanted`. What belongs together may have
-// changed on both sides of that line, so check_combinations has to judge the result.
+// Returns the running configuration with the reloadable options of `wanted`. Related options may
+// have changed of which only some are reloadable, so the result must pass check_combinations.
 [[nodiscard]] Config with_reloadable(Config running, const Config& wanted);
 
 }  // namespace godwit::app

@@ -12,7 +12,7 @@
 namespace godwit::app {
 namespace {
 
-// One listener of any kind, and how messages call its options.
+// One listener of any kind. `option` returns the full name of one of its options, for messages.
 struct Listener {
   const ListenerKind& kind;
   std::size_t instance;
@@ -120,7 +120,7 @@ class ConfigChecker {
     std::size_t instance;
   };
 
-  // Binds that cannot be read were reported when they were set; kHttpOff is none.
+  // Returns no address for kHttpOff or for an invalid bind, which was reported when it was set.
   [[nodiscard]] std::vector<Bound> bounds_of(const std::string& bind, const std::string& option,
                                              std::size_t instance) const {
     std::vector<Bound> all;
@@ -141,7 +141,7 @@ class ConfigChecker {
     check_bind(bounds_of(config_.http.bind, "http.bind", 0), taken);
   }
 
-  // `own`: the addresses of one listener, which join those that are taken.
+  // Reports a conflict between one listener's addresses (`own`) and `taken`, then adds them to it.
   void check_bind(const std::vector<Bound>& own, std::vector<Bound>& taken) {
     for (const Bound& mine : own) {
       const auto other = std::ranges::find_if(taken, [&](const Bound& bound) {
@@ -152,7 +152,7 @@ class ConfigChecker {
         report(mine.option, mine.instance,
                fmt::format("{} is taken by {}", address_text(mine.address.ip, mine.address.port),
                            origins_.place(other->option, other->instance)));
-        break;  // One sentence for both addresses of localhost.
+        break;  // Both addresses of localhost get one report.
       }
     }
     taken.insert(taken.end(), own.begin(), own.end());
@@ -189,7 +189,7 @@ class ConfigChecker {
                    "because it has no login; bind 127.0.0.1 or `off`");
   }
 
-  // `why`: a sentence with a place for the address.
+  // `why` is a format string with a placeholder for the address.
   void check_loopback(std::string_view option, std::size_t instance, const std::string& bind,
                       std::string_view why) {
     const auto addresses = parse_bind(bind);

@@ -1,5 +1,5 @@
-// What one option alone does not show: combinations that cannot be meant. Part of load_config,
-// apart for tests.
+// Finds invalid combinations of options. This is a part of load_config that tests can call
+// separately.
 #pragma once
 
 #include "broker/app/config.h"
@@ -8,7 +8,7 @@
 
 namespace godwit::app {
 
-// Each problem is a sentence that begins with the place of the option it is about.
+// Each problem is a sentence that begins with the place where its option was set.
 void check_combinations(const Config& config, const Origins& origins, Problems& problems);
 
 }  // namespace godwit::app

@@ -1,4 +1,4 @@
-// The mistakes of the section `cluster`. Part of check_combinations.
+// Checks the section `cluster`. This is a part of check_combinations.
 #pragma once
 
 #include "broker/app/config.h"

@@ -29,7 +29,7 @@ void read_file_settings(const std::string& file, std::vector<Setting>& settings,
   }
 }
 
-// `--bind` names all plain listeners: those of file and environment go.
+// `--bind` replaces all plain listeners of the file and the environment.
 void drop_replaced_listeners(std::vector<Setting>& settings, const std::vector<Setting>& flags) {
   const bool replaced =
       std::ranges::any_of(flags, [](const Setting& setting) { return setting.origin == "--bind"; });
@@ -91,7 +91,7 @@ Result<LoadedConfig, Problems> load_config_with_origins(const ConfigSources& sou
     check_combinations(config, loaded.origins, problems);
   }
   if (!problems.empty()) {
-    // A variable that was ignored may be why something is missing.
+    // An ignored variable may explain why a setting is missing.
     for (const std::string& warning : environment.ignored) {
       problems.push_back(Error{"warning: " + warning});
     }

@@ -1,5 +1,5 @@
-// From the command line's wishes to a Config that may be used: reads the file, lets later sources
-// win, checks what only holds between options. Whoever gets a Config needs no further check.
+// Builds a valid Config from its sources: reads the file, lets later sources override earlier ones,
+// and checks the combinations of options. The result needs no further check.
 #pragma once
 
 #include <optional>
@@ -13,23 +13,23 @@
 
 namespace godwit::app {
 
-// In rising order of precedence: defaults, profile, file, environment, flags.
+// The sources, in rising order of precedence: defaults, profile, file, environment, flags.
 struct ConfigSources {
-  std::optional<std::string> file;  // Wins over the one that the environment names.
+  std::optional<std::string> file;  // Overrides the file that the environment names.
   std::vector<Setting> flags = {};
-  std::optional<std::string> profile = {};  // As `file`. Its settings go before the defaults.
-  Problems problems = {};  // Of the command line itself, told together with the others.
+  std::optional<std::string> profile = {};  // Overrides the profile that the environment names.
+  Problems problems = {};  // Command line errors, reported together with the others.
   Environment environment = {};
 };
 
 struct LoadedConfig {
   Config config;
   Origins origins;
-  std::vector<std::string> ignored_variables = {};  // A sentence for each.
+  std::vector<std::string> ignored_variables = {};  // One warning for each ignored variable.
 };
 
 [[nodiscard]] Result<LoadedConfig, Problems> load_config_with_origins(const ConfigSources& sources);
-// For whoever does not ask where a value came from.
+// Loads the configuration without the origins of its values.
 [[nodiscard]] Result<Config, Problems> load_config(const ConfigSources& sources);
 
 }  // namespace godwit::app

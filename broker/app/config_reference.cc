@@ -92,7 +92,7 @@ std::string reference_of(const Option& option) {
                      bounds_text(option), option.reloadable ? "yes" : "no", option.help);
 }
 
-// What the option is when the profile is all that is said.
+// Returns the option's value when only the profile is set.
 OptionValue value_in(const ProfileDescription& profile, std::string_view name) {
   const Option& option = *find_option(name);
   Config config;
@@ -106,7 +106,7 @@ OptionValue value_in(const ProfileDescription& profile, std::string_view name) {
   return option.field.read(config, 0);
 }
 
-// One row an option that a profile sets, one column a profile.
+// The table has a row for each option that a profile sets, and a column for each profile.
 std::string profiles_chapter() {
   std::string page =
       "\n## Profiles\n\n"

@@ -1,5 +1,5 @@
-// The page docs/operations/configuration.md, made from the table. `godwit config reference` prints
-// it; a test holds the page to it.
+// Generates the page docs/operations/configuration.md from the option table. `godwit config
+// reference` prints the text, and a test checks that the page matches it.
 #pragma once
 
 #include <string>

@@ -18,7 +18,7 @@ constexpr std::string_view kSampleIntroduction =
     "that you change, and from the `[section]` above them. What the environment or a flag says "
     "goes before this file: docs/operations/configuration.md.";
 
-// Comment lines of kColumns at most; words are not parted.
+// Wraps text into comment lines of at most kColumns, without splitting words.
 std::string comment(std::string_view text) {
   std::string lines;
   std::size_t column = 0;

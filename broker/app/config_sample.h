@@ -1,11 +1,11 @@
-// `godwit config sample`: a configuration file to begin with.
+// `godwit config sample` prints a configuration file to start from.
 #pragma once
 
 #include <string>
 
 namespace godwit::app {
 
-// TOML with every option commented out, as `#key = default` behind its help and bounds as `# text`.
+// Returns TOML with each option commented out: help and bounds as `# text`, then `#key = default`.
 [[nodiscard]] std::string config_sample();
 
 }  // namespace godwit::app

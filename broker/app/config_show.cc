@@ -58,8 +58,8 @@ Table table_of(const LoadedConfig& loaded, const Section& section, std::size_t i
   return table;
 }
 
-// Whether somebody named an instance of the section: then all of them have to be shown, since the
-// file that is made of them must have as many.
+// Returns whether a source names an instance of the section. All instances are shown then, because
+// a file made from the output must have the same number of them.
 bool is_named(const LoadedConfig& loaded, const Section& section, std::size_t count) {
   for (std::size_t instance = 0; instance < count; ++instance) {
     if (loaded.origins.of(section.name, instance) != kDefaultOrigin ||
@@ -92,7 +92,7 @@ std::string line_of(const Row& row) {
                      row.origin);
 }
 
-// A comment ends at a line's end, and a file's name may hold one.
+// Replaces control characters: a line end in a file name would end the TOML comment.
 std::string in_one_line(std::string text) {
   for (char& c : text) {
     if (static_cast<unsigned char>(c) < ' ' || c == '\x7f') {
@@ -147,7 +147,7 @@ std::string show_json(const LoadedConfig& loaded, Shown shown) {
   nlohmann::ordered_json shown_config;
   shown_config["profile"] = description_of(loaded.config.profile).name;
   shown_config["options"] = std::move(list);
-  // A path need not be UTF-8; what is not is replaced. ASCII keeps C1 controls from a terminal.
+  // Invalid UTF-8 in a path is replaced. ASCII output keeps C1 controls away from a terminal.
   return shown_config.dump(2, ' ', true, nlohmann::ordered_json::error_handler_t::replace) + '\n';
 }
 

@@ -1,4 +1,4 @@
-// `godwit config show`: every option with its value and where that comes from. Secrets are masked.
+// `godwit config show` prints every option with its value and its origin. Secrets are masked.
 #pragma once
 
 #include <cstdint>
@@ -8,15 +8,16 @@
 
 namespace godwit::app {
 
-// kChanged: only what somebody has set.
+// kChanged hides the options whose origin is the default.
 enum class Shown : std::uint8_t { kAll, kChanged };
 
-// TOML that `--config` takes, each value with its origin as a comment. A secret stands as a comment
-// and has to be filled in. Paths are absolute, because the text may be kept in another folder.
+// Returns TOML that `--config` accepts, with each value's origin as a comment. A secret is
+// commented out and must be filled in. Paths are absolute, because the text may be saved in another
+// folder.
 [[nodiscard]] std::string show_toml(const LoadedConfig& loaded, Shown shown);
 
-// {"profile": …, "options": [{"name", "value", "origin"}, …]}; options of a repeatable section have
-// an "instance" too.
+// Returns {"profile": …, "options": [{"name", "value", "origin"}, …]}. Options of a repeatable
+// section also have an "instance".
 [[nodiscard]] std::string show_json(const LoadedConfig& loaded, Shown shown);
 
 }  // namespace godwit::app

@@ -68,7 +68,7 @@ constexpr std::array kSections = {
             .help = "Everything has a bound; what happens beyond it is in `limits.md`."},
 };
 
-// "1048576" as "1 MiB" if that says the same.
+// Formats 1048576 as "1 MiB". A unit is used only if the result is exact.
 std::string bytes_text(std::int64_t bytes) {
   constexpr std::array kUnits = {std::pair{std::int64_t{1} << 30U, "GiB"},
                                  std::pair{std::int64_t{1} << 20U, "MiB"},
@@ -96,7 +96,7 @@ const std::vector<Option>& all_options() {
   return kAll;
 }
 
-// A Config with one instance of each section.
+// Returns a default Config with one instance of each section.
 const Config& config_of_defaults() {
   static const Config kDefaults = [] {
     Config config;

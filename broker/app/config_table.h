@@ -1,5 +1,5 @@
-// The one table of options. File, command line, --help and docs/operations/configuration.md come
-// from it: an option exists by having a row, and by nothing else.
+// The table of all options. The file format, the command line, --help and
+// docs/operations/configuration.md are derived from it. An option exists only if it has a row.
 //
 // Thread: any; the table is constant.
 #pragma once
@@ -22,9 +22,9 @@ enum class OptionType : std::uint8_t {
   kBytes,    // An integer, or text such as "64 MiB".
   kChoice,   // One of Option::choices.
   kAddress,  // HOST:PORT, see address.h.
-  kText,     // As MQTT takes it: UTF-8 without U+0000, kTextBytesMax at most.
+  kText,     // An MQTT string: UTF-8 without U+0000, at most kTextBytesMax.
   kPath,     // Relative paths in a file are taken from the folder of that file.
-  kFolder,   // The same, of a folder.
+  kFolder,   // Like kPath, but names a folder.
 };
 
 inline constexpr std::size_t kTextBytesMax = 1'024;
@@ -33,11 +33,11 @@ inline constexpr std::size_t kTextBytesMax = 1'024;
   return type == OptionType::kPath || type == OptionType::kFolder;
 }
 
-// A value that fits an option: the type says which alternative.
+// The value of an option. The option's type determines the alternative.
 using OptionValue = std::variant<bool, std::int64_t, std::string>;
 
-// Reads and writes one field of a Config, which must have that instance. `instance`: which one of a
-// repeatable section, else 0.
+// Reads and writes one field of a Config. `instance` is the index within a repeatable section, and
+// otherwise 0. The Config must have that instance.
 struct OptionField {
   OptionValue (*read)(const Config& config, std::size_t instance) = nullptr;
   void (*write)(Config& config, std::size_t instance, const OptionValue& value) = nullptr;
@@ -46,14 +46,15 @@ struct OptionField {
 struct Option {
   std::string_view name;  // "limits.queue_messages_max": the section's name, a dot, the key.
   OptionType type = OptionType::kInteger;
-  std::int64_t min = 0;  // Of integers, seconds and bytes, as max.
+  std::int64_t min = 0;  // `min` and `max` apply to integers, seconds and bytes.
   std::int64_t max = 0;
-  std::string_view choices = {};  // "trace debug info": parted by blanks.
+  std::string_view choices = {};  // Separated by blanks: "trace debug info".
   bool reloadable = false;        // May change without a restart.
   bool secret = false;            // Never shown: not in messages, logs or `godwit config show`.
-  std::string_view flag = {};     // "--bind": its own flag of `serve`, besides --set.
-  std::string_view help;          // Sentences.
-  // Of kText, beyond its type: the end of a sentence, "must begin with /"; empty: it will do.
+  std::string_view flag = {};     // A flag of `serve` besides --set, such as "--bind".
+  std::string_view help;          // One or more sentences.
+  // An extra check for kText. Returns the end of a sentence, such as "must begin with /", or an
+  // empty text if the value is valid.
   std::string_view (*refuse)(std::string_view text) = nullptr;
   OptionField field;
 };
@@ -62,38 +63,38 @@ struct Option {
 struct Section {
   std::string_view name;
   std::string_view help;
-  // Not null: the section may stand several times; makes the list `count` long.
+  // Sets the number of instances to `count`. Null unless the section is repeatable.
   void (*resize)(Config& config, std::size_t count) = nullptr;
-  // How long that list is. Null: the section stands once.
+  // Returns the number of instances. Null unless the section is repeatable.
   std::size_t (*size)(const Config& config) = nullptr;
 
   [[nodiscard]] bool repeatable() const { return resize != nullptr; }
 };
 
-// How often a repeatable section may stand.
+// The maximum number of instances of a repeatable section.
 inline constexpr std::size_t kSectionInstancesMax = 64;
 
 [[nodiscard]] std::span<const Section> sections();
-// In the order of their sections.
+// Returns all options in the order of their sections.
 [[nodiscard]] std::span<const Option> options();
 
-// Null if there is none.
+// Both functions return null for an unknown name.
 [[nodiscard]] const Option* find_option(std::string_view name);
 [[nodiscard]] const Section* find_section(std::string_view name);
 [[nodiscard]] const Section& section_of(const Option& option);
-// "queue_messages_max" of "limits.queue_messages_max".
+// Returns "queue_messages_max" for "limits.queue_messages_max".
 [[nodiscard]] std::string_view key_of(const Option& option);
-// The value of an instance that nothing is said about.
+// Returns the value that the option has when no source sets it.
 [[nodiscard]] OptionValue default_value(const Option& option);
-// The same as one would write it.
+// Returns the default value as it is written in a file.
 [[nodiscard]] std::string default_text(const Option& option);
-// "1 to 65535", "true or false", …
+// Returns the allowed values, such as "1 to 65535" or "true, false".
 [[nodiscard]] std::string bounds_text(const Option& option);
 [[nodiscard]] std::string_view type_text(OptionType type);
 
-// Text as one would write it in the file: in quotes, with escapes for what needs them.
+// Returns the text as it is written in a file: in quotes, with escapes where needed.
 [[nodiscard]] std::string quoted_text(std::string_view text);
-// Values as one would write them in the file; bytes with the largest unit that divides them.
+// Returns the value as it is written in a file. Bytes get the largest unit that divides them.
 [[nodiscard]] std::string value_text(const Option& option, const OptionValue& value);
 
 }  // namespace godwit::app

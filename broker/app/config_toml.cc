@@ -1,4 +1,4 @@
-// Turns a TOML file into settings. Only this file knows toml++.
+// Turns a TOML file into settings. Only this file uses toml++.
 
 #include <fmt/format.h>
 
@@ -16,12 +16,12 @@
 namespace godwit::app {
 namespace {
 
-// toml++ bounds how deep values nest, but not names: each level of `a.b.c` is a table inside the
-// other, and so many as a hostile file can hold overrun the stack when they are freed.
+// toml++ limits the nesting of values, but not of names. Each level of `a.b.c` is a nested table,
+// and a hostile file can nest so many that freeing them overflows the stack.
 constexpr std::size_t kKeyLevelsMax = 32;
 
-// `at` is behind the opening quote; gives the place behind the closing one. Where the string is
-// broken the parser stops too.
+// Returns the position after the closing quote; `at` is the position after the opening quote. A
+// malformed string needs no care, because the parser stops there too.
 std::size_t skip_string(std::string_view text, std::size_t at, char quote) {
   const std::string multiline(3, quote);
   const bool lines = text.substr(at).starts_with(std::string_view(multiline).substr(1));
@@ -44,7 +44,7 @@ std::size_t skip_string(std::string_view text, std::size_t at, char quote) {
   return text.size();
 }
 
-// The first line with a name of more than kKeyLevelsMax levels; 0 if there is none.
+// Returns the first line with a name of more than kKeyLevelsMax levels, or 0 if there is none.
 std::size_t line_of_deep_key(std::string_view text) {
   constexpr std::string_view kBetweenDots =
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_- \t";
@@ -75,7 +75,7 @@ class TomlReader {
         settings_(settings),
         problems_(problems) {}
 
-  // `path`: "listener.tcp." or "" of the table; `instance`: which one of a repeatable section.
+  // `path` is the table's prefix: "listener.tcp." or "". `instance` indexes a repeatable section.
   void read_table(const toml::table& table, const std::string& path, std::size_t instance) {
     for (const auto& [key, node] : table) {
       const std::string name = path + std::string(key.str());
@@ -189,7 +189,7 @@ bool is_toml(std::string_view text) {
 
 Error explain_parse_error(const toml::parse_error& error, std::string_view text,
                           const std::string& file_name) {
-  // The parser reads ahead, so its position is not that of a byte that is no UTF-8.
+  // The parser reads ahead, so it reports a wrong position for invalid UTF-8.
   if (const auto at = mqtt::find_invalid_utf8(text)) {
     const auto number = 1 + std::ranges::count(text.substr(0, *at), '\n');
     return {fmt::format("{}:{}: {}", file_name, number, odd_character_in(text.substr(*at)))};

@@ -1,4 +1,4 @@
-// Explains the usual slips in a line that is not TOML. Pure.
+// Explains the usual mistakes in a line that is not valid TOML. Pure.
 #pragma once
 
 #include <string>
@@ -6,8 +6,8 @@
 
 namespace godwit::app {
 
-// Returns an empty text if the cause is none of the usual ones. It never repeats a value, because
-// that may be a secret.
+// Returns an empty text if the cause is not a usual one. The text never repeats a value, because
+// the value may be a secret.
 [[nodiscard]] std::string cause_of_toml_error(std::string_view line);
 
 }  // namespace godwit::app

@@ -24,7 +24,7 @@ const std::string* raw_text(const RawValue& value) {
   return nullptr;
 }
 
-// "64 MiB", "64MiB", "65536".
+// Parses sizes such as "64 MiB", "64MiB" and "65536".
 std::optional<std::int64_t> parse_bytes(std::string_view text) {
   struct Unit {
     std::string_view name;
@@ -111,7 +111,7 @@ Result<OptionValue> to_text(const Option& option, const Setting& setting) {
     return fail(Error{"must be text in quotes"});
   }
   if (text->find('\0') != std::string::npos) {
-    return fail(Error{"must not contain U+0000"});  // The system would take what stands before it.
+    return fail(Error{"must not contain U+0000"});  // A system call would cut the text there.
   }
   if (option.type == OptionType::kChoice) {
     if (std::string choice = in_lower_case(*text); is_choice(option.choices, choice)) {
@@ -119,7 +119,7 @@ Result<OptionValue> to_text(const Option& option, const Setting& setting) {
     }
     return fail(Error{fmt::format("must be one of {}", bounds_text(option))});
   }
-  constexpr std::size_t kAddressBytesMax = 64;  // An address in brackets with its port has 47.
+  constexpr std::size_t kAddressBytesMax = 64;  // An IPv6 address with brackets and port has 47.
   if (option.type == OptionType::kAddress && text->size() > kAddressBytesMax) {
     return fail(Error{"must be HOST:PORT"});
   }
@@ -144,7 +144,7 @@ Result<OptionValue> to_text(const Option& option, const Setting& setting) {
   return *text;
 }
 
-// Whole, or as much of it as a line bears.
+// Quotes the text for a message, and shortens it if it is long.
 std::string shown(std::string_view text) {
   constexpr std::size_t kShownMax = 100;
   return text.size() <= kShownMax

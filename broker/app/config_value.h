@@ -1,4 +1,4 @@
-// The value of a setting, as its option's type has it. Part of apply_settings.
+// Converts the value of a setting to its option's type. This is a part of apply_settings.
 #pragma once
 
 #include <cstdint>
@@ -15,10 +15,10 @@ namespace godwit::app {
 // The error is the end of a sentence that begins with the option: "must be 1 to 64".
 [[nodiscard]] Result<OptionValue> to_option_value(const Option& option, const Setting& setting);
 
-// What a value is called in a message. Not for secrets.
+// Formats a value for a message. Do not use this for secrets.
 [[nodiscard]] std::string described(const RawValue& value);
 
-// Nothing if the text is not a number from its first to its last character.
+// Returns nothing unless the whole text is a number.
 [[nodiscard]] std::optional<std::int64_t> parse_integer(std::string_view text);
 
 }  // namespace godwit::app

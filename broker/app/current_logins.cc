@@ -32,7 +32,7 @@ std::shared_ptr<const access::Authenticators> CurrentLogins::authenticators() co
 
 void CurrentLogins::replace(std::shared_ptr<const access::Authenticators> authenticators) {
   const std::lock_guard lock(mutex_);
-  authenticators_.swap(authenticators);  // The old ones are freed outside the lock.
+  authenticators_.swap(authenticators);  // The old authenticators are freed outside the lock.
 }
 
 bool CurrentLogins::can_log_in(const access::SessionOwner& owner) const {

@@ -1,4 +1,4 @@
-// Tells fronts and shards who can log in by the configuration that is in force.
+// Tells fronts and shards which users can log in under the current configuration.
 //
 // Owner: the node. Thread: any.
 #pragma once
@@ -23,7 +23,7 @@ class CurrentLogins final : public access::Logins {
 
  private:
   const access::CertificateNames certificates_;
-  // A mutex is cheap enough here, because the question is rare.
+  // A mutex is cheap enough here, because queries are rare.
   mutable std::mutex mutex_;
   std::shared_ptr<const access::Authenticators> authenticators_;  // Guarded by mutex_.
 };

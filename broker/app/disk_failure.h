@@ -1,5 +1,5 @@
-// What a failing disk does to the broker: one line in the log, and the process ends with an exit
-// code of its own. Nothing runs on the way out that could still write, answer or tidy.
+// Handles a disk failure: logs one line and ends the process with kExitDisk. No code runs during
+// the exit that could still write, reply or clean up.
 #pragma once
 
 #include <string_view>

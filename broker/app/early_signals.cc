@@ -8,7 +8,7 @@
 namespace godwit::app {
 namespace {
 
-// A handler has nothing else to write to.
+// A signal handler can write only to a global variable.
 // NOLINTNEXTLINE(cppcoreguidelines-avoid-non-const-global-variables)
 volatile std::sig_atomic_t hung_up = 0;
 

@@ -1,19 +1,19 @@
-// Signals that come while a large store is being read, before the node hears them itself.
+// Handles signals that arrive before the node has its own handlers, as while a large store is read.
 //
-// SIGTERM and SIGINT end the process at once: nobody is connected who could be told. So does SIGHUP
-// if whoever closes the terminal means that; else it is kept, for the files may have changed since
-// they were read.
+// SIGTERM and SIGINT end the process at once, because no client is connected yet. SIGHUP does the
+// same if `hang_up_ends` is set, so that closing the terminal ends the broker. Otherwise SIGHUP is
+// saved for later, because the files may have changed since they were read.
 //
 // Thread: the main one.
 #pragma once
 
 namespace godwit::app {
 
-// `nohup` starts a program so. Ask this before a handler is installed.
+// Returns whether SIGHUP is ignored, as under `nohup`. Call this before installing a handler.
 [[nodiscard]] bool hang_up_is_ignored();
 
 void hear_early_signals(bool hang_up_ends);
-// The node hears signals by now, and is sent the SIGHUP that came before.
+// Raises a saved SIGHUP again. Call this once the node handles signals itself.
 void pass_on_early_signals();
 
 }  // namespace godwit::app

@@ -13,14 +13,14 @@ namespace {
 constexpr std::string_view kPrefix = "GODWIT_";
 constexpr std::string_view kFileVariable = "GODWIT_CONFIG";
 constexpr std::string_view kProfileVariable = "GODWIT_PROFILE";
-// Longer names are no slip of the finger, and are not repeated.
+// A longer name is not a typing error, and messages show only its beginning.
 constexpr std::size_t kNameBytesMax = 200;
 
 char to_upper(char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c; }
 char to_lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
 bool is_lower(char c) { return c >= 'a' && c <= 'z'; }
 
-// "limits.queue_messages_max" of "LIMITS__QUEUE_MESSAGES_MAX".
+// Returns "limits.queue_messages_max" for "LIMITS__QUEUE_MESSAGES_MAX".
 std::string option_name_of(std::string_view levels) {
   std::string name;
   for (std::size_t at = 0; at < levels.size(); ++at) {
@@ -60,8 +60,8 @@ void read_variable(std::string_view name, std::string_view value, EnvironmentSet
     problems.push_back(Error{fmt::format("{}: {}", name, found.error().text)});
     return;
   }
-  // Names are upper case: what a shell script sets as Godwit_io_threads would otherwise count on
-  // some days and not on others.
+  // Names must be in upper case. Otherwise a variable such as Godwit_io_threads, set by a shell
+  // script, would take effect unpredictably.
   const bool upper = std::ranges::none_of(name, is_lower);
   if (!upper || find_option(found->option) == nullptr) {
     if (name.find("__") == std::string_view::npos) {
@@ -81,25 +81,25 @@ void read_variable(std::string_view name, std::string_view value, EnvironmentSet
 // --- what Kubernetes sets ------------------------------------------------------------------------
 
 bool is_number(std::string_view text) {
-  constexpr std::size_t kDigitsMax = 5;  // Of a port.
+  constexpr std::size_t kDigitsMax = 5;  // The length of a port number.
   return !text.empty() && text.size() <= kDigitsMax &&
          std::ranges::all_of(text, [](char c) { return c >= '0' && c <= '9'; });
 }
 
 bool is_protocol(std::string_view text) { return text == "tcp" || text == "udp" || text == "sctp"; }
 
-// "10.0.0.1", "fd00::1"; headless services have no such variables.
+// Matches "10.0.0.1" or "fd00::1". Headless services have no such variables.
 bool is_ip(std::string_view text) {
   return !text.empty() && text.find_first_not_of("0123456789abcdef.:") == std::string_view::npos;
 }
 
-// "tcp://10.0.0.1:1883"
+// Matches a URL such as "tcp://10.0.0.1:1883".
 bool is_url(std::string_view text) {
   const std::size_t scheme = text.find("://");
   return scheme != std::string_view::npos && is_protocol(text.substr(0, scheme));
 }
 
-// "1883_TCP", whatever the port and the protocol.
+// Matches "1883_TCP", with any port and protocol.
 bool is_port_and_protocol(std::string_view text) {
   const std::size_t bar = text.find('_');
   if (bar == std::string_view::npos || !is_number(text.substr(0, bar))) {
@@ -109,7 +109,7 @@ bool is_port_and_protocol(std::string_view text) {
   return protocol == "TCP" || protocol == "UDP" || protocol == "SCTP";
 }
 
-// `port`: what stands behind NAME_PORT_.
+// `port` is the part of the name after NAME_PORT_.
 bool is_port_variable(std::string_view port, std::string_view value) {
   struct Form {
     std::string_view ending;
@@ -130,7 +130,7 @@ bool is_service_variable(std::string_view name, std::string_view value) {
   if (!name.starts_with(kPrefix) || std::ranges::any_of(name, is_lower)) {
     return false;
   }
-  // The service's name may hold these words too, so the last ones count.
+  // The service's name may contain these words too, so their last occurrence counts.
   constexpr std::string_view kServicePort = "_SERVICE_PORT";
   constexpr std::string_view kPort = "_PORT";
   if (name.ends_with("_SERVICE_HOST")) {

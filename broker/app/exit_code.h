@@ -1,5 +1,4 @@
-// What the process says when it ends. Documented in the help and in
-// docs/operations/configuration.md.
+// The exit codes of the process. The help and docs/operations/configuration.md document them.
 #pragma once
 
 namespace godwit::app {
@@ -7,6 +6,6 @@ namespace godwit::app {
 inline constexpr int kExitOk = 0;
 inline constexpr int kExitFailure = 1;  // Something failed while running.
 inline constexpr int kExitUsage = 2;    // Command line, configuration or start-up is wrong.
-inline constexpr int kExitDisk = 3;     // The disk failed under a write.
+inline constexpr int kExitDisk = 3;     // The disk failed during a write.
 
 }  // namespace godwit::app

@@ -19,7 +19,7 @@ namespace {
 using storage::rocks::Descriptor;
 using storage::rocks::system_error;
 
-// Fills a new file beside `path`; its name is left in `temporary`.
+// Writes a new file beside `path` and returns its name in `temporary`.
 Result<void> write_beside(const std::string& path, std::string_view text, bool keep_mode,
                           std::string& temporary) {
   temporary = path + ".XXXXXX";
@@ -31,7 +31,7 @@ Result<void> write_beside(const std::string& path, std::string_view text, bool k
   }
   struct stat old_state {};
   if (::stat(path.c_str(), &old_state) == 0) {
-    // It would otherwise become unreadable to its broker.
+    // Keep the owner and group, or the broker may no longer be able to read the file.
     if (::fchown(file.get(), old_state.st_uid, old_state.st_gid) == 0) {
       ::fchmod(file.get(), S_IRUSR | S_IWUSR | (old_state.st_mode & S_IRGRP));
     } else if (old_state.st_uid != ::geteuid() ||
@@ -62,7 +62,7 @@ std::string real_path_of(const std::string& path) {
   return error ? path : real.string();
 }
 
-// Kernels before 5.8 do not tell; there only a rename that fails with EBUSY shows it.
+// Kernels before 5.8 do not report mount points; there only EBUSY from a rename shows one.
 bool is_mount_point(const std::string& path) {
   struct statx state {};
   return ::statx(AT_FDCWD, path.c_str(), 0, 0, &state) == 0 &&
@@ -76,7 +76,7 @@ Result<void> overwrite_mounted(const std::string& path, std::string_view text) {
                       "; change it where it is mounted from, or mount it writable"});
   }
   const auto size = static_cast<off_t>(text.size());
-  // A full disk shows here, before a byte has changed.
+  // A full disk is detected here, before any byte changes.
   if (size > 0 && ::fallocate(file.get(), FALLOC_FL_KEEP_SIZE, 0, size) != 0 &&
       (errno == ENOSPC || errno == EDQUOT)) {
     return fail(system_error(path, "cannot write"));
@@ -135,7 +135,7 @@ bool readable_by_others(const std::string& path) {
   if (::stat(path.c_str(), &state) != 0) {
     return false;
   }
-  // One that somebody else has made readable for our group, as containers mount secrets, is for us.
+  // Containers mount secrets as another user's files that our group may read, which is intended.
   const bool is_for_us = state.st_uid != ::geteuid() && state.st_gid == ::getegid();
   return (state.st_mode & S_IROTH) != 0 || ((state.st_mode & S_IRGRP) != 0 && !is_for_us);
 }

@@ -1,4 +1,4 @@
-// Files at start-up and on the command line. Not for a running broker: these calls block.
+// Reads and replaces files. These calls block, so they are mainly for start-up and subcommands.
 #pragma once
 
 #include <cstddef>
@@ -19,14 +19,15 @@ namespace godwit::app {
 [[nodiscard]] Result<std::string> read_file_bytes(const std::string& path, std::size_t bytes_max);
 
 [[nodiscard]] bool file_exists(const std::string& path);
-// True if others may read it, or its group, unless somebody else has made it readable for ours.
+// Returns whether other users or the file's group may read the file. The group does not count if it
+// is this process's group and another user owns the file.
 [[nodiscard]] bool readable_by_others(const std::string& path);
 
 // Says whether it is a regular file that this process may write. A file without its owner's write
 // permission counts as read-only for root too.
 [[nodiscard]] bool is_writable_file(const std::string& path);
 
-// Whoever changes a file beside others waits here for them: held by one process for each folder.
+// Locks the folder of a file, so that only one process at a time changes files in that folder.
 class FolderLock {
  public:
   enum class Wait : std::uint8_t { kYes, kNo };
@@ -46,14 +47,14 @@ struct ReplaceOptions {
   // A file that is mounted by itself, as in a container, cannot be replaced. It is then written in
   // place, and a crash or a reader may find it half written.
   bool overwrite_if_mounted = false;
-  // The file is left alone if these are no longer its bytes right before the rename.
+  // The file is not replaced if its content differs from these bytes just before the rename.
   std::optional<std::string_view> only_if_it_holds = {};
 };
 
-// Replaces the file, or makes it, so that a crash leaves the old or the new text and never a part
-// of one: written beside it with mode 0600, synced, renamed. Owner and group of the old file are
-// kept where the caller may do so, and then whether the group may read it; a symbolic link is
-// followed.
+// Replaces or creates the file so that a crash leaves either the old or the new text, never a part.
+// The text is written to a file beside it with mode 0600, synced and renamed. The old file's owner
+// and group are kept if the caller may set them, and then also the group's read permission. A
+// symbolic link is followed.
 [[nodiscard]] Result<void> replace_file(const std::string& path, std::string_view text,
                                         const ReplaceOptions& options = {});
 

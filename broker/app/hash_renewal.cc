@@ -23,7 +23,7 @@ Result<bool> write_new_hashes(const std::string& file, const access::NewHashes& 
   }
   const std::string renewed = access::with_new_hashes(*text, hashes);
   if (renewed == access::with_new_hashes(*text, {})) {
-    return false;  // Another node or `godwit passwd` was first.
+    return false;  // Another node or `godwit passwd` has replaced the hashes already.
   }
   auto written = replace_file(file, renewed, {.keep_mode = true, .only_if_it_holds = *bytes});
   if (!written) {
@@ -87,7 +87,7 @@ void RenewingHasher::write_batch() const {
   if (batch_.empty() || has_given_up_) {
     return;
   }
-  // No login waits for another process. The batch is written with the next one then.
+  // A login never waits for another process. If the lock is taken, a later call writes the batch.
   const FolderLock lock(file_, FolderLock::Wait::kNo);
   if (lock.is_taken_by_another()) {
     return;

@@ -4,8 +4,8 @@
 // Only a line that still has the old hash is changed, and the file is replaced in one step. A file
 // that is read-only or mounted is left alone, and its users go on logging in with the old hashes.
 //
-// Owner: the authenticators of one reading of the file. Thread: any; `verify` may block on the
-// disk.
+// Owner: the authenticators that were made from one load of the file. Thread: any; `verify` may
+// block on the disk.
 #pragma once
 
 #include <cstddef>
@@ -24,10 +24,10 @@ namespace godwit::app {
 
 class RenewingHasher final : public access::PasswordHasher {
  public:
-  // A large file is written in batches, so that all its hashes cost at most so many rewrites.
+  // A large file is written in batches, so that renewing all hashes takes at most this many writes.
   static constexpr std::size_t kRewritesMax = 64;
 
-  // `hasher` and the sink of `log` outlive it. `users` is what was read from `file`.
+  // `hasher` and the sink of `log` outlive this object. `users` is the content of `file`.
   RenewingHasher(const access::PasswordHasher& hasher, std::string file,
                  const access::PasswordFile& users, Log log);
   RenewingHasher(const RenewingHasher&) = delete;
@@ -49,8 +49,8 @@ class RenewingHasher final : public access::PasswordHasher {
   const std::size_t batch_size_;
   const Log log_;
 
-  // The threads of the authentication pool meet here. Both collections hold each hash of the file
-  // at most once.
+  // The threads of the authentication pool share these members. Both collections hold each hash of
+  // the file at most once.
   mutable std::mutex mutex_;
   mutable std::set<std::string, std::less<>> seen_;
   mutable access::NewHashes batch_;

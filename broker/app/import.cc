@@ -19,21 +19,21 @@
 namespace godwit::app {
 namespace {
 
-// No installation of Mosquitto has files of these names, so its own folder can take them.
+// Mosquitto has no files with these names, so they can be written into its folder.
 constexpr const char* kImportedConfig = "godwit.toml";
 constexpr const char* kImportedPasswords = "godwit.passwords";
 constexpr const char* kImportedRules = "godwit.rules";
 
 struct Translation {
   std::vector<std::pair<std::string, std::string>> files;  // Name and text.
-  std::vector<std::string> sources;                        // These are never replaced.
-  std::string_view next_step;                              // It has a place for the last file.
+  std::vector<std::string> sources;                        // Input files, which are never replaced.
+  std::string_view next_step;  // Format string that takes the last path.
 };
 
 enum class MosquittoFile : std::uint8_t { kConf, kAcl, kPasswords, kUnknown };
 
-// `user` and `topic` are words of both a configuration and an ACL file, but a configuration has
-// topics only in a bridge. Where the lines do not tell, the name of the file does.
+// `user` and `topic` occur in both a configuration and an ACL file, but a configuration has topics
+// only in a bridge. If the lines are ambiguous, the file's name decides.
 MosquittoFile kind_of_file(const std::string& file, const std::vector<ImportLine>& lines) {
   bool has_topics = false;
   bool has_options = false;
@@ -52,7 +52,7 @@ MosquittoFile kind_of_file(const std::string& file, const std::vector<ImportLine
                line.text.find(":$7$") != std::string_view::npos) {
       has_hashes = true;
     } else if (word != "user" && find_mosquitto_option(word) != nullptr) {
-      has_options = has_options || !rest.starts_with('=');  // That would be TOML.
+      has_options = has_options || !rest.starts_with('=');  // A line with `=` would be TOML.
     }
   }
   const std::string name = in_lower_case(std::filesystem::path(file).filename().string());
@@ -132,7 +132,7 @@ Translation translate_conf(const std::string& file, const std::vector<ImportLine
     settings["access.rules_file"] = std::string(kImportedRules);
     translation.files.emplace_back(kImportedRules, std::move(*access.rules));
   }
-  // It comes last, so that it never names a file that is not written yet.
+  // The configuration comes last, so that it never names a file that is not written yet.
   translation.files.emplace_back(kImportedConfig, imported_toml(settings, listeners));
   return translation;
 }
@@ -157,7 +157,7 @@ Translation translate_file(const std::string& file, std::string_view text, Impor
   return {};
 }
 
-// Reads the texts as a start would. The listeners' files and the passwords have been tried already.
+// Parses the texts as a start would. The listeners' files and the passwords are checked already.
 Problems check_translation(const Translation& translation) {
   Problems problems;
   for (const auto& [name, text] : translation.files) {
@@ -179,7 +179,7 @@ Problems check_translation(const Translation& translation) {
   return problems;
 }
 
-// Says why the file may not be written, or nothing.
+// Returns why the file may not be written, or an empty text.
 std::string_view obstacle(const std::string& path, const Translation& translation, bool force) {
   std::error_code error;
   if (!std::filesystem::exists(std::filesystem::symlink_status(path, error))) {

@@ -32,7 +32,7 @@ struct ImportLogin {
 struct ImportRights {
   std::string acl_file;
   bool client_id_is_user_name = false;
-  bool denies_all = false;  // A plugin decided, and nobody can say how.
+  bool denies_all = false;  // A plugin decided access, and its rules are unknown.
 
   [[nodiscard]] bool is_within(const ImportRights& other) const {
     if (denies_all || other.denies_all) {
@@ -47,7 +47,7 @@ struct ImportRights {
 struct ImportSecurity {
   ImportLogin login;
   ImportRights rights;
-  bool by_certificate = false;  // Then `login` does not count.
+  bool by_certificate = false;  // If true, `login` does not apply.
 
   [[nodiscard]] bool is_within(const ImportSecurity& listener) const {
     return rights.is_within(listener.rights) &&
@@ -83,7 +83,7 @@ ImportSecurity read_security(MosquittoConf& conf, ImportedListener& listener, Im
   security.rights.acl_file = take_access_file(conf, "acl_file", index, notes);
   if (conf.take_flag("use_username_as_clientid", index)) {
     security.rights.client_id_is_user_name = !security.rights.acl_file.empty();
-    // Mosquitto refuses clients without a name there.
+    // With this option Mosquitto refuses clients without a user name.
     security.login.anonymous = security.login.admits_everybody();
     listener.notes.add(NoteKind::kAllowsMore, listener.place,
                        "use_username_as_clientid: clients of Godwit choose their own ids, so a "
@@ -115,7 +115,7 @@ ImportSecurity choose_security(const std::vector<ImportSecurity>& all) {
   for (const ImportSecurity& for_login : all) {
     for (const ImportSecurity& for_rights : all) {
       const ImportSecurity candidate{for_login.login, for_rights.rights};
-      std::pair<int, int> score;  // Listeners that can be used, and those that are as they were.
+      std::pair<int, int> score;  // Number of usable listeners, then of unchanged listeners.
       for (const ImportSecurity& listener : all) {
         const bool is_of_use = !candidate.rights.denies_all &&
                                (listener.by_certificate || !candidate.login.admits_nobody());

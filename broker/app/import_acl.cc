@@ -22,7 +22,7 @@ constexpr std::size_t kPatternCopiesMax = 1'000'000;
 struct AclEntry {
   std::string_view place;
   bool allows = true;
-  std::string_view action;  // In the words of our rules.
+  std::string_view action;  // The action as a Godwit rule names it.
   std::string topic;
 };
 
@@ -41,8 +41,8 @@ std::string with_replaced(std::string_view text, std::string_view part, std::str
   return result.append(text);
 }
 
-// Puts `+` for each level that a rule cannot have: one in which %c or %u is only a part, and,
-// unless the topic is a pattern, one in which they are mere letters.
+// Puts `+` in place of each level that a rule cannot express. In a pattern these are levels in
+// which %c or %u is only a part. In a plain topic they are all levels that contain %c or %u.
 std::string widened(std::string_view topic, bool is_pattern) {
   std::string result;
   mqtt::TopicLevels levels(topic);
@@ -177,7 +177,7 @@ class AclTranslator {
     write_rule(entry.allows, whom, entry.action, topic);
   }
 
-  // Counts a copy of a pattern for one user. False when there are too many.
+  // Counts a copy of a pattern for one user. Returns false when a limit is exceeded.
   bool may_copy() {
     return ++copies_ <= kPatternCopiesMax && text_.size() <= kImportedRulesBytesMax;
   }
@@ -185,7 +185,7 @@ class AclTranslator {
   // Writes a pattern with the name of one user in place of %u.
   void write_for_user(const AclEntry& entry, const std::string& user) {
     const std::string topic = with_replaced(entry.topic, "%u", user);
-    // Mosquitto does not substitute again in a name.
+    // Mosquitto does not substitute placeholders inside a user name.
     if (has_placeholder(user) || has_text(topic, "%u") || topic.starts_with("$share")) {
       if (!entry.allows) {
         write_rule(false, who(user), "any", widened(entry.topic, false));
@@ -231,7 +231,7 @@ class AclTranslator {
       if (has_text(user, "/")) {
         users_with_slash_.insert(user);
       }
-      // Mosquitto gives nothing by a pattern to a name with a wildcard.
+      // In Mosquitto a pattern grants nothing to a user name that contains a wildcard.
       const bool has_wildcard = user.find_first_of("+#") != std::string::npos;
       for (std::size_t i = 0; has_wildcard && i < patterns_.size() && may_copy(); ++i) {
         write_rule(false, who(user), "any", widened(patterns_[i].topic, false));
@@ -267,9 +267,9 @@ class AclTranslator {
 
   const AclContext& context_;
   ImportNotes& notes_;
-  std::set<std::string> users_;  // Of the password file and of the sections.
+  std::set<std::string> users_;  // Users in the password file and in the sections.
   std::set<std::string> users_with_slash_;
-  std::string user_;  // Of the section that is being read; empty for anonymous clients.
+  std::string user_;  // User of the current section; empty for anonymous clients.
   std::map<std::string, std::vector<AclEntry>> sections_;
   std::vector<AclEntry> patterns_;
   std::string text_;

@@ -46,7 +46,7 @@ Result<std::vector<std::string>> included_files(const std::string& folder) {
   return files;
 }
 
-// A line that is no option may be a secret, so only what looks like a name is repeated.
+// A line that is not an option may be a secret, so only text that looks like a name is shown.
 std::string shown_name(const std::string& name) {
   const bool is_name =
       name.size() <= 64 &&
@@ -65,7 +65,7 @@ MosquittoConf::MosquittoConf(const std::string& file, const std::vector<ImportLi
 }
 
 void MosquittoConf::read_lines(const std::vector<ImportLine>& lines, bool is_included) {
-  std::size_t listener = 0;  // In Mosquitto too each file begins with the default listener.
+  std::size_t listener = 0;  // As in Mosquitto, each file begins with the default listener.
   for (const ImportLine& line : lines) {
     if (directives_.size() >= kDirectivesMax) {
       return notes_.add_mistake(line.place,
@@ -223,7 +223,7 @@ Result<std::string> MosquittoConf::locate(const Directive& directive) {
     return fail(Error{fmt::format("{} is no path", directive.name)});
   }
   std::string slashed = directive.value;
-  std::ranges::replace(slashed, '\\', '/');  // It may come from Windows.
+  std::ranges::replace(slashed, '\\', '/');  // The path may come from Windows.
   const std::filesystem::path folder(folder_);
   std::vector<std::filesystem::path> candidates = {folder / directive.value, directive.value};
   for (std::size_t slash = slashed.find('/'); slash != std::string::npos;

@@ -24,7 +24,7 @@ struct Directive {
   std::string place;
   std::string name;
   std::string value;
-  std::int64_t number = 0;                  // Of a number, or of a boolean as 0 or 1.
+  std::int64_t number = 0;                  // The value of a number, or of a boolean as 0 or 1.
   const MosquittoOption* option = nullptr;  // Null if the name is unknown.
   std::size_t listener = 0;                 // Counts `listener` lines; 0 is the default listener.
   bool is_taken = false;
@@ -32,11 +32,11 @@ struct Directive {
 
 class MosquittoConf {
  public:
-  // `lines` are those of `file`. Mistakes go into `notes`, which outlives this object.
+  // `lines` are the lines of `file`. Mistakes go into `notes`, which outlives this object.
   MosquittoConf(const std::string& file, const std::vector<ImportLine>& lines, ImportNotes& notes);
 
-  // Returns the last line with this option, or null. `listener` counts only for options that
-  // belong to one.
+  // Returns the last line with this option, or null. `listener` matters only for options that
+  // belong to a listener.
   const Directive* take(std::string_view name, std::size_t listener = 0);
   [[nodiscard]] bool take_flag(std::string_view name, std::size_t listener = 0);
   [[nodiscard]] std::vector<const Directive*> take_all(std::string_view name);
@@ -46,10 +46,10 @@ class MosquittoConf {
   [[nodiscard]] bool has_lines_of(std::size_t listener) const;
   [[nodiscard]] std::size_t listener_lines() const { return listener_lines_; }
 
-  // Returns the absolute path of the file or folder that a line names. Where a configuration has
-  // been copied from another machine or a container, it is looked for beside the configuration.
+  // Returns the absolute path of the file or folder that a line names. The path is also looked for
+  // beside the configuration, which may have been copied from another machine or a container.
   [[nodiscard]] Result<std::string> locate(const Directive& directive);
-  // Every file that was read or located.
+  // Returns every file that was read or located.
   [[nodiscard]] const std::vector<std::string>& sources() const { return sources_; }
 
   void note_the_rest();

@@ -64,7 +64,7 @@ class ListenerTranslator {
     listener_.notes.add(kind, listener_.place, text);
   }
 
-  // The first word of an option's value, or nothing.
+  // Returns the first word of an option's value, or an empty string.
   std::string word_of(std::string_view name) {
     const Directive* directive = take(name);
     std::string_view rest = directive == nullptr ? std::string_view() : directive->value;
@@ -191,7 +191,7 @@ ConfigSources sources_of_listeners(const std::vector<ImportedListener>& listener
   return sources;
 }
 
-// Tries the last one as a start would: its files alone, and its address beside the others.
+// Checks the last listener as a start would: its files alone, and its address against the others.
 Result<void> try_last_listener(const std::vector<ImportedListener>& listeners) {
   if (const auto alone = load_all(sources_of_listeners({listeners.back()}), net::TlsTicketKey{});
       !alone) {

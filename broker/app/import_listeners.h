@@ -13,17 +13,17 @@
 namespace godwit::app {
 
 struct ImportedListener {
-  std::size_t index = 0;  // As Directive::listener.
+  std::size_t index = 0;  // Same numbering as Directive::listener.
   std::string place;
   std::string bind = {};
   std::string section = {};                                       // Such as "listener.tls".
-  std::vector<std::pair<std::string, std::string>> options = {};  // Besides `bind`.
+  std::vector<std::pair<std::string, std::string>> options = {};  // All options except `bind`.
   bool logs_in_by_certificate = false;
-  bool is_local_only = false;  // Mosquitto opens it when the configuration names no listener.
-  ImportNotes notes = {};      // They are told only if the listener is kept.
+  bool is_local_only = false;  // Mosquitto's default when the file names no listener.
+  ImportNotes notes = {};      // Reported only if the listener is kept.
 };
 
-// Each of the result has passed the checks of a start, its certificates too.
+// Each returned listener has passed the checks of a start, including its certificates.
 [[nodiscard]] std::vector<ImportedListener> import_listeners(MosquittoConf& conf,
                                                              ImportNotes& notes);
 

@@ -12,22 +12,22 @@
 
 namespace godwit::app {
 
-// In the order in which they are printed.
+// The notes are printed in the order of these kinds.
 enum class NoteKind : std::uint8_t { kAllowsMore, kLeftOut, kDiffers, kNotNeeded, kCount };
 
 class ImportNotes {
  public:
-  // `place` is "file:line", or empty for a note about the whole. `text` is one or more sentences.
+  // `place` is "file:line", or empty for a general note. `text` is one or more sentences.
   void add(NoteKind kind, std::string_view place, std::string_view text);
   void add(const ImportNotes& others);
-  // After a mistake nothing is written.
+  // If there is a mistake, the import writes no file.
   void add_mistake(std::string_view place, std::string_view text);
 
   [[nodiscard]] const Problems& mistakes() const { return mistakes_; }
   [[nodiscard]] const std::vector<std::string>& of(NoteKind kind) const {
     return lines_.at(static_cast<std::size_t>(kind));
   }
-  // All notes under their headings, safe for a terminal.
+  // Returns all notes under their headings, safe to print on a terminal.
   [[nodiscard]] std::string text() const;
 
  private:
@@ -38,17 +38,17 @@ class ImportNotes {
 // A line of one of Mosquitto's files that is neither empty nor a comment.
 struct ImportLine {
   std::string place;
-  std::string_view text;  // Without blanks around it.
+  std::string_view text;  // Without surrounding blanks.
 };
 
 // The most lines that an import takes from one file, without comments.
 inline constexpr std::size_t kImportLinesMax = 500'000;
 
-// The lines point into `text`. Too many of them are a mistake, and then there are none.
+// The returned lines point into `text`. Too many lines are a mistake, and the result is empty then.
 [[nodiscard]] std::vector<ImportLine> import_lines(std::string_view text, std::string_view file,
                                                    ImportNotes& notes);
 [[nodiscard]] std::string_view without_blanks_around(std::string_view text);
-// Takes the first word and the blanks behind it off `text`.
+// Removes the first word and the blanks after it from `text`, and returns the word.
 std::string_view take_first_word(std::string_view& text);
 
 }  // namespace godwit::app

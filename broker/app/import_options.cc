@@ -15,7 +15,7 @@ constexpr std::string_view kWhyStore =
     "the store of Godwit writes each change at once, in files of its own";
 
 constexpr MosquittoOption kMosquittoOptions[] = {
-    // These are translated.
+    // These options are translated.
     {"include_dir", Scope::kGlobal, Type::kText},
     {"log_type", Scope::kGlobal, Type::kText},
     {"persistence_location", Scope::kGlobal, Type::kText},
@@ -63,14 +63,14 @@ constexpr MosquittoOption kMosquittoOptions[] = {
     {"auth_plugin", Scope::kSecurity, Type::kText},
     {"global_plugin", Scope::kGlobal, Type::kText},
     {"allow_anonymous", Scope::kSecurity, Type::kBoolean},
-    // Without these more is allowed.
+    // Godwit lacks these options and therefore allows more.
     {"clientid_prefixes", Scope::kGlobal, Type::kText, NoteKind::kAllowsMore,
      "Godwit lets in clients with any client id"},
     {"allow_zero_length_clientid", Scope::kSecurity, Type::kBoolean, NoteKind::kAllowsMore,
      "Godwit lets in clients without a client id", "true"},
     {"ciphers", Scope::kListener, Type::kText, NoteKind::kAllowsMore, kWhyCiphers},
     {"ciphers_tls1.3", Scope::kListener, Type::kText, NoteKind::kAllowsMore, kWhyCiphers},
-    // Godwit has nothing like these.
+    // Godwit has nothing like these options.
     {"plugin_opt_*", Scope::kSecurity, Type::kText, NoteKind::kLeftOut, kWhyPlugins},
     {"auth_opt_*", Scope::kSecurity, Type::kText, NoteKind::kLeftOut, kWhyPlugins},
     {"auth_plugin_deny_special_chars", Scope::kSecurity, Type::kText, NoteKind::kLeftOut,
@@ -103,7 +103,7 @@ constexpr MosquittoOption kMosquittoOptions[] = {
      "Godwit stays in the foreground and writes no pid file"},
     {"websockets_headers_size", Scope::kGlobal, Type::kText, NoteKind::kLeftOut,
      "the size of the WebSocket handshake has a fixed bound"},
-    // Godwit needs none of these.
+    // Godwit needs none of these options.
     {"autosave_interval", Scope::kGlobal, Type::kText, NoteKind::kNotNeeded, kWhyStore},
     {"autosave_on_changes", Scope::kGlobal, Type::kText, NoteKind::kNotNeeded, kWhyStore},
     {"persistence_file", Scope::kGlobal, Type::kText, NoteKind::kNotNeeded, kWhyStore},
@@ -119,7 +119,7 @@ constexpr MosquittoOption kMosquittoOptions[] = {
 
 constexpr MosquittoOption kBridgeOption{"bridge_*", Scope::kBridge, Type::kText, NoteKind::kLeftOut,
                                         "Godwit opens no bridges"};
-// The options of bridges whose names do not say so.
+// These bridge options do not begin with `bridge_`.
 constexpr auto kBridgeNames = std::to_array<std::string_view>(
     {"address", "addresses", "cleansession", "clientid", "connection", "idle_timeout",
      "keepalive_interval", "local_*", "notification*", "password", "remote_*", "restart_timeout",

@@ -1,5 +1,5 @@
-// The options of a mosquitto.conf that an import knows, and what it says about each of them when
-// it does not carry it over.
+// The options of a mosquitto.conf that an import knows. Each has the note that the user gets if the
+// option is not carried over.
 #pragma once
 
 #include <cstdint>
@@ -13,20 +13,20 @@ struct MosquittoOption {
   enum class Scope : std::uint8_t {
     kGlobal,
     kListener,
-    kSecurity,  // It belongs to a listener with per_listener_settings, and is global without.
+    kSecurity,  // Per listener if per_listener_settings is on, otherwise global.
     kBridge,
   };
   enum class Type : std::uint8_t { kText, kBoolean, kNumber };
 
-  std::string_view name;  // With `*` at the end it stands for all names that begin so.
+  std::string_view name;  // A trailing `*` matches all names with this prefix.
   Scope scope = Scope::kGlobal;
   Type type = Type::kText;
   NoteKind kind = NoteKind::kNotNeeded;
   std::string_view why = "it has no effect in this configuration";
-  std::string_view as_godwit = {};  // The value with which Mosquitto does what Godwit does.
+  std::string_view as_godwit = {};  // The value that makes Mosquitto behave like Godwit.
 };
 
-// Null for an unknown name.
+// Returns null for an unknown name.
 [[nodiscard]] const MosquittoOption* find_mosquitto_option(std::string_view name);
 
 }  // namespace godwit::app

@@ -8,8 +8,8 @@
 
 namespace godwit::app {
 
-// The hashes are copied as they are. A user who cannot be carried over gets a note, which never
-// shows what stands behind the name.
+// The hashes are copied unchanged. A user who cannot be carried over gets a note, which never shows
+// the text after the name.
 [[nodiscard]] access::PasswordFile import_passwords(const std::vector<ImportLine>& lines,
                                                     ImportNotes& notes);
 

@@ -16,7 +16,7 @@
 namespace godwit::app {
 namespace {
 
-// A number of Mosquitto that is a number of ours.
+// A numeric option of Mosquitto that maps directly to an option of Godwit.
 struct ImportedLimit {
   std::string_view theirs;
   std::string_view ours;
@@ -33,7 +33,7 @@ constexpr std::array kImportedLimits = {
     ImportedLimit{"sys_interval", "sys_interval_seconds", false},
 };
 
-// What a packet may have besides a payload of message_size_limit.
+// A packet may have this many bytes in addition to a payload of message_size_limit.
 constexpr std::int64_t kPayloadMarginBytes = 1'024;
 
 bool is_writable_folder(const std::string& path) {
@@ -179,7 +179,7 @@ class SettingsTranslator {
     const auto usual = std::get<std::string>(default_value(*find_option("storage.directory")));
     std::string directory = usual;
     const Directive* location = conf_.take("persistence_location");
-    // The folder of Mosquitto's package belongs to its user, and goes with the package.
+    // The folder of Mosquitto's package belongs to its user, and is removed with the package.
     if (location != nullptr && location->value.starts_with('/') &&
         !location->value.starts_with("/var/lib/mosquitto") && is_writable_folder(location->value)) {
       directory = (std::filesystem::path(location->value) / "godwit-data").string();

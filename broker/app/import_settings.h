@@ -11,10 +11,10 @@
 
 namespace godwit::app {
 
-// Our options by their full names.
+// Maps the full names of Godwit's options to their values.
 using ImportedSettings = std::map<std::string, OptionValue, std::less<>>;
 
-// `listeners` are those that are kept.
+// `listeners` holds the listeners that are kept.
 [[nodiscard]] ImportedSettings import_settings(MosquittoConf& conf,
                                                const std::vector<ImportedListener>& listeners,
                                                ImportNotes& notes);

@@ -1,6 +1,6 @@
-// Everything that belongs to one I/O thread: its chance, its metrics, its front, its loop.
+// Holds everything that belongs to one I/O thread: its random source, metrics, front and loop.
 //
-// Owner: the node. Thread: built and destroyed by the owner's; in between the I/O thread's.
+// Owner: the node. Thread: the owner's builds and destroys it; the I/O thread uses it in between.
 #pragma once
 
 #include <memory>
@@ -25,7 +25,7 @@ class IoShare {
   struct Needs {
     std::shared_ptr<const access::Policy> policy;
     net::AuthenticationService& authentication;
-    front::ShardPort* shards;  // Null: there are none.
+    front::ShardPort* shards;  // Null if the node has no shards.
     const Clock& clock;
     const Log& log;
   };
@@ -41,7 +41,7 @@ class IoShare {
                                   .log = needs.log}) {}
 
   [[nodiscard]] net::IoThread& thread() { return thread_; }
-  // Before the thread starts.
+  // Call this only before the thread starts.
   [[nodiscard]] front::Front& front() { return front_; }
   [[nodiscard]] const MetricSheet& metrics() const { return metrics_; }
 

@@ -6,7 +6,7 @@
 namespace godwit::app {
 namespace {
 
-// Of the ten looks in a second, so many have to find the thread late for a line in the log.
+// A warning is logged if this many of the ten checks in a second find the shard thread late.
 constexpr std::int64_t kLateLooksLogged = 5;
 
 std::int64_t growth(std::int64_t& last, std::int64_t now) { return now - std::exchange(last, now); }

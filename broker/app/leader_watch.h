@@ -1,7 +1,7 @@
-// Tells operators when this node stops leading shards against its will, and when it is so busy that
-// it has to ask the others for patience.
+// Tells operators when this node loses the leadership of shards unintentionally, and when it is so
+// busy that it sends delay notes to the other nodes.
 //
-// Owner: the node's shards. Thread: the service thread, which goes on while the shards' is busy.
+// Owner: the node's shards. Thread: the service thread, which runs while the shard thread is busy.
 #pragma once
 
 #include <cstdint>
@@ -14,10 +14,11 @@ namespace godwit::app {
 
 class LeaderWatch {
  public:
-  // The probe outlives it.
+  // `shards` outlives this object.
   LeaderWatch(const host::Probe& shards, Log log);
 
-  // The cause is the thread of the shards if `is_late`, and a long backlog on a stream otherwise.
+  // Counts a delay note. Its cause is the shard thread if `is_late`, and otherwise a long backlog
+  // on a stream.
   void announced_delay(bool is_late);
   // Logs what has happened since the last call. It is called once a second.
   void report();

@@ -1,4 +1,4 @@
-// Says why an address cannot be bound, and how to get past a port that is taken.
+// Explains why an address cannot be bound, and what to do if the port is in use.
 #pragma once
 
 #include <cstddef>
@@ -9,12 +9,12 @@
 
 namespace godwit::app {
 
-// The option `bind` that has asked for the address.
+// The `bind` option that names the address.
 struct BindOption {
   std::string_view section;  // "listener.tcp"
   std::size_t instance = 0;
-  std::string_view flag;   // It sets this option and no other. Empty: only `--set` does.
-  std::string_view value;  // It was checked when it was read.
+  std::string_view flag;   // The flag that sets only this option; empty if only `--set` does.
+  std::string_view value;  // Already validated.
 };
 
 [[nodiscard]] Error listen_problem(const net::ListenError& error, const BindOption& option);

@@ -1,5 +1,5 @@
-// The four kinds of listeners as a table: what each is called and which parts of ListenerConfig
-// count for it. Whoever treats all listeners alike loops over it.
+// The table of the four kinds of listeners: their names, and the parts of ListenerConfig that apply
+// to each. Code that treats all listeners alike loops over this table.
 #pragma once
 
 #include <array>
@@ -14,8 +14,8 @@ struct ListenerKind {
   std::string_view name;     // In the log and in metrics: "tcp".
   std::string_view section;  // In the configuration: "listener.tcp".
   std::string_view default_bind;
-  bool tls;        // ListenerConfig::tls counts.
-  bool websocket;  // ListenerConfig::websocket counts.
+  bool tls;        // ListenerConfig::tls applies.
+  bool websocket;  // ListenerConfig::websocket applies.
   std::vector<ListenerConfig> ListenersConfig::*list;
 };
 

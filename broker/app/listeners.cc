@@ -49,7 +49,7 @@ void Listeners::bind(const Config& config, const TlsContexts& contexts,
 }
 
 void Listeners::bind_one(const Door& door, const net::Listener::Needs& needs, Problems& problems) {
-  // Checked when it was read.
+  // The address was validated when the configuration was read.
   const std::vector<BindAddress> addresses = parse_bind(door.config.bind).value();
   for (const BindAddress& address : addresses) {
     auto listener = net::Listener::open({.number = static_cast<std::uint16_t>(door.number),

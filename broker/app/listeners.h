@@ -1,10 +1,10 @@
-// Where clients connect: every listener of the configuration, bound, with its layers.
+// Binds every listener of the configuration, with its protocol layers.
 //
-// A listener of the configuration may stand for several addresses (`localhost`, `*`); all of them
-// have its number, which the I/O threads know as a name.
+// A configured listener may have several addresses (`localhost`, `*`). They share the listener's
+// number, which the I/O threads map to its name.
 //
-// Owner: the node; destroyed after the service thread was stopped. Thread: the owner's; set_tls the
-// service thread's too.
+// Owner: the node, which destroys it after the service thread has stopped. Thread: the owner's; the
+// service thread may also call set_tls.
 #pragma once
 
 #include <memory>
@@ -22,17 +22,17 @@ namespace godwit::app {
 
 struct BoundAddress {
   std::string kind;     // "tcp", "tls", "ws", "wss", "http"
-  std::string address;  // With the real port.
+  std::string address;  // Includes the port that was actually bound.
 };
 
 class Listeners {
  public:
-  // Binds all; those that could not be bound are problems.
+  // Binds all listeners, and adds a problem for each listener that fails.
   void bind(const Config& config, const TlsContexts& contexts, const net::Listener::Needs& needs,
             Problems& problems);
   void start();
   void close();
-  // For connections accepted from now on. As many as there were.
+  // Sets the TLS contexts for new connections. `contexts` must have as many elements as in `bind`.
   void set_tls(const TlsContexts& contexts);
 
   [[nodiscard]] const std::vector<BoundAddress>& bound() const { return bound_; }
@@ -57,9 +57,9 @@ class Listeners {
   std::vector<BoundAddress> bound_;
 };
 
-// By number: "tcp", or "tcp.0" where there are several of a kind.
+// Returns the names by listener number: "tcp", or "tcp.0" if there are several of a kind.
 [[nodiscard]] std::vector<std::string> listener_names(const ListenersConfig& config);
-// By number.
+// Returns the durabilities by listener number.
 [[nodiscard]] std::vector<Durability> listener_durabilities(const ListenersConfig& config);
 
 }  // namespace godwit::app

@@ -1,5 +1,5 @@
-// Everything that a broker is made of or that a reload may change, read from wherever it stands:
-// the configuration, and the files it names.
+// Loads everything that a broker starts with or that a reload may change: the configuration and the
+// files that it names.
 #pragma once
 
 #include "broker/app/access_load.h"
@@ -8,7 +8,7 @@
 
 namespace godwit::app {
 
-// What a configuration names.
+// The contents of the files that a configuration names.
 struct LoadedFiles {
   Access access;
   Certificates certificates;
@@ -17,18 +17,18 @@ struct LoadedFiles {
 struct Loaded {
   Config config;
   LoadedFiles files;
-  std::vector<std::string> ignored_variables = {};  // A sentence for each.
+  std::vector<std::string> ignored_variables = {};  // One warning for each ignored variable.
 };
 
-// All problems of all files that a reload takes over.
+// Loads all reloadable files. The error lists the problems of all of them.
 [[nodiscard]] Result<LoadedFiles, Problems> load_files(const Config& config,
                                                        const net::TlsTicketKey& ticket_key);
 
-// All problems of the configuration, or else all of the files.
+// The error lists all problems of the configuration or, if it has none, all problems of the files.
 [[nodiscard]] Result<Loaded, Problems> load_all(const ConfigSources& sources,
                                                 const net::TlsTicketKey& ticket_key);
 
-// Says what would keep the node from using its data folder, without changing or locking it.
+// Checks that the node can use its data folder, without changing or locking the folder.
 [[nodiscard]] Result<void> check_data_folder(const Config& config);
 
 }  // namespace godwit::app

@@ -1,25 +1,25 @@
-// Where the log's lines end up: a descriptor, in practice standard error.
+// Writes the log's lines to a descriptor, in practice standard error.
 //
-// A line must not hold up the thread that writes it. Before each line the descriptor is asked
-// whether it takes more; one that does not (a full pipe whose reader hangs, a stopped terminal)
-// is given a moment once, then lines are lost, and counted, until it takes them again.
+// A line must not block the thread that writes it, so the descriptor is polled before each line. If
+// it is not writable (a full pipe whose reader hangs, a stopped terminal), the writer waits
+// briefly, once. Lines are then dropped and counted until the descriptor is writable again.
 #pragma once
 
 #include <string_view>
 
 namespace godwit::app {
 
-// Thread: one at a time; the sink's lock sees to that.
+// Thread: one at a time, which the sink's lock ensures.
 class LogOutput {
  public:
   virtual ~LogOutput() = default;
-  // One line with its end. False if it was lost.
+  // Writes one line, which includes its line end. Returns false if the line was lost.
   virtual bool write_line(std::string_view line) = 0;
 };
 
 class DescriptorOutput final : public LogOutput {
  public:
-  // No longer than what a pipe takes whole, so that a line neither blocks nor mixes with others.
+  // A pipe takes this many bytes atomically, so a line neither blocks nor mixes with other lines.
   static constexpr std::size_t kLineBytesMax = 4096;
 
   explicit DescriptorOutput(int descriptor) : descriptor_(descriptor) {}

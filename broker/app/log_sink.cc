@@ -74,7 +74,7 @@ void LogfmtSink::report_suppressed_locked(Instant now) {
     const std::string line = fmt::format("event=log_lines_lost count={}", lost_);
     const std::int64_t before = lost_;
     emit(LogLevel::kWarn, line);
-    // If that one was taken the loss is told; otherwise it is one more.
+    // The count is reset if the report was written. Otherwise the report is one more lost line.
     if (lost_ == before) {
       lost_ = 0;
     }

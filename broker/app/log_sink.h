@@ -1,9 +1,9 @@
-// The log of the process: one line an event in logfmt, with time (UTC, milliseconds) and level.
+// The log of the process: one logfmt line per event, with time (UTC, milliseconds) and level.
 //
 //   time=2026-01-31T12:00:00.123Z level=info event=ready version=0.1.0
 //
-// Lines that a client can cause are bounded per event name: kRatePerSecond a second after a burst
-// of kBurst. What was left out is told once a second: `event=suppressed name=… count=…`.
+// Lines that a client can cause are limited per event name to kRatePerSecond after a burst of
+// kBurst. Suppressed lines are reported once a second: `event=suppressed name=… count=…`.
 //
 // Thread: any.
 #pragma once
@@ -27,10 +27,10 @@ class LogfmtSink final : public LogSink {
  public:
   static constexpr std::int64_t kRatePerSecond = 10;
   static constexpr std::int64_t kBurst = 50;
-  // Names are literals of the code, so this is never reached; the rest would share one bound.
+  // Event names are literals, so this is never reached. Further names would share one bucket.
   static constexpr std::size_t kNamesMax = 1024;
 
-  // All outlive the sink.
+  // `output` and both clocks outlive the sink.
   LogfmtSink(LogOutput& output, const Clock& clock, const WallClock& wall_clock, LogLevel level)
       : output_(&output), clock_(&clock), wall_clock_(&wall_clock), level_(level) {}
 
@@ -39,11 +39,11 @@ class LogfmtSink final : public LogSink {
   [[nodiscard]] LogLevel level() const override { return level_.load(std::memory_order_relaxed); }
   void set_level(LogLevel level) { level_.store(level, std::memory_order_relaxed); }
 
-  // Tells what was left out, if a second has passed. Called once a second, and by every `write`.
+  // Reports suppressed lines if a second has passed. It runs once a second and in every `write`.
   void report_suppressed();
 
  private:
-  // A token bucket an event name.
+  // Each event name has one token bucket.
   struct Bucket {
     Instant counted_until;
     std::int64_t tokens = kBurst;
@@ -63,11 +63,11 @@ class LogfmtSink final : public LogSink {
   std::mutex mutex_;
   std::map<std::string, Bucket, std::less<>> buckets_;  // Guarded by mutex_.
   Instant next_report_{};                               // Guarded by mutex_.
-  std::int64_t suppressed_ = 0;                         // Guarded by mutex_; of all buckets.
-  std::int64_t lost_ = 0;  // Guarded by mutex_; not taken by the output.
+  std::int64_t suppressed_ = 0;                         // Guarded by mutex_. Sum over all buckets.
+  std::int64_t lost_ = 0;  // Guarded by mutex_. Lines that the output dropped.
 };
 
-// "2026-01-31T12:00:00.123Z"
+// Formats a time as "2026-01-31T12:00:00.123Z".
 [[nodiscard]] std::string utc_text(std::chrono::system_clock::time_point time);
 
 }  // namespace godwit::app
