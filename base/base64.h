@@ -1,4 +1,4 @@
-// Base64 with padding (RFC 4648, section 4), for texts that carry bytes.
+// Encodes and decodes Base64 with padding (RFC 4648, section 4), for texts that carry bytes.
 //
 // Thread: any. Pure.
 #pragma once
@@ -13,8 +13,8 @@ namespace godwit {
 
 [[nodiscard]] std::string to_base64(ByteView bytes);
 
-// Strict: one text for each run of bytes. None for other letters, white space, missing padding, or
-// bits behind the last byte that are not zero.
+// Decodes strictly, so each byte sequence has exactly one text. Returns nothing for characters
+// outside the alphabet, white space, missing padding, or non-zero bits after the last byte.
 [[nodiscard]] std::optional<Bytes> from_base64(std::string_view text);
 
 }  // namespace godwit

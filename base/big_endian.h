@@ -1,4 +1,4 @@
-// Numbers as big-endian bytes: written behind others, and taken from the front of a view.
+// Appends numbers to a buffer as big-endian bytes, and reads them from the front of a view.
 //
 // Thread: any.
 #pragma once
@@ -10,15 +10,15 @@
 
 namespace godwit {
 
-// `size`: 1 to 8 bytes, the lowest ones of `value`.
+// Appends the lowest `size` bytes of `value`. `size` is 1 to 8.
 inline void put_big_endian(Bytes& to, std::uint64_t value, std::size_t size) {
   for (std::size_t place = size; place > 0; --place) {
     to.push_back(static_cast<std::byte>(value >> (8 * (place - 1))));
   }
 }
 
-// Takes numbers and runs of bytes from the front of what was received, and remembers if there was
-// ever too little: then everything more is zero, and `ok` false. Nothing is copied.
+// Reads numbers and byte ranges from the front of the input, without copying. After a read beyond
+// the end, `ok` is false and every further read gives zero or an empty range.
 class BigEndianReader {
  public:
   explicit BigEndianReader(ByteView bytes) : bytes_(bytes), size_(bytes.size()) {}

@@ -1,4 +1,4 @@
-// Views and owned runs of bytes, and the two bridges between bytes and text.
+// Defines borrowed and owned byte sequences, and the conversions between bytes and text.
 //
 // Thread: any. Nothing here allocates except `Bytes` itself.
 #pragma once
@@ -10,10 +10,11 @@
 
 namespace godwit {
 
-// Borrowed bytes; valid as long as whoever handed them out says so.
+// A ByteView borrows its bytes. The code that hands it out says how long it is valid.
 using ByteView = std::span<const std::byte>;
 
-// Owned bytes, for what is stored or mailed; never for what only passes through.
+// Bytes owns its memory. Use it for data that is stored or mailed, never for data that only passes
+// through.
 using Bytes = std::vector<std::byte>;
 
 inline ByteView as_bytes(std::string_view text) {

@@ -1,15 +1,15 @@
-// CHECK: a statement about our own code that must hold, on in every build. A broken one ends the
-// process, because a broker that goes on with a false belief acknowledges what it has not kept.
-// Input of a peer never reaches a CHECK: that is a Result.
+// CHECK states a condition about our own code that must hold. It is active in every build. A failed
+// CHECK ends the process, because a broker that continues in a wrong state acknowledges messages
+// that it has not stored. Input from a peer never reaches a CHECK: bad input gives a Result.
 //
-// DCHECK is the same for places that run per message; off where NDEBUG is defined.
+// DCHECK is a CHECK for code that runs per message. It is off where NDEBUG is defined.
 #pragma once
 
 #include <string_view>
 
 namespace godwit {
 
-// Prints place and condition to standard error and aborts.
+// Prints file, line and condition to standard error and aborts.
 [[noreturn]] void check_failed(std::string_view condition, std::string_view file, int line);
 
 }  // namespace godwit

@@ -1,5 +1,5 @@
-// A text that does not change, in eight bytes: for names that are kept once a session. An empty one
-// owns nothing; another one owns exactly its bytes and four for their number.
+// CompactText is an immutable string of eight bytes, for names that are stored once per session. An
+// empty text allocates nothing; any other allocates exactly its bytes plus four for the length.
 //
 // Pure; owned like any value.
 #pragma once
@@ -18,7 +18,7 @@ namespace godwit {
 class CompactText {
  public:
   CompactText() = default;
-  // Implicit, as for std::string, whose place it takes.
+  // The constructors are implicit because this class stands in for std::string.
   CompactText(std::string_view text) {  // NOLINT(google-explicit-constructor)
     if (text.empty()) {
       return;

@@ -1,5 +1,5 @@
-// CRC-32C (Castagnoli; RFC 3720, appendix B.4): the checksum of what is stored. It finds damage,
-// not malice.
+// CRC-32C (Castagnoli; RFC 3720, appendix B.4) is the checksum of stored data. It detects
+// accidental damage, not deliberate changes.
 //
 // Thread: any.
 #pragma once
@@ -10,10 +10,10 @@
 
 namespace godwit {
 
-// `before` is the checksum of what came before `bytes`, so that runs can be added up.
+// `before` is the checksum of the data before `bytes`, so a checksum can be computed in pieces.
 [[nodiscard]] std::uint32_t crc32c(ByteView bytes, std::uint32_t before = 0);
 
-// The same without the processor's instruction, for those that have none.
+// Computes the same checksum with a table, for processors without a CRC instruction.
 [[nodiscard]] std::uint32_t crc32c_by_table(ByteView bytes, std::uint32_t before = 0);
 
 }  // namespace godwit

@@ -1,9 +1,10 @@
-// A queue of sixteen bytes: elements one behind the other, taken out at the front and now and then
-// in the middle. For state that exists once a session and is empty in most of them: an empty
-// std::deque has half a kilobyte.
+// Fifo is a queue of sixteen bytes with contiguous elements. They are removed at the front, and
+// occasionally in the middle. It suits state that exists once per session and is usually empty: an
+// empty std::deque takes half a kilobyte.
 //
-// What was taken leaves an empty element, until those behind it move up or the last one has gone.
-// So adding moves an element once or twice in all, and references live until the next one is added.
+// A popped element leaves an empty slot until the later elements move up or the queue is empty.
+// Adding thus moves an element once or twice in total, and references stay valid until the next
+// element is added.
 //
 // Pure; owned like any value, and used on its owner's thread.
 #pragma once
@@ -36,7 +37,7 @@ class Fifo {
 
   [[nodiscard]] std::size_t size() const { return elements_.size() - taken_; }
   [[nodiscard]] bool empty() const { return size() == 0; }
-  // Room for elements, and so its memory.
+  // Returns the number of elements for which memory is allocated.
   [[nodiscard]] std::size_t capacity() const { return elements_.capacity(); }
 
   [[nodiscard]] T* begin() { return elements_.begin() + taken_; }
@@ -71,14 +72,14 @@ class Fifo {
     }
   }
 
-  // Gives the memory back too.
+  // Also frees the memory.
   void clear() {
     elements_.clear();
     taken_ = 0;
   }
 
  private:
-  // An empty one keeps room for so many, so that a quiet exchange does not allocate each time.
+  // An empty queue keeps up to this capacity, so that light traffic does not allocate each time.
   static constexpr std::size_t kKept = 8;
 
   void move_up() {
@@ -100,7 +101,7 @@ class Fifo {
   }
 
   ThinVector<T> elements_;
-  std::uint32_t taken_ = 0;  // Elements in front that are empty.
+  std::uint32_t taken_ = 0;  // Number of empty slots at the front.
 };
 
 }  // namespace godwit

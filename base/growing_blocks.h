@@ -1,8 +1,9 @@
-// An array that grows and shrinks at its end without moving anything: in blocks, each as large as
-// all before it, up to 2 MiB. Those lie in huge pages where the kernel has any, for a look into
-// hundreds of megabytes costs more in the tables of pages than in the memory itself.
+// GrowingBlocks is an array that grows and shrinks at its end without moving any item. Each new
+// block is as large as all earlier blocks together, up to 2 MiB. Blocks of 2 MiB use huge pages if
+// the kernel has any, because a lookup in hundreds of megabytes spends more time in the page tables
+// than in the memory itself.
 //
-// Pure but for its memory; thread: its owner's.
+// Pure, apart from allocating memory. Thread: its owner's.
 #pragma once
 
 #include <bit>
@@ -14,7 +15,7 @@
 
 namespace godwit {
 
-// `Item` is a size that is a power of two, at least 16 bytes.
+// The size of `Item` is a power of two and at least 16 bytes.
 template <class Item>
 class GrowingBlocks {
  public:
@@ -24,7 +25,7 @@ class GrowingBlocks {
   }
   [[nodiscard]] std::size_t size() const { return size_; }
 
-  // A new item in its default state.
+  // Appends an item in its default state.
   void push_back() {
     const Place place = place_of(size_);
     if (place.block == blocks_.size()) {
@@ -32,7 +33,7 @@ class GrowingBlocks {
     }
     ++size_;
   }
-  // Its block goes with the first of its items.
+  // Removes the last item, and frees its block if the item was the first in that block.
   void pop_back() {
     const Place place = place_of(--size_);
     (*this)[size_] = Item{};
@@ -50,7 +51,7 @@ class GrowingBlocks {
     std::size_t block;
     std::size_t at;
   };
-  // Blocks of kFirst, kFirst, 2 kFirst, 4 kFirst … kLargest, kLargest, kLargest …
+  // The block sizes are kFirst, kFirst, 2 kFirst, 4 kFirst … kLargest, kLargest, kLargest …
   static Place place_of(std::size_t number) {
     if (number >= 2 * kLargest) {
       return {kGrowing - 2 + number / kLargest, number % kLargest};
@@ -61,7 +62,7 @@ class GrowingBlocks {
   static std::size_t items_in(std::size_t block) {
     return block == 0 ? kFirst : block >= kGrowing ? kLargest : kFirst << (block - 1);
   }
-  // Blocks of the first 2 kLargest items.
+  // This many blocks hold the first 2 * kLargest items.
   static constexpr std::size_t kGrowing =
       static_cast<std::size_t>(std::bit_width(kLargest / kFirst)) + 1;
 

@@ -1,4 +1,4 @@
-// Bytes as hexadecimal digits, two a byte, small letters.
+// Writes bytes as lower-case hexadecimal digits, two per byte.
 //
 // Thread: any.
 #pragma once

@@ -12,7 +12,7 @@ void* allocate_pages(std::size_t bytes) {
   void* pages = std::aligned_alloc(std::min(bytes, kHugePageBytes), bytes);
   CHECK(pages != nullptr);
   if (bytes >= kHugePageBytes) {
-    // Without them it is only slower.
+    // A failure is ignored: without huge pages, access is only slower.
     static_cast<void>(madvise(pages, bytes, MADV_HUGEPAGE));
   }
   return pages;

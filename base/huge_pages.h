@@ -1,6 +1,7 @@
-// Memory for large tables that are looked into at random places.
+// Allocates memory for large tables with random access.
 //
-// From 2 MiB on it is aligned to huge pages, and the kernel is asked for them. Thread: any.
+// An allocation of 2 MiB or more is aligned to huge pages, and the kernel is asked to use huge
+// pages for it. Thread: any.
 #pragma once
 
 #include <cstddef>
@@ -12,7 +13,7 @@ namespace godwit {
 
 inline constexpr std::size_t kHugePageBytes = std::size_t{2} << 20U;
 
-// `bytes` is a power of two, at least 64. Ended by std::free.
+// `bytes` is a power of two, at least 64. The caller frees the memory with std::free.
 [[nodiscard]] void* allocate_pages(std::size_t bytes);
 
 struct FreePages {
@@ -21,7 +22,7 @@ struct FreePages {
 template <class Item>
 using HugePages = std::unique_ptr<Item[], FreePages>;
 
-// So many items in their default state.
+// Allocates `count` items in their default state.
 template <class Item>
 [[nodiscard]] HugePages<Item> make_in_huge_pages(std::size_t count) {
   static_assert(std::is_trivially_destructible_v<Item>);

@@ -1,4 +1,4 @@
-// Ids that several rooms share. What only one room uses is named there.
+// Defines the ids that several rooms share. An id that only one room uses is defined in that room.
 #pragma once
 
 #include <cstdint>
@@ -12,19 +12,20 @@ namespace godwit {
 struct TenantIdTag;
 using TenantId = StrongId<TenantIdTag, std::uint32_t>;
 
-// An I/O thread of this process, counted from 0.
+// ThreadIndex numbers the I/O threads of this process, from 0.
 struct ThreadIndexTag;
 using ThreadIndex = StrongId<ThreadIndexTag, std::uint16_t>;
 
-// A broker node of the cluster; a shard of its state. Here because destinations name them already.
+// NodeId names a broker node of the cluster, and ShardId a shard of the cluster's state. They are
+// defined here because destinations already use them.
 struct NodeIdTag;
 using NodeId = StrongId<NodeIdTag, std::uint64_t>;
 struct ShardIdTag;
 using ShardId = StrongId<ShardIdTag, std::uint16_t>;
 
-// A topic filter that somebody subscribes to, as the topic index of one I/O thread numbers it; 0:
-// none. Here because a session keeps what it subscribes to by these numbers and never sees an
-// index.
+// FilterId is the number of a subscribed topic filter in the topic index of one I/O thread; 0 means
+// none. It is defined here because a session stores its subscriptions by these numbers and never
+// sees an index.
 struct FilterIdTag;
 using FilterId = StrongId<FilterIdTag, std::uint32_t>;
 

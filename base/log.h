@@ -1,11 +1,12 @@
-// Logging handles: one line is one event with key=value fields (logfmt), written by a sink that
-// the application chooses. Rooms know the handle only.
+// Defines the logging handles. One line is one event with key=value fields (logfmt), written by a
+// sink that the application chooses. Rooms know only the handle.
 //
 //   log.info("listener_ready", {{"address", text}, {"kind", "tcp"}});
 //
-// error: a human must act. warn: we coped. info: life cycle. debug: per connection. trace: per
-// packet. Never payloads, passwords or tokens. Lines that a client can cause use `client_event`,
-// whose sink bounds them per event name and says how many it left out.
+// The level error means that a human must act, and warn that the broker has handled a problem. info
+// is for the life cycle, debug for connections and trace for packets. Never log payloads, passwords
+// or tokens. Lines that a client can cause use `client_event`: the sink limits them per event name
+// and reports how many it left out.
 #pragma once
 
 #include <cstdint>
@@ -18,13 +19,13 @@ namespace godwit {
 
 enum class LogLevel : std::uint8_t { kTrace, kDebug, kInfo, kWarn, kError, kOff };
 
-// One key=value. Borrows its text: a field lives only inside the call that logs it.
+// A field is one key=value pair. It borrows its text and lives only during the call that logs it.
 struct LogField {
   std::string_view key;
   std::string_view value;
 };
 
-// Where lines go. Thread: any; the implementation guards itself.
+// A sink writes the log lines. Thread: any; the implementation does its own locking.
 class LogSink {
  public:
   virtual ~LogSink() = default;
@@ -34,7 +35,7 @@ class LogSink {
   [[nodiscard]] virtual LogLevel level() const = 0;
 };
 
-// A cheap handle with context that stands on every line ("thread=0"). Copyable.
+// Log is a cheap, copyable handle. Its context ("thread=0") appears on every line.
 class Log {
  public:
   using Fields = std::initializer_list<LogField>;
@@ -57,7 +58,7 @@ class Log {
   void debug(std::string_view event, Fields fields = {}) const {
     write(LogLevel::kDebug, event, fields, false);
   }
-  // For whatever a peer can cause, at any level: rate-limited by the sink.
+  // Logs an event that a peer can cause, at any level. The sink limits the rate of these lines.
   void client_event(LogLevel level, std::string_view event, Fields fields = {}) const {
     write(level, event, fields, true);
   }
@@ -69,8 +70,8 @@ class Log {
   std::string context_;
 };
 
-// "event=… context key=value …" with values quoted and escaped where logfmt asks for it, control
-// characters always, so that no client can forge a line.
+// Returns "event=… context key=value …". Values are quoted and escaped where logfmt requires it.
+// Control characters are always escaped, so that no client can forge a line.
 [[nodiscard]] std::string format_logfmt(std::string_view event, std::string_view context,
                                         std::span<const LogField> fields);
 

@@ -1,9 +1,9 @@
-// A bounded mailbox: many threads post, one thread drains.
+// Mailbox is a bounded queue: many threads post, and one thread drains.
 //
-// The mutex is the exception that needs its excuse: a post and a drain hold it for a move or a
-// swap, a turn posts at most one batch to each receiver, and a lock-free queue would allocate per
-// item or bound worse. The receiver is woken only if it may be asleep: at most one ring of the
-// bell between two drains, however many post.
+// The mutex is a deliberate exception. A post or a drain holds it only for a move or a swap, a turn
+// posts at most one batch to each receiver, and a lock-free queue would allocate per item or be
+// harder to bound. The receiver is woken only if it may be asleep: at most once between two drains,
+// however many threads post.
 //
 // Thread: post from any, drain from the owner.
 #pragma once
@@ -15,7 +15,7 @@
 
 namespace godwit {
 
-// Rings the receiver's bell (an eventfd in production). Thread: any.
+// Wakes the receiving thread (with an eventfd in production). Thread: any.
 class Waker {
  public:
   virtual ~Waker() = default;
@@ -25,14 +25,14 @@ class Waker {
 template <class Item>
 class Mailbox {
  public:
-  // Finished items that are kept for those who post.
+  // The mailbox keeps at most this many finished items for reuse by posting threads.
   static constexpr std::size_t kFinishedMax = 8;
 
-  // `capacity`: items that may wait before `post` refuses. `waker` outlives the mailbox.
+  // `capacity` items may wait before `post` refuses. `waker` outlives the mailbox.
   Mailbox(std::size_t capacity, Waker& waker) : capacity_(capacity), waker_(&waker) {}
 
-  // False if the mailbox is full or closed: `item` is untouched, and the caller slows its source.
-  // Else `item` was moved away, and may be one that the owner has finished with.
+  // Returns false if the mailbox is full or closed: `item` is untouched, and the caller slows its
+  // source. Otherwise `item` is moved from, and may now hold an item that the owner has finished.
   [[nodiscard]] bool post(Item& item) {
     bool ring = false;
     {
@@ -53,8 +53,8 @@ class Mailbox {
     return true;
   }
 
-  // For what must not be lost and is bounded elsewhere (answers, stop): ignores the capacity.
-  // False only if the mailbox is closed.
+  // Posts regardless of the capacity, for items that must not be lost and are bounded elsewhere
+  // (replies, stop). Returns false only if the mailbox is closed.
   bool post_always(Item item) {
     bool ring = false;
     {
@@ -77,9 +77,9 @@ class Mailbox {
     const std::lock_guard lock(mutex_);
     out.swap(items_);
   }
-  // The same, and gives `finished` back to whoever posts: what an item holds in memory then goes
-  // round, instead of being allocated on one thread and freed on another. What is over
-  // kFinishedMax stays in `finished`.
+  // Drains into `out` and hands `finished` back to the posting threads. The memory of an item is
+  // then reused, instead of being allocated on one thread and freed on another. Items beyond
+  // kFinishedMax stay in `finished`.
   void drain(std::vector<Item>& out, std::vector<Item>& finished) {
     const std::lock_guard lock(mutex_);
     out.swap(items_);
@@ -89,12 +89,12 @@ class Mailbox {
     }
   }
 
-  // From here on nothing is taken. What waits is still drained.
+  // Refuses all further posts. Waiting items can still be drained.
   void close() {
     const std::lock_guard lock(mutex_);
     closed_ = true;
   }
-  // Its owner takes nothing any more: what `post` refuses now has nobody to go to.
+  // Says whether the owner has closed the mailbox. If so, a refused item has no receiver any more.
   [[nodiscard]] bool closed() {
     const std::lock_guard lock(mutex_);
     return closed_;

@@ -1,9 +1,9 @@
-// Metric handles: plain counters that one thread writes and any thread reads.
+// Metric handles are plain counters that one thread writes and any thread reads.
 //
 // A `MetricSheet` belongs to one thread (or to one object used under one thread). Its counters are
 // bumped with a load and a store, never with a locked instruction, so a metric on the publish path
-// costs about a nanosecond. Whoever exposes metrics (broker/admin) reads all sheets and adds up
-// what has the same name and labels. No client ids, topics or addresses as labels.
+// costs about a nanosecond. broker/admin reads all sheets and adds up the metrics with the same
+// name and labels. Client ids, topics and addresses must not be labels.
 //
 // Each room's `probe.h` wraps its handles in methods that are named as events.
 #pragma once
@@ -19,8 +19,8 @@ namespace godwit {
 
 enum class MetricKind : std::uint8_t { kCounter, kGauge };
 
-// Written by the sheet's thread only. Gauges may go down; the sum over threads is what is shown,
-// so each thread counts its own share.
+// Only the sheet's thread writes a metric. Gauges may go down. The value shown is the sum over all
+// threads, so each thread counts its own share.
 class Metric {
  public:
   void add(std::int64_t delta) {
@@ -35,19 +35,19 @@ class Metric {
   std::atomic<std::int64_t> value_{0};
 };
 
-// What a metric is called. Texts are literals: they outlive every sheet.
+// Names and describes a metric. The texts are literals, so they outlive every sheet.
 struct MetricName {
   MetricKind kind;
   std::string_view name;        // "godwit_publish_received_total"
   std::string_view help;        // one sentence
   std::string_view label = {};  // "qos", or empty
   std::string_view label_value = {};
-  // What is counted, in units of the name: 1e-9 where nanoseconds are counted and seconds shown.
+  // Converts the counted unit to the unit in the name: 1e-9 counts nanoseconds and shows seconds.
   double scale = 1;
 };
 
-// The metrics of one thread. Created before the thread starts and filled by constructors only, so
-// that readers may walk `rows` while the owner counts.
+// A sheet holds the metrics of one thread. It is created before the thread starts and filled only
+// by constructors, so that readers may iterate over `rows` while the owner counts.
 class MetricSheet {
  public:
   struct Row {
@@ -65,7 +65,7 @@ class MetricSheet {
   [[nodiscard]] const std::deque<Row>& rows() const { return rows_; }
 
  private:
-  // Not a vector: handles keep their address.
+  // A deque keeps the addresses of the handles stable; a vector would not.
   std::deque<Row> rows_;
 };
 

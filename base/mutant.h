@@ -1,4 +1,4 @@
-// Planted bugs, so that the tests of what must never fail can be tested themselves.
+// Planted bugs show whether the tests of the critical guarantees really find a fault.
 //
 //   if (!voted_for_other || planted(Mutant::kVotesTwice)) {
 //
@@ -12,8 +12,9 @@
 namespace godwit {
 
 #ifdef GODWIT_MUTANTS
-// The number that is on; 0: none. Thread: any, but it is switched while nothing else runs.
-// It is the one global of the tree, because a planted bug has to be reachable from any line.
+// Holds the number of the active planted bug; 0 means none. Thread: any, but the number changes
+// only while nothing else runs. This is the only global variable in the tree, because a planted bug
+// has to be reachable from any line.
 // NOLINTNEXTLINE(cppcoreguidelines-avoid-non-const-global-variables)
 inline std::uint32_t planted_mutant = 0;
 

@@ -1,4 +1,4 @@
-// Helps with text that people have typed: reads its words, and shows it without harm.
+// Helps with text that people have typed: reads its words, and displays it safely.
 //
 // Thread: any. Pure.
 #pragma once

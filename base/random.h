@@ -1,12 +1,12 @@
-// The port to chance. Pure rooms draw from it and never from the machine.
+// Random is the port for random numbers. Pure rooms draw from it and never from the machine.
 #pragma once
 
 #include <cstdint>
 
 namespace godwit {
 
-// Thread: the owner's. Implemented over the kernel's generator in broker/crypto and seeded in
-// tests.
+// Thread: the owner's. broker/crypto implements it with the kernel's generator; tests use a seeded
+// generator.
 class Random {
  public:
   virtual ~Random() = default;

@@ -1,7 +1,7 @@
-// The one way a function says that the peer or the world may have gone wrong.
+// Result is the only way for a function to report a failure caused by a peer or the environment.
 //
-// A bug of ours is not a Result: that is a CHECK (base/check.h). Each room has its own small typed
-// errors; `Error` is for start-up, where a clear sentence is what the reader needs.
+// A bug in our own code is a CHECK (base/check.h), not a Result. Each room has its own small error
+// types; `Error` is for start-up, where the reader needs a clear sentence.
 #pragma once
 
 #include <string>
@@ -10,13 +10,14 @@
 
 namespace godwit {
 
-// A sentence for a human: what went wrong, where (file and line), and what to do about it.
+// An Error tells a human what went wrong, where (file and line), and what to do about it.
 struct Error {
   std::string text;
 };
 
-// Holds a T or an E. Dropping one without a look is a compiler warning, and so an error. The
-// alias exists because g++ 12 has no std::expected in C++20; when it has, this line changes.
+// Holds a T or an E. Ignoring a Result is a compiler warning, and so an error. The base class is
+// tl::expected because g++ 12 has no std::expected in C++20; only this definition has to change
+// once it is available.
 template <class T, class E = Error>
 class [[nodiscard]] Result : public tl::expected<T, E> {
  public:

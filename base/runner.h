@@ -1,6 +1,6 @@
-// Runs one body on one named thread; the owner tells the body to stop and joins.
+// Runs one function (the body) on one named thread. The owner tells the body to stop, then joins.
 //
-// The simulator runs the same bodies without threads; this is the production side only.
+// The simulator runs the same bodies without threads; only production uses this class.
 #pragma once
 
 #include <functional>
@@ -14,10 +14,10 @@ class ThreadRunner {
   ThreadRunner() = default;
   ThreadRunner(const ThreadRunner&) = delete;
   ThreadRunner& operator=(const ThreadRunner&) = delete;
-  // Joins: whoever owns the runner has told the body to stop.
+  // Joins the thread. The owner must already have told the body to stop.
   ~ThreadRunner() { join(); }
 
-  // `name`: at most 15 characters, as shown by top -H. The body returns when it was told to stop.
+  // `name` has at most 15 characters and is shown by top -H. The body returns when told to stop.
   void start(const std::string& name, std::function<void()> body);
   void join();
 

@@ -1,7 +1,7 @@
-// SipHash-2-4: the keyed hash for every table whose keys a client chooses.
+// SipHash-2-4 is the keyed hash for every table whose keys a client chooses.
 //
-// J.-P. Aumasson, D. J. Bernstein: "SipHash: a fast short-input PRF" (2012). With a key drawn at
-// start nobody outside can choose colliding topics or client ids.
+// J.-P. Aumasson, D. J. Bernstein: "SipHash: a fast short-input PRF" (2012). The key is drawn at
+// start, so an outsider cannot choose colliding topics or client ids.
 #pragma once
 
 #include <cstdint>

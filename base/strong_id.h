@@ -1,4 +1,5 @@
-// Numbers that have a name, so that a packet id is never taken for a connection's index.
+// StrongId gives a number its own type, so that a packet id is never mistaken for the index of a
+// connection.
 //
 //   struct ThreadIndexTag;
 //   using ThreadIndex = StrongId<ThreadIndexTag, std::uint16_t>;

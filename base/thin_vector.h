@@ -1,8 +1,9 @@
-// A vector of eight bytes: a pointer to its elements, with their number in front of them. For state
-// that exists once a session or a connection and is empty in most of them.
+// ThinVector is a vector of eight bytes: one pointer to a block that holds the element count and
+// then the elements. It suits state that exists once per session or connection and is usually
+// empty.
 //
-// Grows by half, so that a large one wastes a third at most. Elements are relocated by their move
-// constructor, which must not throw. At most 2^32 - 1 elements.
+// The capacity grows by half, so a large vector wastes at most a third. Elements are relocated by
+// their move constructor, which must not throw. The limit is 2^32 - 1 elements.
 //
 // Pure; owned like any value, and used on its owner's thread.
 #pragma once
@@ -101,7 +102,7 @@ class ThinVector {
       push_back(T());
     }
   }
-  // Exactly this capacity, if it is more than now.
+  // Grows to exactly this capacity, if the present capacity is smaller.
   void reserve(std::size_t capacity) {
     if (capacity > this->capacity()) {
       relocate(capacity);
@@ -114,7 +115,7 @@ class ThinVector {
       relocate(size());
     }
   }
-  // Gives the memory back too.
+  // Also frees the memory.
   void clear() { release(); }
 
  private:

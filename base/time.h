@@ -1,14 +1,14 @@
-// Time as the pure rooms see it: handed in, never asked for.
+// Defines time for the pure rooms, which receive it as an argument and never read a clock.
 //
-// `Instant` counts from an origin that nobody names. Production fills it from CLOCK_BOOTTIME
-// (which goes on while the machine sleeps, see P-7), tests and the simulator by hand.
+// `Instant` counts from an unspecified origin. Production takes it from CLOCK_BOOTTIME, which keeps
+// running while the machine sleeps (see P-7). Tests and the simulator set it themselves.
 #pragma once
 
 #include <chrono>
 
 namespace godwit {
 
-// Tag of the time line; it has no now() on purpose.
+// This type is only the tag of the time line. It has no now() on purpose.
 struct MonotonicTimeLine {
   using duration = std::chrono::nanoseconds;
   using rep = duration::rep;
@@ -20,17 +20,17 @@ struct MonotonicTimeLine {
 using Duration = std::chrono::nanoseconds;
 using Instant = std::chrono::time_point<MonotonicTimeLine, Duration>;
 
-// Later than every real instant: "never".
+// kNever is later than every real instant.
 inline constexpr Instant kNever = Instant::max();
 
-// The port to the machine's clock. Thread: any. Implemented in broker/app and in the test kit.
+// Clock is the port to the machine's clock; broker/app and the test kit implement it. Thread: any.
 class Clock {
  public:
   virtual ~Clock() = default;
   [[nodiscard]] virtual Instant now() const = 0;
 };
 
-// `from + delay`, held at kNever instead of wrapping: intervals of clients reach 136 years.
+// Returns `from + delay`, or kNever on overflow: a client's intervals can be 136 years long.
 [[nodiscard]] constexpr Instant add_saturating(Instant from, Duration delay) {
   return kNever - from > delay ? from + delay : kNever;
 }

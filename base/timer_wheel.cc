@@ -18,7 +18,7 @@ void TimerWheel::place(Entry entry) {
   constexpr std::uint64_t kSpan = std::uint64_t{1} << (kSlotBits * kLevels);
   const std::uint64_t at = std::min(entry.tick, tick_ + kSpan - 1);
   std::size_t level = 0;
-  // The level whose slots are just fine enough to tell `at` from `tick_`.
+  // Find the level whose slots are just fine enough to tell `at` from `tick_`.
   while (level + 1 < kLevels && ((at ^ tick_) >> (kSlotBits * (level + 1))) != 0) {
     ++level;
   }
@@ -58,7 +58,7 @@ void TimerWheel::advance(Instant now, std::vector<TimerToken>& fired) {
   const auto target = static_cast<std::uint64_t>((now - start_) / kTick);
   for (std::uint64_t next = next_tick(); next <= target; next = next_tick()) {
     tick_ = next;
-    // Coarser levels first, so that what they hold for this very tick lands in level 0.
+    // Coarser levels cascade first, so that their entries for this tick reach level 0.
     for (std::size_t level = kLevels - 1; level > 0; --level) {
       if ((tick_ & ((std::uint64_t{1} << (kSlotBits * level)) - 1)) == 0) {
         cascade(level);

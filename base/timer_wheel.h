@@ -1,9 +1,10 @@
-// A hierarchical timer wheel: one per thread, 16 bytes an entry, no object a timer.
+// TimerWheel is a hierarchical timer wheel, one per thread. A timer is an entry of 16 bytes and
+// needs no object of its own.
 //
-// Pure: time is handed in. Entries are not cancelled; the owner looks, when one fires, whether it
-// still means something, and arms it again if the deadline moved (a keep-alive moves with every
-// packet, and moving a number is cheaper than moving an entry). So each owner keeps at most one
-// entry of a kind in the wheel.
+// Pure: time is passed in. Entries are never cancelled. When an entry fires, its owner checks
+// whether it is still needed, and arms it again if the deadline has moved (a keep-alive deadline
+// moves with every packet, and changing a number is cheaper than moving an entry). So each owner
+// keeps at most one entry of each kind in the wheel.
 //
 // G. Varghese, T. Lauck: "Hashed and hierarchical timing wheels" (1987).
 #pragma once
@@ -16,7 +17,7 @@
 
 namespace godwit {
 
-// What to hand back when the time has come. The meaning is the owner's.
+// The wheel returns this token when the timer fires. The owner defines its meaning.
 struct TimerToken {
   std::uint32_t index;
   std::uint32_t kind_and_generation;
@@ -36,8 +37,8 @@ class TimerWheel {
   // Appends all tokens whose deadline is not after `now` to `fired`, in order of their ticks.
   void advance(Instant now, std::vector<TimerToken>& fired);
 
-  // When `advance` is next worth calling; kNever if nothing is armed. Not later than the earliest
-  // deadline rounded up to its tick, possibly earlier.
+  // Returns when `advance` should next be called, or kNever if nothing is armed. The result is not
+  // later than the earliest deadline rounded up to its tick, and may be earlier.
   [[nodiscard]] Instant next_deadline() const;
 
   [[nodiscard]] std::size_t size() const { return size_; }
@@ -58,7 +59,7 @@ class TimerWheel {
   void place(Entry entry);
   void cascade(std::size_t level);
   void fire(std::vector<TimerToken>& fired);
-  // The next tick in which something fires or moves to a finer level; UINT64_MAX if none.
+  // Returns the next tick in which an entry fires or moves to a finer level; UINT64_MAX if none.
   [[nodiscard]] std::uint64_t next_tick() const;
 
   Instant start_;
