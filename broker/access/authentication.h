@@ -1,7 +1,7 @@
-// The question who somebody is, and its answer: values that travel between an I/O thread and who
-// knows the answer.
+// Defines authentication requests and results. These values travel between an I/O thread and the
+// code that authenticates.
 //
-// Thread: the one that holds it.
+// Thread: the thread that holds the value.
 #pragma once
 
 #include <cstdint>
@@ -18,56 +18,57 @@ namespace godwit::access {
 
 enum class AuthenticationVerdict : std::uint8_t {
   kAccepted,
-  kContinue,        // 0x18: the client has to say more. Of enhanced authentication only.
+  kContinue,        // 0x18: the client must send more. Enhanced authentication only.
   kBadCredentials,  // 0x86
-  kNotAuthorized,   // 0x87: anonymous, where that is off.
+  kNotAuthorized,   // 0x87: the client is anonymous, and anonymous access is off.
   kUnknownMethod,   // 0x8C
-  kBusy,            // 0x89: the pool is full. Said by the pool.
-  kUnavailable,     // 0x88: a backend does not answer. Said by whoever asks one.
+  kBusy,            // 0x89: the pool is full. The pool gives this verdict.
+  kUnavailable,     // 0x88: a backend does not reply. Its caller gives this verdict.
 };
 
-// What a step of an exchange says. `data` goes to the client with it, also with acceptance.
+// Holds the result of one step of an exchange. `data` goes to the client, also on acceptance.
 struct ExchangeAnswer {
   AuthenticationVerdict verdict = AuthenticationVerdict::kBadCredentials;
-  Principal principal = {};  // Of an accepted one.
+  Principal principal = {};  // Set only if the client is accepted.
   Bytes data = {};
 };
 
-// One client's way through a method of enhanced authentication (section 4.12). It belongs to one
-// connection and is used by one thread at a time. A step is pure apart from its ports, and quick:
-// it may run on an I/O thread. After an answer other than kContinue it is over.
+// An exchange is one client's run of an enhanced authentication method (section 4.12). It belongs
+// to one connection and is used by one thread at a time. A step is pure apart from its ports, and
+// quick: it may run on an I/O thread. Any answer other than kContinue ends the exchange.
 class AuthenticationExchange {
  public:
   virtual ~AuthenticationExchange() = default;
-  // `data` is the client's Authentication Data; empty if it sent none. Hostile.
+  // `data` is the client's Authentication Data, or empty if it sent none. It is untrusted.
   [[nodiscard]] virtual ExchangeAnswer step(ByteView data) = 0;
 };
 
-// What a CONNECT without a method carries. Owned, because it travels to another thread. The
-// password is wiped with it.
+// Holds the credentials of a CONNECT without an Authentication Method. The struct owns its data,
+// because it travels to another thread. Its destructor wipes the password.
 struct Credentials {
   std::string client_id;
   std::optional<std::string> user_name = {};
   std::optional<SecretBytes> password = {};
-  // Proven by a client certificate, where the listener takes names from them. Empty: none is.
+  // A client certificate has proven this name, on a listener that takes names from certificates. It
+  // is empty otherwise.
   std::string certificate_name = {};
 };
 
-// What a CONNECT with a method, or an AUTH, carries.
+// Holds the data of an AUTH packet, or of a CONNECT with an Authentication Method.
 struct ExchangeStep {
   std::string method;
   Bytes data;
-  std::unique_ptr<AuthenticationExchange> exchange = nullptr;  // Null: a new one.
+  std::unique_ptr<AuthenticationExchange> exchange = nullptr;  // Null begins a new exchange.
 };
 
 using AuthenticationQuestion = std::variant<Credentials, ExchangeStep>;
 
 struct AuthenticationResult {
   AuthenticationVerdict verdict = AuthenticationVerdict::kNotAuthorized;
-  Principal principal = {};  // Of a refused one: anonymous, and not to be used.
-  // Of enhanced authentication only:
-  Bytes data = {};                                             // For the client.
-  std::unique_ptr<AuthenticationExchange> exchange = nullptr;  // If it goes on.
+  Principal principal = {};  // Anonymous after a refusal, and then not to be used.
+  // Only enhanced authentication uses these fields.
+  Bytes data = {};                                             // Data for the client.
+  std::unique_ptr<AuthenticationExchange> exchange = nullptr;  // Set if the exchange continues.
 };
 
 }  // namespace godwit::access

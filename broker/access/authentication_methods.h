@@ -1,6 +1,6 @@
-// The methods of enhanced authentication (section 4.12) that a node offers, by name. SCRAM-SHA-256
-// is one (scram_sha256.h); another implements AuthenticationMethod and AuthenticationExchange and
-// is listed where the node is built.
+// Holds the methods of enhanced authentication (section 4.12) that a node offers, by name. One of
+// them is SCRAM-SHA-256 (scram_sha256.h). A new method implements AuthenticationMethod and
+// AuthenticationExchange, and is added to the list where the node is built.
 //
 // Thread: immutable once made and shared by all threads.
 #pragma once
@@ -17,7 +17,7 @@ namespace godwit::access {
 class AuthenticationMethod {
  public:
   virtual ~AuthenticationMethod() = default;
-  // As in the Authentication Method property; compared byte for byte.
+  // Returns the value of the Authentication Method property. It is compared byte for byte.
   [[nodiscard]] virtual std::string_view name() const = 0;
   [[nodiscard]] virtual std::unique_ptr<AuthenticationExchange> begin() const = 0;
 };
@@ -28,7 +28,7 @@ class AuthenticationMethods {
   AuthenticationMethods() = default;
   explicit AuthenticationMethods(List methods) : methods_(std::move(methods)) {}
 
-  // The answer carries the exchange if that goes on.
+  // Runs one step. The result carries the exchange if the exchange continues.
   [[nodiscard]] AuthenticationResult step(ExchangeStep step) const;
 
  private:

@@ -1,7 +1,7 @@
-// Who is this? From what a CONNECT carries to a proven principal.
+// Authenticates a client: turns the credentials of a CONNECT into a proven principal.
 //
-// Thread: any; slow on purpose (the password hash), so called from a bounded pool and never from an
-// I/O thread. The answer goes back as a value. Every doubt is a refusal.
+// Thread: any. The password hash is slow on purpose, so calls come from a bounded pool and never
+// from an I/O thread. The result goes back as a value. In any doubtful case the client is refused.
 #pragma once
 
 #include <cstdint>
@@ -21,22 +21,24 @@ enum class Anonymous : std::uint8_t {
   kEverybody,    // There is no password file, so user name and password are ignored.
 };
 
-// Against a password file. Immutable, so one serves all threads; a new file is a new object.
+// Authenticates against a password file. It is immutable, so one object serves all threads; a new
+// file gives a new object.
 class PasswordAuthenticator {
  public:
   struct Ports {
     const PasswordHasher& hasher;
     const Sha256& sha256;
   };
-  // What `ports` names outlives the authenticator.
+  // The objects in `ports` outlive the authenticator.
   PasswordAuthenticator(PasswordFile file, const Ports& ports, Anonymous anonymous);
 
-  // A client with a certificate is whom that names; it may leave its user name out, but not give
-  // another, and its password is not looked at. Where there is a password file, no user name or an
-  // empty one is anonymous, and then a password is a mistake and refused. The password of an
-  // unknown user is verified too, so that time does not tell who exists.
+  // A client with a certificate is the user that the certificate names. It may omit its user name
+  // but not give a different one, and its password is ignored. If there is a password file, a
+  // missing or empty user name means anonymous, and such a client is refused if it sends a
+  // password. The password of an unknown user is verified too, so that timing does not reveal which
+  // users exist.
   [[nodiscard]] AuthenticationResult authenticate(const Credentials& credentials) const;
-  // Whether that takes a password hash, and so milliseconds.
+  // Says whether `authenticate` needs a password hash, which takes milliseconds.
   [[nodiscard]] bool is_slow(const Credentials& credentials) const;
   // Returns a keyed hash of slow credentials and of the user's line in the file, for a LoginCache.
   // It is the same only as long as neither changes.

@@ -1,6 +1,7 @@
-// Who knows the users: everything that answers the question who somebody is.
+// Bundles everything that can authenticate a client.
 //
-// Immutable; a changed file is a new object, and a check that has begun ends with the old one.
+// The object is immutable. A changed file gives a new object, and a check that has already begun
+// finishes with the old object.
 // Thread: any.
 #pragma once
 

@@ -1,4 +1,5 @@
-// Lines of a file and where a mistake stands, for the two parsers of this room. Private; pure.
+// Splits a file into lines and formats errors with their position, for the two parsers of this
+// room. Private to the room; pure.
 #pragma once
 
 #include <cstddef>
@@ -14,7 +15,7 @@ class Lines {
  public:
   explicit Lines(std::string_view text) : rest_(text) {}
 
-  // False at the end. The end of the line is taken off, also the one of Windows.
+  // Returns false at the end of the text. Removes the line ending, LF or CR LF.
   bool next(std::string_view& line) {
     if (rest_.empty()) {
       return false;
@@ -28,7 +29,7 @@ class Lines {
     ++number_;
     return true;
   }
-  // Of the line that `next` gave last, counted from 1.
+  // Returns the number of the line that `next` gave last, counted from 1.
   [[nodiscard]] std::size_t number() const { return number_; }
 
  private:

@@ -1,7 +1,7 @@
-// Says whether the owner of a session can still log in. If not, the session makes way for the next
-// user who connects with its client id (P-17).
+// Says whether the owner of a session can still log in. If not, the session is given up for the
+// next user who connects with its client id (P-17).
 //
-// Thread: any. It is asked only when two users meet at one client id.
+// Thread: any. It is asked only when two different users use the same client id.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,7 @@ struct SessionOwner {
   std::optional<bool> by_certificate;
 };
 
-// The port through which fronts and shards ask about the users that are in force now.
+// Fronts and shards use this port to ask about the users that are configured now.
 class Logins {
  public:
   virtual ~Logins() = default;

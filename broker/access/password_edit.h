@@ -10,7 +10,7 @@
 namespace godwit::access {
 
 // Replaces the user's hash, or adds a line. A file without comments stays sorted by name; in one
-// with comments the new line comes last, so that it parts no comment from its user.
+// with comments the new line comes last, so that it separates no comment from its user.
 [[nodiscard]] std::string with_user(std::string_view text, std::string_view user_name,
                                     std::string_view hash);
 

@@ -16,7 +16,8 @@ namespace {
 constexpr std::size_t kUserNameBytesMax = 256;
 constexpr std::size_t kPasswordWarningsMax = 20;
 
-// Nobody's: salt and digest are made up, so no password is known to fit. Today's default cost.
+// This hash belongs to no user: salt and digest are made up, so no known password matches it. It
+// has the current default cost.
 constexpr std::string_view kDummyHash =
     "$argon2id$v=19$m=19456,t=2,p=1$Z29kd2l0LWR1bW15LXNhbA$"
     "R09EV0lUIERVTU1ZIEhBU0ggT0YgTk8gUEFTU1dPUkQ";

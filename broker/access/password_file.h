@@ -1,8 +1,9 @@
-// User names and password hashes, a user a line: `name:$argon2id$v=19$m=…,t=…,p=…$salt$hash`, or
-// `name:SCRAM-SHA-256$…` for whoever may prove the password without sending it (scram_verifier.h).
-// Mosquitto's hashes are read too (mosquitto_hash.h). Comments and blank lines are skipped. A name
-// with spaces around it counts as it is written, and also without them unless that is another user.
-// `godwit passwd` writes it. Pure: text in, text out; hashing is behind the port below.
+// Holds user names and password hashes. The file has one user per line:
+// `name:$argon2id$v=19$m=…,t=…,p=…$salt$hash`, or `name:SCRAM-SHA-256$…` for a user who may prove
+// the password without sending it (scram_verifier.h). Mosquitto's hashes are read too
+// (mosquitto_hash.h). Comments and blank lines are skipped. A name with spaces around it counts as
+// it is written, and also without the spaces unless that is another user's name.
+// `godwit passwd` writes the file. Pure: text in, text out; hashing is behind the port below.
 #pragma once
 
 #include <map>
@@ -15,33 +16,34 @@
 
 namespace godwit::access {
 
-// Hashing of passwords. Slow on purpose (about 20 ms and 19 MiB): called from a bounded pool of
-// threads, never from an I/O thread. Implemented in broker/crypto. Thread: any.
+// Hashes passwords; broker/crypto implements it. It is slow on purpose (about 20 ms and 19 MiB), so
+// calls come from a bounded pool of threads, never from an I/O thread. Thread: any.
 class PasswordHasher {
  public:
   virtual ~PasswordHasher() = default;
   [[nodiscard]] virtual Result<std::string> hash(std::string_view password) const = 0;
-  // Constant time in the password. False also for a hash that cannot be read.
+  // Takes constant time in the password. Also returns false for a hash that cannot be parsed.
   [[nodiscard]] virtual bool verify(std::string_view encoded_hash,
                                     std::string_view password) const = 0;
 };
 
 class PasswordFile {
  public:
-  // All mistakes at once, each with file and line.
+  // Reports all errors at once, each with file and line.
   [[nodiscard]] static Result<PasswordFile, std::vector<Error>> parse(std::string_view text,
                                                                       std::string_view file_name);
 
-  // Null for a user that does not exist; stand_ins.h has what is verified against then.
+  // Returns the user's hash, or null for an unknown user. stand_ins.h supplies a hash for that
+  // case.
   [[nodiscard]] const std::string* find(std::string_view user_name) const;
-  // Nobody's, at today's default cost.
+  // Returns a hash that belongs to no user and has the current default cost.
   [[nodiscard]] static std::string_view dummy_hash();
   using Hashes = std::map<std::string, std::string, std::less<>>;
   [[nodiscard]] const Hashes& hashes() const { return hashes_; }  // By user name.
 
   void set(std::string_view user_name, std::string_view encoded_hash);
   bool erase(std::string_view user_name);
-  // Sorted by name, as written to disk.
+  // Returns all entries in the format of the file, sorted by name and without comments.
   [[nodiscard]] std::string text() const;
   [[nodiscard]] std::size_t size() const { return hashes_.size() - second_names_.size(); }
   // Says whether `hashes` has this name only because a line has it with spaces around it.
@@ -51,8 +53,8 @@ class PasswordFile {
   // Names lines that were accepted but may not mean what their writer meant, with file and line.
   [[nodiscard]] const std::vector<std::string>& warnings() const { return warnings_; }
 
-  // A user name that can stand in the file: not empty, no `:`, no control character, at most 256
-  // bytes.
+  // Says whether the file can hold this name: it is not empty, has no `:` and no control character,
+  // and has at most 256 bytes.
   [[nodiscard]] static bool valid_user_name(std::string_view user_name);
   // Says whether the name is valid and its line would not be read as a comment.
   [[nodiscard]] static bool can_be_added(std::string_view user_name);

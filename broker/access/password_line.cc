@@ -16,7 +16,7 @@ constexpr std::uint32_t kMemoryKibMin = 8;
 constexpr std::uint32_t kMemoryKibMax = 1U << 20U;
 constexpr std::uint32_t kPassesMax = 64;
 constexpr std::uint32_t kLanesMax = 16;
-// In base64 without padding: salts of 8 to 64 bytes, hashes of 16 to 64.
+// These lengths are in base64 without padding: salts have 8 to 64 bytes, hashes 16 to 64.
 constexpr std::size_t kSaltTextMin = 11;
 constexpr std::size_t kHashTextMin = 22;
 constexpr std::size_t kBase64TextMax = 86;
@@ -54,7 +54,7 @@ bool take_base64(std::string_view& text, std::size_t min, std::size_t max) {
   return true;
 }
 
-// The PHC string form, with bounds on what it costs.
+// Says whether the hash has the PHC string format and a cost within bounds.
 bool is_argon2id(std::string_view hash) {
   return take(hash, "$argon2id$v=19$m=") && take_number(hash, kMemoryKibMin, kMemoryKibMax) &&
          take(hash, ",t=") && take_number(hash, 1, kPassesMax) && take(hash, ",p=") &&
@@ -82,7 +82,7 @@ std::optional<PasswordLine> PasswordLine::parse(std::string_view line) {
                                     PasswordFile::can_be_added(name) && is_own_hash(hash))) {
     return std::nullopt;
   }
-  // No name can have a tab, so one around it is only layout.
+  // A name cannot contain a tab, so a tab next to it is only layout.
   const bool has_tab = name.find('\t') != std::string_view::npos;
   return PasswordLine{has_tab ? without_blanks(name) : name, hash, is_well_formed};
 }

@@ -8,13 +8,13 @@ namespace godwit::access {
 
 // All parts are views into the line.
 struct PasswordLine {
-  // As it is written. Earlier versions took spaces around a name for a part of it.
+  // The name is kept as written, because earlier versions treat spaces around it as part of it.
   std::string_view name;
   std::string_view hash;
-  bool is_well_formed = false;  // It has a colon, and at most a comment follows the hash.
+  bool is_well_formed = false;  // The line has a colon, and at most a comment follows the hash.
 
   // Returns nothing for a comment and for a line of blanks. `#name:hash` with a hash that Godwit
-  // writes is no comment, because `godwit passwd` takes such names.
+  // writes is not a comment, because `godwit passwd` takes such names.
   [[nodiscard]] static std::optional<PasswordLine> parse(std::string_view line);
 };
 

@@ -14,8 +14,8 @@
 
 namespace godwit::access {
 
-// Rules in the order of the file, and where to find those that can concern a subject: a file with
-// a line for each of ten thousand devices asks a device only its own and the common ones.
+// Holds the rules in file order, with an index by user name and by client id. If a file has a line
+// for each of ten thousand devices, a device is checked only against its own and the common rules.
 struct Policy::Rules {
   using Positions = std::vector<std::uint32_t>;
 
@@ -45,7 +45,7 @@ struct Policy::Rules {
 
 namespace {
 
-// The rules that concern a subject and an action, in the order of the file.
+// Iterates over the rules that concern a subject and an action, in file order.
 template <class Rules>
 class Concerned {
  public:
@@ -55,7 +55,7 @@ class Concerned {
                   find(rules.of_client, subject.client_id), rules.common};
   }
 
-  // Null at the end.
+  // Returns null at the end.
   const Rule* next() {
     while (true) {
       Positions* first = nullptr;
@@ -106,7 +106,7 @@ Pattern pattern_of(mqtt::TopicFilter filter) {
   return pattern;
 }
 
-// Nothing if the rule can match nothing for this subject.
+// Returns nothing if the rule can match no topic for this subject.
 std::optional<Pattern> pattern_of(const Rule& rule, const Subject& subject) {
   Pattern pattern(rule.pattern.size());
   for (std::size_t i = 0; i < pattern.size(); ++i) {
@@ -119,7 +119,7 @@ std::optional<Pattern> pattern_of(const Rule& rule, const Subject& subject) {
 
 bool ends_open(const Pattern& pattern) { return pattern.back().kind == ResolvedLevel::Kind::kHash; }
 
-// Whether every topic of `inner` is one of `outer`.
+// Says whether `outer` matches every topic that `inner` matches.
 bool covers(const Pattern& outer, const Pattern& inner) {
   // MQTT-4.7.2-1
   if (outer[0].wildcard() && !inner[0].wildcard() && inner[0].text.starts_with('$')) {
@@ -137,19 +137,19 @@ bool covers(const Pattern& outer, const Pattern& inner) {
       return false;
     }
   }
-  // `a` does not cover `a/#`, though that takes `a`.
+  // `a` does not cover `a/#`, although `a/#` matches `a`.
   return inner.size() == outer.size();
 }
 
-// A level that no rule can name, because U+0000 is in no valid text.
+// No rule can name this level, because no valid text contains U+0000.
 constexpr std::string_view kFreshLevel{"\0", 1};
 
-// The topic of `length` levels that both patterns match and that has a fresh text wherever both
-// leave it open. False if there is none.
+// Builds the topic of `length` levels that both patterns match, with kFreshLevel wherever both have
+// a wildcard. Returns false if there is no such topic.
 bool represent(const Pattern& a, const Pattern& b, std::size_t length, std::string& topic) {
   topic.clear();
   for (std::size_t i = 0; i < length; ++i) {
-    // Beyond its levels a pattern that fits the length ends in `#`.
+    // A pattern that is shorter than `length` ends in `#`, which stands for the remaining levels.
     const ResolvedLevel& of_a = a[std::min(i, a.size() - 1)];
     const ResolvedLevel& of_b = b[std::min(i, b.size() - 1)];
     if (!of_a.wildcard() && !of_b.wildcard() && of_a.text != of_b.text) {
@@ -160,7 +160,8 @@ bool represent(const Pattern& a, const Pattern& b, std::size_t length, std::stri
     }
     topic.append(!of_a.wildcard() ? of_a.text : !of_b.wildcard() ? of_b.text : kFreshLevel);
   }
-  // `/#` has a parent that is no topic; and a leading wildcard takes no `$` (MQTT-4.7.2-1).
+  // The parent of `/#` is empty and so not a topic. A leading wildcard does not match a topic that
+  // begins with `$` (MQTT-4.7.2-1).
   const bool dollar_refused = topic.starts_with('$') && (a[0].wildcard() || b[0].wildcard());
   return !topic.empty() && !dollar_refused;
 }
@@ -170,7 +171,7 @@ struct Lengths {
   std::size_t to = 0;
 };
 
-// The numbers of levels of the topics that both patterns can match, up to `longest`.
+// Returns the range of level counts, up to `longest`, that both patterns can match.
 Lengths common_lengths(const Pattern& a, const Pattern& b, std::size_t longest) {
   Lengths lengths{1, longest};
   for (const Pattern* pattern : {&a, &b}) {
@@ -232,15 +233,16 @@ bool Policy::authorize(const Subject& subject, Action action, mqtt::TopicName to
   return false;
 }
 
-// Exact, by asking about finitely many topics that stand for all. For a rule R and a length n take
-// the topic t of n levels that both the filter and R match, with a fresh text at each level that
-// both leave open. An earlier rule that matches t is open at these levels too, and so matches every
-// topic of n levels that the filter and R match. So if R decides any topic of that length, it
-// decides t: the verdicts on these t, over all R and n, are all verdicts that occur. The default
-// comes last, as a rule that denies everything. Above the longest pattern all lengths are alike.
+// The result is exact, because a finite set of topics represents all topics. For a rule R and a
+// length n, take the topic t of n levels that both the filter and R match, with a fresh text at
+// each level where both have a wildcard. An earlier rule that matches t has wildcards at these
+// levels too, and so matches every topic of n levels that the filter and R match. So if R decides
+// any topic of that length, it decides t: the verdicts on these t, over all R and n, are all
+// verdicts that occur. The default comes last, as a rule that denies everything. All lengths above
+// the longest pattern behave alike.
 //
-// It ends at the first rule that covers the filter, since it decides what is left, or as soon as
-// both verdicts have been seen.
+// The search ends as soon as both verdicts have been seen, or at the first rule that covers the
+// filter, because that rule decides all remaining topics.
 FilterAccess Policy::authorize_filter(const Subject& subject, mqtt::TopicFilter filter) const {
   if (rules_->everything_allowed) {
     return FilterAccess::kAll;

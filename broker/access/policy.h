@@ -1,19 +1,21 @@
-// The one authorize(): may this subject do this to this topic?
+// Decides whether a subject may perform an action on a topic. All authorization goes through here.
 //
-// A Policy is immutable once parsed, cheap to copy, and shared by all threads. It answers at
-// subscribe, publish, live delivery, retained, resume, QoS 2 release, will and shared delivery
-// (docs/operations/access.md). Deny is the default, an empty policy denies everything.
+// A Policy is immutable once parsed, cheap to copy, and shared by all threads. It is consulted at
+// subscribe, publish, live delivery, retained delivery, session resume, QoS 2 release, will and
+// shared delivery (docs/operations/access.md). The default is deny, so an empty policy denies
+// everything.
 //
-// Rules are lines, the first that applies decides:
+// Each line is a rule, and the first rule that applies decides:
 //
 //   # allow or deny   who              what        topics
 //   allow             user dashboard   subscribe   #
 //   allow             everyone         any         devices/%c/#
 //   deny              client probe-7   publish     alarms/+
 //
-// who: `user NAME`, `client ID`, `anonymous`, `authenticated`, `everyone`. what: `publish`,
-// `subscribe` (also what is delivered), `any`. %c stands for the client id and %u for the user
-// name, each as a whole level; a name that contains `/`, `+` or `#` never matches such a level.
+// "who" is one of `user NAME`, `client ID`, `anonymous`, `authenticated`, `everyone`. "what" is one
+// of `publish`, `subscribe` (which also covers delivery), `any`. %c stands for the client id and %u
+// for the user name, each as a whole level; a name that contains `/`, `+` or `#` never matches such
+// a level.
 #pragma once
 
 #include <cstdint>
@@ -29,19 +31,19 @@ namespace godwit::access {
 
 enum class Action : std::uint8_t { kPublish, kSubscribe };
 
-// What a policy says of all the topics that a filter can match.
+// Summarizes a policy's decisions for all topics that a filter can match.
 enum class FilterAccess : std::uint8_t {
-  kAll,   // Every one is allowed: nothing to ask at delivery.
-  kSome,  // It depends on the topic: ask for each.
-  kNone,  // None is allowed: refuse the SUBSCRIBE.
+  kAll,   // Every topic is allowed: delivery needs no check.
+  kSome,  // The decision depends on the topic: check each delivery.
+  kNone,  // No topic is allowed: refuse the SUBSCRIBE.
 };
 
 class Policy {
  public:
-  // All mistakes at once, each with file and line.
+  // Reports all errors at once, each with file and line.
   [[nodiscard]] static Result<std::shared_ptr<const Policy>, std::vector<Error>> parse(
       std::string_view text, std::string_view file_name);
-  // For development mode and tests.
+  // Returns a policy that allows everything, for development mode and tests.
   [[nodiscard]] static std::shared_ptr<const Policy> allow_all();
   // Says whether this is the policy without a file of rules.
   [[nodiscard]] bool allows_all() const;

@@ -1,4 +1,4 @@
-// Who somebody is, once that has been proven. Part of every session key check (P-17).
+// A principal is the proven identity of a client. It is part of every session key check (P-17).
 #pragma once
 
 #include <string_view>
@@ -18,7 +18,7 @@ struct Principal {
   friend bool operator==(const Principal&, const Principal&) = default;
 };
 
-// Who asks for something: the principal and the client id it uses. Borrowed for one call.
+// A subject makes a request: it is a principal with its client id. It is borrowed for one call.
 struct Subject {
   const Principal& principal;
   std::string_view client_id;

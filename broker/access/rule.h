@@ -1,4 +1,4 @@
-// One line of a rule file, taken apart, and what it says of a topic. Private to the room.
+// Holds one parsed line of a rule file and matches it against topics. Private to the room.
 //
 // Pure values: immutable once parsed, read by all threads.
 #pragma once
@@ -14,14 +14,14 @@
 
 namespace godwit::access {
 
-// One level of a rule's topics.
+// Holds one level of a rule's topic pattern.
 struct PatternLevel {
   enum class Kind : std::uint8_t { kLiteral, kPlus, kHash, kClientId, kUserName };
   Kind kind = Kind::kLiteral;
-  std::string text;  // Of a literal.
+  std::string text;  // Text of a kLiteral level.
 };
 
-// A level as it counts for one subject: %c and %u have become texts.
+// Holds a level for one subject: %c and %u are replaced by its client id and user name.
 struct ResolvedLevel {
   enum class Kind : std::uint8_t { kLiteral, kPlus, kHash };
   Kind kind = Kind::kLiteral;
@@ -35,7 +35,7 @@ struct Rule {
 
   bool allow = false;
   Who who = Who::kEveryone;
-  std::string name;  // Of the user or client, for these two.
+  std::string name;  // User name for kUser, client id for kClient.
   bool publish = false;
   bool subscribe = false;
   std::vector<PatternLevel> pattern;
@@ -46,14 +46,14 @@ struct Rule {
   }
 };
 
-// `level`, the one at `depth`, for `subject`. False if it can match nothing: the name is empty (an
-// anonymous user), contains `/`, `+` or `#`, or begins with `$` at the top, where nobody gets the
-// server's own topics by the choice of a name.
+// Resolves `level`, which is at `depth`, for `subject`. Returns false if the level can match
+// nothing: the name is empty (an anonymous user), contains `/`, `+` or `#`, or begins with `$` at
+// the top level. The last case keeps a client from reaching the server's topics by choosing a name.
 [[nodiscard]] bool resolve(const PatternLevel& level, std::size_t depth, const Subject& subject,
                            ResolvedLevel& resolved);
 
-// Whether the rule's topics include this one, by the rules of section 4.7 (the `$` one included).
-// Allocates nothing.
+// Says whether the rule's pattern matches `topic` according to section 4.7, including the rule for
+// `$`. Allocates nothing.
 [[nodiscard]] bool matches(const Rule& rule, const Subject& subject, mqtt::TopicName topic);
 
 }  // namespace godwit::access

@@ -19,7 +19,8 @@ std::string quoted(std::string_view text) {
          (text.size() > kShownBytesMax ? "…\"" : "\"");
 }
 
-// The words of one line. A text in double quotes is one word; in it \" and \\ stand for themselves.
+// Splits one line into words. Text in double quotes is one word, in which \" and \\ stand for a
+// quote and a backslash.
 class Words {
  public:
   explicit Words(std::string_view line) : rest_(line) { skip_blanks(); }
@@ -28,7 +29,7 @@ class Words {
   [[nodiscard]] bool at_comment() const { return rest_.starts_with('#'); }
   [[nodiscard]] std::string_view rest() const { return without_blanks(rest_); }
 
-  // Nothing if there is no word left or a quote is not closed.
+  // Returns nothing if there is no word left or a quote is not closed.
   std::optional<std::string> next() {
     if (rest_.empty()) {
       return std::nullopt;
@@ -176,7 +177,7 @@ std::optional<std::string> parse_topics(Words& words, Rule& rule) {
     }
     rule.pattern.push_back(std::move(*parsed));
   }
-  // Taken as a comment, this slip would leave a rule that denies less than was meant.
+  // If this `#` were read as a comment, the rule would deny less than its writer meant.
   if (text->ends_with('/') && words.rest() == "#") {
     return "there is a space in front of the # of the topics";
   }

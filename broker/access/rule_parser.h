@@ -9,7 +9,7 @@
 
 namespace godwit::access {
 
-// All mistakes at once, each as "file:line: sentence".
+// Reports all errors at once, each as "file:line: sentence".
 [[nodiscard]] Result<std::vector<Rule>, std::vector<Error>> parse_rules(std::string_view text,
                                                                         std::string_view file_name);
 

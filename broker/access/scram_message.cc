@@ -7,8 +7,8 @@
 namespace godwit::access {
 namespace {
 
-// The value of the attribute that the text begins with, up to the next comma, which is taken off
-// with it; none if it begins otherwise, or if nothing follows the comma.
+// Returns the value of the attribute at the start of `text`, and removes the attribute and its
+// comma. Returns nothing if `text` does not begin with `name`, or if nothing follows the comma.
 std::optional<std::string_view> take_attribute(std::string_view& text, std::string_view name) {
   if (!text.starts_with(name)) {
     return std::nullopt;
@@ -24,7 +24,7 @@ std::optional<std::string_view> take_attribute(std::string_view& text, std::stri
   return text.empty() ? std::nullopt : std::optional(value);
 }
 
-// A saslname: "=2C" stands for a comma and "=3D" for an equals sign.
+// Decodes a saslname: "=2C" stands for a comma and "=3D" for an equals sign.
 std::optional<std::string> decode_name(std::string_view text) {
   std::string name;
   while (!text.empty()) {
@@ -52,7 +52,8 @@ bool is_nonce(std::string_view text) {
 }  // namespace
 
 std::optional<ScramClientFirst> parse_client_first(std::string_view message) {
-  // "n": the client knows no channel binding; "y": it thinks we do not. No authzid.
+  // "n" means that the client has no channel binding, "y" that it thinks the server has none. An
+  // authzid is refused.
   if (message.size() > kScramMessageBytesMax ||
       (!message.starts_with("n,,") && !message.starts_with("y,,"))) {
     return std::nullopt;

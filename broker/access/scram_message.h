@@ -1,8 +1,8 @@
-// The two messages that a SCRAM client sends (RFC 5802, section 7), taken apart. Private to the
-// room; pure. The views are into the message.
+// Parses the two messages that a SCRAM client sends (RFC 5802, section 7). The views point into the
+// message. Private to the room; pure.
 //
-// Stricter than the grammar where nothing is lost: a message is bounded, and optional extensions,
-// of which none is registered, are refused like mandatory ones.
+// The parser is stricter than the grammar where that does no harm: it limits the message size, and
+// refuses optional extensions (none is registered) as it refuses mandatory ones.
 #pragma once
 
 #include <optional>
@@ -17,14 +17,14 @@ inline constexpr std::size_t kScramMessageBytesMax = 2'048;
 inline constexpr std::size_t kScramNonceBytesMax = 256;
 
 struct ScramClientFirst {
-  std::string_view gs2_header;  // With its last comma.
-  std::string_view bare;        // What follows it.
+  std::string_view gs2_header;  // Includes its last comma.
+  std::string_view bare;        // The message after the GS2 header.
   std::string user_name;
   std::string_view nonce;
 };
 
-// None also for a client that wants channel binding, which we do not announce, or to act as
-// somebody else.
+// Returns nothing for a malformed message, and also if the client wants channel binding (which we
+// do not announce) or wants to act as another user.
 [[nodiscard]] std::optional<ScramClientFirst> parse_client_first(std::string_view message);
 
 struct ScramClientFinal {

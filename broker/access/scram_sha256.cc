@@ -19,14 +19,15 @@ Bytes to_bytes(std::string_view text) {
 
 }  // namespace
 
-// What the method shares with its exchanges, which a reload of the users does not cut short.
+// The method shares this state with its exchanges, so a reload of the users does not abort them.
 struct ScramSha256::Knowledge {
   Knowledge(PasswordFile its_file, Ports its_ports)
       : file(std::move(its_file)), stand_ins(file, its_ports.sha256), ports(std::move(its_ports)) {}
 
-  // Of an unknown user too, with keys that no proof fits.
+  // Returns the user's verifier. A user who has none gets a stand-in with keys that no proof
+  // matches.
   [[nodiscard]] ScramVerifier verifier(std::string_view user_name) const {
-    // Drawn for everybody, so that the time tells nobody apart.
+    // The stand-in is computed for every user, so that timing does not reveal which users exist.
     ScramVerifier stand_in = stand_ins.verifier(user_name);
     const std::string* hash = file.find(user_name);
     auto stored = hash == nullptr ? std::nullopt : ScramVerifier::parse(*hash);
@@ -65,7 +66,7 @@ class ScramSha256::Exchange final : public AuthenticationExchange {
  private:
   enum class State { kBegun, kAsked, kChallenged, kOver };
 
-  // SCRAM begins with the client; one that sent no data with its CONNECT is asked for it.
+  // In SCRAM the client sends first. A client that sent no data with its CONNECT is asked for it.
   ExchangeAnswer ask_for_first() {
     state_ = State::kAsked;
     return {.verdict = AuthenticationVerdict::kContinue};
@@ -104,7 +105,7 @@ class ScramSha256::Exchange final : public AuthenticationExchange {
             .data = to_bytes("v=" + to_base64(signature))};
   }
 
-  // RFC 5802, section 3: the proof is the client key, veiled by a signature that we can compute.
+  // RFC 5802, section 3: the proof is the client key, XORed with a signature that we can compute.
   [[nodiscard]] bool proven(const Digest256& proof) const {
     const Sha256& sha256 = knowledge_->ports.sha256;
     Digest256 client_key = sha256.hmac(verifier_.stored_key, as_bytes(auth_message_));
@@ -118,8 +119,8 @@ class ScramSha256::Exchange final : public AuthenticationExchange {
   State state_ = State::kBegun;
   ScramVerifier verifier_;
   std::string user_name_;
-  std::string channel_binding_;  // As the final message has to repeat it.
-  std::string nonce_;            // The client's and ours.
+  std::string channel_binding_;  // The value that the final message must repeat.
+  std::string nonce_;            // The client's nonce followed by ours.
   std::string auth_message_;     // Grows with the exchange.
 };
 

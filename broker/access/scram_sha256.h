@@ -1,9 +1,10 @@
-// SCRAM-SHA-256 (RFC 5802, RFC 7677) as a method of enhanced authentication: the client proves that
-// it knows the password without sending it, and the server that it knows the verifier.
+// Implements SCRAM-SHA-256 (RFC 5802, RFC 7677) as a method of enhanced authentication. The client
+// proves that it knows the password without sending it. The server proves that it knows the
+// verifier.
 //
-// Two steps: client first → server first (AUTH 0x18), client final → server final (in CONNACK, or
-// in AUTH 0x00). Without channel binding. User names are compared byte for byte; `godwit passwd`
-// takes only printable ASCII for SCRAM, which SASLprep leaves as it is.
+// An exchange has two steps: client first → server first (AUTH 0x18), client final → server final
+// (in CONNACK, or in AUTH 0x00). There is no channel binding. User names are compared byte for
+// byte; `godwit passwd` takes only printable ASCII for SCRAM, which SASLprep leaves as it is.
 //
 // Thread: any; pure apart from its ports.
 #pragma once
@@ -22,10 +23,10 @@ class ScramSha256 final : public AuthenticationMethod {
  public:
   struct Ports {
     const Sha256& sha256;
-    // Fills with bytes that nobody can guess. Thread: any.
+    // Fills the span with unpredictable bytes. Thread: any.
     std::function<void(std::span<std::byte>)> fill_random;
   };
-  // What `ports` names outlives the method and its exchanges; those may outlive the method.
+  // The objects in `ports` outlive the method and its exchanges. Exchanges may outlive the method.
   ScramSha256(PasswordFile file, Ports ports);
 
   [[nodiscard]] std::string_view name() const override { return "SCRAM-SHA-256"; }

@@ -13,7 +13,7 @@ constexpr std::string_view kPrefix = "SCRAM-SHA-256$";
 constexpr std::size_t kSaltBytesMin = 8;
 constexpr std::size_t kSaltBytesMax = 64;
 
-// The text up to `end`, which is taken off with it; none if there is no such end.
+// Returns the text before `end` and removes both. Returns nothing if `end` does not occur.
 std::optional<std::string_view> take_until(std::string_view& text, char end) {
   const std::size_t at = text.find(end);
   if (at == std::string_view::npos) {

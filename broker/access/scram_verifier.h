@@ -1,5 +1,6 @@
-// What the server keeps of a password for SCRAM-SHA-256 (RFC 5802, RFC 7677): enough to check a
-// proof, not enough to make one. As text, in the form of RFC 5803, which PostgreSQL writes too:
+// A verifier is the data that the server stores of a password for SCRAM-SHA-256 (RFC 5802, RFC
+// 7677). It is enough to check a proof, but not to make a proof. Its text has the format of RFC
+// 5803, which PostgreSQL writes too:
 //
 //   SCRAM-SHA-256$<iterations>:<salt>$<stored key>:<server key>      (base64)
 //
@@ -16,9 +17,9 @@
 
 namespace godwit::access {
 
-// RFC 7677, section 4, asks for at least as many.
+// RFC 7677, section 4, asks for at least this many iterations.
 inline constexpr std::uint32_t kScramIterationsMin = 4'096;
-// What a file may ask of us when a password is checked against it: half a second.
+// This limits the work that a file can demand: checking a password then takes half a second.
 inline constexpr std::uint32_t kScramIterationsMax = 1'000'000;
 
 struct ScramVerifier {
@@ -29,12 +30,12 @@ struct ScramVerifier {
 
   [[nodiscard]] static ScramVerifier make(std::string_view password, Bytes salt,
                                           std::uint32_t iterations, const Sha256& sha256);
-  // None if it is not of this form or out of bounds.
+  // Returns nothing if the text is not of this form or out of bounds.
   [[nodiscard]] static std::optional<ScramVerifier> parse(std::string_view text);
   [[nodiscard]] static bool is_form(std::string_view text);
   [[nodiscard]] std::string text() const;
 
-  // Whether this is the password, for clients that send it. Slow on purpose.
+  // Checks the password of a client that sends the password itself. It is slow on purpose.
   [[nodiscard]] bool fits(std::string_view password, const Sha256& sha256) const;
 };
 

@@ -5,7 +5,7 @@
 namespace godwit::access {
 
 SecretBytes::~SecretBytes() {
-  // memset would be left out by the compiler, since nobody reads the memory afterwards.
+  // The compiler would remove a memset, because nothing reads the memory afterwards.
   if (!bytes_.empty()) {
     explicit_bzero(bytes_.data(), bytes_.size());
   }

@@ -1,6 +1,6 @@
-// Bytes that are overwritten before their memory is given back: a password on its way.
+// SecretBytes holds a password in transit and overwrites it before the memory is freed.
 //
-// Thread: the owner's. Moves, and copies where the owner says so; each copy is wiped too.
+// Thread: the owner's. It can be moved, and copied if the owner asks; each copy is wiped too.
 #pragma once
 
 #include <utility>
@@ -12,7 +12,7 @@ namespace godwit::access {
 class SecretBytes {
  public:
   SecretBytes() = default;
-  // Takes the memory of `bytes`; what the caller copied before is the caller's to wipe.
+  // Takes over the memory of `bytes`. The caller must wipe any copies that it made before.
   SecretBytes(Bytes&& bytes) : bytes_(std::move(bytes)) {}  // NOLINT(google-explicit-constructor)
   explicit SecretBytes(ByteView bytes) : bytes_(bytes.begin(), bytes.end()) {}
   SecretBytes(const SecretBytes&) = default;

@@ -47,7 +47,7 @@ ScramVerifier StandIns::verifier(std::string_view user_name) const {
   const Digest256 second = draw("more salt", user_name);
   append(verifier.salt, first);
   append(verifier.salt, second);
-  verifier.salt.resize(cost.salt_size);  // At most 64.
+  verifier.salt.resize(cost.salt_size);  // A salt has at most 64 bytes.
   return verifier;
 }
 

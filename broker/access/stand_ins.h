@@ -1,11 +1,11 @@
-// What is used in place of the hash of a user that does not exist, so that neither the time of an
-// answer nor what it says tells who exists.
+// A stand-in replaces the hash of a user that does not exist, so that neither the timing nor the
+// content of a reply reveals which users exist.
 //
-// The stand-in of a name is always the same while the file is, and takes its costs from the entries
-// of the file in the proportion in which they occur there. What it is drawn by comes from the
-// file's contents, so whoever may not read the file cannot foretell it, and every node that has the
-// file gives the same answers. A changed file changes the salts of stand-ins and not those of
-// users.
+// A name keeps its stand-in as long as the file is unchanged. Stand-ins take their costs from the
+// entries of the file, in the proportion in which they occur there. The key that selects them is
+// derived from the file's contents. So they cannot be predicted without reading the file, and every
+// node with that file gives the same replies. A change of the file changes the salts of stand-ins,
+// but not the salts of users.
 //
 // Thread: any, once made. Pure.
 #pragma once
@@ -23,12 +23,12 @@ namespace godwit::access {
 
 class StandIns {
  public:
-  // `sha256` outlives it.
+  // `sha256` outlives this object.
   StandIns(const PasswordFile& file, const Sha256& sha256);
 
-  // A hash to verify against and to forget the answer: it may be another user's.
+  // Returns a hash to verify against. Ignore the outcome: the hash may be another user's.
   [[nodiscard]] std::string_view hash(std::string_view user_name) const;
-  // With keys that no password has.
+  // Returns a verifier with keys that no password matches.
   [[nodiscard]] ScramVerifier verifier(std::string_view user_name) const;
 
  private:
