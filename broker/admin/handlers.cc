@@ -35,7 +35,7 @@ Response metrics(const Operations& operations) {
   add_readiness(operations.readiness(), readiness);
   std::vector<const MetricSheet*> sheets = operations.sheets();
   sheets.push_back(&readiness);
-  // The version of the exposition format, as Prometheus asks for it.
+  // The content type names the version of the exposition format, as Prometheus requires.
   return {200, "text/plain; version=0.0.4; charset=utf-8",
           metrics_text(sheets, read_process_metrics(), operations.version())};
 }

@@ -1,12 +1,12 @@
-// The pages of the administrator's HTTP listener, as a function from a request to a response. How
-// they travel is broker/net's business; the application puts the two together.
+// Implements the pages of the admin HTTP listener as a function from a request to a response.
+// broker/net does the transport, and the application connects the two.
 //
 //   /metrics   counters and gauges, for Prometheus
-//   /livez     200 while the process turns; never depends on anything outside it
-//   /readyz    200 while clients are taken; else 503 and why
+//   /livez     200 while the process runs; never depends on anything outside it
+//   /readyz    200 while clients are accepted; otherwise 503 with the reason
 //   /version   JSON
-//   /cluster   JSON: all nodes, as this one knows them
-//   /          a list of these
+//   /cluster   JSON: all nodes, as this node knows them
+//   /          a list of these pages
 //
 // Owner: the application. Thread: the service thread.
 #pragma once
@@ -18,9 +18,9 @@
 
 namespace godwit::admin {
 
-// GET or HEAD: the difference is not seen here.
+// A request is a GET or a HEAD; the handlers do not see the difference.
 struct Request {
-  std::string_view target;  // With its query, which is not looked at.
+  std::string_view target;  // Includes the query, which is ignored.
 };
 
 struct Response {

@@ -17,7 +17,7 @@ using prometheus::ClientMetric;
 using prometheus::MetricFamily;
 using prometheus::MetricType;
 
-// The rows of one name, over all sheets; by label and its value.
+// A family holds the sums of one metric name over all sheets, keyed by label and label value.
 struct Family {
   const MetricName* name = nullptr;
   std::map<std::pair<std::string_view, std::string_view>, std::int64_t> sums;
@@ -27,7 +27,7 @@ MetricType type_of(MetricKind kind) {
   return kind == MetricKind::kCounter ? MetricType::Counter : MetricType::Gauge;
 }
 
-// Sorted by name, so that two scrapes can be compared.
+// The result is sorted by name, so that two scrapes can be compared.
 std::map<std::string_view, Family> add_up(std::span<const MetricSheet* const> sheets) {
   std::map<std::string_view, Family> families;
   for (const MetricSheet* sheet : sheets) {
@@ -45,7 +45,7 @@ std::map<std::string_view, Family> add_up(std::span<const MetricSheet* const> sh
 
 ClientMetric value_of(MetricKind kind, double value) {
   ClientMetric metric;
-  // Only the one of the family's type is written.
+  // Only the value that matches the family's type is written.
   (kind == MetricKind::kCounter ? metric.counter.value : metric.gauge.value) = value;
   return metric;
 }

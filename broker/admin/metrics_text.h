@@ -1,4 +1,4 @@
-// Metrics in the text format of Prometheus. The only place that knows it, and its library.
+// Writes metrics in the text format of Prometheus. No other code knows that format or its library.
 //
 // Pure. Thread: any; counters are read while their threads go on counting.
 #pragma once
@@ -12,7 +12,7 @@
 
 namespace godwit::admin {
 
-// What has the same name and labels in several sheets is added up.
+// Adds up the metrics that have the same name and labels in several sheets.
 [[nodiscard]] std::string metrics_text(std::span<const MetricSheet* const> sheets,
                                        const ProcessMetrics& process, const Version& version);
 

@@ -1,4 +1,4 @@
-// What the administrator's side may ask of the running broker. The application implements it.
+// The admin handlers query the running broker through this port. The application implements it.
 //
 // Thread: all calls come from the service thread and return at once.
 #pragma once
@@ -14,19 +14,20 @@ namespace godwit::admin {
 
 struct Version {
   std::string version;   // "0.1.0"
-  std::string revision;  // Of the source; "unknown" outside a repository.
+  std::string revision;  // Source revision; "unknown" outside a repository.
   std::string build;     // "release", "debug".
 };
 
-// A node of the cluster, as this one knows it.
+// Describes a node of the cluster as the local node knows it.
 struct ClusterNode {
-  std::uint64_t node = 0;  // Its place among the members, from 1.
+  std::uint64_t node = 0;  // Position among the members, from 1.
   std::string address;
-  // "up"; "waits for its disk"; "lacks space": there; "leaving": it will stop; "unreachable":
-  // others reach it, this one does not; "down".
+  // The state is "up", "waits for its disk", "lacks space" (on that node's disk), "leaving" (the
+  // node is about to stop), "unreachable" (other nodes reach it, the local node does not) or
+  // "down".
   std::string state;
-  // The rest is empty or 0 for a node that is down.
-  std::vector<std::uint64_t> reaches;  // Other nodes.
+  // The remaining fields are empty or 0 for a node that is down.
+  std::vector<std::uint64_t> reaches;  // The other nodes that this node reaches.
   std::uint64_t clients = 0;
   std::uint64_t shards_led = 0;
 };
@@ -34,12 +35,13 @@ struct ClusterNode {
 class Operations {
  public:
   virtual ~Operations() = default;
-  // Ready once all listeners take connections and clients can have sessions, until a stop begins.
+  // The node is ready once all listeners accept connections and clients can have sessions, until a
+  // shutdown begins.
   [[nodiscard]] virtual Readiness readiness() const = 0;
   [[nodiscard]] virtual Version version() const = 0;
-  // Of a node alone: none.
+  // Returns the nodes of the cluster. The list is empty for a standalone node.
   [[nodiscard]] virtual std::vector<ClusterNode> cluster() const = 0;
-  // All sheets of the process; they live as long as this port.
+  // Returns all metric sheets of the process. They live as long as this port.
   [[nodiscard]] virtual const std::vector<const MetricSheet*>& sheets() const = 0;
 };
 

@@ -20,7 +20,7 @@ std::string read_file(const char* path) {
 }
 
 std::uint64_t resident_memory_bytes() {
-  // proc(5), statm: size, resident, ... in pages.
+  // statm lists size, resident size and more, in pages; see proc(5).
   std::istringstream fields(read_file("/proc/self/statm"));
   std::uint64_t size = 0;
   std::uint64_t resident = 0;
@@ -29,7 +29,7 @@ std::uint64_t resident_memory_bytes() {
 }
 
 std::uint64_t open_descriptors() {
-  // Since Linux 6.2 the folder's size: a list of a million takes a second.
+  // Since Linux 6.2 the directory's size is the count. Listing a million entries takes a second.
   struct stat folder {};
   if (stat("/proc/self/fd", &folder) == 0 && folder.st_size > 0) {
     return static_cast<std::uint64_t>(folder.st_size);
@@ -40,7 +40,7 @@ std::uint64_t open_descriptors() {
     return 0;
   }
   const auto count = std::distance(begin(entries), end(entries));
-  // Not the one that lists them.
+  // The descriptor that lists the directory does not count.
   return static_cast<std::uint64_t>(count) - 1;
 }
 
@@ -61,7 +61,7 @@ std::uint64_t descriptors_max() {
   return getrlimit(RLIMIT_NOFILE, &limit) == 0 ? limit.rlim_cur : 0;
 }
 
-// When the machine was started, in seconds since 1970.
+// Returns the boot time of the machine, in seconds since 1970.
 double boot_time_seconds() {
   std::istringstream lines(read_file("/proc/stat"));
   std::string line;

@@ -1,4 +1,4 @@
-// What the kernel knows of this process.
+// Reads the kernel's statistics about this process.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Whether a node takes clients, and why not. /readyz and the metrics tell it from the same table.
+// Says whether a node accepts clients, and if not, why. /readyz and the metrics use the same table.
 #pragma once
 
 #include <array>
@@ -12,7 +12,7 @@ enum class Readiness : std::uint8_t {
   kStarting,
   kOtherNodes,  // A new node has not met all others yet.
   kLeaders,     // Some shard has no leader that this node follows.
-  kOldCopy,     // The same, and the store lacks entries that this node had acknowledged.
+  kOldCopy,     // As kLeaders, and the store lacks entries that this node had acknowledged.
   kDiskSpace,   // This node refuses publishes that the others would take.
   kStopping,
 };
@@ -20,7 +20,7 @@ enum class Readiness : std::uint8_t {
 struct NotReady {
   Readiness readiness;
   std::string_view label;  // The value of the metric's label `reason`.
-  std::string_view text;   // What /readyz says.
+  std::string_view text;   // The text in the reply of /readyz.
 };
 
 inline constexpr std::array kNotReady{
