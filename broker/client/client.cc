@@ -10,7 +10,7 @@
 namespace godwit::client {
 namespace {
 
-// An output buffer of this size is kept for what comes next.
+// An empty output buffer up to this size is kept for reuse.
 constexpr std::size_t kKeptOutputMax = std::size_t{64} << 10U;
 
 }  // namespace
@@ -79,7 +79,7 @@ void Client::lost(ClientEvents& events) {
 
 void Client::end_unanswering(std::string_view what, ClientEvents& events) {
   end();
-  // Nobody listens: a goodbye would only be waited for.
+  // The server does not respond, so sending more would only delay the close.
   output_.clear();
   output_begin_ = 0;
   events.disconnected({.by = EndedBy::kUnanswering, .text = what});
@@ -108,7 +108,7 @@ Instant Client::next_deadline() const {
   if (online == nullptr) {
     return kNever;
   }
-  // One PINGREQ at a time; what else goes out meanwhile keeps the connection alive as well.
+  // Only one PINGREQ is outstanding at a time. Other packets also keep the connection alive.
   if (online->pingresp_due != kNever || online->ping_after == Duration::zero()) {
     return online->pingresp_due;
   }
@@ -120,7 +120,7 @@ void Client::sent(std::size_t count, Instant now) {
   output_begin_ += count;
   if (auto* online = std::get_if<Online>(&state_); online != nullptr && count > 0) {
     if (online->pingresp_due != kNever) {
-      // PINGREQ may stand behind a long message that is still on its way.
+      // PINGREQ may be queued behind a long message that is still being sent.
       online->pingresp_due = add_saturating(now, settings_.limits.pingresp_timeout);
     }
   }
@@ -131,7 +131,7 @@ void Client::sent(std::size_t count, Instant now) {
       Bytes().swap(output_);
     }
   } else if (output_begin_ > kKeptOutputMax && output_begin_ > output_.size() / 2) {
-    // A socket that is never quite done: what it has taken must not pile up. Each byte is moved at
+    // The output may never drain completely, and sent bytes must not pile up. Each byte is moved at
     // most once on average.
     output_.erase(output_.begin(), output_.begin() + static_cast<std::ptrdiff_t>(output_begin_));
     output_begin_ = 0;
@@ -193,7 +193,7 @@ bool Client::awaits_answer(mqtt::PacketId id) const {
                      [id](const Request& request) { return request.packet_id == id; });
 }
 
-// MQTT-2.2.1-3: not 0, and not busy with a message or a request.
+// MQTT-2.2.1-3: the id is not 0 and not in use by a message or a request.
 mqtt::PacketId Client::next_message_id() {
   window_.make_room();
   mqtt::PacketId id;
@@ -303,7 +303,7 @@ void Client::disconnect(mqtt::ReasonCode reason) {
                  output_);
     show_sent(before);
   }
-  end();  // MQTT-3.14.4-1: nothing follows it.
+  end();  // MQTT-3.14.4-1: no packet follows DISCONNECT.
 }
 
 }  // namespace godwit::client

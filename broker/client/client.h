@@ -1,16 +1,17 @@
-// One MQTT client, without the network: bytes of the server in, bytes for the server and events
-// out. It speaks 3.1, 3.1.1 and 5.0, keeps the session's state over connections, and keeps within
-// what the server allows.
+// Client is an MQTT client without the network. It takes bytes from the server, and produces bytes
+// for the server and events. It speaks 3.1, 3.1.1 and 5.0, keeps the session state across
+// connections, and stays within the server's limits.
 //
 //   connect ─► bytes ─► receive(CONNACK) ─► events.connected ─► publish, subscribe, … ─► disconnect
 //      ▲                                                               │
 //      └──────────── a new connection; what was unfinished is resent ◄─┘ lost
 //
-// Pure: time is handed in, `next_deadline` says when `tick` is due. Whoever owns it moves
-// `output()` to the socket after every call (`sent`), and closes the socket once the client is not
-// `open()` and its output is empty. Thread: its owner's. It sends no topic alias and allows none.
+// Pure: time is passed in, and `next_deadline` says when `tick` is due. After every call the owner
+// writes `output()` to the socket and reports that with `sent`. The owner closes the socket once
+// the client is not `open()` and its output is empty. Thread: its owner's. The client neither sends
+// nor accepts topic aliases.
 //
-// What the server may do wrong ends the connection with an event; a call at the wrong time is
+// A protocol error of the server ends the connection with an event. A call at the wrong time fails
 // a CHECK.
 #pragma once
 
@@ -38,11 +39,11 @@
 
 namespace godwit::client {
 
-// Views, copied by `publish`.
+// The fields are views; `publish` copies the data.
 struct OutgoingMessage {
   mqtt::TopicName topic;  // Not empty.
   ByteView payload;
-  mqtt::PropertiesView properties;                       // As a client may send them. 5.0.
+  mqtt::PropertiesView properties;                       // Only those that a client may send. 5.0.
   std::optional<std::uint32_t> message_expiry_interval;  // Seconds. 5.0.
   mqtt::Qos qos = mqtt::Qos::kAtMostOnce;
   bool retain = false;
@@ -50,7 +51,7 @@ struct OutgoingMessage {
 
 class Client {
  public:
-  // `settings` have passed `check`.
+  // `settings` must have passed `check`.
   explicit Client(ClientSettings settings);
   Client(const Client&) = delete;
   Client& operator=(const Client&) = delete;
@@ -60,46 +61,48 @@ class Client {
   using Watcher = std::function<void(mqtt::Sender sender, ByteView packet)>;
   void watch(Watcher watcher) { watcher_ = std::move(watcher); }
 
-  // A connection of the network has begun: CONNECT goes out. Not while `open()`.
+  // Sends CONNECT on a new network connection. It must not be called while `open()`.
   void connect(Instant now);
 
-  // Bytes from the server: the number of bytes used. An unfinished packet is left to be shown
-  // again, with more behind it. All are used once the client is not open any more.
+  // Processes bytes from the server and returns how many it consumed. The caller passes an
+  // incomplete packet again when more bytes have arrived. Once the client is no longer open, it
+  // consumes all bytes.
   [[nodiscard]] std::size_t receive(ByteView input, Instant now, ClientEvents& events);
-  // The network's connection has ended. Nothing if the client has ended it first.
+  // Tells the client that the network connection has ended. Does nothing if the client ended first.
   void lost(ClientEvents& events);
 
-  // Call it at `next_deadline`, or later, or earlier for nothing.
+  // Handles timeouts. Call it at `next_deadline` or later; an earlier call does nothing.
   void tick(Instant now, ClientEvents& events);
   [[nodiscard]] Instant next_deadline() const;
 
-  // Bytes for the socket. Valid until the next call.
+  // Returns the bytes to write to the socket. The view is valid until the next call.
   [[nodiscard]] ByteView output() const { return ByteView(output_).subspan(output_begin_); }
-  // The socket has taken this many of them.
+  // Reports that the socket has taken the first `count` bytes of `output()`.
   void sent(std::size_t count, Instant now);
 
-  // Requests. Each answer is an event with the id returned here; kNoPacketId at QoS 0, which has
-  // none. Filters and messages may be temporaries.
+  // These functions send requests. Each reply is an event with the id returned here. A QoS 0
+  // publish has no reply and returns kNoPacketId. Filters and messages may be temporaries.
   [[nodiscard]] Result<mqtt::PacketId, RequestError> publish(const OutgoingMessage& message,
                                                              Instant now);
-  // `subscription_identifier`: 0 for none. Not empty.
+  // `requests` must not be empty. A `subscription_identifier` of 0 means none.
   [[nodiscard]] Result<mqtt::PacketId, RequestError> subscribe(
       std::span<const mqtt::FilterRequest> requests, std::uint32_t subscription_identifier,
       Instant now);
   [[nodiscard]] Result<mqtt::PacketId, RequestError> unsubscribe(
       std::span<const mqtt::TopicFilter> filters, Instant now);
-  // The end, with DISCONNECT. 5.0: kDisconnectWithWill has the will published nevertheless.
+  // Ends the connection with DISCONNECT. In 5.0, kDisconnectWithWill makes the server publish the
+  // will anyway.
   void disconnect(mqtt::ReasonCode reason = mqtt::ReasonCode::kSuccess);
 
-  // Between `connect` and the end.
+  // Returns true from `connect` until the connection ends.
   [[nodiscard]] bool open() const { return !std::holds_alternative<Ended>(state_); }
-  // Between CONNACK and the end.
+  // Returns true from CONNACK until the connection ends.
   [[nodiscard]] bool online() const { return std::holds_alternative<Online>(state_); }
-  // Of the last CONNACK.
+  // Returns the server's limits from the last CONNACK.
   [[nodiscard]] const ServerOffer& offer() const { return offer_; }
-  // Ours, or the one that the server has chosen.
+  // Returns the configured client id, or the id that the server has assigned.
   [[nodiscard]] const std::string& client_id() const { return settings_.client_id; }
-  // QoS 1 and 2 messages that are not finished.
+  // Returns the number of outgoing QoS 1 and 2 messages in flight.
   [[nodiscard]] std::size_t in_flight() const { return window_.size(); }
 
  private:
@@ -109,8 +112,8 @@ class Client {
     bool clean_start;
   };
   struct Online {
-    Duration ping_after;  // 0: no keep alive.
-    Instant last_packet;  // When we last sent one.
+    Duration ping_after;  // 0 means no keep alive.
+    Instant last_packet;  // Time at which we last sent a packet.
     Instant pingresp_due = kNever;
   };
   struct Request {
@@ -118,7 +121,7 @@ class Client {
     mqtt::PacketType type;  // SUBSCRIBE or UNSUBSCRIBE.
     std::size_t filters = 0;
   };
-  struct Incoming;  // The one call that takes a packet; client_receive.cc.
+  struct Incoming;  // Handles one received packet; see client_receive.cc.
 
   [[nodiscard]] bool is_v5() const { return mqtt::is_v5(settings_.version); }
   [[nodiscard]] std::optional<RequestError> refusal_of(const OutgoingMessage& message) const;
@@ -128,10 +131,10 @@ class Client {
   [[nodiscard]] mqtt::PacketId next_message_id();
   [[nodiscard]] mqtt::PacketId next_request_id();
   [[nodiscard]] bool awaits_answer(mqtt::PacketId id) const;
-  // Appends a packet.
+  // Appends a packet to the output.
   template <class Packet>
   void send(const Packet& packet, Instant now);
-  // The same for a request, unless it is larger than the server takes.
+  // Appends a request to the output, unless it exceeds the server's Maximum Packet Size.
   template <class Packet>
   Result<mqtt::PacketId, RequestError> send_request(const Packet& packet, Request request,
                                                     Instant now);
@@ -147,15 +150,16 @@ class Client {
   Bytes output_;
   std::size_t output_begin_ = 0;
   Bytes list_;        // Filters of the request that is being written.
-  Bytes properties_;  // Its properties.
+  Bytes properties_;  // Properties of that request.
 
-  // The session's state (section 4.1), and whether the server should have the same.
+  // These fields are the session state (section 4.1). `is_resumable_` says whether the server
+  // should have the session too.
   bool is_resumable_ = false;
   SendWindow window_;
   std::bitset<65'536> unreleased_;  // QoS 2 ids received and not yet released (MQTT-4.3.3-10).
 
-  // Of this connection.
-  std::size_t unfinished_received_ = 0;  // Of `unreleased_`: what counts against our maximum.
+  // These fields belong to the current connection.
+  std::size_t unfinished_received_ = 0;  // Ids in `unreleased_` that count against our maximum.
   std::vector<Request> requests_;
   std::uint16_t last_id_ = 0;
 };

@@ -1,4 +1,4 @@
-// CONNACK: agreeing on session and bounds, and sending again what is unfinished.
+// Handles CONNACK: agrees on the session and the limits, and resends the messages in flight.
 #include <algorithm>
 
 #include "broker/client/incoming.h"
@@ -10,13 +10,13 @@ using mqtt::ReasonCode;
 
 namespace {
 
-// A PINGREQ goes out after this share of the keep alive, so that neither a late tick nor the way
-// to the socket makes the pause too long (MQTT-3.1.2-20).
+// A PINGREQ goes out after this fraction of the keep alive, so that neither a late tick nor a delay
+// before the socket makes the pause too long (MQTT-3.1.2-20).
 constexpr Duration ping_pause(std::uint16_t keep_alive_seconds) {
   return Duration(std::chrono::seconds(keep_alive_seconds)) * 3 / 4;
 }
 
-// Why a packet that was sent before may not be sent under this offer; success if it may.
+// Returns the reason why `offer` forbids resending this packet, or kSuccess if it allows that.
 ReasonCode resend_refusal(ByteView packet, const ServerOffer& offer) {
   const auto first = std::to_integer<unsigned>(packet[0]);
   if (packet.size() > offer.maximum_packet_size) {
@@ -54,7 +54,7 @@ void Client::Incoming::operator()(const mqtt::Connack& packet) const {
   }
 }
 
-// False if the connection is over.
+// Returns false if the connection has ended.
 bool Client::Incoming::agree_on_session(bool session_present) const {
   if (session_present) {
     const bool clean_start = std::get<AwaitingConnack>(client.state_).clean_start;
@@ -70,10 +70,10 @@ bool Client::Incoming::agree_on_session(bool session_present) const {
   for (const mqtt::PacketId id : client.window_.discard_all()) {
     events.discarded(id);
   }
-  return client.open();  // A handler may have ended it.
+  return client.open();  // A handler may have ended the connection.
 }
 
-// False if the connection is over.
+// Returns false if the connection has ended.
 bool Client::Incoming::begin(const mqtt::Connack& packet) const {
   ClientSettings& settings = client.settings_;
   client.offer_ = ServerOffer::from(packet.properties);
@@ -83,7 +83,7 @@ bool Client::Incoming::begin(const mqtt::Connack& packet) const {
     refuse(ReasonCode::kProtocolError, "CONNACK without the client identifier it should assign");
     return false;
   }
-  // The server may shorten the life of a session, to nothing.
+  // The server may shorten the Session Expiry Interval, even to 0.
   client.is_resumable_ =
       keeps_session(settings) && client.offer_.session_expiry_seconds.value_or(1) != 0;
   // MQTT-3.1.2-21, MQTT-3.2.2-21
@@ -95,7 +95,7 @@ bool Client::Incoming::begin(const mqtt::Connack& packet) const {
   return true;
 }
 
-// MQTT-4.4.0-1: what is not finished, as far as the quota goes.
+// MQTT-4.4.0-1: resends the messages in flight, as far as the send quota allows.
 void Client::Incoming::resend() const {
   while (client.online()) {
     const InFlight* entry = client.window_.next_resend();

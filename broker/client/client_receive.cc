@@ -1,4 +1,4 @@
-// Everything but CONNACK: messages, answers, and the end.
+// Handles all packets except CONNACK: messages, replies and the end of the connection.
 #include <algorithm>
 #include <utility>
 
@@ -23,7 +23,7 @@ std::size_t Client::receive(ByteView input, Instant now, ClientEvents& events) {
   const Incoming incoming{*this, now, events};
   if (auto* online = std::get_if<Online>(&state_); online != nullptr && !input.empty()) {
     if (online->pingresp_due != kNever) {
-      // PINGRESP may stand behind a long message that is still on its way.
+      // PINGRESP may be queued behind a long message that is still arriving.
       online->pingresp_due = add_saturating(now, settings_.limits.pingresp_timeout);
     }
   }
@@ -32,7 +32,8 @@ std::size_t Client::receive(ByteView input, Instant now, ClientEvents& events) {
                                     .limits = settings_.limits.codec};
   std::size_t used = 0;
   while (open() && used < input.size()) {
-    // Decided on the first byte: what does not speak MQTT may never send a whole packet.
+    // The first byte decides, because a peer that does not speak MQTT may never send a whole
+    // packet.
     if (!online() && packet_type(input[used]) != PacketType::kConnack) {
       incoming.refuse(ReasonCode::kProtocolError, "the first packet is not CONNACK");
       break;
@@ -73,7 +74,7 @@ void Client::Incoming::acknowledge(PacketType type, mqtt::PacketId id, ReasonCod
   client.send(mqtt::PublishAck{type, id, reason, {}}, now);
 }
 
-// --- Messages for us ---
+// --- Incoming messages ---
 
 void Client::Incoming::operator()(const mqtt::Publish& packet) const {
   if (packet.topic_alias != 0) {
@@ -118,7 +119,7 @@ void Client::Incoming::released(mqtt::PacketId id) const {
   acknowledge(PacketType::kPubcomp, id);  // MQTT-4.3.3-11
 }
 
-// --- Answers to us ---
+// --- Replies from the server ---
 
 void Client::Incoming::operator()(const mqtt::PublishAck& packet) const {
   switch (packet.type) {

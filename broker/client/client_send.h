@@ -1,4 +1,4 @@
-// Private to the room: how a packet gets into the output.
+// Appends a packet to the client's output. Private to the room.
 #pragma once
 
 #include "broker/client/client.h"

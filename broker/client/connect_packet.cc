@@ -9,7 +9,8 @@ using mqtt::PropertyId;
 
 constexpr std::uint16_t kReceiveMaximumDefault = 65'535;
 
-// What is said by saying nothing is left out. No Topic Alias Maximum: the server may use none.
+// Omits properties that have their default value. Without a Topic Alias Maximum the server may not
+// use topic aliases.
 Bytes connect_properties(const ClientSettings& settings) {
   Bytes raw;
   mqtt::PropertiesWriter writer(raw);

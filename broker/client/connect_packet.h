@@ -1,4 +1,4 @@
-// Private to the room: CONNECT from the settings.
+// Builds the CONNECT packet from the settings. Private to the room.
 #pragma once
 
 #include "base/bytes.h"
@@ -6,7 +6,7 @@
 
 namespace godwit::client {
 
-// Appends the packet. `clean_start` is that of this connection, not of the settings.
+// Appends the packet. `clean_start` applies to this connection and overrides the settings.
 void append_connect(const ClientSettings& settings, bool clean_start, Bytes& out);
 
 }  // namespace godwit::client

@@ -1,4 +1,4 @@
-// What happens to a client, told to whoever uses it.
+// Defines the events that a client reports to its owner.
 #pragma once
 
 #include <cstdint>
@@ -11,19 +11,19 @@ namespace godwit::client {
 
 struct Connected {
   bool session_present = false;
-  mqtt::PropertiesView properties;  // Of the CONNACK. What they allow is in Client::offer().
+  mqtt::PropertiesView properties;  // CONNACK properties; Client::offer() has their limits.
 };
 
 struct Refusal {
   mqtt::ReasonCode reason{};
   std::string_view text;              // The server's Reason String, or empty.
-  std::string_view server_reference;  // Where to go instead (0x9C, 0x9D), or empty.
+  std::string_view server_reference;  // Another server to use (0x9C, 0x9D), or empty.
 };
 
 enum class EndedBy : std::uint8_t {
-  kServer,       // It sent DISCONNECT.
-  kNetwork,      // The bytes stopped, without a word.
-  kBadPacket,    // The server broke the protocol, and we ended it.
+  kServer,       // The server sent DISCONNECT.
+  kNetwork,      // The network connection ended without DISCONNECT.
+  kBadPacket,    // The server broke the protocol, and we ended the connection.
   kUnanswering,  // No CONNACK or PINGRESP in time.
 };
 
@@ -34,29 +34,31 @@ struct Ending {
   std::string_view server_reference;  // As in Refusal.
 };
 
-// Every view is good during the call. A handler may call the client's requests (publish, subscribe,
-// unsubscribe, disconnect), and nothing else of it.
+// Every view is valid only during the call. A handler may call the client's requests (publish,
+// subscribe, unsubscribe, disconnect), but no other function of the client.
 class ClientEvents {
  public:
   virtual ~ClientEvents() = default;
 
   virtual void connected(const Connected& connected) = 0;
-  // CONNACK with a failure. The connection is over.
+  // Reports a CONNACK with a failure code. The connection is over.
   virtual void refused(const Refusal& refusal) = 0;
-  // At QoS 2 once a message, at QoS 1 at least once. Its acknowledgement is already in the output,
-  // before anything that the handler does.
+  // Delivers a message: exactly once at QoS 2, at least once at QoS 1. Its acknowledgement is
+  // already in the output, ahead of anything that the handler sends.
   virtual void message(const mqtt::Publish& message) = 0;
-  // A message at QoS 1 or 2 is finished: taken if the reason is no error. Before `connected` for
-  // one of an earlier connection that this server does not allow to be sent again.
+  // Reports that a QoS 1 or 2 message is finished. The server accepted it if `reason` is not an
+  // error. The event comes before `connected` for a message of an earlier connection that this
+  // server does not allow to be resent.
   virtual void published(mqtt::PacketId id, mqtt::ReasonCode reason) = 0;
-  // A message at QoS 1 or 2 is forgotten without an answer, because the session it belonged to is
-  // gone; it may have arrived. Comes before `connected`.
+  // Reports that a QoS 1 or 2 message is dropped without a reply, because its session is gone. The
+  // message may have arrived. The event comes before `connected`.
   virtual void discarded(mqtt::PacketId id) = 0;
-  // One code a filter, in the order of the request; 3.1.1 says 0x80 for a failure.
+  // Reports a SUBACK with one code per filter, in request order. In 3.1.1 a failure is 0x80.
   virtual void subscribed(mqtt::PacketId id, ByteView reason_codes) = 0;
-  // No codes in 3.1.1.
+  // Reports an UNSUBACK. In 3.1.1 it has no codes.
   virtual void unsubscribed(mqtt::PacketId id, ByteView reason_codes) = 0;
-  // The connection is over, and not by Client::disconnect. Requests without an answer get none.
+  // Reports that the connection has ended, unless Client::disconnect ended it. Pending requests get
+  // no reply.
   virtual void disconnected(const Ending& ending) = 0;
 };
 

@@ -1,4 +1,4 @@
-// Private to the room: one packet of the server, and what becomes of it.
+// Handles one packet from the server. Private to the room.
 #pragma once
 
 #include <optional>
@@ -10,7 +10,8 @@
 
 namespace godwit::client {
 
-// An overload a type. A handler that is called may end the connection: look before going on.
+// Each packet type has an overload. An event handler may end the connection, so the code checks the
+// state after calling a handler.
 struct Client::Incoming {
   Client& client;
   Instant now;
@@ -24,20 +25,20 @@ struct Client::Incoming {
   void operator()(const mqtt::Pingresp& packet) const;
   void operator()(const mqtt::Disconnect& packet) const;
   void operator()(const mqtt::Auth& packet) const;
-  // The decoder gives a client nothing else.
+  // The decoder gives a client no other packet types.
   template <class Packet>
   void operator()(const Packet&) const {
     CHECK(false);
   }
 
-  // The server has broken the protocol.
+  // Ends the connection because the server has violated the protocol.
   void refuse(mqtt::ReasonCode reason, std::string_view what) const;
   void acknowledge(mqtt::PacketType type, mqtt::PacketId id,
                    mqtt::ReasonCode reason = mqtt::ReasonCode::kSuccess) const;
   void receive_exactly_once(const mqtt::Publish& packet) const;
   void released(mqtt::PacketId id) const;
   void settle(AckOutcome outcome, const mqtt::PublishAck& packet) const;
-  // The request that this answers, which is forgotten; none ends the connection.
+  // Removes and returns the request that this reply answers. Ends the connection if there is none.
   [[nodiscard]] std::optional<Request> answered(mqtt::PacketType type, mqtt::PacketId id) const;
 
   [[nodiscard]] bool begin(const mqtt::Connack& packet) const;

@@ -1,4 +1,4 @@
-// Why the client does not send what it was asked to. Nothing has been sent; the connection stands.
+// Says why the client refuses a request. Nothing has been sent, and the connection is unaffected.
 #pragma once
 
 #include <cstdint>
@@ -7,8 +7,8 @@
 namespace godwit::client {
 
 enum class RequestError : std::uint8_t {
-  kOffline,             // Before CONNACK, or after the end.
-  kWindowFull,          // As many messages are unfinished as the server or our limits allow: wait.
+  kOffline,             // Before CONNACK, or after the connection has ended.
+  kWindowFull,          // The server's or our limit on messages in flight is reached: wait.
   kOutputFull,          // The socket has not taken output_bytes_max bytes yet: wait.
   kTooManyRequests,     // requests_max requests are not answered yet: wait.
   kTooLarge,            // Over the server's Maximum Packet Size (MQTT-3.2.2-15).
@@ -19,10 +19,10 @@ enum class RequestError : std::uint8_t {
   kSharedSubscriptionsNotSupported,
 };
 
-// A sentence's end: "the message is larger than the broker takes".
+// Returns the end of a sentence, such as "the message is larger than the broker takes".
 [[nodiscard]] std::string_view request_error_text(RequestError error);
 
-// Whether the same request may be taken later on this connection.
+// Says whether the same request may succeed later on this connection.
 [[nodiscard]] constexpr bool is_passing(RequestError error) {
   return error == RequestError::kWindowFull || error == RequestError::kOutputFull ||
          error == RequestError::kTooManyRequests;

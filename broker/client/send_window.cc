@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::size_t kPlacesMin = 16;
 constexpr std::size_t kPlacesMax = 65'536;
-// A place keeps a buffer up to this size for the next message.
+// A slot keeps a buffer up to this size for the next message.
 constexpr std::size_t kKeptBufferMax = 4'096;
 
 }  // namespace
@@ -30,7 +30,7 @@ bool SendWindow::is_free(mqtt::PacketId id) const {
 }
 
 void SendWindow::make_room() {
-  // At most half full, so that the next free place is near; 65,536 places hold every id.
+  // The table stays at most half full, so a free slot is near. 65,536 slots hold every id.
   if (count_ * 2 >= table_.size() && table_.size() < kPlacesMax) {
     grow();
   }
@@ -52,7 +52,7 @@ void SendWindow::add(mqtt::PacketId id, mqtt::Qos qos, ByteView packet) {
 const InFlight* SendWindow::next_resend() {
   while (!resend_.empty()) {
     InFlight* entry = find(resend_.back());
-    // Finished meanwhile, or sent already: nothing to repeat.
+    // A message that has finished meanwhile or was already sent needs no resend.
     if (entry == nullptr || entry->uses_quota) {
       resend_.pop_back();
       continue;
@@ -96,7 +96,7 @@ AckOutcome SendWindow::pubrec(mqtt::PacketId id, bool is_error) {
       finish(*entry);
       return AckOutcome::kFinished;
     }
-    // MQTT-4.3.3-6: from here on only PUBREL is repeated, so the message is let go.
+    // MQTT-4.3.3-6: from here on only PUBREL is repeated, so the packet is freed.
     release_packet(*entry);
     entry->state = SendState::kAwaitPubcomp;
     entry->order = next_order_++;
@@ -182,7 +182,7 @@ void SendWindow::finish(InFlight& entry) {
 void SendWindow::grow() {
   std::vector<InFlight> old = std::exchange(table_, {});
   table_.resize(old.empty() ? kPlacesMin : old.size() * 2);
-  // Twice as many places keep apart what was apart before.
+  // Ids in different slots stay in different slots when the table doubles.
   for (InFlight& entry : old) {
     if (entry.state != SendState::kFree) {
       table_[entry.packet_id.value() & (table_.size() - 1)] = std::move(entry);

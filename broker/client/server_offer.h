@@ -1,5 +1,5 @@
-// What the server allows on this connection, out of its CONNACK (MQTT 5.0, 3.2.2.3). In 3.1.1 a
-// server has no words for it, and everything is allowed.
+// Holds the limits and features that the server announces in its CONNACK (MQTT 5.0, 3.2.2.3). A
+// 3.1.1 server cannot announce any, so everything is allowed.
 #pragma once
 
 #include <cstdint>

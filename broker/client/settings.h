@@ -1,5 +1,5 @@
-// What a client says of itself in CONNECT, and its bounds. Plain values; `check` says whether they
-// can travel.
+// Defines the contents of a client's CONNECT and the client's limits. They are plain values;
+// `check` says whether they can be sent.
 #pragma once
 
 #include <chrono>
@@ -17,7 +17,7 @@
 
 namespace godwit::client {
 
-// Published by the server when the connection ends without DISCONNECT.
+// The server publishes the will when the connection ends without DISCONNECT.
 struct WillSettings {
   std::string topic;
   std::string payload;
@@ -32,23 +32,24 @@ struct UserProperty {
 };
 
 struct ClientLimits {
-  // QoS 1 and 2 messages that the server may leave unfinished towards us; announced in 5.0, and
-  // more than that ends the connection (0x93).
+  // Limits the incoming QoS 1 and 2 messages in flight. In 5.0 the limit is announced, and
+  // exceeding it ends the connection (0x93).
   std::uint16_t receive_maximum = 256;
-  // The same in the other direction, if the server allows as many: `publish` says kWindowFull.
+  // Limits the outgoing messages in flight, unless the server's limit is lower. At the limit
+  // `publish` returns kWindowFull.
   std::uint16_t in_flight_max = 256;
-  // Bytes kept of them to be sent again, in sessions that outlive a connection: kWindowFull, but a
-  // single message is always taken.
+  // Limits the bytes kept for resending in a persistent session. At the limit `publish` returns
+  // kWindowFull, but an empty window always accepts one message.
   std::size_t in_flight_bytes_max = std::size_t{64} << 20U;
-  // SUBSCRIBE and UNSUBSCRIBE packets without an answer: kTooManyRequests.
+  // Limits the SUBSCRIBE and UNSUBSCRIBE packets without a reply. One more gets kTooManyRequests.
   std::size_t requests_max = 64;
-  // Bytes that the socket has not taken: `publish` says kOutputFull while there are more.
+  // `publish` returns kOutputFull while more bytes than this wait for the socket.
   std::size_t output_bytes_max = std::size_t{1} << 20U;
-  // Between CONNECT and CONNACK. The network's connection is somebody else's.
+  // Limits the time from CONNECT to CONNACK. Opening the network connection is not included.
   Duration connack_timeout = std::chrono::seconds(30);
-  // Between PINGREQ and PINGRESP, counted from the last byte that moved in either direction.
+  // Limits the wait for PINGRESP, counted from the last byte that moved in either direction.
   Duration pingresp_timeout = std::chrono::seconds(20);
-  // Of what the server sends. A smaller maximum_packet_size than the ceiling is announced in 5.0.
+  // Limits the server's packets. In 5.0 a maximum_packet_size below the ceiling is announced.
   mqtt::CodecLimits codec = {.maximum_packet_size = mqtt::kPacketSizeCeiling,
                              .topic_levels_max = std::numeric_limits<std::uint16_t>::max(),
                              .user_properties_max = std::numeric_limits<std::uint16_t>::max()};
@@ -56,29 +57,29 @@ struct ClientLimits {
 
 struct ClientSettings {
   mqtt::ProtocolVersion version = mqtt::ProtocolVersion::k5_0;
-  std::string client_id;  // Empty: the server makes one up. Not with a kept session or 3.1.
-  // Drops what the server knows from earlier. Later connections of the same Client resume their
-  // session, if it is kept.
+  std::string client_id;  // Empty: the server assigns it. Required in 3.1, and to resume in 3.1.1.
+  // Discards any session that the server has from before. Later connections of the same Client
+  // resume their session if it is persistent.
   bool clean_start = true;
-  // 5.0: how long the server keeps the session after the connection; 0: not at all. In 3.1.1 it
-  // is kept exactly without clean_start.
+  // In 5.0 the server keeps the session this long after the connection ends; 0 means not at all. In
+  // 3.1.1 the session is persistent exactly if clean_start is false.
   std::uint32_t session_expiry_seconds = 0;
-  // The server may have a session from somebody who used the client id before this object was
-  // made: a program that was started again. A message at QoS 2 that was half delivered then may be
-  // delivered twice. Without it such a session ends the connection (MQTT-3.2.2-4).
+  // Accepts a session that was created under this client id before this object existed, as after a
+  // restart of the program. A QoS 2 message that was half delivered then may be delivered twice.
+  // Without this flag such a session ends the connection (MQTT-3.2.2-4).
   bool adopts_session = false;
-  std::uint16_t keep_alive_seconds = 60;  // 0: none. The server's word goes before it.
+  std::uint16_t keep_alive_seconds = 60;  // 0 means none. Server Keep Alive overrides it.
   std::optional<std::string> user_name;
   std::optional<std::string> password;
   std::optional<WillSettings> will;
-  std::vector<UserProperty> user_properties;  // 5.0, of CONNECT.
+  std::vector<UserProperty> user_properties;  // Sent in CONNECT; 5.0 only.
   ClientLimits limits;
 };
 
-// Whether the session outlives its connection, as far as this side can say.
+// Says whether the settings ask for a persistent session. The server may decide otherwise.
 [[nodiscard]] bool keeps_session(const ClientSettings& settings);
 
-// Refuses what no CONNECT can say, with a sentence that names the setting.
+// Refuses settings that no CONNECT can carry, with a sentence that names the setting.
 [[nodiscard]] Result<void> check(const ClientSettings& settings);
 
 }  // namespace godwit::client
