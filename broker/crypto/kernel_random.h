@@ -1,4 +1,5 @@
-// Chance from the kernel's generator (getrandom), for whatever must not be guessed.
+// Provides random bytes from the kernel's generator (getrandom), for values that must be
+// unpredictable.
 #pragma once
 
 #include <array>
@@ -11,15 +12,16 @@
 
 namespace godwit::crypto {
 
-// Fills `bytes`. Blocks only before the kernel's generator is ready, early at boot; it cannot fail
-// on a kernel that has it, so a failure ends the process. Thread: any.
+// Fills `bytes`. Blocks only before the kernel's generator is ready, early at boot; getrandom
+// cannot fail on a kernel that has it, so a failure ends the process. Thread: any.
 void fill_random(std::span<std::byte> bytes);
 
-// A key for the keyed hashes, drawn once at start. Thread: any.
+// Returns a key for the keyed hashes. It is drawn once at start. Thread: any.
 [[nodiscard]] HashKey make_hash_key();
 
-// The Random port. Draws a few numbers ahead, so that most calls make no system call. Not for
-// secrets that must be gone once used: fill_random keeps nothing. Thread: the owner's.
+// Implements the Random port. It draws a few numbers ahead, so that most calls make no system call.
+// Secrets that must leave no trace after use need fill_random, which buffers nothing.
+// Thread: the owner's.
 class KernelRandom final : public Random {
  public:
   [[nodiscard]] std::uint64_t next_u64() override;

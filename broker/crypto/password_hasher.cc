@@ -19,7 +19,7 @@ constexpr std::size_t kHashBytes = 32;
 Result<std::string> Argon2PasswordHasher::hash(std::string_view password) const {
   std::array<std::byte, kPasswordSaltBytes> salt{};
   fill_random(salt);
-  // With the closing zero, which the string then gives back.
+  // The length includes the terminating zero, which is cut off below.
   std::string encoded(argon2_encodedlen(cost_.passes, cost_.memory_kib, cost_.lanes,
                                         kPasswordSaltBytes, kHashBytes, Argon2_id),
                       '\0');
@@ -37,7 +37,7 @@ bool Argon2PasswordHasher::verify(std::string_view encoded_hash, std::string_vie
   if (const auto hash = access::MosquittoHash::parse(encoded_hash)) {
     return fits_mosquitto_hash(*hash, password);
   }
-  // The library reads up to a zero; one inside the text would hide what follows it.
+  // The library stops at a zero byte, so a zero inside the text would hide the rest.
   if (encoded_hash.find('\0') != std::string_view::npos) {
     return false;
   }

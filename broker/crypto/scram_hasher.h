@@ -1,6 +1,6 @@
-// SCRAM-SHA-256 verifiers behind the port of broker/access, with salts from the kernel.
+// Implements the port of broker/access with SCRAM-SHA-256 verifiers and salts from the kernel.
 //
-// Thread: any; `iterations` times half a microsecond a call.
+// Thread: any. A call takes half a microsecond per iteration.
 #pragma once
 
 #include <cstdint>
@@ -15,11 +15,11 @@ namespace godwit::crypto {
 
 class ScramHasher final : public access::PasswordHasher {
  public:
-  // Within kScramIterationsMin and kScramIterationsMax.
+  // `iterations` is between kScramIterationsMin and kScramIterationsMax.
   explicit ScramHasher(std::uint32_t iterations = access::kScramIterationsMin);
 
-  // Refuses a password that is not printable ASCII: clients put others into a normal form
-  // (SASLprep, RFC 4013) before they use them, and the two would not agree.
+  // Refuses a password that is not printable ASCII. Clients normalize such passwords (SASLprep, RFC
+  // 4013) before they use them, so client and server would not agree.
   [[nodiscard]] Result<std::string> hash(std::string_view password) const override;
   [[nodiscard]] bool verify(std::string_view encoded_hash,
                             std::string_view password) const override;

@@ -9,7 +9,7 @@
 namespace godwit::crypto {
 namespace {
 
-// Never null: the library takes a null key for one that it should know already.
+// Never returns null: OpenSSL takes a null key to mean "reuse the previous key".
 const unsigned char* data(ByteView bytes) {
   static constexpr unsigned char kNothing = 0;
   return bytes.empty() ? &kNothing : reinterpret_cast<const unsigned char*>(bytes.data());

@@ -1,11 +1,11 @@
-// SHA-256, HMAC and PBKDF2 by OpenSSL, behind the port of broker/access. Thread: any.
+// Implements the port of broker/access for SHA-256, HMAC and PBKDF2 with OpenSSL. Thread: any.
 #pragma once
 
 #include "broker/access/sha256.h"
 
 namespace godwit::crypto {
 
-// What the library cannot do for want of memory ends the process.
+// The process ends if the library fails for lack of memory.
 class OpensslSha256 final : public access::Sha256 {
  public:
   [[nodiscard]] access::Digest256 hash(ByteView text) const override;
