@@ -1,8 +1,8 @@
 // Counts the bytes on each raft stream that the other node has not confirmed. Heartbeats wait
 // behind them.
 //
-// Thread: any. The host's thread sends, the peer thread confirms and a third one looks, so a mutex
-// guards the counts.
+// Thread: any. The host's thread sends, the peer thread confirms and a third thread reads, so a
+// mutex guards the counts.
 #pragma once
 
 #include <cstdint>
@@ -16,14 +16,14 @@ namespace godwit::post {
 
 class Backlogs {
  public:
-  // A link of 10 Mbit/s needs a heartbeat interval for this.
+  // A link of 10 Mbit/s needs one heartbeat interval for this many bytes.
   static constexpr std::int64_t kLongBytes = std::int64_t{256} << 10U;
 
   void add(NodeId node, std::int64_t bytes) {
     const std::lock_guard lock(mutex_);
     streams_[node].bytes += bytes;
   }
-  // Only a node that is up and understands it is told of delays.
+  // Delay notes go only to a node that is up and understands them.
   void set_listens(NodeId node, bool listens) {
     const std::lock_guard lock(mutex_);
     streams_[node].listens = listens;
@@ -48,7 +48,7 @@ class Backlogs {
   };
 
   mutable std::mutex mutex_;
-  std::map<NodeId, Stream> streams_;  // The mutex guards it.
+  std::map<NodeId, Stream> streams_;  // Guarded by mutex_.
 };
 
 }  // namespace godwit::post

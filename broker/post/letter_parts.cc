@@ -8,7 +8,7 @@ Result<std::optional<ByteView>, LetterParts::Fault> LetterParts::join(std::uint1
                                                                       ByteView part) {
   const auto is = [&](PartKind one) { return kind == static_cast<std::uint16_t>(one); };
   joined_ = {};
-  // Whoever begins anew has given up what was before.
+  // The start of a new letter means that the sender has abandoned any incomplete letter.
   if (is(PartKind::kOnly) || is(PartKind::kFirst)) {
     begun_.emplace();
   }
@@ -24,7 +24,7 @@ Result<std::optional<ByteView>, LetterParts::Fault> LetterParts::join(std::uint1
   }
   if (is(PartKind::kOnly)) {
     begun_.reset();
-    return part;  // Nearly every letter; it is not copied.
+    return part;  // Nearly every letter has one part, and is not copied.
   }
   if (!is(PartKind::kLast)) {
     append(*begun_, part);

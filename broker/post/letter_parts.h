@@ -1,5 +1,5 @@
-// Long letters in parts, so that none fills a stream alone: cut by the writer, and joined by the
-// reader, of one stream from one node. Pure; thread: the owner's.
+// Splits long letters into parts, so that no letter fills a stream alone. The sender cuts, and the
+// receiver joins with one object for each node's stream. Pure; thread: the owner's.
 #pragma once
 
 #include <cstddef>
@@ -12,20 +12,20 @@
 
 namespace godwit::post {
 
-// Kinds of frames on the data stream.
+// These are the kinds of frames on the data stream.
 enum class PartKind : std::uint16_t { kOnly = 1, kFirst, kNext, kLast };
 
 class LetterParts {
  public:
   static constexpr std::size_t kPartBytes = std::size_t{1} << 20U;
-  // What shards may have on their way together is less.
+  // This limit is more than all shards together may have in flight.
   static constexpr std::size_t kLetterBytesMax = std::size_t{256} << 20U;
 
   explicit LetterParts(std::size_t letter_bytes_max = kLetterBytesMax)
       : letter_bytes_max_(letter_bytes_max) {}
 
-  // Calls `send(kind, part)` with each part in order, until one is not taken. The last one also
-  // says how long the letter is: a stream can lose one that it had taken.
+  // Calls `send(kind, part)` for each part in order, and stops when a part is refused. The last
+  // part also carries the length of the letter, because a stream can lose a part that it accepted.
   template <class Send>
   static bool cut(ByteView letter, Send send) {
     if (letter.size() <= kPartBytes) {
@@ -44,8 +44,9 @@ class LetterParts {
   }
 
   enum class Fault : std::uint8_t { kOutOfOrder, kTooLong };
-  // The letter, if this was its last part: valid until the next call, and as long as `part`, which
-  // it is if there was only one. After a fault the next letter begins anew.
+  // Returns the letter if `part` completes it. The view is valid until the next call; for a letter
+  // of one part it is `part` itself and valid only as long. After a fault the next letter starts
+  // afresh.
   [[nodiscard]] Result<std::optional<ByteView>, Fault> join(std::uint16_t kind, ByteView part);
 
  private:
@@ -53,7 +54,7 @@ class LetterParts {
 
   std::size_t letter_bytes_max_;
   std::optional<Bytes> begun_;
-  Bytes joined_;  // The last one that had several parts.
+  Bytes joined_;  // The last letter that had several parts.
 };
 
 }  // namespace godwit::post

@@ -1,5 +1,5 @@
-// What has come from other nodes, and what became of what was sent there, on its way to the host's
-// thread. Each is for the function of host::Host that stands beside it.
+// News carries data from other nodes, and the outcomes of sends, to the host's thread. The comment
+// beside each type names the function of host::Host that handles it.
 #pragma once
 
 #include <cstdint>
@@ -24,15 +24,15 @@ struct LetterFrom {  // receive
   NodeId node;
   records::Letter letter;
 };
-struct ChunkFrom {  // receive_chunk; if that refuses it: PostOffice::refuse
+struct ChunkFrom {  // receive_chunk; on refusal PostOffice::refuse
   NodeId node;
   Bytes chunk;
 };
-struct Met {  // For whoever keeps account of the nodes: the streams to it are there.
+struct Met {  // Goes to the code that tracks the nodes: the streams to this node are up.
   peer::Identity peer;
   std::uint32_t level = 0;  // The feature level that both nodes speak.
 };
-struct ProgressFrom {  // This goes to whoever keeps account of the nodes too.
+struct ProgressFrom {  // Also goes to the code that tracks the nodes.
   NodeId node;
   peer::Id process{};
   ProgressNote note;
@@ -47,18 +47,19 @@ struct SnapshotSent {  // snapshot_sent
   replica::SnapshotId id;
   raft::GroupId group;
   raft::ReplicaId to;
-  std::optional<raft::LogPosition> sent;  // Nothing: it did not arrive.
+  std::optional<raft::LogPosition> sent;  // Empty if the snapshot did not arrive.
 };
 using News = std::variant<FrameFrom, LetterFrom, ChunkFrom, Met, ProgressFrom, Unreachable, Delayed,
                           SnapshotSent>;
 
-// Thread: the peer thread's, the courier's and the host's; must not block.
+// Thread: the peer thread, the courier's thread and the host's thread call it. It must not block.
 class NewsReceiver {
  public:
   virtual ~NewsReceiver() = default;
-  // False: what comes waits at its sender. What has to be told is told anyway.
+  // While this returns false, incoming data waits at its sender. Events that must not be lost are
+  // still reported.
   [[nodiscard]] virtual bool has_room() const = 0;
-  // In order.
+  // Takes the news in order.
   virtual void hear(std::vector<News> news) = 0;
 };
 

@@ -16,7 +16,7 @@ using peer::StreamKind;
 
 namespace {
 
-// Kinds of frames on the snapshot and the status stream.
+// These are the kinds of frames on the snapshot and the status stream.
 constexpr std::uint16_t kChunk = 1;
 constexpr std::uint16_t kChunkWord = 1;
 constexpr std::uint16_t kProgressNote = 2;
@@ -99,7 +99,7 @@ bool PostOffice::send_frame(NodeId to, const replica::Frame& frame) {
   peer::Frames frames;
   for (const raft::Message& message : frame.messages) {
     peer::add_message(message, frames);
-    // Entries of many groups together may be more than a peer takes at once.
+    // The entries of many groups together may exceed the size that a peer accepts at once.
     if (frames.size_bytes() >= peer::SendQueue::kGatheredBytesMax) {
       if (!send_messages(to, frames)) {
         return false;
@@ -145,7 +145,7 @@ void PostOffice::ended(const host::SnapshotToSend& snapshot, bool arrived) {
   news_.hear(std::move(news));
 }
 
-// Begun again and again, as long as the other node needs it.
+// The log is rate-limited because the transfer is retried as long as the other node needs it.
 void PostOffice::unreadable(const storage::StorageError& error) {
   log_.client_event(LogLevel::kError, "snapshot_unreadable", {{"problem", error.text}});
 }
@@ -176,7 +176,7 @@ bool PostOffice::receive(peer::Received& received) {
   }
   std::vector<News> news;
   if (!read(received, news)) {
-    // Its writer is broken, or we are: what it has said is worth nothing, and both begin anew.
+    // The sender or this node is faulty. The input is discarded, and both begin a new conversation.
     probe_.was_unreadable();
     news.clear();
     news.emplace_back(Unreachable{received.from});

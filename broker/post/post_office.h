@@ -1,10 +1,10 @@
-// Sends what a host says to other nodes, and reads what comes from there: start here.
+// Sends a host's output to other nodes and decodes their input. Start reading the room here.
 //
 //   PostOffice post({news, clock, metrics}, {});        // The receiver of the node's Peers.
 //   post.open(*peers);                                  // Before they connect to anybody.
 //   post.send(host.take_to_peers());                    // Each turn.
 //
-// Owner: the application; ends after the Peers. Threads: README.md.
+// Owner: the application; it is destroyed after the Peers. Threads: README.md.
 #pragma once
 
 #include <map>
@@ -24,14 +24,14 @@
 namespace godwit::post {
 
 struct PostSettings {
-  std::uint16_t shard_count = 0;  // Of the cluster.
-  // For a chunk of a snapshot to be written over there.
+  std::uint16_t shard_count = 0;  // Number of shards in the cluster.
+  // The other node must write a chunk of a snapshot within this time.
   Duration chunk_deadline = std::chrono::minutes(1);
 };
 
 class PostOffice final : public peer::Receiver, private SnapshotCourier::Way {
  public:
-  // They outlive it. `metrics` belongs to the peer thread.
+  // The ports outlive the PostOffice. `metrics` belongs to the peer thread.
   struct Ports {
     NewsReceiver& news;
     const Clock& clock;
@@ -49,9 +49,9 @@ class PostOffice final : public peer::Receiver, private SnapshotCourier::Way {
   void open(peer::Sender& sender);
   void close() { courier_.stop(); }
 
-  // What does not go out is heard as Unreachable.
+  // A failed send is reported as Unreachable.
   void send(host::ToPeers to_peers);
-  // The host has refused this chunk: its snapshot is over.
+  // Tells the sender that the host has refused this chunk, which ends the snapshot transfer.
   void refuse(const ChunkFrom& chunk);
   // The receiver has to speak peer::kProgressLevel. Returns false if the note does not go out.
   [[nodiscard]] bool send_progress(NodeId to, const ProgressNote& note);
@@ -61,24 +61,24 @@ class PostOffice final : public peer::Receiver, private SnapshotCourier::Way {
   [[nodiscard]] bool announce_delay(bool is_late);
 
  private:
-  // Receiver.
+  // These functions implement peer::Receiver.
   [[nodiscard]] bool receive(peer::Received& received) override;
   void sent(const std::vector<peer::Sent>& outcomes) override;
   void peer_up(const peer::Identity& peer, std::uint32_t level) override;
   void peer_down(const peer::Identity& peer) override;
-  // Way.
+  // These functions implement SnapshotCourier::Way.
   [[nodiscard]] bool send_chunk(NodeId to, ByteView chunk) override;
   void ended(const host::SnapshotToSend& snapshot, bool arrived) override;
   void unreadable(const storage::StorageError& error) override;
 
-  // Each false: it does not go out.
+  // Each of these returns false if the data is not sent.
   [[nodiscard]] bool post(NodeId to, peer::StreamKind stream, std::uint16_t kind, ByteView body);
   [[nodiscard]] bool send_frame(NodeId to, const replica::Frame& frame);
   [[nodiscard]] bool send_messages(NodeId to, peer::Frames& frames);
   [[nodiscard]] bool send_letter(host::LetterTo letter);
   [[nodiscard]] bool send_word(NodeId to, replica::SnapshotId snapshot, ChunkWord word);
 
-  // Each false: it cannot be read.
+  // Each of these returns false if the data cannot be decoded.
   [[nodiscard]] bool read(const peer::Received& received, std::vector<News>& news);
   [[nodiscard]] bool read_letter(NodeId from, const peer::Frame& frame, std::vector<News>& news);
   [[nodiscard]] bool read_status(const peer::Received& received, const peer::Frame& frame,
@@ -89,8 +89,8 @@ class PostOffice final : public peer::Receiver, private SnapshotCourier::Way {
   const std::uint16_t shard_count_;
   Probe probe_;
   const Log log_;
-  peer::Sender* sender_ = nullptr;         // From `open` on.
-  std::map<NodeId, LetterParts> letters_;  // That come; the peer thread's.
+  peer::Sender* sender_ = nullptr;         // Set by `open`.
+  std::map<NodeId, LetterParts> letters_;  // Incoming letters; peer thread only.
   Backlogs backlogs_;
   SnapshotCourier courier_;
 };

@@ -1,4 +1,4 @@
-// What happens between the hosts of nodes, as events. Metrics are described in
+// Counts the events between the hosts of different nodes. The metrics are described in
 // docs/operations/metrics.md.
 //
 // Thread: the peer thread.

@@ -6,7 +6,7 @@
 namespace godwit::post {
 namespace {
 
-// While something is on its way.
+// The thread checks the deadlines at this interval while a transfer runs.
 constexpr auto kLookInterval = std::chrono::milliseconds(200);
 
 }  // namespace
@@ -103,7 +103,7 @@ void SnapshotCourier::give_up_late() {
   end_those([now = clock_.now()](const Transfer& one) { return now >= one.deadline; });
 }
 
-// The chunks of all shards for one node wait in one queue. On a slow link the last one waits for
+// The chunks of all shards for one node wait in one queue. On a slow link the last chunk waits for
 // many minutes, so no transfer is late as long as the queue moves.
 void SnapshotCourier::renew_deadlines(NodeId to) {
   std::size_t largest = replica::kChunkBytes;

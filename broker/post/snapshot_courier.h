@@ -1,12 +1,13 @@
-// Brings states of shards to replicas that lag too far behind: reads a chunk, hands it over, and
-// waits until the other side has written it. A state of gigabytes never is in memory, and the shard
-// thread does not wait for the disk.
+// Sends snapshots of shards to replicas that lag too far behind. It reads a chunk, sends it, and
+// waits until the other node has written it. A snapshot of gigabytes is thus never in memory as a
+// whole, and the shard thread does not wait for the disk.
 //
 //   host ──► begin ──► reads chunk 0 ──► Way::send_chunk ──► …
 //                      reads chunk 1 ◄── heard: next ◄────── the other node
 //   host ◄── Way::ended ◄── heard: complete, or refused; its node is lost, or says nothing
 //
-// Owner: the post office. Thread: `begin`, `heard` and `lost` any; it reads on its own.
+// Owner: the PostOffice. Thread: any for `begin`, `heard` and `lost`; chunks are read on the
+// courier's own thread.
 #pragma once
 
 #include <condition_variable>
@@ -22,25 +23,26 @@
 
 namespace godwit::post {
 
-// What the other side says of a chunk.
+// ChunkWord is the receiver's reply to a chunk.
 enum class ChunkWord : std::uint8_t { kNext = 1, kComplete, kRefused };
 
 class SnapshotCourier {
  public:
-  // Called on the courier's thread.
+  // The courier calls these functions on its own thread.
   class Way {
    public:
     virtual ~Way() = default;
-    // False: it does not go out.
+    // Returns false if the chunk is not sent.
     [[nodiscard]] virtual bool send_chunk(NodeId to, ByteView chunk) = 0;
     virtual void ended(const host::SnapshotToSend& snapshot, bool arrived) = 0;
-    // This node cannot read the state it is to bring; it ends.
+    // Reports that this node cannot read the snapshot. The transfer ends.
     virtual void unreadable(const storage::StorageError& error) = 0;
   };
 
-  // Both outlive it. `word_deadline`: from a chunk to the word that it is written; the two ways
-  // between nodes end apart, so the word may be lost and the chunk not. The time is counted from
-  // the last chunk for that node, and is a multiple for a chunk of several times the usual size.
+  // `way` and `clock` outlive the courier. `word_deadline` is the timeout for the reply to a chunk.
+  // The two directions between nodes fail separately, so the reply may be lost although the chunk
+  // arrived. The timeout counts from the last chunk for that node, and is multiplied for a chunk of
+  // several times the usual size.
   SnapshotCourier(Way& way, const Clock& clock, Duration word_deadline)
       : way_(way), clock_(clock), word_deadline_(word_deadline) {}
   ~SnapshotCourier() { stop(); }
@@ -48,13 +50,13 @@ class SnapshotCourier {
   SnapshotCourier& operator=(const SnapshotCourier&) = delete;
 
   void start();
-  // What is on its way ends untold. Before the store does.
+  // Ends all running transfers without reporting them. Call it before the store closes.
   void stop();
 
   void begin(host::SnapshotToSend snapshot);
-  // Snapshot 0: any, for the chunk could not be read.
+  // Passes on a reply. Snapshot 0 means all transfers to that node: it could not decode the chunk.
   void heard(NodeId by, replica::SnapshotId snapshot, ChunkWord word);
-  // Something on the way there may be lost.
+  // Ends the transfers to this node, because data sent to it may be lost.
   void lost(NodeId to);
 
  private:
@@ -76,7 +78,8 @@ class SnapshotCourier {
 
   void post(Event event);
   void run();
-  // Waits, but not for long while something is on its way; false: it is to stop.
+  // Waits for events, but only briefly while a transfer runs. Returns false if the thread must
+  // stop.
   [[nodiscard]] bool take(std::vector<Event>& events);
 
   void handle(host::SnapshotToSend& snapshot);
@@ -86,14 +89,14 @@ class SnapshotCourier {
   void renew_deadlines(NodeId to);
   void send_next(Transfers::iterator transfer);
   void end(Transfers::iterator transfer, bool arrived);
-  // Those that did not arrive.
+  // Ends the transfers for which `is` returns true, and reports them as not arrived.
   template <class Is>
   void end_those(Is is);
 
   Way& way_;
   const Clock& clock_;
   const Duration word_deadline_;
-  Transfers transfers_;  // The courier's thread's.
+  Transfers transfers_;  // Used only on the courier's thread.
 
   std::mutex mutex_;
   std::condition_variable wake_;
