@@ -1,5 +1,5 @@
-// What a data shard's log says, as values. What each does is in broker/shard; the fields are those
-// of proto/shard/v1/commands.proto, where they are explained.
+// The commands of a data shard's log, as values. broker/shard applies them. The fields are
+// explained in proto/shard/v1/commands.proto.
 #pragma once
 
 #include <optional>
@@ -14,7 +14,7 @@
 
 namespace godwit::records {
 
-// Runs of bytes are strings here: they are moved from and to protobuf without a copy.
+// Byte sequences are strings here, so that they move from and to protobuf without a copy.
 
 struct Attach {
   NodeId node;
@@ -42,18 +42,18 @@ struct Open {
   std::uint32_t queue_messages_max = 0;
   std::uint64_t queue_bytes_max = 0;
   std::optional<Will> will;
-  // Rises among those that a process asks of a shard; one that is not higher was asked before. 0:
-  // it cannot be asked twice.
+  // Rises with each Open that a process sends to a shard; an Open whose number is not higher is a
+  // repeat. 0 means that this Open cannot be sent twice.
   std::uint64_t number = 0;
-  // Its client is connected since a leader has registered it under this epoch (P-12), and makes way
-  // for whoever has a session by now. 0: it is new.
+  // The client is already connected: a leader has registered it under this epoch (P-12). The Open
+  // is refused if a session with its client id exists by now. 0 means a new connection.
   Epoch registered;
   std::optional<bool> by_certificate = {};
   std::optional<std::string> gone_user_name = {};
   friend bool operator==(const Open&, const Open&) = default;
 };
 
-// A session and the ownership under which something is said of it (P-8).
+// Names the session of a command and the epoch under which its owner sends the command (P-8).
 struct Owned {
   SessionNumber session;
   Epoch epoch;
@@ -74,7 +74,7 @@ struct Close {
   friend bool operator==(const Close&, const Close&) = default;
 };
 
-// Where the messages of a shared group of several nodes wait, and who gets them.
+// Says where the messages of a shared group wait in a cluster, and how a member is chosen.
 struct GroupPlace {
   GroupId id;
   ShardId shard;
@@ -82,7 +82,7 @@ struct GroupPlace {
   friend bool operator==(const GroupPlace&, const GroupPlace&) = default;
 };
 
-// How far retained messages have been read for a subscription (proto/shard/v1/commands.proto).
+// Says how far retained messages have been read for a subscription (proto/shard/v1/commands.proto).
 struct RetainedPosition {
   std::uint16_t threads = 1;
   std::uint16_t thread = 0;
@@ -96,13 +96,14 @@ struct SubscriptionRecord {
   bool retain_as_published = false;
   bool all_topics_allowed = false;
   std::uint32_t identifier = 0;  // 0: none.
-  // Not all retained messages have come to the session that this subscription asked for.
+  // Some retained messages that this subscription asked for have not reached the session yet.
   bool retained_pending = false;
-  // Since this place in the session's queue. Its shard sets it.
+  // Position in the session's queue since which they are pending. The shard sets it.
   QueueSequence retained_since;
-  std::optional<GroupPlace> group;  // Of a shared subscription; nothing on a node alone.
-  std::vector<RetainedPosition> retained_read;  // If retained_pending: what has come.
-  // Of such a one: its client may not see all of its topics by now, so its group passes it over.
+  std::optional<GroupPlace> group;  // Set for a shared subscription, but not on a single node.
+  std::vector<RetainedPosition> retained_read;  // Progress so far, if retained_pending.
+  // The subscription is shared and its client is no longer allowed to see some of its topics, so
+  // the group skips this member.
   bool is_barred = false;
   friend bool operator==(const SubscriptionRecord&, const SubscriptionRecord&) = default;
 };
@@ -135,7 +136,7 @@ struct Destinations {
   std::vector<ShardId> shards;
   std::vector<NodeId> nodes;
   std::optional<ShardId> retained;
-  std::string groups;  // A GroupList: those that are in `shards` because of a shared group.
+  std::string groups;  // A GroupList of the shared groups whose shards are in `shards`.
   friend bool operator==(const Destinations&, const Destinations&) = default;
 };
 
@@ -157,13 +158,17 @@ enum class AckKind : std::uint8_t {
   kPuback = 1,
   kPubrec = 2,
   kPubcomp = 3,
-  kPubrecRefused = 4,  // With a reason code of 0x80 or more: the exchange is over.
-  kSettled = 5,        // Of a shared group's session: a member has it, at whatever QoS.
-  kNotAllowed = 6,     // Its client may not see it, and has not: for others of its shared group.
-  // Of a shared group's session on a node alone: no member who is there may see it. It waits aside,
-  // so that others pass.
+  kPubrecRefused = 4,  // PUBREC with a reason code of 0x80 or more; it ends the exchange.
+  kSettled = 5,        // A member has the message of a group's session, at any QoS.
+  // The client may not see the message and has not seen it. The message goes to other members of
+  // its shared group.
+  kNotAllowed = 6,
+  // No connected member may see this message of a group's session (single node only). The message
+  // is set aside, so that later messages can pass.
   kSetAside = 7,
-  kAskAgain = 8,  // The same: somebody may see by now what waits aside. The packet id says nothing.
+  // A member of such a group may now be allowed to see the messages that were set aside. The packet
+  // id has no meaning.
+  kAskAgain = 8,
 };
 struct Ack {
   AckKind kind = AckKind::kPuback;
@@ -173,8 +178,8 @@ struct Ack {
 struct Acks {
   Owned by;
   std::vector<Ack> acks;
-  // PUBACKs count although the session has a newer epoch, as long as the connection that they came
-  // on is not fenced. The leader sets this if every replica knows it.
+  // PUBACKs count although the session has a newer epoch, until the connection that they came on is
+  // fenced. The leader sets this if every replica supports it.
   bool count_until_fenced = false;
   friend bool operator==(const Acks&, const Acks&) = default;
 };
@@ -209,13 +214,15 @@ struct RetainedBatch {
   std::string filter;
   std::string messages;  // Message records.
   bool last = false;
-  // Rises from 1 on each connection: a shard may be asked twice. 0: it is not.
+  // Rises from 1 on each connection, because a shard may get a batch twice. 0 means that this batch
+  // is sent only once.
   std::uint64_t number = 0;
-  std::vector<RetainedPosition> read;  // With this batch. Empty: as far as before.
+  std::vector<RetainedPosition> read;  // Progress including this batch; empty means unchanged.
   friend bool operator==(const RetainedBatch&, const RetainedBatch&) = default;
 };
 
-// A message leaves the window of a group's session for a member that is a durable session (P-11).
+// Moves a message from the window of a group's session to a member that has a persistent session
+// (P-11).
 struct GroupAssign {
   Owned by;  // The group's session.
   mqtt::PacketId packet_id;
@@ -236,7 +243,7 @@ struct Denial {
   friend bool operator==(const Denial&, const Denial&) = default;
 };
 
-// One entry of the log. Without commands it only moves the time (P-14).
+// One entry of the log. An entry without commands only advances the shard's time (P-14).
 struct Entry {
   ShardTime time;
   std::vector<Command> commands;

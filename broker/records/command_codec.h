@@ -1,4 +1,4 @@
-// Entries of a data shard's log as bytes: proto/shard/v1/commands.proto.
+// Encodes and decodes the entries of a data shard's log (proto/shard/v1/commands.proto).
 //
 // Pure; thread: any.
 #pragma once
@@ -10,9 +10,9 @@
 
 namespace godwit::records {
 
-// The runs of bytes inside are moved out of `entry`.
+// Moves the byte strings out of `entry`.
 [[nodiscard]] Bytes encode(Entry entry);
-// Message records inside are not looked into.
+// Does not check the message records inside the entry.
 [[nodiscard]] Result<Entry, RecordError> decode_entry(ByteView bytes);
 
 }  // namespace godwit::records

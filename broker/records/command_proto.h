@@ -1,5 +1,5 @@
-// Commands as what protoc makes of their schema, for the codecs that have them inside: entries of a
-// log, and letters between processes. Private to the room.
+// Converts commands to and from their protobuf classes. The codecs of log entries and of letters
+// between processes use it. Private to the room.
 #pragma once
 
 #include <optional>
@@ -18,25 +18,25 @@ class Subscription;
 
 namespace godwit::records {
 
-// An acknowledgement in `Acks`: kind u8, packet id u16.
+// An acknowledgement in `Acks` is encoded as kind u8, packet id u16.
 inline constexpr std::size_t kAckBytes = 3;
 
-// Runs of bytes are moved out of `command`.
+// These functions move the byte strings out of their second argument.
 void write(shard::v1::Command& to, Command& command);
 void write(shard::v1::GroupPlace& to, const GroupPlace& group);
 void write(shard::v1::RetainedPosition& to, const RetainedPosition& position);
 void write(shard::v1::Subscription& to, Subscribe::One& one);
 void write(shard::v1::PublishBatch& to, PublishBatch& batch);
 
-// The same out of `from`.
+// These functions move the byte strings out of `from`.
 [[nodiscard]] GroupPlace read(FieldReader& fields, const shard::v1::GroupPlace& from);
 [[nodiscard]] RetainedPosition read(FieldReader& fields, shard::v1::RetainedPosition& from);
 [[nodiscard]] Subscribe::One read(FieldReader& fields, shard::v1::Subscription& from);
 [[nodiscard]] PublishBatch read(FieldReader& fields, shard::v1::PublishBatch& from);
-// Nothing: a command that this version does not know.
+// Returns nothing for a command that this version does not know.
 [[nodiscard]] std::optional<Command> read(FieldReader& fields, shard::v1::Command& from);
 
-// A repeated field of positions.
+// These functions write and read a repeated field of positions.
 template <class Repeated>
 void write_positions(Repeated& to, const std::vector<RetainedPosition>& positions) {
   for (const RetainedPosition& position : positions) {

@@ -1,4 +1,4 @@
-// Commands from protobuf.
+// Reads commands from protobuf.
 #include <utility>
 
 #include "base/big_endian.h"

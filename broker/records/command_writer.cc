@@ -1,4 +1,4 @@
-// Commands as protobuf.
+// Writes commands as protobuf.
 #include <utility>
 
 #include "base/big_endian.h"
@@ -34,7 +34,7 @@ void set_destinations(pb::Destinations& to, const Destinations& destinations) {
   to.set_groups(destinations.groups);
 }
 
-// Fills the command it is made with.
+// Fills the protobuf command that is passed to the constructor.
 class Writer {
  public:
   explicit Writer(pb::Command& to) : to_(to) {}

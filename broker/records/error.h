@@ -1,4 +1,4 @@
-// What is wrong with bytes that should be a record.
+// The errors that decoding a record can report.
 #pragma once
 
 #include <cstdint>
@@ -6,14 +6,14 @@
 
 namespace godwit::records {
 
-// Whoever applies a log stops at any of these: to skip what one replica cannot read would make it
-// differ from those that can.
+// A replica stops applying its log at any of these errors. If it skipped what it cannot read, it
+// would differ from the replicas that can read it.
 enum class RecordError : std::uint8_t {
-  kTruncated,       // Fewer bytes than it says that it has.
-  kTrailing,        // More.
-  kMalformed,       // Not what protoc's reader takes, or a field that cannot be.
-  kUnknownFormat,   // Of a row that is packed by hand.
-  kUnknownCommand,  // A command of a later version, or none.
+  kTruncated,       // The record has fewer bytes than it declares.
+  kTrailing,        // The record has more bytes than it declares.
+  kMalformed,       // Protobuf cannot parse it, or a field has an impossible value.
+  kUnknownFormat,   // A hand-packed row has an unknown format number.
+  kUnknownCommand,  // The command is missing or comes from a later version.
 };
 [[nodiscard]] std::string_view name_of(RecordError error);
 

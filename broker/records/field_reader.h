@@ -1,5 +1,5 @@
-// Fields of protobuf messages as values: takes what a field can hold, and remembers if one held
-// more. Private to the room.
+// Converts fields of protobuf messages to values, and remembers whether any field was out of range.
+// Private to the room.
 #pragma once
 
 #include <algorithm>
@@ -36,7 +36,7 @@ class FieldReader {
     return lane;
   }
 
-  // What is not so was never written by a version of ours.
+  // Marks the input as invalid unless `holds`: no version of Godwit writes such input.
   void expect(bool holds) { ok_ = ok_ && holds; }
   [[nodiscard]] bool ok() const { return ok_; }
 

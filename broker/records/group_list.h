@@ -1,7 +1,7 @@
-// Shared groups whose messages are kept in shards (P-11), and lists of them.
+// Ids of the shared groups whose messages are stored in shards (P-11), and lists of these ids.
 //
-// Such a group has a session of its own, in the shard that its id names; the session's client id is
-// made of the group's, and no client can have it.
+// Such a group has its own session, in the shard that its id selects. The session's client id is
+// derived from the group's id, and no client can have it.
 //
 // Pure; thread: any.
 #pragma once
@@ -20,19 +20,19 @@
 
 namespace godwit::records {
 
-// The keyed hash of tenant and shared subscription ("$share/…"), the same for all nodes of a
-// cluster, for ever (P-17).
+// A group's id is the keyed hash of tenant and shared subscription ("$share/…"). It is the same on
+// all nodes of a cluster and never changes (P-17).
 struct GroupTag;
 using GroupId = StrongId<GroupTag, std::uint64_t>;
 
-// In place of names, from a sender that does not know all groups: each shard finds its own that
-// match. No group has this id (but for one in 2^64).
+// A sender that does not know all groups uses this id instead of naming them; each shard then finds
+// its own matching groups. A real group has this id with a chance of only one in 2^64.
 inline constexpr GroupId kMatchingGroups{};
 
-// A run of ids in rising order, eight big-endian bytes each. A view.
+// A view of ids in ascending order, eight big-endian bytes each.
 class GroupList {
  public:
-  static constexpr std::size_t kMax = UINT16_MAX;  // What a message record can name.
+  static constexpr std::size_t kMax = UINT16_MAX;  // Most groups that a record can name.
 
   GroupList() = default;
   explicit GroupList(ByteView ids) : ids_(ids.first(ids.size() / 8 * 8)) {}
@@ -46,7 +46,8 @@ class GroupList {
       visit(GroupId(reader.number(8)));
     }
   }
-  // For a group that matches. A client can have ten thousand on one topic.
+  // The caller passes a group that matches the topic. The search is binary, because a client can
+  // have ten thousand groups on one topic.
   [[nodiscard]] bool contains(GroupId group) const {
     std::size_t first = 0;
     std::size_t end = size();
@@ -59,7 +60,7 @@ class GroupList {
       }
     }
     const bool is_named = first < size() && at(first) == group;
-    return is_named || (!empty() && at(0) == kMatchingGroups);  // The lowest id.
+    return is_named || (!empty() && at(0) == kMatchingGroups);  // That id sorts first.
   }
   friend bool operator==(const GroupList& a, const GroupList& b) {
     return as_text(a.ids_) == as_text(b.ids_);
@@ -74,7 +75,7 @@ class GroupList {
 };
 
 inline void add_group(Bytes& list, GroupId group) { put_big_endian(list, group.value(), 8); }
-// After more than one was added.
+// Sorts the list. Call it after adding more than one group.
 inline void sort_groups(Bytes& list) {
   std::vector<GroupId> groups;
   GroupList(list).for_each([&](GroupId group) { groups.push_back(group); });
@@ -83,12 +84,12 @@ inline void sort_groups(Bytes& list) {
   std::ranges::for_each(groups, [&](GroupId group) { add_group(list, group); });
 }
 
-// Where the session of a group is, of so many shards.
+// Returns the shard that has the group's session.
 [[nodiscard]] constexpr ShardId shard_of(GroupId group, std::uint16_t shard_count) {
   return ShardId(static_cast<std::uint16_t>(group.value() % shard_count));
 }
 
-// Of those in a list, the groups that this shard has.
+// Returns the groups in `list` that belong to `shard`, and kMatchingGroups if the list has it.
 [[nodiscard]] inline Bytes groups_of(GroupList list, ShardId shard, std::uint16_t shard_count) {
   Bytes its;
   list.for_each([&](GroupId group) {
@@ -99,13 +100,14 @@ inline void sort_groups(Bytes& list) {
   return its;
 }
 
-// The client id of a group's session: U+0000, which MQTT-1.5.4-2 forbids to clients, and the id.
+// Returns the client id of a group's session: U+0000, which MQTT-1.5.4-2 forbids to clients,
+// followed by the group's id.
 [[nodiscard]] inline std::string client_id_of(GroupId group) {
   Bytes name{std::byte{0}};
   add_group(name, group);
   return std::string(as_text(name));
 }
-// Nothing: it is a client's session.
+// Returns nothing if the client id belongs to a client and not to a group.
 [[nodiscard]] inline std::optional<GroupId> group_of(std::string_view client_id) {
   if (client_id.size() != 9 || client_id.front() != '\0') {
     return std::nullopt;

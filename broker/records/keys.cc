@@ -20,13 +20,13 @@ void put_destination(Bytes& to, const Destination& destination) {
   }
 }
 
-// Behind prefix and letter, and so many bytes more.
+// Returns a reader that starts `skipped` bytes after the key's prefix and letter.
 BigEndianReader behind_letter(ByteView key, std::size_t skipped = 0) {
   CHECK(key.size() > kPrefixBytes + skipped);
   return BigEndianReader(key.subspan(kPrefixBytes + 1 + skipped));
 }
 
-// The number at `place` of the numbers behind the letter, each of 8 bytes.
+// Returns the 8-byte number with index `place` after the key's letter.
 std::uint64_t number_of(ByteView key, std::size_t place) {
   BigEndianReader reader = behind_letter(key, place * 8);
   const std::uint64_t number = reader.number(8);

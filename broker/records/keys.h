@@ -1,5 +1,5 @@
-// Where a data shard keeps what, key by key. All keys of a shard's state begin with its number and
-// the generation of that state, so that a snapshot is a scan of prefixes and a new state is written
+// The keys of a data shard's rows. All keys of a shard's state begin with the shard's number and
+// the generation of that state. So a snapshot is a scan of prefixes, and a new state can be written
 // beside the old one (P-15).
 //
 //   shard u16, generation u32, then in table
@@ -31,12 +31,12 @@
 
 namespace godwit::records {
 
-// Makes keys of one state. A value; cheap.
+// Makes the keys of one generation of a shard's state. It is a cheap value type.
 class Keys {
  public:
   Keys(ShardId shard, std::uint32_t generation);
 
-  // All of the state, in each of the tables above.
+  // Returns the prefix of all keys of this state, in each of the tables above.
   [[nodiscard]] const Bytes& prefix() const { return prefix_; }
 
   [[nodiscard]] Bytes counters() const;
@@ -76,15 +76,15 @@ class Keys {
   Bytes prefix_;
 };
 
-// --- what a key says, behind a prefix of the same kind -------------------------------------------
+// --- parsers of keys; each takes a whole key of the matching kind --------------------------------
 
-// CHECKs that the key is one of these: what is in a table was written by this code and is sealed.
+// A malformed key fails a CHECK, because this code wrote the rows and their seals cover the keys.
 [[nodiscard]] Attachment attachment_of(ByteView key);
 [[nodiscard]] LaneId lane_of(ByteView key);
 [[nodiscard]] Destination destination_of(ByteView key);
 [[nodiscard]] LaneSequence outbox_sequence_of(ByteView key);
 [[nodiscard]] WillNumber will_of(ByteView key);
-// Of all keys that begin with a session.
+// Accepts every kind of key that begins with a session number.
 [[nodiscard]] SessionNumber session_of(ByteView key);
 [[nodiscard]] std::string_view filter_of(ByteView key);
 [[nodiscard]] std::string_view member_of(ByteView key);

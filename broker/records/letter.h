@@ -1,8 +1,8 @@
-// What two processes of a cluster write to each other about shards: fronts ask the leader of a
-// shard that another node leads, the leader answers, and shards bring each other messages. All that
-// a turn has for a node is one letter.
+// The messages about shards that two processes of a cluster exchange: requests from fronts to a
+// shard's leader on another node, the leader's replies, and messages from shard to shard. One
+// letter holds everything that a turn has for one node.
 //
-// Values. How letters keep their order is in broker/host/correspondence.h.
+// These types are plain values. broker/host/correspondence.h explains how letters keep their order.
 #pragma once
 
 #include <chrono>
@@ -15,14 +15,14 @@
 
 namespace godwit::records {
 
-// A process wants to own sessions of a shard, or may have missed something that its leader has told
-// it. Answered by Welcome, with which the leader tells again what is open.
+// A process sends this when it wants to own sessions of a shard, or may have missed something from
+// the shard's leader. The leader replies with Welcome and resends everything that is pending.
 struct Greeting {
   ShardId shard;
-  // Its clients that the last leader had registered, each as an Open (P-12).
+  // The process's clients that the previous leader had registered, each as an Open (P-12).
   std::vector<Open> clients = {};
 };
-// One of them has gone since.
+// A registered client has disconnected since.
 struct Unregistered {
   ShardId shard;
   std::uint64_t client_hash = 0;
@@ -30,16 +30,17 @@ struct Unregistered {
 };
 struct Welcome {
   ShardId shard;
-  Attachment attachment;  // Under which the process opens sessions from now on.
-  LaneSequence taken;     // Of its lane.
+  Attachment attachment;  // The process opens sessions under this attachment from now on.
+  LaneSequence taken;     // Last message that the shard has taken from the process's lane.
 };
 
-// Messages for a shard, by the lane of a process or of another shard (P-2).
+// Carries messages to a shard, on the lane of a process or of another shard (P-2).
 struct LaneBatch {
   ShardId to;
   PublishBatch batch;
 };
-// How far a shard has taken a lane, or that it has refused what is not `sequence`.
+// Reports that a shard has taken a lane up to `sequence`. If `is_taken` is false, the shard has
+// refused a batch because it expects `sequence` next.
 struct LaneNews {
   ShardId of;
   LaneId lane;
@@ -47,12 +48,15 @@ struct LaneNews {
   bool is_taken = true;
 };
 
-// Leave to own sessions of a shard, and to know its routes, for some seconds more (P-7, P-1).
+// Allows a process to own sessions of a shard and to rely on its routes for a few more seconds
+// (P-7, P-1).
 struct Lease {
   ShardId shard;
-  std::uint64_t request = 0;  // Letter::lease_request that it answers.
-  std::uint64_t routes = 0;   // With those of this entry; 0: somebody waits, routes do not count.
-  Attachment attachment;      // Of the process that has asked; 0: it has none, or not yet.
+  std::uint64_t request = 0;  // The Letter::lease_request that this lease answers.
+  // The lease covers the routes as of this log index. 0 means that it covers no routes, because a
+  // SUBSCRIBE waits for this node to learn a route.
+  std::uint64_t routes = 0;
+  Attachment attachment;  // Attachment of the requesting process; 0 if it has none (yet).
 };
 // A process has told its fronts of all routes up to this entry.
 struct RoutesKnown {
@@ -60,11 +64,12 @@ struct RoutesKnown {
   std::uint64_t index = 0;
 };
 
-// Up to which entry has a shard's state what was acknowledged before this? Asked of its leader,
-// which answers when a quorum has confirmed it since.
+// Asks a shard's leader for the log index up to which the state must be applied to hold everything
+// that was acknowledged before this query. The leader replies once a quorum has confirmed its
+// leadership after the query.
 struct ReadQuery {
   ShardId shard;
-  std::uint64_t number = 0;  // The asker's own.
+  std::uint64_t number = 0;  // Chosen by the sender.
 };
 struct ReadIndex {
   ShardId shard;
@@ -72,65 +77,68 @@ struct ReadIndex {
   std::uint64_t index = 0;
 };
 
-// A message at QoS 0 for a node that its writer does not reach, on its only hop over one that
-// reaches both (P-20). What is written there directly afterwards comes under a higher conversation
-// or in it, so it is known which is older (broker/host/correspondence.h).
+// Carries a QoS 0 message to a node that its writer cannot reach, through exactly one node that
+// reaches both (P-20). Later direct letters belong to `conversation` or a higher one, so the
+// receiver knows which is older (broker/host/correspondence.h).
 struct Relayed {
   NodeId from;
   NodeId to;
-  LaneId process;                  // Of `from`,
-  std::uint64_t conversation = 0;  // and the one that it tries to begin with `to`.
+  LaneId process;                  // The process of `from`.
+  std::uint64_t conversation = 0;  // The conversation that `from` tries to begin with `to`.
   std::string record;
-  std::chrono::milliseconds age{};  // ForNode's.
+  std::chrono::milliseconds age{};  // As ForNode::age.
 };
 
-// What is connected to the writer's node wants of others.
+// The routes for which clients of the writer's node want messages from other nodes.
 struct NodeRoutes {
-  // All of it, in order of tenant, filter and takes_all, comes in slices: a million routes in one
-  // letter would hold up their reader for seconds. Other routes that this one has from the last of
-  // one slice to the last of the next are wanted no more.
+  // The full set of routes is sent in slices, sorted by tenant, filter and takes_all, because a
+  // million routes in one letter would block the reader for seconds. A slice replaces the writer's
+  // routes that the reader has after the previous slice's last route, up to its own last route.
   struct Slice {
     bool is_first = false;
     bool is_last = false;
     std::vector<NodeRoute> routes;
   };
 
-  std::uint64_t version = 0;  // With these; 0: nothing is said of them.
+  std::uint64_t version = 0;  // Version including these routes; 0 means that there is no update.
   std::optional<Slice> slice;
-  std::vector<NodeRoute> changes;  // Later than the slice.
+  std::vector<NodeRoute> changes;  // Changes that are newer than the slice.
 };
 
 struct Letter {
   LaneId from;                     // The process that writes.
-  std::uint64_t conversation = 0;  // Higher than before: what was written earlier may be lost.
-  std::uint64_t number = 0;        // Its place there, from 1.
-  LaneId to;                       // The process that the writer has heard last,
-  std::uint64_t hears = 0;         // and its conversation,
-  std::uint64_t has_read = 0;      // up to this letter.
-  // By the writer's clock, whatever that shows; a part of what was long may have waited since.
+  std::uint64_t conversation = 0;  // If it is higher than before, earlier letters may be lost.
+  std::uint64_t number = 0;        // Position in the conversation, from 1.
+  LaneId to;                       // The process that the writer has last heard from.
+  std::uint64_t hears = 0;         // The conversation of `to` that the writer reads.
+  std::uint64_t has_read = 0;      // The last letter that the writer has read in `hears`.
+  // Time of writing by the writer's clock, whose origin is arbitrary. A piece of a long letter may
+  // have waited since then.
   std::chrono::milliseconds written{};
 
-  // To leaders. Tokens are the writer's.
-  std::uint64_t lease_request = 0;  // Counted; 0: none is wanted.
+  // These fields go to leaders. The writer chooses the tokens.
+  std::uint64_t lease_request = 0;  // Number of the request; 0 means that no lease is wanted.
   std::vector<RoutesKnown> routes_known;
   std::vector<Greeting> greetings;
   std::vector<Unregistered> unregistered;
   std::vector<LaneBatch> batches;
   std::vector<Request> requests;
   std::vector<ReadQuery> read_queries;
-  // From leaders.
+  // These fields come from leaders.
   std::vector<Lease> leases;
   std::vector<Welcome> welcomes;
   std::vector<LaneNews> lanes;
   std::vector<Answers::One> answers;
   std::vector<ReadIndex> read_indexes;
-  // Between any two.
+  // These fields go between any two processes.
   NodeRoutes node_routes;
-  std::uint64_t knows_version = 0;   // Of the reader's node_routes, every front of the writer.
-  std::vector<Relayed> relayed;      // For the reader, or for it to pass on.
-  std::vector<NodeStatus> statuses;  // With a lease_request: of all nodes that the writer knows.
+  // Version of the reader's node_routes that every front of the writer knows.
+  std::uint64_t knows_version = 0;
+  std::vector<Relayed> relayed;  // Messages for the reader, or for the reader to pass on.
+  // Statuses of all nodes that the writer knows. They are sent with a lease_request.
+  std::vector<NodeStatus> statuses;
 
-  // It says nothing but that its writer is there.
+  // Returns true if the letter has no content and only shows that its writer is alive.
   [[nodiscard]] bool empty() const {
     return lease_request == 0 && routes_known.empty() && greetings.empty() &&
            unregistered.empty() && batches.empty() && requests.empty() && leases.empty() &&

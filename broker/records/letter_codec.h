@@ -1,4 +1,4 @@
-// Letters as bytes: proto/shard/v1/letters.proto.
+// Encodes and decodes letters (proto/shard/v1/letters.proto).
 //
 // Pure; thread: any.
 #pragma once
@@ -10,12 +10,12 @@
 
 namespace godwit::records {
 
-// The runs of bytes inside are moved out of `letter`. Of answers only those that shards give to
+// Moves the byte strings out of `letter`. The letter may hold only the answers that shards send to
 // other nodes: Done, Refused, Told, Delivered, ForNode.
 [[nodiscard]] Bytes encode(Letter letter);
 
-// What it asks of a shard may become an entry of its log, where bytes that cannot be read stop
-// every replica. So all message records inside are read once. Its shards are below `shard_count`.
+// Decodes a letter and checks that every message record is readable and every shard is below
+// `shard_count`. A request may become a log entry, and an unreadable entry stops every replica.
 [[nodiscard]] Result<Letter, RecordError> decode_letter(ByteView bytes, std::uint16_t shard_count);
 
 }  // namespace godwit::records

@@ -1,4 +1,4 @@
-// Letters from protobuf.
+// Reads letters from protobuf.
 #include <algorithm>
 #include <utility>
 
@@ -16,13 +16,12 @@ namespace {
 namespace pb = godwit::shard::v1;
 
 std::chrono::milliseconds duration(std::uint64_t milliseconds) {
-  // More than any clock shows, and far from an overflow as an Instant, also of several.
+  // This limit is above any clock's value, and a sum of several does not overflow an Instant.
   constexpr std::uint64_t kMax = std::uint64_t{1} << 40U;
   return std::chrono::milliseconds(static_cast<std::int64_t>(std::min(milliseconds, kMax)));
 }
 
-// What a command brings into a log has to make sense to every replica: messages that can be read,
-// and shards that are there.
+// Checks that every replica can apply a command: its messages are readable and its shards exist.
 class Check {
  public:
   explicit Check(std::uint16_t shard_count) : shard_count_(shard_count) {}
@@ -51,7 +50,7 @@ class Check {
     BigEndianReader reader(as_bytes(bytes));
     return take_message(reader) && reader.left() == 0;
   }
-  // They lie one behind the other to the end.
+  // Returns true if `bytes` holds nothing but concatenated, valid message records.
   [[nodiscard]] bool are_messages(const std::string& bytes) const {
     BigEndianReader reader(as_bytes(bytes));
     while (reader.left() > 0) {
@@ -191,7 +190,7 @@ class LetterReader {
   }
 
   NodeRoute read_route(pb::NodeRoute& from) {
-    // How many levels a filter may have is each node's own affair.
+    // Each node has its own limit on a filter's levels, so no such limit applies here.
     fields_.expect(
         !mqtt::TopicFilter::check(from.filter(), {.topic_levels_max = UINT16_MAX}).has_value());
     return {TenantId(from.tenant()), std::move(*from.mutable_filter()), from.takes_all(),
@@ -208,7 +207,7 @@ class LetterReader {
   }
 
   LaneId lane(const std::string& bytes) { return fields_.lane(bytes); }
-  // False: there was something of a later version.
+  // Returns false if the letter held something from a later version.
   [[nodiscard]] bool knows_all() const { return knows_all_; }
   [[nodiscard]] bool ok() const { return fields_.ok(); }
 
@@ -222,7 +221,7 @@ class LetterReader {
     return {Attachment(from.attachment()), ConnectionNumber(from.connection()),
             SessionNumber(from.session()), Epoch(from.epoch())};
   }
-  // One of those up to `last`.
+  // Converts `value` to an enumerator, which must not be above `last`.
   template <class Reason>
   Reason reason(std::uint32_t value, Reason last) {
     fields_.expect(value <= static_cast<std::uint32_t>(last));

@@ -1,4 +1,4 @@
-// Letters as protobuf.
+// Writes letters as protobuf.
 #include <utility>
 
 #include "base/check.h"
@@ -25,7 +25,7 @@ void write(pb::Exchange& to, const Owner& owner, mqtt::PacketId packet_id, bool 
   to.set_is_unknown(!known);
 }
 
-// Fills what a shard tells.
+// Writes a session event into a protobuf Told.
 class EventWriter {
  public:
   explicit EventWriter(pb::Told& to) : to_(to) {}
@@ -71,7 +71,7 @@ class EventWriter {
   pb::Told& to_;
 };
 
-// Fills the answer it is made with.
+// Fills the protobuf answer that is passed to the constructor.
 class AnswerWriter {
  public:
   explicit AnswerWriter(pb::Answer& to) : to_(to) {}
@@ -108,7 +108,7 @@ class AnswerWriter {
     to.set_is_old(message.is_old);
     to.set_age_ms(static_cast<std::uint64_t>(message.age.count()));
   }
-  // What only fronts of the same process hear.
+  // These answers go only to fronts of the same process, never into a letter.
   void operator()(const RouteTold& /*told*/) const { CHECK(false); }
   void operator()(const RetainedTold& /*told*/) const { CHECK(false); }
   void operator()(const NodeRouteTold& /*told*/) const { CHECK(false); }

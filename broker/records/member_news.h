@@ -1,8 +1,8 @@
-// What the shard of a client's session tells the shard of a shared group that it is a member of
-// (P-11): whether it can have messages, and how many more.
+// The shard of a member's session sends this report to the shard of the shared group (P-11). It
+// says whether the member can take messages, and how many more.
 //
-// It travels as a message by the lane between the two, so it comes once and in order: a record with
-// `is_news`, whose target says who it is about, and whose payload is
+// The report travels as a message on the lane between the two shards, so it arrives once and in
+// order. Its record has `is_news` set, the target names the member, and the payload is
 //
 //   kind u8, shard u16, window u16, strategy u8, finished u32, queue messages u32, queue bytes u64
 //
@@ -19,25 +19,25 @@ namespace godwit::records {
 
 struct MemberNews {
   enum class Kind : std::uint8_t {
-    kConnected = 1,  // It takes messages from now on,
-    kAway = 2,       // and no more; it stays a member.
-    kLeft = 3,       // It does not.
-    kFinished = 4    // Its client has acknowledged some.
+    kConnected = 1,  // The member takes messages from now on.
+    kAway = 2,       // The member takes no more messages, but stays in the group.
+    kLeft = 3,       // The member has left the group.
+    kFinished = 4    // The member's client has acknowledged some messages.
   };
   Kind kind = Kind::kConnected;
-  ShardId shard;  // Of the member's session.
-  // Of kConnected.
-  std::uint16_t window = 0;  // So many at a time.
+  ShardId shard;  // The shard of the member's session.
+  // These fields belong to kConnected.
+  std::uint16_t window = 0;  // Number of messages that the member takes at a time.
   mqtt::ShareStrategy strategy = mqtt::ShareStrategy::kRoundRobin;
-  std::uint32_t queue_messages_max = 0;  // What may wait with the group: as with a client.
+  std::uint32_t queue_messages_max = 0;  // The group's queue has limits like a client's queue.
   std::uint64_t queue_bytes_max = 0;
-  // Of kFinished.
+  // This field belongs to kFinished.
   std::uint32_t finished = 0;
   friend bool operator==(const MemberNews&, const MemberNews&) = default;
 };
 
 [[nodiscard]] Bytes encode(const MemberNews& news);
-// Nothing: it is of a later version, or of no sense.
+// Returns nothing if the payload is malformed or comes from a later version.
 [[nodiscard]] std::optional<MemberNews> decode_member_news(ByteView payload);
 
 }  // namespace godwit::records

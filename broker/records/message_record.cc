@@ -12,7 +12,7 @@ constexpr std::uint64_t kHasPublisher = 0x10;
 constexpr std::uint64_t kHasTenant = 0x20;
 constexpr std::uint64_t kToKeep = 0x40;
 constexpr std::uint64_t kHasMore = 0x80;
-// Of the second byte.
+// These flags belong to the second flags byte.
 constexpr std::uint64_t kHasTarget = 0x01;
 constexpr std::uint64_t kNamesGroups = 0x02;
 constexpr std::uint64_t kGroupsOnly = 0x04;

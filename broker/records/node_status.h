@@ -1,4 +1,4 @@
-// What a node says of itself once a second, and the others pass on (P-20).
+// The status that a node announces once a second and that other nodes pass on (P-20).
 #pragma once
 
 #include <cstdint>
@@ -10,15 +10,16 @@ namespace godwit::records {
 
 struct NodeStatus {
   NodeId node;
-  std::uint64_t version = 0;    // Higher than that of all that it has said before.
-  std::vector<NodeId> reached;  // Others with whom it exchanges letters.
-  bool is_leaving = false;      // It will stop: nothing new is to begin there.
-  bool waits_for_disk = false;  // For seconds.
-  bool lacks_space = false;     // On its disk: it takes no more messages from clients.
-  // Its load.
+  std::uint64_t version = 0;    // Higher than in every earlier status of this node.
+  std::vector<NodeId> reached;  // The nodes with which this node exchanges letters.
+  bool is_leaving = false;      // The node is about to stop; nothing new may begin there.
+  bool waits_for_disk = false;  // The node has been waiting for its disk for seconds.
+  bool lacks_space = false;     // Disk space is low; the node takes no more client messages.
+  // These fields describe the node's load.
   std::uint64_t clients = 0;
   std::uint64_t shards_led = 0;
-  // What its clients want of other nodes (NodeRoutes): whoever has this version has these routes.
+  // Version and digest of the node's routes (NodeRoutes). A node that has this version must have
+  // routes with this digest.
   std::uint64_t routes_version = 0;
   std::uint64_t routes_digest = 0;
 

@@ -1,5 +1,5 @@
-// Numbers of any size in few bytes, for rows that come in large numbers: seven bits a byte, the
-// lowest first, the highest bit while more follow. The only room that uses them is this.
+// Variable-length integers, for rows that exist in large numbers. Each byte holds seven bits,
+// lowest first; its highest bit is set if more bytes follow. Only this room uses them.
 //
 // Pure; thread: any.
 #pragma once
@@ -15,7 +15,7 @@ inline void put_varint(Bytes& to, std::uint64_t value) {
   to.push_back(static_cast<std::byte>(value));
 }
 
-// A number that does not fit 64 bits is taken for one that is cut off: `ok` becomes false.
+// Treats a number that does not fit into 64 bits as truncated: `from.ok()` becomes false.
 [[nodiscard]] inline std::uint64_t take_varint(BigEndianReader& from) {
   std::uint64_t value = 0;
   for (unsigned shift = 0; shift < 64; shift += 7) {

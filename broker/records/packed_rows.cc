@@ -1,4 +1,4 @@
-// The rows that are packed by hand.
+// Encodes and decodes the rows that are packed by hand.
 #include "base/check.h"
 #include "broker/records/packed.h"
 #include "broker/records/row_codec.h"
@@ -17,7 +17,7 @@ Bytes begin_row() {
   return bytes;
 }
 
-// Behind the format.
+// Checks the format byte and returns a reader that starts after it.
 Result<BigEndianReader, RecordError> open_row(ByteView bytes) {
   BigEndianReader reader(bytes);
   const std::uint64_t format = reader.number(1);
@@ -112,7 +112,7 @@ Result<QueuePage, RecordError> decode_page(ByteView bytes, QueueSequence first) 
   return page;
 }
 
-constexpr std::uint64_t kDup = 0x80;  // Of the state in a window's row.
+constexpr std::uint64_t kDup = 0x80;  // The DUP bit in the state byte of a WindowRow.
 
 Bytes encode(const WindowRow& row) {
   Bytes bytes = begin_row();

@@ -1,5 +1,5 @@
-// Messages of protobuf as bytes, and back. Private to the room; templates, because generated
-// headers stay in .cc files.
+// Serializes and parses protobuf messages. Private to the room. The functions are templates,
+// because generated headers stay in .cc files.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// The rows that protobuf writes.
+// Encodes and decodes the rows that are stored as protobuf.
 #include "broker/records/row_codec.h"
 
 #include <algorithm>

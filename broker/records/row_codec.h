@@ -1,4 +1,4 @@
-// Rows as bytes, without their seal. Formats are in row.h.
+// Encodes and decodes rows, without their seal. row.h describes the formats.
 //
 // Pure; thread: any.
 #pragma once
@@ -19,14 +19,14 @@ namespace godwit::records {
 [[nodiscard]] Bytes encode(const DueWillRow& row);
 [[nodiscard]] Bytes encode(const OutboxRow& row);
 [[nodiscard]] Bytes encode(const Qos2Row& row);
-// `first`: the sequence in the key.
+// `first` is the sequence in the key.
 [[nodiscard]] Bytes encode(const QueuePage& page, QueueSequence first);
 [[nodiscard]] Bytes encode(const WindowRow& row);
-// `messages`: message records, one behind the other.
+// `messages` holds concatenated message records.
 [[nodiscard]] Bytes encode_block(ShardTime time, ByteView messages);
 [[nodiscard]] Bytes encode_counts(const std::vector<std::uint32_t>& counts);
 
-// What a block holds; a view.
+// A view of a block's content.
 struct BlockView {
   ShardTime time;
   ByteView messages;

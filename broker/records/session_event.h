@@ -1,5 +1,5 @@
-// What a shard tells the front that has a session's connection. Values; in a cluster they travel
-// from the shard's leader to the owner of the connection.
+// The events that a shard sends to the front that has a session's connection. They are plain
+// values; in a cluster they travel from the shard's leader to the owner of the connection.
 #pragma once
 
 #include <cstdint>
@@ -12,11 +12,11 @@
 
 namespace godwit::records {
 
-// Whom something is for: the process that owns a session, and under which ownership.
+// The addressee of an event: the process that owns a session, and the epoch of that ownership.
 struct Owner {
   Attachment attachment;
   ConnectionNumber connection;
-  SessionNumber session;  // 0: the client is known to the shard's leader and has no session here.
+  SessionNumber session;  // 0 means a registered client, which has no session in the shard.
   Epoch epoch;
   friend bool operator==(const Owner&, const Owner&) = default;
 };
@@ -25,25 +25,25 @@ struct Owner {
 struct Opened {
   Owner owner;
   bool session_present = false;
-  // Of a session that goes on: what it subscribes to. Looked up by whoever leads.
+  // The subscriptions of a resumed session. The leader looks them up.
   std::vector<Subscribe::One> subscriptions = {};
-  std::uint64_t client_hash = 0;  // Of message records. The same.
+  std::uint64_t client_hash = 0;  // The hash in message records. The leader looks it up too.
 };
 enum class OpenRefusal : std::uint8_t {
   kAttachmentEnded,  // The node has to attach anew (P-7).
   kNotAuthorized,    // The session belongs to another principal (P-17): 0x85.
-  kNoRoom,           // It would be a new one, and they take as much memory as they may: 0x89.
-  kTakenOver,        // Its client was registered, and has a newer connection elsewhere: 0x8E.
+  kNoRoom,           // The session would be new, and sessions are at their memory limit: 0x89.
+  kTakenOver,        // The registered client has a newer connection elsewhere: 0x8E.
 };
 struct OpenRefused {
   Attachment attachment;
   ConnectionNumber connection;
   OpenRefusal reason = OpenRefusal::kAttachmentEnded;
 };
-// The former owner's connection is to be closed; then Fenced.
+// Tells the former owner to close its connection and then to send Fenced.
 struct Fence {
   Owner former;
-  Owner by;  // Whose Fenced is waited for.
+  Owner by;  // The new owner, which waits for the Fenced.
 };
 
 // PUBREC may go out.
@@ -51,7 +51,7 @@ struct Qos2Received {
   Owner owner;
   mqtt::PacketId packet_id;
 };
-// PUBCOMP may go out. Not known: the id was not in use (0x92).
+// PUBCOMP may go out. If `known` is false, the packet id was not in use (0x92).
 struct Qos2Completed {
   Owner owner;
   mqtt::PacketId packet_id;
@@ -61,33 +61,33 @@ struct Qos2Completed {
 struct SendPubrel {
   Owner owner;
   mqtt::PacketId packet_id;
-  bool known = true;  // False: the PUBREC was for no message in flight (0x92).
+  bool known = true;  // False if the PUBREC matched no message in flight (0x92).
 };
-// The client has acknowledged a message by a packet that is not for its QoS: a protocol error.
+// The client has acknowledged a message with the wrong packet for its QoS: a protocol error.
 struct WrongAck {
   Owner owner;
   mqtt::PacketId packet_id;
 };
 
-// A message that a shared group had given to this session is not delivered, because it has expired
-// or there was no room: the group may give it another.
+// A message that a shared group gave to this session is not delivered, because it has expired or
+// the queue was full. The group may give the session another message.
 struct ShareFreed {
   enum class Room : std::uint8_t {
     kForOne = 0,
-    // On a node alone, of all its groups: its queue is full, and they give it nothing until
-    // kAgain.
+    // The session's queue is full, so none of its groups gives it messages until kAgain (single
+    // node only).
     kNone = 1,
     kAgain = 2
   };
   Owner owner;
-  std::string filter;  // The session's subscription, "$share/…"; empty: all of them.
+  std::string filter;  // The session's subscription, "$share/…"; empty means all of them.
   Room room = Room::kForOne;
 };
 
 using SessionEvent = std::variant<Opened, OpenRefused, Fence, Qos2Received, Qos2Completed,
                                   SendPubrel, WrongAck, ShareFreed>;
 
-// A PUBLISH for a client, in its window by now.
+// A PUBLISH for a client. The message is already in the session's window.
 struct Delivery {
   Owner owner;
   QueueSequence sequence;
@@ -96,8 +96,8 @@ struct Delivery {
   mqtt::Qos qos = mqtt::Qos::kAtLeastOnce;
   bool retain = false;
   std::vector<std::uint32_t> identifiers;  // Subscription Identifiers.
-  ByteView record;                         // The message record,
-  ShardTime time;                          // whose lifetime counts from here.
+  ByteView record;                         // The message record.
+  ShardTime time;                          // The record's lifetime counts from this time.
 };
 
 }  // namespace godwit::records

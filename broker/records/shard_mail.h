@@ -1,5 +1,5 @@
-// What the fronts of a process ask its shards, and what they are told. Values, gathered in batches
-// a turn.
+// The requests that the fronts of a process send to its shards, and the answers. They are plain
+// values, gathered in one batch for each turn.
 #pragma once
 
 #include <chrono>
@@ -21,81 +21,85 @@ namespace godwit::records {
 // outlive a lower setting.
 inline constexpr std::size_t kRecordBytesMax = std::size_t{244} << 20U;
 
-// The asker's own, to know an answer by. 0: no answer is wanted.
+// The sender of a request chooses a token to recognise the answer. 0 means that no answer is
+// wanted.
 struct TokenTag;
 using Token = StrongId<TokenTag, std::uint64_t>;
 
-// A command of a session. Attachments are filled in by the shard's seat; PublishBatch is not one of
-// these.
+// Carries a command of a session, which is never a PublishBatch. The shard's seat fills in
+// attachments.
 struct Request {
   ThreadIndex from;
   ShardId shard;
   Token token;
   Command command;
-  Instant until = kNever;  // Then nobody waits for it any more, or it is not true any more.
+  Instant until = kNever;  // From then on the request is abandoned or out of date.
 };
 
-// A message for the durable subscribers of a shard, at QoS 1 or 2, or for its retained messages.
+// A message for a shard's persistent sessions (at QoS 1 or 2), or for its retained messages.
 struct Publish {
-  ThreadIndex from;  // Who is answered.
+  ThreadIndex from;  // The front that gets the answer.
   ShardId shard;
   Token token;
   std::string record;  // A message record.
 };
 
-// A front of several nodes has been told of every route of a shard up to this entry, or of another
-// node up to this word (host/node_routes.h), and says so by saying it back (P-1).
+// Tells a front in a cluster that it has been sent every route of a shard up to this log index, or
+// of another node up to this update (host/node_routes.h). The front acknowledges by sending it back
+// (P-1).
 struct RoutesTold {
   ThreadIndex to;
   Destination of;
   std::uint64_t index = 0;
 };
 
-// What is connected to a node subscribes to this, and no shard brings it there: what is published
-// at QoS 0, and all the rest too if no more than that was granted.
+// A subscription of a node's clients whose messages no shard delivers to that node. It covers
+// messages published at QoS 0, and all others too if only QoS 0 was granted.
 struct NodeRoute {
   TenantId tenant;
   std::string filter;
-  bool takes_all = false;  // False: only what is published at QoS 0.
-  bool add = true;         // One subscription more, or one less.
+  bool takes_all = false;  // If false, only messages published at QoS 0 are wanted.
+  bool add = true;         // True adds one subscription, false removes one.
   friend bool operator==(const NodeRoute&, const NodeRoute&) = default;
 };
-// Answered by Done when all fronts of every other node that can be reached know the routes before
-// it.
+// Done answers this barrier when all fronts of every other reachable node know the routes that were
+// sent before it.
 struct NodeBarrier {
   ThreadIndex from;
   Token token;
 };
-// A message for what is connected to other nodes, which comes at most once.
+// A message for the clients of other nodes. It arrives at most once.
 struct NodePublish {
   std::vector<NodeId> nodes;
   std::string record;  // A message record.
 };
 
-// Answered by Done when every front of this process has been told of all retained messages that
-// were acknowledged before it (P-10).
+// Done answers this barrier when every front of this process has been told of all retained messages
+// that were acknowledged before it (P-10).
 struct RetainedBarrier {
   ThreadIndex from;
   Token token;
-  std::optional<ShardId> of;  // Nothing: of all shards.
+  std::optional<ShardId> of;  // If not set, the barrier covers all shards.
 };
 
-// Leave to own the sessions of a shard has ended, and their clients may be elsewhere: what they
-// have published here and nobody has taken is not to come behind what they say there (P-22).
+// The lease to own the sessions of a shard has expired, so their clients may have moved to another
+// node. Their publishes that still wait here must not arrive after those that they send there
+// (P-22).
 struct GivenUp {
   ShardId sessions;
-  // That of this front only: leave may have come back since, and others may have new clients.
+  // If set, only this front's publishes are given up: the lease may have been renewed since, and
+  // other fronts may have new clients.
   std::optional<ThreadIndex> of_front;
 };
 
-// A client that only the leader of its shard knows is not connected any more (P-12).
+// A registered client, which only its shard's leader knows, has disconnected (P-12).
 struct ClientLeft {
   ShardId shard;
   ConnectionNumber connection;
 };
 
-// Of one turn of a front. Each kind keeps its order; what was published is taken in before what was
-// asked.
+// The mail of one turn of a front. Each kind keeps its order; publishes are handled before
+// requests.
 struct ShardMail {
   std::vector<Publish> publishes;
   std::vector<NodePublish> node_publishes;
@@ -127,14 +131,14 @@ struct ShardMail {
 };
 
 enum class Refusal : std::uint8_t {
-  kUnavailable,  // The shard has no leader here, or lost it: what became of it is unknown.
-  kBusy,         // Too much waits already.
-  kTooLarge,     // Alone more than an entry of the log can hold.
+  kUnavailable,  // The shard has no leader here, or lost it; the outcome is unknown.
+  kBusy,         // Too much work is already waiting.
+  kTooLarge,     // The request alone is larger than a log entry can be.
 };
 
 // --- answers -------------------------------------------------------------------------------------
 
-// The command is committed and applied; what follows from it has been told before.
+// The command is committed and applied. The events that it causes were sent before this answer.
 struct Done {
   Token token;
 };
@@ -142,73 +146,76 @@ struct Refused {
   Token token;
   Refusal reason = Refusal::kUnavailable;
 };
-// What the shard says of a session, to the thread that has its connection.
+// Carries a shard's event about a session to the thread that has the session's connection.
 struct Told {
   ShardId shard;
   SessionEvent event;
 };
-// A Delivery, with a message that lives on.
+// A Delivery that owns a copy of its message record.
 struct Delivered {
   ShardId shard;
-  Delivery delivery;   // Without its record,
-  std::string record;  // which is here.
-  // For how long its shard has had it.
+  Delivery delivery;   // Its `record` is empty.
+  std::string record;  // The message record.
+  // Time for which the shard has held the message.
   std::chrono::milliseconds age{};
 };
-// A durable session of this shard subscribes at QoS 1 or 2, or does so no more. To every thread.
+// A persistent session of this shard has added or removed a subscription at QoS 1 or 2. Every
+// thread gets this answer.
 struct RouteTold {
   ShardId shard;
   TenantId tenant;
   std::string filter;
   bool add = true;
 };
-// A shard of several nodes keeps this as its topic's retained message from now on; with an empty
-// payload the topic has none any more. To the topic's home (home_of).
+// A shard in a cluster now stores this record as its topic's retained message; an empty payload
+// means that the topic has none any more. The topic's home gets this answer (home_of).
 struct RetainedTold {
   ShardId shard;
   std::string record;
-  std::chrono::milliseconds age{};  // Since when its lifetime counts.
+  std::chrono::milliseconds age{};  // Time that has passed since the lifetime began.
 };
-// The same of what is connected to another node.
+// Like RouteTold, but for a subscription of another node's clients.
 struct NodeRouteTold {
   NodeId node;
   NodeRoute route;
 };
-// Until when a front of several nodes may go on without another word of this. To every thread,
-// about once a second.
+// Says when the leases of a front in a cluster expire for this shard unless they are renewed. Every
+// thread gets this answer about once a second.
 struct Standing {
   ShardId shard;
-  // From then on clients whose sessions are there are closed: others may own them (P-7).
+  // From this time on, clients with sessions in the shard are disconnected, because another process
+  // may own the sessions (P-7).
   Instant owns_sessions_until = Instant::min();
-  // From then on every publish at QoS 1 or 2 goes there, as if it matched (P-1).
+  // From this time on, every publish at QoS 1 or 2 goes to the shard as if it matched (P-1).
   Instant knows_routes_until = Instant::min();
 };
-// A message of this shard's lane to this node: for its clean sessions (P-3). To be answered, in
-// order, by a request with OutboxDone.
+// A message on this shard's lane to this node, for the node's clean sessions (P-3). The front
+// acknowledges these messages in order, by requests with OutboxDone.
 struct ForNode {
   ShardId shard;
-  LaneSequence sequence;  // 0: it comes from a front of another node, and nobody waits for a word.
+  // 0 means that a front of another node sent the message and expects no acknowledgement.
+  LaneSequence sequence;
   std::string record;
-  // It was on its way before this process: nobody of then is left but durable sessions, and these
-  // have it.
+  // The message was in transit before this process attached. Of the subscribers of that time only
+  // persistent sessions are left, and they already have the message.
   bool is_old = false;
-  // Since it was published, as far as it was held up.
+  // Time for which the message has been delayed since it was published.
   std::chrono::milliseconds age{};
 };
-// To be matched, and answered by a request with WillFire.
+// Asks a front to match a will and to reply by a request with WillFire.
 struct WillToMatch {
   ShardId shard;
   SessionNumber session;
   WillNumber will;
-  std::string client_id;  // Whose will it is,
-  std::string user_name;  // and as whom it is published.
+  std::string client_id;  // The client that the will belongs to.
+  std::string user_name;  // The user as whom the will is published.
   std::string record;
 };
 
 using Answer = std::variant<Done, Refused, Told, Delivered, RouteTold, RetainedTold, NodeRouteTold,
                             RoutesTold, Standing, ForNode, WillToMatch>;
 
-// The thread that has the retained messages of a shard's topics in memory.
+// Returns the thread that holds the retained messages of a shard's topics in memory.
 [[nodiscard]] constexpr ThreadIndex home_of(ShardId shard, std::uint16_t thread_count) {
   return ThreadIndex(static_cast<std::uint16_t>(shard.value() % thread_count));
 }
@@ -217,7 +224,7 @@ struct Answers {
   struct One {
     ThreadIndex to;
     Answer answer;
-    NodeId node = {};  // Whose thread it is; 0: of this process.
+    NodeId node = {};  // The node of that thread; 0 means this process.
   };
   std::vector<One> all;
 
@@ -229,7 +236,7 @@ struct Answers {
       tell(ThreadIndex(thread), answer);
     }
   }
-  // Each says for itself that it has heard.
+  // Addresses a copy to each thread, because each thread acknowledges separately.
   void tell_every(std::uint16_t thread_count, RoutesTold routes) {
     for (std::uint16_t thread = 0; thread < thread_count; ++thread) {
       routes.to = ThreadIndex(thread);
