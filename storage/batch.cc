@@ -7,7 +7,7 @@
 namespace godwit::storage {
 namespace {
 
-// In front of each change's key and value. Never on disk.
+// This header precedes the key and value of each change. It is never written to disk.
 struct Head {
   ChangeKind kind;
   Table table;

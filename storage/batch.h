@@ -1,4 +1,4 @@
-// Changes that become visible, and durable, together.
+// A batch holds changes that become visible and durable together.
 #pragma once
 
 #include <cstdint>
@@ -10,8 +10,8 @@ namespace godwit::storage {
 
 enum class ChangeKind : std::uint8_t { kPut, kRemove, kRemoveRange };
 
-// A view of one change. kRemove has no `value`; kRemoveRange removes the keys from `key` up to and
-// without `value`, which is not empty.
+// A view of one change. kRemove has no `value`. kRemoveRange removes the keys from `key` up to but
+// not including `value`, which must not be empty.
 struct Change {
   ChangeKind kind = ChangeKind::kPut;
   Table table = Table::kNode;
@@ -19,23 +19,24 @@ struct Change {
   ByteView value;
 };
 
-// One run of bytes, so that a change costs no allocation. Later changes of a key win. Owned by
-// whoever fills it, moved to the store. Thread: its owner's.
+// Stores all changes in one buffer, so that a change needs no allocation of its own. The last
+// change of a key wins. The code that fills a batch owns it and moves it to the store. Thread: its
+// owner's.
 class Batch {
  public:
   void put(Table table, ByteView key, ByteView value);
   void remove(Table table, ByteView key);
   void remove_range(Table table, ByteView first, ByteView end);
-  // Everything of `other`, behind what is here.
+  // Adds all changes of `other` after the changes of this batch.
   void append(const Batch& other);
-  // Keeps its memory.
+  // Removes all changes, but keeps the memory.
   void clear();
 
   [[nodiscard]] bool empty() const { return count_ == 0; }
   [[nodiscard]] std::size_t count() const { return count_; }
   [[nodiscard]] std::size_t size_bytes() const { return bytes_.size(); }
 
-  // In order; the views live as long as the batch is not changed.
+  // Visits the changes in order. The views are valid until the batch is changed.
   template <class Visit>
   void for_each(Visit visit) const {
     for (std::size_t at = 0; at < bytes_.size();) {
@@ -45,7 +46,7 @@ class Batch {
 
  private:
   void add(const Change& change);
-  // The change at `at`, which moves behind it.
+  // Returns the change at offset `at` and advances `at` past it.
   [[nodiscard]] Change read(std::size_t& at) const;
 
   Bytes bytes_;

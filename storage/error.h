@@ -1,4 +1,5 @@
-// What can be wrong when the store is read. A write that fails is no value: it ends the process.
+// The errors that reading the store can report. A failed write has no error value: it ends the
+// process.
 #pragma once
 
 #include <cstdint>
@@ -7,13 +8,13 @@
 namespace godwit::storage {
 
 enum class ErrorKind : std::uint8_t {
-  kDamaged,  // A checksum or the format of what is on disk is wrong.
-  kFailed,   // The disk did not give the bytes.
+  kDamaged,  // The data on disk has a wrong checksum or format.
+  kFailed,   // The disk could not be read.
 };
 
 struct StorageError {
   ErrorKind kind = ErrorKind::kFailed;
-  std::string text;  // For a human: which file, what was wrong.
+  std::string text;  // Names the file and the problem, for the operator.
 };
 
 }  // namespace godwit::storage

@@ -6,7 +6,7 @@
 namespace godwit::storage {
 namespace {
 
-// The first key behind all that begin with `prefix`; empty if there is none.
+// Returns the first key after all keys that begin with `prefix`; empty if there is none.
 Bytes behind(ByteView prefix) {
   Bytes end(prefix.begin(), prefix.end());
   while (!end.empty() && end.back() == std::byte{0xff}) {

@@ -1,4 +1,4 @@
-// Keys: runs of bytes in the order of memcmp, numbers in them big-endian.
+// Keys are byte strings, ordered as by memcmp. Numbers in keys are big-endian.
 //
 // Thread: any.
 #pragma once
@@ -16,7 +16,7 @@ struct KeyLess {
   bool operator()(ByteView left, ByteView right) const { return std::is_lt(compare(left, right)); }
 };
 
-// Keys from `first` up to and without `end`; no `end`: to the last one.
+// The keys from `first` up to but not including `end`. An empty `end` means no upper bound.
 struct KeyRange {
   Bytes first;
   Bytes end;
@@ -24,9 +24,9 @@ struct KeyRange {
   [[nodiscard]] bool contains(ByteView key) const;
 };
 
-// All keys that begin with `prefix`.
+// Returns the range of all keys that begin with `prefix`.
 [[nodiscard]] KeyRange with_prefix(ByteView prefix);
-// Those of them that are not before `first`, which begins with `prefix` too.
+// Returns the part of that range from `first` on. `first` must begin with `prefix` too.
 [[nodiscard]] KeyRange with_prefix_from(ByteView prefix, ByteView first);
 
 }  // namespace godwit::storage

@@ -1,6 +1,6 @@
-// The port to the end markers: a few bytes a group that are kept beside the rows, so that a damaged
-// end of the log cannot pass for an unfinished write (P-13). What the bytes say is
-// cluster/replica's.
+// The interface to the end markers. Each group stores a few bytes beside the rows, so that a
+// damaged end of the log is not mistaken for an unfinished write (P-13). cluster/replica defines
+// what the bytes mean.
 #pragma once
 
 #include <cstdint>
@@ -15,22 +15,22 @@ namespace godwit::storage {
 inline constexpr std::uint32_t kMarkerSlots = 1024;
 inline constexpr std::size_t kMarkerBytesMax = 64;
 
-// At most kMarkerBytesMax bytes for a slot below kMarkerSlots.
+// A marker has at most kMarkerBytesMax bytes, and its slot is below kMarkerSlots.
 struct Marker {
   std::uint32_t slot = 0;
   ByteView bytes;
 };
 
-// Thread: one writes; reading is for the start, before anything is written.
+// Thread: one thread writes. Markers are read at startup, before anything is written.
 class MarkerStore {
  public:
   virtual ~MarkerStore() = default;
 
-  // What was written last and is whole; nothing if there is none. A write that power cut off leaves
-  // what was there before it.
+  // Returns the newest intact marker of the slot, or nothing if there is none. A write that a power
+  // loss interrupts leaves the previous marker in place.
   [[nodiscard]] virtual std::optional<Bytes> read(std::uint32_t slot) const = 0;
-  // With kYes, these and all before are on disk when the call returns. Cannot fail: an error of
-  // the disk ends the process.
+  // With kYes, these markers and all earlier ones are on disk when the call returns. The call
+  // cannot fail: a disk error ends the process.
   virtual void write(std::span<const Marker> markers, Sync sync) = 0;
 };
 

@@ -1,4 +1,4 @@
-// The end markers' twin in memory.
+// An in-memory implementation of MarkerStore.
 #pragma once
 
 #include <map>
@@ -13,7 +13,7 @@ class MemoryMarkerStore final : public MarkerStore {
   [[nodiscard]] std::optional<Bytes> read(std::uint32_t slot) const override;
   void write(std::span<const Marker> markers, Sync sync) override;
 
-  // Power is lost, and what was not synced with it.
+  // Simulates a power loss, which discards all unsynced markers.
   void lose_power() { markers_ = synced_; }
 
  private:

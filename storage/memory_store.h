@@ -1,4 +1,4 @@
-// The store's twin in memory, with a disk that can lose what was not synced.
+// An in-memory implementation of Store that can simulate the loss of unsynced writes.
 #pragma once
 
 #include <array>
@@ -24,17 +24,18 @@ class MemoryStore final : public Store {
   void write(const Batch& batch, Sync sync) override;
   [[nodiscard]] std::unique_ptr<Reader> snapshot() const override;
 
-  // Batches that a loss of power now may take away.
+  // Returns the number of batches that a power loss could discard now.
   [[nodiscard]] std::size_t unsynced() const { return unsynced_.size(); }
-  // Power is lost and only the oldest `kept` of them had arrived.
+  // Simulates a power loss that only the oldest `kept` unsynced batches survive.
   void lose_power(std::size_t kept);
-  // Bytes of keys and values.
+  // Returns the total size of all keys and values.
   [[nodiscard]] std::size_t size_bytes() const;
 
  private:
-  // Shared with snapshots and cursors, and copied before a change while they live.
+  // Snapshots and cursors share the tables; while any of them exists, a write copies the tables
+  // first.
   std::shared_ptr<Tables> tables_;
-  std::shared_ptr<Tables> synced_;  // As it was before `unsynced_`.
+  std::shared_ptr<Tables> synced_;  // The tables without the batches in `unsynced_`.
   std::deque<Batch> unsynced_;
 };
 

@@ -8,7 +8,7 @@
 namespace godwit::storage {
 namespace {
 
-// The newest word about each key: of the layers, and below them of the base.
+// Merges the layers and the base below them. The newest change of each key wins.
 class OverlayCursor final : public Cursor {
  public:
   OverlayCursor(const std::deque<Layer>& layers, std::unique_ptr<Cursor> base, Table table,
@@ -40,7 +40,7 @@ class OverlayCursor final : public Cursor {
   }
 
  private:
-  // What layer `number` says next; null behind the range.
+  // Returns the next entry of layer `number`, or null after the end of the range.
   const Layer::Entry* upcoming(std::size_t number) const {
     const auto& entries = layers_[number].entries(table_);
     const std::size_t at = next_[number];
@@ -61,13 +61,13 @@ class OverlayCursor final : public Cursor {
     return key;
   }
 
-  // Steps over `key` everywhere. Nothing: the newest word is that it is gone.
+  // Advances the base and all layers past `key`. Returns nothing if the newest change removes it.
   std::optional<Row> take(ByteView key) {
     std::optional<Row> row;
     if (base_row_ && compare(base_row_->key, key) == 0) {
       row = base_row_;
       base_row_.reset();
-      base_wanted_ = true;  // But not before the next call: `row` is a view of the cursor's.
+      base_wanted_ = true;  // The base advances later, because `row` points into its cursor.
     }
     for (std::size_t number = 0; number < layers_.size(); ++number) {
       if (layers_[number].hides(table_, key)) {
@@ -86,8 +86,8 @@ class OverlayCursor final : public Cursor {
   std::unique_ptr<Cursor> base_;
   Table table_;
   KeyRange range_;
-  std::vector<std::size_t> next_;  // A place in the entries of each layer.
-  std::optional<Row> base_row_;    // Read and not taken.
+  std::vector<std::size_t> next_;  // Index of the next entry in each layer.
+  std::optional<Row> base_row_;    // Row that was read from the base and not consumed yet.
   bool base_wanted_ = true;
 };
 

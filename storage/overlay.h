@@ -1,8 +1,9 @@
-// What was decided and is not written yet, in front of a store, so that every read sees it (P-15).
+// An overlay holds changes that are decided but not yet written to the store, so that every read
+// sees them (P-15).
 //
-// A shard's state may lag behind its log on disk. Its changes gather where they arise (as objects,
-// for what is put and removed meanwhile never becomes a row); what is handed to the commit thread
-// stays here as a layer until it is written.
+// A shard's state on disk may lag behind its log. Changes first gather as objects where they arise,
+// so data that is added and removed in the meantime never becomes a row. A batch that is handed to
+// the commit thread stays here as a layer until it is written.
 #pragma once
 
 #include <array>
@@ -14,13 +15,13 @@
 
 namespace godwit::storage {
 
-// The changes of one batch, in the order of keys. Owns the batch; never moves, because its parts
-// point into it.
+// The changes of one batch, sorted by key. A layer owns its batch and never moves, because its
+// entries point into the batch.
 class Layer {
  public:
   struct Entry {
     ByteView key;
-    std::optional<ByteView> value;  // Nothing: removed.
+    std::optional<ByteView> value;  // Not set if the key is removed.
   };
 
   explicit Layer(Batch batch);
@@ -29,11 +30,11 @@ class Layer {
 
   [[nodiscard]] const Batch& batch() const { return batch_; }
   [[nodiscard]] const std::vector<Entry>& entries(Table table) const;
-  // Null: this batch does not change the key by name.
+  // Returns null if the batch has no put or remove for exactly this key.
   [[nodiscard]] const Entry* find(Table table, ByteView key) const;
-  // The place of the first entry that is not before `key`.
+  // Returns the index of the first entry that is not before `key`.
   [[nodiscard]] std::size_t lower_bound(Table table, ByteView key) const;
-  // It removes a range with the key in it: what is older is gone.
+  // Returns true if the batch removes a range that contains `key`, which hides older values.
   [[nodiscard]] bool hides(Table table, ByteView key) const;
 
  private:
@@ -50,21 +51,21 @@ class Layer {
   std::array<Changes, kTables> tables_;
 };
 
-// Thread: the shard's. The base outlives it.
+// Thread: the shard's. The base must outlive the overlay.
 class Overlay final : public Reader {
  public:
   explicit Overlay(const Reader& base) : base_(base) {}
 
-  // On top of all before. Returns what is to be written; it stays until drop_oldest.
+  // Adds the newest layer. Returns the batch to write, which is valid until drop_oldest removes it.
   const Batch& push(Batch batch);
-  // The oldest layer is in the base now.
+  // Removes the oldest layer. Call it when the base holds that layer's changes.
   void drop_oldest();
   [[nodiscard]] std::size_t layers() const { return layers_.size(); }
   [[nodiscard]] std::size_t size_bytes() const;
 
   [[nodiscard]] Result<std::optional<Bytes>, StorageError> get(Table table,
                                                                ByteView key) const override;
-  // No layer is pushed or dropped while the cursor is used; the base may be written.
+  // No layer may be pushed or dropped while the cursor is in use; the base may be written.
   [[nodiscard]] std::unique_ptr<Cursor> scan(Table table, KeyRange range) const override;
 
  private:

@@ -1,5 +1,5 @@
-// Reading ordered rows. Nothing here can be used without looking at what went wrong: on a damaged
-// file an iterator that only says "no more" would serve a shorter history.
+// The interfaces for reading ordered rows. Every read returns a Result that must be checked: on a
+// damaged file, an iterator that only reports its end would serve a shorter history.
 #pragma once
 
 #include <memory>
@@ -13,29 +13,29 @@
 
 namespace godwit::storage {
 
-// Valid until the cursor moves or ends.
+// The views are valid until the cursor advances or is destroyed.
 struct Row {
   ByteView key;
   ByteView value;
 };
 
-// Walks over a range, once. What is written meanwhile is not seen. Thread: its user's.
+// Iterates over a range once. It does not see later writes. Thread: its user's.
 class Cursor {
  public:
   virtual ~Cursor() = default;
-  // The next row in the order of keys; nothing behind the last one. After an error the cursor is
-  // of no more use.
+  // Returns the next row in key order, or nothing after the last row. After an error the cursor
+  // must not be used again.
   [[nodiscard]] virtual Result<std::optional<Row>, StorageError> next() = 0;
 };
 
-// Thread: as the class that implements it says.
+// Thread: defined by the implementation.
 class Reader {
  public:
   virtual ~Reader() = default;
-  // Nothing: there is no such row.
+  // Returns nothing if there is no such row.
   [[nodiscard]] virtual Result<std::optional<Bytes>, StorageError> get(Table table,
                                                                        ByteView key) const = 0;
-  // The reader outlives the cursor.
+  // The reader must outlive the cursor.
   [[nodiscard]] virtual std::unique_ptr<Cursor> scan(Table table, KeyRange range) const = 0;
 };
 

@@ -1,5 +1,5 @@
-// A checksum at the end of a row's value, over its key and its value: a row that was damaged, cut,
-// or found under another key is noticed. The store's own checksums cover its blocks only.
+// A seal is a checksum of a row's key and value, appended to the value. It detects a row that is
+// damaged, truncated, or found under another key. The store's own checksums cover only its blocks.
 //
 // Pure; thread: any.
 #pragma once
@@ -14,7 +14,8 @@ inline constexpr std::size_t kSealBytes = 4;
 
 // Appends the checksum (CRC-32C, big-endian) to `value`.
 void seal(ByteView key, Bytes& value);
-// What was sealed, as a view into `value`; nothing if it is not whole, or not this key's.
+// Returns a view of `value` without its seal, or nothing if the value is damaged or belongs to
+// another key.
 [[nodiscard]] std::optional<ByteView> unseal(ByteView key, ByteView value);
 
 }  // namespace godwit::storage

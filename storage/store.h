@@ -1,5 +1,5 @@
-// The port to a store of ordered rows: RocksDB in a node (storage/rocksdb), memory in tests and
-// the simulator.
+// The interface to a store of ordered rows. A node uses RocksDB (storage/rocksdb); tests and the
+// simulator use memory.
 #pragma once
 
 #include <memory>
@@ -10,17 +10,18 @@
 namespace godwit::storage {
 
 enum class Sync : std::uint8_t {
-  kNo,   // A crash may lose it, but never without everything that was written after it.
-  kYes,  // It and everything before it is on disk when the call returns.
+  kNo,   // A crash may lose the write, but then it also loses all later writes.
+  kYes,  // The write and all earlier writes are on disk when the call returns.
 };
 
-// Thread: any may read; one writes.
+// Thread: any thread may read; one thread writes.
 class Store : public Reader {
  public:
-  // All of it or nothing survives a crash. Cannot fail: an error of the disk ends the process,
-  // because nobody could say what is on disk then, and a retry would hide it.
+  // Writes the batch atomically: all of it or none of it survives a crash. The call cannot fail. A
+  // disk error ends the process, because the disk's content is then unknown and a retry would hide
+  // that.
   virtual void write(const Batch& batch, Sync sync) = 0;
-  // The rows as they are now, whatever is written later. The store outlives it.
+  // Returns a reader of the current rows that does not see later writes. The store must outlive it.
   [[nodiscard]] virtual std::unique_ptr<Reader> snapshot() const = 0;
 };
 

@@ -1,5 +1,5 @@
-// The tables of the store. Each is a run of ordered keys of its own; what is in which, key by key,
-// is in docs/internals/storage.md.
+// The tables of the store. Each table has its own ordered key space. The keys are defined in
+// broker/records/keys.h and cluster/replica/rows.h.
 #pragma once
 
 #include <array>
@@ -8,16 +8,16 @@
 
 namespace godwit::storage {
 
-// The number is the place in kTableNames only; on disk a table is known by its name.
+// The value is only an index into kTableNames; on disk a table is identified by its name.
 enum class Table : std::uint8_t {
-  kNode,      // Who this node is, and the hard state of each group.
+  kNode,      // The identity of this node, and the hard state of each group.
   kLog,       // Raft entries.
   kSession,   // Sessions, their subscriptions, wills and timers.
-  kQueue,     // What waits for a session, and the packet ids that came from it.
-  kMessage,   // Bodies, once a shard, however many queues refer to them.
+  kQueue,     // Messages that wait for a session, and packet ids received from it.
+  kMessage,   // Message bodies, stored once in a shard however many queues refer to them.
   kRetained,  // Retained messages by topic.
-  kGroup,     // Shared groups and what waits for them.
-  kShard,     // Of a shard as a whole: how far it has applied, its lanes.
+  kGroup,     // Has no rows: shared groups are stored like sessions.
+  kShard,     // State of a shard as a whole, such as its applied index and its lanes.
 };
 
 inline constexpr std::array<std::string_view, 8> kTableNames = {

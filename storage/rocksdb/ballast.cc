@@ -66,7 +66,7 @@ Result<bool> Ballast::restore(const FreeSpace& space) {
     held_ = true;
     return true;
   }
-  // What was taken before the disk was full would only do harm.
+  // A partly allocated file would only use up space, so it is removed.
   auto removed = remove_synced(path_);
   if (!removed) {
     return fail(std::move(removed.error()));

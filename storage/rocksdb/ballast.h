@@ -1,5 +1,6 @@
-// A reserve of space: a file of nothing, given up when a full disk would keep the node from
-// starting. Opening RocksDB writes files; on a full disk it cannot, not even to delete something.
+// The ballast is a file that only reserves disk space. It is deleted when a full disk would keep
+// the node from starting: RocksDB writes files when it opens, so on a full disk it cannot open, not
+// even to delete something.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +13,7 @@ namespace godwit::storage::rocks {
 
 struct BallastOptions {
   std::uint64_t bytes = std::uint64_t{256} << 20U;               // 0: none.
-  std::uint64_t release_below_bytes = std::uint64_t{64} << 20U;  // Free space; at start only.
+  std::uint64_t release_below_bytes = std::uint64_t{64} << 20U;  // Checked only at startup.
 };
 
 // Thread: one.
@@ -20,12 +21,13 @@ class Ballast {
  public:
   Ballast(std::string path, BallastOptions options);
 
-  // All of it is there.
+  // Returns true if the file exists with its full size.
   [[nodiscard]] bool held() const { return held_; }
-  // Gives up the file if there is less than `release_below_bytes`; true if it did.
+  // Deletes the file if less than `release_below_bytes` is free. Returns true if it did.
   [[nodiscard]] Result<bool> release_if_low(const FreeSpace& space);
-  // Takes the space again if that leaves more than the watermark free; true if it is held then.
-  // Called at the start and from time to time. That there is no room is no error.
+  // Reserves the space again if that leaves more than the watermark free. Returns true if the space
+  // is reserved afterwards; a lack of space is not an error. It is called at startup and
+  // periodically.
   [[nodiscard]] Result<bool> restore(const FreeSpace& space);
 
  private:

@@ -15,7 +15,7 @@ Engine::~Engine() {
   }
   CHECK(db->DestroyColumnFamilyHandle(unused).ok());
   const rocksdb::Status closed = db->Close();
-  CHECK(!closed.IsAborted());  // A snapshot outlives its store.
+  CHECK(!closed.IsAborted());  // This fails if a snapshot outlives its store.
   if (!closed.ok()) {
     fatal.end(path + ": cannot close: " + closed.ToString());
   }

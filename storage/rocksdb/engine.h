@@ -1,5 +1,5 @@
-// RocksDB, opened, with everything it refers to. Private to this room: the only header that shows
-// RocksDB.
+// An open RocksDB database with all objects that it refers to. This header includes RocksDB's
+// headers, so it is private to this room.
 #pragma once
 
 #include <rocksdb/db.h>
@@ -18,10 +18,10 @@
 
 namespace godwit::storage::rocks {
 
-// Thread: as RocksStore says.
+// Thread: see RocksStore.
 struct Engine {
   explicit Engine(Fatal& fatal);
-  // Closes RocksDB; an error of that is one of the disk.
+  // Closes RocksDB. A failure counts as a disk error and ends the process.
   ~Engine();
   Engine(const Engine&) = delete;
   Engine& operator=(const Engine&) = delete;
@@ -38,11 +38,12 @@ struct Engine {
   std::shared_ptr<rocksdb::Statistics> statistics;
   std::unique_ptr<rocksdb::DB> db;
   std::array<rocksdb::ColumnFamilyHandle*, kTables> tables{};
-  rocksdb::ColumnFamilyHandle* unused = nullptr;  // "default", which RocksDB insists on.
-  rocksdb::WriteBatch batch;                      // The writer's, kept for its memory.
+  rocksdb::ColumnFamilyHandle* unused = nullptr;  // The family "default", which RocksDB requires.
+  rocksdb::WriteBatch batch;                      // Reused by the writer to keep its memory.
 };
 
-// All options with their reasons. Sets the shared parts of `engine`.
+// These functions build RocksDB's options; engine_options.cc gives the reasons. The first also
+// creates the shared objects in `engine`.
 [[nodiscard]] rocksdb::DBOptions database_options(const RowsOptions& options, Engine& engine);
 [[nodiscard]] rocksdb::ColumnFamilyOptions family_options(const RowsOptions& options,
                                                           const Engine& engine);

@@ -10,10 +10,10 @@ namespace godwit::storage::rocks {
 namespace {
 
 constexpr std::size_t kLineBytesMax = 1024;
-// A recovery that has more to say than this is bad enough for a human.
+// A recovery that logs more lines than this needs an operator anyway.
 constexpr std::size_t kLinesMax = 100;
 
-// Without "[file:line] " of RocksDB's source in front.
+// Removes the leading "[file:line] ", which refers to RocksDB's source.
 std::string_view without_place(std::string_view line) {
   const std::size_t end = line.find("] ");
   return line.starts_with('[') && end != std::string_view::npos ? line.substr(end + 2) : line;
@@ -28,7 +28,7 @@ std::vector<std::string> EngineLog::take_lines() {
 }
 
 void EngineLog::Logv(rocksdb::InfoLogLevel level, const char* format, va_list arguments) {
-  // HEADER_LEVEL is above all others by number, and is a list of all options.
+  // HEADER_LEVEL has the highest number, but its lines only list all options.
   if (level < GetInfoLogLevel() || level == rocksdb::InfoLogLevel::HEADER_LEVEL) {
     return;
   }

@@ -1,5 +1,5 @@
-// Takes what RocksDB says while it works. While the store opens that is the only word about what
-// the recovery left out.
+// Receives RocksDB's log lines. While the store opens, they are RocksDB's only report of data that
+// its recovery left out.
 #pragma once
 
 #include <rocksdb/env.h>
@@ -12,13 +12,14 @@
 
 namespace godwit::storage::rocks {
 
-// Thread: any. The mutex is for lines of RocksDB's own threads, which are rare: warnings and worse.
+// Thread: any. The mutex is needed for lines from RocksDB's own threads. They are rare, because
+// only warnings and errors are logged.
 class EngineLog final : public rocksdb::Logger {
  public:
   explicit EngineLog(const Log* log)
       : rocksdb::Logger(rocksdb::InfoLogLevel::WARN_LEVEL), log_(log) {}
 
-  // Ends the time of opening and gives the lines of it; later ones go to the log alone.
+  // Returns the lines that were logged while the store opened. Later lines go only to the log.
   [[nodiscard]] std::vector<std::string> take_lines();
 
   using rocksdb::Logger::Logv;

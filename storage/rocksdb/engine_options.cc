@@ -20,34 +20,35 @@ bool has_lz4() {
 }
 
 void set_durability(rocksdb::DBOptions& options) {
-  // The default (point in time) opens after one flipped bit without everything behind it, and says
-  // nothing. This mode takes an unfinished end for what a crash leaves, and refuses all else.
+  // After one flipped bit, the default mode (point in time) silently opens without all later data.
+  // This mode accepts an unfinished end as the result of a crash, and refuses all other damage.
   options.wal_recovery_mode = rocksdb::WALRecoveryMode::kTolerateCorruptedTailRecords;
-  // In a log that is used again, an old record behind the end cannot be told from damage.
+  // In a reused log, an old record after the end cannot be distinguished from damage.
   options.recycle_log_file_num = 0;
-  // A log that was closed and is shorter than then, or gone, is noticed; the last one is not.
+  // This detects a closed log that is truncated or missing. It does not cover the last log.
   options.track_and_verify_wals_in_manifest = true;
   options.verify_sst_unique_id_in_manifest = true;
   options.paranoid_checks = true;
   options.flush_verify_memtable_count = true;
-  // Of a write that failed nobody knows what is on disk: nothing is tried again, the process ends.
+  // After a failed write the disk's content is unknown, so nothing is retried and the process ends.
   options.max_bgerror_resume_count = 0;
 }
 
 void set_size(rocksdb::DBOptions& options, const RowsOptions& wanted) {
   options.max_total_wal_size = wanted.log_bytes_max;
-  // Bounded, because each open file costs memory outside the budget.
+  // The number is limited, because each open file costs memory outside the budget.
   options.max_open_files = wanted.open_files_max;
-  // It is read as a whole at a start.
+  // The whole MANIFEST is read at startup.
   options.max_manifest_file_size = std::uint64_t{4} << 20U;
-  // One flush and one compaction: they share the machine with threads that clients wait for.
+  // One flush and one compaction share the machine with the threads that clients wait for.
   options.max_background_jobs = 2;
-  // Its files of statistics and logs are nothing anybody would read here; metrics say more.
+  // RocksDB's own statistics and log files would go unread; the metrics say more.
   options.stats_dump_period_sec = 0;
   options.stats_persist_period_sec = 0;
 }
 
-// Where all processors are busy, compactions take what those leave who serve clients.
+// Lowers the priority of compactions, so that threads that serve clients come first on a busy
+// machine.
 void yield_to_clients(rocksdb::Env& env) {
   env.LowerThreadPoolCPUPriority(rocksdb::Env::Priority::LOW, rocksdb::CpuPriority::kLow);
 }
@@ -66,7 +67,7 @@ rocksdb::DBOptions database_options(const RowsOptions& options, Engine& engine) 
   set_durability(database);
   set_size(database, options);
   yield_to_clients(*database.env);
-  // One budget: what the memtables take, the cache gives up.
+  // Memtables and the cache share one budget: the cache shrinks as the memtables grow.
   database.write_buffer_manager =
       std::make_shared<rocksdb::WriteBufferManager>(options.memory_bytes / 2, engine.cache);
   database.info_log = engine.log;
@@ -79,23 +80,23 @@ rocksdb::DBOptions database_options(const RowsOptions& options, Engine& engine) 
 rocksdb::ColumnFamilyOptions family_options(const RowsOptions& options, const Engine& engine) {
   rocksdb::BlockBasedTableOptions table;
   table.block_cache = engine.cache;
-  // Else indexes and filters of every open file would be kept outside the budget.
+  // Otherwise the indexes and filters of every open file would be kept outside the budget.
   table.cache_index_and_filter_blocks = true;
   table.pin_l0_filter_and_index_blocks_in_cache = true;
-  // In parts of 4 KiB. In one piece those of a large table do not stay in a small cache, and then
-  // each read of a row reads hundreds of KiB.
+  // Indexes and filters are split into parts of 4 KiB. Unsplit, those of a large table do not stay
+  // in a small cache, and each read of a row then reads hundreds of KiB.
   table.index_type = rocksdb::BlockBasedTableOptions::kTwoLevelIndexSearch;
   table.partition_filters = true;
   table.pin_top_level_index_and_filter = true;
-  // A read of a row that is not there costs no disk in 99 of 100 cases.
+  // Reading a row that does not exist needs no disk access in 99 of 100 cases.
   table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(10));
   table.format_version = 5;
 
   rocksdb::ColumnFamilyOptions family;
   family.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
   family.write_buffer_size = options.memory_bytes / 8;
-  // One step of a compaction needs room for what it writes before the old tables go: an eighth of
-  // the usual, so that it fits into the reserve of a small disk.
+  // A compaction step needs space for its new tables before it deletes the old ones. Tables have an
+  // eighth of the default size, so that a step fits into the reserve of a small disk.
   family.target_file_size_base = std::uint64_t{8} << 20U;
   family.target_file_size_multiplier = 2;
   family.max_bytes_for_level_base = std::uint64_t{64} << 20U;

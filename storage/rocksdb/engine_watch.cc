@@ -14,7 +14,7 @@ void EngineWatch::OnBackgroundError(rocksdb::BackgroundErrorReason /*reason*/,
 
 void EngineWatch::OnErrorRecoveryBegin(rocksdb::BackgroundErrorReason /*reason*/,
                                        rocksdb::Status error, bool* auto_recovery) {
-  // RocksDB would try a full disk again by itself, and go on as if nothing had been.
+  // Otherwise RocksDB would retry after a full disk and continue as if nothing had failed.
   error.PermitUncheckedError();
   *auto_recovery = false;
 }

@@ -1,4 +1,4 @@
-// Hears of what goes wrong on RocksDB's own threads, and counts how often writes had to wait.
+// Receives errors from RocksDB's own threads, and counts how often writes had to wait.
 #pragma once
 
 #include <rocksdb/listener.h>
@@ -15,7 +15,7 @@ class EngineWatch final : public rocksdb::EventListener {
  public:
   explicit EngineWatch(Fatal& fatal) : fatal_(fatal) {}
 
-  // Until the store is open, an error is what open() returns, and no reason to end the process.
+  // Until this is called, an error makes open() fail and does not end the process.
   void opened() { opened_.store(true, std::memory_order_release); }
   [[nodiscard]] bool failed() const { return failed_.load(std::memory_order_acquire); }
   [[nodiscard]] std::uint64_t slowdowns() const {

@@ -1,22 +1,22 @@
-// What happens when the disk fails under a write: the process ends. Nobody could say what is on
-// disk then; a write that was told to have failed may be there after the next start, because the
-// page cache still had it, and a retry that is told to have worked may be missing.
+// The process ends when the disk fails during a write, because the disk's content is then unknown.
+// A write that was reported as failed may be there after the next start, because the page cache
+// still had it. A retry that was reported as successful may be missing.
 #pragma once
 
 #include <string_view>
 
 namespace godwit::storage::rocks {
 
-// Thread: any, RocksDB's own among them. Outlives everything that was opened with it.
+// Thread: any, including RocksDB's own. The object must outlive everything that was opened with it.
 class Fatal {
  public:
   virtual ~Fatal() = default;
-  // `what` is for a human: which file, what was tried, what the system said.
+  // `what` tells the operator the file, the operation and the system's error.
   [[noreturn]] virtual void end(std::string_view what) = 0;
 };
 
-// One line to standard error, then abort(): no destructor runs, so nothing is flushed, answered or
-// tidied on the way out.
+// Writes one line to standard error and calls abort(). No destructor runs, so nothing is flushed,
+// acknowledged or cleaned up.
 class AbortOnFailure final : public Fatal {
  public:
   [[noreturn]] void end(std::string_view what) override;

@@ -1,4 +1,4 @@
-// The few things this room does with files itself, each so that it survives a loss of power. These
+// The file operations that this room performs itself. Their results survive a power loss. These
 // calls block.
 //
 // Thread: any. Errors are sentences that begin with the file's path.
@@ -14,7 +14,7 @@
 
 namespace godwit::storage::rocks {
 
-// An open file, closed by its owner's end.
+// Owns an open file and closes it in the destructor.
 class Descriptor {
  public:
   Descriptor() = default;
@@ -33,22 +33,24 @@ class Descriptor {
   int descriptor_ = -1;
 };
 
-// "path: what: why", the reason from errno.
+// Returns the error "path: what: why", with the reason taken from errno.
 [[nodiscard]] Error system_error(const std::string& path, std::string_view what);
 
 [[nodiscard]] bool exists(const std::string& path);
-// The whole file, at most `bytes_max`.
+// Returns the whole file. Fails if it is larger than `bytes_max`.
 [[nodiscard]] Result<std::string> read_file(const std::string& path, std::size_t bytes_max);
-// Makes the file or replaces what is in it, mode 0600, and syncs it. Its name may need sync_folder.
+// Creates the file with mode 0600 or replaces its content, and syncs it. The name of a new file is
+// durable only after sync_folder.
 [[nodiscard]] Result<void> write_file(const std::string& path, std::string_view text);
-// Cuts the end off, so that `bytes` are left, and syncs that.
+// Truncates the file to `bytes` and syncs it.
 [[nodiscard]] Result<void> cut_file(const std::string& path, std::size_t bytes);
-// The new name is on disk when this returns: without the sync of the folder a loss of power
-// undoes the rename (seen on ext4 and xfs).
+// The new name is on disk when this returns. Without the sync of the folder, a power loss undoes
+// the rename (seen on ext4 and xfs).
 [[nodiscard]] Result<void> rename_file(const std::string& from, const std::string& to);
 [[nodiscard]] Result<void> sync_folder(const std::string& path);
 
-// All of `bytes` at `offset`; false with errno. Short writes go on, interrupted ones begin again.
+// Writes all of `bytes` at `offset`; continues after short or interrupted writes. Returns false on
+// failure, with the reason in errno.
 [[nodiscard]] bool write_at(int descriptor, ByteView bytes, std::size_t offset);
 
 }  // namespace godwit::storage::rocks

@@ -47,8 +47,8 @@ std::string checksum_line(std::string_view text) {
   return fmt::format("crc32c {:08x}\n", crc32c(as_bytes(text)));
 }
 
-// Everything before the last line, if that is its checksum. In every version of the format, so that
-// a damaged number of the version is not taken for another version.
+// Returns the text before the last line, if that line is its checksum. Every format version has
+// this line, so that a damaged version number is not mistaken for another version.
 std::optional<std::string_view> checked(std::string_view text) {
   constexpr std::size_t kLineBytes = 16;
   if (text.size() < kLineBytes || !text.starts_with(kTitle)) {

@@ -1,4 +1,5 @@
-// Who a store belongs to. A pod's name or address says nothing about what is on its disk; these do.
+// The ids of the cluster, node and disk that a store belongs to. They are needed because a pod's
+// name or address says nothing about what is on its disk.
 #pragma once
 
 #include <array>
@@ -11,13 +12,13 @@
 
 namespace godwit::storage::rocks {
 
-// 128 bits, drawn at random by whoever founds what it names.
+// An id has 128 random bits, drawn when the cluster, node or disk that it names is created.
 struct Id {
   std::array<std::byte, 16> bytes{};
   friend bool operator==(const Id&, const Id&) = default;
 };
 
-// 32 hexadecimal digits, small.
+// Returns 32 lowercase hexadecimal digits.
 [[nodiscard]] std::string to_text(const Id& id);
 // Returns enough to tell two ids apart in a message. The whole id of a cluster is a secret.
 [[nodiscard]] std::string beginning_of(const Id& id);
@@ -26,22 +27,22 @@ struct Id {
 struct Identity {
   Id cluster;
   Id node;
-  Id disk;  // Another one for every directory that was ever founded, also under the same node.
+  Id disk;  // Differs for every directory that is ever created, even for the same node.
   friend bool operator==(const Identity&, const Identity&) = default;
 };
 
-// What is known from elsewhere about the store that should be here; nothing: any will do.
+// The ids that the store is expected to have. An id that is not set matches any value.
 struct ExpectedIdentity {
   std::optional<Id> cluster;
   std::optional<Id> node;
   std::optional<Id> disk;
 };
 
-// The text of the file FORMAT (docs/internals/storage.md).
+// Returns the text of the file FORMAT (docs/internals/storage.md).
 [[nodiscard]] std::string format_text(const Identity& identity);
-// `path` is for the errors: damaged, or of another version of Godwit.
+// Fails if the text is damaged or has another format version. `path` is used in the errors.
 [[nodiscard]] Result<Identity> parse_format(const std::string& path, std::string_view text);
-// An error if the store at `path` is not the one that was expected.
+// Returns an error if the store at `path` is not the expected one.
 [[nodiscard]] Result<void> compare(const std::string& path, const Identity& found,
                                    const ExpectedIdentity& expected);
 

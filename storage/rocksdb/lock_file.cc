@@ -30,8 +30,8 @@ Result<LockFile> LockFile::take(const std::string& path) {
   if (!file) {
     return fail(system_error(path, "cannot open"));
   }
-  // The kernel lets go of the lock with the process, also after SIGKILL: a stale file locks nobody
-  // out. Only the lock counts; the pid is for humans.
+  // The kernel releases the lock when the process ends, also after SIGKILL, so a stale file does
+  // not block a start. Only the lock counts; the pid is for the operator.
   if (::flock(file.get(), LOCK_EX | LOCK_NB) != 0) {
     return fail(errno == EWOULDBLOCK ? taken(path) : system_error(path, "cannot lock"));
   }
@@ -39,7 +39,8 @@ Result<LockFile> LockFile::take(const std::string& path) {
   if (::ftruncate(file.get(), 0) != 0) {
     return fail(system_error(path, "cannot write"));
   }
-  // A full disk has no room even for that, and must not keep the ballast from being released.
+  // A failure is ignored: a full disk has no room even for the pid, and that must not keep the
+  // ballast from being released.
   static_cast<void>(write_at(file.get(), as_bytes(pid), 0));
   return LockFile(std::move(file));
 }

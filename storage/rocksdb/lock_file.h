@@ -1,4 +1,4 @@
-// One process at a time on a directory.
+// The lock file allows only one process at a time to use a directory.
 #pragma once
 
 #include <string>
@@ -8,10 +8,11 @@
 
 namespace godwit::storage::rocks {
 
-// Holds the lock until it ends, or its process does, however that ends. Moves; Thread: any.
+// Holds the lock until the object is destroyed or its process ends in any way. The object is
+// movable. Thread: any.
 class LockFile {
  public:
-  // Makes the file if it is not there. The error names the process that has the lock.
+  // Creates the file if it is missing. The error names the process that has the lock.
   [[nodiscard]] static Result<LockFile> take(const std::string& path);
 
  private:

@@ -12,7 +12,8 @@ namespace {
 constexpr std::size_t kBlockBytes = 32768;
 constexpr std::size_t kHeadBytes = 7;  // Checksum 4, length 2, kind 1; little-endian.
 constexpr std::size_t kCheckedFrom = 6;
-// A log is read as a whole, for a moment at start. Far above log_bytes_max of any use.
+// A log is read into memory as a whole, briefly at startup. This limit is far above any
+// log_bytes_max in use.
 constexpr std::size_t kLogBytesMax = std::size_t{4} << 30U;
 
 enum Kind : unsigned { kFull = 1, kFirst = 2, kMiddle = 3, kLast = 4 };
@@ -30,12 +31,13 @@ std::uint32_t number(ByteView bytes, std::size_t offset, std::size_t size) {
   return value;
 }
 
-// A checksum of bytes that hold checksums is a bad one, so what is stored is turned and shifted.
+// RocksDB rotates a stored checksum and adds a constant, because a checksum of bytes that contain
+// checksums is weak.
 std::uint32_t masked(std::uint32_t checksum) {
   return (checksum >> 15U | checksum << 17U) + 0xa282ead8U;
 }
 
-// The record at `offset`, if there is a whole one.
+// Returns the record at `offset` if it is intact.
 std::optional<Record> record_at(ByteView content, std::size_t offset) {
   const std::size_t block_end = std::min(content.size(), (offset / kBlockBytes + 1) * kBlockBytes);
   if (offset + kHeadBytes > block_end) {
@@ -53,7 +55,7 @@ std::optional<Record> record_at(ByteView content, std::size_t offset) {
   return Record{kind, offset + kHeadBytes + size};
 }
 
-// Too little is left in a block for the head of a record: the next one begins with the next block.
+// Skips to the next block if the rest of this block is too short for a record's header.
 std::size_t skip_filling(std::size_t offset) {
   const std::size_t left = kBlockBytes - offset % kBlockBytes;
   return left < kHeadBytes ? offset + left : offset;

@@ -35,7 +35,8 @@ std::optional<LogFile> log_of(const fs::path& path) {
   return log;
 }
 
-// MANIFESTs, then write-ahead logs, each in the order in which they were written.
+// Returns the MANIFESTs and then the write-ahead logs, each in the order in which they were
+// written.
 Result<std::vector<LogFile>> logs_of(const std::string& path) {
   std::vector<LogFile> logs;
   std::error_code error;
@@ -53,7 +54,7 @@ Result<std::vector<LogFile>> logs_of(const std::string& path) {
   return logs;
 }
 
-// Nobody was told that anything behind `end` of this log is on disk.
+// Returns true if `synced` shows that nothing after `end` of this log was reported as durable.
 bool was_not_synced(const LogFile& log, const LogEnd& end, const std::optional<SyncedEnd>& synced) {
   return synced && !log.manifest &&
          (log.number > synced->log_number ||
@@ -82,12 +83,12 @@ Result<LogFindings> check_logs(const std::string& path, const RowsOptions& optio
     if (end->rest_bytes == 0) {
       continue;
     }
-    // Only the last log: what follows in a later one would stand behind a hole.
+    // Only the last log may be truncated; otherwise the records of later logs would follow a gap.
     const bool last = !log.manifest && &log == &logs->back();
     const bool not_synced = was_not_synced(log, *end, options.synced_end);
     if (last && (not_synced || options.accept_damaged_log)) {
       // A file system may write later pages of a long write before earlier ones. RocksDB refuses
-      // that, or reads over the hole; with it gone, the log ends with its last whole record.
+      // such a log, or reads over the hole. After the cut, the log ends with its last whole record.
       findings.cut = {log.path, end->whole_bytes};
       findings.recovery.dropped = !not_synced;
     } else if (end->records_behind) {

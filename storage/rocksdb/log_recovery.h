@@ -1,7 +1,8 @@
-// Gets RocksDB's logs ready for RocksDB: what only a crash can have left is told and, where that is
-// sure, to be cut off; what no crash leaves is refused.
+// Prepares RocksDB's logs for opening. An unfinished write that a crash left is reported, and is
+// marked for truncation if it is certain that a crash left it. Damage that no crash leaves is
+// refused.
 //
-// Private to this room's opening.
+// Only this room's code for opening the store uses this header.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +15,7 @@
 
 namespace godwit::storage::rocks {
 
-// What somebody can do whose store is damaged.
+// Advice for the operator of a damaged store.
 inline constexpr std::string_view kWhatToDo =
     "In a cluster, the others go on without this node: bring its directory back only as it was "
     "when the node last ran. A single node: restore a backup, or take what is left with `godwit "
@@ -22,7 +23,7 @@ inline constexpr std::string_view kWhatToDo =
 
 struct LogFindings {
   Recovery recovery;
-  // What is to be cut off before RocksDB opens the store.
+  // A log that must be truncated before RocksDB opens the store.
   struct Cut {
     std::string path;
     std::uint64_t bytes_left = 0;
@@ -30,7 +31,7 @@ struct LogFindings {
   std::optional<Cut> cut;
 };
 
-// Of the store at `path`, which nobody has open. Only looks.
+// Checks the logs of the store at `path`, which must not be open. It changes nothing.
 [[nodiscard]] Result<LogFindings> check_logs(const std::string& path, const RowsOptions& options);
 
 }  // namespace godwit::storage::rocks

@@ -40,7 +40,7 @@ Bytes encode(const Marker& marker, std::uint64_t sequence) {
   return copy;
 }
 
-// Nothing: not a whole copy of this slot.
+// Returns nothing unless the bytes are an intact copy of this slot.
 std::optional<Copy> decode(ByteView bytes, std::uint32_t slot) {
   if (bytes.size() != kMarkerCopyBytes) {
     return std::nullopt;
@@ -67,7 +67,7 @@ bool never_written(ByteView bytes) {
                      [](std::byte byte) { return byte == std::byte{}; });
 }
 
-// What there is of `size` bytes at `offset`.
+// Returns `size` bytes at `offset`, or fewer if `content` ends earlier.
 ByteView part(ByteView content, std::size_t offset, std::size_t size) {
   return offset >= content.size()
              ? ByteView()
@@ -77,8 +77,8 @@ ByteView part(ByteView content, std::size_t offset, std::size_t size) {
 }  // namespace
 
 Result<void> MarkerFile::make(const std::string& path) {
-  // Zeros are written instead of reserving space: a sync later then carries the marker alone, and
-  // no change of the file system's own records.
+  // The file is filled with zeros, not only reserved, so that a later sync writes only the marker
+  // and no file system metadata.
   auto written = write_file(path, std::string(kMarkerFileBytes, '\0'));
   if (!written) {
     return written;
@@ -103,8 +103,8 @@ Result<OpenedMarkers> MarkerFile::open(const std::string& path, Fatal& fatal) {
   if (!file) {
     return fail(system_error(path, "cannot open"));
   }
-  // What was just read may be in memory only, if the process that wrote it was killed; only what is
-  // on disk counts as the copy that stays.
+  // The content may be only in the page cache, if the process that wrote it was killed. It is
+  // synced now, because a protected copy must be on disk.
   if (::ftruncate(file.get(), kMarkerFileBytes) != 0 || ::fsync(file.get()) != 0) {
     return fail(system_error(path, "cannot sync"));
   }
@@ -164,7 +164,7 @@ void MarkerFile::write_one(const Marker& marker) {
 }
 
 void MarkerFile::sync() {
-  // A failed fdatasync is never tried again: the kernel has dropped the pages and would say yes.
+  // A failed fdatasync is never retried: the kernel has dropped the pages and would report success.
   if (::fdatasync(file_.get()) != 0) {
     fatal_.end(system_error(path_, "cannot sync").text);
   }

@@ -1,10 +1,10 @@
-// The end markers on disk (P-13): one small file of fixed size, whose bytes are described in
-// docs/internals/storage.md.
+// Stores the end markers (P-13) in one small file of fixed size. docs/internals/storage.md
+// describes its format.
 //
-// Each slot has two copies, written in turn, so that one that a loss of power tears leaves the
-// other. The copy that was synced last is not touched before the other is synced too, however many
-// unsynced writes there are between. The first copies of all slots lie together and the second
-// ones: a disk that tears more than 512 bytes at once does not take both of a slot.
+// Each slot has two copies that are written in turn, so that a power loss can tear only one of
+// them. The copy that was synced last is not overwritten until the other is synced too, however
+// many unsynced writes come between. The file holds the first copies of all slots and then the
+// second copies, so a disk that tears more than 512 bytes does not destroy both copies of a slot.
 #pragma once
 
 #include <memory>
@@ -18,7 +18,7 @@
 
 namespace godwit::storage::rocks {
 
-inline constexpr std::size_t kMarkerCopyBytes = 512;  // What a disk writes whole or not at all.
+inline constexpr std::size_t kMarkerCopyBytes = 512;  // A disk writes this much atomically.
 inline constexpr std::size_t kMarkerCopies = 2;
 inline constexpr std::size_t kMarkerFileBytes = kMarkerCopies * kMarkerSlots * kMarkerCopyBytes;
 
@@ -26,19 +26,20 @@ class MarkerFile;
 
 struct OpenedMarkers {
   std::unique_ptr<MarkerFile> file;
-  // The file was not there and was made anew. With rows beside it, that is a loss (P-13).
+  // The file was missing and was created again. If rows exist, this is a loss of data (P-13).
   bool missing = false;
-  // Copies that hold something that was never written: torn by a loss of power, damaged, or cut
-  // off with the end of the file. Their slots have what the other copy says, or nothing.
+  // Number of invalid copies: torn by a power loss, damaged, or cut off with the end of the file.
+  // Their slots have the content of the other copy, or are empty.
   std::size_t damaged_copies = 0;
 };
 
-// Thread: as MarkerStore says.
+// Thread: see MarkerStore.
 class MarkerFile final : public MarkerStore {
  public:
-  // All slots empty; its space is taken here, so that a full disk does not stop a marker later.
+  // Creates the file with all slots empty. It allocates all space now, so that a full disk cannot
+  // stop a later write.
   [[nodiscard]] static Result<void> make(const std::string& path);
-  // `fatal` outlives the file.
+  // `fatal` must outlive the file.
   [[nodiscard]] static Result<OpenedMarkers> open(const std::string& path, Fatal& fatal);
 
   [[nodiscard]] std::optional<Bytes> read(std::uint32_t slot) const override;
@@ -46,14 +47,14 @@ class MarkerFile final : public MarkerStore {
 
  private:
   struct Slot {
-    std::uint64_t sequence = 0;      // Of the newest copy; 0: never written.
-    std::size_t newest_copy = 1;     // The one with `sequence`.
-    std::size_t protected_copy = 1;  // On disk; stays until another is.
+    std::uint64_t sequence = 0;      // Sequence of the newest copy; 0 means never written.
+    std::size_t newest_copy = 1;     // Index of the copy that has `sequence`.
+    std::size_t protected_copy = 1;  // The synced copy; kept until the other is synced.
     Bytes bytes;
   };
 
   MarkerFile(const std::string& path, Descriptor file, Fatal& fatal);
-  // Takes in what is on disk; returns the number of damaged copies.
+  // Loads the slots from the file's content. Returns the number of damaged copies.
   std::size_t load(ByteView content);
   void write_one(const Marker& marker);
   void sync();

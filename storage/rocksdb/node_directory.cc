@@ -20,7 +20,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::string_view kFormat = "FORMAT";
-constexpr std::string_view kFormatUnfinished = "FORMAT.new";  // While a store is founded.
+constexpr std::string_view kFormatUnfinished = "FORMAT.new";  // Exists while a store is created.
 constexpr std::string_view kLock = "LOCK";
 constexpr std::string_view kRows = "rows";
 constexpr std::string_view kMarkers = "markers";
@@ -38,13 +38,13 @@ Result<void> make_folder(const std::string& path) {
   return {};
 }
 
-// What may lie in a directory that is to become a store. A volume of its own has lost+found.
+// Returns true for a name that an empty directory may hold. A dedicated volume has lost+found.
 bool is_nothing(const std::string& name) {
   static constexpr std::array<std::string_view, 3> kNothing = {kLock, kBallast, "lost+found"};
   return std::find(kNothing.begin(), kNothing.end(), name) != kNothing.end();
 }
 
-// The first file that says that the directory is not empty.
+// Returns the first file, by name, that makes the directory count as not empty.
 Result<std::optional<std::string>> first_file(const std::string& path) {
   std::error_code error;
   std::optional<std::string> first;
@@ -60,7 +60,7 @@ Result<std::optional<std::string>> first_file(const std::string& path) {
   return first;
 }
 
-// Returns nothing for a directory that is empty, or whose founding was cut off.
+// Returns nothing if the directory is empty, or if the creation of its store was interrupted.
 Result<std::optional<Identity>> identity_in(const std::string& folder) {
   const std::string path = fmt::format("{}/{}", folder, kFormat);
   if (exists(path)) {
@@ -75,7 +75,7 @@ Result<std::optional<Identity>> identity_in(const std::string& folder) {
     return *parsed;
   }
   if (exists(fmt::format("{}/{}", folder, kFormatUnfinished))) {
-    return std::nullopt;  // What lies beside it was never used; found() begins again.
+    return std::nullopt;  // The other files were never used; found() begins again.
   }
   const auto first = first_file(folder);
   if (!first) {
@@ -187,8 +187,9 @@ Result<void> NodeDirectory::clear_unfinished() const {
 
 Result<void> NodeDirectory::found(const Identity& identity, Fatal& fatal) {
   CHECK(!identity_);
-  // FORMAT gets its name last: with it, everything is there. Its forerunner says until then that
-  // what lies here was never used, so that a founding that was cut off does not look like damage.
+  // FORMAT gets its name last, so its presence means that the store is complete. Until then
+  // FORMAT.new marks the files as unused, so that an interrupted creation does not look like
+  // damage.
   Result<void> done = write_file(file(kFormatUnfinished), format_text(identity));
   if (done) {
     done = sync_folder(path_);

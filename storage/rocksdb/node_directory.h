@@ -1,12 +1,12 @@
-// The directory of a node: whose it is, that nobody else uses it, and what is in it.
+// The directory of a node: its identity, its lock, and the files in it.
 //
-//   FORMAT    format version, cluster, node and disk; whoever finds it finds a whole store
+//   FORMAT    format version, cluster, node and disk; it exists only if the store is complete
 //   LOCK      held by the process that uses the directory
 //   rows/     RocksDB (rocks_store.h)
 //   markers   the end markers (marker_file.h)
 //   ballast   a reserve of space (ballast.h)
 //
-// Byte by byte in docs/internals/storage.md.
+// docs/internals/storage.md describes the formats.
 #pragma once
 
 #include <memory>
@@ -27,42 +27,43 @@ struct DirectoryOptions {
   Watermark watermark;
 };
 
-// Ends before the directory it was opened from.
+// This object must be destroyed before the NodeDirectory that opened it.
 struct OpenedStore {
   OpenedRows rows;
   OpenedMarkers markers;
 
-  // Right after a synced write, before any other: where it ended goes to the markers. Thread: the
-  // one that writes.
+  // Stores the end of the last synced write in the markers. Call it right after that write, before
+  // any other. Thread: the one that writes.
   void keep_synced_end(Sync sync) const;
 };
 
-// Holds the lock while it lives. Thread: one; `space` and what is opened have threads of their own.
-// Errors are for a start that cannot go on: what was found, and what to do.
+// Holds the directory's lock while it exists. Thread: one; `space` and the opened store have their
+// own thread rules. An error means that the start cannot continue; it says what was found and what
+// to do.
 class NodeDirectory {
  public:
-  // Makes the folder if it is not there (its parent is), with mode 0700; takes the lock; gives up
-  // the ballast if the disk is too full to go on; reads FORMAT. Refused: data without FORMAT, a
-  // damaged one, one of another version.
+  // Creates the folder with mode 0700 if it is missing (its parent must exist), takes the lock,
+  // releases the ballast if the disk is too full to continue, and reads FORMAT. Refuses data
+  // without FORMAT, a damaged FORMAT, and a FORMAT of another version.
   [[nodiscard]] static Result<NodeDirectory> open(const std::string& path,
                                                   const DirectoryOptions& options);
 
-  // Says what would stop `open` and `open_store` before they read rows. It changes nothing and
-  // takes no lock, so a node may be running there.
+  // Returns the error that would stop `open` and `open_store` before they read rows. It changes
+  // nothing and takes no lock, so a node may be running there.
   [[nodiscard]] static Result<void> check(const std::string& path,
                                           const ExpectedIdentity& expected);
 
-  // Nothing: the directory is empty, or its founding was cut off.
+  // Returns nothing if the directory is empty, or if the creation of its store was interrupted.
   [[nodiscard]] const std::optional<Identity>& identity() const { return identity_; }
-  // Makes an empty store of this identity. All of it is there afterwards or, after a crash, nothing
-  // that counts. Only without an identity.
+  // Creates an empty store with this identity. After a crash, the store is either complete or
+  // treated as absent. The directory must not have an identity yet.
   [[nodiscard]] Result<void> found(const Identity& identity, Fatal& fatal);
-  // Opens what is in it, which must be what was expected. Only with an identity. How far the rows
-  // were synced is looked up among the markers. `fatal` outlives what is opened.
+  // Opens the store, which must match `expected`. The directory must have an identity. The markers
+  // say how far the rows were synced. `fatal` must outlive the opened store.
   [[nodiscard]] Result<OpenedStore> open_store(const ExpectedIdentity& expected,
                                                RowsOptions options, Fatal& fatal) const;
 
-  // At this start the disk was so full that the ballast was given up.
+  // Returns true if the disk was so full at this start that the ballast was released.
   [[nodiscard]] bool ballast_released() const { return ballast_released_; }
   [[nodiscard]] Ballast& ballast() { return ballast_; }
   [[nodiscard]] const Space& space() const { return space_; }

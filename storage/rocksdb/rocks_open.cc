@@ -1,4 +1,5 @@
-// Opening the rows: the checks before RocksDB may touch them, and its errors as sentences.
+// Opens the rows. This file has the checks that run before RocksDB may touch them, and turns
+// RocksDB's errors into sentences.
 #include <fmt/format.h>
 #include <sys/stat.h>
 
@@ -21,12 +22,12 @@ bool is_ours(const std::string& family) {
 
 bool tells_of_loss(const std::string& line) { return line.find("dropping ") != std::string::npos; }
 
-// RocksDB's status seldom names the file; what it logged before does.
+// RocksDB's status seldom names the file, but the lines that it logged before do.
 Error open_error(const std::string& path, const rocksdb::Status& status,
                  const std::vector<std::string>& lines) {
   const auto line = std::find_if(lines.begin(), lines.end(), tells_of_loss);
   const std::string details = line == lines.end() ? "" : fmt::format(" ({})", *line);
-  // A file that is named in another and not there is as bad as one that is damaged.
+  // A missing file that another file refers to counts as damage.
   const bool damaged = status.IsCorruption() || status.IsPathNotFound();
   const std::string_view what = damaged ? "the store is damaged" : "cannot open the store";
   std::string_view to_do = "The rows are as they were.";
@@ -60,7 +61,7 @@ Result<void> check_families(const std::string& path, const rocksdb::DBOptions& o
   return {};
 }
 
-// Everything that is looked at, and then the one thing that is changed, before RocksDB may open it.
+// Runs all checks and only then truncates the log if needed, before RocksDB opens the store.
 Result<Recovery> prepare(const std::string& path, const RowsOptions& options,
                          const rocksdb::DBOptions& database) {
   auto findings = check_logs(path, options);
@@ -91,7 +92,7 @@ std::vector<rocksdb::ColumnFamilyDescriptor> descriptors(
   return all;
 }
 
-// With `database` as it is: the callers differ in what may be missing.
+// Uses `database` unchanged, because the callers differ in whether the store may be missing.
 Result<std::unique_ptr<Engine>> open_engine(const std::string& path, const RowsOptions& options,
                                             const rocksdb::DBOptions& database,
                                             std::unique_ptr<Engine> engine) {
@@ -109,7 +110,7 @@ Result<std::unique_ptr<Engine>> open_engine(const std::string& path, const RowsO
   return engine;
 }
 
-// What is known to be missing only now that the rows can be read.
+// Adds to `recovery` the losses that can be detected only after the store has opened.
 void add_losses(const RowsOptions& options, Engine& engine, Recovery& recovery) {
   for (std::string& line : engine.log->take_lines()) {
     recovery.dropped = recovery.dropped || tells_of_loss(line);

@@ -12,8 +12,8 @@ class RocksCursor final : public Cursor {
       : range_(std::move(range)), end_(slice(range_.end)) {
     rocksdb::ReadOptions options;
     options.snapshot = snapshot;
-    // Without it the iterator would step through removed rows behind the range before it says that
-    // there is nothing more.
+    // Without an upper bound, the iterator would step through removed rows after the range before
+    // it reports the end.
     options.iterate_upper_bound = range_.end.empty() ? nullptr : &end_;
     iterator_.reset(engine.db->NewIterator(options, engine.family(table)));
   }
@@ -37,7 +37,7 @@ class RocksCursor final : public Cursor {
 
  private:
   KeyRange range_;
-  rocksdb::Slice end_;  // The iterator keeps a pointer to it.
+  rocksdb::Slice end_;  // The iterator keeps a pointer to this slice.
   std::unique_ptr<rocksdb::Iterator> iterator_;
   bool begun_ = false;
 };

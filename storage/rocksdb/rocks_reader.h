@@ -1,5 +1,5 @@
-// Reading RocksDB without a way to miss an error: an iterator of it says "no more" on a damaged
-// file, and why only to those who ask.
+// Reads RocksDB so that no error can be missed. On a damaged file a RocksDB iterator just ends, and
+// only its status says why.
 //
 // Private to this room.
 #pragma once
@@ -11,14 +11,14 @@
 
 namespace godwit::storage::rocks {
 
-// `snapshot` may be null: as it is now.
+// If `snapshot` is null, these functions read the current rows.
 [[nodiscard]] Result<std::optional<Bytes>, StorageError> read_row(const Engine& engine,
                                                                   const rocksdb::Snapshot* snapshot,
                                                                   Table table, ByteView key);
 [[nodiscard]] std::unique_ptr<Cursor> read_rows(const Engine& engine,
                                                 const rocksdb::Snapshot* snapshot, Table table,
                                                 KeyRange range);
-// As it is now, for as long as the reader lives.
+// Returns a reader that sees the rows as they are now, for as long as it exists.
 [[nodiscard]] std::unique_ptr<Reader> read_snapshot(const Engine& engine);
 
 }  // namespace godwit::storage::rocks

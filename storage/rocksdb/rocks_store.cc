@@ -33,13 +33,13 @@ void add_change(const Engine& engine, const Change& change, rocksdb::WriteBatch&
       status = batch.Delete(family, slice(change.key));
       break;
     case ChangeKind::kRemoveRange:
-      // RocksDB takes a range that ends before it begins for an error, of the whole batch.
+      // RocksDB fails the whole batch if a range ends before it begins.
       if (std::is_lt(storage::compare(change.key, change.value))) {
         status = batch.DeleteRange(family, slice(change.key), slice(change.value));
       }
       break;
   }
-  CHECK(status.ok());  // Only memory is written to.
+  CHECK(status.ok());  // These calls only write to memory.
 }
 
 std::uint64_t sum_of(const Engine& engine, const std::string& property) {
@@ -63,7 +63,7 @@ std::uint64_t log_file_bytes(const Engine& engine) {
   return sum;
 }
 
-// What fails for good ends the process through EngineWatch; all else has time until the next call.
+// A permanent failure ends the process through EngineWatch; any other can wait for the next call.
 void ignore_busy(const rocksdb::Status& /*status*/) {}
 
 }  // namespace
@@ -105,7 +105,7 @@ SyncedEnd RocksStore::synced_end() const {
 
 Result<void, StorageError> RocksStore::verify_checksums() const {
   rocksdb::ReadOptions options;
-  options.fill_cache = false;  // Else the blocks that are in use would be pushed out.
+  options.fill_cache = false;  // Otherwise blocks that are in use would be evicted.
   const rocksdb::Status status = engine_->db->VerifyChecksum(options);
   if (!status.ok()) {
     return fail(storage_error(status));
@@ -134,7 +134,8 @@ void RocksStore::tidy(bool is_urgent) {
     flushed_ = false;
     return;
   }
-  // All tables are written anew, so there must have been as much to write since the last time.
+  // A compaction rewrites all tables, so it needs a comparable number of changes since the last
+  // one.
   const std::uint64_t changes = now - tidied_;
   const std::uint64_t rows = sum_of(*engine_, rocksdb::DB::Properties::kEstimateNumKeys);
   const bool flushes = sum_of(*engine_, rocksdb::DB::Properties::kNumImmutableMemTable) > 0;

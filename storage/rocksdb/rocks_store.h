@@ -1,5 +1,5 @@
-// The store over RocksDB: the rows of a node. The rules it keeps and their reasons are in
-// docs/internals/storage.md.
+// Implements Store with RocksDB and holds the rows of a node. docs/internals/storage.md gives its
+// rules and their reasons.
 #pragma once
 
 #include <cstdint>
@@ -18,31 +18,31 @@
 namespace godwit::storage::rocks {
 
 struct RowsOptions {
-  // Memtables and cached blocks together; what is being written at the moment comes on top.
+  // Limit for memtables and cached blocks together. The write in progress is not counted.
   std::uint64_t memory_bytes = std::uint64_t{64} << 20U;
-  // A write-ahead log longer than this is shortened by writing tables out; it bounds how long a
-  // start takes.
+  // A write-ahead log longer than this is shortened by flushing memtables to table files. This
+  // bounds how long a start takes.
   std::uint64_t log_bytes_max = std::uint64_t{64} << 20U;
   int open_files_max = 512;
-  // The newest that is known (NodeDirectory finds it among the markers). What is damaged behind it
-  // at the end of the log was not told to anybody and is cut off, as a crash may leave it; without
-  // it, it is refused.
+  // The newest known synced end (NodeDirectory reads it from the markers). Damage after it in the
+  // last log is cut off: a crash may leave such damage, and that data was not acknowledged. Without
+  // a synced end, damage that whole records follow is refused.
   std::optional<SyncedEnd> synced_end;
-  // Damage in the last log is no reason to refuse: the rows end there, and that is told as dropped.
+  // If true, damage in the last log is accepted: the rows end there, and Recovery::dropped says so.
   bool accept_damaged_log = false;
-  // Takes RocksDB's own warnings and errors; null: they go nowhere. Outlives the store.
+  // Receives RocksDB's own warnings and errors; null discards them. It must outlive the store.
   const Log* log = nullptr;
 };
 
-// What the recovery of the write-ahead log did not keep.
+// Describes the data that the recovery of the write-ahead log did not keep.
 struct Recovery {
-  // Bytes at the end of a log that are no whole record, or follow one that is not: what a crash
-  // leaves of writes that nobody was told about. Damage of the very end looks the same.
+  // Number of bytes at the end of a log, from the first incomplete record on. A crash leaves such
+  // bytes of writes that were not acknowledged. Damage at the very end looks the same.
   std::uint64_t unfinished_bytes = 0;
-  // Something that was on disk is not in the rows now: they end before `synced_end`, or RocksDB
-  // said that it left something out, which it was not seen to do without refusing.
+  // Data that was on disk is missing from the rows: they end before `synced_end`, a damaged log was
+  // accepted, or RocksDB logged that it dropped data (so far it has then always refused to open).
   bool dropped = false;
-  std::vector<std::string> lines;  // Both, for a human, with the names of files.
+  std::vector<std::string> lines;  // Describes both for the operator, with file names.
 };
 
 class RocksStore;
@@ -52,17 +52,17 @@ struct OpenedRows {
   Recovery recovery;
 };
 
-struct Engine;  // RocksDB and what it is made of; its headers stay out of here.
+struct Engine;  // Holds the RocksDB objects, so that this file needs no RocksDB header.
 
-// Thread: any may read, verify and ask for stats; one writes. All of them end before the store.
-// Only its owner opens and ends it.
+// Thread: any thread may read, verify and ask for stats; one thread writes. All these uses must end
+// before the store is destroyed. Only the store's owner opens and destroys it.
 class RocksStore final : public Store {
  public:
-  // Makes an empty store where nothing is, and closes it.
+  // Creates an empty store at `path`, which must not exist, and closes it.
   [[nodiscard]] static Result<void> make(const std::string& path, Fatal& fatal);
-  // Opens what was made, under the lock of its directory. The error says what was found, in which
-  // file, and what to do. From here on a failing disk ends the process through `fatal`, which
-  // outlives the store.
+  // Opens an existing store; the caller holds the directory's lock. The error says what was found,
+  // in which file, and what to do. From then on a disk failure ends the process through `fatal`,
+  // which must outlive the store.
   [[nodiscard]] static Result<OpenedRows> open(const std::string& path, const RowsOptions& options,
                                                Fatal& fatal);
   ~RocksStore() override;
@@ -73,28 +73,29 @@ class RocksStore final : public Store {
   void write(const Batch& batch, Sync sync) override;
   [[nodiscard]] std::unique_ptr<Reader> snapshot() const override;
 
-  // Right after a synced write: where it ended. Its owner writes it to kSyncedEndSlot of the
-  // markers at most 100 ms later, with those of the groups (P-13). Thread: the one that writes.
+  // Returns where the last write ended; call it right after a synced write. The store's owner
+  // writes it to kSyncedEndSlot at most 100 ms later, with the markers of the groups (P-13).
+  // Thread: the one that writes.
   [[nodiscard]] SyncedEnd synced_end() const;
 
-  // Reads every table file and compares its checksums, as long as that takes; for a thread that has
-  // time. What is only in the write-ahead log is not looked at: the next start does.
+  // Reads every table file and checks its checksums. This can take long, so it needs a thread that
+  // may block. It does not check the write-ahead log; the next start does that.
   [[nodiscard]] Result<void, StorageError> verify_checksums() const;
   [[nodiscard]] Stats stats() const;
 
-  // Removed rows keep their room until a compaction meets them, and where nobody writes there is
-  // none. To be called now and then: when nothing was written since the last call, and much before,
-  // the tables below the newest ones are compacted in the background. `is_urgent`: whatever was
-  // written since, for room is short. Thread: always the same one.
+  // Frees the space of removed rows. Only a compaction frees it, and an idle store runs none. Call
+  // this periodically: if much was written earlier and nothing since the last call, it starts a
+  // flush, and at the next such call a compaction, in the background. With `is_urgent` (space is
+  // low), it does not wait for the store to be idle. Thread: always the same one.
   void tidy(bool is_urgent = false);
 
  private:
   explicit RocksStore(std::unique_ptr<Engine> engine);
   std::unique_ptr<Engine> engine_;
-  // Numbers of changes, of `tidy` alone.
+  // The store's count of changes at the last call of `tidy`, and at its last compaction.
   std::uint64_t seen_;
   std::uint64_t tidied_;
-  bool flushed_ = false;  // All that was there at the last call is in tables.
+  bool flushed_ = false;  // The last call of `tidy` flushed the memtables; a compaction is next.
 };
 
 }  // namespace godwit::storage::rocks

@@ -1,4 +1,4 @@
-// How much room a disk has left.
+// Measures the free space of a disk.
 #pragma once
 
 #include <cstdint>
@@ -8,16 +8,17 @@
 
 namespace godwit::storage::rocks {
 
-// Below it the broker refuses what would make the store grow, long before the disk is full: a full
-// disk ends the process, and there would be no room to start again in.
+// When free space is below the watermark, the broker refuses work that would make the store grow.
+// This happens long before the disk is full, because a full disk ends the process and leaves no
+// space for a restart.
 struct Watermark {
-  unsigned percent = 10;                              // Of the disk, but at most
-  std::uint64_t bytes_max = std::uint64_t{2} << 30U;  // this, or large disks would stand idle.
+  unsigned percent = 10;                              // Share of the disk's size.
+  std::uint64_t bytes_max = std::uint64_t{2} << 30U;  // Cap, so that large disks are not wasted.
 };
 
 struct FreeSpace {
   std::uint64_t total_bytes = 0;
-  std::uint64_t free_bytes = 0;  // For us; what is reserved for root is not.
+  std::uint64_t free_bytes = 0;  // Without the space that is reserved for root.
   std::uint64_t watermark_bytes = 0;
 
   [[nodiscard]] bool low() const { return free_bytes < watermark_bytes; }
@@ -27,7 +28,7 @@ struct FreeSpace {
 class Space {
  public:
   Space(std::string path, Watermark watermark) : path_(std::move(path)), watermark_(watermark) {}
-  // As the file system says now: one system call.
+  // Asks the file system for the current values, with one system call.
   [[nodiscard]] Result<FreeSpace> measure() const;
 
  private:

@@ -1,5 +1,5 @@
-// How far the rows were on disk at some time. RocksDB does not know that: an unfinished write and a
-// lost one look alike to it.
+// Records how far the rows were on disk at some time. RocksDB does not know that: it cannot
+// distinguish an unfinished write from a lost write.
 #pragma once
 
 #include <cstdint>
@@ -10,19 +10,20 @@
 
 namespace godwit::storage::rocks {
 
-// Kept among the markers, in a slot of the store's own; the others are their owner's.
+// The synced end is stored in this slot of the markers. The other slots belong to the store's
+// owner.
 inline constexpr std::uint32_t kSyncedEndSlot = kMarkerSlots - 1;
 
-// An old one is still true; a newer one tells more.
+// An old value stays true; a newer value covers more writes.
 struct SyncedEnd {
-  std::uint64_t log_number = 0;  // Of the write-ahead log that was written then,
-  std::uint64_t log_bytes = 0;   // and how much of it there was.
-  std::uint64_t changes = 0;     // Ever made to this store.
+  std::uint64_t log_number = 0;  // The write-ahead log that was being written.
+  std::uint64_t log_bytes = 0;   // The size of that log at the time.
+  std::uint64_t changes = 0;     // Number of changes ever made to this store.
   friend bool operator==(const SyncedEnd&, const SyncedEnd&) = default;
 };
 
 [[nodiscard]] Bytes encode(const SyncedEnd& end);
-// Nothing: these bytes are not one.
+// Returns nothing if the bytes are not an encoded SyncedEnd.
 [[nodiscard]] std::optional<SyncedEnd> decode_synced_end(ByteView bytes);
 
 }  // namespace godwit::storage::rocks
