@@ -11,7 +11,7 @@ namespace {
 using asio::ip::tcp;
 
 asio::error_code open_and_listen(tcp::acceptor& acceptor, const tcp::endpoint& endpoint) {
-  // The one place of the room where Asio's exceptions read better than its codes.
+  // This is the only place in the room where Asio's exceptions read better than its error codes.
   try {
     acceptor.open(endpoint.protocol());
     acceptor.set_option(tcp::acceptor::reuse_address(true));

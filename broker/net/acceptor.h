@@ -1,4 +1,4 @@
-// Opens a listening socket. Private to the room's .cc files, because of Asio.
+// Opens a listening socket. This header includes Asio, so it is private to the room's .cc files.
 #pragma once
 
 #include <asio/io_context.hpp>
@@ -11,14 +11,14 @@
 
 namespace godwit::net {
 
-// Listens on an address given in digits. What is accepted inherits TCP_NODELAY and SO_KEEPALIVE,
-// which saves two calls a connection. IPv6 sockets take IPv6 only, so that `0.0.0.0` and `::` may
-// be listed side by side.
+// Listens on a numeric IP address. Accepted sockets inherit TCP_NODELAY and SO_KEEPALIVE, which
+// saves two system calls per connection. IPv6 sockets accept only IPv6, so that `0.0.0.0` and `::`
+// may both be listed.
 [[nodiscard]] Result<asio::ip::tcp::acceptor, ListenError> open_acceptor(asio::io_context& context,
                                                                          const std::string& ip,
                                                                          std::uint16_t port);
 
-// "127.0.0.1:1883", "[::1]:1883".
+// Returns a text such as "127.0.0.1:1883" or "[::1]:1883".
 [[nodiscard]] std::string endpoint_text(const asio::ip::tcp::endpoint& endpoint);
 
 }  // namespace godwit::net

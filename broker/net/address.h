@@ -1,4 +1,4 @@
-// Socket addresses as text, and back.
+// Formats socket addresses as text.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +8,7 @@ struct sockaddr;
 
 namespace godwit::net {
 
-// "192.0.2.7:40312", "[2001:db8::1]:40312"; "unknown" for another family.
+// Returns "192.0.2.7:40312" or "[2001:db8::1]:40312", or "unknown" for another address family.
 [[nodiscard]] std::string address_text(const sockaddr& address);
 
 }  // namespace godwit::net

@@ -121,7 +121,7 @@ void AuthenticationPool::work() {
   }
 }
 
-// A fleet that shares one password pays for one hash.
+// Looks in the cache again, so that many clients that share one login cost only one hash.
 access::AuthenticationResult AuthenticationPool::check(
     const access::PasswordAuthenticator& passwords, const access::Credentials& credentials) {
   const access::Digest256 fingerprint = passwords.fingerprint(credentials, settings_.cache_key);

@@ -1,14 +1,15 @@
-// Answers who somebody is. Steps of enhanced authentication are quick and answered at once;
-// passwords are checked on threads of its own, because a password hash takes about 20 ms and 19 MiB
-// on purpose: memory is bounded by the number of threads, waiting by the length of the queue. When
-// the queue is full the answer is kBusy at once, which a client may try again.
+// Authenticates clients. Steps of enhanced authentication are quick and are answered at once.
+// Passwords are checked on the pool's own threads, because a password hash takes about 20 ms and 19
+// MiB on purpose. The number of threads bounds the memory, and the length of the queue bounds the
+// waiting. When the queue is full, the answer is kBusy at once, and the client may try again.
 //
 // The queue is served in order, and a login that has succeeded before does not wait in it
 // (access/login_cache.h). So a hash is not wasted on a client that gives up meanwhile: its next
 // attempt gets in at once.
 //
-// Owner: the application. Started before the I/O threads ask and stopped before they are destroyed,
-// since late answers go to their mailboxes. Thread: `request` any; the rest the owner's.
+// Owner: the application. It starts the pool before the I/O threads send requests, and stops it
+// before they are destroyed, since late answers go to their mailboxes.
+// Thread: any for `request`; the owner's for the rest.
 #pragma once
 
 #include <condition_variable>
@@ -34,7 +35,7 @@ namespace godwit::net {
 struct AuthenticationPoolSettings {
   std::uint16_t threads = 1;
   std::size_t queue_max = 1'000'000;
-  access::Digest256 cache_key{};  // It is secret, and drawn at each start.
+  access::Digest256 cache_key{};  // Secret key, chosen at random at each start.
 };
 
 class AuthenticationPool final : public AuthenticationService {
@@ -45,14 +46,14 @@ class AuthenticationPool final : public AuthenticationService {
   };
   // The metrics outlive the pool.
   AuthenticationPool(const AuthenticationPoolSettings& settings, const Needs& needs);
-  // Stops.
+  // Calls stop().
   ~AuthenticationPool() override;
 
   void start();
-  // Waits for the checks that have begun; what still waits is not answered.
+  // Waits for the checks that have begun. Requests that are still queued get no answer.
   void stop();
 
-  // For questions asked from now on.
+  // Replaces the authenticators for requests made from now on.
   void replace(std::shared_ptr<const access::Authenticators> authenticators);
 
   [[nodiscard]] std::optional<access::AuthenticationResult> request(
@@ -76,8 +77,8 @@ class AuthenticationPool final : public AuthenticationService {
 
   const AuthenticationPoolSettings settings_;
 
-  // A mutex and a bell instead of a mailbox: several threads take from one queue, so that one slow
-  // hash does not hold up those behind it.
+  // The pool uses a mutex and a condition variable instead of a mailbox: several threads take from
+  // one queue, so that one slow hash does not delay the requests behind it.
   std::mutex mutex_;
   std::condition_variable bell_;
   std::shared_ptr<const access::Authenticators> authenticators_;  // Guarded by mutex_.

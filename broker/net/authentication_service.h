@@ -1,4 +1,4 @@
-// The port through which an I/O thread asks whether credentials hold.
+// The interface through which an I/O thread asks whether credentials are valid.
 #pragma once
 
 #include <cstddef>
@@ -9,7 +9,7 @@
 
 namespace godwit::net {
 
-// Where a late answer goes. Thread: any.
+// Receives an answer that is not available at once. Thread: any.
 class AuthenticationReply {
  public:
   virtual ~AuthenticationReply() = default;
@@ -21,12 +21,12 @@ class AuthenticationReply {
 class AuthenticationService {
  public:
   virtual ~AuthenticationService() = default;
-  // An answer that takes no work is returned at once. Else none is, and exactly one goes to
-  // `later`, from another thread, unless the service is stopped or the question is withdrawn
+  // Returns the answer at once if it takes no work. Otherwise returns nothing, and another thread
+  // gives exactly one answer to `later`, unless the service is stopped or the question is withdrawn
   // first. `later` outlives the service's work.
   [[nodiscard]] virtual std::optional<access::AuthenticationResult> request(
       front::Authenticate&& question, AuthenticationReply& later) = 0;
-  // The client has hung up. Its question is dropped unless the work on it has begun.
+  // Drops the question of a client that has hung up, unless the work on it has begun.
   virtual void withdraw(front::ConnectionId connection, const AuthenticationReply& later) = 0;
   // Password hashes follow the pace of admission (pace.h).
   virtual void follow(std::optional<std::size_t> departures) = 0;

@@ -16,14 +16,14 @@ namespace godwit::net {
 namespace {
 
 constexpr std::size_t kReadBytes = std::size_t{64} << 10U;
-// At most so much goes through a stream at a time, so that its buffers stay small.
+// At most this many bytes go through a stream at a time, so that its buffers stay small.
 constexpr std::size_t kEncodeBytesMax = std::size_t{64} << 10U;
-// A server that does not take its answers is not read: what it sends would only make more.
+// Reading pauses at this much unsent output: more input would only cause more replies.
 constexpr std::size_t kOutputPauseBytes = std::size_t{4} << 20U;
-// After the client's end: for the peer to take some of what is unsent, and then to close.
+// After the client has ended, the peer has this long to take some output, and then to close.
 constexpr Duration kLastSendMax = std::chrono::seconds(10);
 constexpr Duration kPeerCloseMax = std::chrono::seconds(2);
-// A buffer of this size is kept for the next long packet.
+// A buffer of up to this size is kept for the next long packet.
 constexpr std::size_t kKeptUnreadMax = std::size_t{256} << 10U;
 
 std::string failure_text(const Stream::Failure& failure) {
@@ -103,13 +103,13 @@ void ClientConnection::wait(Instant until, std::span<pollfd> others) {
   readable_ = (found & (POLLIN | POLLERR | POLLHUP)) != 0;
 }
 
-// --- The way out ---
+// --- Output ---
 
 bool ClientConnection::has_output() const {
   if (stream_ == nullptr) {
     return !client_.output().empty();
   }
-  // What the client says waits until the layers have shaken hands.
+  // The client's output waits until the handshakes of the layers are done.
   return !stream_->unsent().empty() || (stream_->ready() && !client_.output().empty());
 }
 
@@ -144,7 +144,7 @@ void ClientConnection::flush_stream() {
   }
 }
 
-// True if nothing is left.
+// Returns true if nothing is left to send.
 bool ClientConnection::send_unsent() {
   while (!stream_->unsent().empty()) {
     const std::size_t count = send_some(stream_->unsent());
@@ -168,14 +168,14 @@ std::size_t ClientConnection::send_some(ByteView bytes) {
     return static_cast<std::size_t>(count);
   }
   if (errno != EAGAIN && errno != EWOULDBLOCK && errno != EINTR) {
-    // The peer may have said why before it closed: reading goes on, and finds the end.
+    // The peer may have sent a reason before it closed, so reading continues until the end.
     write_failed_ = true;
     loss_ = error_text(errno);
   }
   return 0;
 }
 
-// --- The way in ---
+// --- Input ---
 
 void ClientConnection::read() {
   const ssize_t count = recv(socket_.descriptor(), read_buffer_.data(), read_buffer_.size(), 0);
@@ -189,7 +189,7 @@ void ClientConnection::read() {
     return lost(loss_);
   }
   if (!client_.open()) {
-    return;  // After the goodbye nobody listens.
+    return;  // The client has ended, so input is discarded.
   }
   const auto bytes = std::span(read_buffer_).first(static_cast<std::size_t>(count));
   if (stream_ == nullptr) {
@@ -201,7 +201,7 @@ void ClientConnection::read() {
     case StreamState::kClosed:
       return lost("");
     case StreamState::kFailed:
-      static_cast<void>(send_unsent());  // An alert, if the layer has one.
+      static_cast<void>(send_unsent());  // Sends the layer's alert, if it has one.
       return lost(failure_text(stream_->failure()));
   }
 }
@@ -223,7 +223,7 @@ void ClientConnection::decoded(std::span<std::byte> bytes) {
 
 void ClientConnection::lost(std::string why) {
   loss_ = std::move(why);
-  flush();  // A layer may have said what is wrong with the peer.
+  flush();  // A layer may have an error message for the peer.
   socket_ = OwnedSocket();
   client_.lost(events_);
 }
@@ -244,8 +244,8 @@ bool ClientConnection::say_goodbye() {
   }
   if (!said_goodbye_ && !has_output()) {
     said_goodbye_ = true;
-    // Closing now, with bytes of the peer unread, would reset the connection and might take our
-    // last packets with it. So the peer closes first.
+    // Closing now, with unread input, would reset the connection and might discard our last
+    // packets. So the peer closes first.
     if (shutdown(socket_.descriptor(), SHUT_WR) != 0) {
       return false;
     }

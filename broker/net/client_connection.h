@@ -1,9 +1,9 @@
-// One connection of a client (broker/client) over a socket: for the command line, and for whatever
-// else has few connections and a thread to wait on. Never used on an I/O thread.
+// One connection of a client (broker/client) over a socket. It serves the command line and any
+// other program that has few connections and a thread that may block. I/O threads never use it.
 //
-//   open ─► turn … turn ─► the client has ended: goodbye is sent, the peer closes ─► false
+//   open ─► turn … turn ─► the client has ended: last bytes are sent, the peer closes ─► false
 //
-// Owner and thread: the caller's. `client` and `events` outlive it; events come out of `turn`.
+// Owner and thread: the caller's. `client` and `events` outlive it; `turn` delivers the events.
 #pragma once
 
 #include <poll.h>
@@ -33,20 +33,20 @@ class ClientConnection final : private DecodedSink {
   ClientConnection& operator=(const ClientConnection&) = delete;
   ~ClientConnection() override = default;
 
-  // Blocks until the network's connection stands, or fails, or `deadline`; CONNECT is on its way
-  // then. Errors as of connect_to. Once.
+  // Blocks until the TCP connection is established or fails, or until `deadline`. On success,
+  // CONNECT is on its way. The errors are those of connect_to. Call it only once.
   [[nodiscard]] Result<void> open(const ServerAddress& server, Instant deadline);
 
-  // Sends what there is; waits until the socket, the client's deadline, one of `others` (whose
-  // `revents` are filled as by poll) or `until` is due; moves bytes. False once the connection is
-  // over and nothing more can be done for it.
+  // Sends pending output, waits, and then reads and writes. The wait ends when the socket or one of
+  // `others` is ready (their `revents` are filled as by poll), at the client's deadline, or at
+  // `until`. Returns false once the connection has ended and nothing more can be done for it.
   [[nodiscard]] bool turn(Instant until, std::span<pollfd> others = {});
 
-  // Something was never sent.
+  // Returns true if some output has not been sent.
   [[nodiscard]] bool has_output() const;
 
-  // Why the network's connection was lost, for a human: "Connection reset by peer". Empty if it
-  // was not, or the peer closed it without an error.
+  // Returns why the TCP connection was lost, for a human: "Connection reset by peer". The text is
+  // empty if the connection was not lost, or if the peer closed it without an error.
   [[nodiscard]] std::string_view loss() const { return loss_; }
 
  private:
@@ -56,14 +56,14 @@ class ClientConnection final : private DecodedSink {
   void flush();
   void flush_plain();
   void flush_stream();
-  // Bytes that the socket took; 0 if it takes none now, or never again.
+  // Returns the number of bytes that the socket took; 0 if it is full or has failed.
   [[nodiscard]] std::size_t send_some(ByteView bytes);
   [[nodiscard]] bool send_unsent();
   void read();
   void lost(std::string why);
-  // Whether there is something to wait for; closes the socket if not.
+  // Returns whether there is something to wait for, and closes the socket if there is not.
   [[nodiscard]] bool goes_on();
-  // The client has ended: says goodbye, then waits for the peer to close. False when done.
+  // Sends an ended client's last bytes, then waits for the peer to close. Returns false when done.
   [[nodiscard]] bool say_goodbye();
   void wait(Instant until, std::span<pollfd> others);
 
@@ -78,9 +78,9 @@ class ClientConnection final : private DecodedSink {
   std::vector<pollfd> polled_;
   std::string loss_;
   bool readable_ = false;
-  bool write_failed_ = false;  // Nothing can be sent any more; what has come is still read.
+  bool write_failed_ = false;  // Sending is impossible; received bytes are still read.
   bool said_goodbye_ = false;
-  Instant goodbye_deadline_ = kNever;  // Set by the client's end; moved by every byte sent.
+  Instant goodbye_deadline_ = kNever;  // Set when the client ends; each send extends it.
 };
 
 }  // namespace godwit::net

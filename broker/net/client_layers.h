@@ -1,5 +1,5 @@
-// Which layers a client's connection has, and the stream made of them: the other side of
-// server_layers.h.
+// The layers of a client's connection, and the stream made of them. server_layers.h is the
+// counterpart for the server.
 //
 // Thread: any.
 #pragma once
@@ -14,18 +14,18 @@
 
 namespace godwit::net {
 
-// Where on the server the WebSocket is.
+// The location of the WebSocket on the server.
 struct WebSocketTarget {
-  std::string host;  // As a URL has it: "broker.example:8083".
+  std::string host;  // In the form of a URL: "broker.example:8083".
   std::string path;
 };
 
 struct ClientLayers {
-  std::shared_ptr<const TlsContext> tls;     // Null: none. Made by TlsContext::client.
-  std::optional<WebSocketTarget> websocket;  // None: none.
+  std::shared_ptr<const TlsContext> tls;     // From TlsContext::client; null means no TLS.
+  std::optional<WebSocketTarget> websocket;  // Empty means no WebSocket.
 };
 
-// For a new connection; null if it has no layer. `random` outlives the stream.
+// Returns the stream for a new connection, or null if it has no layer. `random` outlives it.
 [[nodiscard]] std::unique_ptr<Stream> make_client_stream(const ClientLayers& layers,
                                                          Random& random);
 

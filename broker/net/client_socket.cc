@@ -44,7 +44,7 @@ Result<Addresses> resolve(const ServerAddress& server, const std::string& host,
   return Addresses(list);
 }
 
-// 0, or why there is no connection.
+// Returns 0 once the socket is connected, or else the error number.
 int await_connected(int descriptor, const Clock& clock, Instant deadline) {
   while (true) {
     pollfd entry{.fd = descriptor, .events = POLLOUT, .revents = 0};
@@ -73,7 +73,7 @@ int bind_local(int descriptor, int family, const addrinfo* list) {
   return EAFNOSUPPORT;
 }
 
-// 0 and a socket, or why there is none. `local` may be null.
+// Returns 0 and sets `result`, or returns the error number. `local` may be null.
 int try_address(const addrinfo& address, const addrinfo* local, const Clock& clock,
                 Instant deadline, OwnedSocket& result) {
   OwnedSocket socket(::socket(address.ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0),
@@ -95,7 +95,7 @@ int try_address(const addrinfo& address, const addrinfo* local, const Clock& clo
       return failed;
     }
   }
-  // Small packets go out at once. Where the option fails they only go later.
+  // TCP_NODELAY sends small packets at once. If setting it fails, they are only delayed.
   const int on = 1;
   static_cast<void>(setsockopt(descriptor, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on)));
   result = std::move(socket);
@@ -132,7 +132,7 @@ Result<OwnedSocket> connect_to(const ServerAddress& server, const Clock& clock, 
     if (error == 0) {
       return socket;
     }
-    // That an address has the wrong family says less than any other error.
+    // A wrong address family is less informative than any other error.
     failed = i == 0 || error != EAFNOSUPPORT ? error : failed;
   }
   return refuse(server, connect_error_text(failed));

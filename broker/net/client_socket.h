@@ -1,4 +1,4 @@
-// Connects to a server by name. For programs that are clients: these calls block their thread.
+// Connects to a server by name. These calls block their thread and are meant for client programs.
 #pragma once
 
 #include <cstdint>
@@ -16,12 +16,12 @@ struct ServerAddress {
   std::string from = {};  // The local name or address to connect from; empty: any.
 };
 
-// "localhost:1883", "[::1]:1883".
+// Returns a text such as "localhost:1883" or "[::1]:1883".
 [[nodiscard]] std::string address_text(const ServerAddress& server);
 
-// A connected socket that does not block. All addresses of the name are tried in the resolver's
-// order, each with an equal share of the time until `deadline`. The resolver has a time limit of
-// its own, before that. The error is the last address's: "cannot connect to localhost:1883:
+// Returns a connected, non-blocking socket. All addresses of the name are tried in the resolver's
+// order, each with an equal share of the time until `deadline`. The resolver runs first and has its
+// own time limit. The error is that of the last address: "cannot connect to localhost:1883:
 // Connection refused".
 [[nodiscard]] Result<OwnedSocket> connect_to(const ServerAddress& server, const Clock& clock,
                                              Instant deadline);

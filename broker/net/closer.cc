@@ -53,7 +53,7 @@ void Closer::write_failed(ConnectionIndex index) {
 void Closer::close(ConnectionIndex index, bool said_something, Instant now) {
   const Socket& socket = needs_.sockets.at(index);
   DCHECK(socket.state == SocketState::kOpen || socket.state == SocketState::kLost);
-  // Before its handshake is done a stream has no goodbye to say.
+  // A stream has no closing message to send before its handshake is done.
   const bool plain = socket.stream == nullptr || !socket.stream->ready();
   if (socket.failed || (plain && !has_unsent(index) && (socket.peer_closed || !said_something))) {
     finish(index);
@@ -69,12 +69,12 @@ bool Closer::settle(front::Turn& turn) {
   if (lost_.empty()) {
     return false;
   }
-  // The front may lose more connections meanwhile; they come next time.
+  // More connections may be lost during this loop; the next call handles them.
   std::vector<ConnectionIndex> lost;
   lost.swap(lost_);
   for (const ConnectionIndex index : lost) {
     const Socket& socket = needs_.sockets.at(index);
-    // The front was faster: it has closed the connection, or handed it over.
+    // The front has already closed the connection or handed it over.
     if (socket.state != SocketState::kLost) {
       continue;
     }
@@ -169,7 +169,7 @@ void Closer::close_all() {
     if (state == SocketState::kClosing || state == SocketState::kLingering) {
       finish(index);
     } else {
-      // The front knows it still; it ends with this thread.
+      // The front still has the connection, but the front ends with this thread.
       needs_.sockets.close(index);
       needs_.probe.socket_closed();
     }

@@ -1,16 +1,16 @@
-// How connections end, whoever began it.
+// Closes connections, whichever side began the close.
 //
 //   kOpen ──peer closed, error──► kLost ──settle: front.lost──┐
 //     └──────────── the effect CloseConnection ───────────────┤
-//                                                             ├─► kClosing    while output is
-//                                                             unsent ├─► kLingering  until the peer
-//                                                             closes └─► kFree       front.release
+//                                                             ├─► kClosing    output is unsent
+//                                                             ├─► kLingering  until the peer closes
+//                                                             └─► kFree       front.release
 //
-// kClosing and kLingering together last at most the grace time. Losses are noticed in the middle of
-// a turn but told to the front at its end, when the turn's effects have been carried out: only then
-// is it certain that the front has not forgotten the connection by itself. kLingering exists
+// kClosing and kLingering together last at most the grace time. A lost connection is noticed during
+// a turn but reported to the front at its end, after the turn's effects have been carried out. Only
+// then is it certain that the front has not dropped the connection by itself. kLingering exists
 // because close() on a socket with unread input resets the connection, and the peer's kernel may
-// then throw away the DISCONNECT that says why.
+// then discard the DISCONNECT that gives the reason.
 //
 // Owner and thread: the I/O thread.
 #pragma once
@@ -35,38 +35,39 @@ class Closer {
   };
   Closer(const Needs& needs, Duration grace) : needs_(needs), grace_(grace) {}
 
-  // The peer has ended its direction; what it is still owed may yet reach it.
+  // The peer has closed its sending direction; pending output may still reach it.
   void peer_closed(front::ConnectionIndex index);
-  // A layer of the stream says that this is the end; its last word is unsent.
+  // A layer has ended the stream; its final bytes are not sent yet.
   void stream_ended(front::ConnectionIndex index);
-  // The socket is of no more use.
+  // The socket has failed and cannot be used any more.
   void failed(front::ConnectionIndex index);
-  // Nothing more can be said to the peer. What it has said before is read first: perhaps a goodbye.
+  // Sending has failed. Input that has already arrived is read first: it may hold a DISCONNECT.
   void write_failed(front::ConnectionIndex index);
 
-  // The front has forgotten the connection. `said_something`: bytes were sent in this turn, and the
-  // peer should get to read them. If it is kClosing afterwards, flush it.
+  // Closes a connection that the front has dropped. `said_something` means that bytes were sent in
+  // this turn, which the peer should get to read. If the state is kClosing afterwards, the caller
+  // flushes the connection.
   void close(front::ConnectionIndex index, bool said_something, Instant now);
-  // Tells the front of the losses of this turn; true if there were any.
+  // Tells the front about the connections lost in this turn. Returns true if there were any.
   bool settle(front::Turn& turn);
 
-  // Everything that a closing connection had to send is out.
+  // A closing connection has sent all its output.
   void all_sent(front::ConnectionIndex index);
-  // Something has come from a connection that is closing: it is thrown away, or left unread.
+  // Discards the input of a closing connection, or leaves it unread.
   void discard_input(front::ConnectionIndex index);
 
-  // Closes what is over its grace time.
+  // Closes the connections whose grace time has expired.
   void expire(Instant now);
-  // When `expire` is next worth calling; kNever if nothing is closing.
+  // Returns when `expire` should be called next, or kNever if nothing is closing.
   [[nodiscard]] Instant next_deadline() const;
-  // At the end of the thread: closes everything that is left.
+  // Closes all remaining sockets when the thread ends.
   void close_all();
 
  private:
   struct Deadline {
     Instant at;
     front::ConnectionIndex index;
-    std::uint32_t generation;  // Of the slot: the connection may have ended in time.
+    std::uint32_t generation;  // The slot's generation: the connection may have ended in time.
   };
 
   void lose(front::ConnectionIndex index);
@@ -77,7 +78,7 @@ class Closer {
   const Needs needs_;
   const Duration grace_;
   std::vector<front::ConnectionIndex> lost_;
-  std::deque<Deadline> deadlines_;  // In order, since the grace time is the same for all.
+  std::deque<Deadline> deadlines_;  // Sorted, since all connections have the same grace time.
 };
 
 }  // namespace godwit::net

@@ -16,7 +16,7 @@ Distributor::Distributor(std::vector<IoReceiver> receivers, const PlacementSetti
 bool Distributor::place(NewSocket& fresh) {
   for (std::size_t i = 0; i < receivers_.size(); ++i) {
     const IoLoad load = receivers_[i].probe->load();
-    // The counts of a running thread are not of one moment, so a sum may be off by a few.
+    // The counters of a running thread are not read at one instant, so a sum may be off by a few.
     const std::int64_t under_way = seen_[i].posted - load.sockets_taken;
     loads_[i].connections =
         static_cast<std::size_t>(std::max<std::int64_t>(0, load.sockets + under_way));

@@ -1,5 +1,5 @@
-// Hands accepted sockets to the I/O threads, by a placement rule and what the threads say of their
-// load.
+// Hands accepted sockets to the I/O threads, according to a placement rule and the load that the
+// threads report.
 //
 // Owner: the application. Thread: the service thread.
 #pragma once
@@ -15,7 +15,7 @@
 
 namespace godwit::net {
 
-// An I/O thread as the distributor sees it. Both outlive the distributor.
+// An I/O thread as the distributor sees it. The mailbox and the probe outlive the distributor.
 struct IoReceiver {
   IoMailbox* mailbox;
   const IoProbe* probe;
@@ -23,29 +23,29 @@ struct IoReceiver {
 
 class Distributor {
  public:
-  // From this share of its time on a thread is busy.
+  // A thread counts as busy if it works for at least this share of its time.
   static constexpr int kBusyPercent = 70;
 
-  // Receivers by thread, at least one.
+  // `receivers` has one entry per thread, and at least one.
   Distributor(std::vector<IoReceiver> receivers, const PlacementSettings& settings, Instant now);
 
-  // False, with `fresh` untouched, if the mailbox of the chosen thread is full: try again later.
+  // Returns false and leaves `fresh` untouched if the chosen thread's mailbox is full; retry later.
   [[nodiscard]] bool place(NewSocket& fresh);
 
-  // Looks which threads were busy since the last look. About once a second: the span is what
-  // "busy" is judged by.
+  // Determines which threads were busy since the last call. Call it about once a second: "busy" is
+  // measured over the interval between two calls.
   void look(Instant now);
 
  private:
   struct Seen {
-    std::int64_t posted = 0;  // Sockets that were put into its mailbox.
-    Duration worked{};        // At the last look.
+    std::int64_t posted = 0;  // Number of sockets put into the thread's mailbox.
+    Duration worked{};        // The thread's working time at the last `look`.
   };
 
   const std::vector<IoReceiver> receivers_;
   Placement placement_;
   Instant looked_at_;
-  // By thread.
+  // Both vectors are indexed by thread.
   std::vector<Seen> seen_;
   std::vector<ThreadLoad> loads_;
 };

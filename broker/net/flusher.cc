@@ -97,7 +97,7 @@ Flusher::Outcome Flusher::send_encoded(ConnectionIndex index, front::Turn& turn)
       return Outcome::kFailed;
     }
     stream.keep_unsent(encoded.subspan(static_cast<std::size_t>(taken)));
-    // The stream answers for them now.
+    // The stream is responsible for these bytes now.
     needs_.front.written(index, plain_bytes, turn);
     if (!stream.unsent().empty()) {
       needs_.probe.sent_short();

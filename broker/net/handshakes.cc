@@ -95,7 +95,7 @@ void Handshakes::make_room() {
   if (begun_.size() < settings_.unfinished_max) {
     return;
   }
-  // Those that have ended are only taken out here, where it matters.
+  // Ended handshakes are removed only here, where their number matters.
   std::erase_if(begun_, [this](const Place& place) { return !unfinished(place); });
   if (begun_.size() < settings_.unfinished_max) {
     return;

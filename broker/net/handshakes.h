@@ -1,15 +1,15 @@
-// The connections whose layers (PROXY, TLS, WebSocket) are still shaking hands, and four bounds:
+// Tracks connections whose handshakes (PROXY, TLS, WebSocket) are unfinished, with four limits:
 //
-//   time a turn      A signature costs as much as a thousand messages. A turn spends kTimePerTurn
-//                    on handshakes, then the rest waits for the next one: a storm of them delays a
-//                    message by about that, and uses what is left over. Those that have begun go
-//                    first.
+//   time per turn    A signature costs as much as a thousand messages. A turn spends kTimePerTurn
+//                    on handshakes, and the rest waits for the next turn. So a burst of handshakes
+//                    delays a message by about that time, and uses the time that is left over.
+//                    Handshakes that have begun go first.
 //   pace             While many clients wait for a session, no more handshakes begin than clients
-//                    are let in (pace.h).
-//   time each        `deadline` from the accept to the end of the handshake, or from its turn if it
-//                    had to wait. It may wait as long as clients do (front/patience.h).
-//   number           `unfinished_max` that have begun. One more cuts the oldest: that one has
-//                    waited longest for its client, and an honest client answers at once.
+//                    are admitted (pace.h).
+//   timeout          A handshake must end within `deadline` after the accept, or after it leaves
+//                    the queue. It may stay queued as long as clients wait (front/patience.h).
+//   number           At most `unfinished_max` have begun. One more closes the oldest, which has
+//                    waited longest for its client; an honest client answers at once.
 //
 // Owner and thread: the I/O thread.
 #pragma once
@@ -31,7 +31,7 @@ namespace godwit::net {
 
 struct HandshakeSettings {
   Duration deadline = std::chrono::seconds(5);
-  std::size_t unfinished_max = 4'096;  // Of one thread.
+  std::size_t unfinished_max = 4'096;  // Limit per thread.
 };
 
 class Handshakes {
@@ -44,24 +44,24 @@ class Handshakes {
   Handshakes(const Needs& needs, const HandshakeSettings& settings)
       : needs_(needs), settings_(settings), patience_(settings.deadline) {}
 
-  // A socket with layers that are not ready yet.
+  // Registers a socket whose layers are not ready yet.
   void opened(front::ConnectionIndex index, Instant now);
 
   void begin_turn() { spent_ = Duration::zero(); }
   void follow(std::optional<std::size_t> departures) { pace_.follow(departures); }
-  // Input has come. False: it is not to be read in this turn; it is kept in mind.
+  // Returns whether new input may be read in this turn. If not, the connection is queued.
   [[nodiscard]] bool may_step(front::ConnectionIndex index, Instant now);
-  // The next one that was put off, if there is time in this turn.
+  // Returns the next postponed connection, if this turn has time left.
   [[nodiscard]] std::optional<front::ConnectionIndex> next_put_off(Instant now);
-  // Around the reading of its input, which took `spent`.
+  // These are called before and after reading a connection's input; `spent` is the time it took.
   void stepping(front::ConnectionIndex index);
   void stepped(front::ConnectionIndex index, Duration spent);
 
-  // Some wait for the next turn: it is due at once.
+  // Returns true if postponed handshakes can continue, so that the next turn is due at once.
   [[nodiscard]] bool has_put_off() const {
     return (!queued_.empty() && pace_.allows_one()) || !put_off_begun_.empty();
   }
-  // Cuts those that are over their time.
+  // Closes the connections whose handshake has timed out.
   void expire(Instant now);
   [[nodiscard]] Instant next_deadline() const;
 
@@ -70,12 +70,12 @@ class Handshakes {
 
   struct Place {
     front::ConnectionIndex index;
-    std::uint32_t generation;  // Of the slot: the connection may have ended meanwhile.
+    std::uint32_t generation;  // The slot's generation: the connection may have ended meanwhile.
   };
   struct Deadline {
     Instant at;
     Place place;
-    bool after_queue = false;  // It counts if this is the socket's `was_queued`.
+    bool after_queue = false;  // The deadline applies only if this equals Socket::was_queued.
   };
   struct Queued {
     Place place;
@@ -85,7 +85,7 @@ class Handshakes {
   [[nodiscard]] Place place_of(front::ConnectionIndex index) const;
   [[nodiscard]] bool unfinished(const Place& place) const;
   void make_room();
-  // Returns false if the connection has ended instead.
+  // Lets a queued handshake begin. Returns false if the connection is closed instead.
   [[nodiscard]] bool call(const Queued& queued, Instant now);
 
   const Needs needs_;
@@ -93,10 +93,10 @@ class Handshakes {
   Duration spent_ = Duration::zero();
   Pace pace_;
   front::Patience patience_;
-  std::deque<Queued> queued_;        // None of their input has been read.
-  std::deque<Place> put_off_begun_;  // These go first: what they have cost is not to be lost.
-  std::deque<Deadline> deadlines_;   // In order, since all have the same time.
-  std::deque<Place> begun_;          // Oldest first; some have ended since.
+  std::deque<Queued> queued_;        // Connections whose input has not been read at all.
+  std::deque<Place> put_off_begun_;  // Begun handshakes go first, so that their work is not lost.
+  std::deque<Deadline> deadlines_;   // Sorted, since all handshakes have the same timeout.
+  std::deque<Place> begun_;          // Begun handshakes, oldest first; some have ended since.
 };
 
 }  // namespace godwit::net

@@ -26,7 +26,7 @@ bool is_token(std::string_view text) {
 
 bool is_visible(char c) { return c > ' ' && c < 0x7F; }
 
-// No control characters: neither a lone CR or LF nor a NUL slips through.
+// Rejects control characters other than tab, such as a lone CR or LF or a NUL.
 bool is_field_value(std::string_view text) {
   return std::all_of(text.begin(), text.end(), [](char c) {
     return c == '\t' || (static_cast<unsigned char>(c) >= ' ' && c != 0x7F);
@@ -81,7 +81,7 @@ Refused take_request_line(std::string_view line, HttpHead& head) {
   return std::nullopt;
 }
 
-// What the fields say about the message itself.
+// Checks and applies the fields that describe the message itself.
 Refused judge_fields(HttpHead& head) {
   unsigned hosts = 0;
   for (const auto& [name, value] : head.request.fields) {

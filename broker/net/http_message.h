@@ -1,8 +1,8 @@
 // HTTP/1.1 requests and responses as values, and their bytes. Pure.
 //
-// Only what a GET needs, an administrator's or the one that asks for a WebSocket (RFC 9112): no
-// bodies in requests, no chunks. Everything else is refused with a status, and the connection is
-// closed then.
+// Only the parts of RFC 9112 that a GET needs are supported, for an administrator's request or a
+// WebSocket upgrade: no request bodies, no chunks. Everything else is refused with a status, and
+// the connection is then closed.
 #pragma once
 
 #include <cstddef>
@@ -16,8 +16,8 @@
 namespace godwit::net {
 
 struct HttpField {
-  std::string name;   // As it was written; compared by http_names_equal.
-  std::string value;  // Without the blanks around it.
+  std::string name;   // Name as received; compare it with http_names_equal.
+  std::string value;  // Value without surrounding whitespace.
 };
 
 struct HttpRequest {
@@ -36,38 +36,38 @@ struct HttpResponse {
 struct HttpHead {
   HttpRequest request;
   bool version_1_0 = false;
-  bool keep_alive = true;  // The client wants to go on.
-  std::size_t size = 0;    // Bytes, with the empty line.
+  bool keep_alive = true;  // The client wants to keep the connection open.
+  std::size_t size = 0;    // Length in bytes, including the empty line.
 };
 
-// Why a request is not served.
+// The reason why a request is refused.
 struct HttpRefusal {
   unsigned status;
   std::string_view what;  // A literal.
 };
 
-// The head at the start of `bytes`; none while its end has not come. A head that is not finished
-// within `head_bytes_max` is refused (431).
+// Parses the head at the start of `bytes`. Returns nothing while the head is incomplete. A head
+// that does not end within `head_bytes_max` is refused (431).
 [[nodiscard]] Result<std::optional<HttpHead>, HttpRefusal> parse_http_head(
     std::string_view bytes, std::size_t head_bytes_max);
 
-// Names of fields, and words in most of their values, are the same in upper and lower case.
+// Compares without regard to case, as field names and the words in most field values require.
 [[nodiscard]] bool http_names_equal(std::string_view a, std::string_view b);
-// Null if there is none; the first if there are several.
+// Returns the value of the first field with this name, or null if there is none.
 [[nodiscard]] const std::string* find_field(const std::vector<HttpField>& fields,
                                             std::string_view name);
 enum class HttpCase : bool { kIgnored, kMatters };
 
-// Whether a list such as "keep-alive, Upgrade" has the word (RFC 9110, section 5.6.1).
+// Returns whether a list such as "keep-alive, Upgrade" has the word (RFC 9110, section 5.6.1).
 [[nodiscard]] bool list_has(std::string_view list, std::string_view word,
                             HttpCase letters = HttpCase::kIgnored);
 
-// The fields of a message whose first line was taken off; each line ends with CRLF.
+// Parses the fields of a message whose first line was removed. Each line ends with CRLF.
 [[nodiscard]] Result<std::vector<HttpField>, HttpRefusal> parse_http_fields(std::string_view lines);
 
 [[nodiscard]] HttpResponse response_to(const HttpRefusal& refusal);
 
-// Status line, headers and body. `with_body`: false for HEAD, which gets the length all the same.
+// Formats status line, headers and body. HEAD has `with_body` false but still gets the length.
 [[nodiscard]] std::string format_http(const HttpResponse& response, bool with_body,
                                       bool keep_alive);
 

@@ -18,7 +18,7 @@
 #include "broker/net/acceptor.h"
 #include "broker/net/probe.h"
 
-// g++ 12 says this falsely of Asio's coroutine frames once it inlines their allocation.
+// g++ 12 gives this warning falsely for Asio's coroutine frames when it inlines their allocation.
 #pragma GCC diagnostic ignored "-Wmismatched-new-delete"
 
 namespace godwit::net {
@@ -27,16 +27,16 @@ namespace {
 using asio::ip::tcp;
 using SteadyTime = std::chrono::steady_clock::time_point;
 
-// What a refused client may still send before its connection is cut.
+// A refused client may still send this many bytes before its connection is closed.
 constexpr std::size_t kDiscardMax = std::size_t{64} << 10U;
-// After accept() has failed for want of descriptors.
+// Accepting pauses this long after accept() has failed for lack of descriptors.
 constexpr auto kHttpExhaustedPause = std::chrono::milliseconds(100);
 constexpr Duration kSweepMax = std::chrono::seconds(1);
 
 }  // namespace
 
-// Deadlines are a moment in each connection, looked at by one sweep, instead of a timer each: a
-// timer that fires while its connection ends would need shared ownership to be safe.
+// Each connection stores its deadline, and one periodic sweep checks them all. A timer per
+// connection would need shared ownership, because it may fire while its connection ends.
 struct HttpServer::Parts {
   struct Connection {
     explicit Connection(tcp::socket its_socket) : socket(std::move(its_socket)) {}
@@ -57,7 +57,7 @@ struct HttpServer::Parts {
   asio::awaitable<void> accept_from(tcp::acceptor* acceptor);
   asio::awaitable<void> sweep();
   asio::awaitable<void> serve(Place place);
-  // False when the connection is to end.
+  // Returns false when the connection must end.
   asio::awaitable<bool> serve_one(Connection* connection);
   asio::awaitable<bool> read_more(Connection* connection);
   asio::awaitable<bool> answer(Connection* connection, HttpResponse response, bool with_body,
@@ -114,7 +114,7 @@ asio::awaitable<void> HttpServer::Parts::sweep() {
     co_await sweep_timer.async_wait(asio::redirect_error(asio::use_awaitable, error));
     const SteadyTime now = std::chrono::steady_clock::now();
     for (Connection& connection : connections) {
-      // Whatever it waits for fails, and its coroutine ends.
+      // Closing makes the pending operation fail, which ends the connection's coroutine.
       if (connection.deadline <= now) {
         connection.socket.close(error);
       }
@@ -224,7 +224,7 @@ Result<std::string, ListenError> HttpServer::listen(const std::string& ip, std::
 
 void HttpServer::start() {
   parts_->service.at_stop([parts = parts_.get()] { parts->close(); });
-  // Spawned on the service thread, so that `listen` and `start` may be called while it runs.
+  // The service thread spawns the coroutines, so `listen` and `start` may be called while it runs.
   parts_->service.post([parts = parts_.get()] {
     asio::io_context& context = parts->service.context();
     asio::co_spawn(context, parts->sweep(), asio::detached);

@@ -1,11 +1,11 @@
 // A small HTTP/1.1 server for the administrator's side: metrics, health, later the admin API.
 //
-// Everything has a bound: the header, the number of connections, the time without a request and the
-// time a request and its answer may take. Not for the public; there is no TLS and no login yet.
+// The header size, the number of connections, the idle time, and the time for a request and its
+// response are all limited. The server is not meant for public access: it has no TLS and no login.
 //
-// Owner: the application; destroyed after the service thread was stopped and before it is
-// destroyed. Thread: constructor, listen and start the owner's, in this order; close any. The
-// handler runs on the service thread and must not block.
+// Owner: the application. It destroys the server after stopping the service thread and before
+// destroying that thread. Thread: the owner's for the constructor, listen and start, in this order;
+// any for close. The handler runs on the service thread and must not block.
 #pragma once
 
 #include <cstddef>
@@ -25,11 +25,11 @@ namespace godwit::net {
 
 struct HttpServerSettings {
   std::size_t head_bytes_max = std::size_t{8} << 10U;
-  // Beyond it connections are closed at once.
+  // Connections beyond this number are closed at once.
   std::size_t connections_max = 100;
-  // Without a request, from the end of the last one.
+  // A connection may stay idle this long after the end of its last request.
   Duration idle_deadline = std::chrono::seconds(10);
-  // From the first byte of a request to its last, and again for the answer.
+  // A request may take this long from its first byte to its last, and so may the response.
   Duration request_deadline = std::chrono::seconds(10);
 };
 
@@ -42,10 +42,10 @@ class HttpServer {
              MetricSheet& metrics);
   ~HttpServer();
 
-  // Binds one more address; returns it with the real port: "127.0.0.1:9883".
+  // Binds one more address and returns it with the actual port: "127.0.0.1:9883".
   [[nodiscard]] Result<std::string, ListenError> listen(const std::string& ip, std::uint16_t port);
   void start();
-  // Cuts all connections. Also done when the service thread stops.
+  // Closes all connections. This also happens when the service thread stops.
   void close();
 
  private:

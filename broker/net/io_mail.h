@@ -1,4 +1,4 @@
-// What other threads put into an I/O thread's mailbox.
+// The items that other threads put into an I/O thread's mailbox.
 #pragma once
 
 #include <cstdint>
@@ -19,47 +19,47 @@
 
 namespace godwit::net {
 
-// From a listener: connected, non-blocking.
+// A listener sends this connected, non-blocking socket.
 struct NewSocket {
   OwnedSocket socket;
-  std::string address;             // Of the peer.
-  std::uint16_t listener = 0;      // Into IoThreadSettings::listener_names.
+  std::string address;             // The peer's address.
+  std::uint16_t listener = 0;      // Index into IoThreadSettings::listener_names.
   std::unique_ptr<Stream> stream;  // Null for plain TCP.
 };
 
-// From another I/O thread: the client's session lives here.
+// Another I/O thread hands over a connection whose session lives on the receiving thread.
 struct HandedOver {
   OwnedSocket socket;
   std::uint16_t listener = 0;
   std::unique_ptr<Stream> stream;
-  Rest rest;  // Read, but not yet parsed.
+  Rest rest;  // Bytes that were read but not yet parsed.
   std::unique_ptr<front::PendingConnect> connect;
 };
 
-// From the authentication pool.
+// The authentication pool sends this result.
 struct AuthenticationDone {
   front::ConnectionId connection;
   access::AuthenticationResult result;
 };
 
-// For Front::publish_internal.
+// This message is passed to Front::publish_internal.
 struct InternalPublish {
   std::string topic;
   std::string payload;
 };
 using InternalPublishes = std::vector<InternalPublish>;
 
-// For Front::answers: from the thread that has the shards.
+// The thread that runs the shards sends these answers, which are passed to Front::answers.
 struct ShardAnswers {
   std::vector<records::Answer> all;
 };
 
-// For Front::set_policy.
+// This policy is passed to Front::set_policy.
 struct PolicyChanged {
   access::Policy policy;
 };
 
-// Stop, and be done by the drain deadline.
+// Tells the thread to stop and to finish by the drain deadline.
 struct Stop {};
 
 using IoMail = std::variant<front::MailBatch, NewSocket, HandedOver, AuthenticationDone,

@@ -36,7 +36,7 @@ void IoThread::start() {
 }
 
 bool IoThread::turn(Duration longest) {
-  // Not with the poller: clients' input that is not read now would end the wait at once.
+  // The poller cannot do this wait: unread input of clients would end it at once.
   if (stalled_) {
     std::this_thread::sleep_for(kStalledWait);
   }
@@ -48,17 +48,17 @@ bool IoThread::turn(Duration longest) {
   }
   front::Turn turn{needs_.clock.now()};
   working_since_ = turn.now;
-  // What came while it was stalled: other threads may know of it, and ask.
+  // Answers from a stalled turn come first: other threads may know of them and ask about them.
   hear_shards(turn);
   flusher_.begin_turn();
   handshakes_.begin_turn();
-  // Before new input, and before its end: what was held back came earlier.
+  // Held-back input arrived earlier, so it comes before new input and before the end of input.
   const bool resumed = resume_held_back(turn);
   shake_hands_put_off(turn);
-  // What was held back has had its own time.
+  // Held-back input has its own time budget, so the time for events starts now.
   handle(woken.events, resumed ? needs_.clock.now() : turn.now, turn);
-  // Only from here on are slots filled: no event is left that could meet a new connection.
-  // The bell is one of those that wait for their turn.
+  // Slots are filled only from here on, so no remaining event can refer to a new connection. With a
+  // reduced events_max_, the mailbox's wake-up may be among the events not yet reported.
   mail_due_ = mail_due_ || woken.rung || events_max_ < Poller::kEventsMax;
   if (mail_due_) {
     take_mail(turn);
@@ -78,7 +78,7 @@ bool IoThread::turn(Duration longest) {
 }
 
 Duration IoThread::wait_time(Instant now, Duration longest) {
-  // Mail that has waited for a long fan-out rings no bell.
+  // No wake-up comes for mail that has waited for a long fan-out.
   const bool mail_can_go_on = mail_due_ && needs_.front.wants_mail();
   if (stalled_ || !resumable_.empty() || handshakes_.has_put_off() || mail_can_go_on ||
       !arrivals_.empty()) {
@@ -88,7 +88,7 @@ Duration IoThread::wait_time(Instant now, Duration longest) {
       std::min({needs_.front.next_deadline(), closer_.next_deadline(), handshakes_.next_deadline(),
                 unread_logins_.empty() ? kNever : unread_logins_.front().due, drained_by_,
                 needs_.shards == nullptr ? kNever : needs_.shards->next_deadline()});
-  // An alarm that rings too early costs a turn, and deadlines mostly move away.
+  // An earlier alarm stays set: it costs only one turn, and deadlines mostly move later.
   if (due == kNever || alarm_at_ <= due) {
     return longest;
   }
@@ -108,7 +108,7 @@ bool IoThread::is_over_time(std::size_t handled, Instant since) const {
 void IoThread::handle(std::span<const Poller::Event> events, Instant since, front::Turn& turn) {
   std::size_t offset = 0;
   if (const auto key = std::exchange(put_off_, std::nullopt)) {
-    // It is reported again, and goes first.
+    // The event that the last turn postponed is reported again and goes first.
     const auto first = std::ranges::find(events, *key, &Poller::Event::key);
     offset = first == events.end() ? 0 : static_cast<std::size_t>(first - events.begin());
   }
@@ -135,7 +135,7 @@ void IoThread::handle(const Poller::Event& event, front::Turn& turn) {
   // Each step may close the connection.
   if (event.writable && socket.state != SocketState::kFree && !stalled_) {
     flusher_.writable(index, turn);
-    // It may have been held back because its stream had too much to say.
+    // Reading may have been paused because the stream had too much unsent output.
     if (socket.stream != nullptr && socket.state == SocketState::kOpen) {
       sockets_.set_reading(index, true);
     }
@@ -171,24 +171,24 @@ void IoThread::handle_readable(ConnectionIndex index, bool hung_up, front::Turn&
   if (!stream_full && needs_.front.wants_input(index)) {
     if (socket.handshake == HandshakeState::kNone) {
       if (!resumable_.empty()) {
-        reader_.resume(index, turn);  // What was held back may not have had its turn.
+        reader_.resume(index, turn);  // Held-back input may not have been parsed yet.
       }
       if (socket.state == SocketState::kOpen && needs_.front.wants_input(index)) {
         read(index, turn);
       }
     } else if (hung_up) {
-      closer_.failed(index);  // Nobody is there to shake hands with.
+      closer_.failed(index);  // The peer is gone, so the handshake cannot finish.
     } else if (handshakes_.may_step(index, turn.now)) {
       shake_hands(index, turn);
     }
   } else if (needs_.front.waits_for_turn(index)) {
-    // It is looked at in one of the next turns, which come without a wait; then it may hang up.
+    // One of the next turns, which do not wait, handles the input; only then does a hang-up count.
   } else if (!stream_full && needs_.front.waits_outside(needs_.front.id_of(index))) {
     watch_login(index, hung_up, turn);
   } else if (hung_up) {
     closer_.failed(index);
   } else {
-    // Only now: most clients wait for their CONNACK, and cost no call to the kernel.
+    // Reading is turned off only now: most clients wait for their CONNACK and need no system call.
     sockets_.set_reading(index, false);
   }
 }
@@ -227,7 +227,7 @@ void IoThread::pace_newcomers() {
 }
 
 void IoThread::flush_answer_of_stream(ConnectionIndex index, front::Turn& turn) {
-  post_mail();  // As in finish_turn: acknowledgements may wait in front of it.
+  post_mail();  // Mail goes first, as in finish_turn: the flush may send acknowledgements.
   if (stalled_) {
     sockets_.set_writing(index, true);
   } else {
@@ -262,28 +262,28 @@ void IoThread::flush_if_much(front::Turn& turn) {
   if (needs_.front.output_bytes() <= flush_above_) {
     return;
   }
-  post_mail();  // As in finish_turn: before the acknowledgements.
+  post_mail();  // Mail goes before the acknowledgements, as in finish_turn.
   if (stalled_) {
     return;
   }
   flusher_.flush_dirty(turn);
-  // What is left waits for its sockets and is no reason to flush again.
+  // The remaining output waits for its sockets and is no reason to flush again.
   flush_above_ = needs_.front.output_bytes() + kFlushAfterBytes;
 }
 
 void IoThread::finish_turn(front::Turn& turn) {
-  // Each step may give the others something to do; it ends because answers are not asked again,
-  // what a flush leaves behind waits for writability, and connections are lost once.
+  // Each step may create work for the others. The loop ends because answered requests are not
+  // repeated, output left by a flush waits for writability, and a connection is lost only once.
   //
-  // Mail goes first: who has seen an acknowledgement, and tells somebody on another thread, must
-  // find there what was acknowledged. So nothing is sent while mail waits for room.
+  // Mail goes first: a client that sees an acknowledgement may tell a client on another thread,
+  // which must then see the acknowledged change. So nothing is sent while mail waits for room.
   has_talked_ = false;
   bool worked = true;
   while (worked) {
     post_mail();
     worked = !stalled_ && talk_to_shards(turn);
     if (worked) {
-      continue;  // Answers may have left mail.
+      continue;  // The answers may have produced mail.
     }
     worked = !stalled_ && flusher_.flush_dirty(turn);
     worked = carry_out_effects(turn) || worked;
@@ -292,7 +292,7 @@ void IoThread::finish_turn(front::Turn& turn) {
   flush_above_ = needs_.front.output_bytes() + kFlushAfterBytes;
   post_mail();
   if (stalled_ && needs_.shards != nullptr) {
-    // Other nodes wait for their word. What they answer here is heard in the next turn.
+    // The shards still run, because other nodes wait for them. The next turn handles their answers.
     records::ShardMail nothing;
     needs_.shards->exchange(nothing, shard_answers_, turn.now);
   }
@@ -348,7 +348,7 @@ void IoThread::carry_out(front::Authenticate& effect, front::Turn& turn) {
 }
 
 void IoThread::carry_out(front::HandOver& effect, front::Turn& /*turn*/) {
-  // A lost socket goes too: the front it belongs to now is told there.
+  // A lost socket is handed over too: the receiving thread reports the loss to its front.
   Socket& socket = sockets_.at(effect.connection);
   HandedOver moved;
   moved.listener = socket.listener;
@@ -358,20 +358,20 @@ void IoThread::carry_out(front::HandOver& effect, front::Turn& /*turn*/) {
   moved.socket = sockets_.take(effect.connection);
   needs_.front.release(effect.connection);
   probe_.socket_closed();
-  // Bounded by the number of connections; refused only by a thread that has stopped.
+  // The number of connections bounds these items. Only a thread that has stopped refuses them.
   mailboxes_[effect.to.value()]->post_always(std::move(moved));
 }
 
 void IoThread::carry_out(front::ResumeInput& effect, front::Turn& /*turn*/) {
   const ConnectionIndex index = effect.connection;
   if (sockets_.at(index).rest.empty() && !sockets_.at(index).stream_over) {
-    // Most clients wait for their CONNACK: no turn is needed for what has not come.
+    // Most clients wait for their CONNACK, so nothing is held back and no extra turn is needed.
     if (sockets_.at(index).state == SocketState::kOpen) {
       sockets_.set_reading(index, true);
     }
     return;
   }
-  // In the next turn, so that one connection's input in slices does not hold up the others.
+  // Parsing resumes in the next turn, so that one connection's input does not delay the others.
   resumable_.push_back(index);
 }
 
@@ -387,7 +387,7 @@ void IoThread::end_if_drained(Instant now) {
   }
   closer_.close_all();
   phase_ = Phase::kDone;
-  // What still comes is refused, what waits is dropped: sockets in it close themselves.
+  // New mail is refused and queued mail is dropped; the sockets in it close themselves.
   mailbox_.close();
   mailbox_.drain(mail_);
   mail_.clear();

@@ -1,21 +1,21 @@
-// One I/O thread: its poller, its sockets, its front, its mailbox, and the loop that turns them.
+// One I/O thread: its poller, its sockets, its front, its mailbox, and the loop that drives them.
 //
-// A turn: wait; parse again what was held back; read every readable connection once; take in mail;
-// fire deadlines; then post the front's mail, flush every connection that has output with one send,
-// and carry out the front's effects. One small message costs three system calls: epoll_wait, recv,
-// send.
+// In a turn, the thread waits, parses input that was held back, reads every readable connection
+// once, takes in mail and fires deadlines. Then it posts the front's mail, flushes every connection
+// that has output with one send, and carries out the front's effects. One small message costs three
+// system calls: epoll_wait, recv, send.
 //
-// Back-pressure between threads. A batch that finds the other mailbox full stays in the front's
-// outgoing batch, and later turns append to it. Until it has gone out this thread reads nothing new
-// from clients and sends them nothing, so that no acknowledgement overtakes its mail; it looks
-// again every kStalledWait. Mail is taken in all the same, and so are deadlines and hang-ups. Hence
-// no deadlock: two threads with full mailboxes both go on draining, so both mailboxes empty; what
-// mail itself causes (answers, confirmations) is bounded by what was asked, and only clients can
-// ask without end.
+// Back-pressure between threads: if the other mailbox is full, a batch stays in the front's
+// outgoing batch, and later turns append to it. Until the batch is posted, this thread is stalled.
+// It reads nothing new from clients and sends them nothing, so that no acknowledgement overtakes
+// its mail. It retries every kStalledWait, and it still handles incoming mail, deadlines and
+// hang-ups. So there is no deadlock: two threads with full mailboxes both keep draining them. The
+// mail that mail itself causes (answers, confirmations) is bounded by the requests, and only
+// clients can send requests without end.
 //
 // Owner: the application. The front, the clock and the services outlive it.
-// Thread: constructor, start and join the owner's; begin_stop, mailbox and probe().load() any; turn
-// the thread's own.
+// Thread: the owner's for the constructor, start and join; any for begin_stop, mailbox and
+// probe().load(); the I/O thread itself for turn.
 #pragma once
 
 #include <atomic>
@@ -49,13 +49,13 @@ namespace godwit::net {
 
 struct IoThreadSettings {
   ThreadIndex self;
-  std::vector<std::string> listener_names;  // By the number in NewSocket.
-  std::vector<bool> answered_early;         // The same; front::PeerInfo. Empty: none is.
-  // How long a closing connection may take to accept its last bytes.
+  std::vector<std::string> listener_names;  // Indexed by NewSocket::listener.
+  std::vector<bool> answered_early;  // Flag of front::PeerInfo per listener; empty means all false.
+  // A closing connection may take this long to accept its last bytes.
   Duration close_grace = std::chrono::seconds(5);
-  // From begin_stop until connections are closed whatever they still owe.
+  // Connections are closed this long after begin_stop, even if they have unsent output.
   Duration drain_deadline = std::chrono::seconds(5);
-  // Batches and sockets that may wait for this thread; then their senders wait.
+  // This many batches and sockets may wait for this thread; beyond that, their senders wait.
   std::size_t mailbox_items_max = 1'024;
   std::size_t read_buffer_bytes = std::size_t{256} << 10U;
   HandshakeSettings handshakes;
@@ -65,7 +65,7 @@ class IoThread final : public AuthenticationReply {
  public:
   struct Needs {
     front::Front& front;
-    front::ShardPort* shards = nullptr;  // Null: there are none.
+    front::ShardPort* shards = nullptr;  // Null if there are no shards.
     AuthenticationService& authentication;
     const Clock& clock;
     MetricSheet& metrics;
@@ -75,45 +75,46 @@ class IoThread final : public AuthenticationReply {
   ~IoThread() override;
 
   [[nodiscard]] IoMailbox& mailbox() { return mailbox_; }
-  // Rings its bell. Thread: any.
+  // Returns the waker that wakes this thread. Thread: any.
   [[nodiscard]] Waker& waker() { return poller_.waker(); }
-  // For its load.
+  // Gives access to the thread's load.
   [[nodiscard]] const IoProbe& probe() const { return probe_; }
-  // The mailboxes of all I/O threads by ThreadIndex, its own included; before the first turn.
+  // Sets all I/O threads' mailboxes by ThreadIndex, its own included, before the first turn.
   void connect(std::vector<IoMailbox*> mailboxes) { mailboxes_ = std::move(mailboxes); }
 
   void start();
-  // Tells clients, drains, and ends by the drain deadline.
+  // Makes the thread notify its clients, drain, and end by the drain deadline.
   void begin_stop() { mailbox_.post_always(Stop{}); }
   void join() { runner_.join(); }
 
-  // One turn of the loop; false when the thread has nothing left to do after a stop. Called by
-  // `start`'s thread, and by tests. `longest`: at most this long a wait.
+  // Runs one turn of the loop and waits at most `longest`. Returns false when the thread has
+  // nothing left to do after a stop. The thread that `start` creates calls it, and so do tests.
   [[nodiscard]] bool turn(Duration longest = Duration::max());
 
-  // From the pool's threads.
+  // The threads of the authentication pool call this.
   void authenticated(front::ConnectionId connection, access::AuthenticationResult result) override;
 
  private:
-  // Output that is worth flushing before more input is read.
+  // This much output is flushed before more input is read.
   static constexpr std::size_t kFlushAfterBytes = std::size_t{256} << 10U;
-  // Encoded bytes (answers of the stream's own layers) beyond which its input waits.
+  // A stream's input waits while it has more unsent encoded bytes (its layers' replies) than this.
   static constexpr std::size_t kStreamUnsentMax = std::size_t{256} << 10U;
-  // How often a stalled thread looks whether the other mailbox has room.
+  // A stalled thread checks at this interval whether the other mailbox has room.
   static constexpr Duration kStalledWait = std::chrono::milliseconds(1);
-  // Of sockets, in a turn: shards, deadlines and mail have to have theirs, however much a thousand
-  // clients want at once. Looked at after so many, for the clock costs as much as a short packet.
+  // A turn spends at most this long on sockets, so that shards, deadlines and mail get their time
+  // under any client load. The clock is read only every kEventsBetweenLooks events, because reading
+  // it costs as much as a short packet.
   static constexpr Duration kHandlingTimeMax = std::chrono::milliseconds(20);
   static constexpr std::size_t kEventsBetweenLooks = 8;
 
-  // A turn takes so many new sockets, whose CONNECTs the next turn reads in about a millisecond.
+  // A turn takes this many new sockets; the next turn reads their CONNECTs in about a millisecond.
   static constexpr std::size_t kArrivalsPerTurn = 32;
 
   enum class Phase : std::uint8_t { kRunning, kDraining, kDone };
 
-  // How long to wait; sets the alarm if that is for a deadline.
+  // Returns how long to wait, and sets the alarm if the wait is for a deadline.
   [[nodiscard]] Duration wait_time(Instant now, Duration longest);
-  // Of those that are handled one after the other since then, the rest has to wait.
+  // Returns true if a loop that began at `since` has used up its time, so that the rest must wait.
   [[nodiscard]] bool is_over_time(std::size_t handled, Instant since) const;
   void handle(std::span<const Poller::Event> events, Instant since, front::Turn& turn);
   void handle(const Poller::Event& event, front::Turn& turn);
@@ -126,19 +127,19 @@ class IoThread final : public AuthenticationReply {
   [[nodiscard]] bool has_given_up(front::ConnectionIndex index) const;
   void shake_hands(front::ConnectionIndex index, front::Turn& turn);
   void shake_hands_put_off(front::Turn& turn);
-  // Tells handshakes and password checks how fast clients are let in.
+  // Tells handshakes and password checks how fast clients are admitted.
   void pace_newcomers();
-  // False: nothing was.
+  // Parses input that was held back. Returns false if it resumed no connection.
   bool resume_held_back(front::Turn& turn);
   void take_mail(front::Turn& turn);
-  // What was drained; false if the front wants the rest of it later.
+  // Handles the drained mail. Returns false if the front wants the rest of it later.
   bool take_drained(front::Turn& turn);
   void flush_if_much(front::Turn& turn);
   void flush_answer_of_stream(front::ConnectionIndex index, front::Turn& turn);
   void finish_turn(front::Turn& turn);
-  // True if there were any.
+  // Returns true if there were any effects.
   bool carry_out_effects(front::Turn& turn);
-  // What the front asks of shards, and their answers; true if there were any.
+  // Passes the front's requests to the shards and their answers back. Returns true on any answer.
   bool talk_to_shards(front::Turn& turn);
   bool hear_shards(front::Turn& turn);
   void post_mail();
@@ -163,7 +164,7 @@ class IoThread final : public AuthenticationReply {
   void take(Stop& stop, front::Turn& turn);
 
   [[nodiscard]] front::PeerInfo peer(std::string address, std::uint16_t listener) const;
-  // Gives a connection of the front its socket; the front loses it again if the poller is full.
+  // Gives a connection of the front its socket. If the poller is full, the connection is lost.
   void open(front::ConnectionIndex index, HandedOver& parts, front::Turn& turn);
 
   const IoThreadSettings settings_;
@@ -183,32 +184,33 @@ class IoThread final : public AuthenticationReply {
 
   Instant working_since_;  // The end of the last wait.
   Phase phase_ = Phase::kRunning;
-  Instant alarm_at_ = kNever;  // When the poller's alarm rings; kNever: it is not set.
+  Instant alarm_at_ = kNever;  // Time of the poller's alarm; kNever means that it is not set.
   Instant drained_by_ = kNever;
   std::optional<std::uint32_t> put_off_;  // The first event that the last turn had no time for.
-  // If more are ready than one wait tells: no more than a turn has time for. Who is told and not
-  // served goes behind all others, and might never be.
+  // Limits the events of one wait to as many as a turn can handle, if more sockets are ready. A
+  // socket that is reported but not served goes behind all others and might starve.
   std::size_t events_max_ = Poller::kEventsMax;
   bool stalled_ = false;     // A batch waits for room in another mailbox.
-  bool has_talked_ = false;  // The shards have had their share of this turn.
+  bool has_talked_ = false;  // The shards have been called in this turn.
   bool is_pacing_ = false;
   std::size_t flush_above_ = kFlushAfterBytes;
-  std::deque<NewSocket> arrivals_;  // The limit of connections bounds it.
-  // These wait outside and are not read any further, so no event tells when they close.
+  std::deque<NewSocket> arrivals_;  // The connection limit bounds this queue.
+  // These clients wait for a password check or for admission. Their sockets are not read any
+  // further, so no event reports that they close.
   struct UnreadLogin {
     Instant due;
     front::ConnectionId connection;
   };
   std::deque<UnreadLogin> unread_logins_;
-  // Reused from turn to turn.
+  // The following containers are reused from turn to turn.
   std::vector<front::ConnectionIndex> resumable_;
   std::vector<front::ConnectionIndex> resuming_;
-  std::vector<IoMail> mail_;  // Drained; taken up to the next number.
+  std::vector<IoMail> mail_;  // Drained mail; the first `mail_taken_` items are handled.
   std::size_t mail_taken_ = 0;
-  bool mail_due_ = false;  // The bell was rung, and not all has been taken since.
+  bool mail_due_ = false;  // The thread was woken for mail and has not handled all of it.
   front::Effects effects_;
   std::vector<records::Answer> shard_answers_;
-  std::vector<IoMail> finished_mail_;  // Emptied batches, for whoever posts next.
+  std::vector<IoMail> finished_mail_;  // Emptied batches, which the next sender reuses.
 
   ThreadRunner runner_;
 };

@@ -1,5 +1,5 @@
-// How an I/O thread notices that a client has hung up while it waits for its password check or for
-// admission. The front reads no packets of such a client, so the usual way does not show it.
+// Detects that a client has hung up while it waits for its password check or for admission. The
+// front reads no packets of such a client, so the normal read path does not notice it.
 #include <poll.h>
 #include <sys/ioctl.h>
 
@@ -11,9 +11,9 @@ using front::ConnectionIndex;
 
 namespace {
 
-// A DISCONNECT fits into so many bytes, and every PUBLISH is longer.
+// A DISCONNECT fits into this many bytes, and every PUBLISH is longer.
 constexpr std::size_t kDisconnectBytes = 4;
-// A client that has sent more behind its CONNECT and has closed waits at most so long to be served.
+// A closed client that sent more after its CONNECT waits at most this long to be served.
 constexpr Duration kUnreadLoginLook = std::chrono::seconds(5);
 
 bool has_peer_closed(const Socket& socket) {
@@ -63,8 +63,8 @@ void IoThread::look_at_unread_logins(Instant now) {
   }
 }
 
-// Its peer has closed it, and nothing is behind its CONNECT but a goodbye: it would only take the
-// session from whom the same client has sent since.
+// Returns true if the peer has closed and has sent at most a DISCONNECT after its CONNECT. That
+// CONNECT would only take the session over from a newer connection of the same client.
 bool IoThread::has_given_up(ConnectionIndex index) const {
   const Socket& socket = sockets_.at(index);
   int unread = 0;

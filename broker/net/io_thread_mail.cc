@@ -1,4 +1,4 @@
-// What an I/O thread takes in from other threads, and what it posts to them.
+// Handles the mail that an I/O thread receives from other threads and posts to them.
 #include <utility>
 
 #include "base/check.h"
@@ -10,7 +10,7 @@ using front::ConnectionIndex;
 
 namespace {
 
-// Of the memory of an emptied batch: one that once held a burst is not kept for reuse.
+// An emptied batch with more capacity than this has held a burst and is not kept for reuse.
 constexpr std::size_t kBatchBytesKept = std::size_t{1} << 20U;
 constexpr std::size_t kBatchControlKept = 1'024;
 
@@ -25,7 +25,7 @@ void reuse(Part& emptied, Part& waiting) {
 }  // namespace
 
 void IoThread::take_mail(front::Turn& turn) {
-  // What waited for the end of a long fan-out comes before anything newer.
+  // Mail that waited for the end of a long fan-out comes before newer mail.
   if (!take_drained(turn)) {
     return;
   }
@@ -50,7 +50,7 @@ bool IoThread::take_drained(front::Turn& turn) {
 void IoThread::post_mail() {
   const bool was_stalled = std::exchange(stalled_, false);
   const std::size_t threads = needs_.front.outgoing().size();
-  // All publishes before any control (broker/front/mail.h).
+  // All publishes are posted before any control mail (broker/front/mail.h).
   for (std::size_t to = 0; to < threads; ++to) {
     post_part(to, &front::MailBatch::publishes);
   }
@@ -71,7 +71,7 @@ void IoThread::post_part(std::size_t to, Part front::MailBatch::*part) {
   IoMail item(front::MailBatch{.from = settings_.self, .publishes = {}, .control = {}});
   (std::get<front::MailBatch>(item).*part).swap(waiting);
   const bool posted = mailboxes_[to]->post(item);
-  // If it was taken: one that the other thread has emptied, perhaps.
+  // After a successful post, `item` may hold a batch that the other thread has emptied.
   auto& batch = std::get<front::MailBatch>(item);
   if (posted) {
     reuse(batch.publishes, needs_.front.outgoing()[to].publishes);
@@ -80,7 +80,7 @@ void IoThread::post_part(std::size_t to, Part front::MailBatch::*part) {
   }
   (batch.*part).swap(waiting);
   if (mailboxes_[to]->closed()) {
-    // That thread has ended, and with it those who were to get this.
+    // The other thread has ended, and so have the recipients of this mail.
     waiting.clear();
   } else {
     stalled_ = true;
@@ -128,7 +128,7 @@ void IoThread::accept(NewSocket& fresh, front::Turn& turn) {
 }
 
 void IoThread::take(HandedOver& moved, front::Turn& turn) {
-  // Its address comes with the CONNECT.
+  // The peer's address comes with the pending CONNECT.
   const ConnectionIndex index =
       needs_.front.adopt(peer({}, moved.listener), std::move(moved.connect), turn);
   open(index, moved, turn);
@@ -165,7 +165,7 @@ void IoThread::take(Stop& /*stop*/, front::Turn& turn) {
   drained_by_ = add_saturating(turn.now, settings_.drain_deadline);
   needs_.front.stop(turn);
   if (needs_.shards != nullptr) {
-    needs_.shards->leave();  // Clients that vanished without a word may keep this thread for long.
+    needs_.shards->leave();  // Leave now: clients that vanished silently may delay this thread.
   }
 }
 
@@ -195,7 +195,7 @@ void IoThread::open(ConnectionIndex index, HandedOver& parts, front::Turn& turn)
 }
 
 void IoThread::authenticated(front::ConnectionId connection, access::AuthenticationResult result) {
-  // Bounded by the pool's queue.
+  // The pool's queue bounds the number of these items.
   mailbox_.post_always(AuthenticationDone{connection, std::move(result)});
 }
 

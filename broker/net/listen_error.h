@@ -1,4 +1,4 @@
-// Why listening on an address has failed.
+// The reason why listening on an address has failed.
 #pragma once
 
 #include <string>
@@ -7,10 +7,10 @@ namespace godwit::net {
 
 struct ListenError {
   std::string text;  // "cannot listen on [::1]:1883: Address already in use"
-  // The machine does not have this address, or not its family: fine where the address is one of
-  // several that a name stands for.
+  // The machine does not have this address or its family. That is acceptable if the address is one
+  // of several that a name resolves to.
   bool no_such_address = false;
-  bool taken = false;  // Somebody else listens there.
+  bool taken = false;  // Another socket already listens on the address.
 };
 
 }  // namespace godwit::net

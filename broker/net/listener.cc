@@ -23,7 +23,7 @@ namespace {
 
 using Pause = std::chrono::milliseconds;
 
-// Accepts of one wake-up: the service thread has other work too.
+// Limits the accepts per wake-up, because the service thread has other work too.
 constexpr int kAcceptsMax = 64;
 constexpr Pause kNoPause{0};
 // A mailbox empties within a turn.
@@ -31,7 +31,7 @@ constexpr Pause kMailboxPause{5};
 // Descriptors come back when clients leave.
 constexpr Pause kExhaustedPause{100};
 
-// The connection has gone before it was accepted; the next one may be fine (accept(2)).
+// Returns true if only this connection failed before the accept; the next may work (accept(2)).
 bool concerns_one_connection(int error) {
   return error == ECONNABORTED || error == EINTR || error == EPROTO || error == EPERM ||
          error == ENETDOWN || error == ENOPROTOOPT || error == EHOSTDOWN || error == ENONET ||
@@ -54,10 +54,10 @@ struct Listener::Parts {
   }
 
   asio::awaitable<void> run();
-  // Takes what waits; returns how long to leave the rest alone.
+  // Accepts waiting connections. Returns how long to pause before accepting more.
   Pause accept_some();
   Pause accept_failed(int number);
-  // False if the mailbox was full: the socket is kept in `waiting`.
+  // Returns false if the mailbox was full; the socket then stays in `waiting`.
   bool hand_on();
   void close();
 
@@ -76,7 +76,7 @@ asio::awaitable<void> Listener::Parts::run() {
   running = true;
   while (!closed) {
     asio::error_code error;
-    // A socket that waits for room in a mailbox does not wait for the next client too.
+    // A socket that waits for room in a mailbox is retried without waiting for the next client.
     if (!waiting) {
       co_await acceptor.async_wait(asio::ip::tcp::acceptor::wait_read,
                                    asio::redirect_error(asio::use_awaitable, error));
@@ -111,7 +111,7 @@ Pause Listener::Parts::accept_some() {
       return errno == EAGAIN ? kNoPause : accept_failed(errno);
     }
     if (!needs.limit.try_take()) {
-      // Owned without a place in the limit: closed at once.
+      // This socket does not count toward the limit and is closed at once.
       const OwnedSocket refused(descriptor, nullptr);
       needs.probe.connection_refused(RefusalReason::kLimit);
       needs.log.client_event(LogLevel::kWarn, "connection_refused", {{"reason", "limit"}});

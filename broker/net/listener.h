@@ -1,11 +1,12 @@
 // Accepts client connections on one address and hands them to the I/O threads.
 //
-// A connection over the limit is accepted and closed, so that its client learns of it at once. When
-// the process has no descriptors, or every mailbox is full, accepting pauses: the backlog of the
-// kernel is the queue then.
+// A connection over the limit is accepted and closed, so that its client notices at once. Accepting
+// pauses when the process has no descriptors or the chosen thread's mailbox is full; new
+// connections then wait in the kernel's backlog.
 //
-// Owner: the application; destroyed after the service thread was stopped and before it is
-// destroyed. Thread: open, start and close the owner's; the rest happens on the service thread.
+// Owner: the application. It destroys the listener after stopping the service thread and before
+// destroying that thread. Thread: the owner's for open, start and close; the rest happens on the
+// service thread.
 #pragma once
 
 #include <cstdint>
@@ -24,15 +25,15 @@
 namespace godwit::net {
 
 struct ListenerSettings {
-  std::uint16_t number = 0;  // Into IoThreadSettings::listener_names.
-  std::string ip;            // In digits, IPv4 or IPv6.
-  std::uint16_t port = 0;    // 0: any free one.
+  std::uint16_t number = 0;  // Index into IoThreadSettings::listener_names.
+  std::string ip;            // Numeric IPv4 or IPv6 address.
+  std::uint16_t port = 0;    // 0 means any free port.
   ServerLayers layers;
 };
 
 class Listener {
  public:
-  // All outlive the listener; the probe is shared by the listeners of a process.
+  // All of these outlive the listener. The listeners of a process share the probe.
   struct Needs {
     ServiceThread& service;
     ConnectionLimit& limit;
@@ -40,21 +41,21 @@ class Listener {
     ListenerProbe& probe;
     const Log& log;
   };
-  // Binds and listens: from here on clients may connect, and wait.
+  // Binds and listens. From then on clients may connect, and they wait until `start`.
   [[nodiscard]] static Result<std::unique_ptr<Listener>, ListenError> open(
       const ListenerSettings& settings, const Needs& needs);
   ~Listener();
 
-  // Where it listens, with the real port: "127.0.0.1:1883".
+  // Returns the listening address with the actual port: "127.0.0.1:1883".
   [[nodiscard]] const std::string& address() const;
   [[nodiscard]] std::uint16_t port() const;
 
-  // For connections accepted from now on; those that are open keep theirs. Only while it runs.
+  // Sets the context for new connections; open ones keep theirs. Call it only while running.
   void set_tls(std::shared_ptr<const TlsContext> tls);
 
   // Begins to accept.
   void start();
-  // Accepts no more; new clients are refused by the kernel.
+  // Stops accepting; the kernel then refuses new clients.
   void close();
 
  private:

@@ -1,4 +1,4 @@
-// OpenSSL's objects as owners. Private to the room's .cc files.
+// Owning pointers to OpenSSL's objects. This header is private to the room's .cc files.
 #pragma once
 
 #include <openssl/bio.h>

@@ -8,7 +8,7 @@ OwnedSocket::~OwnedSocket() {
   if (descriptor_ < 0) {
     return;
   }
-  // Linux frees the descriptor whatever close says.
+  // Linux frees the descriptor even if close returns an error.
   static_cast<void>(close(descriptor_));
   if (limit_ != nullptr) {
     limit_->give_back();

@@ -1,4 +1,4 @@
-// A connected socket that closes itself, and its place among the connections that are allowed.
+// A connected socket that closes itself, and its place in the connection limit.
 #pragma once
 
 #include <atomic>
@@ -7,7 +7,7 @@
 
 namespace godwit::net {
 
-// How many client connections the process has, and may have (`connections_max`). Thread: any.
+// Counts the client connections of the process, up to `connections_max`. Thread: any.
 class ConnectionLimit {
  public:
   explicit ConnectionLimit(std::uint32_t connections_max) : max_(connections_max) {}
@@ -29,11 +29,11 @@ class ConnectionLimit {
   std::atomic<std::uint32_t> taken_{0};
 };
 
-// Owns the descriptor and the place taken in the limit, which outlives it. Moves between threads.
+// Owns a descriptor and its place in the limit, which outlives it. It may move between threads.
 class OwnedSocket {
  public:
   OwnedSocket() = default;
-  // `limit` may be null (tests); else a place in it has been taken.
+  // `limit` may be null; otherwise the caller has taken a place in it.
   OwnedSocket(int descriptor, ConnectionLimit* limit) : limit_(limit), descriptor_(descriptor) {}
   OwnedSocket(OwnedSocket&& other) noexcept
       : limit_(std::exchange(other.limit_, nullptr)),

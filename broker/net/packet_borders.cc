@@ -7,7 +7,7 @@ namespace {
 
 constexpr std::uint32_t kDigit = 0x7F;
 constexpr std::uint32_t kMore = 0x80;
-constexpr std::uint8_t kLastShift = 21;  // Of four digits (section 1.5.5); our own have no more.
+constexpr std::uint8_t kLastShift = 21;  // A length has at most four bytes (section 1.5.5).
 
 }  // namespace
 

@@ -1,7 +1,7 @@
-// Where one packet ends and the next begins in bytes that go out, however they are cut (MQTT 5.0,
+// Finds the packet boundaries in outgoing bytes, however these are split into chunks (MQTT 5.0,
 // section 2.1).
 //
-// Owner and thread: those of the layer that asks. Pure.
+// Owner and thread: those of the layer that uses it. Pure.
 #pragma once
 
 #include <cstddef>
@@ -13,10 +13,10 @@ namespace godwit::net {
 
 class PacketBorders {
  public:
-  // How many of these bytes, the next ones, belong to the packet that has begun or begins with
-  // them. At least one.
+  // Takes the next bytes of the stream and returns how many of them, at least one, belong to the
+  // current packet or to the packet that begins with them.
   std::size_t pass(ByteView bytes);
-  // The last packet has come to its end.
+  // Returns true if the last packet is complete.
   [[nodiscard]] bool at_border() const { return at_ == At::kType; }
 
  private:
@@ -24,8 +24,8 @@ class PacketBorders {
 
   void pass_length(std::uint32_t byte);
 
-  std::uint32_t left_ = 0;  // Of the body, once its length is known.
-  std::uint8_t shift_ = 0;  // Of the next byte of the length.
+  std::uint32_t left_ = 0;  // Remaining bytes of the body, once its length is known.
+  std::uint8_t shift_ = 0;  // Bit position of the next byte of the length.
   At at_ = At::kType;
 };
 

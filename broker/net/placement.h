@@ -1,10 +1,10 @@
-// Which I/O thread gets the next connection.
+// Chooses the I/O thread that gets the next connection.
 //
-// Clients that talk to each other are cheapest on one thread: what goes between two costs a wake-up
-// and a copy. So `gather` fills the first thread as long as it has time to spare, and spreads only
-// what one thread should not carry.
+// Clients that exchange messages are cheapest on one thread: a message between two threads costs a
+// wake-up and a copy. So `gather` fills the first thread as long as it has time to spare, and
+// spreads only the load that one thread should not carry.
 //
-// Owner: the distributor. Thread: its. Pure.
+// Owner and thread: the distributor and its thread. Pure.
 #pragma once
 
 #include <cstddef>
@@ -14,27 +14,27 @@
 namespace godwit::net {
 
 enum class PlacementRule : std::uint8_t {
-  kGather,  // The first thread, until there are too many or it is busy; then as kSpread.
-  kSpread,  // The thread with the fewest connections; of several, the next in turn.
+  kGather,  // The first thread, until it is busy or there are too many connections; then kSpread.
+  kSpread,  // The thread with the fewest connections; ties are broken round-robin.
 };
 
 struct PlacementSettings {
   PlacementRule rule = PlacementRule::kGather;
-  // Of the whole process: from so many connections on they are spread.
+  // Connections are spread once the whole process has this many.
   std::size_t gather_connections_max = 256;
 };
 
-// What is known of a thread when a connection is placed.
+// The load of a thread at the time when a connection is placed.
 struct ThreadLoad {
-  std::size_t connections = 0;  // Those on their way to it included.
-  bool busy = false;            // It has little time to spare.
+  std::size_t connections = 0;  // Includes connections that are on their way to the thread.
+  bool busy = false;            // The thread has little time to spare.
 };
 
 class Placement {
  public:
   explicit Placement(const PlacementSettings& settings) : settings_(settings) {}
 
-  // An index into `threads`, of which there is at least one.
+  // Returns an index into `threads`, which must not be empty.
   [[nodiscard]] std::size_t next(std::span<const ThreadLoad> threads);
 
  private:
@@ -42,7 +42,7 @@ class Placement {
   [[nodiscard]] std::size_t least_loaded(std::span<const ThreadLoad> threads);
 
   const PlacementSettings settings_;
-  std::size_t turn_ = 0;  // Where the search for the fewest begins.
+  std::size_t turn_ = 0;  // Index at which the search for the least loaded thread begins.
 };
 
 }  // namespace godwit::net

@@ -1,4 +1,4 @@
-// The time until a deadline as poll(2) wants it.
+// Converts a deadline to a timeout for poll(2).
 #pragma once
 
 #include <algorithm>
@@ -8,8 +8,8 @@
 
 namespace godwit::net {
 
-// Milliseconds, rounded up so that nobody wakes just before the deadline; -1 for never. At most a
-// minute: waking without cause does no harm.
+// Returns milliseconds, rounded up so that the caller does not wake just before the deadline, or -1
+// for kNever. The result is at most a minute, since a needless wake-up does no harm.
 [[nodiscard]] inline int poll_timeout(Instant now, Instant deadline) {
   constexpr std::chrono::milliseconds kMax = std::chrono::minutes(1);
   if (deadline == kNever) {

@@ -44,15 +44,15 @@ int milliseconds(Duration timeout) {
   if (timeout == Duration::max()) {
     return -1;
   }
-  // Rounded up: waking early would only mean one more turn that finds nothing to do.
+  // The timeout is rounded up: waking early would only add a turn that finds nothing to do.
   const auto whole = std::chrono::ceil<std::chrono::milliseconds>(timeout).count();
   return static_cast<int>(std::min<std::int64_t>(whole, INT_MAX));
 }
 
 }  // namespace
 
-// The bell and the alarm are edge-triggered, and nothing else is: each write and each expiry rings
-// once, and nobody has to read them empty, which saves a system call a hand-over. (They count to
+// Only the bell and the alarm are edge-triggered. Each write and each expiry wakes the thread once,
+// and they never need to be read, which saves a system call per hand-over. (Their counters go up to
 // 2^64 - 2.)
 class Poller::Bell final : public Waker {
  public:
@@ -78,7 +78,7 @@ struct Poller::Buffers {
 
 Poller::Poller()
     : epoll_(epoll_create1(EPOLL_CLOEXEC)),
-      // Counts on while the machine sleeps, as the clock of the deadlines does.
+      // CLOCK_BOOTTIME runs while the machine is suspended, as the clock of the deadlines does.
       alarm_(timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | TFD_NONBLOCK)),
       bell_(std::make_unique<Bell>()),
       buffers_(std::make_unique<Buffers>()) {
@@ -96,7 +96,7 @@ Poller::~Poller() {
 
 void Poller::set_alarm(Duration after) {
   DCHECK(after > Duration::zero());
-  // Once in a while is early enough for the keeper of far deadlines to look again.
+  // The alarm for a distant deadline rings early; the caller then sets it again.
   constexpr Duration kLongest = std::chrono::hours(24);
   const auto whole = std::min(after, kLongest);
   const auto seconds = std::chrono::floor<std::chrono::seconds>(whole);

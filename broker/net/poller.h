@@ -1,12 +1,12 @@
-// Our own small poller: epoll, level-triggered, one eventfd as the bell of the thread's mailbox,
-// and one timerfd as its alarm clock.
+// A small poller: level-triggered epoll, one eventfd (the bell) that wakes the thread for its
+// mailbox, and one timerfd (the alarm) for its deadlines.
 //
-// Not Asio's reactor: that one re-arms with epoll_ctl on every wait and has no hook at the end of a
-// turn, which costs 5 system calls a message instead of 3 and 518 bytes an idle connection instead
-// of 107 (docs/adr, own poller).
+// Asio's reactor is not used, because it re-arms with epoll_ctl on every wait and has no hook at
+// the end of a turn. That costs 5 system calls per message instead of 3, and 518 bytes per idle
+// connection instead of 107 (docs/adr, own poller).
 //
-// Owner: the I/O thread; every call is its own, except Waker::wake, which is any thread's.
-// Errors: `add` may fail for want of kernel memory; everything else that fails is a bug of ours.
+// Owner: the I/O thread, which makes every call except Waker::wake; any thread may call that.
+// Errors: `add` may fail for lack of kernel memory; any other failure is a bug of ours.
 #pragma once
 
 #include <cstdint>
@@ -18,13 +18,13 @@
 
 namespace godwit::net {
 
-// What a descriptor waits for. A hang-up is reported in any case.
+// The events that a descriptor waits for. A hang-up is always reported.
 enum class Interest : std::uint8_t { kNone = 0, kRead = 1, kWrite = 2, kReadWrite = 3 };
 
 class Poller {
  public:
   struct Event {
-    std::uint32_t key;  // As given to `add`.
+    std::uint32_t key;  // The key that was given to `add`.
     bool readable;
     bool writable;
     bool hung_up;  // Both directions are closed, or the socket has failed.
@@ -32,12 +32,12 @@ class Poller {
   struct Wait {
     std::span<const Event> events;  // Valid until the next wait.
     bool rung = false;              // The bell was rung since the last wait.
-    bool alarm = false;             // What `set_alarm` asked for last has come.
+    bool alarm = false;             // The last alarm set by `set_alarm` has fired.
   };
 
-  // Events of one wait; what is ready beyond it comes with the next.
+  // One wait returns at most this many events; further events come with the next wait.
   static constexpr std::size_t kEventsMax = 256;
-  // Keys are lower.
+  // The caller's keys must be lower than this.
   static constexpr std::uint32_t kReservedKeys = UINT32_MAX - 1;
 
   Poller();
@@ -45,22 +45,22 @@ class Poller {
   Poller(const Poller&) = delete;
   Poller& operator=(const Poller&) = delete;
 
-  // False if the kernel has no room for it. The descriptor leaves by being closed, or by `remove`.
+  // Returns false if the kernel has no room. Closing the descriptor removes it, as does `remove`.
   [[nodiscard]] bool add(int descriptor, std::uint32_t key, Interest interest);
   void change(int descriptor, std::uint32_t key, Interest interest);
-  // For a descriptor that lives on elsewhere.
+  // Removes a descriptor that stays open elsewhere.
   void remove(int descriptor);
 
-  // Sleeps until something is ready, the bell or the alarm rings, or `timeout` is over (rounded up
-  // to milliseconds). Zero looks only; Duration::max() waits for ever. `events_max`: from 1 to
-  // kEventsMax; who is not among them is the first of the next wait.
+  // Sleeps until a descriptor is ready, the bell or the alarm rings, or `timeout` expires (rounded
+  // up to milliseconds). Zero only polls; Duration::max() waits forever. `events_max` is from 1 to
+  // kEventsMax; ready descriptors beyond it come first in the next wait.
   [[nodiscard]] Wait wait(Duration timeout, std::size_t events_max = kEventsMax);
-  // The alarm rings once, `after` from now (more than zero), in a wait; the one before is taken
-  // back. A thread whose next deadline stays the same from turn to turn sets it once and waits for
-  // ever, which spares the kernel a timer each wait: half a microsecond to two.
+  // Sets the alarm to ring once, in a wait, `after` from now (more than zero), and cancels the
+  // previous alarm. A thread whose next deadline does not change sets the alarm once and waits
+  // without a timeout. That saves a kernel timer, 0.5 to 2 microseconds, per wait.
   void set_alarm(Duration after);
 
-  // Rings the bell of this poller's thread. Lives as long as the poller.
+  // Returns the waker that rings this poller's bell. It lives as long as the poller.
   [[nodiscard]] Waker& waker();
 
  private:

@@ -10,7 +10,7 @@ namespace {
 constexpr auto kCounter = MetricKind::kCounter;
 constexpr auto kGauge = MetricKind::kGauge;
 
-// As texts that outlive every sheet.
+// Thread numbers are stored as static text, which outlives every sheet.
 constexpr std::size_t kThreadsMax = 100;
 constexpr auto kDigits = [] {
   std::array<char, 2 * kThreadsMax> digits{};
@@ -28,7 +28,7 @@ std::string_view number_of(ThreadIndex thread) {
   return number < 10 ? two.substr(1) : two;
 }
 
-// One row for each value of a label; what they count is in `row`.
+// Adds one row for each value of a label; `row` describes the metric.
 template <std::size_t count>
 std::array<Metric*, count> rows_of(MetricSheet& sheet, MetricName row,
                                    const std::array<std::string_view, count>& values) {

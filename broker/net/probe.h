@@ -1,4 +1,4 @@
-// What happens at sockets, as events. Metrics are described in docs/operations/metrics.md.
+// The metrics of sockets, as events. docs/operations/metrics.md describes the metrics.
 //
 // Each probe is written by one thread, unless a method says otherwise: IoProbe by its I/O thread,
 // ListenerProbe by the service thread, AuthenticationProbe under the pool's lock, HttpProbe by the
@@ -16,30 +16,30 @@
 
 namespace godwit::net {
 
-// Why a connection was closed before it could say anything.
+// The reason why a connection was closed before anything was read from it.
 enum class RefusalReason : std::uint8_t {
-  kLimit,   // `connections_max`.
-  kFront,   // Over the memory budget, or stopping.
-  kSystem,  // The kernel had no room for it.
+  kLimit,   // `connections_max` is reached.
+  kFront,   // The front is over its memory budget or is stopping.
+  kSystem,  // The kernel had no room for the connection.
   kCount,
 };
 
-// How a handshake of layers (PROXY, TLS, WebSocket) has ended.
+// The outcome of a handshake of layers (PROXY, TLS, WebSocket).
 enum class HandshakeOutcome : std::uint8_t {
   kDone,
-  kFailed,      // What came is not what the layer speaks.
-  kLate,        // It took too long.
-  kCrowdedOut,  // The oldest, when there were too many.
+  kFailed,      // The input violates the layer's protocol.
+  kLate,        // The handshake timed out.
+  kCrowdedOut,  // The handshake was the oldest when there were too many.
   kAbandoned,   // The client hung up before its turn came.
   kCount,
 };
 
-// What an I/O thread lets others know of its load. Its counts are each true, but not all of one
-// moment.
+// The load that an I/O thread reports to other threads. Each count is correct, but the counts are
+// not read at one instant.
 struct IoLoad {
-  std::int64_t sockets = 0;        // Held now.
-  std::int64_t sockets_taken = 0;  // From listeners, since the start.
-  Duration worked{};               // Not waiting for something to happen, since the start.
+  std::int64_t sockets = 0;        // Sockets that the thread holds now.
+  std::int64_t sockets_taken = 0;  // Sockets taken from listeners since the start.
+  Duration worked{};               // Time not spent waiting, since the start.
 };
 
 class IoProbe {
@@ -54,7 +54,7 @@ class IoProbe {
   }
 
   void worked(Duration time) { busy_nanoseconds_->add(time.count()); }
-  // From a listener; it may yet be refused.
+  // Counts a socket taken from a listener; it may still be refused.
   void socket_taken() { taken_->increment(); }
   void socket_opened() { open_->increment(); }
   void socket_closed() { open_->decrement(); }
@@ -62,7 +62,7 @@ class IoProbe {
     refused_[static_cast<std::size_t>(why)]->increment();
   }
   void received(std::size_t bytes) { received_bytes_->add(static_cast<std::int64_t>(bytes)); }
-  // One call to the kernel took `bytes`.
+  // One system call has sent `bytes`.
   void flushed(std::size_t bytes) {
     flushes_->increment();
     sent_bytes_->add(static_cast<std::int64_t>(bytes));
@@ -75,7 +75,7 @@ class IoProbe {
   void handshakes_waiting(std::size_t count) {
     handshakes_waiting_->set(static_cast<std::int64_t>(count));
   }
-  // After its handshake too.
+  // Counts a layer's failure, during or after its handshake.
   void layer_failed(Layer layer) { layer_failures_[static_cast<std::size_t>(layer)]->increment(); }
   void closed_with_unsent_output() { cut_off_->increment(); }
 
@@ -103,7 +103,7 @@ class ListenerProbe {
   void connection_refused(RefusalReason why) {
     refused_[static_cast<std::size_t>(why)]->increment();
   }
-  // accept() has failed for a reason that is ours: no descriptors, no memory.
+  // accept() has failed for a local reason: no descriptors or no memory.
   void accept_failed() { accept_errors_->increment(); }
   void mailbox_was_full() { mailbox_full_->increment(); }
 

@@ -39,7 +39,7 @@ std::string with_port(int family, const void* address, std::uint16_t port) {
   return (family == AF_INET6 ? '[' + ip + ']' : ip) + ':' + std::to_string(port);
 }
 
-// Digits only, no leading zero, as the specification has it.
+// Accepts only digits without a leading zero, as the specification requires.
 std::optional<std::uint16_t> parse_port(std::string_view text) {
   std::uint16_t port = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), port);
@@ -59,7 +59,7 @@ std::optional<std::string> parse_address(int family, std::string_view ip, std::s
   return with_port(family, &address, *number);
 }
 
-// "TCP4 SOURCE DESTINATION PORT PORT": exactly one blank between two words.
+// Splits "TCP4 SOURCE DESTINATION PORT PORT"; exactly one space separates two words.
 std::optional<std::array<std::string_view, 5>> five_words(std::string_view text) {
   std::array<std::string_view, 5> words;
   for (std::size_t i = 0; i < words.size(); ++i) {
@@ -106,7 +106,7 @@ std::uint16_t port_of(ByteView two) {
                                     std::to_integer<unsigned>(two[1]));
 }
 
-// The fields of the address block: source, destination, source port, destination port.
+// The address block holds source, destination, source port and destination port, in this order.
 std::optional<std::string> source_of(int family, ByteView block) {
   const std::size_t ip_bytes = family == AF_INET ? sizeof(in_addr) : sizeof(in6_addr);
   if (block.size() < 2 * ip_bytes + 4) {

@@ -1,5 +1,5 @@
-// The PROXY protocol, versions 1 and 2: a load balancer says in front of the stream who its client
-// is. https://www.haproxy.org/download/2.8/doc/proxy-protocol.txt
+// The PROXY protocol, versions 1 and 2: a load balancer sends its client's address at the start of
+// the stream. https://www.haproxy.org/download/2.8/doc/proxy-protocol.txt
 //
 // Pure. Everything is bounded: a line of version 1 ends within 107 bytes, a header of version 2
 // within kProxyHeaderBytesMax.
@@ -15,12 +15,13 @@
 
 namespace godwit::net {
 
-// Version 2 allows 64 KiB of further fields, which we do not read; real ones have a few hundred.
+// Version 2 allows 64 KiB of extra fields, which we ignore; real headers have a few hundred bytes.
 inline constexpr std::size_t kProxyHeaderBytesMax = 4'096;
 
 struct ProxyHeader {
-  // Of the client: "192.0.2.7:40312", "[2001:db8::7]:40312". Empty if the balancer speaks for
-  // itself (LOCAL, UNKNOWN) or of something that is not TCP over IP: the socket's own holds then.
+  // The client's address: "192.0.2.7:40312", "[2001:db8::7]:40312". It is empty if the balancer
+  // connects on its own behalf (LOCAL, UNKNOWN) or the protocol is not TCP over IP; the socket's
+  // own peer address applies then.
   std::string address;
   std::size_t size = 0;  // Bytes of the header.
 };
@@ -29,8 +30,8 @@ struct ProxyError {
   std::string_view what;  // A literal.
 };
 
-// The header at the start of `bytes`; none while its end has not come. Never looks beyond
-// kProxyHeaderBytesMax bytes.
+// Parses the header at the start of `bytes`. Returns nothing while the header is incomplete. Never
+// reads beyond kProxyHeaderBytesMax bytes.
 [[nodiscard]] Result<std::optional<ProxyHeader>, ProxyError> parse_proxy_header(ByteView bytes);
 
 }  // namespace godwit::net

@@ -13,7 +13,7 @@ Transform::Inbound ProxyTransform::inbound(std::span<std::byte> input,
     return {.output = input};
   }
   const std::size_t before = kept_.size();
-  // Input behind a header stays where it is: only what may belong to one is copied.
+  // Input after a header stays in place: only bytes that may belong to the header are copied.
   append(kept_, input.first(std::min(input.size(), kProxyHeaderBytesMax - before)));
   auto header = parse_proxy_header(kept_);
   if (!header) {

@@ -1,7 +1,7 @@
-// The layer that takes a PROXY header off the front of a stream (proxy_header.h).
+// The layer that removes a PROXY header from the start of a stream (proxy_header.h).
 //
-// On a listener with `proxy_protocol = true` every connection has to begin with one; whoever
-// reaches such a listener past the balancer can claim any address, so only the balancer may.
+// On a listener with `proxy_protocol = true`, every connection must begin with such a header. A
+// peer that connects directly can claim any address, so only the balancer may reach the listener.
 //
 // Owner: its stream. Thread: that of the connection. Pure.
 #pragma once

@@ -17,8 +17,8 @@ using front::ConnectionIndex;
 
 namespace {
 
-// Bytes that the packet which `rest` begins still needs, as far as can be told: 1 while its length
-// is unknown, 0 if it is complete, or not MQTT, which the front will say.
+// Returns how many bytes the packet at the start of `rest` still lacks: 1 while its length is
+// unknown, and 0 if it is complete or is not MQTT (the front reports that).
 std::size_t missing_in(const Rest& rest) {
   const auto size = mqtt::peek_packet_size(rest.view(), mqtt::kPacketSizeCeiling);
   if (!size) {
@@ -32,7 +32,7 @@ std::size_t missing_in(const Rest& rest) {
 
 }  // namespace
 
-// Passes on what comes out of a chain of transforms.
+// Passes the output of a chain of transforms on to the front.
 class Reader::StreamSink final : public DecodedSink {
  public:
   StreamSink(Reader& reader, ConnectionIndex index, front::Turn& turn)
@@ -81,7 +81,7 @@ void Reader::read_straight(ConnectionIndex index, std::size_t missing, front::Tu
   std::array<iovec, 2> vectors{{{room.data(), room.size()}, {buffer_.data(), buffer_.size()}}};
   msghdr message{};
   message.msg_iov = vectors.data();
-  // The thread's buffer takes what follows the packet, if all of the packet has room.
+  // The thread's buffer takes the bytes after the packet, if the whole packet fits into `room`.
   message.msg_iovlen = room.size() == missing ? 2 : 1;
   const ssize_t count = recvmsg(socket.handle.descriptor(), &message, 0);
   if (count <= 0) {
@@ -116,7 +116,7 @@ void Reader::read_stream(ConnectionIndex index, std::size_t count, front::Turn& 
   }
 }
 
-// Not before the front has had its turns with what came in front of the end, and what is held back.
+// Ends the stream only after the front has handled all earlier input, held-back input included.
 void Reader::end_stream(ConnectionIndex index) {
   const Socket& socket = needs_.sockets.at(index);
   const bool has_more = !socket.rest.empty() && !needs_.front.wants_input(index);
@@ -132,7 +132,7 @@ void Reader::stream_failed(ConnectionIndex index) {
   }
   const Stream::Failure failure = socket.stream->failure();
   needs_.probe.layer_failed(failure.layer);
-  // A balancer's word for it may not have reached the front yet.
+  // The address from the PROXY header may not have reached the front yet.
   const std::string by_balancer = socket.stream->facts().address;
   needs_.log.client_event(LogLevel::kInfo, "stream_refused",
                           {{"peer", by_balancer.empty() ? needs_.front.peer_address(index)
@@ -172,7 +172,7 @@ void Reader::deliver(ConnectionIndex index, ByteView input, front::Turn& turn) {
 void Reader::show_rest(ConnectionIndex index, front::Turn& turn) {
   Rest& rest = needs_.sockets.at(index).rest;
   const std::size_t used = needs_.front.receive(index, rest.view(), turn);
-  // A complete packet is used, or not wanted; else this would go on for ever.
+  // The front must use a complete packet or pause the input; otherwise the caller loops forever.
   CHECK(used > 0 || !needs_.front.wants_input(index));
   rest.used(used);
 }

@@ -1,8 +1,8 @@
-// The way in: one read a turn and connection, into a buffer that the thread owns, parsed where it
-// lies. Only what the front cannot use yet is kept with the connection.
+// Reads from sockets: one read per turn and connection, into a buffer that the thread owns, where
+// the input is parsed in place. The connection keeps only the bytes that the front cannot use yet.
 //
-// A packet that misses much is received straight into its own memory (rest.h), which grows with
-// what has arrived; the bytes behind it go to the thread's buffer in the same call.
+// A packet that still lacks many bytes is received directly into its own memory (rest.h), which
+// grows as bytes arrive. The bytes after the packet go to the thread's buffer in the same call.
 //
 // Owner and thread: the I/O thread.
 #pragma once
@@ -32,29 +32,30 @@ class Reader {
   };
   Reader(const Needs& needs, std::size_t buffer_bytes) : needs_(needs), buffer_(buffer_bytes) {}
 
-  // Reads once; only while the front wants input of this connection. Losses go to the closer. What
-  // has come is of now, however long the process stood still since the turn began (P-1).
+  // Reads once. Call it only while the front wants input from this connection. Lost connections are
+  // reported to the closer. The input gets the current time, however long the process was paused
+  // since the turn began (P-1).
   void read(front::ConnectionIndex index, front::Turn& turn);
-  // Shows the front what was kept while its input was held back.
+  // Passes to the front the bytes that were kept while the connection's input was held back.
   void resume(front::ConnectionIndex index, front::Turn& turn);
 
  private:
-  // From here on a missing rest of a packet is received without a copy.
+  // If a packet lacks at least this many bytes, they are received without a copy.
   static constexpr std::size_t kStraightFrom = std::size_t{16} << 10U;
-  // Until a client has been answered it has not shown who it is: no more of it is held in memory
-  // than a CONNECT may be long.
+  // A client that has had no reply yet is not authenticated, so a read takes no more of its input
+  // than the maximum length of a CONNECT.
   static constexpr std::size_t kUnansweredReadBytes = std::size_t{64} << 10U;
 
   class StreamSink;
 
   void read_straight(front::ConnectionIndex index, std::size_t missing, front::Turn& turn);
   void read_stream(front::ConnectionIndex index, std::size_t count, front::Turn& turn);
-  // A layer cannot make sense of what came.
+  // Counts and logs that a layer has rejected its input.
   void stream_failed(front::ConnectionIndex index);
   void end_stream(front::ConnectionIndex index);
-  // What a read says besides bytes: the end, an error, or nothing after all.
+  // Handles a read that returned no bytes: the end of input, an error, or no data after all.
   void nothing_read(front::ConnectionIndex index, ssize_t result);
-  // Shows the front `input` behind what is kept, and keeps what is left.
+  // Passes the kept bytes and then `input` to the front, and keeps the unused bytes.
   void deliver(front::ConnectionIndex index, ByteView input, front::Turn& turn);
   void show_rest(front::ConnectionIndex index, front::Turn& turn);
 

@@ -8,9 +8,9 @@
 namespace godwit::net {
 namespace {
 
-// Most rests are the first half of a small packet.
+// A Rest mostly holds the first half of a small packet.
 constexpr std::size_t kCapacityMin = 128;
-// What may be allocated before as much has arrived.
+// This much may be allocated before as many bytes have arrived.
 constexpr std::size_t kRoomMin = std::size_t{64} << 10U;
 
 }  // namespace
@@ -28,7 +28,7 @@ void Rest::append(ByteView bytes) {
 
 std::span<std::byte> Rest::room(std::size_t wanted) {
   const std::size_t justified = std::min(wanted, std::max(size(), kRoomMin));
-  // Not as soon as less than that is free, or each read would move all bytes.
+  // The buffer grows only when less than half of that is free, or each read would move all bytes.
   if (capacity_ - end_ < justified / 2) {
     grow(size() + justified);
   }

@@ -1,9 +1,9 @@
 // The bytes of one connection that could not be used yet: the beginning of a packet, or input that
-// is held back. Owns memory only while there are such bytes, and never more than about twice what
-// has really arrived, whatever a length field claims.
+// is held back. A Rest owns memory only while it has such bytes, and never more than about twice
+// the bytes that have arrived, whatever a length field claims.
 //
-// Each byte is copied once at most on its way in, however small the pieces: appending is amortized
-// by doubling, and using from the front moves a number.
+// Each byte is copied at most once on its way in, however small the pieces are: appending is
+// amortized by doubling, and consuming bytes at the start only moves an offset.
 #pragma once
 
 #include <cstddef>
@@ -23,11 +23,11 @@ class Rest {
   [[nodiscard]] std::size_t capacity() const { return capacity_; }
 
   void append(ByteView bytes);
-  // Room behind the bytes to receive into: at most `wanted`, less if that would be more memory
-  // than the bytes so far justify. Then `filled` says how many have come.
+  // Returns free space after the bytes, to receive into: at most `wanted`, and less if the bytes so
+  // far do not justify that much memory. The caller then reports the received count to `filled`.
   [[nodiscard]] std::span<std::byte> room(std::size_t wanted);
   void filled(std::size_t count) { end_ += static_cast<std::uint32_t>(count); }
-  // The first `count` bytes have been used; the memory goes with the last one.
+  // Consumes the first `count` bytes. The memory is freed with the last byte.
   void used(std::size_t count);
 
  private:

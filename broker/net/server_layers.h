@@ -1,4 +1,4 @@
-// Which layers the connections of a listener have, and the stream made of them.
+// The layers of a listener's connections, and the stream made of them.
 //
 // Thread: any.
 #pragma once
@@ -13,11 +13,11 @@ namespace godwit::net {
 
 struct ServerLayers {
   bool proxy_protocol = false;
-  std::shared_ptr<const TlsContext> tls;               // Null: none.
-  std::shared_ptr<const WebSocketSettings> websocket;  // Null: none.
+  std::shared_ptr<const TlsContext> tls;               // Null means no TLS.
+  std::shared_ptr<const WebSocketSettings> websocket;  // Null means no WebSocket.
 };
 
-// For a new connection; null if it has no layer.
+// Returns the stream for a new connection, or null if it has no layer.
 [[nodiscard]] std::unique_ptr<Stream> make_server_stream(const ServerLayers& layers);
 
 }  // namespace godwit::net

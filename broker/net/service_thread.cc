@@ -21,8 +21,8 @@ namespace {
 
 using Guard = asio::executor_work_guard<asio::io_context::executor_type>;
 
-// Both end when ServiceThread::stop sets `over` and cancels their object. The first is needed too:
-// what has just fired, and waits to be told so, is not cancelled any more.
+// Both coroutines end when ServiceThread::stop sets `over` and cancels their signal set or timer.
+// The flag is needed because a wait that has completed but not yet resumed cannot be cancelled.
 asio::awaitable<void> wait_for_signals(const bool* over, asio::signal_set* signals,
                                        std::function<void(int)> call) {
   while (!*over) {
@@ -54,12 +54,12 @@ asio::awaitable<void> repeat(const bool* over, asio::steady_timer* timer, Durati
 struct ServiceThread::Parts {
   asio::io_context context{1};
   Guard guard = asio::make_work_guard(context);
-  // Deques: coroutines hold references.
+  // These are deques because coroutines hold references to the elements.
   std::deque<asio::signal_set> signals;
   std::deque<asio::steady_timer> timers;
   std::vector<std::function<void()>> at_stop;
-  bool over = false;     // The service thread's.
-  bool stopped = false;  // The owner's.
+  bool over = false;     // Used only by the service thread.
+  bool stopped = false;  // Used only by the owner.
   ThreadRunner runner;
 };
 

@@ -1,10 +1,10 @@
-// The one thread for everything that is not a client's bytes: accepting, signals, periodic calls,
-// HTTP. Asio runs here and nowhere else, and so do coroutines.
+// The one thread for all work other than client traffic: accepting, signals, periodic calls, HTTP.
+// Asio and coroutines run only on this thread.
 //
-// Owner: the application. What is attached to it (listeners, HTTP servers) is made after it,
-// outlives its stop(), which waits until every coroutine has come to its end, and is destroyed
-// before it. Thread: on_signals, every, start and stop the owner's, the first two before start; the
-// rest any. All callbacks run on the service thread and must not block.
+// Owner: the application. Attached objects (listeners, HTTP servers) are created after the
+// ServiceThread, outlive its stop(), and are destroyed before it. stop() waits until every
+// coroutine has ended. Thread: the owner's for on_signals, every, start and stop, the first two
+// before start; any for the rest. All callbacks run on the service thread and must not block.
 #pragma once
 
 #include <functional>
@@ -22,20 +22,19 @@ namespace godwit::net {
 class ServiceThread {
  public:
   ServiceThread();
-  // Stops.
+  // Calls stop().
   ~ServiceThread();
   ServiceThread(const ServiceThread&) = delete;
   ServiceThread& operator=(const ServiceThread&) = delete;
 
-  // For the room's own files.
+  // Only the room's own files use this.
   [[nodiscard]] asio::io_context& context();
 
   // Calls `call` whenever the process gets one of `signals`.
   void on_signals(const std::vector<int>& signals, std::function<void(int)> call);
-  // Calls `call` every `period`, for the first time after one; late calls are left out, not made up
-  // for.
+  // Calls `call` every `period`, starting after one period. Missed calls are skipped.
   void every(Duration period, std::function<void()> call);
-  // Called at stop, the last one first; ends what else would keep the thread going.
+  // Registers a call that ends pending work at stop. The calls run in reverse order.
   void at_stop(std::function<void()> call);
   void post(std::function<void()> call);
 

@@ -49,7 +49,7 @@ bool SocketTable::waits_to_write(front::ConnectionIndex index) const {
 }
 
 void SocketTable::close(front::ConnectionIndex index) {
-  // Closing takes it out of the poller: nobody else holds the descriptor.
+  // Closing removes the descriptor from the poller, because there is no duplicate of it.
   const OwnedSocket closed = std::move(at(index).handle);
   Socket& socket = at(index);
   CHECK(socket.state != SocketState::kFree);

@@ -64,7 +64,7 @@ PeerFacts Stream::facts() const {
   return facts;
 }
 
-// The layers nearest to the socket only: those above lie in the way of nothing.
+// Drops finished layers only at the socket's end of the chain; those further up are no obstacle.
 void Stream::drop_layers_done() {
   while (ready_ && layer_count_ > 0 && !chain_[0]->needed()) {
     std::shift_left(chain_.begin(), chain_.end(), 1);
@@ -125,7 +125,7 @@ void Stream::encode_through(std::size_t layers, std::span<const ByteView> chunks
     chain_[0]->outbound(chunks, output);
     return;
   }
-  // Innermost first; the layer at the socket writes to `output`.
+  // The innermost layer encodes first; the layer at the socket writes to `output`.
   Bytes from;
   from.swap(buffers.between);
   from.clear();

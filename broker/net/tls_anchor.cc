@@ -49,7 +49,7 @@ void mark_issuing_cas(const std::vector<OpensslPointer<X509>>& certificates, boo
     const auto has_issued_it = [&](const OpensslPointer<X509>& other) {
       return X509_check_issued(other.get(), one.get()) == X509_V_OK;
     };
-    // A root has issued itself.
+    // A root is its own issuer.
     if (X509_check_ca(one.get()) == 1 && X509_self_signed(one.get(), 0) != 1 &&
         std::ranges::none_of(certificates, has_issued_it)) {
       CHECK(X509_add1_trust_object(

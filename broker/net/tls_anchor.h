@@ -11,8 +11,8 @@
 
 namespace godwit::net {
 
-// Marks each CA whose issuer is not among the certificates as a trust anchor, for the certificates
-// of clients or else for those of servers.
+// Marks each CA whose issuer is not among the certificates as a trust anchor, either for client
+// certificates or for server certificates.
 void mark_issuing_cas(const std::vector<OpensslPointer<X509>>& certificates, bool for_clients);
 
 // The callback of SSL_CTX_set_verify. It refuses such an anchor if it is out of date, revoked or

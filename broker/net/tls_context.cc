@@ -19,12 +19,12 @@
 namespace godwit::net {
 namespace {
 
-// AEAD with forward secrecy only; the cheapest first, since all of them are good.
+// Only AEAD ciphers with forward secrecy are allowed. All are secure, so the cheapest comes first.
 constexpr const char* kCiphersOf12 =
     "ECDHE+AES128+AESGCM:ECDHE+AES256+AESGCM:ECDHE+CHACHA20:!aNULL";
 constexpr const char* kCiphersOf13 =
     "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256";
-// A client's whole chain; each certificate costs a signature to check.
+// These limit a client's whole chain, because each certificate costs a signature check.
 constexpr long kClientChainBytesMax = 32L << 10U;
 constexpr int kClientChainDepthMax = 8;
 // Clients open one connection at a time.
@@ -39,7 +39,7 @@ ssl_ctx_st* make_context(bool is_client, TlsVersion minimum) {
                                 minimum == TlsVersion::k1_3 ? TLS1_3_VERSION : TLS1_2_VERSION);
   SSL_CTX_set_options(
       context, SSL_OP_NO_COMPRESSION | SSL_OP_NO_RENEGOTIATION | SSL_OP_CIPHER_SERVER_PREFERENCE);
-  // Buffers only where bytes wait; writes are whole or fail.
+  // OpenSSL holds buffers only while bytes wait in them. A write succeeds completely or fails.
   SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS);
   SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
   CHECK(SSL_CTX_set_cipher_list(context, kCiphersOf12) == 1);
@@ -49,7 +49,7 @@ ssl_ctx_st* make_context(bool is_client, TlsVersion minimum) {
 
 void note(Problems& problems, Error error) { problems.push_back(std::move(error)); }
 
-// The certificate, its key, and that they belong together.
+// Loads the certificate and its key, and checks that they belong together.
 void use_certificate(SSL_CTX* context, const TlsCertificate& settings, Problems& problems) {
   auto chain = parse_certificates(settings.chain);
   auto key = parse_key(settings.key, settings.key_password);
@@ -105,7 +105,7 @@ void use_crl(SSL_CTX* context, const TlsText& text, Problems& problems) {
       note(problems, Error{text.name + ": a list cannot be used: " + take_openssl_error()});
     }
   }
-  // The whole chain: a revoked CA is no better than a revoked client.
+  // The whole chain is checked: a revoked CA is no better than a revoked client.
   X509_STORE_set_flags(store, X509_V_FLAG_CRL_CHECK | X509_V_FLAG_CRL_CHECK_ALL);
 }
 
@@ -121,8 +121,8 @@ int verify_mode(ClientCertificates wanted) {
   return SSL_VERIFY_NONE;
 }
 
-// A session is resumed only where its client would be believed again: a ticket from before a change
-// of the CA or the revocation list is worth nothing.
+// A session is resumed only if its client would be trusted again: a ticket from before a change of
+// the CA or the revocation list is invalid.
 void bind_tickets_to_trust(SSL_CTX* context, const TlsServerSettings& settings) {
   std::string trusted = std::to_string(verify_mode(settings.client_certificates));
   trusted += settings.client_ca.pem;
@@ -135,7 +135,7 @@ void bind_tickets_to_trust(SSL_CTX* context, const TlsServerSettings& settings) 
   CHECK(SSL_CTX_set_session_id_context(context, digest.data(), size) == 1);
 }
 
-// A ticket does not outlive the certificate of its client: a whole handshake judges the next one.
+// A ticket ends with its client's certificate; a full handshake then checks the next certificate.
 // NOLINTNEXTLINE(readability-function-size): the parameters are OpenSSL's.
 SSL_TICKET_RETURN judge_ticket(SSL* /*connection*/, SSL_SESSION* session,
                                const unsigned char* /*key_name*/, std::size_t /*key_name_size*/,
@@ -169,7 +169,7 @@ bool is_ip_address(const std::string& host) {
          inet_pton(AF_INET6, host.c_str(), &ignored) == 1;
 }
 
-// "mqtt" as ALPN writes it: its length, then itself.
+// Returns a name such as "mqtt" in ALPN's wire format: a length byte, then the name.
 std::string in_alpn_form(const std::string& protocol) {
   return static_cast<char>(protocol.size()) + protocol;
 }
@@ -227,8 +227,8 @@ void TlsContext::set_up_server(const TlsServerSettings& settings, Problems& prob
   note_expiry(context);
 }
 
-// These hold a certificate and its chain; a connection never belongs to one of them, because trust,
-// tickets and protocols are those of the first context.
+// These contexts only hold a certificate and its chain. A connection never belongs to one of them,
+// because trust, tickets and protocols come from the first context.
 void TlsContext::add_named(const TlsServerSettings& settings, Problems& problems) {
   for (const TlsCertificate& certificate : settings.by_server_name) {
     by_name_.emplace_back(make_context(false, settings.minimum_version));
@@ -297,7 +297,7 @@ int TlsContext::choose_certificate(ssl_st* connection, void* self) {
     if (X509_check_host(SSL_CTX_get0_certificate(held), name, 0, 0, nullptr) == 1) {
       STACK_OF(X509)* chain = nullptr;
       SSL_CTX_get0_chain_certs(held, &chain);
-      // Else the listener's stays beside it if its key is of another kind.
+      // Without this, the listener's certificate would stay too if its key is of another type.
       SSL_certs_clear(connection);
       return SSL_use_cert_and_key(connection, SSL_CTX_get0_certificate(held),
                                   SSL_CTX_get0_privatekey(held), chain, 1);
@@ -317,9 +317,9 @@ int TlsContext::choose_protocol(ssl_st* /*connection*/, const unsigned char** ch
       &found, chosen_size, reinterpret_cast<const unsigned char*>(ours.data()),
       static_cast<unsigned>(ours.size()), offered, offered_size);
   if (outcome != OPENSSL_NPN_NEGOTIATED) {
-    return SSL_TLSEXT_ERR_NOACK;  // The client knows others: MQTT is spoken all the same.
+    return SSL_TLSEXT_ERR_NOACK;  // The client offers only others; MQTT is used anyway.
   }
-  // `found` points into `ours`, which goes; the client's list stays.
+  // `found` points into the local `ours`, so the result must point into the client's list instead.
   for (unsigned at = 0; at < offered_size; at += 1U + offered[at]) {
     if (offered[at] == *chosen_size && std::memcmp(offered + at + 1, found, *chosen_size) == 0) {
       *chosen = offered + at + 1;

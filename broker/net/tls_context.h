@@ -1,10 +1,10 @@
-// What all TLS connections of a listener share: certificates, trust, versions, ciphers.
+// The state that a listener's TLS connections share: certificates, trust, versions, ciphers.
 //
-// Immutable: new files make a new context, which new connections use; the old one lives as long as
-// its last connection. TLS 1.2 with AEAD and ECDHE only, and 1.3; no compression, no renegotiation,
-// no early data.
+// A context is immutable. New files make a new context, which new connections use; the old context
+// lives as long as its last connection. It allows TLS 1.2 with AEAD and ECDHE only, and TLS 1.3,
+// with no compression, no renegotiation and no early data.
 //
-// Owner: shared by its connections and whoever hands it out. Thread: any.
+// Owner: shared by its connections and the code that hands it out. Thread: any.
 #pragma once
 
 #include <chrono>
@@ -15,7 +15,7 @@
 #include "base/time.h"
 #include "broker/net/tls_settings.h"
 
-// OpenSSL's, whose headers stay in .cc files.
+// These types are OpenSSL's, whose headers are included only in .cc files.
 struct ssl_st;
 struct ssl_ctx_st;
 struct bio_method_st;
@@ -26,20 +26,20 @@ class TlsContext {
  public:
   using Built = Result<std::shared_ptr<const TlsContext>, std::vector<Error>>;
 
-  // All mistakes at once, each with the name of the text it is in.
+  // Both return all errors at once, each with the name of the text that contains it.
   [[nodiscard]] static Built server(const TlsServerSettings& settings);
   [[nodiscard]] static Built client(const TlsClientSettings& settings);
   ~TlsContext();
   TlsContext(const TlsContext&) = delete;
   TlsContext& operator=(const TlsContext&) = delete;
 
-  // A new connection's object; the caller frees it. Null if there is no memory.
+  // Returns OpenSSL's object for a new connection, or null if memory is short. The caller frees it.
   [[nodiscard]] ssl_st* new_connection() const;
-  // Reads and writes spans (tls_transform.cc).
+  // Returns the BIO method that reads and writes spans (tls_transform.cc).
   [[nodiscard]] const bio_method_st* io_method() const { return io_method_.get(); }
   [[nodiscard]] bool is_client() const { return is_client_; }
   [[nodiscard]] CertificateIdentity identity() const { return identity_; }
-  // When the first of its own certificates expires: seconds since 1970.
+  // Returns when the first of the context's own certificates expires, in seconds since 1970.
   [[nodiscard]] std::int64_t not_after_seconds() const { return not_after_seconds_; }
 
  private:
@@ -64,9 +64,9 @@ class TlsContext {
 
   std::unique_ptr<bio_method_st, FreeMethod> io_method_;
   ContextPointer context_;
-  std::vector<ContextPointer> by_name_;  // Each holds a certificate; asked in order.
+  std::vector<ContextPointer> by_name_;  // One certificate each; searched in order.
   std::string application_protocol_;
-  std::string host_;  // Of a client: who the server has to be.
+  std::string host_;  // In a client, the name or address that the server must prove.
   bool verify_ = true;
   const bool is_client_;
   CertificateIdentity identity_ = CertificateIdentity::kNone;

@@ -56,7 +56,7 @@ constexpr std::array kDerKinds = {
     DerKind{PEM_STRING_X509_REQ, der_length<d2i_X509_REQ, X509_REQ_free>},
     DerKind{PEM_STRING_PKCS8, der_length<d2i_X509_SIG, X509_SIG_free>}};
 
-// Takes one object off the front. Returns an empty text if there is none.
+// Consumes the first object and returns it as PEM, or returns an empty text if there is none.
 std::string take_der_object(std::string_view& bytes) {
   for (const DerKind& kind : kDerKinds) {
     if (const std::size_t length = kind.length(bytes); length > 0) {
@@ -87,7 +87,7 @@ std::string date_text(const ASN1_TIME* time) {
                      parts.tm_mday, parts.tm_hour, parts.tm_min);
 }
 
-// Returns the end of a sentence, or an empty text while it is valid. A list may have no last day.
+// Returns the end of a warning, or an empty text if the dates are valid. A list may lack `last`.
 std::string date_fault(const ASN1_TIME* first, const ASN1_TIME* last, std::time_t now) {
   if (last != nullptr && X509_cmp_time(last, &now) < 0) {
     return "has expired on " + date_text(last);

@@ -1,4 +1,4 @@
-// Prepares files of certificates, keys and revocation lists as people have them for a TlsContext.
+// Prepares users' files of certificates, keys and revocation lists for a TlsContext.
 //
 // Thread: any. It reads no file and no clock.
 #pragma once
@@ -19,7 +19,7 @@ namespace godwit::net {
 [[nodiscard]] Result<std::optional<std::string>> pem_of_der(std::string_view bytes,
                                                             const std::string& name);
 
-// Takes away indentation and empty lines, and parts blocks that were joined without a line end.
+// Removes indentation and empty lines, and separates blocks that were joined without a line end.
 [[nodiscard]] std::string tidy_pem(std::string_view text);
 
 // Returns the chain with the key's certificate in front, for libraries that need it there.

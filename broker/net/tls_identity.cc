@@ -11,7 +11,7 @@ namespace godwit::net {
 namespace {
 
 std::string checked(std::string_view name) {
-  // A NUL inside is how a certificate pretends to be another's.
+  // An embedded NUL would let a certificate pass for that of another user.
   if (name.size() > kCertificateNameBytesMax || mqtt::find_invalid_utf8(name)) {
     return {};
   }

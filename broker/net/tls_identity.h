@@ -1,4 +1,4 @@
-// The name of a client by its certificate. Private to the room's .cc files.
+// Reads a client's name from its certificate. This header is private to the room's .cc files.
 #pragma once
 
 #include <openssl/ssl.h>
@@ -9,9 +9,10 @@
 
 namespace godwit::net {
 
-// The name of that kind in a certificate that was verified: the first alternative name of the kind,
-// or the one common name. Empty if there is none, if there are several common names, or if it is
-// not a name that MQTT could carry (UTF-8 without U+0000, kCertificateNameBytesMax at most).
+// Returns the name of that kind in a verified certificate: the first alternative name of the kind,
+// or the only common name. The result is empty if there is no such name, if there are several
+// common names, or if MQTT could not carry the name (UTF-8 without U+0000, at most
+// kCertificateNameBytesMax).
 [[nodiscard]] std::string certificate_name(const X509* certificate, CertificateIdentity kind);
 
 inline constexpr std::size_t kCertificateNameBytesMax = 1'024;

@@ -1,5 +1,5 @@
-// OpenSSL's way to our spans: it reads what a call was shown and appends what it says to a call's
-// output, without a buffer in between. Private to the room's .cc files.
+// Connects OpenSSL to our spans: it reads the input of a call and appends to the output of a call,
+// without a buffer in between. This header is private to the room's .cc files.
 #pragma once
 
 #include <openssl/bio.h>
@@ -10,13 +10,13 @@
 
 namespace godwit::net {
 
-// Set for the time of a call.
+// The fields are set for the duration of a call.
 struct TlsIo {
   std::span<std::byte> source;
   Bytes* sink = nullptr;
 };
 
-// The caller owns it; it outlives the BIOs made of it.
+// The caller owns the result, which must outlive the BIOs made from it.
 [[nodiscard]] BIO_METHOD* make_tls_io_method();
 
 }  // namespace godwit::net

@@ -17,7 +17,7 @@ Error problem(const TlsText& text, std::string_view what) {
   return Error{text.name + ": " + std::string(what)};
 }
 
-// Ends the sentence about a text that lacks what it should hold.
+// Returns the end of the error message for a text that lacks the expected objects.
 std::string what_it_holds(std::string_view pem) {
   constexpr std::string_view kBegin = "-----BEGIN ";
   constexpr std::size_t kLabelBytesMax = 40;
@@ -35,7 +35,7 @@ std::string what_it_holds(std::string_view pem) {
          (label == "PKCS7" ? ", which `openssl pkcs7 -print_certs -in FILE` converts" : "");
 }
 
-// For PEM_read_*: never asks the terminal, which is what OpenSSL does without it.
+// Gives PEM_read_* the password. Without this callback, OpenSSL would prompt on the terminal.
 int give_password(char* buffer, int size, int /*writing*/, void* password) {
   const auto& text = *static_cast<const std::string*>(password);
   if (text.empty() || text.size() > static_cast<std::size_t>(size)) {

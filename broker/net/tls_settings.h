@@ -1,4 +1,4 @@
-// What a TLS context is made of: plain values, PEM as text, read from files by the application.
+// The settings of a TLS context: plain values and PEM text, which the application reads from files.
 #pragma once
 
 #include <array>
@@ -10,7 +10,7 @@
 
 namespace godwit::net {
 
-// PEM text and what to call it in messages, usually its file.
+// PEM text and its name in messages, usually the file name.
 struct TlsText {
   std::string pem;
   std::string name;
@@ -25,39 +25,39 @@ struct TlsCertificate {
 // NOLINTNEXTLINE(readability-identifier-naming): as versions are written.
 enum class TlsVersion : std::uint8_t { k1_2, k1_3 };
 
-// Whether clients show a certificate.
+// Selects whether clients present a certificate.
 enum class ClientCertificates : std::uint8_t {
-  kOff,       // They are not asked.
-  kOptional,  // They may; one that does not hold is refused.
+  kOff,       // Clients are not asked for a certificate.
+  kOptional,  // Clients may present a certificate; an invalid one is refused.
   kRequired,
 };
 
-// Which name in a client's certificate is its user name.
+// Selects the name in a client's certificate that is its user name.
 enum class CertificateIdentity : std::uint8_t { kNone, kCommonName, kSanDns, kSanEmail, kSanUri };
 
-// Seals session tickets; who has it can open them. Drawn by chance, shared by the contexts of a
-// process, so that a client may resume at another listener and after a reload.
+// The key that encrypts and decrypts session tickets. It is random, and the contexts of a process
+// share it, so that a client may resume at another listener and after a reload.
 using TlsTicketKey = std::array<std::byte, 80>;
 
 struct TlsServerSettings {
   TlsCertificate certificate;
-  // Chosen by the server name (SNI) that a client asks for; the first that fits.
+  // The first of these certificates that matches the client's server name (SNI) is used.
   std::vector<TlsCertificate> by_server_name;
   TlsVersion minimum_version = TlsVersion::k1_2;
   ClientCertificates client_certificates = ClientCertificates::kOff;
-  TlsText client_ca;           // Whose certificates are believed; not empty unless kOff.
-  std::optional<TlsText> crl;  // Then each CA of a client's chain needs its list here.
+  TlsText client_ca;           // CAs trusted for client certificates; not empty unless kOff.
+  std::optional<TlsText> crl;  // If set, each CA of a client's chain needs its list here.
   CertificateIdentity identity = CertificateIdentity::kNone;
-  std::optional<TlsTicketKey> ticket_key;  // None: no session is resumed.
-  std::string application_protocol;        // Of ALPN, if the client knows it: "mqtt".
+  std::optional<TlsTicketKey> ticket_key;  // Without a key, no session is resumed.
+  std::string application_protocol;        // ALPN protocol, chosen if the client offers it: "mqtt".
 };
 
 struct TlsClientSettings {
-  std::optional<TlsText> ca;  // None: what the system believes.
+  std::optional<TlsText> ca;  // If empty, the system's trusted CAs are used.
   std::optional<TlsCertificate> certificate;
-  // What the server's certificate has to be for: a name or an address in digits.
+  // The server's certificate must be valid for this name or numeric address.
   std::string host;
-  bool verify = true;  // False: anybody may pretend to be the server.
+  bool verify = true;  // If false, anybody may pretend to be the server.
   std::string application_protocol;
 };
 

@@ -14,7 +14,7 @@
 namespace godwit::net {
 namespace {
 
-// Plain bytes of the largest record (RFC 8446, section 5.1).
+// The largest record holds this many bytes of plaintext (RFC 8446, section 5.1).
 constexpr std::size_t kRecordBytesMax = std::size_t{16} << 10U;
 
 }  // namespace
@@ -58,7 +58,7 @@ Transform::Inbound TlsTransform::inbound(std::span<std::byte> input, std::span<s
   if (failed_ || (connection_ == nullptr && !begin())) {
     return {.output = {}, .state = StreamState::kFailed};
   }
-  // Empty input: what is left of the last one.
+  // Empty input means that the rest of the previous input is processed.
   if (!input.empty()) {
     io_->source = input;
   }
@@ -84,8 +84,8 @@ bool TlsTransform::shake_hands() {
   const CertificateIdentity kind = context_->identity();
   if (shown != nullptr && kind != CertificateIdentity::kNone &&
       certificate_name(shown, kind).empty()) {
-    // Never somebody else: a client with a certificate is who it says, or nobody. It hears an end
-    // in good order; there is no alert that would say it better.
+    // A client with a certificate gets the identity in it or is refused; it never gets another
+    // identity. The connection is shut down normally, because no alert describes the case better.
     SSL_shutdown(connection_.get());
     fail_with("the certificate does not have the name that tells its user");
     return false;
@@ -96,7 +96,7 @@ bool TlsTransform::shake_hands() {
 
 Transform::Inbound TlsTransform::read(std::span<std::byte> scratch) {
   std::size_t filled = 0;
-  // At least one record, and more while the next one is sure to fit.
+  // The loop reads at least one record, and more while the next one is sure to fit.
   while (filled == 0 || scratch.size() - filled >= kRecordBytesMax) {
     std::size_t count = 0;
     ERR_clear_error();
@@ -173,7 +173,7 @@ void TlsTransform::write_record(ByteView bytes) {
   ERR_clear_error();
   const int outcome = SSL_write_ex(connection_.get(), bytes.data(), bytes.size(), &count);
   if (outcome != 1) {
-    // Nothing blocks here: this is the end of the connection, which the next input reports.
+    // Writes never block here, so the connection has failed; the next input reports that.
     static_cast<void>(state_after(outcome));
     failed_ = true;
   }

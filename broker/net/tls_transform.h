@@ -1,11 +1,11 @@
-// The layer that speaks TLS, the server's side or the client's.
+// The layer that implements TLS, on the server's side or the client's.
 //
-// OpenSSL keeps half a record and nothing else: it reads the spans it is shown and writes to the
-// output of the call. Its state is made with the first byte, so a connection that says nothing has
-// none. Records decrypt into the thread's scratch; the output of a flush goes into records as full
-// as can be.
+// OpenSSL buffers only an incomplete record: it reads the given spans and writes to the output of
+// the call. Its state is created with the first byte, so a silent connection has none. Records are
+// decrypted into the thread's scratch buffer. The output of a flush goes into records that are as
+// full as possible.
 //
-// Pure but for what OpenSSL takes itself: chance, and the time when it judges certificates.
+// The layer is pure, except that OpenSSL uses randomness, and the clock to check certificates.
 //
 // Owner: its stream. Thread: that of the connection, one at a time.
 #pragma once
@@ -31,7 +31,7 @@ class TlsTransform final : public Transform {
   [[nodiscard]] bool ready() const override { return ready_; }
   void tell(PeerFacts& facts) const override;
   [[nodiscard]] std::string problem() const override { return problem_; }
-  // The handshake took up an earlier session.
+  // Returns true if the handshake resumed an earlier session.
   [[nodiscard]] bool resumed() const;
 
   void start(Bytes& output) override;
@@ -46,18 +46,18 @@ class TlsTransform final : public Transform {
   };
 
   [[nodiscard]] bool begin();
-  // True once the handshake is done.
+  // Returns true once the handshake is done.
   [[nodiscard]] bool shake_hands();
   [[nodiscard]] Inbound read(std::span<std::byte> scratch);
-  // What a call that did not succeed means.
+  // Returns the stream state that follows from an unsuccessful OpenSSL call.
   [[nodiscard]] StreamState state_after(int outcome);
   void fail_with(const char* problem);
   void write_record(ByteView bytes);
 
   const std::shared_ptr<const TlsContext> context_;
-  std::unique_ptr<TlsIo> io_;  // OpenSSL's side has its address.
+  std::unique_ptr<TlsIo> io_;  // The BIO holds its address.
   std::unique_ptr<ssl_st, Free> connection_;
-  const char* problem_ = "";  // Literals of ours and of OpenSSL.
+  const char* problem_ = "";  // A literal of ours or of OpenSSL.
   bool ready_ = false;
   bool failed_ = false;
 };

@@ -8,17 +8,17 @@ namespace godwit::net {
 namespace {
 
 constexpr std::string_view kHandshakeEnd = "\r\n\r\n";
-// Chunks that a packet may be spread over and still go out in one frame.
+// A packet may span this many chunks and still be sent in one frame.
 constexpr std::size_t kPiecesMax = 16;
 constexpr const char* kHeadTooLarge = "the HTTP head is too large";
 
-// Section 7.4: those that may be sent.
+// Returns true for the close codes that may be sent (section 7.4).
 bool is_close_code(unsigned code) {
   return (code >= 1000 && code <= 1003) || (code >= 1007 && code <= 1014) ||
          (code >= 3000 && code <= 4999);
 }
 
-// A method or a version: a client of TLS or MQTT that came to the wrong port hears of it at once.
+// A head begins with a method or a version, so a TLS or MQTT client on this port fails at once.
 bool may_begin_http(std::string_view head) {
   return head.empty() || (head.front() >= 'A' && head.front() <= 'Z');
 }
@@ -52,7 +52,7 @@ Transform::Inbound WebSocketTransform::inbound_head(std::span<std::byte> input, 
   if (!may_begin_http(seen)) {
     return fail_head("no HTTP, but other bytes", reply);
   }
-  // The end may lie across two inputs.
+  // The end of the head may span two inputs.
   const std::size_t from = before < kHandshakeEnd.size() ? 0 : before - kHandshakeEnd.size();
   const std::size_t end = seen.find(kHandshakeEnd, from);
   if (end == std::string_view::npos) {
@@ -103,7 +103,7 @@ Transform::Inbound WebSocketTransform::inbound_frames(std::span<std::byte> input
 }
 
 std::size_t WebSocketTransform::take_header(ByteView input, Bytes& reply) {
-  // Most headers come whole. Of the others the bytes gather in `header_`.
+  // Most headers arrive whole. The bytes of a split header collect in `header_`.
   const std::size_t before = header_size_;
   const std::size_t copied = std::min(input.size(), header_.size() - before);
   std::memcpy(header_.data() + before, input.data(), copied);
@@ -217,7 +217,7 @@ void WebSocketTransform::outbound(std::span<const ByteView> input, Bytes& output
   if (said_close_) {
     return;
   }
-  std::array<ByteView, kPiecesMax> pieces;  // Of one frame.
+  std::array<ByteView, kPiecesMax> pieces;  // The pieces of one frame.
   std::size_t count = 0;
   const auto say_pieces = [&] {
     say(WebSocketOpcode::kBinary, std::span(pieces).first(std::exchange(count, 0)), output);

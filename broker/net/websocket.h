@@ -1,13 +1,13 @@
-// The layer that speaks WebSocket, the server's side and the client's.
+// The layer that implements WebSocket, on the server's side and the client's.
 //
-// Packets and frames need not begin together (MQTT-6.0.0-2): payloads are handed on as they come,
-// unmasked in place and moved together, so a frame of any length costs no memory. Each packet goes
-// out in a binary frame of its own, because Paho C (1.3) looks at what follows a packet in the same
-// frame only when more bytes come; a packet that a flush cuts goes on in the next frame. No
-// compression, no other extension.
+// Packets need not be aligned with frames (MQTT-6.0.0-2). Payloads are passed on as they arrive,
+// unmasked in place and moved together, so a frame of any length costs no memory. Each packet is
+// sent in its own binary frame, because Paho C (1.3) reads a second packet of a frame only when
+// more bytes arrive. A packet that a flush splits continues in the next frame. The layer supports
+// no compression and no other extension.
 //
-// Bounds: the HTTP head, kHeadBytesMax; a control frame, 125 bytes. A flood of pings is answered
-// as long as the peer takes the answers (kStreamUnsentMax of the I/O thread).
+// An HTTP head is limited to kHeadBytesMax, and a control frame to 125 bytes. A flood of pings is
+// answered as long as the peer reads the pongs (kStreamUnsentMax of the I/O thread).
 //
 // Owner: its stream. Thread: that of the connection. Pure.
 #pragma once
@@ -43,16 +43,16 @@ class WebSocketTransform : public Transform {
   void finish(Bytes& output) override { say_close(kWebSocketNormal, output); }
 
  protected:
-  // Frames of the peer are masked, or ours are: exactly one of the two (section 5.1).
+  // Exactly one side masks its frames, either the peer or this side (section 5.1).
   explicit WebSocketTransform(bool peer_masks) : peer_masks_(peer_masks) {}
 
-  // The peer's HTTP head, complete. False, with `problem` set, if this ends here.
+  // Handles the peer's complete HTTP head. Returns false, with `problem` set, if it is refused.
   [[nodiscard]] virtual bool take_head(std::string_view head, Bytes& reply) = 0;
-  // What came is no head, or longer than kHeadBytesMax; `problem` says which.
+  // Refuses input that is no HTTP head or is longer than kHeadBytesMax; `problem` says which.
   virtual void refuse_head(Bytes& reply) = 0;
   virtual WebSocketMask next_mask() { return {}; }
 
-  // `problem`: a literal.
+  // `problem` must be a literal.
   bool fail_with(std::string_view problem) {
     problem_ = problem.data();
     return false;
@@ -63,10 +63,10 @@ class WebSocketTransform : public Transform {
   [[nodiscard]] Inbound inbound_head(std::span<std::byte> input, Bytes& reply);
   [[nodiscard]] Inbound fail_head(const char* problem, Bytes& reply);
   [[nodiscard]] Inbound inbound_frames(std::span<std::byte> input, Bytes& reply);
-  // Takes bytes of a header; how many. `in_frame_` once it is complete.
+  // Consumes bytes of a header and returns their number. Sets `in_frame_` once it is complete.
   std::size_t take_header(ByteView input, Bytes& reply);
   void begin_frame(const WebSocketHeader& header, Bytes& reply);
-  // A frame has come to its end.
+  // Handles the end of a frame.
   void end_frame(Bytes& reply);
   void take_close(Bytes& reply);
 
@@ -75,21 +75,21 @@ class WebSocketTransform : public Transform {
   void say(WebSocketOpcode opcode, std::span<const ByteView> payload, Bytes& output);
   void say_close(std::uint16_t code, Bytes& output);
 
-  // Half an HTTP head, then half a control frame's payload. Null while there is nothing.
+  // Holds an incomplete HTTP head, later a control frame's payload. It is null if there is neither.
   std::unique_ptr<Bytes> kept_;
   PacketBorders outgoing_;
   std::uint64_t payload_left_ = 0;
   const char* problem_ = "";                                  // A literal.
   std::array<std::byte, kWebSocketHeaderBytesMax> header_{};  // Half a header.
   std::uint8_t header_size_ = 0;
-  WebSocketMask mask_{};  // From the next byte of the payload on.
+  WebSocketMask mask_{};  // Rotated so that it begins at the next byte of the payload.
   WebSocketOpcode opcode_{};
   StreamState state_ = StreamState::kOpen;
   const bool peer_masks_;
   bool upgraded_ = false;
   bool in_frame_ = false;
   bool last_ = true;
-  bool in_message_ = false;  // The message goes on in the next data frame.
+  bool in_message_ = false;  // The message continues in the next data frame.
   bool said_close_ = false;
 };
 
@@ -104,12 +104,12 @@ class WebSocketServer final : public WebSocketTransform {
 
   const std::shared_ptr<const WebSocketSettings> settings_;
 };
-// The stream and this are what an idle WebSocket costs.
+// An idle WebSocket costs this object and its stream.
 static_assert(sizeof(WebSocketServer) <= 88);
 
 class WebSocketClient final : public WebSocketTransform {
  public:
-  // `random` outlives it; masks and the key come from it. `host`: as a URL has it, with the port.
+  // `random` supplies masks and the key and outlives this. `host` is in URL form, with the port.
   WebSocketClient(std::string host, std::string path, Random& random);
 
   void start(Bytes& output) override;

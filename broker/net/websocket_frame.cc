@@ -37,7 +37,7 @@ std::string_view fault_of(const WebSocketHeader& header, std::size_t length_byte
   if (header.control() && (!header.last || length_bytes != 0)) {
     return "a control frame in pieces or over 125 bytes";
   }
-  // As few bytes as do: one text for each length.
+  // A length must use as few bytes as possible, so each length has one encoding.
   if ((length_bytes == 2 && header.payload_bytes < kLengthIn2Bytes) ||
       (length_bytes == 8 && header.payload_bytes <= UINT16_MAX)) {
     return "a length in more bytes than it needs";
@@ -104,7 +104,7 @@ void append_websocket_header(const WebSocketHeader& header, Bytes& output) {
 
 void apply_websocket_mask(std::span<std::byte> bytes, const WebSocketMask& mask,
                           std::uint64_t offset) {
-  // Eight at a time, by a mask that begins where the bytes do.
+  // Eight bytes are masked at a time, with the mask rotated to the start of `bytes`.
   std::array<std::byte, 8> pattern{};
   for (std::size_t i = 0; i < pattern.size(); ++i) {
     pattern[i] = mask[(offset + i) % mask.size()];

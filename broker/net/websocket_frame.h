@@ -26,7 +26,7 @@ enum class WebSocketOpcode : std::uint8_t {
 
 using WebSocketMask = std::array<std::byte, 4>;
 
-// Section 7.4.1; those we send.
+// These are the close codes that we send (section 7.4.1).
 inline constexpr std::uint16_t kWebSocketNormal = 1000;
 inline constexpr std::uint16_t kWebSocketProtocolError = 1002;
 inline constexpr std::uint16_t kWebSocketUnacceptable = 1003;
@@ -41,7 +41,7 @@ inline constexpr std::size_t kWebSocketControlBytesMax = 125;
 
 struct WebSocketHeader {
   WebSocketOpcode opcode{};
-  bool last = true;  // Of its message.
+  bool last = true;  // The frame is the last of its message.
   std::uint64_t payload_bytes = 0;
   std::optional<WebSocketMask> mask;
   std::size_t size = 0;  // Bytes of the header.
@@ -49,14 +49,15 @@ struct WebSocketHeader {
   [[nodiscard]] bool control() const { return opcode >= WebSocketOpcode::kClose; }
 };
 
-// The header at the start of `bytes`; none while it is not complete. Everything that section 5.2
-// and 5.5 forbid in a single frame is an error; no extension is spoken, so none may set its bits.
+// Parses the header at the start of `bytes`. Returns nothing while the header is incomplete.
+// Everything that sections 5.2 and 5.5 forbid in a single frame is an error. No extension is
+// supported, so the reserved bits must be zero.
 [[nodiscard]] Result<std::optional<WebSocketHeader>, WebSocketError> parse_websocket_header(
     ByteView bytes);
 
 void append_websocket_header(const WebSocketHeader& header, Bytes& output);
 
-// Masks or unmasks bytes of a payload of which the first is number `offset`.
+// Masks or unmasks `bytes`, which begin at position `offset` of a payload.
 void apply_websocket_mask(std::span<std::byte> bytes, const WebSocketMask& mask,
                           std::uint64_t offset);
 

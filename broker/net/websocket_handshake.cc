@@ -14,12 +14,12 @@ namespace {
 
 constexpr std::string_view kVersion = "13";
 constexpr std::size_t kKeyBytes = 16;
-// In the order in which we like them.
+// The subprotocols are listed in order of preference.
 constexpr std::array<std::string_view, 2> kSubprotocols = {"mqtt", "mqttv3.1"};
 
 auto refused(unsigned status, std::string_view what) { return fail(HttpRefusal{status, what}); }
 
-// RFC 6455, section 4.2.2: shows that the server has understood the request, and nothing more.
+// RFC 6455, section 4.2.2: this value shows only that the server has understood the request.
 std::string accept_of(std::string_view key_text) {
   std::string text(key_text);
   text += "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
@@ -37,7 +37,7 @@ bool any_list_has(const std::vector<HttpField>& fields, std::string_view name,
   });
 }
 
-// MQTT-6.0.0-3, MQTT311-6.0.0-3: one that the client has offered, letter by letter.
+// MQTT-6.0.0-3, MQTT311-6.0.0-3: returns a subprotocol that the client offered, in the same case.
 std::optional<std::string_view> subprotocol_of(const std::vector<HttpField>& fields) {
   for (const std::string_view protocol : kSubprotocols) {
     const bool offered = std::ranges::any_of(fields, [&](const HttpField& field) {

@@ -1,5 +1,5 @@
-// How an HTTP connection becomes a WebSocket (RFC 6455, section 4), with the subprotocols of MQTT
-// (section 6 of both standards): `mqtt`, and `mqttv3.1`, which clients of 3.1 offer. Both sides.
+// Upgrades an HTTP connection to a WebSocket (RFC 6455, section 4), on both sides. The subprotocols
+// are MQTT's (section 6 of both standards): `mqtt`, and `mqttv3.1`, which clients of 3.1 offer.
 //
 // Pure.
 #pragma once
@@ -15,20 +15,20 @@
 namespace godwit::net {
 
 struct WebSocketSettings {
-  std::string path = "/mqtt";  // Where clients ask; a query behind it is not looked at.
-  // Pages that may connect: "https://app.example". Empty: all. Browsers say truly where a page is
-  // from; other programs say nothing, and are not held to it.
+  std::string path = "/mqtt";  // Path that clients request; a query after it is ignored.
+  // Origins of the pages that may connect: "https://app.example". An empty list allows all.
+  // Browsers send a page's true origin; other programs send none and are not checked.
   std::vector<std::string> origins;
 };
 
-// The server's side: the answer to a request, "101 Switching Protocols", or why there is none.
+// Returns the server's response to a request, "101 Switching Protocols", or the refusal.
 [[nodiscard]] Result<std::string, HttpRefusal> answer_upgrade(const HttpHead& head,
                                                               const WebSocketSettings& settings);
 
-// The client's side. `key`: 16 bytes by chance.
+// Returns the client's request. `key` is 16 random bytes.
 [[nodiscard]] std::string upgrade_request(std::string_view host, std::string_view path,
                                           ByteView key);
-// `head`: the answer up to and with its empty line. What is wrong with it; empty if nothing is.
+// Checks the response `head`, including its empty line. Returns the problem, or an empty text.
 [[nodiscard]] std::string_view check_upgrade_answer(std::string_view head, ByteView key);
 
 }  // namespace godwit::net
