@@ -120,12 +120,13 @@ TEST_F(HostTest, tells_what_a_session_that_goes_on_subscribes_to) {
                                                   {"t", {.qos = mqtt::Qos::kExactlyOnce}}}));
 }
 
+// The first front comes last, so that its clients cannot overtake the routes of the others.
 TEST_F(HostTest, tells_every_thread_which_publishes_have_to_come) {
   const Owned by = opened(open("a"));
   request(records::Subscribe{by, {{"t", {.qos = mqtt::Qos::kExactlyOnce}}, {"zero", {}}}});
-  EXPECT_THAT(routes_in(node_.round()), ElementsAre("0 +t", "1 +t"));
+  EXPECT_THAT(routes_in(node_.round()), ElementsAre("1 +t", "0 +t"));
   request(records::Close{.by = by, .expiry_interval_seconds = 0});
-  EXPECT_THAT(routes_in(node_.round()), ElementsAre("0 -t", "1 -t"));
+  EXPECT_THAT(routes_in(node_.round()), ElementsAre("1 -t", "0 -t"));
 }
 
 // What was in the saved state is asked for, what the log says more is told.
@@ -146,7 +147,7 @@ TEST_F(HostTest, knows_its_routes_after_a_start) {
   });
   EXPECT_THAT(routes, ElementsAre("t"));
   again.settle();
-  EXPECT_THAT(routes_in(again.answers()), ElementsAre("0 +later", "1 +later"));
+  EXPECT_THAT(routes_in(again.answers()), ElementsAre("1 +later", "0 +later"));
 }
 
 // P-12: clean clients stay free of the log.
