@@ -223,9 +223,9 @@ SCENARIOS = (
              unit="times written for each shard and node", once=True),
     of_three("death", "a node dies while clients of the others publish, 10,000 a second",
              clustered.death, unit="s that anybody waited for an answer", once=True),
-    # tests/checker has a storm in every test run, and storm.py the curve over the number of clients.
+    # storm.py has the curve over the number of clients.
     of_three("storm", "kept sessions come back at once, to 200 messages each", storms.storm,
-             ("quick", "full"), unit="s until all have all", rate_unit="clients/s", once=True),
+             unit="s until all have all", rate_unit="clients/s", once=True),
     of_three("large", "small publishes beside messages of 4 MB", storms.large,
              unit="ms until the answer, p99", once=True),
     of_three("idle", "without clients", clustered.idle, unit="% of a core for each node",

@@ -18,7 +18,7 @@ LIMIT_SECONDS = 600
 BYSTANDERS = {"prefix": "others", "client_id": "others", "publishers": 10, "rate": 200, "qos": 1,
               "warmup": 0.5, **durable.PATIENT}
 QUIET_SECONDS = 4
-# Leaders are at their homes when none has moved for this long.
+# Leaders are at their homes when they are spread evenly and none has moved for this long.
 CALM_SECONDS = 4
 LARGE_BYTES = 4_000_000
 # A message goes to the leader of its shard, from there to two followers, and to its subscriber's
@@ -28,9 +28,14 @@ COPIES_NEEDED = 2 + 2 * 2 / 3
 
 def wait_until_calm(cluster: Cluster) -> None:
     elected, since = -1.0, time.monotonic()
+    deadline = since + LIMIT_SECONDS
     while time.monotonic() < since + CALM_SECONDS:
-        if (now := cluster.metric("godwit_raft_leaderships_total")) != elected:
+        led = [node.metric("godwit_shards_led") for node in cluster.nodes]
+        now = cluster.metric("godwit_raft_leaderships_total")
+        if now != elected or max(led) - min(led) > 1:
             elected, since = now, time.monotonic()
+        if since > deadline:
+            raise measure.LoadFailed(f"the leaders do not come to rest: the nodes lead {led} shards")
         time.sleep(0.2)
 
 
