@@ -1,7 +1,5 @@
 #include "broker/net/handshakes.h"
 
-#include <poll.h>
-
 #include "base/check.h"
 
 namespace godwit::net {
@@ -65,8 +63,7 @@ bool Handshakes::call(const Queued& queued, Instant now) {
   const ConnectionIndex index = queued.place.index;
   const Socket& socket = needs_.sockets.at(index);
   const Duration waited = now - queued.since;
-  pollfd look{.fd = socket.handle.descriptor(), .events = POLLRDHUP, .revents = 0};
-  if (socket.stream->answers_handshake() && poll(&look, 1, 0) == 1) {
+  if (socket.stream->answers_handshake() && socket.handle.is_closed_by_peer()) {
     patience_.hung_up(waited, now);
     needs_.probe.handshake_ended(HandshakeOutcome::kAbandoned);
   } else if (patience_.sends_away(waited, now)) {

@@ -1,6 +1,5 @@
 // Detects that a client has hung up while it waits for its password check or for admission. The
 // front reads no packets of such a client, so the normal read path does not notice it.
-#include <poll.h>
 #include <sys/ioctl.h>
 
 #include "broker/net/io_thread.h"
@@ -17,8 +16,7 @@ constexpr std::size_t kDisconnectBytes = 4;
 constexpr Duration kUnreadLoginLook = std::chrono::seconds(5);
 
 bool has_peer_closed(const Socket& socket) {
-  pollfd look{.fd = socket.handle.descriptor(), .events = POLLRDHUP, .revents = 0};
-  return socket.stream_over || poll(&look, 1, 0) == 1;
+  return socket.stream_over || socket.handle.is_closed_by_peer();
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 #include "broker/net/owned_socket.h"
 
+#include <poll.h>
 #include <unistd.h>
 
 namespace godwit::net {
@@ -13,6 +14,11 @@ OwnedSocket::~OwnedSocket() {
   if (limit_ != nullptr) {
     limit_->give_back();
   }
+}
+
+bool OwnedSocket::is_closed_by_peer() const {
+  pollfd look{.fd = descriptor_, .events = POLLRDHUP, .revents = 0};
+  return poll(&look, 1, 0) == 1;
 }
 
 }  // namespace godwit::net

@@ -48,6 +48,8 @@ class OwnedSocket {
 
   [[nodiscard]] int descriptor() const { return descriptor_; }
   [[nodiscard]] explicit operator bool() const { return descriptor_ >= 0; }
+  // Asks the kernel whether the peer has closed or reset the connection, without reading input.
+  [[nodiscard]] bool is_closed_by_peer() const;
 
  private:
   ConnectionLimit* limit_ = nullptr;
