@@ -197,7 +197,7 @@ void Reload::look_at_tls_files() {
     return;
   }
   // A certificate and its key are not replaced atomically, so the next check may find a valid pair.
-  // The same refused files are reported only once.
+  // A refusal is logged once, and again only after the files have changed.
   if (std::exchange(refused_stamp_, stamp) == stamp) {
     return;
   }

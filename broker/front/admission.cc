@@ -11,7 +11,7 @@ namespace {
 // The rate is averaged over this period, which is longer than an election and a lease.
 constexpr Duration kRatePeriod = std::chrono::seconds(10);
 
-// No client waits longer than this for its shard (SessionLimits::session_deadline).
+// An unanswered request is forgotten after the default of SessionLimits::session_deadline.
 constexpr Duration kOverdueForgotten = std::chrono::seconds(15);
 
 // Client libraries wait for CONNACK for 30 to 60 seconds, or for their keep alive. A client without

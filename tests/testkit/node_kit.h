@@ -61,7 +61,7 @@ class NodeKit final : public Clock, public Random, private TurnOutput {
 
   // The shard thread's turn; then answers are there.
   void turn();
-  // The same before there are fronts: the answers stay with the host.
+  // Runs a turn of the host before any front exists. The host keeps its answers.
   void turn_alone();
   // The commit thread takes what has gathered; the shard thread hears of it in its next turn.
   void cycle();

@@ -1,4 +1,4 @@
-// What clients of three nodes see when there is more to do than can be done at once.
+// These tests overload a cluster of three nodes and check what its clients receive.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
