@@ -41,7 +41,7 @@ foreach(
   cluster/raft
   cluster/membership
   cluster/replica
-  broker/host
+  broker/shard_server
   cluster/peer
   broker/post
   storage/rocksdb

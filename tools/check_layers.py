@@ -43,10 +43,10 @@ ROOMS = {
     "raft": Room("cluster/raft"),
     "membership": Room("cluster/membership", ("raft",)),
     "replica": Room("cluster/replica", ("raft", "storage")),
-    "host": Room("broker/host", ("mqtt", "access", "session", "routing", "records", "storage", "shard", "raft", "replica")),
+    "shard_server": Room("broker/shard_server", ("mqtt", "access", "session", "routing", "records", "storage", "shard", "raft", "replica")),
     "peer": Room("cluster/peer", ("raft", "replica", "proto"), ("grpc", "protobuf"), pure=False),
     "post": Room(
-        "broker/post", ("records", "storage", "raft", "replica", "host", "peer"), pure=False
+        "broker/post", ("records", "storage", "raft", "replica", "shard_server", "peer"), pure=False
     ),
     "rocksdb": Room("storage/rocksdb", ("storage",), ("rocksdb",), pure=False),
     "app": Room(

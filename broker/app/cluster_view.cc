@@ -7,7 +7,8 @@ namespace {
 
 constexpr Duration kInterval = std::chrono::seconds(1);
 
-const char* state_of(const host::Gossip& gossip, const host::Gossip::Member& member, Instant now) {
+const char* state_of(const shard_server::Gossip& gossip, const shard_server::Gossip::Member& member,
+                     Instant now) {
   if (!gossip.runs(member.status.node, now)) {
     return "down";
   }
@@ -25,7 +26,7 @@ const char* state_of(const host::Gossip& gossip, const host::Gossip::Member& mem
 
 }  // namespace
 
-std::vector<admin::ClusterNode> describe_nodes(const host::Gossip& gossip,
+std::vector<admin::ClusterNode> describe_nodes(const shard_server::Gossip& gossip,
                                                const std::vector<std::string>& addresses,
                                                Instant now) {
   std::vector<admin::ClusterNode> nodes;
@@ -46,16 +47,16 @@ std::vector<admin::ClusterNode> describe_nodes(const host::Gossip& gossip,
   return nodes;
 }
 
-void ClusterView::exchange(host::Host& host, Instant now) {
+void ClusterView::exchange(shard_server::ShardServer& shard_server, Instant now) {
   if (now < next_) {
     return;
   }
   next_ = now + kInterval;
-  host.has_clients(clients_);
-  host.lacks_space(lacks_space_);
-  is_full_ = host.gossip().is_full(now);
-  others_have_space_ = host.gossip().others_have_space(now);
-  std::vector<admin::ClusterNode> nodes = describe_nodes(host.gossip(), addresses_, now);
+  shard_server.has_clients(clients_);
+  shard_server.lacks_space(lacks_space_);
+  is_full_ = shard_server.gossip().is_full(now);
+  others_have_space_ = shard_server.gossip().others_have_space(now);
+  std::vector<admin::ClusterNode> nodes = describe_nodes(shard_server.gossip(), addresses_, now);
   const std::lock_guard lock(mutex_);
   nodes_ = std::move(nodes);
 }

@@ -1,5 +1,6 @@
-// Passes status between the service thread and the host once a second, on the host's thread. The
-// administrator gets the status of all nodes, and the cluster gets the status of this node.
+// Passes status between the service thread and the shard server once a second, on the shard
+// server's thread. The administrator gets the status of all nodes, and the cluster gets the status
+// of this node.
 #pragma once
 
 #include <atomic>
@@ -11,21 +12,21 @@
 #include "base/time.h"
 #include "broker/admin/operations.h"
 #include "broker/app/cluster_plan.h"
-#include "broker/host/host.h"
+#include "broker/shard_server/shard_server.h"
 
 namespace godwit::app {
 
 // Returns the content of /cluster. `addresses` lists the members' addresses in their order.
 [[nodiscard]] std::vector<admin::ClusterNode> describe_nodes(
-    const host::Gossip& gossip, const std::vector<std::string>& addresses, Instant now);
+    const shard_server::Gossip& gossip, const std::vector<std::string>& addresses, Instant now);
 
 class ClusterView {
  public:
   explicit ClusterView(const ClusterPlan& plan)
       : addresses_(plan.members), others_have_space_(!plan.is_alone()) {}
 
-  // Thread: the host's.
-  void exchange(host::Host& host, Instant now);
+  // Thread: the shard server's.
+  void exchange(shard_server::ShardServer& shard_server, Instant now);
 
   // Thread: any.
   [[nodiscard]] std::vector<admin::ClusterNode> nodes() const;
@@ -44,7 +45,7 @@ class ClusterView {
   std::atomic<bool> lacks_space_ = false;
   std::atomic<bool> is_full_ = false;
   std::atomic<bool> others_have_space_;
-  Instant next_ = Instant::min();  // Used only by the host's thread.
+  Instant next_ = Instant::min();  // Used only by the shard server's thread.
 
   mutable std::mutex mutex_;
   std::vector<admin::ClusterNode> nodes_;

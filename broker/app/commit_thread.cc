@@ -81,10 +81,10 @@ void CommitThread::turn() {
   const replica::CycleReport report = needs_.cycle.run(works_);
   const Instant ended = needs_.clock.now();
 
-  std::vector<host::Finished> finished;
+  std::vector<shard_server::Finished> finished;
   finished.reserve(works_.size());
   for (const replica::CommitWork& work : works_) {
-    finished.push_back(host::finished(work));
+    finished.push_back(shard_server::finished(work));
   }
   needs_.receiver.finished(std::move(finished));
 

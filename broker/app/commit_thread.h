@@ -14,7 +14,7 @@
 #include "base/runner.h"
 #include "base/time.h"
 #include "broker/app/storage_probe.h"
-#include "broker/host/host.h"
+#include "broker/shard_server/shard_server.h"
 #include "cluster/replica/commit_cycle.h"
 
 namespace godwit::app {
@@ -25,7 +25,7 @@ class CommitReceiver {
   virtual ~CommitReceiver() = default;
   // Receives the results of one cycle, in posting order. Thread: the commit thread. The call must
   // not block, because nothing is written meanwhile.
-  virtual void finished(std::vector<host::Finished> finished) = 0;
+  virtual void finished(std::vector<shard_server::Finished> finished) = 0;
 };
 
 // Stores, apart from the rows, the position up to which they are synced: see "The mark" in

@@ -19,7 +19,7 @@ Metric& add_delays(MetricSheet& sheet, std::string_view cause) {
 
 }  // namespace
 
-LeaderWatch::LeaderWatch(const host::Probe& shards, Log log)
+LeaderWatch::LeaderWatch(const shard_server::Probe& shards, Log log)
     : shards_(&shards),
       log_(std::move(log)),
       late_turns_(&add_delays(metrics_, "thread")),
@@ -31,9 +31,9 @@ void LeaderWatch::announced_delay(bool is_late) {
 
 void LeaderWatch::report() {
   const std::int64_t without_quorum =
-      growth(without_quorum_, shards_->leaders_lost(host::LeaderLoss::kNoQuorum));
+      growth(without_quorum_, shards_->leaders_lost(shard_server::LeaderLoss::kNoQuorum));
   const std::int64_t replaced =
-      growth(replaced_, shards_->leaders_lost(host::LeaderLoss::kReplaced));
+      growth(replaced_, shards_->leaders_lost(shard_server::LeaderLoss::kReplaced));
   const bool was_late = growth(late_, late_turns_->read()) >= kLateLooksLogged;
   if (was_late) {
     log_.warn("shards_late",

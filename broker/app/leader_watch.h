@@ -8,14 +8,14 @@
 
 #include "base/log.h"
 #include "base/metrics.h"
-#include "broker/host/probe.h"
+#include "broker/shard_server/probe.h"
 
 namespace godwit::app {
 
 class LeaderWatch {
  public:
   // `shards` outlives this object.
-  LeaderWatch(const host::Probe& shards, Log log);
+  LeaderWatch(const shard_server::Probe& shards, Log log);
 
   // Counts a delay note. Its cause is the shard thread if `is_late`, and otherwise a long backlog
   // on a stream.
@@ -26,7 +26,7 @@ class LeaderWatch {
   [[nodiscard]] const MetricSheet& metrics() const { return metrics_; }
 
  private:
-  const host::Probe* shards_;
+  const shard_server::Probe* shards_;
   const Log log_;
   MetricSheet metrics_;
   Metric* late_turns_;

@@ -281,7 +281,7 @@ void Node::build_service() {
     keep_progress();
   });
   if (shards_ != nullptr && shards_->peers() != nullptr) {
-    service_.every(host::ShardTurn::kWatchInterval, [this] { shards_->announce_delay(); });
+    service_.every(shard_server::ShardTurn::kWatchInterval, [this] { shards_->announce_delay(); });
   }
   if (config_.sys_interval_seconds > 0) {
     service_.every(std::chrono::seconds(config_.sys_interval_seconds),

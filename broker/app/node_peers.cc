@@ -5,7 +5,7 @@
 
 #include "broker/app/address.h"
 #include "broker/app/exit_code.h"
-#include "broker/host/seat.h"
+#include "broker/shard_server/seat.h"
 
 namespace godwit::app {
 namespace {
@@ -17,7 +17,7 @@ constexpr Duration kProgressInterval = std::chrono::milliseconds(200);
 // One send holds the largest entry of a log, or the largest chunk of a snapshot.
 constexpr std::size_t kPeerSendBytesMax = std::size_t{50} << 20U;
 constexpr std::size_t kClusterEntryBytesMax =
-    kClusterRecordBytesMax + (host::kEntryBytesMax - records::kRecordBytesMax);
+    kClusterRecordBytesMax + (shard_server::kEntryBytesMax - records::kRecordBytesMax);
 static_assert(kClusterEntryBytesMax < replica::kChunkBytesMax &&
               replica::kChunkBytesMax < kPeerSendBytesMax);
 
@@ -90,14 +90,14 @@ void NodePeers::stop() {
   post_.close();
 }
 
-void NodePeers::tell_progress(const host::Host& host, Instant now) {
+void NodePeers::tell_progress(const shard_server::ShardServer& shard_server, Instant now) {
   if (now < next_progress_) {
     return;
   }
   next_progress_ = now + kProgressInterval;
   std::uint64_t committed = 0;
   for (std::uint16_t shard = 0; shard < shard_count_; ++shard) {
-    const raft::Raft& core = host.core(ShardId(shard));
+    const raft::Raft& core = shard_server.core(ShardId(shard));
     committed += std::min(core.commit(), core.log().durable()).value();
     if (core.hard_state().amnesiac) {
       old_copies_.was_cast_out();

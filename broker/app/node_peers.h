@@ -1,8 +1,8 @@
 // NodePeers connects this node to the other nodes of its cluster. It holds the streams, the
 // transport that uses them, and the identities of the other nodes.
 //
-//   host ──► send ──► PostOffice ──► Peers ══► another node
-//   host ◄── NewsReceiver ◄──────────────┘
+//   shard server ──► send ──► PostOffice ──► Peers ══► another node
+//   shard server ◄── NewsReceiver ◄──────────────┘
 //
 // NodeShards owns it, and it is destroyed before the store. The owner's thread calls it, except
 // where a method says otherwise.
@@ -20,8 +20,8 @@
 #include "broker/app/setting.h"
 #include "broker/app/tls_load.h"
 #include "broker/crypto/kernel_random.h"
-#include "broker/host/host.h"
 #include "broker/post/post_office.h"
+#include "broker/shard_server/shard_server.h"
 #include "cluster/peer/grpc_log.h"
 #include "cluster/peer/peers.h"
 
@@ -65,14 +65,15 @@ class NodePeers {
   // Thread: any.
   [[nodiscard]] bool announce_delay(bool is_late) { return post_.announce_delay(is_late); }
 
-  // --- the host's thread -------------------------------------------------------------------------
+  // --- the shard server's thread
+  // -------------------------------------------------------------------------
 
-  void send(host::ToPeers to_peers) { post_.send(std::move(to_peers)); }
+  void send(shard_server::ToPeers to_peers) { post_.send(std::move(to_peers)); }
   void refuse(const post::ChunkFrom& chunk) { post_.refuse(chunk); }
   void meet(const post::Met& met);
   // Tells the other nodes a few times a second how many entries are committed here, if that number
   // has changed.
-  void tell_progress(const host::Host& host, Instant now);
+  void tell_progress(const shard_server::ShardServer& shard_server, Instant now);
   // This node must not take part in anything before it has met all other nodes.
   [[nodiscard]] bool has_met_all() const { return companions_.knows_all(); }
 

@@ -12,33 +12,34 @@
 
 #include "base/big_endian.h"
 #include "broker/app/exit_code.h"
-#include "broker/host/driver_options.h"
+#include "broker/shard_server/driver_options.h"
 
 namespace godwit::app {
 namespace {
 
-// This limits the batches from other nodes that wait for the host. Each stream also has its own
-// flow control credit.
+// This limits the batches from other nodes that wait for the shard server. Each stream also has its
+// own flow control credit.
 constexpr std::size_t kNewsWaitingMax = 1'000;
 
 // The fronts bound the waiting work: they stop reading from clients that are ahead of the disk.
 // These limits cover what the fronts do not count, and they refuse requests instead.
-host::HostLimits make_limits(const Config& config, const ClusterPlan& plan) {
+shard_server::ServerLimits make_limits(const Config& config, const ClusterPlan& plan) {
   return {.waiting_bytes_max = std::size_t{256} << 20U,
           .record_bytes_max = plan.is_alone() ? records::kRecordBytesMax : kClusterRecordBytesMax,
           .session_bytes_max = config.limits.memory_budget_bytes,
           .session_expiry_seconds_max = config.limits.session.session_expiry_seconds_max};
 }
 
-host::HostIdentity make_identity(const NodeStore& store, std::uint16_t thread_count,
-                                 const Clock& clock) {
-  host::HostIdentity identity{.node = store.plan().self,
-                              .thread_count = thread_count,
-                              .hash_key = crypto::make_hash_key(),
-                              .is_clustered = !store.plan().is_alone(),
-                              .shard_count = store.shard_count(),
-                              .wall_at_start = records::from_milliseconds(store.time().now()),
-                              .started = clock.now()};
+shard_server::ServerIdentity make_identity(const NodeStore& store, std::uint16_t thread_count,
+                                           const Clock& clock) {
+  shard_server::ServerIdentity identity{
+      .node = store.plan().self,
+      .thread_count = thread_count,
+      .hash_key = crypto::make_hash_key(),
+      .is_clustered = !store.plan().is_alone(),
+      .shard_count = store.shard_count(),
+      .wall_at_start = records::from_milliseconds(store.time().now()),
+      .started = clock.now()};
   crypto::fill_random(identity.process.bytes);
   return identity;
 }
@@ -70,10 +71,11 @@ NodeShards::NodeShards(NodeStore& store, const Config& config, const Log& log)
     : store_(store),
       log_(log),
       identity_(make_identity(store, config.io_threads, clock_)),
-      host_({store.rows(), clock_, random_, raft_probe_, metrics_}, identity_,
-            make_limits(config, store.plan()), host::driver_options(!store.plan().is_alone())),
-      turn_(host_, *this, config.io_threads),
-      watch_(host_.probe(), log),
+      shard_server_({store.rows(), clock_, random_, raft_probe_, metrics_}, identity_,
+                    make_limits(config, store.plan()),
+                    shard_server::driver_options(!store.plan().is_alone())),
+      turn_(shard_server_, *this, config.io_threads),
+      watch_(shard_server_.probe(), log),
       commit_thread_(
           {.cycle = store.cycle(), .end_keeper = store, .receiver = *this, .clock = clock_}),
       cluster_(store.plan()) {
@@ -92,7 +94,7 @@ Result<std::unique_ptr<NodeShards>, Problems> NodeShards::load(NodeStore& store,
   if (auto added = shards->add_shards(); !added) {
     return fail(std::move(added.error()));
   }
-  shards->host_.set_policy(policy);
+  shards->shard_server_.set_policy(policy);
   if (store.plan().is_alone()) {
     shards->settle();
   } else if (config.limits.session.codec.maximum_packet_size > kClusterMessageBytesMax) {
@@ -107,17 +109,18 @@ Result<std::unique_ptr<NodeShards>, Problems> NodeShards::load(NodeStore& store,
 
 Result<void, Problems> NodeShards::add_shards() {
   std::vector<FoundShard> found = store_.take_shards();
-  using Seat = Result<std::unique_ptr<host::Seat>, shard::ApplyError>;
+  using Seat = Result<std::unique_ptr<shard_server::Seat>, shard::ApplyError>;
   std::vector<Seat> seats(found.size());
   on_all_processors(found.size(), [&](std::size_t i) {
-    seats[i] = host_.read(found[i].shard, found[i].recovered, found[i].generation);
+    seats[i] = shard_server_.read(found[i].shard, found[i].recovered, found[i].generation);
   });
   Problems problems;
   for (std::size_t i = 0; i < found.size(); ++i) {
     shards_.push_back(found[i].shard);
     Result<void, shard::ApplyError> added;
     if (seats[i]) {
-      added = host_.add(*std::move(seats[i]), found[i].replica, std::move(found[i].recovered));
+      added =
+          shard_server_.add(*std::move(seats[i]), found[i].replica, std::move(found[i].recovered));
     } else {
       added = fail(std::move(seats[i].error()));
     }
@@ -133,19 +136,19 @@ Result<void, Problems> NodeShards::add_shards() {
 }
 
 void NodeShards::settle() {
-  while (!host_.has_settled()) {
-    host_.turn();
-    if (!host_.failure().empty()) {
-      fail_with(host_.failure());
+  while (!shard_server_.has_settled()) {
+    shard_server_.turn();
+    if (!shard_server_.failure().empty()) {
+      fail_with(shard_server_.failure());
     }
-    const std::vector<replica::CommitWork> works = host_.take_work();
+    const std::vector<replica::CommitWork> works = shard_server_.take_work();
     store_.cycle().run(works);
     for (const replica::CommitWork& work : works) {
-      host_.finish(host::finished(work));
+      shard_server_.finish(shard_server::finished(work));
     }
   }
   // `introduce` gives every front all routes, so the route updates collected so far are not needed.
-  host_.forget_routes_told();
+  shard_server_.forget_routes_told();
 }
 
 front::ShardSettings NodeShards::settings() const {
@@ -159,7 +162,7 @@ front::ShardSettings NodeShards::settings() const {
     settings.record_bytes_max = kClusterMessageBytesMax;
   }
   settings.space_is_low = &store_.space_word();
-  settings.session_bytes = &host_.probe().session_bytes();
+  settings.session_bytes = &shard_server_.probe().session_bytes();
   return settings;
 }
 
@@ -169,12 +172,12 @@ void NodeShards::connect(std::vector<net::IoMailbox*> mailboxes, Waker& waker) {
 }
 
 void NodeShards::introduce(front::Front& front) {
-  host_.for_each_route([&](const records::RouteTold& route) { front.know_route(route); });
-  host_.for_each_group(
+  shard_server_.for_each_route([&](const records::RouteTold& route) { front.know_route(route); });
+  shard_server_.for_each_group(
       [&](TenantId tenant, records::GroupId group) { front.know_group(tenant, group); });
   const Instant now = clock_.now();
   for (const ShardId id : shards_) {
-    shard::Shard& shard = host_.seat(id).shard();
+    shard::Shard& shard = shard_server_.seat(id).shard();
     const auto read = shard.for_each_retained([&](records::ShardTime time, ByteView record) {
       front.know_retained(as_text(record), shard.time() - time, now);
     });
@@ -222,8 +225,8 @@ void NodeShards::stop() {
   if (peers_ != nullptr) {
     peers_->stop();
   }
-  host_.save_all();
-  commit_thread_.post(host_.take_work());
+  shard_server_.save_all();
+  commit_thread_.post(shard_server_.take_work());
   commit_thread_.stop();
 }
 
@@ -238,7 +241,7 @@ void NodeShards::announce_delay() {
   hear(std::move(news));
 }
 
-void NodeShards::finished(std::vector<host::Finished> finished) {
+void NodeShards::finished(std::vector<shard_server::Finished> finished) {
   inbox_->post_always(std::move(finished));
 }
 

@@ -1,13 +1,13 @@
-// NodeShards runs the shards of a node. It holds the host, which runs beside the front of the first
-// I/O thread, the commit thread, and the port of each front (front/shard_port.h).
+// NodeShards runs the shards of a node. It holds the shard server, which runs beside the front of
+// the first I/O thread, the commit thread, and the port of each front (front/shard_port.h).
 //
-//   front 0 ── exchange ──► host ──► CommitThread ──┐
+//   front 0 ── exchange ──► shard server ──► CommitThread ──┐
 //   front n ── inbox_ ─────►  ▲  ◄── inbox_ ────────┤
 //        ◄── IoMailbox n ─────┘ ───► NodePeers ─────┘
 //
 // The node owns it, and it is destroyed after the I/O threads. The owner's thread uses it before
 // the I/O threads start and after they have ended. In between, each port belongs to the thread of
-// its front, and the host belongs to the first I/O thread.
+// its front, and the shard server belongs to the first I/O thread.
 #pragma once
 
 #include <atomic>
@@ -28,14 +28,14 @@
 #include "broker/crypto/kernel_random.h"
 #include "broker/front/front.h"
 #include "broker/front/shard_port.h"
-#include "broker/host/shard_turn.h"
 #include "broker/net/io_mail.h"
+#include "broker/shard_server/shard_turn.h"
 
 namespace godwit::app {
 
 class NodeShards final : private CommitReceiver,
                          private post::NewsReceiver,
-                         private host::TurnOutput {
+                         private shard_server::TurnOutput {
  public:
   // Loads all shards. The error says which cannot start, and why. `store` must outlive the result.
   [[nodiscard]] static Result<std::unique_ptr<NodeShards>, Problems> load(
@@ -48,7 +48,7 @@ class NodeShards final : private CommitReceiver,
   // `mailboxes` holds the mailboxes of all I/O threads; `waker` wakes the first I/O thread.
   void connect(std::vector<net::IoMailbox*> mailboxes, Waker& waker);
   // Call this before `start`. `logins` outlives the I/O threads.
-  void use(const access::Logins& logins) { host_.use(&logins); }
+  void use(const access::Logins& logins) { shard_server_.use(&logins); }
   // Replaces the access rules. Call this after `connect`. Thread: any.
   void set_policy(const access::Policy& policy) { inbox_->post_always(policy); }
   // Gives a front the subscriptions of persistent sessions and the retained messages. Call this
@@ -87,28 +87,28 @@ class NodeShards final : private CommitReceiver,
 
  private:
   // These are defined in shard_ports.cc.
-  class Here;   // The port of the thread that has the host.
+  class Here;   // The port of the thread that has the shard server.
   class There;  // The port of every other I/O thread.
   [[nodiscard]] std::unique_ptr<front::ShardPort> make_port(ThreadIndex thread);
 
   // A front sends this when it has no more requests.
   struct Goodbye {};
-  using InboxItem = std::variant<records::ShardMail, std::vector<host::Finished>,
+  using InboxItem = std::variant<records::ShardMail, std::vector<shard_server::Finished>,
                                  std::vector<post::News>, access::Policy, Goodbye>;
   using Inbox = Mailbox<InboxItem>;
 
   NodeShards(NodeStore& store, const Config& config, const Log& log);
   [[nodiscard]] Result<void, Problems> add_shards();
-  // Runs the host until every shard is led here, has attached this process, and has taken what
-  // other shards had for it. Before that, clients would be refused.
+  // Runs the shard server until every shard is led here, has attached this process, and has taken
+  // what other shards had for it. Before that, clients would be refused.
   void settle();
-  void finished(std::vector<host::Finished> finished) override;
+  void finished(std::vector<shard_server::Finished> finished) override;
   // These implement NewsReceiver.
   [[nodiscard]] bool has_room() const override;
   void hear(std::vector<post::News> news) override;
   // These implement TurnOutput, in shard_ports.cc.
   void write(std::vector<replica::CommitWork> work) override;
-  void send(host::ToPeers to_peers) override;
+  void send(shard_server::ToPeers to_peers) override;
   void answer(ThreadIndex front, std::vector<records::Answer>& answers) override;
   [[noreturn]] void fail_with(const std::string& text) const;
 
@@ -118,9 +118,9 @@ class NodeShards final : private CommitReceiver,
   crypto::KernelRandom random_;
   MetricSheet metrics_;
   raft::Probe raft_probe_{metrics_};
-  const host::HostIdentity identity_;
-  host::Host host_;
-  host::ShardTurn turn_;
+  const shard_server::ServerIdentity identity_;
+  shard_server::ShardServer shard_server_;
+  shard_server::ShardTurn turn_;
   std::vector<records::Answer>* first_answers_ = nullptr;  // The first front's buffer, for a turn.
   LeaderWatch watch_;
   std::vector<ShardId> shards_;
@@ -130,7 +130,8 @@ class NodeShards final : private CommitReceiver,
   std::vector<std::unique_ptr<front::ShardPort>> ports_;
   std::atomic<std::size_t> news_waiting_ = 0;
   std::atomic<admin::Readiness> readiness_ = admin::Readiness::kReady;
-  std::atomic<bool> is_over_ = false;  // True when the host has finished all work at a stop.
+  std::atomic<bool> is_over_ =
+      false;  // True when the shard server has finished all work at a stop.
   ClusterView cluster_;
   std::unique_ptr<NodePeers> peers_;  // Null if this node is alone.
 };

@@ -9,7 +9,7 @@
 #include "broker/app/companions.h"
 #include "broker/app/stored_shards.h"
 #include "broker/crypto/kernel_random.h"
-#include "broker/host/seat.h"
+#include "broker/shard_server/seat.h"
 #include "cluster/replica/end_marker.h"
 
 namespace godwit::app {
@@ -195,7 +195,7 @@ void NodeStore::create_shards(std::uint16_t count) {
   std::vector<replica::NewReplica> replicas;
   for (std::uint16_t number = 0; number < count; ++number) {
     const ShardId shard(number);
-    replicas.push_back({host::group_of(shard), self, members});
+    replicas.push_back({shard_server::group_of(shard), self, members});
     FoundShard& found = shards_.emplace_back(FoundShard{shard, self, {}, 0});
     found.recovered.applied.configuration = members;
   }
@@ -221,7 +221,7 @@ Result<void, Problems> NodeStore::load_found_shards(const std::string& directory
       continue;
     }
     entries_at_start_ += replica::end_of(stored.recovery->recovered).index.value();
-    cycle_.add(host::group_of(stored.shard), *stored.recovery);
+    cycle_.add(shard_server::group_of(stored.shard), *stored.recovery);
     shards_.push_back({stored.shard, stored.recovery->replica,
                        std::move(stored.recovery->recovered), stored.recovery->state.generation});
   }

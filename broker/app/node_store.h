@@ -1,7 +1,7 @@
 // NodeStore is the opened store of a node: its rows, its end markers, the commit cycle that writes
 // both, and the shards that were found or created.
 //
-//   NodeStore::open ──► take_shards ──► Host::add …
+//   NodeStore::open ──► take_shards ──► ShardServer::add …
 //                  └──► cycle ──► CommitThread
 //
 // The node owns it, and it is destroyed after the commit thread and all readers of rows. The
@@ -28,7 +28,7 @@
 
 namespace godwit::app {
 
-// A FoundShard holds what host::Host::add needs to know of one shard.
+// A FoundShard holds what shard_server::ShardServer::add needs to know of one shard.
 struct FoundShard {
   ShardId shard;
   raft::ReplicaId replica;
@@ -44,7 +44,7 @@ class NodeStore final : public EndKeeper {
   [[nodiscard]] static Result<std::unique_ptr<NodeStore>, Problems> open(
       const StorageConfig& config, const Log& log, ClusterPlan plan = {});
 
-  // Hands the shards over to the host. Call this once.
+  // Hands the shards over to the shard server. Call this once.
   [[nodiscard]] std::vector<FoundShard> take_shards() { return std::move(shards_); }
   [[nodiscard]] std::uint16_t shard_count() const { return shard_count_; }
   // Returns the sum of the last log indexes of all shards, as they were found.

@@ -8,7 +8,7 @@
 // The ledger is the file `progress` of the node's directory, sealed with that name. The file is not
 // synced: an earlier version of it is still true, and a damaged one is ignored.
 //
-// NodePeers owns it. The host's thread uses it, except where a method says otherwise.
+// NodePeers owns it. The shard server's thread uses it, except where a method says otherwise.
 #pragma once
 
 #include <cstdint>
@@ -63,7 +63,7 @@ class OldCopyWatch {
   std::map<NodeId, std::optional<post::ProgressNote>> told_;
 
   std::mutex mutex_;       // The service thread locks it to read the ledger, not to write the file.
-  ProgressLedger ledger_;  // Only the host's thread changes it, under mutex_.
+  ProgressLedger ledger_;  // Only the shard server's thread changes it, under mutex_.
 
   // Only the thread that calls `keep` uses these two.
   storage::rocks::Descriptor file_;

@@ -14,7 +14,7 @@
 #include "broker/app/file.h"
 #include "broker/app/report.h"
 #include "broker/app/stored_shards.h"
-#include "broker/host/seat.h"
+#include "broker/shard_server/seat.h"
 #include "storage/rocksdb/node_directory.h"
 
 namespace godwit::app {
@@ -128,7 +128,8 @@ class Recovery {
     }
     for (const StoredShard& shard : shards) {
       if (!shard.missing.empty()) {
-        replica::accept_loss(rows(), markers(), host::group_of(shard.shard), *shard.recovery);
+        replica::accept_loss(rows(), markers(), shard_server::group_of(shard.shard),
+                             *shard.recovery);
         say_(fmt::format("Shard {} goes on with what is there.", shard.shard.value()));
       }
     }

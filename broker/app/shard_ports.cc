@@ -1,5 +1,5 @@
-// These ports connect fronts to the shards of their node: directly on the host's thread, or by mail
-// from other threads.
+// These ports connect fronts to the shards of their node: directly on the shard server's thread, or
+// by mail from other threads.
 #include <iterator>
 #include <utility>
 
@@ -24,26 +24,26 @@ class NodeShards::Here final : public front::ShardPort {
     }
     shards_.first_answers_ = &answers;
     turn_.run();
-    if (!shards_.host_.failure().empty()) {
-      shards_.fail_with(shards_.host_.failure());
+    if (!shards_.shard_server_.failure().empty()) {
+      shards_.fail_with(shards_.shard_server_.failure());
     }
     if (shards_.peers_ != nullptr) {
-      shards_.cluster_.exchange(shards_.host_, now);
-      shards_.peers_->tell_progress(shards_.host_, now);
+      shards_.cluster_.exchange(shards_.shard_server_, now);
+      shards_.peers_->tell_progress(shards_.shard_server_, now);
       shards_.readiness_ =
-          shards_.host_.is_ready() ? admin::Readiness::kReady : admin::Readiness::kLeaders;
+          shards_.shard_server_.is_ready() ? admin::Readiness::kReady : admin::Readiness::kLeaders;
     }
   }
 
   [[nodiscard]] Instant next_deadline() const override { return turn_.next_deadline(); }
 
-  void leave() override { shards_.host_.leave(); }
+  void leave() override { shards_.shard_server_.leave(); }
 
   [[nodiscard]] bool finish() override {
     if (said_goodbye_ + 1 < shards_.ports_.size()) {
       return false;
     }
-    if (!shards_.host_.is_idle()) {
+    if (!shards_.shard_server_.is_idle()) {
       return false;
     }
     // The other fronts may end only now: until here, a request could wait for any front to confirm
@@ -64,7 +64,7 @@ class NodeShards::Here final : public front::ShardPort {
 
   void take(records::ShardMail& mail) {
     if (!mail.empty()) {
-      shards_.host_.take(mail);
+      shards_.shard_server_.take(mail);
       turn_.note_input();
     }
   }
@@ -78,9 +78,9 @@ class NodeShards::Here final : public front::ShardPort {
     for (auto& item : items_) {
       if (auto* mail = std::get_if<records::ShardMail>(&item)) {
         take(*mail);
-      } else if (const auto* finished = std::get_if<std::vector<host::Finished>>(&item)) {
-        for (const host::Finished& one : *finished) {
-          shards_.host_.finish(one);
+      } else if (const auto* finished = std::get_if<std::vector<shard_server::Finished>>(&item)) {
+        for (const shard_server::Finished& one : *finished) {
+          shards_.shard_server_.finish(one);
         }
       } else if (auto* news = std::get_if<std::vector<post::News>>(&item)) {
         shards_.news_waiting_ -= news->size();
@@ -90,7 +90,7 @@ class NodeShards::Here final : public front::ShardPort {
           }
         }
       } else if (const auto* policy = std::get_if<access::Policy>(&item)) {
-        shards_.host_.set_policy(*policy);
+        shards_.shard_server_.set_policy(*policy);
       } else {
         ++said_goodbye_;
       }
@@ -98,26 +98,30 @@ class NodeShards::Here final : public front::ShardPort {
     items_.clear();
   }
 
-  void take(post::FrameFrom& from) { shards_.host_.receive(from.node, std::move(from.frame)); }
-  void take(post::LetterFrom& from) { shards_.host_.receive(from.node, std::move(from.letter)); }
+  void take(post::FrameFrom& from) {
+    shards_.shard_server_.receive(from.node, std::move(from.frame));
+  }
+  void take(post::LetterFrom& from) {
+    shards_.shard_server_.receive(from.node, std::move(from.letter));
+  }
   void take(post::ChunkFrom& from) {
-    if (!shards_.host_.receive_chunk(from.node, from.chunk)) {
+    if (!shards_.shard_server_.receive_chunk(from.node, from.chunk)) {
       shards_.peers_->refuse(from);
     }
   }
   void take(const post::Met& met) {
-    shards_.host_.met(met.peer.node, met.level >= peer::kVerdictLevel);
+    shards_.shard_server_.met(met.peer.node, met.level >= peer::kVerdictLevel);
     shards_.peers_->meet(met);
   }
   void take(const post::ProgressFrom& from) { shards_.peers_->old_copies().hear(from); }
-  void take(const post::Unreachable& lost) { shards_.host_.unreachable(lost.node); }
-  void take(const post::Delayed& late) { shards_.host_.delayed(late.node); }
+  void take(const post::Unreachable& lost) { shards_.shard_server_.unreachable(lost.node); }
+  void take(const post::Delayed& late) { shards_.shard_server_.delayed(late.node); }
   void take(const post::SnapshotSent& snapshot) {
-    shards_.host_.snapshot_sent(snapshot.id, snapshot.group, snapshot.to, snapshot.sent);
+    shards_.shard_server_.snapshot_sent(snapshot.id, snapshot.group, snapshot.to, snapshot.sent);
   }
 
   NodeShards& shards_;
-  host::ShardTurn& turn_;
+  shard_server::ShardTurn& turn_;
   std::size_t said_goodbye_ = 0;  // Number of other fronts that have sent Goodbye.
   std::vector<InboxItem> items_;  // Reused from turn to turn.
 };
@@ -126,7 +130,7 @@ void NodeShards::write(std::vector<replica::CommitWork> work) {
   commit_thread_.post(std::move(work));
 }
 
-void NodeShards::send(host::ToPeers to_peers) {
+void NodeShards::send(shard_server::ToPeers to_peers) {
   if (peers_ != nullptr) {
     peers_->send(std::move(to_peers));
   }
@@ -156,7 +160,7 @@ class NodeShards::There final : public front::ShardPort {
     }
   }
   [[nodiscard]] Instant next_deadline() const override { return kNever; }
-  void leave() override {}  // The first front tells the host, on the host's thread.
+  void leave() override {}  // The first front tells the shard server, on the shard server's thread.
 
   [[nodiscard]] bool finish() override {
     if (!std::exchange(said_goodbye_, true)) {

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "base/big_endian.h"
-#include "broker/host/seat.h"
+#include "broker/shard_server/seat.h"
 #include "storage/rocksdb/synced_end.h"
 #include "storage/seal.h"
 
@@ -33,7 +33,7 @@ bool has_markers(const storage::MarkerStore& markers) {
 
 StoredShard read_shard(const storage::Reader& rows, const storage::MarkerStore& markers,
                        ShardId shard) {
-  auto found = replica::recover(rows, markers, host::group_of(shard));
+  auto found = replica::recover(rows, markers, shard_server::group_of(shard));
   if (!found) {
     return {shard, std::nullopt, found.error().text};
   }

@@ -1,8 +1,8 @@
 // Counts the bytes on each raft stream that the other node has not confirmed. Heartbeats wait
 // behind them.
 //
-// Thread: any. The host's thread sends, the peer thread confirms and a third thread reads, so a
-// mutex guards the counts.
+// Thread: any. The shard server's thread sends, the peer thread confirms and a third thread reads,
+// so a mutex guards the counts.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// News carries data from other nodes, and the outcomes of sends, to the host's thread. The comment
-// beside each type names the function of host::Host that handles it.
+// News carries data from other nodes, and the outcomes of sends, to the shard server's thread. The
+// comment beside each type names the function of shard_server::ShardServer that handles it.
 #pragma once
 
 #include <cstdint>
@@ -52,7 +52,8 @@ struct SnapshotSent {  // snapshot_sent
 using News = std::variant<FrameFrom, LetterFrom, ChunkFrom, Met, ProgressFrom, Unreachable, Delayed,
                           SnapshotSent>;
 
-// Thread: the peer thread, the courier's thread and the host's thread call it. It must not block.
+// Thread: the peer thread, the courier's thread and the shard server's thread call it. It must not
+// block.
 class NewsReceiver {
  public:
   virtual ~NewsReceiver() = default;

@@ -44,23 +44,23 @@ void PostOffice::open(peer::Sender& sender) {
 
 // --- out -----------------------------------------------------------------------------------------
 
-void PostOffice::send(host::ToPeers to_peers) {
+void PostOffice::send(shard_server::ToPeers to_peers) {
   std::set<NodeId> lost;
   for (const auto& [to, frame] : to_peers.frames) {
     if (!send_frame(to, frame)) {
       lost.insert(to);
     }
   }
-  for (host::LetterTo& letter : to_peers.letters) {
+  for (shard_server::LetterTo& letter : to_peers.letters) {
     const NodeId to = letter.to;
     if (!send_letter(std::move(letter))) {
       lost.insert(to);
     }
   }
-  for (host::SnapshotToSend& snapshot : to_peers.snapshots) {
+  for (shard_server::SnapshotToSend& snapshot : to_peers.snapshots) {
     courier_.begin(std::move(snapshot));
   }
-  for (const host::ChunkTaken& taken : to_peers.taken) {
+  for (const shard_server::ChunkTaken& taken : to_peers.taken) {
     const ChunkWord word = taken.complete ? ChunkWord::kComplete : ChunkWord::kNext;
     if (!send_word(taken.from, taken.snapshot, word)) {
       lost.insert(taken.from);
@@ -120,7 +120,7 @@ bool PostOffice::send_messages(NodeId to, peer::Frames& frames) {
   return goes_out;
 }
 
-bool PostOffice::send_letter(host::LetterTo letter) {
+bool PostOffice::send_letter(shard_server::LetterTo letter) {
   const Bytes bytes = records::encode(std::move(letter.letter));
   return LetterParts::cut(bytes, [&](PartKind kind, ByteView part) {
     return post(letter.to, StreamKind::kData, static_cast<std::uint16_t>(kind), part);
@@ -138,7 +138,7 @@ bool PostOffice::send_chunk(NodeId to, ByteView chunk) {
   return post(to, StreamKind::kSnapshot, kChunk, chunk);
 }
 
-void PostOffice::ended(const host::SnapshotToSend& snapshot, bool arrived) {
+void PostOffice::ended(const shard_server::SnapshotToSend& snapshot, bool arrived) {
   std::vector<News> news;
   news.emplace_back(SnapshotSent{snapshot.id, snapshot.group, snapshot.replica,
                                  arrived ? std::optional(snapshot.last) : std::nullopt});

@@ -1,4 +1,5 @@
-// Sends a host's output to other nodes and decodes their input. Start reading the room here.
+// Sends a shard server's output to other nodes and decodes their input. Start reading the room
+// here.
 //
 //   PostOffice post({news, clock, metrics}, {});        // The receiver of the node's Peers.
 //   post.open(*peers);                                  // Before they connect to anybody.
@@ -12,12 +13,12 @@
 
 #include "base/log.h"
 #include "base/metrics.h"
-#include "broker/host/peers.h"
 #include "broker/post/backlogs.h"
 #include "broker/post/letter_parts.h"
 #include "broker/post/news.h"
 #include "broker/post/probe.h"
 #include "broker/post/snapshot_courier.h"
+#include "broker/shard_server/peers.h"
 #include "cluster/peer/receiver.h"
 #include "cluster/peer/sender.h"
 
@@ -50,8 +51,9 @@ class PostOffice final : public peer::Receiver, private SnapshotCourier::Way {
   void close() { courier_.stop(); }
 
   // A failed send is reported as Unreachable.
-  void send(host::ToPeers to_peers);
-  // Tells the sender that the host has refused this chunk, which ends the snapshot transfer.
+  void send(shard_server::ToPeers to_peers);
+  // Tells the sender that the shard server has refused this chunk, which ends the snapshot
+  // transfer.
   void refuse(const ChunkFrom& chunk);
   // The receiver has to speak peer::kProgressLevel. Returns false if the note does not go out.
   [[nodiscard]] bool send_progress(NodeId to, const ProgressNote& note);
@@ -68,14 +70,14 @@ class PostOffice final : public peer::Receiver, private SnapshotCourier::Way {
   void peer_down(const peer::Identity& peer) override;
   // These functions implement SnapshotCourier::Way.
   [[nodiscard]] bool send_chunk(NodeId to, ByteView chunk) override;
-  void ended(const host::SnapshotToSend& snapshot, bool arrived) override;
+  void ended(const shard_server::SnapshotToSend& snapshot, bool arrived) override;
   void unreadable(const storage::StorageError& error) override;
 
   // Each of these returns false if the data is not sent.
   [[nodiscard]] bool post(NodeId to, peer::StreamKind stream, std::uint16_t kind, ByteView body);
   [[nodiscard]] bool send_frame(NodeId to, const replica::Frame& frame);
   [[nodiscard]] bool send_messages(NodeId to, peer::Frames& frames);
-  [[nodiscard]] bool send_letter(host::LetterTo letter);
+  [[nodiscard]] bool send_letter(shard_server::LetterTo letter);
   [[nodiscard]] bool send_word(NodeId to, replica::SnapshotId snapshot, ChunkWord word);
 
   // Each of these returns false if the data cannot be decoded.

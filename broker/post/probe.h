@@ -1,4 +1,4 @@
-// Counts the events between the hosts of different nodes. The metrics are described in
+// Counts the events between the shard servers of different nodes. The metrics are described in
 // docs/operations/metrics.md.
 //
 // Thread: the peer thread.

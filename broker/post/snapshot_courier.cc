@@ -26,7 +26,7 @@ void SnapshotCourier::stop() {
   events_.clear();
 }
 
-void SnapshotCourier::begin(host::SnapshotToSend snapshot) { post(std::move(snapshot)); }
+void SnapshotCourier::begin(shard_server::SnapshotToSend snapshot) { post(std::move(snapshot)); }
 
 void SnapshotCourier::heard(NodeId by, replica::SnapshotId snapshot, ChunkWord word) {
   post(Heard{by, snapshot, word});
@@ -67,7 +67,7 @@ bool SnapshotCourier::take(std::vector<Event>& events) {
   return !stopping_;
 }
 
-void SnapshotCourier::handle(host::SnapshotToSend& snapshot) {
+void SnapshotCourier::handle(shard_server::SnapshotToSend& snapshot) {
   send_next(transfers_.insert(transfers_.end(), {std::move(snapshot), kNever}));
 }
 

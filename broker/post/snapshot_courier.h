@@ -2,9 +2,9 @@
 // waits until the other node has written it. A snapshot of gigabytes is thus never in memory as a
 // whole, and the shard thread does not wait for the disk.
 //
-//   host ──► begin ──► reads chunk 0 ──► Way::send_chunk ──► …
+//   shard server ──► begin ──► reads chunk 0 ──► Way::send_chunk ──► …
 //                      reads chunk 1 ◄── heard: next ◄────── the other node
-//   host ◄── Way::ended ◄── heard: complete, or refused; its node is lost, or says nothing
+//   shard server ◄── Way::ended ◄── heard: complete, or refused; its node is lost, or says nothing
 //
 // Owner: the PostOffice. Thread: any for `begin`, `heard` and `lost`; chunks are read on the
 // courier's own thread.
@@ -19,7 +19,7 @@
 
 #include "base/runner.h"
 #include "base/time.h"
-#include "broker/host/peers.h"
+#include "broker/shard_server/peers.h"
 
 namespace godwit::post {
 
@@ -34,7 +34,7 @@ class SnapshotCourier {
     virtual ~Way() = default;
     // Returns false if the chunk is not sent.
     [[nodiscard]] virtual bool send_chunk(NodeId to, ByteView chunk) = 0;
-    virtual void ended(const host::SnapshotToSend& snapshot, bool arrived) = 0;
+    virtual void ended(const shard_server::SnapshotToSend& snapshot, bool arrived) = 0;
     // Reports that this node cannot read the snapshot. The transfer ends.
     virtual void unreadable(const storage::StorageError& error) = 0;
   };
@@ -53,7 +53,7 @@ class SnapshotCourier {
   // Ends all running transfers without reporting them. Call it before the store closes.
   void stop();
 
-  void begin(host::SnapshotToSend snapshot);
+  void begin(shard_server::SnapshotToSend snapshot);
   // Passes on a reply. Snapshot 0 means all transfers to that node: it could not decode the chunk.
   void heard(NodeId by, replica::SnapshotId snapshot, ChunkWord word);
   // Ends the transfers to this node, because data sent to it may be lost.
@@ -68,9 +68,9 @@ class SnapshotCourier {
   struct Lost {
     NodeId to;
   };
-  using Event = std::variant<host::SnapshotToSend, Heard, Lost>;
+  using Event = std::variant<shard_server::SnapshotToSend, Heard, Lost>;
   struct Transfer {
-    host::SnapshotToSend snapshot;
+    shard_server::SnapshotToSend snapshot;
     Instant deadline;
     std::size_t chunk_bytes = 0;  // The size of the chunk that is on its way.
   };
@@ -82,7 +82,7 @@ class SnapshotCourier {
   // stop.
   [[nodiscard]] bool take(std::vector<Event>& events);
 
-  void handle(host::SnapshotToSend& snapshot);
+  void handle(shard_server::SnapshotToSend& snapshot);
   void handle(const Heard& heard);
   void handle(const Lost& lost);
   void give_up_late();

@@ -2,7 +2,8 @@
 // shard's leader on another node, the leader's replies, and messages from shard to shard. One
 // letter holds everything that a turn has for one node.
 //
-// These types are plain values. broker/host/correspondence.h explains how letters keep their order.
+// These types are plain values. broker/shard_server/correspondence.h explains how letters keep
+// their order.
 #pragma once
 
 #include <chrono>
@@ -79,7 +80,7 @@ struct ReadIndex {
 
 // Carries a QoS 0 message to a node that its writer cannot reach, through exactly one node that
 // reaches both (P-20). Later direct letters belong to `conversation` or a higher one, so the
-// receiver knows which is older (broker/host/correspondence.h).
+// receiver knows which is older (broker/shard_server/correspondence.h).
 struct Relayed {
   NodeId from;
   NodeId to;

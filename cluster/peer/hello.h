@@ -24,7 +24,8 @@ using Id = std::array<std::byte, 16>;
 // (broker/post). A node of level 1 would refuse both.
 inline constexpr std::uint32_t kPulseLevel = 2;
 inline constexpr std::uint32_t kProgressLevel = 2;
-// From this level on, replicas apply the leader's verdicts in an entry (broker/host/seat.h).
+// From this level on, replicas apply the leader's verdicts in an entry
+// (broker/shard_server/seat.h).
 inline constexpr std::uint32_t kVerdictLevel = 3;
 // From this level on, a node that is late says so on the status stream (broker/post).
 inline constexpr std::uint32_t kDelayLevel = 3;

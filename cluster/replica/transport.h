@@ -14,7 +14,8 @@ struct Frame {
   std::vector<raft::Message> messages;
 };
 
-// Thread: the shard thread. Host (broker/host) and the simulator implement this port.
+// Thread: the shard thread. ShardServer (broker/shard_server) and the simulator implement this
+// port.
 class Transport {
  public:
   virtual ~Transport() = default;

@@ -8,8 +8,8 @@
 #include <map>
 #include <string>
 
-#include "broker/host/gossip.h"
-#include "tests/testkit/host_network.h"
+#include "broker/shard_server/gossip.h"
+#include "tests/testkit/server_network.h"
 
 namespace godwit::cluster_sim {
 
@@ -18,7 +18,7 @@ class GossipWatch {
   // Its next process knows nothing.
   void started(std::size_t place) { versions_.at(place).clear(); }
   // Empty: all is well.
-  [[nodiscard]] std::string look(std::size_t place, const host::Gossip& gossip) {
+  [[nodiscard]] std::string look(std::size_t place, const shard_server::Gossip& gossip) {
     for (const auto& [node, member] : gossip.members()) {
       std::uint64_t& last = versions_.at(place)[node];
       if (member.status.version < last) {
@@ -31,7 +31,7 @@ class GossipWatch {
   }
 
  private:
-  std::array<std::map<NodeId, std::uint64_t>, host::kNodes> versions_;
+  std::array<std::map<NodeId, std::uint64_t>, shard_server::kNodes> versions_;
 };
 
 }  // namespace godwit::cluster_sim

@@ -10,16 +10,16 @@
 #include "tests/cluster_sim/gossip_watch.h"
 #include "tests/node_sim/client.h"
 #include "tests/sim/chance.h"
-#include "tests/testkit/host_network.h"
+#include "tests/testkit/server_network.h"
 #include "tests/testkit/world_shards.h"
 
 namespace godwit::cluster_sim {
 namespace {
 
-using host::kNodes;
 using mqtt::Qos;
 using node_sim::ClientPlan;
 using node_sim::SimClient;
+using shard_server::kNodes;
 using testkit::FrontWorld;
 
 constexpr std::uint64_t kClients = 5;
@@ -38,7 +38,7 @@ class World {
         lacks_places_(seed % 4 == 0),
         trace_(readable),
         network_(seed, [this](std::size_t place) {
-          return nodes_.at(place) == nullptr ? nullptr : &nodes_.at(place)->shards().host();
+          return nodes_.at(place) == nullptr ? nullptr : &nodes_.at(place)->shards().server();
         }) {
     for (std::uint64_t number = 0; number < kClients; ++number) {
       clients_.emplace_back(make_plan(number), ledger_, trace_);
@@ -57,10 +57,10 @@ class World {
     limits_.entry_bytes_max = 1 + below(2'000);
     std::vector<NodeId> members;
     for (std::size_t place = 0; place < kNodes; ++place) {
-      members.push_back(host::node_at(place));
+      members.push_back(shard_server::node_at(place));
     }
     for (std::size_t place = 0; place < kNodes; ++place) {
-      disks_.at(place).node = host::node_at(place);
+      disks_.at(place).node = shard_server::node_at(place);
       disks_.at(place).members = members;
       start(place);
     }
@@ -169,7 +169,7 @@ class World {
   }
   // Between all nodes, each time another time.
   void be_slow() {
-    host::NetworkFaults faults = faults_;
+    shard_server::NetworkFaults faults = faults_;
     const bool are_letters = chance_.one_in(2);
     Duration& delay_max = are_letters ? faults.letters_delay_max : faults.frames_delay_max;
     delay_max = std::chrono::milliseconds(below(2000));
@@ -182,7 +182,7 @@ class World {
       trace_.say(now_, "nodes {} and {} do not reach each other", one, other);
       return network_.cut(one, other);
     }
-    using enum host::HostNetwork::Streams;
+    using enum shard_server::ServerNetwork::Streams;
     static constexpr std::array kStreams{kBoth, kFrames, kLetters};
     static constexpr std::array kWhat{"in all", "of elections and logs", "in letters"};
     const std::size_t which = below(kStreams.size());
@@ -190,7 +190,7 @@ class World {
     network_.hold(one, other, kStreams.at(which));
   }
   void die(std::size_t place) {
-    host::Disk& disk = disks_.at(place);
+    shard_server::Disk& disk = disks_.at(place);
     const std::size_t unsynced = disk.store.unsynced();
     const std::size_t kept = chance_.one_in(2) ? unsynced : below(unsynced + 1);
     trace_.say(now_, "node {} dies; {} of {} unsynced writes are left", place, kept, unsynced);
@@ -280,7 +280,7 @@ class World {
     while (steps-- > 0 && nodes_.at(place)->step()) {
     }
     network_.take_from(place, nodes_.at(place)->shards().kit().take_to_peers(), now_);
-    violate(gossip_.look(place, nodes_.at(place)->shards().host().gossip()));
+    violate(gossip_.look(place, nodes_.at(place)->shards().server().gossip()));
   }
 
   void come_or_go(std::size_t number) {
@@ -447,18 +447,18 @@ class World {
   node_sim::Ledger ledger_;
   std::deque<SimClient> clients_;
   std::vector<std::size_t> at_;  // The node that a client has connected to.
-  host::HostLimits limits_;
-  host::NetworkFaults faults_;
+  shard_server::ServerLimits limits_;
+  shard_server::NetworkFaults faults_;
   std::uint64_t goes_away_one_in_ = 1;
   bool has_group_ = false;
   bool has_rules_ = false;
   std::uint64_t pass_milliseconds_max_ = 1;
   Instant now_ = kBegin;
-  std::array<host::Disk, kNodes> disks_;
+  std::array<shard_server::Disk, kNodes> disks_;
   std::array<std::uint8_t, kNodes> lives_{};
   std::array<std::shared_ptr<const access::Policy>, kNodes> policies_;  // Null: all is allowed.
   std::array<std::unique_ptr<FrontWorld>, kNodes> nodes_;  // After the disks: they end first.
-  host::HostNetwork network_;
+  shard_server::ServerNetwork network_;
   GossipWatch gossip_;
   std::optional<std::size_t> away_;
   testkit::SeedOutcome outcome_;

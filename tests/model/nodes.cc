@@ -3,7 +3,7 @@
 namespace godwit::model {
 
 std::size_t Nodes::open(mqtt::ProtocolVersion version, std::uint16_t topic_alias_maximum) {
-  testkit::TestClient& client = cluster_.node(connections_.size() % host::kNodes).open();
+  testkit::TestClient& client = cluster_.node(connections_.size() % shard_server::kNodes).open();
   client.decodes = false;  // An ear does.
   connections_.push_back({&client, Ear(version, topic_alias_maximum)});
   return connections_.size() - 1;
@@ -22,7 +22,7 @@ void Nodes::lose(std::size_t connection) {
 void Nodes::advance_to(Instant now) { cluster_.pass(now - cluster_.now()); }
 
 void Nodes::set_policy(const access::Policy& policy) {
-  for (std::size_t place = 0; place < host::kNodes; ++place) {
+  for (std::size_t place = 0; place < shard_server::kNodes; ++place) {
     cluster_.node(place).set_policy(policy);
   }
 }
@@ -35,7 +35,7 @@ std::vector<Heard> Nodes::take_heard(std::size_t number) {
 
 std::int64_t Nodes::metric(std::string_view name) const {
   std::int64_t sum = 0;
-  for (std::size_t place = 0; place < host::kNodes; ++place) {
+  for (std::size_t place = 0; place < shard_server::kNodes; ++place) {
     sum += cluster_.node(place).metric(name);
   }
   return sum;

@@ -300,8 +300,8 @@ class World {
   sim::Trace trace_;
   Ledger ledger_;
   std::deque<SimClient> clients_;
-  host::Disk disk_;
-  host::HostLimits limits_;
+  shard_server::Disk disk_;
+  shard_server::ServerLimits limits_;
   testkit::WorldOptions options_{.has_shards = true};
   std::unique_ptr<testkit::FrontWorld> node_;
   std::uint8_t life_ = 0;

@@ -7,7 +7,7 @@
 
 #include "broker/records/message_record.h"
 
-namespace godwit::host {
+namespace godwit::shard_server {
 
 using records::AckKind;
 using records::Owned;
@@ -16,13 +16,13 @@ ShardId shard_of_topic(std::string_view topic) {
   return ShardId(static_cast<std::uint16_t>(static_cast<unsigned char>(topic.back()) % kShards));
 }
 
-void Client::request(Host& host, records::Command command, std::optional<Token> token) {
-  host.request({thread_, home_, token.value_or(Token(++tokens_)), std::move(command)});
+void Client::request(ShardServer& server, records::Command command, std::optional<Token> token) {
+  server.request({thread_, home_, token.value_or(Token(++tokens_)), std::move(command)});
 }
 
 // --- connections ---------------------------------------------------------------------------------
 
-void Client::connect(Host& host, bool with_will) {
+void Client::connect(ShardServer& server, bool with_will) {
   // Taken over: the will has no delay, so it goes out (MQTT-3.1.4-3).
   if (owned_) {
     end_connection();
@@ -40,18 +40,18 @@ void Client::connect(Host& host, bool with_will) {
     next_will_ = fmt::format("W{}:{}", thread_.value(), ++wills_);
     open.will = records::Will{make_record("t/w", next_will_, mqtt::Qos::kExactlyOnce), 0};
   }
-  request(host, std::move(open));
+  request(server, std::move(open));
 }
 
-void Client::subscribe(Host& host) {
+void Client::subscribe(ShardServer& server) {
   subscribe_token_ = Token(++tokens_);
-  request(host, records::Subscribe{*owned_, {{"t/#", {.qos = mqtt::Qos::kExactlyOnce}}}},
+  request(server, records::Subscribe{*owned_, {{"t/#", {.qos = mqtt::Qos::kExactlyOnce}}}},
           subscribe_token_);
 }
 
-void Client::disconnect(Host& host, bool orderly) {
+void Client::disconnect(ShardServer& server, bool orderly) {
   const Token token(++tokens_);
-  request(host, records::Close{.by = *owned_, .keeps_will = !orderly}, token);
+  request(server, records::Close{.by = *owned_, .keeps_will = !orderly}, token);
   if (orderly) {
     // Until it is answered, a crash may come first.
     close_token_ = token;
@@ -87,45 +87,45 @@ void Client::lose_connection() {
   connections_ = 0;
 }
 
-bool Client::confirm_end(Host& host) {
+bool Client::confirm_end(ShardServer& server) {
   if (to_confirm_.empty()) {
     return false;
   }
   const shard::Fence fence = to_confirm_.front();
   to_confirm_.pop_front();
-  request(host, records::Fenced{{fence.by.session, fence.by.epoch}, fence.former.epoch});
+  request(server, records::Fenced{{fence.by.session, fence.by.epoch}, fence.former.epoch});
   // Its last word comes too late to mean anything (P-8).
-  request(host,
+  request(server,
           records::Close{.by = {fence.former.session, fence.former.epoch}, .keeps_will = true});
   return true;
 }
 
 // --- what it says --------------------------------------------------------------------------------
 
-void Client::publish(Host& host, const std::string& payload, mqtt::Qos qos,
+void Client::publish(ShardServer& server, const std::string& payload, mqtt::Qos qos,
                      std::optional<Instant> deadline) {
-  send(host, {.topic = "t/1", .payload = payload, .qos = qos, .deadline = deadline});
+  send(server, {.topic = "t/1", .payload = payload, .qos = qos, .deadline = deadline});
 }
 
-void Client::keep(Host& host, const std::string& payload, mqtt::Qos qos) {
+void Client::keep(ShardServer& server, const std::string& payload, mqtt::Qos qos) {
   Message message{.topic = fmt::format("t/kept/{}/{}", static_cast<int>(qos), thread_.value()),
                   .payload = payload,
                   .qos = qos};
   KeptTopic& topic = kept_[message.topic];
   topic.said.push_back(payload);
   message.kept_as = topic.said.size();
-  send(host, std::move(message));
+  send(server, std::move(message));
 }
 
-void Client::send(Host& host, Message message) {
+void Client::send(ShardServer& server, Message message) {
   if (message.qos == mqtt::Qos::kAtLeastOnce) {
-    return send_qos1(host, std::move(message));
+    return send_qos1(server, std::move(message));
   }
   do {
     ++last_packet_id_;
   } while (last_packet_id_ == 0 || outgoing_.contains(last_packet_id_));
   const auto at = outgoing_.emplace(last_packet_id_, Outgoing{std::move(message)}).first;
-  send_qos2(host, mqtt::PacketId(at->first), at->second);
+  send_qos2(server, mqtt::PacketId(at->first), at->second);
 }
 
 std::string Client::record_of(const Message& message) const {
@@ -137,14 +137,14 @@ std::string Client::record_of(const Message& message) const {
   return make_record(message.topic, message.payload, message.qos, lifetime);
 }
 
-void Client::send_qos1(Host& host, Message message) {
+void Client::send_qos1(ShardServer& server, Message message) {
   const std::string record = record_of(message);
   const auto waiting = std::make_shared<Waiting>(Waiting{std::move(message)});
   const auto publish_to = [&](ShardId shard, std::string copy) {
     const Token token(++tokens_);
     ++waiting->shards;
     published_[token] = waiting;
-    host.publish({thread_, shard, token, std::move(copy)});
+    server.publish({thread_, shard, token, std::move(copy)});
   };
   if (!waiting->message.payload.empty()) {
     for (const ShardId shard : around_.routes.shards_of(waiting->message.topic)) {
@@ -156,9 +156,9 @@ void Client::send_qos1(Host& host, Message message) {
   }
 }
 
-void Client::send_qos2(Host& host, mqtt::PacketId packet_id, const Outgoing& outgoing) {
+void Client::send_qos2(ShardServer& server, mqtt::PacketId packet_id, const Outgoing& outgoing) {
   if (outgoing.received) {
-    request(host, records::Qos2Release{*owned_, packet_id});
+    request(server, records::Qos2Release{*owned_, packet_id});
     return;
   }
   const Message& message = outgoing.message;
@@ -170,33 +170,33 @@ void Client::send_qos2(Host& host, mqtt::PacketId packet_id, const Outgoing& out
   if (message.kept_as > 0) {
     destinations.retained = shard_of_topic(message.topic);
   }
-  request(host,
+  request(server,
           records::Qos2Receive{*owned_, packet_id, record_of(message), std::move(destinations)});
 }
 
-void Client::take_retained(Host& host, const std::string& payload) {
+void Client::take_retained(ShardServer& server, const std::string& payload) {
   const Token token(++tokens_);
   taken_retained_[token] = payload;
-  request(host,
+  request(server,
           records::RetainedBatch{*owned_, "t/#",
                                  make_record("t/1", payload, mqtt::Qos::kExactlyOnce), true},
           token);
 }
 
-bool Client::acknowledge(Host& host) {
+bool Client::acknowledge(ShardServer& server) {
   if (to_answer_.empty() || !owned_) {
     return false;
   }
   const ToAnswer answer = to_answer_.front();
   to_answer_.pop_front();
-  request(host, records::Acks{*owned_, {{answer.kind, answer.packet_id}}});
+  request(server, records::Acks{*owned_, {{answer.kind, answer.packet_id}}});
   return true;
 }
 
-void Client::match(const WillToMatch& will, Host& host) const {
-  host.request(
+void Client::match(const WillToMatch& will, ShardServer& server) const {
+  server.request(
       {thread_, will.shard, Token(0),
        records::WillFire{will.session, will.will, {.shards = around_.routes.shards_of("t/w")}}});
 }
 
-}  // namespace godwit::host
+}  // namespace godwit::shard_server

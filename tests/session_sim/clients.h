@@ -13,7 +13,7 @@
 
 #include "tests/session_sim/surroundings.h"
 
-namespace godwit::host {
+namespace godwit::shard_server {
 
 // What was said under a topic that only one client writes to, in order; empty: it was removed.
 struct KeptTopic {
@@ -31,26 +31,26 @@ class Client {
 
   // What it says goes to the node; what the node says comes here.
   // A connection that is still there is taken over.
-  void connect(Host& host, bool with_will);
-  void subscribe(Host& host);
+  void connect(ShardServer& server, bool with_will);
+  void subscribe(ShardServer& server);
   // DISCONNECT, or (not `orderly`) the connection is lost.
-  void disconnect(Host& host, bool orderly);
+  void disconnect(ShardServer& server, bool orderly);
   // The node has crashed.
   void lose_connection();
-  void hear(const Answer& answer, Host& host);
+  void hear(const Answer& answer, ShardServer& server);
   // Answers one of the PUBLISH or PUBREL that it has got; false: there is none.
-  bool acknowledge(Host& host);
+  bool acknowledge(ShardServer& server);
   // Its thread has closed a connection that was taken over (P-9); false: there is none.
-  bool confirm_end(Host& host);
+  bool confirm_end(ShardServer& server);
 
   // For every subscriber. QoS 1 goes to their shards by lanes, and is acknowledged when all have
   // taken it; QoS 2 goes by its own session. Nobody needs it after `deadline`.
-  void publish(Host& host, const std::string& payload, mqtt::Qos qos,
+  void publish(ShardServer& server, const std::string& payload, mqtt::Qos qos,
                std::optional<Instant> deadline = {});
   // The same, and it is the retained message of this client's topic; empty: removes that.
-  void keep(Host& host, const std::string& payload, mqtt::Qos qos);
+  void keep(ShardServer& server, const std::string& payload, mqtt::Qos qos);
   // As if a subscription of its own had matched this retained message.
-  void take_retained(Host& host, const std::string& payload);
+  void take_retained(ShardServer& server, const std::string& payload);
 
   // --- what is known of it ---------------------------------------------------------------------
 
@@ -98,20 +98,20 @@ class Client {
     mqtt::PacketId packet_id;
   };
 
-  void request(Host& host, records::Command command, std::optional<Token> token = {});
-  void send(Host& host, Message message);
-  void send_qos1(Host& host, Message message);
-  void send_qos2(Host& host, mqtt::PacketId packet_id, const Outgoing& outgoing);
+  void request(ShardServer& server, records::Command command, std::optional<Token> token = {});
+  void send(ShardServer& server, Message message);
+  void send_qos1(ShardServer& server, Message message);
+  void send_qos2(ShardServer& server, mqtt::PacketId packet_id, const Outgoing& outgoing);
   void note_acknowledged(const Message& message);
   [[nodiscard]] std::string record_of(const Message& message) const;
 
-  void hear_opened(const shard::Opened& opened, Host& host);
-  void hear_event(const records::SessionEvent& event, Host& host);
-  void hear_session(const records::SessionEvent& event, Host& host);
+  void hear_opened(const shard::Opened& opened, ShardServer& server);
+  void hear_event(const records::SessionEvent& event, ShardServer& server);
+  void hear_session(const records::SessionEvent& event, ShardServer& server);
   void hear_done(Token token);
   void hear_message(const Delivered& delivered);
   // As a router: a will goes to all who subscribe.
-  void match(const WillToMatch& will, Host& host) const;
+  void match(const WillToMatch& will, ShardServer& server) const;
   void end_connection();
 
   Surroundings around_;
@@ -152,4 +152,4 @@ class Client {
 // The shard that keeps the retained message of a topic.
 [[nodiscard]] ShardId shard_of_topic(std::string_view topic);
 
-}  // namespace godwit::host
+}  // namespace godwit::shard_server

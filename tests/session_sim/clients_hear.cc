@@ -6,17 +6,17 @@
 
 #include "tests/session_sim/clients.h"
 
-namespace godwit::host {
+namespace godwit::shard_server {
 
 using records::AckKind;
 
-void Client::hear(const Answer& answer, Host& host) {
+void Client::hear(const Answer& answer, ShardServer& server) {
   if (const auto* told = std::get_if<Told>(&answer)) {
-    hear_event(told->event, host);
+    hear_event(told->event, server);
   } else if (const auto* delivered = std::get_if<Delivered>(&answer)) {
     hear_message(*delivered);
   } else if (const auto* will = std::get_if<WillToMatch>(&answer)) {
-    match(*will, host);
+    match(*will, server);
   } else if (const auto* done = std::get_if<Done>(&answer)) {
     hear_done(done->token);
   }
@@ -50,17 +50,17 @@ void Client::note_acknowledged(const Message& message) {
   }
 }
 
-void Client::hear_event(const records::SessionEvent& event, Host& host) {
+void Client::hear_event(const records::SessionEvent& event, ShardServer& server) {
   if (const auto* opened = std::get_if<shard::Opened>(&event)) {
-    hear_opened(*opened, host);
+    hear_opened(*opened, server);
   } else if (const auto* fence = std::get_if<shard::Fence>(&event)) {
     to_confirm_.push_back(*fence);
   } else if (owned_) {
-    hear_session(event, host);
+    hear_session(event, server);
   }
 }
 
-void Client::hear_opened(const shard::Opened& opened, Host& host) {
+void Client::hear_opened(const shard::Opened& opened, ShardServer& server) {
   if (opened.owner.connection != connection_number(thread_, connections_)) {
     return;
   }
@@ -75,16 +75,16 @@ void Client::hear_opened(const shard::Opened& opened, Host& host) {
   }
   // MQTT-4.4.0-1: what was not answered is sent again, in the old order.
   for (const auto& [packet_id, outgoing] : outgoing_) {
-    send_qos2(host, mqtt::PacketId(packet_id), outgoing);
+    send_qos2(server, mqtt::PacketId(packet_id), outgoing);
   }
 }
 
-void Client::hear_session(const records::SessionEvent& event, Host& host) {
+void Client::hear_session(const records::SessionEvent& event, ShardServer& server) {
   if (const auto* received = std::get_if<shard::Qos2Received>(&event)) {
     const auto found = outgoing_.find(received->packet_id.value());
     if (found != outgoing_.end()) {
       found->second.received = true;
-      send_qos2(host, received->packet_id, found->second);
+      send_qos2(server, received->packet_id, found->second);
     }
   } else if (const auto* completed = std::get_if<shard::Qos2Completed>(&event)) {
     const auto found = outgoing_.find(completed->packet_id.value());
@@ -121,4 +121,4 @@ void Client::hear_message(const Delivered& delivered) {
   to_answer_.push_back({AckKind::kPubrec, delivery.packet_id});
 }
 
-}  // namespace godwit::host
+}  // namespace godwit::shard_server

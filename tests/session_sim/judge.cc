@@ -7,7 +7,7 @@
 
 #include "broker/records/message_record.h"
 
-namespace godwit::host {
+namespace godwit::shard_server {
 namespace {
 
 using Words = std::set<std::string>;
@@ -93,10 +93,10 @@ std::string judge_messages(const std::vector<Client>& clients, Words said) {
   return {};
 }
 
-std::string judge_retained(const std::vector<Client>& clients, Host& host) {
+std::string judge_retained(const std::vector<Client>& clients, ShardServer& server) {
   std::map<std::string, std::string, std::less<>> found;
   for (std::uint16_t shard = 0; shard < kShards; ++shard) {
-    const auto read = host.seat(ShardId(shard))
+    const auto read = server.seat(ShardId(shard))
                           .shard()
                           .for_each_retained([&](records::ShardTime /*time*/, ByteView record) {
                             BigEndianReader reader(record);
@@ -119,4 +119,4 @@ std::string judge_retained(const std::vector<Client>& clients, Host& host) {
   return {};
 }
 
-}  // namespace godwit::host
+}  // namespace godwit::shard_server

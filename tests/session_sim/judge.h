@@ -7,7 +7,7 @@
 
 #include "tests/session_sim/clients.h"
 
-namespace godwit::host {
+namespace godwit::shard_server {
 
 // Both say what is wrong; empty: nothing.
 
@@ -15,6 +15,6 @@ namespace godwit::host {
 [[nodiscard]] std::string judge_messages(const std::vector<Client>& clients,
                                          std::set<std::string> said);
 // At any time when the shards have read their logs.
-[[nodiscard]] std::string judge_retained(const std::vector<Client>& clients, Host& host);
+[[nodiscard]] std::string judge_retained(const std::vector<Client>& clients, ShardServer& server);
 
-}  // namespace godwit::host
+}  // namespace godwit::shard_server

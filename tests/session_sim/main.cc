@@ -7,5 +7,7 @@ int main(int count, char** values) {
       count, values,
       {.name = "godwit_session_sim",
        .about = "A node, its clients and its disk in one thread, over many crashes",
-       .run = [](std::uint64_t seed, bool /*readable*/) { return godwit::host::run_world(seed); }});
+       .run = [](std::uint64_t seed, bool /*readable*/) {
+         return godwit::shard_server::run_world(seed);
+       }});
 }

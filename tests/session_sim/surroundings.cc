@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace godwit::host {
+namespace godwit::shard_server {
 namespace {
 
 records::LaneId far_lane() {
@@ -14,9 +14,9 @@ records::LaneId far_lane() {
 
 }  // namespace
 
-void Routes::begin(Host& host) {
+void Routes::begin(ShardServer& server) {
   filters_ = {};
-  host.for_each_route([&](const RouteTold& route) { hear(route); });
+  server.for_each_route([&](const RouteTold& route) { hear(route); });
 }
 
 void Routes::hear(const RouteTold& route) {
@@ -42,35 +42,35 @@ std::vector<ShardId> Routes::shards_of(std::string_view topic) const {
   return shards;
 }
 
-void FarNode::attach(Host& host) const {
+void FarNode::attach(ShardServer& server) const {
   for (std::uint16_t shard = 0; shard < kShards; ++shard) {
-    host.seat(ShardId(shard)).propose(records::Attach{NodeId(2), far_lane()});
+    server.seat(ShardId(shard)).propose(records::Attach{NodeId(2), far_lane()});
   }
 }
 
-void FarNode::say(Host& host, ShardId shard, std::string payload, std::uint64_t chance) {
+void FarNode::say(ShardServer& server, ShardId shard, std::string payload, std::uint64_t chance) {
   std::vector<std::string>& said = said_.at(shard.value());
   said.push_back(std::move(payload));
   // Near its end, or what is new would never come before the last steps.
   const std::size_t from = said.size() - 1 - std::min<std::size_t>(chance % 4, said.size() - 1);
-  send(host, shard, from, 1 + chance / 4 % 3);
+  send(server, shard, from, 1 + chance / 4 % 3);
 }
 
-void FarNode::send_all(Host& host) const {
+void FarNode::send_all(ShardServer& server) const {
   for (std::uint16_t shard = 0; shard < kShards; ++shard) {
-    send(host, ShardId(shard), 0, said_.at(shard).size());
+    send(server, ShardId(shard), 0, said_.at(shard).size());
   }
 }
 
-void FarNode::send(Host& host, ShardId shard, std::size_t from, std::size_t count) const {
+void FarNode::send(ShardServer& server, ShardId shard, std::size_t from, std::size_t count) const {
   const std::vector<std::string>& said = said_.at(shard.value());
   records::PublishBatch batch{far_lane(), records::LaneSequence(from + 1), {}};
   for (std::size_t place = from; place < std::min(from + count, said.size()); ++place) {
     batch.messages += make_record("t/far", said[place], mqtt::Qos::kExactlyOnce);
   }
   if (!batch.messages.empty()) {
-    host.seat(shard).take_from_lane(std::move(batch));
+    server.seat(shard).take_from_lane(std::move(batch));
   }
 }
 
-}  // namespace godwit::host
+}  // namespace godwit::shard_server

@@ -9,13 +9,13 @@
 
 #include "tests/testkit/node_kit.h"
 
-namespace godwit::host {
+namespace godwit::shard_server {
 
 // What a front knows of the durable sessions of all shards, by what it was told (P-1).
 class Routes {
  public:
   // The node has started: what was in its saved state.
-  void begin(Host& host);
+  void begin(ShardServer& server);
   void hear(const RouteTold& route);
   [[nodiscard]] std::vector<ShardId> shards_of(std::string_view topic) const;
 
@@ -27,17 +27,17 @@ class Routes {
 class FarNode {
  public:
   // To every shard, which has to be told of it in each life of the node.
-  void attach(Host& host) const;
+  void attach(ShardServer& server) const;
   // Says it to a shard, and sends any part of what it has said there.
-  void say(Host& host, ShardId shard, std::string payload, std::uint64_t chance);
+  void say(ShardServer& server, ShardId shard, std::string payload, std::uint64_t chance);
   // Everything, in order.
-  void send_all(Host& host) const;
+  void send_all(ShardServer& server) const;
   [[nodiscard]] const std::vector<std::string>& said(ShardId shard) const {
     return said_.at(shard.value());
   }
 
  private:
-  void send(Host& host, ShardId shard, std::size_t from, std::size_t count) const;
+  void send(ShardServer& server, ShardId shard, std::size_t from, std::size_t count) const;
 
   std::array<std::vector<std::string>, kShards> said_;
 };
@@ -47,4 +47,4 @@ struct Surroundings {
   const Routes& routes;
 };
 
-}  // namespace godwit::host
+}  // namespace godwit::shard_server

@@ -7,7 +7,7 @@
 
 #include "tests/session_sim/judge.h"
 
-namespace godwit::host {
+namespace godwit::shard_server {
 namespace {
 
 constexpr int kLives = 6;
@@ -47,7 +47,7 @@ class World final : public Clock {
       }
     }
     violate(judge_messages(clients_, said_));
-    violate(judge_retained(clients_, node_->host()));
+    violate(judge_retained(clients_, node_->server()));
     for (const Client& client : clients_) {
       outcome_.acknowledged += client.acknowledged().size();
     }
@@ -81,11 +81,11 @@ class World final : public Clock {
       violate("the start of life " + std::to_string(life_) + ": " + node_->problem());
       return;
     }
-    routes_.begin(node_->host());
+    routes_.begin(node_->server());
     node_->settle();
-    far_node_.attach(node_->host());
+    far_node_.attach(node_->server());
     hand_out();
-    violate(judge_retained(clients_, node_->host()));
+    violate(judge_retained(clients_, node_->server()));
   }
   void begin_life() {
     node_.reset();
@@ -112,11 +112,11 @@ class World final : public Clock {
   // Everybody has subscribed before anything is published.
   void subscribe_all() {
     for (Client& client : clients_) {
-      client.connect(node_->host(), false);
+      client.connect(node_->server(), false);
     }
     settle();
     for (Client& client : clients_) {
-      client.subscribe(node_->host());
+      client.subscribe(node_->server());
     }
     settle();
     for (const Client& client : clients_) {
@@ -142,7 +142,7 @@ class World final : public Clock {
       case 5:
       case 6:
         if (one_in(acknowledges_one_in_)) {
-          client.acknowledge(node_->host());
+          client.acknowledge(node_->server());
         }
         return;
       case 7:
@@ -151,12 +151,12 @@ class World final : public Clock {
       case 9:
         return node_->pass(std::chrono::milliseconds(below(50)));
       case 10:
-        client.confirm_end(node_->host());
+        client.confirm_end(node_->server());
         return;
       case 11: {
         const ShardId shard(static_cast<std::uint16_t>(below(kShards)));
-        return far_node_.say(node_->host(), shard, fmt::format("F{}:{}", shard.value(), ++numbers_),
-                             random_());
+        return far_node_.say(node_->server(), shard,
+                             fmt::format("F{}:{}", shard.value(), ++numbers_), random_());
       }
       default:
         node_->turn();
@@ -165,21 +165,21 @@ class World final : public Clock {
   }
 
   void come_or_go(Client& client) {
-    Host& host = node_->host();
+    ShardServer& server = node_->server();
     if (client.connecting()) {
       return;
     }
     if (!client.connected()) {
-      return client.connect(host, one_in(2));
+      return client.connect(server, one_in(2));
     }
     switch (below(4)) {
       case 0:
-        return client.disconnect(host, true);
+        return client.disconnect(server, true);
       case 1:
         // The connection is still there when the next one comes.
-        return client.connect(host, one_in(2));
+        return client.connect(server, one_in(2));
       default:
-        return client.disconnect(host, false);
+        return client.disconnect(server, false);
     }
   }
 
@@ -188,7 +188,7 @@ class World final : public Clock {
     if (!client.connected()) {
       return;
     }
-    Host& host = node_->host();
+    ShardServer& server = node_->server();
     const mqtt::Qos qos = one_in(3) ? mqtt::Qos::kExactlyOnce : mqtt::Qos::kAtLeastOnce;
     const char letter = qos == mqtt::Qos::kAtLeastOnce ? 'a' : 'A';
     std::string payload =
@@ -196,20 +196,20 @@ class World final : public Clock {
     switch (below(8)) {
       case 0:
         payload = one_in(3) ? "" : payload;
-        client.keep(host, payload, qos);
+        client.keep(server, payload, qos);
         break;
       case 1:
         payload = fmt::format("R{}:{}", client.thread().value(), numbers_);
-        client.take_retained(host, payload);
+        client.take_retained(server, payload);
         break;
       case 2: {
         const Instant deadline = now() + std::chrono::minutes(below(3) * 40);
         deadlines_[payload] = deadline;
-        client.publish(host, payload, qos, deadline);
+        client.publish(server, payload, qos, deadline);
         break;
       }
       default:
-        client.publish(host, payload, qos);
+        client.publish(server, payload, qos);
     }
     said_.insert(payload);
   }
@@ -226,9 +226,9 @@ class World final : public Clock {
       if (const auto* delivered = std::get_if<Delivered>(&one.answer)) {
         check_lifetime(*delivered);
       }
-      clients_.at(one.to.value()).hear(one.answer, node_->host());
+      clients_.at(one.to.value()).hear(one.answer, node_->server());
     }
-    violate(node_->host().failure());
+    violate(node_->server().failure());
   }
   // MQTT-3.3.2-5, with a minute for the way; what is in flight is sent again whenever that is.
   void check_lifetime(const Delivered& delivered) {
@@ -252,15 +252,15 @@ class World final : public Clock {
 
   // All connect, and everything is brought to its end.
   void drain() {
-    far_node_.send_all(node_->host());
+    far_node_.send_all(node_->server());
     int quiet = 0;
     for (int round = 0; round < kDrainRoundsMax && outcome_.violation.empty(); ++round) {
       bool busy = false;
       for (Client& client : clients_) {
         if (!client.connected() && !client.connecting()) {
-          client.connect(node_->host(), false);
+          client.connect(node_->server(), false);
         }
-        while (client.acknowledge(node_->host()) || client.confirm_end(node_->host())) {
+        while (client.acknowledge(node_->server()) || client.confirm_end(node_->server())) {
           busy = true;
         }
         busy = busy || !client.connected() || !client.idle();
@@ -276,7 +276,7 @@ class World final : public Clock {
 
   std::mt19937_64 random_;
   Disk disk_;
-  HostLimits limits_;
+  ServerLimits limits_;
   Routes routes_;
   FarNode far_node_;
   std::unique_ptr<NodeKit> node_;
@@ -294,4 +294,4 @@ class World final : public Clock {
 
 Outcome run_world(std::uint64_t seed) { return World(seed).run(); }
 
-}  // namespace godwit::host
+}  // namespace godwit::shard_server

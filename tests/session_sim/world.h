@@ -18,10 +18,10 @@
 #include "tests/session_sim/clients.h"
 #include "tests/testkit/seeds.h"
 
-namespace godwit::host {
+namespace godwit::shard_server {
 
 using Outcome = testkit::SeedOutcome;
 
 [[nodiscard]] Outcome run_world(std::uint64_t seed);
 
-}  // namespace godwit::host
+}  // namespace godwit::shard_server

@@ -5,7 +5,7 @@
   mutants.py --clean DIR       sees that no program or library of a build has any
 
 A bug is found when a scenario (build/mutants/bin/raft_scenarios) or a simulator (godwit_sim,
-godwit_session_sim, godwit_host_sim, godwit_node_sim, godwit_cluster_sim, godwit_storm_sim,
+godwit_session_sim, godwit_server_sim, godwit_node_sim, godwit_cluster_sim, godwit_storm_sim,
 model_check_nodes, model_check_store, N seeds each) fails with it, also by a CHECK. Fails if one survives.
 """
 
@@ -25,7 +25,7 @@ SECONDS_MAX = 300
 SESSION_SECONDS_MAX = 60
 NOT_STARTED = (126, 127)  # prlimit ends with these if it cannot run the program.
 OF_THE_BROKER = 300  # Numbers from here on: consensus is not concerned.
-OF_SNAPSHOTS = {211, 359, 360, 361}  # Of states; only godwit_host_sim has replicas of them.
+OF_SNAPSHOTS = {211, 359, 360, 361}  # Of states; only godwit_server_sim has replicas of them.
 OF_THE_CLUSTER = {*range(332, 337), 340, 341, *range(362, 400), *range(412, 430)}  # They take several brokers.
 OF_THE_MODEL = {*range(382, 385), *range(417, 421)}  # Found without any fault.
 OF_STORMS = {395, 427}  # They take a load that makes a node slow.
@@ -95,7 +95,7 @@ def find(mutant, options):
     """What found it, or None."""
     found = None
     if mutant.number in OF_SNAPSHOTS:
-        return find_by_seed("godwit_host_sim", mutant, options, SECONDS_MAX)
+        return find_by_seed("godwit_server_sim", mutant, options, SECONDS_MAX)
     if mutant.number in OF_STORMS:
         return find_by_seed("godwit_storm_sim", mutant, options, SECONDS_MAX)
     if mutant.number in OF_THE_MODEL:

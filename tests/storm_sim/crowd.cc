@@ -21,7 +21,7 @@ Crowd::Crowd(SlowCluster& cluster, CrowdPlan plan, std::uint64_t seed)
     const std::size_t number = clients_.size();
     clients_.push_back({.habit = habit,
                         .id = habit == Habit::kSharesId ? "same" : std::to_string(number),
-                        .place = number % host::kNodes});
+                        .place = number % shard_server::kNodes});
   }
 }
 
@@ -86,7 +86,7 @@ void Crowd::connect(Client& client) {
 void Crowd::try_again(Client& client) {
   client.connection = nullptr;
   client.is_in = false;
-  client.place = (client.place + 1) % host::kNodes;
+  client.place = (client.place + 1) % shard_server::kNodes;
   client.due = cluster_->now() + up_to(kRetryWithin);
 }
 

@@ -2,20 +2,23 @@
 
 #include <utility>
 
-#include "broker/host/driver_options.h"
+#include "broker/shard_server/driver_options.h"
 
 namespace godwit::storm_sim {
 
 SlowCluster::SlowCluster(std::uint64_t seed, Duration message_time)
     : message_time_(message_time), network_(seed, [this](std::size_t place) {
-        return node(place) == nullptr ? nullptr : &node(place)->shards().host();
+        return node(place) == nullptr ? nullptr : &node(place)->shards().server();
       }) {
-  for (std::size_t place = 0; place < host::kNodes; ++place) {
+  for (std::size_t place = 0; place < shard_server::kNodes; ++place) {
     Node& one = nodes_.at(place);
-    one.disk.node = host::node_at(place);
-    one.disk.members = {host::node_at(0), host::node_at(1), host::node_at(2)};
-    const testkit::WorldProcess process{
-        .disk = one.disk, .begins = now_, .limits = {}, .options = host::driver_options(true)};
+    one.disk.node = shard_server::node_at(place);
+    one.disk.members = {shard_server::node_at(0), shard_server::node_at(1),
+                        shard_server::node_at(2)};
+    const testkit::WorldProcess process{.disk = one.disk,
+                                        .begins = now_,
+                                        .limits = {},
+                                        .options = shard_server::driver_options(true)};
     one.world = std::make_unique<testkit::FrontWorld>(
         testkit::WorldOptions{.has_shards = true, .process = &process});
     one.world->shards().kit().slow_down(message_time);
@@ -29,13 +32,13 @@ SlowCluster::SlowCluster(std::uint64_t seed, Duration message_time)
 
 void SlowCluster::tick() {
   now_ += kTick;
-  for (std::size_t place = 0; place < host::kNodes; ++place) {
+  for (std::size_t place = 0; place < shard_server::kNodes; ++place) {
     if (node(place) != nullptr && !is_busy(place)) {
       turn(place);
     }
   }
   network_.deliver(now_);
-  if (now_.time_since_epoch() % host::ShardTurn::kWatchInterval == Duration::zero()) {
+  if (now_.time_since_epoch() % shard_server::ShardTurn::kWatchInterval == Duration::zero()) {
     announce_delays();
   }
 }
@@ -44,7 +47,7 @@ void SlowCluster::turn(std::size_t place) {
   // They are a turn of the front, a commit, a turn of the shards, and the front again.
   constexpr int kSteps = 4;
   Node& one = nodes_.at(place);
-  host::NodeKit& kit = one.world->shards().kit();
+  shard_server::NodeKit& kit = one.world->shards().kit();
   network_.take_from(place, kit.take_to_peers(), now_);
   one.late_from = kit.late_from();
   one.world->pass_time(now_ - one.world->now());
@@ -64,13 +67,13 @@ void SlowCluster::turn(std::size_t place) {
 }
 
 void SlowCluster::announce_delays() {
-  for (std::size_t late = 0; late < host::kNodes; ++late) {
+  for (std::size_t late = 0; late < shard_server::kNodes; ++late) {
     if (node(late) == nullptr || now_ < nodes_.at(late).late_from) {
       continue;
     }
     for (const Node& one : nodes_) {
       if (one.world != nullptr) {
-        one.world->shards().host().delayed(host::node_at(late));
+        one.world->shards().server().delayed(shard_server::node_at(late));
       }
     }
   }
@@ -80,9 +83,9 @@ std::int64_t SlowCluster::leaders_lost() const {
   std::int64_t lost = 0;
   for (const Node& one : nodes_) {
     if (one.world != nullptr) {
-      const host::Probe& probe = one.world->shards().host().probe();
-      lost += probe.leaders_lost(host::LeaderLoss::kNoQuorum) +
-              probe.leaders_lost(host::LeaderLoss::kReplaced);
+      const shard_server::Probe& probe = one.world->shards().server().probe();
+      lost += probe.leaders_lost(shard_server::LeaderLoss::kNoQuorum) +
+              probe.leaders_lost(shard_server::LeaderLoss::kReplaced);
     }
   }
   return lost;

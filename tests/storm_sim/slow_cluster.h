@@ -6,7 +6,7 @@
 #include <memory>
 
 #include "tests/testkit/front_world.h"
-#include "tests/testkit/host_network.h"
+#include "tests/testkit/server_network.h"
 #include "tests/testkit/world_shards.h"
 
 namespace godwit::storm_sim {
@@ -36,7 +36,7 @@ class SlowCluster {
 
  private:
   struct Node {
-    host::Disk disk;
+    shard_server::Disk disk;
     std::unique_ptr<testkit::FrontWorld> world;  // It ends before the disk.
     std::vector<testkit::FrontWorld::Reading> packet_counts;
     std::int64_t packets = 0;
@@ -50,8 +50,8 @@ class SlowCluster {
 
   const Duration message_time_;
   Instant now_{std::chrono::hours(1)};
-  std::array<Node, host::kNodes> nodes_;
-  host::HostNetwork network_;
+  std::array<Node, shard_server::kNodes> nodes_;
+  shard_server::ServerNetwork network_;
 };
 
 }  // namespace godwit::storm_sim

@@ -131,7 +131,7 @@ class Storm {
 
   void strike() {
     if (event_ == Event::kStall) {
-      cluster_.stall(between(0, host::kNodes - 1), kStallTime);
+      cluster_.stall(between(0, shard_server::kNodes - 1), kStallTime);
     } else if (event_ == Event::kKill) {
       crowd_.lose_node(kVictim);
       cluster_.kill(kVictim);
@@ -170,7 +170,8 @@ class Storm {
     expect(longest_wait_ <= kBystanderWaitMax + excused,
            fmt::format("a bystander waited {:.2f} s", in_seconds(longest_wait_)));
     // A message costs the first node one step in its replica, and two packets for its own clients.
-    const std::size_t nodes = event_ == Event::kKill ? host::kNodes - 1 : host::kNodes;
+    const std::size_t nodes =
+        event_ == Event::kKill ? shard_server::kNodes - 1 : shard_server::kNodes;
     const std::size_t messages = plan_.habits.size() * plan_.messages;
     const Duration needed = message_time_ * static_cast<int>(messages + 2 * messages / nodes);
     expect(took <= needed * 3 / 2 + excused + plan_.spread + seconds(2),

@@ -1,9 +1,9 @@
 # Several programs share each of these libraries, so that no source is compiled twice.
 
 add_testkit(host_testkit
-  SOURCES cluster_traffic.cc host_cluster.cc host_network.cc node_kit.cc state_rows.cc
-  HEADERS cluster_traffic.h host_cluster.h host_network.h node_kit.h
-  MAY_USE base mqtt session routing records storage shard raft replica host
+  SOURCES cluster_traffic.cc node_kit.cc server_cluster.cc server_network.cc state_rows.cc
+  HEADERS cluster_traffic.h node_kit.h server_cluster.h server_network.h
+  MAY_USE base mqtt session routing records storage shard raft replica shard_server
   PACKAGES fmt::fmt)
 
 add_testkit(testkit

@@ -11,15 +11,15 @@ namespace godwit::testkit {
 // Elections, attachments and the first leases.
 constexpr Duration kUntilReady = std::chrono::seconds(5);
 
-BrokerCluster::BrokerCluster(const WorldOptions& options, const host::HostLimits& limits)
+BrokerCluster::BrokerCluster(const WorldOptions& options, const shard_server::ServerLimits& limits)
     : options_(options), limits_(limits), network_(1, [this](std::size_t place) {
-        return nodes_.at(place) == nullptr ? nullptr : &node(place).shards().host();
+        return nodes_.at(place) == nullptr ? nullptr : &node(place).shards().server();
       }) {
   std::vector<NodeId> members;
-  for (std::size_t place = 0; place < host::kNodes; ++place) {
-    members.push_back(host::node_at(place));
+  for (std::size_t place = 0; place < shard_server::kNodes; ++place) {
+    members.push_back(shard_server::node_at(place));
   }
-  for (std::size_t place = 0; place < host::kNodes; ++place) {
+  for (std::size_t place = 0; place < shard_server::kNodes; ++place) {
     disks_.at(place).node = members[place];
     disks_.at(place).members = members;
     start(place);
@@ -44,7 +44,7 @@ void BrokerCluster::kill(std::size_t place) {
 
 void BrokerCluster::pass(Duration time) {
   for (const Instant end = now_ + time; now_ < end;) {
-    for (std::size_t place = 0; place < host::kNodes; ++place) {
+    for (std::size_t place = 0; place < shard_server::kNodes; ++place) {
       if (nodes_.at(place) != nullptr) {
         node(place).settle();
         network_.take_from(place, node(place).shards().kit().take_to_peers(), now_);

@@ -1,5 +1,5 @@
-// Three brokers with a replica of every shard, in one thread: fronts, hosts, disks, and a network
-// between them that loses nothing unless a test says so.
+// Three brokers with a replica of every shard, in one thread: fronts, shard servers, disks, and a
+// network between them that loses nothing unless a test says so.
 #pragma once
 
 #include <array>
@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "tests/testkit/front_world.h"
-#include "tests/testkit/host_network.h"
+#include "tests/testkit/server_network.h"
 #include "tests/testkit/world_shards.h"
 
 namespace godwit::testkit {
@@ -15,7 +15,8 @@ namespace godwit::testkit {
 class BrokerCluster {
  public:
   // `options`: of every node, beside its shards. Returns when clients may come to all of them.
-  explicit BrokerCluster(const WorldOptions& options = {}, const host::HostLimits& limits = {});
+  explicit BrokerCluster(const WorldOptions& options = {},
+                         const shard_server::ServerLimits& limits = {});
 
   // Whatever is due by then happens, everywhere.
   void pass(Duration time);
@@ -37,13 +38,13 @@ class BrokerCluster {
   void kill(std::size_t place);
   // Of nodes that start from now on.
   [[nodiscard]] WorldOptions& options() { return options_; }
-  [[nodiscard]] host::HostLimits& limits() { return limits_; }
+  [[nodiscard]] shard_server::ServerLimits& limits() { return limits_; }
   void start(std::size_t place);
   void cut_off(std::size_t place, bool is_cut_off) { network_.cut_off(place, is_cut_off); }
   // Nothing goes between these two.
   void cut(std::size_t one, std::size_t other) { network_.cut(one, other); }
   // What goes between these two comes late.
-  using Streams = host::HostNetwork::Streams;
+  using Streams = shard_server::ServerNetwork::Streams;
   void hold(std::size_t one, std::size_t other, Streams streams = Streams::kBoth) {
     network_.hold(one, other, streams);
   }
@@ -54,12 +55,13 @@ class BrokerCluster {
   static constexpr Duration kSoon = std::chrono::milliseconds(200);
 
   WorldOptions options_;
-  host::HostLimits limits_;
+  shard_server::ServerLimits limits_;
   Instant now_{std::chrono::hours(1)};
-  std::array<host::Disk, host::kNodes> disks_;
-  std::array<std::uint8_t, host::kNodes> lives_{};
-  std::array<std::unique_ptr<FrontWorld>, host::kNodes> nodes_;  // They end before the disks.
-  host::HostNetwork network_;
+  std::array<shard_server::Disk, shard_server::kNodes> disks_;
+  std::array<std::uint8_t, shard_server::kNodes> lives_{};
+  std::array<std::unique_ptr<FrontWorld>, shard_server::kNodes>
+      nodes_;  // They end before the disks.
+  shard_server::ServerNetwork network_;
 };
 
 }  // namespace godwit::testkit

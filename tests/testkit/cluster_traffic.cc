@@ -4,7 +4,7 @@
 
 #include "broker/records/message_record.h"
 
-namespace godwit::host {
+namespace godwit::shard_server {
 namespace {
 
 constexpr ThreadIndex kThread{0};
@@ -24,19 +24,19 @@ void ClusterTraffic::hear(const records::Answer& answer) {
   }
 }
 
-void ClusterTraffic::publish(HostCluster& cluster, ShardId shard) {
+void ClusterTraffic::publish(ServerCluster& cluster, ShardId shard) {
   const auto leader = cluster.leader(shard);
   if (!leader) {
     return;
   }
   const std::uint64_t number = ++published_;
   const std::string topic = std::to_string(number) + "/" + std::to_string(number % 4);
-  cluster.host(*leader).publish(
+  cluster.server(*leader).publish(
       {kThread, shard, Token(number),
        records::to_keep(make_record(topic, std::to_string(number), mqtt::Qos::kAtLeastOnce))});
 }
 
-void ClusterTraffic::open(HostCluster& cluster, ShardId shard, std::size_t client) {
+void ClusterTraffic::open(ServerCluster& cluster, ShardId shard, std::size_t client) {
   const std::string name = "client-" + std::to_string(client);
   request(
       cluster, shard,
@@ -49,25 +49,25 @@ void ClusterTraffic::open(HostCluster& cluster, ShardId shard, std::size_t clien
                     .queue_bytes_max = 100'000});
 }
 
-void ClusterTraffic::subscribe(HostCluster& cluster, ShardId shard, std::size_t client,
+void ClusterTraffic::subscribe(ServerCluster& cluster, ShardId shard, std::size_t client,
                                std::size_t filter) {
   request(cluster, shard,
           records::Subscribe{owned(shard, client),
                              {{filter_name(filter), {.qos = mqtt::Qos::kAtLeastOnce}}}});
 }
 
-void ClusterTraffic::unsubscribe(HostCluster& cluster, ShardId shard, std::size_t client,
+void ClusterTraffic::unsubscribe(ServerCluster& cluster, ShardId shard, std::size_t client,
                                  std::size_t filter) {
   request(cluster, shard, records::Unsubscribe{owned(shard, client), {filter_name(filter)}});
 }
 
-void ClusterTraffic::end(HostCluster& cluster, ShardId shard, std::size_t client) {
+void ClusterTraffic::end(ServerCluster& cluster, ShardId shard, std::size_t client) {
   request(cluster, shard, records::Close{.by = owned(shard, client), .expiry_interval_seconds = 0});
 }
 
-void ClusterTraffic::request(HostCluster& cluster, ShardId shard, records::Command command) {
+void ClusterTraffic::request(ServerCluster& cluster, ShardId shard, records::Command command) {
   if (const auto leader = cluster.leader(shard)) {
-    cluster.host(*leader).request({kThread, shard, Token(), std::move(command)});
+    cluster.server(*leader).request({kThread, shard, Token(), std::move(command)});
   }
 }
 
@@ -76,10 +76,10 @@ records::Owned ClusterTraffic::owned(ShardId shard, std::size_t client) const {
   return found == owners_.end() ? records::Owned() : found->second;
 }
 
-std::string ClusterTraffic::missing(Host& host) const {
+std::string ClusterTraffic::missing(ShardServer& server) const {
   std::set<std::uint64_t> left = acknowledged_;
   for (std::uint16_t shard = 0; shard < kShards; ++shard) {
-    const auto read = host.seat(ShardId(shard))
+    const auto read = server.seat(ShardId(shard))
                           .shard()
                           .for_each_retained([&](records::ShardTime /*time*/, ByteView record) {
                             left.erase(std::stoull(payload_of(as_text(record))));
@@ -91,4 +91,4 @@ std::string ClusterTraffic::missing(Host& host) const {
   return left.empty() ? "" : "message " + std::to_string(*left.begin());
 }
 
-}  // namespace godwit::host
+}  // namespace godwit::shard_server

@@ -1,13 +1,13 @@
-// What fronts ask the leaders of a HostCluster, and what they were promised.
+// What fronts ask the leaders of a ServerCluster, and what they were promised.
 #pragma once
 
 #include <map>
 #include <set>
 #include <string>
 
-#include "tests/testkit/host_cluster.h"
+#include "tests/testkit/server_cluster.h"
 
-namespace godwit::host {
+namespace godwit::shard_server {
 
 class ClusterTraffic {
  public:
@@ -16,20 +16,20 @@ class ClusterTraffic {
   // Each is asked of whoever leads the shard; of nobody if none does.
 
   // A message on a topic of its own, to be kept there.
-  void publish(HostCluster& cluster, ShardId shard);
+  void publish(ServerCluster& cluster, ShardId shard);
   // Client and filter are numbers of few; what is not possible is ignored there.
-  void open(HostCluster& cluster, ShardId shard, std::size_t client);
-  void subscribe(HostCluster& cluster, ShardId shard, std::size_t client, std::size_t filter);
-  void unsubscribe(HostCluster& cluster, ShardId shard, std::size_t client, std::size_t filter);
+  void open(ServerCluster& cluster, ShardId shard, std::size_t client);
+  void subscribe(ServerCluster& cluster, ShardId shard, std::size_t client, std::size_t filter);
+  void unsubscribe(ServerCluster& cluster, ShardId shard, std::size_t client, std::size_t filter);
   // With the session.
-  void end(HostCluster& cluster, ShardId shard, std::size_t client);
+  void end(ServerCluster& cluster, ShardId shard, std::size_t client);
 
   [[nodiscard]] std::size_t acknowledged() const { return acknowledged_.size(); }
   // Of what was acknowledged, something that this node does not have; empty: it has all.
-  [[nodiscard]] std::string missing(Host& host) const;
+  [[nodiscard]] std::string missing(ShardServer& server) const;
 
  private:
-  static void request(HostCluster& cluster, ShardId shard, records::Command command);
+  static void request(ServerCluster& cluster, ShardId shard, records::Command command);
   [[nodiscard]] records::Owned owned(ShardId shard, std::size_t client) const;
 
   std::uint64_t published_ = 0;
@@ -37,4 +37,4 @@ class ClusterTraffic {
   std::map<std::pair<ShardId, std::size_t>, records::Owned> owners_;
 };
 
-}  // namespace godwit::host
+}  // namespace godwit::shard_server

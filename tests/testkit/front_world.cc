@@ -54,8 +54,8 @@ FrontWorld::FrontWorld(const WorldOptions& options)
   }
   if (options.has_shards) {
     shards_ = std::make_unique<WorldShards>(options.process, options.thread_count, now_);
-    shards_->host().use(options.logins);
-    shards_->host().set_policy(*policy);
+    shards_->server().use(options.logins);
+    shards_->server().set_policy(*policy);
     for (Thread& thread : threads_) {
       shards_->introduce(*thread.front);
     }
@@ -147,7 +147,7 @@ void FrontWorld::identify(TestClient& client, front::PeerIdentity identity) {
 
 void FrontWorld::set_policy(const access::Policy& policy) {
   if (shards_ != nullptr) {
-    shards_->host().set_policy(policy);
+    shards_->server().set_policy(policy);
   }
   for (Thread& thread : threads_) {
     front::Turn turn{now_};

@@ -6,7 +6,7 @@
 
 #include "broker/records/message_record.h"
 
-namespace godwit::host {
+namespace godwit::shard_server {
 namespace {
 
 constexpr std::uint64_t kWallAtStart = 1'700'000'000'000;
@@ -63,31 +63,31 @@ replica::DriverOptions test_driver_options() {
   return options;
 }
 
-NodeKit::NodeKit(Disk& disk, std::uint8_t life, Instant now, const HostLimits& limits,
+NodeKit::NodeKit(Disk& disk, std::uint8_t life, Instant now, const ServerLimits& limits,
                  std::uint16_t thread_count, const replica::DriverOptions& options)
     : store_(disk), random_(std::uint64_t{disk.node.value()} << 8U | life), now_(now) {
   start(disk, life, limits, thread_count, options);
-  turn_ = std::make_unique<ShardTurn>(*host_, static_cast<TurnOutput&>(*this), thread_count);
+  turn_ = std::make_unique<ShardTurn>(*server_, static_cast<TurnOutput&>(*this), thread_count);
 }
 
-void NodeKit::start(Disk& disk, std::uint8_t life, const HostLimits& limits,
+void NodeKit::start(Disk& disk, std::uint8_t life, const ServerLimits& limits,
                     std::uint16_t thread_count, const replica::DriverOptions& options) {
   records::LaneId process;
   process.bytes.front() = std::byte{life};
   process.bytes[1] = static_cast<std::byte>(disk.node.value());
   commit_cycle_ = std::make_unique<replica::CommitCycle>(disk.store, disk.markers);
-  host_ = std::make_unique<Host>(
-      HostPorts{store_, *this, *this, probe_, sheet_},
-      HostIdentity{.node = disk.node,
-                   .thread_count = thread_count,
-                   .process = process,
-                   .hash_key = {life, 3},
-                   .is_clustered = disk.members.size() > 1,
-                   .shard_count = kShards,
-                   .wall_at_start = records::from_milliseconds(
-                       kWallAtStart + static_cast<std::uint64_t>(now_.time_since_epoch() /
-                                                                 std::chrono::milliseconds(1))),
-                   .started = now_},
+  server_ = std::make_unique<ShardServer>(
+      ServerPorts{store_, *this, *this, probe_, sheet_},
+      ServerIdentity{.node = disk.node,
+                     .thread_count = thread_count,
+                     .process = process,
+                     .hash_key = {life, 3},
+                     .is_clustered = disk.members.size() > 1,
+                     .shard_count = kShards,
+                     .wall_at_start = records::from_milliseconds(
+                         kWallAtStart + static_cast<std::uint64_t>(now_.time_since_epoch() /
+                                                                   std::chrono::milliseconds(1))),
+                     .started = now_},
       limits, options);
   const raft::ReplicaId replica(disk.node.value());
   raft::Configuration::Parts members;
@@ -108,19 +108,19 @@ void NodeKit::start(Disk& disk, std::uint8_t life, const HostLimits& limits,
       recovered.applied.configuration = raft::Configuration::make(members).value();
       commit_cycle_->create(group_of(shard), replica, recovered.applied.configuration);
     }
-    const auto added = host_->add(shard, replica, std::move(recovered), generation);
+    const auto added = server_->add(shard, replica, std::move(recovered), generation);
     problem_ += added ? "" : added.error().text;
   }
   for (const NodeId node : disk.members) {
     if (node != disk.node) {
-      host_->met(node, true);
+      server_->met(node, true);
     }
   }
 }
 
 void NodeKit::take_finished() {
   for (const Finished& one : std::exchange(finished_, {})) {
-    host_->finish(one);
+    server_->finish(one);
   }
 }
 
@@ -131,8 +131,8 @@ void NodeKit::turn() {
 
 void NodeKit::turn_alone() {
   take_finished();
-  host_->turn();
-  write(host_->take_work());
+  server_->turn();
+  write(server_->take_work());
 }
 
 void NodeKit::write(std::vector<replica::CommitWork> work) { move_behind(gathered_, work); }
@@ -152,16 +152,16 @@ void NodeKit::answer(ThreadIndex front, std::vector<Answer>& answers) {
   }
 }
 
-// A host refuses some things at once, and a test need not run a turn to see that.
+// A shard server refuses some things at once, and a test need not run a turn to see that.
 std::vector<Answers::One> NodeKit::answers() {
-  Answers since_turn = host_->take_answers();
+  Answers since_turn = server_->take_answers();
   move_behind(answers_, since_turn.all);
   return std::exchange(answers_, {});
 }
 
 Instant NodeKit::now() const {
   for (std::uint16_t shard = 0; shard < kShards && message_time_ > Duration::zero(); ++shard) {
-    const std::int64_t queued = host_->seat(ShardId(shard)).shard().sessions().queued().messages;
+    const std::int64_t queued = server_->seat(ShardId(shard)).shard().sessions().queued().messages;
     time_spent_ += message_time_ * std::abs(queued - std::exchange(queued_.at(shard), queued));
   }
   return now_ + time_spent_;
@@ -212,4 +212,4 @@ std::string payload_of(std::string_view record) {
   return std::string(as_text(records::take_record(reader).value().payload));
 }
 
-}  // namespace godwit::host
+}  // namespace godwit::shard_server

@@ -1,5 +1,6 @@
-// A node with some shards: a host, the commit cycle, and stores in memory whose power can be cut.
-// Threads are steps that the test takes when it likes. Alone, if its disk says nothing else.
+// A node with some shards: a shard server, the commit cycle, and stores in memory whose power can
+// be cut. Threads are steps that the test takes when it likes. Alone, if its disk says nothing
+// else.
 #pragma once
 
 #include <array>
@@ -9,11 +10,11 @@
 #include <string>
 #include <vector>
 
-#include "broker/host/shard_turn.h"
+#include "broker/shard_server/shard_turn.h"
 #include "storage/memory_marker_store.h"
 #include "storage/memory_store.h"
 
-namespace godwit::host {
+namespace godwit::shard_server {
 
 inline constexpr std::uint16_t kShards = 3;
 inline constexpr std::uint16_t kThreads = 2;  // That are told of routes.
@@ -55,21 +56,21 @@ class FaultyStore final : public storage::Store {
 class NodeKit final : public Clock, public Random, private TurnOutput {
  public:
   // The `life`-th process on this disk, which starts at that time.
-  NodeKit(Disk& disk, std::uint8_t life, Instant now, const HostLimits& limits = {},
+  NodeKit(Disk& disk, std::uint8_t life, Instant now, const ServerLimits& limits = {},
           std::uint16_t thread_count = kThreads,
           const replica::DriverOptions& options = test_driver_options());
 
   // The shard thread's turn; then answers are there.
   void turn();
-  // Runs a turn of the host before any front exists. The host keeps its answers.
+  // Runs a turn of the shard server before any front exists. The shard server keeps its answers.
   void turn_alone();
   // The commit thread takes what has gathered; the shard thread hears of it in its next turn.
   void cycle();
-  // The host hears what the commit thread has finished, as it does at the begin of a turn.
+  // The shard server hears what the commit thread has finished, as it does at the begin of a turn.
   void take_finished();
   // A cycle, or a turn, has something to do.
   [[nodiscard]] bool gathers() const { return !gathered_.empty(); }
-  [[nodiscard]] bool has_news() const { return !finished_.empty() || host_->has_work(); }
+  [[nodiscard]] bool has_news() const { return !finished_.empty() || server_->has_work(); }
   void pass(Duration time) { now_ += time; }
   // For whoever has a clock of his own.
   void be_at(Instant now) { now_ = now; }
@@ -82,7 +83,7 @@ class NodeKit final : public Clock, public Random, private TurnOutput {
   // One of each, and the answers.
   std::vector<Answers::One> round();
 
-  [[nodiscard]] Host& host() { return *host_; }
+  [[nodiscard]] ShardServer& server() { return *server_; }
   [[nodiscard]] std::vector<Answers::One> answers();
   [[nodiscard]] ToPeers take_to_peers() { return std::exchange(to_peers_, {}); }
   [[nodiscard]] Instant late_from() const { return turn_->late_from(); }
@@ -92,7 +93,7 @@ class NodeKit final : public Clock, public Random, private TurnOutput {
   [[nodiscard]] std::uint64_t next_u64() override { return random_(); }
 
  private:
-  void start(Disk& disk, std::uint8_t life, const HostLimits& limits, std::uint16_t thread_count,
+  void start(Disk& disk, std::uint8_t life, const ServerLimits& limits, std::uint16_t thread_count,
              const replica::DriverOptions& options);
   // TurnOutput.
   void write(std::vector<replica::CommitWork> work) override;
@@ -105,7 +106,7 @@ class NodeKit final : public Clock, public Random, private TurnOutput {
   MetricSheet sheet_;
   raft::Probe probe_{sheet_};
   std::unique_ptr<replica::CommitCycle> commit_cycle_;
-  std::unique_ptr<Host> host_;
+  std::unique_ptr<ShardServer> server_;
   std::unique_ptr<ShardTurn> turn_;
   std::vector<Answers::One> answers_;
   ToPeers to_peers_;
@@ -122,4 +123,4 @@ class NodeKit final : public Clock, public Random, private TurnOutput {
                                       std::optional<std::chrono::milliseconds> lifetime = {});
 [[nodiscard]] std::string payload_of(std::string_view record);
 
-}  // namespace godwit::host
+}  // namespace godwit::shard_server

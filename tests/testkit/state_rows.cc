@@ -1,12 +1,12 @@
 // What the store of a node holds of a shard.
 #include "base/hex.h"
-#include "broker/host/arrivals.h"
 #include "broker/records/keys.h"
 #include "broker/records/row_codec.h"
+#include "broker/shard_server/arrivals.h"
 #include "storage/seal.h"
-#include "tests/testkit/host_cluster.h"
+#include "tests/testkit/server_cluster.h"
 
-namespace godwit::host {
+namespace godwit::shard_server {
 namespace {
 
 replica::StateRow state_of(const Disk& disk, ShardId shard) {
@@ -75,4 +75,4 @@ std::size_t leftover_rows(const Disk& disk, ShardId shard) {
   return left;
 }
 
-}  // namespace godwit::host
+}  // namespace godwit::shard_server

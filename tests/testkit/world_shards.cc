@@ -11,11 +11,12 @@ WorldShards::WorldShards(const WorldProcess* process, std::uint16_t thread_count
                          const Instant& now)
     : now_(now) {
   if (process == nullptr) {
-    own_disk_ = std::make_unique<host::Disk>();
-    node_ = std::make_unique<host::NodeKit>(*own_disk_, 1, now, host::HostLimits(), thread_count);
+    own_disk_ = std::make_unique<shard_server::Disk>();
+    node_ = std::make_unique<shard_server::NodeKit>(*own_disk_, 1, now,
+                                                    shard_server::ServerLimits(), thread_count);
   } else {
-    node_ = std::make_unique<host::NodeKit>(process->disk, process->life, now, process->limits,
-                                            thread_count, process->options);
+    node_ = std::make_unique<shard_server::NodeKit>(
+        process->disk, process->life, now, process->limits, thread_count, process->options);
   }
   CHECK(node_->problem().empty());
   if (process != nullptr && process->disk.members.size() > 1) {
@@ -23,19 +24,19 @@ WorldShards::WorldShards(const WorldProcess* process, std::uint16_t thread_count
     return;
   }
   // As broker/app/node_shards.cc does: nobody is let in before every shard knows this process.
-  while (!node_->host().has_settled()) {
+  while (!node_->server().has_settled()) {
     node_->turn_alone();
     node_->cycle();
   }
-  node_->host().forget_routes_told();
+  node_->server().forget_routes_told();
 }
 
 void WorldShards::introduce(front::Front& front) {
-  node_->host().for_each_route([&](const records::RouteTold& route) { front.know_route(route); });
-  node_->host().for_each_group(
+  node_->server().for_each_route([&](const records::RouteTold& route) { front.know_route(route); });
+  node_->server().for_each_group(
       [&](TenantId tenant, records::GroupId group) { front.know_group(tenant, group); });
   for (std::uint16_t number = 0; number < kCount; ++number) {
-    shard::Shard& shard = node_->host().seat(ShardId(number)).shard();
+    shard::Shard& shard = node_->server().seat(ShardId(number)).shard();
     const auto read = shard.for_each_retained([&](records::ShardTime time, ByteView record) {
       front.know_retained(as_text(record), shard.time() - time, now_);
     });
@@ -45,19 +46,19 @@ void WorldShards::introduce(front::Front& front) {
 
 Instant WorldShards::next_deadline() const {
   if (is_clustered_) {
-    return node_->host().next_deadline();
+    return node_->server().next_deadline();
   }
   // Without the heartbeats of replicas that are alone: time flies in tests.
   Instant soonest = kNever;
   for (std::uint16_t number = 0; number < kCount; ++number) {
-    soonest = std::min(soonest, node_->host().seat(ShardId(number)).next_deadline(false));
+    soonest = std::min(soonest, node_->server().seat(ShardId(number)).next_deadline(false));
   }
   return soonest;
 }
 
 void WorldShards::take(records::ShardMail& mail) {
   has_mail_ = has_mail_ || !mail.empty();
-  node_->host().take(mail);
+  node_->server().take(mail);
 }
 
 bool WorldShards::due() const {
@@ -73,12 +74,12 @@ void WorldShards::step(bool commits) {
   }
   has_mail_ = false;
   node_->turn();
-  CHECK(node_->host().failure().empty());
+  CHECK(node_->server().failure().empty());
 }
 
 void WorldShards::finish() {
   node_->turn();
-  node_->host().save_all();
+  node_->server().save_all();
   node_->turn();
   node_->cycle();
 }

@@ -1,5 +1,5 @@
-// The shards of a FrontWorld: what the thread that has the host, and the commit thread, do in a
-// node. On a disk that may be older than this process.
+// The shards of a FrontWorld: what the thread that has the shard server, and the commit thread, do
+// in a node. On a disk that may be older than this process.
 #pragma once
 
 #include <memory>
@@ -14,24 +14,24 @@ namespace godwit::testkit {
 
 // A process that finds what earlier ones have left.
 struct WorldProcess {
-  host::Disk& disk;
+  shard_server::Disk& disk;
   std::uint8_t life = 1;  // The how manieth on it.
   Instant begins;
-  host::HostLimits limits;
-  replica::DriverOptions options = host::test_driver_options();
+  shard_server::ServerLimits limits;
+  replica::DriverOptions options = shard_server::test_driver_options();
 };
 
 class WorldShards final {
  public:
-  static constexpr std::uint16_t kCount = host::kShards;
+  static constexpr std::uint16_t kCount = shard_server::kShards;
 
   // `process`: null for the first on a disk of its own. `now` is the world's, and moves.
   WorldShards(const WorldProcess* process, std::uint16_t thread_count, const Instant& now);
 
-  // Of a node that has others: a test moves what they say to each other (HostNetwork), and then
+  // Of a node that has others: a test moves what they say to each other (ServerNetwork), and then
   // says that something has come.
-  [[nodiscard]] host::Host& host() { return node_->host(); }
-  [[nodiscard]] host::NodeKit& kit() { return *node_; }
+  [[nodiscard]] shard_server::ShardServer& server() { return node_->server(); }
+  [[nodiscard]] shard_server::NodeKit& kit() { return *node_; }
   void wake() { has_mail_ = true; }
 
   // Before it has clients.
@@ -39,8 +39,8 @@ class WorldShards final {
   void take(records::ShardMail& mail);
   // Something waits to be done.
   [[nodiscard]] bool due() const;
-  // A turn of the host, or one of the commit thread. If both have something to do, `commits` says
-  // who is faster.
+  // A turn of the shard server, or one of the commit thread. If both have something to do,
+  // `commits` says who is faster.
   void step(bool commits);
   [[nodiscard]] std::vector<records::Answers::One> take_answers() { return node_->answers(); }
   [[nodiscard]] Instant next_deadline() const;
@@ -50,8 +50,8 @@ class WorldShards final {
 
  private:
   const Instant& now_;
-  std::unique_ptr<host::Disk> own_disk_;
-  std::unique_ptr<host::NodeKit> node_;
+  std::unique_ptr<shard_server::Disk> own_disk_;
+  std::unique_ptr<shard_server::NodeKit> node_;
   bool has_mail_ = false;
   bool is_clustered_ = false;
 };

@@ -5,7 +5,7 @@
 # because the estimate follows the speed of the machine as soon as objects are finished.
 usual_seconds() {
   case "$1" in
-    broker/app/*/Unity/* | broker/front/*/Unity/* | broker/host/*/Unity/*) say 30 ;;
+    broker/app/*/Unity/* | broker/front/*/Unity/* | broker/shard_server/*/Unity/*) say 30 ;;
     base/* | storage/CMakeFiles/* | broker/mqtt/* | broker/session/* | broker/crypto/*) say 3 ;;
     broker/access/* | broker/routing/* | broker/client/* | broker/post/*) say 5 ;;
     */Unity/*) say 13 ;;

@@ -28,7 +28,7 @@ class ClusterViewTest : public testing::Test {
     return describe_nodes(gossip_, {"a:1", "b:1", "c:1"}, kLater).at(2);
   }
 
-  host::Gossip gossip_{NodeId(1)};
+  shard_server::Gossip gossip_{NodeId(1)};
   std::uint64_t version_ = 0;
 };
 

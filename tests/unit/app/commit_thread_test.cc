@@ -93,8 +93,8 @@ class CommitThreadTest : public ::testing::Test, public CommitReceiver, public E
     return {.states = {{.group = kGroup, .applied = {}, .rows = &rows_}}};
   }
 
-  void finished(std::vector<host::Finished> finished) override {
-    for (const host::Finished& one : finished) {
+  void finished(std::vector<shard_server::Finished> finished) override {
+    for (const shard_server::Finished& one : finished) {
       events_.add("told " + std::to_string(one.number.value()));
     }
   }

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "broker/app/node_store.h"
-#include "broker/host/seat.h"
+#include "broker/shard_server/seat.h"
 #include "tests/unit/app/temporary_folder.h"
 
 namespace godwit::app {
@@ -57,7 +57,7 @@ class StoreTest : public ::testing::Test {
   static void write_entries(NodeStore& store, std::uint64_t index) {
     replica::CommitWork work{.number = replica::WriteNumber(1)};
     for (std::uint16_t shard = 0; shard < store.shard_count(); ++shard) {
-      const raft::GroupId group = host::group_of(ShardId(shard));
+      const raft::GroupId group = shard_server::group_of(ShardId(shard));
       const raft::LogPosition at{raft::Term(1), raft::LogIndex(index)};
       replica::GroupWrite write{.group = group, .replica = raft::ReplicaId(1), .persist = {}};
       write.persist.hard_state = {.term = at.term, .vote = raft::ReplicaId(1)};

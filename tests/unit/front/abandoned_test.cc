@@ -65,7 +65,7 @@ TEST_P(Abandoned, session_stays_while_its_owner_can_log_in) {
 TEST_P(Abandoned, session_in_a_shard_stays_while_a_node_has_an_earlier_version) {
   const auto meet = [&](bool knows_verdicts) {
     for (std::size_t place = 0; place < node_count() && node(place).has_shards(); ++place) {
-      node(place).shards().host().met(NodeId(9), knows_verdicts);
+      node(place).shards().server().met(NodeId(9), knows_verdicts);
     }
   };
   leave_session_with_message("old");

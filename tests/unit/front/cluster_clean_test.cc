@@ -25,8 +25,8 @@ class ClusterClean : public Cluster {
   // Of all shards, as one node has them.
   std::uint64_t entries() {
     std::uint64_t all = 0;
-    for (std::uint16_t shard = 0; shard < host::kShards; ++shard) {
-      all += cluster_.node(0).shards().host().core(ShardId(shard)).log().last().index.value();
+    for (std::uint16_t shard = 0; shard < shard_server::kShards; ++shard) {
+      all += cluster_.node(0).shards().server().core(ShardId(shard)).log().last().index.value();
     }
     return all;
   }

@@ -111,7 +111,7 @@ TEST_F(ClusterLoad, a_node_counts_why_it_stopped_leading) {
   cluster_.cut_off(0, false);
   cluster_.pass(std::chrono::seconds(10));
   const std::int64_t handed_over = lost("handed_over");
-  cluster_.node(0).shards().host().leave();
+  cluster_.node(0).shards().server().leave();
   cluster_.pass(std::chrono::seconds(1));
   EXPECT_EQ(lost("handed_over"), handed_over + 1);
   EXPECT_EQ(lost("replaced"), 0);

@@ -143,14 +143,14 @@ TEST_F(Cluster, nodes_that_do_not_reach_each_other_serve_their_clients) {
 TEST_F(Cluster, a_stop_waits_for_what_was_published) {
   cluster_.subscribe(cluster_.connect(1, "kept", kept_v5()), "a", Qos::kAtLeastOnce);
   TestClient& publisher = cluster_.connect(0, "publisher", ConnectSpec{});
-  host::Host& host = cluster_.node(0).shards().host();
-  host.leave();
+  shard_server::ShardServer& server = cluster_.node(0).shards().server();
+  server.leave();
   cluster_.pass(std::chrono::seconds(2));
-  ASSERT_TRUE(host.is_idle());
+  ASSERT_TRUE(server.is_idle());
   publisher.send(make_publish("a", "x", Qos::kAtLeastOnce, 1));
-  EXPECT_FALSE(host.is_idle());
+  EXPECT_FALSE(server.is_idle());
   cluster_.pass(std::chrono::seconds(1));
-  EXPECT_TRUE(host.is_idle());
+  EXPECT_TRUE(server.is_idle());
 }
 
 // While its shards are handed over, nobody leads them for a moment: what they have to hear then is
@@ -162,13 +162,13 @@ TEST_F(Cluster, a_stopping_node_leaves_no_session_behind) {
     for (const std::string& id : ids) {
       all.push_back(&cluster_.connect(0, id, kept_v5()));
     }
-    host::Host& host = cluster_.node(0).shards().host();
-    host.leave();
+    shard_server::ShardServer& server = cluster_.node(0).shards().server();
+    server.leave();
     cluster_.pass(std::chrono::milliseconds(5 * round));
     for (TestClient* client : all) {
       client->drop();
     }
-    while (!host.is_idle()) {
+    while (!server.is_idle()) {
       cluster_.pass(std::chrono::milliseconds(1));
     }
     cluster_.kill(0);

@@ -23,7 +23,7 @@ using Topics = std::set<std::string>;
 
 constexpr std::size_t kLimit = 20;
 // Of several nodes that let one in at the same moment each of the others is one too many.
-constexpr std::size_t kBeyondLimit = host::kNodes - 1;
+constexpr std::size_t kBeyondLimit = shard_server::kNodes - 1;
 constexpr std::size_t kPublishersEach = 10;
 constexpr auto kSoon = std::chrono::seconds(3);
 
@@ -36,9 +36,9 @@ class ClusterRetainedLimit : public testing::Test {
 
   void connect_publishers(const ConnectSpec& spec) {
     publishers_.clear();
-    for (std::size_t number = 0; number < kPublishersEach * host::kNodes; ++number) {
+    for (std::size_t number = 0; number < kPublishersEach * shard_server::kNodes; ++number) {
       publishers_.push_back(
-          &cluster_.connect(number % host::kNodes, "p" + std::to_string(number), spec));
+          &cluster_.connect(number % shard_server::kNodes, "p" + std::to_string(number), spec));
     }
   }
   // Each of them has a topic of its own. Those that were taken.
@@ -77,15 +77,15 @@ class ClusterRetainedLimit : public testing::Test {
     return topics;
   }
   void expect_everywhere(const Topics& topics) {
-    for (std::size_t place = 0; place < host::kNodes; ++place) {
+    for (std::size_t place = 0; place < shard_server::kNodes; ++place) {
       EXPECT_EQ(kept_at(place), topics) << place;
     }
   }
   void start_anew() {
-    for (std::size_t place = 0; place < host::kNodes; ++place) {
+    for (std::size_t place = 0; place < shard_server::kNodes; ++place) {
       cluster_.kill(place);
     }
-    for (std::size_t place = 0; place < host::kNodes; ++place) {
+    for (std::size_t place = 0; place < shard_server::kNodes; ++place) {
       cluster_.start(place);
     }
     cluster_.pass(std::chrono::seconds(10));
@@ -180,7 +180,7 @@ TEST_F(ClusterRetainedLimit, keeps_nobody_waiting_for_those_who_have_gone) {
   for (std::size_t number = 0; number < publishers_.size(); ++number) {
     publishers_[number]->push(
         make_publish("t/" + std::to_string(number), "x", Qos::kAtLeastOnce, 1, true));
-    cluster_.node(number % host::kNodes).settle();
+    cluster_.node(number % shard_server::kNodes).settle();
   }
   for (std::size_t number = 0; number < publishers_.size() / 2; ++number) {
     publishers_[number]->drop();

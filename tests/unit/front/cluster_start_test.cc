@@ -27,14 +27,14 @@ TEST(ClusterStart, is_over_when_the_node_has_what_the_others_have) {
   cluster.pass(std::chrono::seconds(1));
   const auto applied = [&](std::size_t node) {
     std::vector<raft::LogIndex> all;
-    for (std::uint16_t shard = 0; shard < host::kShards; ++shard) {
-      all.push_back(cluster.node(node).shards().host().core(ShardId(shard)).log().applied());
+    for (std::uint16_t shard = 0; shard < shard_server::kShards; ++shard) {
+      all.push_back(cluster.node(node).shards().server().core(ShardId(shard)).log().applied());
     }
     return all;
   };
   const std::vector<raft::LogIndex> before = applied(0);
   cluster.start(2);
-  for (int rounds = 0; !cluster.node(2).shards().host().is_ready(); ++rounds) {
+  for (int rounds = 0; !cluster.node(2).shards().server().is_ready(); ++rounds) {
     ASSERT_LT(rounds, 10'000);
     cluster.pass(std::chrono::milliseconds(5));
   }

@@ -36,7 +36,7 @@ class Deployed : public testing::TestWithParam<Deployment> {
   }
 
   // Each node loses its power and starts with these limits. Their clients are gone.
-  void restart(const host::HostLimits& limits = {}) {
+  void restart(const shard_server::ServerLimits& limits = {}) {
     if (cluster_ == nullptr) {
       const Instant now = alone_->now();
       alone_.reset();
@@ -44,7 +44,7 @@ class Deployed : public testing::TestWithParam<Deployment> {
       return;
     }
     cluster_->limits() = limits;
-    for (std::size_t place = 0; place < host::kNodes; ++place) {
+    for (std::size_t place = 0; place < shard_server::kNodes; ++place) {
       cluster_->kill(place);
       cluster_->start(place);
       cluster_->pass(std::chrono::seconds(5));
@@ -99,7 +99,9 @@ class Deployed : public testing::TestWithParam<Deployment> {
     pass();
   }
 
-  [[nodiscard]] std::size_t node_count() const { return cluster_ != nullptr ? host::kNodes : 1; }
+  [[nodiscard]] std::size_t node_count() const {
+    return cluster_ != nullptr ? shard_server::kNodes : 1;
+  }
   [[nodiscard]] testkit::FrontWorld& node(std::size_t place) const {
     return cluster_ != nullptr ? cluster_->node(place) : *alone_;
   }
@@ -113,7 +115,7 @@ class Deployed : public testing::TestWithParam<Deployment> {
   }
 
  private:
-  void start_alone(Instant now, const host::HostLimits& limits) {
+  void start_alone(Instant now, const shard_server::ServerLimits& limits) {
     const testkit::WorldProcess process{disk_, ++lives_, now, limits};
     testkit::WorldOptions options = options_;
     options.process = &process;
@@ -121,7 +123,7 @@ class Deployed : public testing::TestWithParam<Deployment> {
   }
 
   testkit::WorldOptions options_;
-  host::Disk disk_;
+  shard_server::Disk disk_;
   std::uint8_t lives_ = 0;
   std::size_t opened_ = 0;
   std::unique_ptr<testkit::FrontWorld> alone_;

@@ -128,7 +128,7 @@ TEST_F(Durable, shard_keeps_the_will_of_a_clean_client_and_nothing_else) {
 
 // MQTT-3.3.1-9: they were asked for, and the SUBACK said so.
 TEST(DurableStart, brings_retained_messages_that_a_subscriber_had_not_got_at_a_crash) {
-  host::Disk disk;
+  shard_server::Disk disk;
   {
     const testkit::WorldProcess first{disk, 1, Instant(std::chrono::hours(1)), {}};
     FrontWorld world({.has_shards = true, .process = &first});
@@ -154,7 +154,7 @@ TEST(DurableStart, brings_retained_messages_that_a_subscriber_had_not_got_at_a_c
 // Else whoever may connect could fill the memory with sessions that never end, and they would be
 // there again after each start.
 TEST(DurableBounds, refuse_new_sessions_when_there_are_too_many) {
-  host::Disk disk;
+  shard_server::Disk disk;
   const testkit::WorldProcess process{
       disk, 1, Instant(std::chrono::hours(1)), {.session_bytes_max = 4'000}};
   FrontWorld world({.has_shards = true, .process = &process});

@@ -158,7 +158,7 @@ INSTANTIATE_TEST_SUITE_P(threads, RetainedResume, testing::Values(1, 3));
 
 // Another node, or a restart with another configuration.
 TEST(RetainedResumeElsewhere, read_goes_on_with_another_number_of_threads) {
-  host::Disk disk;
+  shard_server::Disk disk;
   std::multiset<std::string> got;
   std::uint8_t life = 0;
   for (const std::uint16_t thread_count : testkit::Numbers{3, 1, 3, 2, 1}) {

@@ -5,5 +5,5 @@ if(NOT GODWIT_SANITIZE MATCHES "thread")
 endif()
 add_room_test(post
   SOURCES ${sources}
-  MAY_USE base records storage raft replica host peer
+  MAY_USE base records storage raft replica shard_server peer
   PACKAGES fmt::fmt)

@@ -11,8 +11,8 @@
 #include <memory>
 #include <mutex>
 
-#include "broker/host/arrivals.h"
 #include "broker/records/message_record.h"
+#include "broker/shard_server/arrivals.h"
 #include "cluster/peer/peers.h"
 #include "cluster/replica/rows.h"
 #include "storage/memory_store.h"
@@ -54,7 +54,7 @@ class MovedClock final : public Clock {
   std::atomic<Duration> moved_{Duration::zero()};
 };
 
-// A node without a host: the test says what that would, and hears what it would.
+// A node without a shard server: the test says what that would, and hears what it would.
 class Node final : NewsReceiver, Clock, Random, LogSink {
  public:
   explicit Node(std::uint8_t number)
@@ -102,7 +102,7 @@ class Node final : NewsReceiver, Clock, Random, LogSink {
   // Until the other one can be sent to.
   void wait_for_way_to(Node& other) {
     for (;;) {
-      host::ToPeers greeting;
+      shard_server::ToPeers greeting;
       greeting.letters.push_back({other.id(), {.number = 99}});
       post_.send(std::move(greeting));
       std::unique_lock lock(other.mutex_);
@@ -174,7 +174,7 @@ class PostOfficeTest : public testing::Test {
 };
 
 TEST_F(PostOfficeTest, brings_letters_in_order_however_long_they_are) {
-  host::ToPeers said;
+  shard_server::ToPeers said;
   for (const std::size_t size : {std::size_t{5}, std::size_t{5'000'000}, std::size_t{6}}) {
     records::Letter letter{.number = size};
     letter.batches.push_back({ShardId(3), {{}, records::LaneSequence(1), message(size)}});
@@ -192,7 +192,7 @@ TEST_F(PostOfficeTest, brings_letters_in_order_however_long_they_are) {
 // More than a batch takes goes in several.
 TEST_F(PostOfficeTest, brings_messages_of_groups) {
   constexpr std::uint32_t kGroups = 5;
-  host::ToPeers said;
+  shard_server::ToPeers said;
   for (std::uint32_t group = 1; group <= kGroups; ++group) {
     const raft::Entry entry{kLast.term, kLast.index, raft::EntryKind::kCommand,
                             std::make_shared<const Bytes>(300'000)};
@@ -230,7 +230,7 @@ TEST(ProgressNote, is_refused_if_it_is_too_short_or_too_long) {
 }
 
 TEST_F(PostOfficeTest, tells_who_cannot_be_reached) {
-  host::ToPeers said;
+  shard_server::ToPeers said;
   said.letters.push_back({NodeId(9), {.number = 1}});
   one_.post().send(std::move(said));
   EXPECT_EQ(one_.wait_for<Unreachable>().node, NodeId(9));
@@ -250,14 +250,14 @@ class SnapshotPostTest : public PostOfficeTest {
     auto state = replica::open_state(store_, kGroup).value();
     const raft::Message begins{kGroup, raft::ReplicaId(1), kReplica, kLast.term,
                                raft::InstallSnapshot{.meta = state->state.applied}};
-    host::ToPeers said;
+    shard_server::ToPeers said;
     said.snapshots.push_back({id, other_.id(), kGroup, kReplica, kLast,
                               std::make_unique<replica::SnapshotSource>(
-                                  id, begins, *std::move(state), &host::prefix_of)});
+                                  id, begins, *std::move(state), &shard_server::prefix_of)});
     one_.post().send(std::move(said));
   }
   void answer(const ChunkFrom& chunk, bool complete) {
-    host::ToPeers said;
+    shard_server::ToPeers said;
     said.taken.push_back({chunk.node, replica::read_chunk(chunk.chunk)->snapshot, complete});
     other_.post().send(std::move(said));
   }
@@ -326,7 +326,7 @@ TEST_F(PostOfficeTest, announces_a_delay_only_if_the_node_is_late_or_entries_pil
   other_.stop_reading();
   const raft::Entry entry{kLast.term, kLast.index, raft::EntryKind::kCommand,
                           std::make_shared<const Bytes>(300'000)};
-  host::ToPeers said;
+  shard_server::ToPeers said;
   said.frames[other_.id()].messages.push_back(
       {kGroup, raft::ReplicaId(1), kReplica, kLast.term, raft::AppendRequest{.entries = {entry}}});
   one_.post().send(std::move(said));

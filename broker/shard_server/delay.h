@@ -1,0 +1,39 @@
+// Measures how much longer than usual a letter from another process took. The two clocks share only
+// their rate, so the baseline is the fastest transit of at least the last half minute.
+//
+// Owned by the correspondence. Pure.
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "base/time.h"
+
+namespace godwit::shard_server {
+
+class Delay {
+ public:
+  // Returns the delay of a letter. `written` is its send time on the sender's clock.
+  std::chrono::milliseconds hear(std::chrono::milliseconds written, Instant now) {
+    // The transit time includes the offset between the two clocks.
+    const auto way =
+        std::chrono::floor<std::chrono::milliseconds>(now.time_since_epoch()) - written;
+    if (now - turned_ >= kMemory) {
+      before_ = std::exchange(quickest_, way);
+      turned_ = now;
+    }
+    quickest_ = std::min(quickest_, way);
+    return way - std::min(before_, quickest_);
+  }
+
+ private:
+  static constexpr Duration kMemory = std::chrono::seconds(30);
+
+  std::chrono::milliseconds quickest_ = std::chrono::milliseconds::max();
+  // Fastest transit of the previous period.
+  std::chrono::milliseconds before_ = std::chrono::milliseconds::max();
+  Instant turned_{};
+};
+
+}  // namespace godwit::shard_server

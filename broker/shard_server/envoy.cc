@@ -1,0 +1,293 @@
+#include "broker/shard_server/envoy.h"
+
+#include <algorithm>
+#include <set>
+#include <tuple>
+#include <utility>
+
+#include "broker/shard_server/command_size.h"
+#include "broker/shard_server/mutant.h"
+
+namespace godwit::shard_server {
+namespace {
+
+// This epoch marks an Open whose client left before the answer. Work that was done for the client
+// must be undone, and whichever connection has the session by now must keep it.
+constexpr records::Epoch kGone{1};
+
+}  // namespace
+
+void Envoy::ask(Request request, Answers& answers) {
+  if (auto* open = std::get_if<records::Open>(&request.command);
+      open != nullptr && open->registered != records::Epoch()) {
+    const auto client = registered_.find(open->connection);
+    if (client == registered_.end()) {
+      answers.tell(request.from, Done{request.token});  // The client has a session by now.
+      return;
+    }
+    *open = client->second;
+  }
+  const std::size_t bytes = bytes_of(request.command);
+  const bool is_full = asked_.size() >= limits_.waiting_requests_max ||
+                       (bytes_ + bytes > limits_.waiting_bytes_max && !asked_.empty());
+  const auto refuse = [&](Refusal reason) {
+    turned_away_.refused(request.command);
+    answers.tell(request.from, Refused{request.token, reason});
+  };
+  if (bytes > limits_.record_bytes_max) {
+    refuse(Refusal::kTooLarge);
+  } else if (turned_away_.includes(request.command) ||
+             (is_full && can_be_refused(request.command))) {
+    refuse(Refusal::kBusy);
+  } else {
+    turned_away_.taken(request.command);
+    bytes_ += bytes;
+    const Token number(std::uint64_t{shard_.value()} << 48U | ++numbers_);
+    if (auto* open = std::get_if<records::Open>(&request.command)) {
+      open->number = place_of(number);
+      opens_[open->connection] = number;
+    }
+    asked_.emplace_hint(asked_.end(), number, Asked{bytes, std::move(request)});
+  }
+}
+
+void Envoy::serve(std::optional<NodeId> leader, Answers& answers) {
+  leader_ = leader;
+  if (leader && leader != believed_) {
+    believed_.reset();
+  }
+  greet_again(answers);
+}
+
+void Envoy::greet_again(Answers& answers) {
+  if (!planted(Mutant::kReleasesAgain)) {
+    forget_repeats(answers);
+  }
+  has_greeted_ = false;
+  attachment_ = {};
+  batches_out_ = 0;
+  const auto unsent = asked_.upper_bound(sent_);
+  for (auto one = asked_.begin(); one != unsent; ++one) {
+    one->second.again = true;
+  }
+  sent_ = planted(Mutant::kAsksOnlyOnce) && !asked_.empty() ? asked_.rbegin()->first : Token();
+}
+
+// At QoS 2 a client continues once a step is acknowledged (section 4.3.3), even if it had repeated
+// that step. Resending such a repeat before the next step is harmful: a PUBREL would end the next
+// message with its packet id, and a PUBLISH before its PUBREL would be published again.
+void Envoy::forget_repeats(Answers& answers) {
+  using Exchange = std::tuple<records::SessionNumber, records::Epoch, mqtt::PacketId>;
+  std::set<Exchange> begun;
+  std::set<Exchange> released;
+  for (auto one = asked_.end(); one != asked_.begin();) {
+    const Request& request = (--one)->second.request;
+    const auto* receive = std::get_if<records::Qos2Receive>(&request.command);
+    const auto* release = std::get_if<records::Qos2Release>(&request.command);
+    if (receive == nullptr && release == nullptr) {
+      continue;
+    }
+    const records::Owned& by = receive != nullptr ? receive->by : release->by;
+    const Exchange exchange{by.session, by.epoch,
+                            receive != nullptr ? receive->packet_id : release->packet_id};
+    const bool is_repeat = (receive != nullptr ? released : begun).contains(exchange);
+    (receive != nullptr ? begun : released).insert(exchange);
+    if (is_repeat) {
+      one = end(one, std::nullopt, answers);
+    }
+  }
+}
+
+Envoy::AllAsked::iterator Envoy::end(AllAsked::iterator one, std::optional<Refusal> refused,
+                                     Answers& answers) {
+  const Request& request = one->second.request;
+  if (request.token != Token()) {
+    answers.tell(request.from,
+                 refused ? Answer(Refused{request.token, *refused}) : Answer(Done{request.token}));
+  }
+  bytes_ -= one->second.bytes;
+  if (const auto* open = std::get_if<records::Open>(&request.command)) {
+    opens_.erase(open->connection);
+  }
+  return asked_.erase(one);
+}
+
+void Envoy::welcomed(const records::Welcome& welcome, Answers& answers) {
+  believed_ = leader_;
+  // Two greetings get two welcomes. If the attachment differs, requests under the first one fail.
+  const bool is_first = attachment_ == records::Attachment();
+  is_attached(welcome.attachment, answers);
+  if (is_first) {
+    attachment_ = welcome.attachment;
+  }
+}
+
+void Envoy::is_attached(records::Attachment attachment, Answers& answers) {
+  if (attachment_ != records::Attachment() && attachment_ != attachment &&
+      !planted(Mutant::kKeepsOldAttachment)) {
+    greet_again(answers);
+  }
+}
+
+void Envoy::answered(const Answer& answer, Answers& answers) {
+  const auto* refused = std::get_if<Refused>(&answer);
+  const Token number = refused != nullptr ? refused->token : std::get<Done>(answer).token;
+  const auto found = asked_.find(number);
+  if (found == asked_.end()) {
+    return;  // The request was sent twice and is already answered.
+  }
+  if (refused == nullptr) {
+    const bool is_registered = remember(found->second.request.command);
+    end(found, std::nullopt, answers);
+    if (is_registered && number > sent_ && has_greeted_) {
+      greet_again(answers);  // The greeting in flight does not name this client yet.
+    }
+  } else if (std::holds_alternative<records::Qos2Receive>(found->second.request.command)) {
+    turn_away(found, answers);
+  } else {
+    end(found, refused->reason, answers);
+  }
+}
+
+// The next leader does not know of the refusal, and might get the client's later publishes.
+void Envoy::turn_away(AllAsked::iterator refused, Answers& answers) {
+  turned_away_.refused(refused->second.request.command);
+  for (auto one = asked_.begin(); one != asked_.end();) {
+    const records::Command& command = one->second.request.command;
+    if (turned_away_.includes(command)) {
+      one = end(one, Refusal::kBusy, answers);
+    } else {
+      turned_away_.taken(command);
+      ++one;
+    }
+  }
+}
+
+bool Envoy::remember(records::Command& done) {
+  auto* open = std::get_if<records::Open>(&done);
+  const auto client = open == nullptr ? registered_.end() : registered_.find(open->connection);
+  if (client == registered_.end() || client->second.client_hash != 0) {
+    return false;
+  }
+  open->attachment = client->second.attachment;
+  open->registered = client->second.registered;
+  open->number = 0;  // The leader stores it with this number too.
+  client->second = *open;
+  return true;
+}
+
+void Envoy::hear(const records::SessionEvent& event) {
+  if (const auto* opened = std::get_if<records::Opened>(&event)) {
+    const records::Owner& owner = opened->owner;
+    if (owner.session == records::SessionNumber()) {
+      records::Open& open = registered_[owner.connection];
+      open.attachment = owner.attachment;
+      open.registered = owner.epoch;
+    } else {
+      registered_.erase(owner.connection);
+    }
+  } else if (const auto* refused = std::get_if<records::OpenRefused>(&event)) {
+    registered_.erase(refused->connection);
+  } else if (const auto* fence = std::get_if<records::Fence>(&event)) {
+    registered_.erase(fence->former.connection);
+  }
+}
+
+void Envoy::leave(records::ConnectionNumber connection) {
+  if (const auto client = registered_.extract(connection)) {
+    left_.push_back({shard_, client.mapped().client_hash, client.mapped().registered});
+  } else if (const auto open = opens_.find(connection); open != opens_.end()) {
+    asked_.at(open->second).is_gone = true;
+  }
+}
+
+std::vector<records::Open> Envoy::registered() const {
+  std::vector<records::Open> clients;
+  for (const auto& [connection, open] : registered_) {
+    if (open.client_hash != 0) {
+      clients.push_back(open);
+    }
+  }
+  return clients;
+}
+
+void Envoy::forgive(records::Qos2Completed& completed) const {
+  const records::Owned by{completed.owner.session, completed.owner.epoch};
+  completed.known = completed.known || std::ranges::any_of(asked_, [&](const auto& one) {
+                      const Asked& asked = one.second;
+                      const auto* release =
+                          std::get_if<records::Qos2Release>(&asked.request.command);
+                      return asked.again && release != nullptr && release->by == by &&
+                             release->packet_id == completed.packet_id;
+                    });
+}
+
+void Envoy::greet_late(Instant now, Answers& answers) {
+  if (has_greeted_ && now > greeted_ + 2 * kLeaseInterval) {
+    greet_again(answers);
+  }
+}
+
+void Envoy::write(records::Letter& letter, Lane& lane, Instant now, bool may_own,
+                  Answers& answers) {
+  if (!std::exchange(has_greeted_, true)) {
+    greeted_ = now;
+    letter.greetings.push_back({shard_, registered()});
+    left_.clear();
+  }
+  if (attachment_ == records::Attachment()) {
+    return;
+  }
+  for (const records::Unregistered& client : take_left()) {
+    letter.unregistered.push_back(client);
+  }
+  for (; batches_out_ < limits_.entries_in_flight_max; ++batches_out_) {
+    auto batch = lane.next_batch(limits_.entry_bytes_max, now);
+    if (!batch) {
+      break;
+    }
+    letter.batches.push_back({shard_, *std::move(batch)});
+  }
+  write_requests(letter.requests, now, may_own, answers);
+}
+
+// An applied Open is undone only when its attachment ends, so it is resent until then. An applied
+// publish is recognised by its packet id when the client resends it.
+bool Envoy::is_too_late(const Asked& asked, Instant now) const {
+  return now >= asked.request.until &&
+         (asked.sent_under != attachment_ ||
+          std::holds_alternative<records::Qos2Receive>(asked.request.command));
+}
+
+void Envoy::write_requests(std::vector<Request>& requests, Instant now, bool may_own,
+                           Answers& answers) {
+  if (attachment_ == records::Attachment() || !may_own) {
+    return;
+  }
+  TurnedAway late;
+  for (auto next = asked_.upper_bound(sent_); next != asked_.end();) {
+    Asked& asked = next->second;
+    const records::Command& command = asked.request.command;
+    if (is_too_late(asked, now) || late.includes(command)) {
+      late.refused(command);
+      turned_away_.refused(command);
+      next = end(next, Refusal::kUnavailable, answers);
+      continue;
+    }
+    late.taken(command);
+    turned_away_.taken(command);
+    asked.sent_under = attachment_;
+    sent_ = next->first;
+    Request& request = requests.emplace_back(asked.request);
+    request.token = sent_;
+    if (auto* open = std::get_if<records::Open>(&request.command)) {
+      open->attachment = attachment_;
+      if (asked.is_gone) {
+        open->registered = kGone;
+      }
+    }
+    ++next;
+  }
+}
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,125 @@
+// An Envoy is this process's client of a replicated shard, whichever node leads it. Requests of the
+// fronts wait here until a leader is known and has welcomed this process, and are then sent in
+// order. Unanswered requests are resent when the connection is lost or the leader changes.
+//
+// A shard can therefore get a request twice, always in order, and the second copy changes nothing.
+// Requests for which that does not hold are not resent (forget_repeats).
+//
+// Owned by the shard server, used on its thread. Pure.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "broker/records/letter.h"
+#include "broker/shard_server/lane.h"
+#include "broker/shard_server/seat.h"
+#include "broker/shard_server/turned_away.h"
+
+namespace godwit::shard_server {
+
+class Envoy {
+ public:
+  // `limits` outlives this object.
+  Envoy(ShardId shard, const ServerLimits& limits) : shard_(shard), limits_(limits) {}
+
+  void ask(Request request, Answers& answers);
+
+  // Sets the current leader, which may be this node. Empty means that no leader is known.
+  void serve(std::optional<NodeId> leader, Answers& answers);
+  [[nodiscard]] std::optional<NodeId> leader() const { return leader_; }
+  // Returns whether `node` is the last known leader and its messages since its welcome have arrived
+  // without a gap. Messages of a former leader are stale: the next leader resends everything.
+  [[nodiscard]] bool believes(NodeId node) const { return believed_ == node; }
+  // Restarts with a greeting, because messages to or from the leader may be lost.
+  void greet_again(Answers& answers);
+  // Greets again, unless the last greeting is recent. Call it when the lease to own sessions has
+  // expired: the leader may have forgotten this process.
+  void greet_late(Instant now, Answers& answers);
+  void welcomed(const records::Welcome& welcome, Answers& answers);
+  // Takes the attachment that the leader reports for this process; 0 means that it has ended.
+  void is_attached(records::Attachment attachment, Answers& answers);
+  // Notes that the leader has answered a batch of the lane.
+  void lane_answered() { batches_out_ -= batches_out_ > 0 ? 1 : 0; }
+  // Takes the leader's Done or Refused, which carries the token that this envoy assigned.
+  void answered(const Answer& answer, Answers& answers);
+  // Takes the leader's event about a client.
+  void hear(const records::SessionEvent& event);
+  // Notes that a client has left that is registered or has a pending Open.
+  void leave(records::ConnectionNumber connection);
+  // Returns the clients of this process that only the leader knows (P-12).
+  [[nodiscard]] std::vector<records::Open> registered() const;
+  // Returns the registered clients that have left since the leader learned of them.
+  [[nodiscard]] std::vector<records::Unregistered> take_left() { return std::exchange(left_, {}); }
+  // Marks the packet id as known if its PUBREL was resent: the first copy may have released it.
+  void forgive(records::Qos2Completed& completed) const;
+  // Returns whether there is something to send to the leader.
+  [[nodiscard]] bool has_news(const Lane& lane) const {
+    return !has_greeted_ || lane.has_unsent() || has_requests() || !left_.empty();
+  }
+  [[nodiscard]] bool has_requests() const {
+    return !asked_.empty() && asked_.rbegin()->first > sent_;
+  }
+  // Appends everything that is due for the leader.
+  // `may_own` says whether this process has the lease to keep the sessions that it opens.
+  void write(records::Letter& letter, Lane& lane, Instant now, bool may_own, Answers& answers);
+  // Appends only the requests, as a leader in this process needs. An expired request is refused
+  // instead, unless a leader may have applied it.
+  void write_requests(std::vector<Request>& requests, Instant now, bool may_own, Answers& answers);
+
+  [[nodiscard]] bool is_idle() const { return asked_.empty() && left_.empty(); }
+
+ private:
+  struct Asked {
+    std::size_t bytes;
+    Request request;  // Carries the token of the front.
+    bool again = false;
+    bool is_gone = false;                 // The client of this Open has left.
+    records::Attachment sent_under = {};  // Attachment under which it was last sent.
+  };
+  using AllAsked = std::map<Token, Asked>;
+
+  // Tells the requester the result and removes the request, so that it is never resent. Returns the
+  // next request.
+  AllAsked::iterator end(AllAsked::iterator one, std::optional<Refusal> refused, Answers& answers);
+  // Refuses a QoS 2 publish and all later QoS 2 publishes of its client.
+  void turn_away(AllAsked::iterator refused, Answers& answers);
+  void forget_repeats(Answers& answers);
+  // Returns whether `done` is an Open that the leader has answered without the log.
+  bool remember(records::Command& done);
+  // Returns whether the request has expired: its sender has stopped waiting, or it may be stale.
+  [[nodiscard]] bool is_too_late(const Asked& asked, Instant now) const;
+
+  const ShardId shard_;
+  const ServerLimits& limits_;
+  std::optional<NodeId> leader_;
+  std::optional<NodeId> believed_;  // Stays set while no leader is known.
+  bool has_greeted_ = false;
+  Instant greeted_ = Instant::min();
+  records::Attachment attachment_;  // 0 until the leader's welcome arrives.
+  TurnedAway turned_away_;
+  AllAsked asked_;  // Keyed by this envoy's tokens, which increase.
+  Token sent_;      // Token of the last request sent to the leader.
+  // Holds the registered clients as they are reported to the next leader. An entry without a client
+  // hash has its Opened event but not yet its Done.
+  std::map<records::ConnectionNumber, records::Open> registered_;
+  std::vector<records::Unregistered> left_;
+  std::map<records::ConnectionNumber, Token> opens_;  // Tokens of the Opens in `asked_`.
+  std::size_t bytes_ = 0;
+  std::size_t batches_out_ = 0;  // Number of unanswered batches of the lane.
+  std::uint64_t numbers_ = 0;
+};
+
+// Returns the shard that an envoy's token belongs to.
+[[nodiscard]] constexpr ShardId shard_of(Token number) {
+  return ShardId(static_cast<std::uint16_t>(number.value() >> 48U));
+}
+
+// Returns the token's sequence number within its shard.
+[[nodiscard]] constexpr std::uint64_t place_of(Token number) {
+  return number.value() & ((std::uint64_t{1} << 48U) - 1);
+}
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,71 @@
+// Holds the status that each node publishes once a second, received directly or through other nodes
+// (P-20). The status with the higher version wins, so the order of arrival does not matter.
+//
+// Two running nodes may not reach each other while a third reaches both. The third must then lead,
+// or the clients of one of the two could not reach their sessions.
+//
+// No guarantee to clients depends on gossip. Owned by the shard server, used on its thread. Pure.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "base/ids.h"
+#include "base/time.h"
+#include "broker/records/node_status.h"
+
+namespace godwit::shard_server {
+
+class Gossip {
+ public:
+  explicit Gossip(NodeId self) : self_(self) { add(self); }
+
+  struct Member {
+    records::NodeStatus status;      // Version 0 means that none has arrived yet.
+    Instant heard = Instant::min();  // Arrival time of the newest status.
+    std::optional<Instant> lost_at;  // Time since which this node cannot reach the member.
+  };
+
+  // Adds a node of the cluster. The status of any other node is ignored.
+  void add(NodeId node) { members_[node].status.node = node; }
+  [[nodiscard]] const std::map<NodeId, Member>& members() const { return members_; }
+
+  // Records whether this node reaches `node`. The shard server calls it periodically.
+  void see(NodeId node, bool is_reached, Instant now);
+  // Sets this node's own status and gives it the next version.
+  void say(records::NodeStatus status);
+  // Takes a status, whichever node passed it on. Returns false if it is not new.
+  bool hear(const records::NodeStatus& status, Instant now);
+  // Returns all known statuses, to be sent to another node.
+  [[nodiscard]] std::vector<records::NodeStatus> told() const;
+
+  // Returns a node that this one reaches and that reaches `node`, if one is known.
+  [[nodiscard]] std::optional<NodeId> way_to(NodeId node) const;
+  // Returns whether this node has failed to reach a running node for some seconds.
+  [[nodiscard]] bool misses_somebody(Instant now) const;
+  // Returns whether `node` reaches all running nodes, as far as is known here.
+  [[nodiscard]] bool is_complete(NodeId node, Instant now) const;
+  // Returns whether this node or any other reaches `node`.
+  [[nodiscard]] bool runs(NodeId node, Instant now) const;
+  // Returns whether some nodes lack disk space and the rest are not a majority that could store
+  // published messages (P-6).
+  [[nodiscard]] bool is_full(Instant now) const;
+  // Returns whether the other running nodes with disk space are a majority without this node.
+  [[nodiscard]] bool others_have_space(Instant now) const;
+  // Returns whether `node` is neither stopping nor waiting for its disk.
+  [[nodiscard]] bool may_lead(NodeId node) const {
+    const records::NodeStatus& status = members_.at(node).status;
+    return !status.is_leaving && !status.waits_for_disk;
+  }
+
+ private:
+  // Returns whether `node` runs or became unreachable only a moment ago.
+  [[nodiscard]] bool is_there(NodeId node, Instant now) const;
+  [[nodiscard]] bool says_it_reaches(NodeId node, NodeId other) const;
+
+  const NodeId self_;
+  std::map<NodeId, Member> members_;
+};
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,128 @@
+// A lease says how long a process may do two things without hearing from a shard's leader: own
+// sessions (P-7), and skip the shard for publishes that match no subscription there (P-1).
+//
+// Once a second each process requests leases from the others. A leader grants one if a quorum has
+// confirmed its leadership since the request arrived. The requester counts the lease from the time
+// of its request. The leader counts a tenth longer, from the time of its reply. Each side uses its
+// own clock.
+//
+//   owner ──ask 7──► leader ──(a quorum confirms it)──► "go on, 7" ──► owner: until ask 7 + 5 s
+//
+// Owned by the shard server, used on its thread. Pure.
+#pragma once
+
+#include <deque>
+#include <map>
+#include <optional>
+#include <set>
+#include <vector>
+
+#include "base/time.h"
+#include "broker/records/letter.h"
+#include "cluster/raft/ids.h"
+
+namespace godwit::shard_server {
+
+inline constexpr Duration kLeaseInterval = std::chrono::seconds(1);
+inline constexpr Duration kOwnerLease = std::chrono::seconds(5);
+inline constexpr Duration kRoutesValidity = std::chrono::seconds(3);
+// Only this many requests are remembered; a reply to an older one grants an expired lease.
+inline constexpr std::size_t kLeaseRequestsMax = kOwnerLease / kLeaseInterval;
+// Adds a tenth, because the clocks of two nodes may differ in speed by that much.
+[[nodiscard]] constexpr Duration with_margin(Duration duration) { return duration + duration / 10; }
+
+// The leases that this process requests and holds.
+class Leases {
+ public:
+  // Returns the number of a new request to `node`, or 0 if the last is less than a second old.
+  [[nodiscard]] std::uint64_t ask(NodeId node, Instant now);
+  // Makes the next request due now, because earlier requests may be lost.
+  void ask_again(NodeId node) { asked_[node].next = Instant::min(); }
+
+  // Records a lease that a leader has granted.
+  void renewed(NodeId by, const records::Lease& lease);
+  // Renews the lease of a shard that this node leads; a quorum confirmed that at `confirmed`.
+  void leads(ShardId shard, Instant confirmed);
+  // Records that this node has the shard's routes at least up to entry `applied`.
+  void knows(ShardId shard, raft::LogIndex applied);
+
+  [[nodiscard]] bool may_own(ShardId shard, Instant now) const;
+  // Returns true while the lease on the shard's routes lasts. The local replica then has all that
+  // the leader had applied when the lease was requested.
+  [[nodiscard]] bool knows_routes(ShardId shard, Instant now) const;
+  // Returns the standings that have changed since the last call, for the fronts.
+  [[nodiscard]] std::vector<records::Standing> take_news();
+
+ private:
+  struct Asked {
+    std::uint64_t number = 0;  // Number of the last request.
+    std::deque<Instant> at;    // Times of the latest requests, oldest first.
+    Instant next = Instant::min();
+  };
+  struct Held {
+    records::Standing standing;
+    // A granted lease on routes, which becomes valid when this node has applied the given entry.
+    std::optional<std::pair<raft::LogIndex, Instant>> routes;
+    bool is_news = false;
+  };
+  Held& held(ShardId shard);
+  void raise(Held& held, Instant& until, Instant to);
+
+  std::map<NodeId, Asked> asked_;
+  std::map<ShardId, Held> held_;
+  bool has_news_ = false;  // Some element of `held_` has `is_news` set.
+};
+
+// The leases that a shard's leader has granted, and whose expiry it therefore has to wait for.
+class Allowances {
+ public:
+  // Starts a leadership. The former leader may have granted any lease until `now`.
+  void begin(Instant now);
+  // Records a grant. If `routes` is true, the node may also rely on the routes that it has.
+  void allow(NodeId node, Instant now, bool routes);
+  void confirm(NodeId node, raft::LogIndex routes);
+
+  // Returns true if the node's lease has expired, so it has closed its connections of this shard.
+  [[nodiscard]] bool has_lost_sessions(NodeId node, Instant now) const;
+  // Returns true if the node has the routes up to `index`, or no longer skips this shard.
+  [[nodiscard]] bool knows_routes(NodeId node, raft::LogIndex index, Instant now) const;
+
+ private:
+  struct Allowed {
+    Instant sessions;
+    Instant routes;
+    raft::LogIndex known;
+  };
+  [[nodiscard]] Allowed of(NodeId node) const;
+
+  Instant begin_ = Instant::min();
+  std::map<NodeId, Allowed> nodes_;
+};
+
+// Tracks how far the fronts of this process know the routes of a shard.
+class FrontRoutes {
+ public:
+  explicit FrontRoutes(std::uint16_t thread_count) : heard_(thread_count) {}
+
+  // Records that all fronts were sent the routes up to this entry. Each front will acknowledge.
+  void told(raft::LogIndex index) { told_ = index; }
+  // Records a front's acknowledgement. Returns true if the index that all fronts know has risen.
+  bool heard(const records::RoutesTold& told);
+  // Returns the entry up to which all fronts know every route. `applied` is the last applied entry.
+  [[nodiscard]] raft::LogIndex known(raft::LogIndex applied) const;
+
+ private:
+  [[nodiscard]] raft::LogIndex least() const;
+
+  raft::LogIndex told_;
+  std::vector<raft::LogIndex> heard_;  // Last acknowledged entry, by thread.
+};
+
+// A lease request of another process. It is open until every shard that is led here has replied.
+struct LeaseRequest {
+  std::uint64_t number = 0;
+  Instant received;
+  std::set<ShardId> answered;
+};
+
+}  // namespace godwit::shard_server

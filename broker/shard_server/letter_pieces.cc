@@ -1,0 +1,112 @@
+#include "broker/shard_server/letter_pieces.h"
+
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "broker/shard_server/command_size.h"
+
+namespace godwit::shard_server {
+
+using records::Letter;
+
+namespace {
+
+struct AnswerBytes {
+  std::size_t operator()(const records::Delivered& delivered) const {
+    return delivered.record.size();
+  }
+  std::size_t operator()(const records::ForNode& message) const { return message.record.size(); }
+  template <class Other>
+  std::size_t operator()(const Other& /*small*/) const {
+    return 0;
+  }
+};
+
+std::size_t weight_of(const records::LaneBatch& batch) { return batch.batch.messages.size(); }
+std::size_t weight_of(const records::Request& request) { return bytes_of(request.command); }
+std::size_t weight_of(const records::Answers::One& answer) {
+  return std::visit(AnswerBytes(), answer.answer);
+}
+std::size_t weight_of(const records::Greeting& greeting) {
+  std::size_t bytes = 0;
+  for (const records::Open& open : greeting.clients) {
+    bytes += bytes_of(open);
+  }
+  return bytes;
+}
+std::size_t weight_of(const records::NodeRoute& route) { return route.filter.size(); }
+std::size_t weight_of(const records::Unregistered& /*client*/) {
+  return sizeof(records::Unregistered);  // Above 0, so that the sender tracks when it is read.
+}
+std::size_t weight_of(const records::Relayed& relayed) { return relayed.record.size(); }
+
+template <class Item>
+std::size_t weight_of_all(const std::vector<Item>& items) {
+  std::size_t bytes = 0;
+  for (const Item& item : items) {
+    bytes += weight_of(item);
+  }
+  return bytes;
+}
+
+class Cutter {
+ public:
+  Cutter(Letter& piece, std::size_t bytes_max, std::deque<Letter>& pieces)
+      : piece_(piece),
+        bytes_max_(bytes_max),
+        pieces_(pieces),
+        bytes_(shard_server::weight_of(piece)) {}
+
+  template <class Item>
+  void add(std::vector<Item> Letter::*list, std::vector<Item> items) {
+    for (Item& item : items) {
+      const std::size_t bytes = weight_of(item);
+      if (bytes > 0 && bytes_ > 0 && bytes_ + bytes > bytes_max_) {
+        const auto written = piece_.written;
+        pieces_.push_back(std::exchange(piece_, {.written = written}));
+        bytes_ = 0;
+      }
+      bytes_ += bytes;
+      (piece_.*list).push_back(std::move(item));
+    }
+  }
+
+ private:
+  Letter& piece_;
+  const std::size_t bytes_max_;
+  std::deque<Letter>& pieces_;
+  std::size_t bytes_;
+};
+
+}  // namespace
+
+std::size_t weight_of(const Letter& letter) {
+  return weight_of_all(letter.greetings) + weight_of_all(letter.unregistered) +
+         weight_of_all(letter.batches) + weight_of_all(letter.requests) +
+         weight_of_all(letter.answers) + weight_of_all(letter.node_routes.changes) +
+         (letter.node_routes.slice ? weight_of_all(letter.node_routes.slice->routes) : 0) +
+         weight_of_all(letter.relayed);
+}
+
+void cut(Letter letter, std::size_t bytes_max, std::deque<Letter>& pieces) {
+  if (weight_of(letter) > bytes_max) {
+    // The lists are added in the order in which a letter is read (server_letters.cc).
+    auto relayed = std::exchange(letter.relayed, {});
+    auto answers = std::exchange(letter.answers, {});
+    auto greetings = std::exchange(letter.greetings, {});
+    auto unregistered = std::exchange(letter.unregistered, {});
+    auto batches = std::exchange(letter.batches, {});
+    auto requests = std::exchange(letter.requests, {});
+    Cutter cutter(letter, bytes_max, pieces);
+    cutter.add(&Letter::relayed, std::move(relayed));
+    cutter.add(&Letter::answers, std::move(answers));
+    cutter.add(&Letter::greetings, std::move(greetings));
+    cutter.add(&Letter::unregistered, std::move(unregistered));
+    cutter.add(&Letter::batches, std::move(batches));
+    cutter.add(&Letter::requests, std::move(requests));
+  }
+  pieces.push_back(std::move(letter));
+}
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,60 @@
+// The planted bugs of this room (base/mutant.h). They are found by the session simulator.
+#pragma once
+
+#include <cstdint>
+
+#include "base/mutant.h"
+
+namespace godwit::shard_server {
+
+enum class Mutant : std::uint32_t {
+  kAnswersBeforeCommit = 351,  // A publish is acknowledged when it is proposed.
+  kAppliesTwice = 352,         // The saved state claims to lack an entry that it has.
+  kStateOvertakesLog = 353,    // The saved state claims to have an entry that it lacks.
+  kOutboxNotResent = 354,      // Messages for other shards are not resent after a crash.
+  kRoutesForgotten = 355,      // Fronts are not told the stored routes after a start.
+  kTellsFormerOwners = 356,    // Replayed events go to new connections with the old numbers.
+  kLaneLosesUnsent = 357,      // An acknowledgement also drops an unsent message.
+  kForgetsDueWills = 358,      // A will that was due at a crash is never matched.
+  kKeepsLeftovers = 359,       // Rows of a snapshot that a crash cut off stay for ever.
+  kKeepsReplacedRows = 360,    // Rows of a state that a snapshot replaced stay for ever.
+  kKeepsReplacedRoutes = 361,  // Fronts are not told the route changes of a snapshot.
+  kAsksOnlyOnce = 362,         // Unanswered requests are not resent to the next leader.
+  kKnowsUnreadRoutes = 363,    // A route counts as known before the fronts acknowledge it.
+  // These bugs need several nodes, and tests/cluster_sim finds them. RARE in tests/sim/mutants.py
+  // names the few that it hardly ever triggers.
+  kLeaderImpatient = 365,      // A leader ends a lease after one second of silence.
+  kNewLeaderHurries = 366,     // The next leader does not wait for leases of the last one.
+  kLeaseWithoutQuorum = 367,   // A leader without a quorum still grants leases.
+  kRoutesKnownToNobody = 369,  // SUBACK does not wait for other nodes.
+  kReadsBehindGap = 370,       // Letters are read although one before them was lost.
+  kLaneNotRewound = 371,       // Unacknowledged publishes are not resent to the next leader.
+  kLaneTakesMore = 372,        // A welcome acknowledges one message too many.
+  kFencesNobody = 373,         // The former owner of a session is not told.
+  kAnswersNewcomers = 374,     // A process that greets again gets replies to earlier requests.
+  kForgetsGreetings = 375,     // Dismissing an owner drops the greeting of its next process.
+  kForgetsNodeRoutes = 376,    // A node that comes back is not told what others subscribe to.
+  kWelcomesTooEarly = 377,     // A leader welcomes owners before it knows what was committed.
+  kReadsBeforeOutboxes = 379,  // A read misses retained messages in transit between shards.
+  kReadsUnconfirmed = 380,     // Retained messages are read without asking the leaders.
+  kKeepsGivenUp = 381,         // Publishes of clients closed at lease expiry arrive later.
+  kKeepsOldAttachment = 378,   // A dismissed owner goes on under its old attachment.
+  kHearsOldStatus = 385,       // An older status of a node replaces a newer one.
+  kHearsLateSpeakers = 386,    // A late QoS 0 message of a client that has moved is delivered.
+  kOpenDoneTooEarly = 387,     // An Open is done while its client waits for a former owner.
+  kLosesQuietTime = 388,       // A follower takes the time of the last entry as current.
+  kTakenToldOnce = 389,        // A shard acknowledges another shard's messages only once.
+  kHearsTheUnwelcome = 390,    // A leader takes a request although it skipped earlier ones.
+  kHearsFormerLeaders = 391,   // Late replies of a former leader are accepted.
+  kReleasesAgain = 392,  // A PUBREL that was repeated ends the next message with its packet id.
+  kOverlooksRegistered = 393,  // A takeover leaves a registered client connected.
+  kAdmitsTooEarly = 394,       // A new leader does not wait to learn the registered clients.
+  // tests/storm_sim finds this bug.
+  kIgnoresDelays = 395,  // A node counts as dead in spite of its delay note.
+  // These bugs also need several nodes, and tests/model finds them.
+  kCountsNodeRoutesOnce = 382,  // One unsubscribe at QoS 0 removes the whole node's route.
+  kRoutesOnlyAtLeader = 383,    // Only the fronts of a shard's leader learn its routes.
+  kRetainedOnlyAtLeader = 384,  // Only the leader's fronts learn a shard's retained messages.
+};
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,46 @@
+// The output of a thread's shards for other nodes, as plain values. The transport that sends them
+// owns the sockets and threads.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <vector>
+
+#include "broker/records/letter.h"
+#include "cluster/replica/snapshot_source.h"
+#include "cluster/replica/transport.h"
+
+namespace godwit::shard_server {
+
+// A snapshot for a replica that lags. The transport reads the next chunk when the receiver has
+// taken the previous one, and may use its own thread for that. It reports the result with
+// ShardServer::snapshot_sent. `chunks` must be destroyed before the store.
+struct SnapshotToSend {
+  replica::SnapshotId id;
+  NodeId to;
+  raft::GroupId group;
+  raft::ReplicaId replica;
+  raft::LogPosition last;
+  std::unique_ptr<replica::SnapshotSource> chunks;
+};
+
+// Reports that a received chunk is written: the next one may come, or the snapshot is complete.
+struct ChunkTaken {
+  NodeId from;
+  replica::SnapshotId snapshot;
+  bool complete = false;
+};
+
+struct LetterTo {
+  NodeId to;
+  records::Letter letter;
+};
+
+struct ToPeers {
+  std::map<NodeId, replica::Frame> frames;
+  std::vector<LetterTo> letters;  // In sending order; letters of later turns follow these.
+  std::vector<SnapshotToSend> snapshots;
+  std::vector<ChunkTaken> taken;
+};
+
+}  // namespace godwit::shard_server

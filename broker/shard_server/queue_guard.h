@@ -1,0 +1,53 @@
+// Keeps messages out of the queues of sessions that may not see them, where they would push out
+// other messages. Replicas do not know the access rules. So the leader of a shard checks the rules
+// of its own node, and writes the denials into the entry that carries the messages.
+//
+// The guard has no cost per message while all subscriptions of the shard are fully allowed.
+//
+// Owned by a seat, used on its thread. Pure.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "broker/access/policy.h"
+#include "broker/shard/shard.h"
+
+namespace godwit::shard_server {
+
+class QueueGuard {
+ public:
+  // This bounds the denials of one entry. Further messages are queued, and the rules are checked
+  // when they are delivered.
+  static constexpr std::size_t kDenialBytesMax = std::size_t{4} << 20U;
+
+  void set_policy(const access::Policy& policy);
+  // Stops tracking the subscriptions, for example because the seat no longer leads.
+  void forget();
+  // Tracks the sessions and subscriptions that an applied entry has changed.
+  void follow(const shard::Effects& effects, shard::Sessions& sessions);
+  // Adds the denials to an entry that is about to be proposed.
+  void judge(records::Entry& entry, shard::Shard& shard);
+
+ private:
+  struct Verdicts {
+    std::map<std::string, std::vector<records::SessionNumber>, std::less<>> denied;  // By topic.
+    std::size_t bytes = 0;
+  };
+
+  void look_at_all(shard::Sessions& sessions);
+  void look_at(const shard::DurableSession& session, std::string_view filter);
+  void judge_messages(std::string_view messages, shard::Sessions& sessions,
+                      Verdicts& verdicts) const;
+
+  std::optional<access::Policy> policy_;  // Empty if everything is allowed.
+  // These sessions have, or had, a subscription with topics that they may not see.
+  std::unordered_map<records::SessionNumber, access::Principal> restricted_;
+  bool knows_restricted_ = false;
+};
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,158 @@
+// The leader's part of a seat: which processes may own sessions, and which routes other nodes know.
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "broker/shard_server/mutant.h"
+#include "broker/shard_server/seat.h"
+
+namespace godwit::shard_server {
+
+void Seat::lead(Answers& answers, raft::LogIndex last, Instant now) {
+  now_ = now;
+  step_down(answers);
+  leads_ = true;
+  follows_ = false;
+  led_since_ = now;
+  knows_clients_ = !identity_.is_clustered;
+  leads_from_ = last;
+  routes_ = last;
+  allowances_.begin(now);
+  lost_.clear();
+  guests_.greet(identity_.node, identity_.process, {});
+  clock_.lead(shard().time(), now);
+}
+
+void Seat::follow(Answers& answers) {
+  if (leads_) {
+    step_down(answers);
+  }
+  follows_ = true;
+}
+
+void Seat::step_down(Answers& answers) {
+  leads_ = false;
+  attachment_ = {};
+  guests_.clear();
+  registered_.clear();
+  guard_.forget();
+  early_.clear();  // The envoys resend these to the next leader.
+  for (InFlight& entry : std::exchange(in_flight_, {})) {
+    answer(entry.told, answers, false);
+  }
+  bytes_in_flight_ = 0;
+  std::vector<Waiting> waiting(std::make_move_iterator(waiting_.begin()),
+                               std::make_move_iterator(waiting_.end()));
+  waiting_.clear();
+  waiting_bytes_ = 0;
+  turned_away_.clear();
+  answer(waiting, answers, false);
+  subscribing_.clear();
+  for (Subscribed& one : std::exchange(subscribed_, {})) {
+    under_way_.push_back(std::move(one.told));
+  }
+  std::vector<Waiting> under_way = std::exchange(under_way_, {});
+  answer(under_way, answers, false);
+  lane_.rewind();
+}
+
+// --- owners of sessions --------------------------------------------------------------------------
+
+Guest* Seat::welcome(const shard::Attached& attached, Answers& answers) {
+  Guest* guest = guests_.find(attached.process);
+  if (guest == nullptr) {
+    return nullptr;
+  }
+  guest->attachment = attached.attachment;
+  guest->first_message = attached.first_message;
+  if (guest->process == identity_.process) {
+    attachment_ = attached.attachment;
+    lane_.welcomed(attached.last, answers);
+  }
+  return guest;
+}
+
+bool Seat::may_open(records::Attachment attachment) const {
+  return shard().lanes().attached(attachment) && !is_lost(attachment);
+}
+
+void Seat::dismiss_lost_owners(Instant now) {
+  for (const auto& [attachment, row] : shard().lanes().attachments()) {
+    if (row.node != identity_.node && allowances_.has_lost_sessions(row.node, now) &&
+        lost_.insert(attachment).second) {
+      propose(records::OwnerLost{attachment});
+      if (planted(Mutant::kForgetsGreetings)) {
+        guests_.leave(row.node);
+      }
+      guests_.leave(attachment);
+      registered_.leave(row.node);
+    }
+  }
+}
+
+// --- what other nodes know -----------------------------------------------------------------------
+
+// P-1: a node that lacks a route sends every publish to this shard once its lease has expired.
+bool Seat::all_know(raft::LogIndex routes, Instant now) const {
+  return std::ranges::all_of(applied_.configuration.members(), [&](const raft::Member& member) {
+    return member.node == identity_.node ? known_routes() >= routes
+                                         : allowances_.knows_routes(member.node, routes, now);
+  });
+}
+
+std::vector<shard::OutboxAdded> Seat::news_for(const std::vector<ShardId>& groups) const {
+  std::vector<shard::OutboxAdded> news;
+  for (const ShardId group : groups) {
+    news.push_back({group, shard().outboxes().last(group)});
+  }
+  return news;
+}
+
+// P-11: if the sender of a message does not know the group, the group's shard picks among the
+// members that it knows. So that shard must know the new member too.
+bool Seat::all_know(const Subscribed& one, Instant now) const {
+  return all_know(one.routes, now) &&
+         std::ranges::none_of(one.news, [&](const shard::OutboxAdded& news) {
+           return shard().outboxes().find(news.destination, news.sequence) != nullptr;
+         });
+}
+
+bool Seat::waits_for(NodeId node, Instant now) const {
+  return std::ranges::any_of(subscribed_, [&](const Subscribed& one) {
+    return !allowances_.knows_routes(node, one.routes, now);
+  });
+}
+
+// The requests of a session are answered in order. A request without a reply is resent to the next
+// leader, and would undo a later request that is already done.
+void Seat::answer_when_known(Subscribed one, Answers& answers) {
+  const records::SessionNumber session = *one.told.goal.routes;
+  if (all_know(one, now_) && !subscribing_.contains(session)) {
+    answer_done(one.told, answers);
+  } else {
+    subscribing_.insert(session);
+    subscribed_.push_back(std::move(one));
+  }
+}
+
+void Seat::answer_subscribed(Instant now, Answers& answers) {
+  std::set<records::SessionNumber> waiting;
+  bool are_routes_known = true;
+  std::erase_if(subscribed_, [&](const Subscribed& one) {
+    // The routes of later requests cannot be known earlier.
+    are_routes_known = are_routes_known && all_know(one.routes, now);
+    if (!are_routes_known) {
+      return false;
+    }
+    const records::SessionNumber session = *one.told.goal.routes;
+    if (waiting.contains(session) || !all_know(one, now)) {
+      waiting.insert(session);
+      return false;
+    }
+    subscribing_.erase(subscribing_.find(session));
+    answer_done(one.told, answers);
+    return true;
+  });
+}
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,461 @@
+// Exchanges letters with the processes of other nodes: those that own sessions of shards led here,
+// and those that lead shards whose sessions are owned here.
+#include <utility>
+
+#include "broker/shard_server/mutant.h"
+#include "broker/shard_server/shard_server.h"
+
+namespace godwit::shard_server {
+
+using records::Destination;
+using records::Letter;
+
+namespace {
+
+// Adds the letter's delay to the age of its messages. They may arrive after newer messages that
+// their receiver got at another node.
+void grow_older(Letter& letter, std::chrono::milliseconds age) {
+  for (Answers::One& one : letter.answers) {
+    if (auto* message = std::get_if<records::ForNode>(&one.answer)) {
+      message->age += age;
+    }
+  }
+  for (records::Relayed& message : letter.relayed) {
+    message.age += age;
+  }
+}
+
+// Returns the shard whose leader alone may send this answer, or nothing if any node may send it.
+std::optional<ShardId> said_by_leader_of(const Answer& answer) {
+  if (const auto* told = std::get_if<Told>(&answer)) {
+    return told->shard;
+  }
+  if (const auto* delivered = std::get_if<records::Delivered>(&answer)) {
+    return delivered->shard;
+  }
+  if (const auto* done = std::get_if<Done>(&answer)) {
+    return shard_of(done->token);
+  }
+  const auto* refused = std::get_if<Refused>(&answer);
+  return refused != nullptr ? std::optional(shard_of(refused->token)) : std::nullopt;
+}
+
+}  // namespace
+
+// --- in ------------------------------------------------------------------------------------------
+
+void ShardServer::receive(NodeId from, Letter letter) {
+  const Correspondence::Heard heard = correspondence_.hear(from, letter, ports_.clock.now());
+  if (heard.opens) {
+    meet(from);
+  }
+  if (heard.in_order) {
+    if (heard.age > std::chrono::milliseconds(0)) {
+      grow_older(letter, heard.age);
+    }
+    read(from, letter);
+  }
+}
+
+void ShardServer::meet(NodeId node) {
+  gaps_.clear();
+  lease_requests_.erase(node);
+  leases_.ask_again(node);
+  node_routes_.meet(node);
+  for (auto& [shard, envoy] : envoys_) {
+    seat(shard).guests().leave(node);  // The node will greet again.
+    if (envoy.leader() == node) {
+      envoy.greet_again(answers_);
+      resend_outboxes(shard);
+    }
+  }
+}
+
+void ShardServer::read(NodeId from, Letter& letter) {
+  if (letter.lease_request > 0) {
+    std::deque<LeaseRequest>& requests = lease_requests_[from];
+    requests.push_back({letter.lease_request, ports_.clock.now(), {}});
+    if (requests.size() > kLeaseRequestsMax) {
+      requests.pop_front();
+    }
+  }
+  if (letter.node_routes.version > 0) {
+    node_routes_.hear(from, letter.node_routes, answers_);
+  }
+  node_routes_.known(from, letter.knows_version);
+  hear(letter.statuses);
+  for (records::Relayed& message : letter.relayed) {
+    hear(from, std::move(message));
+  }
+  read_as_owner(from, letter);
+  read_as_leader(from, letter);
+}
+
+// Reads what leaders send about their shards to this process, which has clients there.
+void ShardServer::read_as_owner(NodeId from, records::Letter& letter) {
+  for (const records::Lease& lease : letter.leases) {
+    leases_.renewed(from, lease);
+    const auto envoy = envoys_.find(lease.shard);
+    if (envoy == envoys_.end()) {
+      continue;
+    }
+    leases_.knows(lease.shard, seat(lease.shard).applied());  // The next entry may be far off.
+    if (envoy->second.leader() == from) {
+      envoy->second.is_attached(lease.attachment, answers_);
+    }
+  }
+  for (const records::Welcome& welcome : letter.welcomes) {
+    if (const auto envoy = envoys_.find(welcome.shard);
+        envoy != envoys_.end() && envoy->second.leader() == from) {
+      envoy->second.welcomed(welcome, answers_);
+      seat(welcome.shard).lane().welcomed(welcome.taken, answers_);
+    }
+  }
+  for (const records::LaneNews& news : letter.lanes) {
+    hear(news);
+  }
+  for (const records::ReadIndex& index : letter.read_indexes) {
+    reads_.answered(index);
+  }
+  for (Answers::One& one : letter.answers) {
+    const auto shard = said_by_leader_of(one.answer);
+    const auto envoy = shard ? envoys_.find(*shard) : envoys_.end();
+    // Ignore a former leader: the next one gets all requests again, and a packet id may be reused.
+    const bool is_late = envoy != envoys_.end() && !envoy->second.believes(from) &&
+                         !planted(Mutant::kHearsFormerLeaders);
+    if (one.to.value() < identity_.thread_count && !is_late) {
+      hear(std::move(one));
+    }
+  }
+}
+
+// Reads what owners and other shards send to the shards that are led here.
+void ShardServer::read_as_leader(NodeId from, records::Letter& letter) {
+  for (const records::RoutesKnown& known : letter.routes_known) {
+    if (Seat* seat = leading_seat(known.shard)) {
+      seat->allowances().confirm(from, raft::LogIndex(known.index));
+    }
+  }
+  for (records::Greeting& greeting : letter.greetings) {
+    if (Seat* seat = leading_seat(greeting.shard)) {
+      seat->guests().greet(from, letter.from, std::move(greeting.clients));
+      if (seat->knows_all()) {
+        receive_guests(greeting.shard, *seat);  // Its clients must come before later requests.
+      }
+    }
+  }
+  // Ignore a process that has not greeted since this node became leader, or that was dismissed. It
+  // does not know that yet, and some of its messages may have been skipped. It will greet and
+  // resend everything in order.
+  const auto has_greeted = [&](Seat& seat) {
+    return seat.guests().visit_of(from) != 0 || planted(Mutant::kHearsTheUnwelcome);
+  };
+  for (const records::Unregistered& client : letter.unregistered) {
+    if (Seat* seat = leading_seat(client.shard); seat != nullptr && has_greeted(*seat)) {
+      seat->unregister(client);
+    }
+  }
+  for (records::LaneBatch& batch : letter.batches) {
+    Seat* seat = leading_seat(batch.to);
+    if (seat != nullptr && (records::is_shard_lane(batch.batch.lane) || has_greeted(*seat))) {
+      seat->take_from_lane(std::move(batch.batch));
+    }
+  }
+  for (Request& request : letter.requests) {
+    if (Seat* seat = leading_seat(request.shard); seat != nullptr && has_greeted(*seat)) {
+      ask(*seat, std::move(request), from);
+    }
+  }
+  for (const records::ReadQuery& query : letter.read_queries) {
+    read_index(query, from);
+  }
+}
+
+void ShardServer::hear(Answers::One one) {
+  const auto* done = std::get_if<Done>(&one.answer);
+  const auto* refused = std::get_if<Refused>(&one.answer);
+  if (auto* told = std::get_if<Told>(&one.answer)) {
+    auto* completed = std::get_if<records::Qos2Completed>(&told->event);
+    if (const auto envoy = envoys_.find(told->shard); envoy != envoys_.end()) {
+      envoy->second.hear(told->event);
+      if (completed != nullptr) {
+        envoy->second.forgive(*completed);
+      }
+    }
+    if (const auto* opened = std::get_if<records::Opened>(&told->event);
+        opened != nullptr && correspondence_.has_partners()) {
+      speakers_.hear(opened->client_hash, opened->owner.epoch, ports_.clock.now());
+    }
+  }
+  if (auto* message = std::get_if<records::ForNode>(&one.answer);
+      message != nullptr && message->sequence == LaneSequence()) {
+    hear(std::move(*message));
+    return;
+  }
+  if (done == nullptr && refused == nullptr) {
+    answers_.tell(one.to, std::move(one.answer));
+    return;
+  }
+  const ShardId shard = shard_of(done != nullptr ? done->token : refused->token);
+  if (const auto envoy = envoys_.find(shard); envoy != envoys_.end()) {
+    envoy->second.answered(one.answer, answers_);
+  }
+}
+
+void ShardServer::hear(const records::LaneNews& news) {
+  if (records::is_shard_lane(news.lane)) {
+    const ShardId source = records::shard_of(news.lane);
+    Seat* seat = leading_seat(source);
+    if (seat != nullptr && news.is_taken) {
+      if (seat->shard().outboxes().waits(news.of, news.sequence)) {
+        seat->propose(records::OutboxDone{Destination(news.of), news.sequence});
+      }
+    } else if (seat != nullptr) {
+      close_gap(source, news.of, news.sequence);
+    }
+    return;
+  }
+  const auto envoy = envoys_.find(news.of);
+  if (envoy == envoys_.end() || news.lane != identity_.process) {
+    return;
+  }
+  envoy->second.lane_answered();
+  if (news.is_taken) {
+    seat(news.of).lane().taken(news.sequence, answers_);
+  } else {
+    rewind(seat(news.of).lane(), news.sequence);
+  }
+}
+
+void ShardServer::rewind(Lane& lane, LaneSequence expected) {
+  if (lane.rewind(expected, answers_)) {
+    probe_.lane_lost();
+  }
+}
+
+Seat* ShardServer::leading_seat(ShardId shard) {
+  const auto found = seats_.find(shard);
+  return found != seats_.end() && found->second->leads() ? found->second.get() : nullptr;
+}
+
+// --- out -----------------------------------------------------------------------------------------
+
+void ShardServer::write_letters() {
+  const Instant now = ports_.clock.now();
+  keep_leases(now);
+  node_routes_.answer_barriers(answers_);
+  for (const NodeId node : correspondence_.partners()) {
+    if (correspondence_.is_open(node)) {
+      ask_for_leases(node, correspondence_.to(node), now);
+    }
+  }
+  for (auto& [shard, envoy] : envoys_) {
+    const auto leader = envoy.leader();
+    if (leader && envoy.has_news(seat(shard).lane()) &&
+        correspondence_.is_open(*leader)) {  // Never open with this node itself.
+      envoy.write(correspondence_.to(*leader), seat(shard).lane(), now, leases_.may_own(shard, now),
+                  answers_);
+    }
+  }
+  correspondence_.take(now, to_peers_.letters);
+}
+
+void ShardServer::ask_own_seats() {
+  for (auto& [shard, envoy] : envoys_) {
+    if (envoy.leader() != identity_.node) {
+      continue;
+    }
+    for (const records::Unregistered& client : envoy.take_left()) {
+      seat(shard).unregister(client);
+    }
+    if (!envoy.has_requests()) {
+      continue;
+    }
+    std::vector<Request> requests;
+    const Instant now = ports_.clock.now();
+    envoy.write_requests(requests, now, leases_.may_own(shard, now), answers_);
+    for (Request& request : requests) {
+      ask(seat(shard), std::move(request), identity_.node);
+    }
+  }
+}
+
+void ShardServer::ask(Seat& seat, Request request, NodeId asker) {
+  Answers answers;
+  if (std::holds_alternative<records::Open>(request.command)) {
+    seat.has_lease(has_lease(seat.shard().id()));
+  }
+  seat.request(std::move(request), answers, asker);
+  hand_on(answers);
+}
+
+void ShardServer::admit(Seat& seat) {
+  if (seat.knows_clients()) {
+    return;
+  }
+  Answers answers;
+  seat.has_lease(has_lease(seat.shard().id()));
+  seat.admit([&](NodeId node) { return node == identity_.node || correspondence_.is_open(node); },
+             ports_.clock.now(), answers);
+  hand_on(answers);
+}
+
+bool ShardServer::has_lease(ShardId shard) const {
+  const auto until = core(shard).lease_until();
+  return until && ports_.clock.now() < *until;
+}
+
+void ShardServer::hand_on(Answers& answers) {
+  for (Answers::One& one : answers.all) {
+    if (one.node == NodeId()) {
+      answers_.all.push_back(std::move(one));
+    } else if (one.node == identity_.node) {
+      hear(std::move(one));
+    } else {
+      correspondence_.to(one.node).answers.push_back(std::move(one));
+    }
+  }
+}
+
+void ShardServer::tell(const Guest& guest, ThreadIndex to, Answer answer) {
+  if (guest.node == identity_.node) {
+    hear({to, std::move(answer)});
+  } else {
+    correspondence_.to(guest.node).answers.push_back({to, std::move(answer)});
+  }
+}
+
+void ShardServer::tell_lane(ShardId by, const records::LaneId& lane, LaneSequence sequence,
+                            bool is_taken) {
+  const records::LaneNews news{by, lane, sequence, is_taken};
+  if (!records::is_shard_lane(lane)) {
+    if (const Guest* guest = seat(by).guests().find(lane)) {
+      correspondence_.to(guest->node).lanes.push_back(news);
+    }
+  } else if (leading_seat(records::shard_of(lane)) != nullptr) {
+    hear(news);
+  } else if (const auto leader = leader_of(records::shard_of(lane))) {
+    correspondence_.to(*leader).lanes.push_back(news);
+  }
+}
+
+// The acknowledgement may have gone to the previous leader, or nowhere if no leader was known.
+void ShardServer::tell_taken(ShardId source) {
+  const records::LaneId lane = records::lane_of(source);
+  for (const auto& [shard, seat] : seats_) {
+    const auto taken = seat->leads() ? seat->shard().lanes().last(lane) : std::nullopt;
+    if (taken && *taken > LaneSequence() && !planted(Mutant::kTakenToldOnce)) {
+      tell_lane(shard, lane, *taken, true);
+    }
+  }
+}
+
+void ShardServer::bring_batch(ShardId to, records::PublishBatch batch) {
+  if (Seat* seat = leading_seat(to)) {
+    seat->take_from_lane(std::move(batch));
+  } else if (const auto leader = leader_of(to)) {
+    correspondence_.to(*leader).batches.push_back({to, std::move(batch)});
+  }  // Otherwise the batch is resent when the shard has a leader.
+}
+
+void ShardServer::bring(const records::NodePublish& message) {
+  for (const NodeId node : message.nodes) {
+    if (!correspondence_.bring(node, message.record) && !bring_around(node, message.record)) {
+      probe_.node_message_dropped();
+    }
+  }
+}
+
+bool ShardServer::bring_around(NodeId to, const std::string& record) {
+  const auto way = correspondence_.is_open(to) ? std::nullopt : gossip_.way_to(to);
+  return way && correspondence_.bring(*way, {identity_.node, to, identity_.process,
+                                             correspondence_.conversation_with(to), record});
+}
+
+void ShardServer::hear(records::ForNode message) {
+  BigEndianReader reader(as_bytes(message.record));
+  const auto record = records::take_record(reader);
+  if (record && record->epoch != records::Epoch() &&
+      !speakers_.hear(record->publisher, record->epoch, ports_.clock.now()) &&
+      !planted(Mutant::kHearsLateSpeakers)) {
+    probe_.message_overtaken();
+    return;
+  }
+  // The first front passes the message on to the other fronts.
+  answers_.tell(ThreadIndex(0), std::move(message));
+}
+
+// A message is relayed only once: a node passes it on only if it came directly from its writer.
+void ShardServer::hear(NodeId from, records::Relayed message) {
+  if (message.to == identity_.node) {
+    if (correspondence_.hear(message)) {
+      hear(records::ForNode{.record = std::move(message.record), .age = message.age});
+    }
+  } else if (message.from == from) {
+    const NodeId to = message.to;
+    if (correspondence_.bring(to, std::move(message))) {
+      probe_.node_message_relayed();
+    } else {
+      probe_.node_message_dropped();
+    }
+  }
+}
+
+void ShardServer::resend_outboxes(ShardId to) {
+  for (const auto& [shard, seat] : seats_) {
+    if (seat->leads() && !planted(Mutant::kOutboxNotResent)) {
+      resend_outbox(shard, to, LaneSequence(1));
+    }
+  }
+}
+
+std::optional<NodeId> ShardServer::leader_of(ShardId shard) const {
+  const raft::Raft* replica = driver_.find(group_of(shard));
+  if (replica == nullptr) {
+    return std::nullopt;  // The shard does not exist; messages for it wait forever.
+  }
+  const auto leader = replica->configuration().node_of(replica->role().leader);
+  // The Raft core may already lead while the seat learns that only later in this turn.
+  return leader == identity_.node ? std::nullopt : leader;
+}
+
+// --- processes that own sessions -----------------------------------------------------------------
+
+void ShardServer::receive_guests(ShardId shard, Seat& seat) {
+  for (const Guest& guest : seat.guests().all()) {
+    const bool is_new = guest.attachment == records::Attachment() && !guest.is_attaching;
+    if (const auto known = is_new ? seat.shard().lanes().find(guest.process) : std::nullopt;
+        known && !seat.is_lost(known->attachment)) {
+      welcome(shard, seat, *known);
+    }
+  }
+}
+
+void ShardServer::welcome(ShardId shard, Seat& seat, const shard::Attached& attached) {
+  Guest* guest = seat.welcome(attached, answers_);
+  if (guest == nullptr) {
+    return;
+  }
+  const records::Welcome welcome{shard, attached.attachment, attached.last};
+  auto registered = std::exchange(guest->registered, std::nullopt);
+  if (guest->node == identity_.node) {
+    // Reset the envoy first if the attachment has changed. Otherwise it would ignore the welcome
+    // and wait for the answer to a new greeting, which a node never sends to itself.
+    envoys_.at(shard).is_attached(welcome.attachment, answers_);
+    envoys_.at(shard).welcomed(welcome, answers_);
+    registered = envoys_.at(shard).registered();
+  } else {
+    correspondence_.to(guest->node).welcomes.push_back(welcome);
+  }
+  if (registered) {
+    Answers displaced;
+    seat.hear_registered(guest->node, *std::move(registered), displaced);
+    hand_on(displaced);
+  }
+  shard::Effects again;
+  seat.shard().tell_again(attached.attachment, again);
+  perform(shard, seat, again);
+  resend_outbox(shard, guest->node, LaneSequence(1));
+}
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,40 @@
+// The connections of which a QoS 2 publish was refused. Their later QoS 2 publishes are refused too
+// until the connection ends, because those would overtake the one that the client resends (P-22).
+//
+// Part of a seat or an envoy; used on its thread. Pure.
+#pragma once
+
+#include <set>
+#include <utility>
+#include <variant>
+
+#include "broker/records/command.h"
+
+namespace godwit::shard_server {
+
+class TurnedAway {
+ public:
+  [[nodiscard]] bool includes(const records::Command& command) const {
+    const auto* receive = std::get_if<records::Qos2Receive>(&command);
+    return receive != nullptr && all_.contains(key_of(receive->by));
+  }
+  void refused(const records::Command& command) {
+    if (const auto* receive = std::get_if<records::Qos2Receive>(&command)) {
+      all_.insert(key_of(receive->by));
+    }
+  }
+  void taken(const records::Command& command) {
+    if (const auto* close = std::get_if<records::Close>(&command)) {
+      all_.erase(key_of(close->by));
+    }
+  }
+  void clear() { all_.clear(); }
+
+ private:
+  using Key = std::pair<records::SessionNumber, records::Epoch>;
+  [[nodiscard]] static Key key_of(const records::Owned& by) { return {by.session, by.epoch}; }
+
+  std::set<Key> all_;
+};
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,187 @@
+#include "tests/testkit/server_network.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/records/letter_codec.h"
+#include "tests/testkit/node_kit.h"
+
+namespace godwit::shard_server {
+namespace {
+
+constexpr Duration kStep = std::chrono::milliseconds(20);
+
+}  // namespace
+
+bool ServerNetwork::connected(std::size_t one, std::size_t other) const {
+  const bool is_cut = cut_ == std::pair(one, other) || cut_ == std::pair(other, one);
+  return runs(one) && runs(other) && !is_cut_off(one) && !is_cut_off(other) && !is_cut;
+}
+
+void ServerNetwork::ended(std::size_t node) {
+  // What it was sending ends with it.
+  for (Transfer& transfer : std::exchange(transfers_, {})) {
+    if (transfer.from != node && transfer.to != node) {
+      transfers_.push_back(std::move(transfer));
+    } else if (transfer.from != node) {
+      end(transfer, false);
+    }
+  }
+  std::erase_if(frames_, [&](const auto& one) { return one.to == node; });
+  std::erase_if(letters_, [&](const auto& one) { return one.to == node; });
+  for (std::size_t other = 0; other < kNodes; ++other) {
+    if (other != node && runs(other)) {
+      server_at_(other)->unreachable(node_at(node));
+    }
+  }
+}
+
+// --- out -----------------------------------------------------------------------------------------
+
+void ServerNetwork::take_from(std::size_t node, ToPeers to_peers, Instant now) {
+  ShardServer& server = *server_at_(node);
+  for (auto& [to, frame] : to_peers.frames) {
+    if (!connected(node, place_of(to)) || one_of_hundred(faults_.frames_lost)) {
+      server.unreachable(to);
+      continue;
+    }
+    const Instant due = arrival(now, faults_.delay_max + faults_.frames_delay_max);
+    frames_.push_back({node, place_of(to), due, std::move(frame)});
+  }
+  for (LetterTo& letter : to_peers.letters) {
+    send(node, std::move(letter), now);
+  }
+  for (SnapshotToSend& snapshot : to_peers.snapshots) {
+    const std::size_t to = place_of(snapshot.to);
+    transfers_.push_back({node, to, std::move(snapshot)});
+  }
+  for (const ChunkTaken& taken : to_peers.taken) {
+    note_taken(node, taken);
+  }
+}
+
+Instant ServerNetwork::arrival(Instant now, Duration delay_max) {
+  const auto steps = static_cast<std::uint64_t>(delay_max / kStep) + 1;
+  return now + kStep * static_cast<int>(random_() % steps);
+}
+
+void ServerNetwork::send(std::size_t node, LetterTo letter, Instant now) {
+  const std::size_t to = place_of(letter.to);
+  if (!connected(node, to) || one_of_hundred(faults_.letters_lost)) {
+    server_at_(node)->unreachable(letter.to);
+    return;
+  }
+  Instant due = arrival(now, faults_.delay_max + faults_.letters_delay_max);
+  for (const auto& before : letters_) {
+    due = before.from == node && before.to == to ? std::max(due, before.due) : due;
+  }
+  Bytes bytes = records::encode(std::move(letter.letter));
+  if (bytes.size() > kStreamBytesMax) {
+    server_at_(node)->unreachable(letter.to);
+    return;
+  }
+  if (faults_.letters_changed > 0 && one_of_hundred(faults_.letters_changed)) {
+    change(bytes);
+  }
+  letters_.push_back({node, to, due, std::move(bytes)});
+}
+
+void ServerNetwork::change(Bytes& letter) {
+  has_changed_letters_ = true;
+  for (std::uint64_t count = 1 + random_() % 3; count > 0; --count) {
+    letter[random_() % letter.size()] = static_cast<std::byte>(random_());
+  }
+}
+
+void ServerNetwork::note_taken(std::size_t node, const ChunkTaken& taken) {
+  const auto transfer = std::find_if(
+      transfers_.begin(), transfers_.end(),
+      [&](const Transfer& one) { return one.sending.id == taken.snapshot && one.to == node; });
+  if (transfer == transfers_.end()) {
+    return;  // Its connection is gone.
+  }
+  transfer->awaits_word = false;
+  if (taken.complete) {
+    end(*transfer, true);
+    transfers_.erase(transfer);
+  }
+}
+
+// --- in ------------------------------------------------------------------------------------------
+
+void ServerNetwork::deliver(Instant now) {
+  for (auto& one : std::exchange(letters_, {})) {
+    if (is_under_way(one, now)) {
+      letters_.push_back(std::move(one));
+    } else if (connected(one.from, one.to)) {
+      receive(one.from, one.to, one.content);
+    } else if (runs(one.from)) {
+      server_at_(one.from)->unreachable(node_at(one.to));
+    }
+  }
+  for (auto& one : std::exchange(frames_, {})) {
+    if (is_under_way(one, now)) {
+      frames_.push_back(std::move(one));
+    } else if (connected(one.from, one.to)) {
+      server_at_(one.to)->receive(node_at(one.from), std::move(one.content));
+    }
+  }
+  move_snapshots();
+}
+
+void ServerNetwork::receive(std::size_t from, std::size_t to, ByteView bytes) {
+  auto letter = records::decode_letter(bytes, kShards);
+  if (letter) {
+    server_at_(to)->receive(node_at(from), *std::move(letter));
+  } else if (has_changed_letters_) {
+    server_at_(to)->unreachable(node_at(from));  // As broker/post does.
+  } else {
+    problem_ = fmt::format("a letter is {}", records::name_of(letter.error()));
+  }
+}
+
+// --- snapshots -----------------------------------------------------------------------------------
+
+void ServerNetwork::move_snapshots() {
+  for (Transfer& transfer : std::exchange(transfers_, {})) {
+    if (move(transfer)) {
+      transfers_.push_back(std::move(transfer));
+    } else {
+      end(transfer, false);
+    }
+  }
+}
+
+bool ServerNetwork::move(Transfer& transfer) {
+  if (!connected(transfer.from, transfer.to)) {
+    if (runs(transfer.to)) {
+      server_at_(transfer.to)->unreachable(node_at(transfer.from));
+    }
+    return false;
+  }
+  if (transfer.awaits_word) {
+    return true;
+  }
+  auto chunk = transfer.sending.chunks->next();
+  if (!chunk || !*chunk) {
+    problem_ = chunk ? "a snapshot has no end" : chunk.error().text;
+    return false;
+  }
+  if (one_of_hundred(faults_.chunks_damaged)) {
+    (**chunk)[random_() % (*chunk)->size()] ^= std::byte{1};
+  }
+  transfer.awaits_word = true;
+  return server_at_(transfer.to)->receive_chunk(node_at(transfer.from), **chunk).has_value();
+}
+
+void ServerNetwork::end(const Transfer& transfer, bool arrived) {
+  if (runs(transfer.from)) {
+    server_at_(transfer.from)
+        ->snapshot_sent(transfer.sending.id, transfer.sending.group, transfer.sending.replica,
+                        arrived ? std::optional(transfer.sending.last) : std::nullopt);
+  }
+}
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,124 @@
+// A network between shard servers in one thread, which loses, delays and damages as the test wants.
+// Letters between two nodes keep their order, as those of a stream do.
+#pragma once
+
+#include <array>
+#include <functional>
+#include <optional>
+#include <random>
+#include <string>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+#include "broker/shard_server/shard_server.h"
+
+namespace godwit::shard_server {
+
+inline constexpr std::size_t kNodes = 3;
+
+// Nodes are counted from 1, their places from 0.
+[[nodiscard]] constexpr NodeId node_at(std::size_t place) { return NodeId(place + 1); }
+[[nodiscard]] constexpr std::size_t place_of(NodeId node) {
+  return static_cast<std::size_t>(node.value()) - 1;
+}
+
+// A letter that is longer does not fit into the stream between two nodes (peer::Settings).
+inline constexpr std::size_t kStreamBytesMax = std::size_t{32} << 20U;
+
+struct NetworkFaults {
+  std::size_t frames_lost = 0;      // Of a hundred.
+  std::size_t letters_lost = 0;     // The same.
+  std::size_t letters_changed = 0;  // The same: as if their writer was broken, or hostile.
+  std::size_t chunks_damaged = 0;   // Of a hundred.
+  Duration delay_max{};
+  Duration frames_delay_max{};   // More than that, of what is said of elections and logs,
+  Duration letters_delay_max{};  // and of letters.
+};
+
+class ServerNetwork {
+ public:
+  // By place; null: it does not run.
+  using ServerAt = std::function<ShardServer*(std::size_t place)>;
+  ServerNetwork(std::uint64_t seed, ServerAt server_at)
+      : random_(seed), server_at_(std::move(server_at)) {}
+
+  void set_faults(const NetworkFaults& faults) { faults_ = faults; }
+  // Nothing comes to it or from it.
+  void cut_off(std::size_t node, bool is_cut_off) { cut_off_.at(node) = is_cut_off; }
+  [[nodiscard]] bool is_cut_off(std::size_t node) const { return cut_off_.at(node); }
+  // Nothing goes between these two.
+  void cut(std::size_t one, std::size_t other) { cut_ = {one, other}; }
+  // What goes between these two arrives when that is over, as TCP does it. Frames of consensus and
+  // letters have streams of their own.
+  enum class Streams : std::uint8_t { kBoth, kFrames, kLetters };
+  void hold(std::size_t one, std::size_t other, Streams streams = Streams::kBoth) {
+    held_ = {one, other};
+    held_streams_ = streams;
+  }
+  void mend() {
+    cut_.reset();
+    held_.reset();
+  }
+  // A process has ended: what was on its way to it is lost, and others hear of it.
+  void ended(std::size_t node);
+
+  // What the shard server there has to say.
+  void take_from(std::size_t node, ToPeers to_peers, Instant now);
+  // What has arrived by now.
+  void deliver(Instant now);
+  [[nodiscard]] bool moves_snapshots() const { return !transfers_.empty(); }
+  // Empty: nothing is wrong.
+  [[nodiscard]] const std::string& problem() const { return problem_; }
+
+ private:
+  template <class Content>
+  struct Sent {
+    std::size_t from;
+    std::size_t to;
+    Instant due;
+    Content content;
+  };
+  // A snapshot on its way.
+  struct Transfer {
+    std::size_t from;
+    std::size_t to;
+    SnapshotToSend sending;
+    bool awaits_word = false;  // That the last chunk is written.
+  };
+
+  bool one_of_hundred(std::size_t chance) { return random_() % 100 < chance; }
+  [[nodiscard]] bool runs(std::size_t node) const { return server_at_(node) != nullptr; }
+  [[nodiscard]] bool connected(std::size_t one, std::size_t other) const;
+  template <class Content>
+  [[nodiscard]] bool is_under_way(const Sent<Content>& one, Instant now) const {
+    constexpr Streams kOther =
+        std::is_same_v<Content, replica::Frame> ? Streams::kLetters : Streams::kFrames;
+    return one.due > now || (held_streams_ != kOther && (held_ == std::pair(one.from, one.to) ||
+                                                         held_ == std::pair(one.to, one.from)));
+  }
+  [[nodiscard]] Instant arrival(Instant now, Duration delay_max);
+  void send(std::size_t node, LetterTo letter, Instant now);
+  void receive(std::size_t from, std::size_t to, ByteView bytes);
+  void change(Bytes& letter);
+  void note_taken(std::size_t node, const ChunkTaken& taken);
+  void move_snapshots();
+  // False: it is over.
+  bool move(Transfer& transfer);
+  void end(const Transfer& transfer, bool arrived);
+
+  std::mt19937_64 random_;
+  ServerAt server_at_;
+  NetworkFaults faults_;
+  bool has_changed_letters_ = false;
+  std::array<bool, kNodes> cut_off_{};
+  std::optional<std::pair<std::size_t, std::size_t>> cut_;
+  std::optional<std::pair<std::size_t, std::size_t>> held_;
+  Streams held_streams_ = Streams::kBoth;
+  std::vector<Sent<replica::Frame>> frames_;
+  std::vector<Sent<Bytes>> letters_;
+  std::vector<Transfer> transfers_;
+  std::string problem_;
+};
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,166 @@
+#include "broker/shard_server/envoy.h"
+
+#include <gtest/gtest.h>
+#include "tests/unit/shard_server/values.h"
+
+namespace godwit::shard_server {
+namespace {
+
+class EnvoyTest : public testing::Test {
+ protected:
+  EnvoyTest() {
+    envoy_.serve(kLeader, answers_);
+    envoy_.ask({ThreadIndex(0), kShard, Token(1), records::Open{}}, answers_);
+  }
+  records::Letter written(Duration after = {}) {
+    records::Letter letter;
+    envoy_.write(letter, lane_, kStart + after, true, answers_);
+    return letter;
+  }
+  void welcome(std::uint64_t attachment) {
+    envoy_.welcomed({kShard, records::Attachment(attachment), {}}, answers_);
+  }
+
+  const ServerLimits limits_;
+  Envoy envoy_{kShard, limits_};
+  Lane lane_{records::LaneId{}, [](std::string_view /*record*/) { return 1; }};
+  Answers answers_;
+};
+
+TEST_F(EnvoyTest, asks_whoever_has_welcomed_it) {
+  const records::Letter first = written();
+  EXPECT_EQ(first.greetings.size(), 1U);
+  EXPECT_EQ(first.requests.size(), 0U);
+  welcome(5);
+  EXPECT_EQ(written().requests.size(), 1U);
+  EXPECT_EQ(written().requests.size(), 0U);
+}
+
+// Two greetings were under way, and the second attachment has ended the first: what was asked under
+// that one is refused, and nobody hears of it.
+TEST_F(EnvoyTest, asks_again_under_another_attachment) {
+  static_cast<void>(written());
+  welcome(5);
+  EXPECT_EQ(written().requests.size(), 1U);
+  welcome(6);
+  EXPECT_EQ(written().greetings.size(), 1U);
+  welcome(6);
+  EXPECT_EQ(written().requests.size(), 1U);
+}
+
+// P-22: the next leader does not know what the last one had refused, and must not take what is
+// behind it before its client says it again.
+TEST_F(EnvoyTest, asks_nobody_for_what_is_behind_a_refusal) {
+  const records::Owned by{records::SessionNumber(1), records::Epoch(1)};
+  const records::Owned next{records::SessionNumber(1), records::Epoch(2)};
+  for (const std::uint16_t id : {std::uint16_t{1}, std::uint16_t{2}}) {
+    envoy_.ask(
+        {ThreadIndex(0), kShard, Token(id + 1U), records::Qos2Receive{by, mqtt::PacketId(id)}},
+        answers_);
+  }
+  envoy_.ask({ThreadIndex(0), kShard, Token(4), records::Close{.by = by}}, answers_);
+  envoy_.ask({ThreadIndex(0), kShard, Token(5), records::Qos2Receive{next, mqtt::PacketId(1)}},
+             answers_);
+  welcome(5);
+  const Token first = written().requests.at(1).token;
+  envoy_.answered(Refused{first, Refusal::kBusy}, answers_);
+  EXPECT_EQ(answers_.all.size(), 2U);
+  envoy_.serve(NodeId(3), answers_);
+  welcome(5);
+  const records::Letter again = written();
+  ASSERT_EQ(again.requests.size(), 3U);
+  EXPECT_TRUE(std::holds_alternative<records::Open>(again.requests[0].command));
+  EXPECT_TRUE(std::holds_alternative<records::Close>(again.requests[1].command));
+  EXPECT_EQ(std::get<records::Qos2Receive>(again.requests[2].command).by, next);
+}
+
+// Their clients had repeated something, and went on when they heard that it was done before.
+TEST_F(EnvoyTest, asks_for_no_repeat_in_front_of_the_next_step_at_qos_2) {
+  const records::Owned by{records::SessionNumber(1), records::Epoch(1)};
+  const auto release = [&](std::uint16_t id) {
+    envoy_.ask({ThreadIndex(0), kShard, Token(2), records::Qos2Release{by, mqtt::PacketId(id)}},
+               answers_);
+  };
+  const auto receive = [&](std::uint16_t id) {
+    envoy_.ask({ThreadIndex(0), kShard, Token(3), records::Qos2Receive{by, mqtt::PacketId(id)}},
+               answers_);
+  };
+  release(5);
+  release(6);
+  receive(5);
+  receive(7);
+  release(7);
+  welcome(5);
+  EXPECT_EQ(written().requests.size(), 6U);
+  EXPECT_EQ(answers_.all.size(), 0U);
+  envoy_.serve(NodeId(3), answers_);
+  welcome(5);
+  const records::Letter again = written();
+  ASSERT_EQ(again.requests.size(), 4U);
+  EXPECT_EQ(std::get<records::Qos2Release>(again.requests[1].command).packet_id, mqtt::PacketId(6));
+  EXPECT_EQ(std::get<records::Qos2Receive>(again.requests[2].command).packet_id, mqtt::PacketId(5));
+  EXPECT_EQ(std::get<records::Qos2Release>(again.requests[3].command).packet_id, mqtt::PacketId(7));
+  // Whoever waits for the others is not forgotten.
+  EXPECT_EQ(answers_.all.size(), 2U);
+}
+
+// A client was refused, and may be connected elsewhere: nobody is to throw it out for that. But
+// what a leader may have done already is asked again, so that it can be undone.
+TEST_F(EnvoyTest, asks_for_no_session_for_which_nobody_waits) {
+  const auto open = [&](std::uint64_t token) {
+    envoy_.ask(
+        {ThreadIndex(0), kShard, Token(token), records::Open{}, kStart + std::chrono::seconds(15)},
+        answers_);
+  };
+  open(2);
+  welcome(5);
+  EXPECT_EQ(written().requests.size(), 2U);
+  envoy_.serve(std::nullopt, answers_);
+  open(3);
+  envoy_.serve(NodeId(3), answers_);
+  welcome(5);
+  EXPECT_EQ(written(std::chrono::seconds(15)).requests.size(), 2U);
+  ASSERT_EQ(answers_.all.size(), 1U);
+  EXPECT_EQ(std::get<Refused>(answers_.all[0].answer).token, Token(3));
+  // What was done under the last attachment has ended with it.
+  envoy_.serve(NodeId(1), answers_);
+  welcome(6);
+  EXPECT_EQ(written(std::chrono::seconds(15)).requests.size(), 1U);
+  EXPECT_EQ(answers_.all.size(), 2U);
+}
+
+// It says who subscribes, and that may have changed: its client says it again, whether a leader has
+// done it or not, and all that it has said behind it.
+TEST_F(EnvoyTest, asks_for_no_publish_whose_destinations_are_old) {
+  const records::Owned by{records::SessionNumber(1), records::Epoch(1)};
+  const auto receive = [&](std::uint16_t id, Instant until) {
+    envoy_.ask({ThreadIndex(0), kShard, Token(1U + id),
+                records::Qos2Receive{by, mqtt::PacketId(id)}, until},
+               answers_);
+  };
+  receive(1, kStart + std::chrono::seconds(3));
+  receive(2, kNever);
+  welcome(5);
+  EXPECT_EQ(written(std::chrono::seconds(2)).requests.size(), 3U);
+  envoy_.serve(NodeId(3), answers_);
+  welcome(5);
+  EXPECT_EQ(written(std::chrono::seconds(3)).requests.size(), 1U);
+  EXPECT_EQ(answers_.all.size(), 2U);
+  receive(3, kNever);
+  EXPECT_EQ(answers_.all.size(), 3U);
+}
+
+// Nobody would ask for it again.
+TEST_F(EnvoyTest, takes_the_end_of_something_however_much_waits) {
+  const ServerLimits none{.waiting_requests_max = 0};
+  Envoy envoy(kShard, none);
+  envoy.ask({ThreadIndex(0), kShard, Token(2), records::Open{}}, answers_);
+  ASSERT_EQ(answers_.all.size(), 1U);
+  EXPECT_EQ(std::get<Refused>(answers_.all[0].answer).reason, Refusal::kBusy);
+  envoy.ask({ThreadIndex(0), kShard, Token(), records::Close{}}, answers_);
+  EXPECT_EQ(answers_.all.size(), 1U);
+  EXPECT_FALSE(envoy.is_idle());
+}
+
+}  // namespace
+}  // namespace godwit::shard_server

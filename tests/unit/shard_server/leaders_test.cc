@@ -1,0 +1,85 @@
+// Who leads which shard.
+#include <gtest/gtest.h>
+
+#include <set>
+
+#include "tests/testkit/server_cluster.h"
+#include "tests/unit/shard_server/values.h"
+
+namespace godwit::shard_server {
+namespace {
+
+class LeadersTest : public testing::Test {
+ protected:
+  // The nodes that lead one.
+  std::set<std::size_t> leaders() {
+    std::set<std::size_t> all;
+    for (std::uint16_t shard = 0; shard < kShards; ++shard) {
+      if (const auto leader = cluster_.leader(ShardId(shard))) {
+        all.insert(*leader);
+      }
+    }
+    return all;
+  }
+
+  ServerCluster cluster_{1, {}, [](const records::Answer&) {}};
+};
+
+TEST_F(LeadersTest, are_spread_over_all_nodes) {
+  cluster_.rounds(kRoundsOfTenSeconds);
+  EXPECT_EQ(leaders().size(), kNodes);
+}
+
+TEST_F(LeadersTest, stay_where_they_are_while_a_node_is_away) {
+  cluster_.crash(2, 0);
+  cluster_.rounds(kRoundsOfTenSeconds);
+  const std::set<std::size_t> found = leaders();
+  EXPECT_FALSE(found.contains(2));
+  cluster_.start(2);
+  cluster_.rounds(2 * kRoundsOfTenSeconds);
+  EXPECT_EQ(leaders().size(), kNodes);
+}
+
+TEST_F(LeadersTest, go_elsewhere_before_a_node_stops) {
+  cluster_.rounds(kRoundsOfTenSeconds);
+  ASSERT_TRUE(leaders().contains(0));
+  cluster_.server(0).leave();
+  EXPECT_TRUE(cluster_.until([&] { return cluster_.server(0).is_idle(); }));
+  EXPECT_FALSE(leaders().contains(0));
+}
+
+// Not to each other.
+TEST_F(LeadersTest, go_to_the_third_if_two_stop_at_once) {
+  cluster_.rounds(kRoundsOfTenSeconds);
+  cluster_.server(0).leave();
+  cluster_.server(1).leave();
+  EXPECT_TRUE(
+      cluster_.until([&] { return cluster_.server(0).is_idle() && cluster_.server(1).is_idle(); }));
+  EXPECT_EQ(leaders(), std::set<std::size_t>{2});
+}
+
+// A leader cannot answer before it has written, and its heartbeats need no disk: nobody else would
+// stand for election.
+TEST_F(LeadersTest, go_elsewhere_while_a_disk_hangs) {
+  cluster_.rounds(kRoundsOfTenSeconds);
+  ASSERT_TRUE(leaders().contains(0));
+  cluster_.hang_disk(0, true);
+  cluster_.server(0).request({ThreadIndex(0), ShardId(0), records::Token(1),
+                              records::Open{.client_id = "a", .receive_maximum = 1}});
+  cluster_.rounds(kRoundsOfTenSeconds);
+  EXPECT_FALSE(leaders().contains(0));
+  cluster_.rounds(kRoundsOfTenSeconds);
+  EXPECT_FALSE(leaders().contains(0));
+  cluster_.hang_disk(0, false);
+  cluster_.rounds(2 * kRoundsOfTenSeconds);
+  EXPECT_EQ(leaders().size(), kNodes);
+}
+
+// What everybody else is told at once, followers hear with the next message.
+TEST_F(LeadersTest, tell_others_soon_what_was_committed) {
+  cluster_.rounds(kRoundsOfTenSeconds);
+  EXPECT_TRUE(cluster_.until([&] { return cluster_.agree(); }));
+}
+
+}  // namespace
+}  // namespace godwit::shard_server

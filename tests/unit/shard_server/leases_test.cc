@@ -1,0 +1,54 @@
+#include "broker/shard_server/leases.h"
+
+#include <gtest/gtest.h>
+#include "tests/unit/shard_server/values.h"
+
+namespace godwit::shard_server {
+namespace {
+
+using std::chrono::seconds;
+
+// P-7.
+class LeasesTest : public testing::Test {
+ protected:
+  LeasesTest() : first_(leases_.ask(kLeader, kStart)) {}
+
+  void answer(std::uint64_t request) {
+    leases_.renewed(kLeader, {.shard = kShard, .request = request});
+  }
+  [[nodiscard]] bool may_own_after(int passed_seconds) const {
+    return leases_.may_own(kShard, kStart + seconds(passed_seconds));
+  }
+
+  Leases leases_;
+  std::uint64_t first_;
+};
+
+TEST_F(LeasesTest, are_asked_for_once_a_second) {
+  EXPECT_GT(first_, 0U);
+  EXPECT_EQ(leases_.ask(kLeader, kStart + std::chrono::milliseconds(999)), 0U);
+  EXPECT_EQ(leases_.ask(kLeader, kStart + seconds(1)), first_ + 1);
+}
+
+// A busy leader is no lost one.
+TEST_F(LeasesTest, count_from_the_question_however_late_the_answer) {
+  for (int second = 1; second < 5; ++second) {
+    static_cast<void>(leases_.ask(kLeader, kStart + seconds(second)));
+  }
+  answer(first_);
+  EXPECT_TRUE(may_own_after(4));
+  EXPECT_FALSE(may_own_after(5));
+  answer(first_ + 2);
+  EXPECT_TRUE(may_own_after(6));
+  EXPECT_FALSE(may_own_after(7));
+}
+
+TEST_F(LeasesTest, take_no_answer_to_what_was_not_asked) {
+  for (const std::uint64_t request : {std::uint64_t{0}, first_ + 1, ~std::uint64_t{0}}) {
+    answer(request);
+    EXPECT_FALSE(may_own_after(0)) << request;
+  }
+}
+
+}  // namespace
+}  // namespace godwit::shard_server

@@ -1,0 +1,259 @@
+#include "broker/shard_server/node_routes.h"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <string>
+#include "tests/unit/shard_server/values.h"
+
+namespace godwit::shard_server {
+namespace {
+
+constexpr NodeId kFirst{1};
+constexpr NodeId kSecond{2};
+
+// A node's side: what it writes is read by the other one.
+struct Side {
+  Side(NodeId its_node, NodeId its_partner, std::uint8_t number)
+      : node(its_node), partner(its_partner), letters(process(number)) {
+    letters.add(partner);
+  }
+
+  void write_to(Side& other) {
+    std::vector<LetterTo> written;
+    routes.answer_barriers(answers);
+    letters.take(now += Correspondence::kRetryInterval, written);
+    for (LetterTo& one : written) {
+      other.read(std::move(one.letter));
+    }
+  }
+  void change(const records::NodeRoute& change) { routes.change(change, node, answers); }
+  void read(records::Letter letter) {
+    if (letters.hear(partner, letter, now).opens) {
+      routes.meet(partner);
+    }
+    if (letter.node_routes.version > 0) {
+      routes.hear(partner, letter.node_routes, answers);
+    }
+    routes.known(partner, letter.knows_version);
+  }
+  // Its fronts say back what they were told, and know then what they have read.
+  void read_answers() {
+    for (const Answers::One& one : std::exchange(answers.all, {})) {
+      if (const auto* told = std::get_if<records::RoutesTold>(&one.answer)) {
+        routes.heard(std::get<NodeId>(told->of), *told);
+      } else if (const auto* route = std::get_if<records::NodeRouteTold>(&one.answer)) {
+        known += route->route.add ? 1 : -1;
+      } else {
+        ++done;
+      }
+    }
+  }
+
+  NodeId node;
+  NodeId partner;
+  Instant now{};
+  Correspondence letters;
+  NodeRoutes routes{process(static_cast<std::uint8_t>(node.value())), 2, letters};
+  Answers answers;
+  int known = 0;  // Routes, by all fronts together.
+  int done = 0;   // Barriers.
+};
+
+class NodeRoutesTest : public testing::Test {
+ protected:
+  void exchange(int times = 4) {
+    while (times-- > 0) {
+      here_.write_to(there_);
+      there_.read_answers();
+      there_.write_to(here_);
+      here_.read_answers();
+    }
+  }
+
+  Side here_{kFirst, kSecond, 1};
+  Side there_{kSecond, kFirst, 2};
+};
+
+TEST_F(NodeRoutesTest, tells_others_what_is_subscribed_to_first_and_no_more) {
+  here_.change({.filter = "a"});
+  exchange();
+  EXPECT_EQ(there_.known, 2);  // By two fronts.
+  here_.change({.filter = "a"});
+  here_.change({.filter = "b", .takes_all = true});
+  exchange();
+  EXPECT_EQ(there_.known, 4);
+  here_.change({.filter = "a", .add = false});
+  exchange();
+  EXPECT_EQ(there_.known, 4);
+  here_.change({.filter = "a", .add = false});
+  exchange();
+  EXPECT_EQ(there_.known, 2);
+}
+
+TEST_F(NodeRoutesTest, are_done_when_every_front_over_there_knows_them) {
+  exchange();
+  here_.change({.filter = "a"});
+  here_.routes.wait({});
+  here_.write_to(there_);
+  there_.write_to(here_);
+  here_.write_to(there_);
+  here_.read_answers();
+  EXPECT_EQ(here_.done, 0);  // Its fronts have been told, and have not said so.
+  exchange();
+  EXPECT_EQ(here_.done, 1);
+}
+
+TEST_F(NodeRoutesTest, wait_for_nobody_who_does_not_answer) {
+  exchange();
+  here_.letters.lost(kSecond);
+  here_.change({.filter = "a"});
+  here_.routes.wait({});
+  here_.routes.answer_barriers(here_.answers);
+  here_.read_answers();
+  EXPECT_EQ(here_.done, 1);
+  exchange();
+  EXPECT_EQ(there_.known, 2);  // It hears everything when it is there again.
+}
+
+TEST_F(NodeRoutesTest, begin_anew_after_a_loss) {
+  here_.change({.filter = "a"});
+  here_.change({.filter = "b"});
+  exchange();
+  here_.letters.lost(kSecond);
+  here_.change({.filter = "a", .add = false});
+  exchange();
+  EXPECT_EQ(there_.known, 2);
+}
+
+class ManyNodeRoutes : public NodeRoutesTest {
+ protected:
+  static constexpr int kSlices = 3;
+  static constexpr int kMany = kSlices * static_cast<int>(NodeRoutes::kSliceRoutesMax);
+
+  ManyNodeRoutes() {
+    for (int i = 0; i < kMany; ++i) {
+      change(i, true);
+    }
+  }
+  void change(int number, bool add) {
+    here_.change({.filter = std::to_string(number), .add = add});
+  }
+  void expect_equal() {
+    EXPECT_FALSE(there_.routes.differ({.node = kFirst,
+                                       .routes_version = here_.routes.version(),
+                                       .routes_digest = here_.routes.digest()}));
+    EXPECT_TRUE(there_.routes.differ({.node = kFirst,
+                                      .routes_version = here_.routes.version(),
+                                      .routes_digest = here_.routes.digest() + 1}));
+  }
+};
+
+TEST_F(ManyNodeRoutes, are_told_in_slices) {
+  exchange(2);
+  EXPECT_GT(there_.known, 0);
+  EXPECT_LE(there_.known, kMany);  // Two fronts.
+  here_.routes.wait({});
+  exchange(2);
+  EXPECT_EQ(here_.done, 0);
+  exchange(2 * kSlices);
+  EXPECT_EQ(here_.done, 1);
+  EXPECT_EQ(there_.known, 2 * kMany);
+  expect_equal();
+}
+
+// What a front says of routes from before the two met anew counts for nothing.
+TEST_F(ManyNodeRoutes, are_told_on_though_a_front_answers_late) {
+  exchange(3 * kSlices);
+  change(kMany, true);
+  here_.write_to(there_);
+  here_.letters.lost(kSecond);
+  for (int letter = 0; letter < 3; ++letter) {
+    here_.write_to(there_);
+    there_.write_to(here_);
+  }
+  here_.routes.wait({});
+  exchange(3 * kSlices);
+  EXPECT_EQ(here_.done, 1);
+  expect_equal();
+}
+
+TEST_F(ManyNodeRoutes, may_change_meanwhile) {
+  int next = 0;
+  for (int round = 0; round < 3 * kSlices; ++round) {
+    exchange(1);
+    for (int i = 0; i < 50; ++i, next += 97) {
+      change(next % kMany, false);
+      change(kMany + next, true);
+    }
+  }
+  exchange(2 * kSlices);
+  EXPECT_EQ(there_.known, 2 * kMany);
+  expect_equal();
+}
+
+TEST_F(ManyNodeRoutes, are_news_only_where_they_differ) {
+  exchange(3 * kSlices);
+  here_.letters.lost(kSecond);
+  change(0, false);
+  change(kMany - 1, false);
+  change(kMany, true);
+  here_.write_to(there_);
+  int told = 0;
+  for (int round = 0; round < 3 * kSlices; ++round) {
+    there_.write_to(here_);
+    here_.read_answers();
+    here_.write_to(there_);
+    told += static_cast<int>(std::ranges::count_if(there_.answers.all, [](const auto& one) {
+      return std::holds_alternative<records::NodeRouteTold>(one.answer);
+    }));
+    there_.read_answers();
+  }
+  EXPECT_EQ(told, 2 * 3);
+  expect_equal();
+}
+
+TEST_F(NodeRoutesTest, are_compared_with_what_their_node_says) {
+  here_.change({.filter = "a"});
+  here_.change({.filter = "b"});
+  here_.change({.filter = "a", .add = false});
+  exchange();
+  const records::NodeStatus status{.node = kFirst,
+                                   .routes_version = here_.routes.version(),
+                                   .routes_digest = here_.routes.digest()};
+  EXPECT_FALSE(there_.routes.differ(status));
+  const auto tell = [&](std::uint64_t version, std::string filter) {
+    there_.routes.hear(kFirst, {version, {{true, true, {{.filter = std::move(filter)}}}}, {}},
+                       there_.answers);
+  };
+  tell(status.routes_version, "a");
+  EXPECT_TRUE(there_.routes.differ(status));
+  tell(status.routes_version - 1, "a");  // The news is on its way.
+  EXPECT_FALSE(there_.routes.differ(status));
+  tell(status.routes_version, "b");
+  EXPECT_FALSE(there_.routes.differ(status));
+}
+
+// --- how much is on its way ----------------------------------------------------------------------
+
+TEST_F(NodeRoutesTest, messages_go_while_there_is_room) {
+  const std::string message(std::size_t{1} << 20U, 'x');
+  EXPECT_FALSE(here_.letters.bring(kSecond, message));  // Nobody reads.
+  exchange();
+  std::size_t brought = 0;
+  while (here_.letters.bring(kSecond, message)) {
+    ++brought;
+  }
+  EXPECT_EQ(brought, Correspondence::kUnreadBytesMax / message.size());
+  std::vector<LetterTo> written;
+  here_.letters.take(here_.now, written);
+  EXPECT_FALSE(here_.letters.bring(kSecond, message));  // It is on its way.
+  for (LetterTo& one : written) {
+    there_.read(std::move(one.letter));
+  }
+  there_.write_to(here_);  // That it was read is news enough for a letter.
+  EXPECT_TRUE(here_.letters.bring(kSecond, message));
+}
+
+}  // namespace
+}  // namespace godwit::shard_server
