@@ -109,20 +109,20 @@ Result<std::unique_ptr<NodeShards>, Problems> NodeShards::load(NodeStore& store,
 
 Result<void, Problems> NodeShards::add_shards() {
   std::vector<FoundShard> found = store_.take_shards();
-  using Seat = Result<std::unique_ptr<shard_server::Seat>, shard::ApplyError>;
-  std::vector<Seat> seats(found.size());
+  using ShardReplica = Result<std::unique_ptr<shard_server::ShardReplica>, shard::ApplyError>;
+  std::vector<ShardReplica> replicas(found.size());
   on_all_processors(found.size(), [&](std::size_t i) {
-    seats[i] = shard_server_.read(found[i].shard, found[i].recovered, found[i].generation);
+    replicas[i] = shard_server_.read(found[i].shard, found[i].recovered, found[i].generation);
   });
   Problems problems;
   for (std::size_t i = 0; i < found.size(); ++i) {
     shards_.push_back(found[i].shard);
     Result<void, shard::ApplyError> added;
-    if (seats[i]) {
-      added =
-          shard_server_.add(*std::move(seats[i]), found[i].replica, std::move(found[i].recovered));
+    if (replicas[i]) {
+      added = shard_server_.add(*std::move(replicas[i]), found[i].replica,
+                                std::move(found[i].recovered));
     } else {
-      added = fail(std::move(seats[i].error()));
+      added = fail(std::move(replicas[i].error()));
     }
     if (!added) {
       problems.push_back(
@@ -177,7 +177,7 @@ void NodeShards::introduce(front::Front& front) {
       [&](TenantId tenant, records::GroupId group) { front.know_group(tenant, group); });
   const Instant now = clock_.now();
   for (const ShardId id : shards_) {
-    shard::Shard& shard = shard_server_.seat(id).shard();
+    shard::Shard& shard = shard_server_.replica(id).shard();
     const auto read = shard.for_each_retained([&](records::ShardTime time, ByteView record) {
       front.know_retained(as_text(record), shard.time() - time, now);
     });

@@ -9,7 +9,7 @@
 #include "broker/app/companions.h"
 #include "broker/app/stored_shards.h"
 #include "broker/crypto/kernel_random.h"
-#include "broker/shard_server/seat.h"
+#include "broker/shard_server/shard_replica.h"
 #include "cluster/replica/end_marker.h"
 
 namespace godwit::app {

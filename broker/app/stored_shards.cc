@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "base/big_endian.h"
-#include "broker/shard_server/seat.h"
+#include "broker/shard_server/shard_replica.h"
 #include "storage/rocksdb/synced_end.h"
 #include "storage/seal.h"
 

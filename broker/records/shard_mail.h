@@ -26,7 +26,7 @@ inline constexpr std::size_t kRecordBytesMax = std::size_t{244} << 20U;
 struct TokenTag;
 using Token = StrongId<TokenTag, std::uint64_t>;
 
-// Carries a command of a session, which is never a PublishBatch. The shard's seat fills in
+// Carries a command of a session, which is never a PublishBatch. The shard's shard replica fills in
 // attachments.
 struct Request {
   ThreadIndex from;

@@ -5,7 +5,7 @@
 
 #include "broker/records/keys.h"
 #include "broker/shard_server/mutant.h"
-#include "broker/shard_server/seat.h"
+#include "broker/shard_server/shard_replica.h"
 
 namespace godwit::shard_server {
 

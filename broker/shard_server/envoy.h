@@ -15,7 +15,7 @@
 
 #include "broker/records/letter.h"
 #include "broker/shard_server/lane.h"
-#include "broker/shard_server/seat.h"
+#include "broker/shard_server/shard_replica.h"
 #include "broker/shard_server/turned_away.h"
 
 namespace godwit::shard_server {

@@ -1,7 +1,7 @@
 // Guests are the processes that own sessions of a shard, as its leader knows them. Each one greets,
 // is attached by a log entry unless it is attached already (P-7), and is then welcomed.
 //
-// Owned by a seat, used on its thread.
+// Owned by a shard replica, used on its thread.
 #pragma once
 
 #include <cstdint>

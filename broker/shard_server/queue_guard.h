@@ -4,7 +4,7 @@
 //
 // The guard has no cost per message while all subscriptions of the shard are fully allowed.
 //
-// Owned by a seat, used on its thread. Pure.
+// Owned by a shard replica, used on its thread. Pure.
 #pragma once
 
 #include <cstddef>
@@ -26,7 +26,7 @@ class QueueGuard {
   static constexpr std::size_t kDenialBytesMax = std::size_t{4} << 20U;
 
   void set_policy(const access::Policy& policy);
-  // Stops tracking the subscriptions, for example because the seat no longer leads.
+  // Stops tracking the subscriptions, for example because the shard replica no longer leads.
   void forget();
   // Tracks the sessions and subscriptions that an applied entry has changed.
   void follow(const shard::Effects& effects, shard::Sessions& sessions);

@@ -6,7 +6,7 @@
 //
 // A client takes about 250 bytes. Its node keeps a copy (envoy.h) and sends it to the next leader.
 //
-// Owned by a seat, used on its thread. Pure.
+// Owned by a shard replica, used on its thread. Pure.
 #pragma once
 
 #include <cstdint>

@@ -22,7 +22,7 @@ constexpr ThreadIndex kRouter{0};
 struct ShardServer::Performer {
   ShardServer& server;
   ShardId shard;
-  Seat& seat;
+  ShardReplica& replica;
 
   void tell(const shard::Owner& owner, records::SessionEvent event) const {
     answer(owner, Told{shard, std::move(event)});
@@ -31,7 +31,7 @@ struct ShardServer::Performer {
   void answer(const shard::Owner& owner, Answer answer) const {
     if (is_here(owner)) {
       server.hear({thread_of(owner.connection), std::move(answer)});
-    } else if (const Guest* guest = seat.guests().find(owner.attachment);
+    } else if (const Guest* guest = replica.guests().find(owner.attachment);
                guest != nullptr && owner.attachment != records::Attachment()) {
       server.tell(*guest, thread_of(owner.connection), std::move(answer));
     }
@@ -39,24 +39,24 @@ struct ShardServer::Performer {
   // Connections of earlier processes are gone, and their numbers are reused. Entries that are
   // replayed after a start must not reach the connections that have those numbers now.
   [[nodiscard]] bool is_here(const shard::Owner& owner) const {
-    return owner.attachment == seat.attachment() || planted(Mutant::kTellsFormerOwners);
+    return owner.attachment == replica.attachment() || planted(Mutant::kTellsFormerOwners);
   }
   [[nodiscard]] bool knows(const shard::Owner& owner) const {
-    return is_here(owner) || seat.guests().find(owner.attachment) != nullptr;
+    return is_here(owner) || replica.guests().find(owner.attachment) != nullptr;
   }
   // This event concerns no connection.
   void operator()(const shard::SessionEnded& /*ended*/) const {}
   void operator()(const shard::Attached& attached) const {
     // The attachment may also be a replayed one of an earlier process, or belong to a process that
     // waits at another node.
-    server.welcome(shard, seat, attached);
+    server.welcome(shard, replica, attached);
   }
   void operator()(const shard::Opened& opened) const {
     records::Opened told = opened;
-    if (const auto* session = seat.shard().sessions().find(opened.owner.session)) {
+    if (const auto* session = replica.shard().sessions().find(opened.owner.session)) {
       told.client_hash = session->row.client_hash;
       if (opened.session_present) {
-        told.subscriptions = seat.shard().sessions().subscriptions(*session);
+        told.subscriptions = replica.shard().sessions().subscriptions(*session);
       }
     }
     tell(opened.owner, std::move(told));
@@ -79,30 +79,30 @@ struct ShardServer::Performer {
   void operator()(const shard::RouteChanged& /*changed*/) const {}
 
   void operator()(const shard::LaneTaken& taken) const {
-    if (taken.lane == seat.lane().id()) {
-      seat.lane().taken(taken.last, server.answers_);
+    if (taken.lane == replica.lane().id()) {
+      replica.lane().taken(taken.last, server.answers_);
     } else {
       server.tell_lane(shard, taken.lane, taken.last, true);
     }
   }
   void operator()(const shard::LaneRefused& refused) const {
-    if (refused.lane == seat.lane().id()) {
-      server.rewind(seat.lane(), refused.expected);
+    if (refused.lane == replica.lane().id()) {
+      server.rewind(replica.lane(), refused.expected);
     } else {
       server.tell_lane(shard, refused.lane, refused.expected, false);
     }
   }
   void operator()(const shard::OutboxAdded& added) const {
-    const auto* row = seat.shard().outboxes().find(added.destination, added.sequence);
+    const auto* row = replica.shard().outboxes().find(added.destination, added.sequence);
     if (row != nullptr) {
       server.send_outbox(shard, added.destination, added.sequence, *row);
     }
   }
   void operator()(const shard::WillDue& due) const {
-    if (planted(Mutant::kForgetsDueWills) && seat.attachment() == records::Attachment()) {
+    if (planted(Mutant::kForgetsDueWills) && replica.attachment() == records::Attachment()) {
       return;
     }
-    if (const auto* will = seat.shard().wills().find(due.will)) {
+    if (const auto* will = replica.shard().wills().find(due.will)) {
       server.answers_.tell(kRouter, WillToMatch{shard, due.session, due.will, will->client_id,
                                                 will->user_name, will->message});
     }
@@ -112,7 +112,7 @@ struct ShardServer::Performer {
 // --- events of the log ---------------------------------------------------------------------------
 
 void ShardServer::role_changed(raft::GroupId group, const raft::RoleChange& change) {
-  Seat& of = seat(shard_of(group));
+  ShardReplica& of = replica(shard_of(group));
   const ShardId shard = shard_of(group);
   has_applied_ = true;  // Count again, because only its leader counts a shard's holdings.
   Envoy& envoy = envoys_.at(shard);
@@ -133,12 +133,12 @@ void ShardServer::role_changed(raft::GroupId group, const raft::RoleChange& chan
   gaps_.clear();
   // The outboxes still have to be delivered, from this shard and to it. Destinations recognise the
   // messages that they already have.
-  for (auto& [other, seat_of_other] : seats_) {
+  for (auto& [other, replica_of_other] : replicas_) {
     if (planted(Mutant::kOutboxNotResent)) {
       break;
     }
     resend_outbox(shard, other, LaneSequence(1));
-    if (other != shard && seat_of_other->leads()) {
+    if (other != shard && replica_of_other->leads()) {
       resend_outbox(other, shard, LaneSequence(1));
     }
   }
@@ -151,7 +151,7 @@ void ShardServer::role_changed(raft::GroupId group, const raft::RoleChange& chan
 void ShardServer::apply(raft::GroupId group, const raft::Entry& entry,
                         const raft::Configuration& configuration) {
   const ShardId shard = shard_of(group);
-  Seat& to = seat(shard);
+  ShardReplica& to = replica(shard);
   if (!failure_.empty()) {
     return;
   }
@@ -180,7 +180,7 @@ void ShardServer::apply(raft::GroupId group, const raft::Entry& entry,
 }
 
 raft::LogIndex ShardServer::durable(raft::GroupId group) {
-  return seat(shard_of(group)).saved_index();
+  return replica(shard_of(group)).saved_index();
 }
 
 // --- effects -------------------------------------------------------------------------------------
@@ -201,8 +201,8 @@ static bool ends_exchange(const shard::Event& event) {
          std::holds_alternative<shard::Qos2Completed>(event);
 }
 
-void ShardServer::perform(ShardId shard, Seat& seat, const shard::Effects& effects) {
-  const Performer performer{*this, shard, seat};
+void ShardServer::perform(ShardId shard, ShardReplica& replica, const shard::Effects& effects) {
+  const Performer performer{*this, shard, replica};
   for (const shard::Event& event : effects.events) {
     if (!ends_exchange(event)) {
       std::visit(performer, event);
@@ -213,7 +213,7 @@ void ShardServer::perform(ShardId shard, Seat& seat, const shard::Effects& effec
       continue;
     }
     Delivered delivered{shard, delivery, std::string(as_text(delivery.record)),
-                        seat.shard().time() - delivery.time};
+                        replica.shard().time() - delivery.time};
     delivered.delivery.record = {};
     performer.answer(delivery.owner, std::move(delivered));
   }
@@ -225,7 +225,7 @@ void ShardServer::perform(ShardId shard, Seat& seat, const shard::Effects& effec
 }
 
 void ShardServer::resend_outbox(ShardId shard, const Destination& to, LaneSequence from) {
-  Seat& source = seat(shard);
+  ShardReplica& source = replica(shard);
   source.shard().outboxes().for_each(
       [&](const Destination& destination, LaneSequence sequence, const records::OutboxRow& row) {
         if (destination == to && sequence >= from) {
@@ -245,15 +245,15 @@ void ShardServer::close_gap(ShardId from, ShardId to, LaneSequence expected) {
 
 void ShardServer::send_outbox(ShardId shard, const Destination& to, LaneSequence sequence,
                               const records::OutboxRow& row) {
-  const auto age =
-      std::max(seat(shard).shard_time(ports_.clock.now()) - row.time, std::chrono::milliseconds(0));
+  const auto age = std::max(replica(shard).shard_time(ports_.clock.now()) - row.time,
+                            std::chrono::milliseconds(0));
   const auto* node = std::get_if<NodeId>(&to);
   if (node == nullptr) {
     bring_batch(std::get<ShardId>(to),
                 {records::lane_of(shard), sequence, records::aged(row.message, age)});
     return;
   }
-  for (const Guest& guest : seat(shard).guests().all()) {
+  for (const Guest& guest : replica(shard).guests().all()) {
     if (guest.node == *node && guest.attachment != records::Attachment()) {
       tell(guest, kRouter,
            ForNode{shard, sequence, records::aged(row.message, age), sequence < guest.first_message,

@@ -13,7 +13,7 @@ records::NodeStatus ShardServer::status() const {
                              .lacks_space = lacks_space_,
                              .clients = clients_,
                              .shards_led = static_cast<std::uint64_t>(std::ranges::count_if(
-                                 seats_, [](const auto& one) { return one.second->leads(); })),
+                                 replicas_, [](const auto& one) { return one.second->leads(); })),
                              .routes_version = node_routes_.version(),
                              .routes_digest = node_routes_.digest()};
   std::ranges::copy_if(correspondence_.partners(), std::back_inserter(status.reached),

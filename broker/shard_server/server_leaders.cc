@@ -23,11 +23,11 @@ void ShardServer::keep_leaders_calm(Instant now) {
 }
 
 void ShardServer::hand_over_leaders(Instant now) {
-  for (auto& [shard, seat] : seats_) {
+  for (auto& [shard, replica] : replicas_) {
     if (now < next_hand_over_ && !leaving_) {
       return;
     }
-    const auto to = seat->knows_all() ? successor(shard, *seat) : std::nullopt;
+    const auto to = replica->knows_all() ? successor(shard, *replica) : std::nullopt;
     if (to && driver_.transfer_leadership(group_of(shard), *to)) {
       next_hand_over_ = now + kHandOverInterval;
       terms_.hand_over(shard, now + kCalm);
@@ -35,12 +35,12 @@ void ShardServer::hand_over_leaders(Instant now) {
   }
 }
 
-std::optional<raft::ReplicaId> ShardServer::successor(ShardId shard, Seat& seat) const {
+std::optional<raft::ReplicaId> ShardServer::successor(ShardId shard, ShardReplica& replica) const {
   const std::vector<raft::Member> members = core(shard).configuration().members();
   const Instant now = ports_.clock.now();
   const auto is_fit = [&](const raft::Member& member) {
     return member.node != identity_.node && gossip_.may_lead(member.node) &&
-           keeps_up(shard, seat, member);
+           keeps_up(shard, replica, member);
   };
   const auto find = [&](const auto& is_it) {
     const auto found = std::ranges::find_if(members, is_it);
@@ -71,15 +71,15 @@ bool ShardServer::waits_for_disk(Instant now) const {
 }
 
 // Returns whether the member runs and has nearly all of this node's log.
-bool ShardServer::keeps_up(ShardId shard, Seat& seat, const raft::Member& member) const {
+bool ShardServer::keeps_up(ShardId shard, ShardReplica& replica, const raft::Member& member) const {
   const raft::Leader* leader = core(shard).leader();
   if (leader == nullptr) {
-    return false;  // Leadership has ended; the seat learns that later in this turn.
+    return false;  // Leadership has ended; the shard replica learns that later in this turn.
   }
   const auto peer = std::ranges::find(leader->peers(), member.replica, &raft::Progress::replica);
   return peer != leader->peers().end() && peer->state() == raft::ProgressState::kReplicate &&
          peer->match().value() + kLagMax >= core(shard).log().last().index.value() &&
-         seat.guests().attachment_of(member.node) != records::Attachment();
+         replica.guests().attachment_of(member.node) != records::Attachment();
 }
 
 }  // namespace godwit::shard_server

@@ -18,15 +18,15 @@ void ShardServer::keep_leases(Instant now) {
   answer_lease_requests(now);
   const bool looks = now >= next_look_;
   Answers done;
-  for (auto& [shard, seat] : seats_) {
-    seat->answer_subscribed(now, done);
+  for (auto& [shard, replica] : replicas_) {
+    replica->answer_subscribed(now, done);
     if (!looks) {
       continue;
     }
-    if (seat->knows_all()) {
+    if (replica->knows_all()) {
       confirm(shard);
-      seat->dismiss_lost_owners(now);
-    } else if (!seat->leads() && !leases_.may_own(shard, now)) {
+      replica->dismiss_lost_owners(now);
+    } else if (!replica->leads() && !leases_.may_own(shard, now)) {
       envoys_.at(shard).greet_late(now, answers_);
     }
   }
@@ -34,11 +34,11 @@ void ShardServer::keep_leases(Instant now) {
   if (looks) {
     next_look_ = now + kLookInterval;
     // After its start, this node must catch up with the others once. Then one of them may stop.
-    has_caught_up_ = has_caught_up_ || std::ranges::all_of(seats_, [&](const auto& one) {
+    has_caught_up_ = has_caught_up_ || std::ranges::all_of(replicas_, [&](const auto& one) {
                        return leases_.knows_routes(one.first, now);
                      });
     is_ready_ =
-        has_caught_up_ && std::ranges::all_of(seats_, [&](const auto& one) {
+        has_caught_up_ && std::ranges::all_of(replicas_, [&](const auto& one) {
           return leases_.may_own(one.first, now) && (one.second->leads() || leader_of(one.first));
         });
     for (const NodeId node : correspondence_.partners()) {
@@ -67,7 +67,7 @@ void ShardServer::tell_standings() {
 void ShardServer::answer_lease_requests(Instant now) {
   for (auto& [node, requests] : lease_requests_) {
     for (LeaseRequest& request : requests) {
-      if (request.answered.size() < seats_.size() && correspondence_.is_open(node)) {
+      if (request.answered.size() < replicas_.size() && correspondence_.is_open(node)) {
         answer_lease_request(node, request, now);
       }
     }
@@ -75,22 +75,22 @@ void ShardServer::answer_lease_requests(Instant now) {
 }
 
 void ShardServer::answer_lease_request(NodeId node, LeaseRequest& request, Instant now) {
-  for (auto& [shard, seat] : seats_) {
-    if (!seat->leads()) {
+  for (auto& [shard, replica] : replicas_) {
+    if (!replica->leads()) {
       request.answered.insert(shard);  // Left to another node, or to the next request.
       continue;
     }
     const auto confirmed = core(shard).quorum_confirmed_at();
     const bool is_leader =
         (confirmed && *confirmed >= request.received) || planted(Mutant::kLeaseWithoutQuorum);
-    if (!is_leader || !seat->knows_all() || !request.answered.insert(shard).second) {
+    if (!is_leader || !replica->knows_all() || !request.answered.insert(shard).second) {
       continue;
     }
-    const bool routes = !seat->waits_for(node, now);
-    seat->allowances().allow(node, now, routes);
+    const bool routes = !replica->waits_for(node, now);
+    replica->allowances().allow(node, now, routes);
     correspondence_.to(node).leases.push_back({shard, request.number,
-                                               routes ? seat->applied().value() : 0,
-                                               seat->guests().attachment_of(node)});
+                                               routes ? replica->applied().value() : 0,
+                                               replica->guests().attachment_of(node)});
   }
 }
 
@@ -102,17 +102,17 @@ void ShardServer::hurry_routes() {
   }
 }
 
-void ShardServer::know_routes(ShardId shard, Seat& seat, raft::LogIndex index) {
-  if (seat.has_changed_routes()) {
-    seat.front_routes().told(index);
+void ShardServer::know_routes(ShardId shard, ShardReplica& replica, raft::LogIndex index) {
+  if (replica.has_changed_routes()) {
+    replica.front_routes().told(index);
     answers_.tell_every(identity_.thread_count, records::RoutesTold{{}, shard, index.value()});
-    if (seat.leads()) {
+    if (replica.leads()) {
       with_new_routes_.push_back(shard);
     }
   }
-  if (seat.knows_all()) {
+  if (replica.knows_all()) {
     confirm(shard);
-  } else if (!seat.leads()) {
+  } else if (!replica.leads()) {
     leases_.knows(shard, index);
   }
   tell_standings();  // A front needs the lease to keep the clients that it lets in.
@@ -127,7 +127,7 @@ void ShardServer::heard(const records::RoutesTold& routes) {
 }
 
 void ShardServer::heard(ShardId shard, const records::RoutesTold& routes) {
-  Seat& of = seat(shard);
+  ShardReplica& of = replica(shard);
   const auto leader = leader_of(shard);
   // A shard that is led here needs no message: it checks the known routes in each turn.
   if (of.front_routes().heard(routes) && leader) {
@@ -146,7 +146,7 @@ void ShardServer::ask_for_leases(NodeId node, records::Letter& letter, Instant n
   letter.statuses = gossip_.told();
   for (const auto& [shard, envoy] : envoys_) {
     if (envoy.leader() == node) {
-      letter.routes_known.push_back({shard, seat(shard).known_routes().value()});
+      letter.routes_known.push_back({shard, replica(shard).known_routes().value()});
     }
   }
 }

@@ -63,7 +63,7 @@ void ShardServer::meet(NodeId node) {
   leases_.ask_again(node);
   node_routes_.meet(node);
   for (auto& [shard, envoy] : envoys_) {
-    seat(shard).guests().leave(node);  // The node will greet again.
+    replica(shard).guests().leave(node);  // The node will greet again.
     if (envoy.leader() == node) {
       envoy.greet_again(answers_);
       resend_outboxes(shard);
@@ -99,7 +99,7 @@ void ShardServer::read_as_owner(NodeId from, records::Letter& letter) {
     if (envoy == envoys_.end()) {
       continue;
     }
-    leases_.knows(lease.shard, seat(lease.shard).applied());  // The next entry may be far off.
+    leases_.knows(lease.shard, replica(lease.shard).applied());  // The next entry may be far off.
     if (envoy->second.leader() == from) {
       envoy->second.is_attached(lease.attachment, answers_);
     }
@@ -108,7 +108,7 @@ void ShardServer::read_as_owner(NodeId from, records::Letter& letter) {
     if (const auto envoy = envoys_.find(welcome.shard);
         envoy != envoys_.end() && envoy->second.leader() == from) {
       envoy->second.welcomed(welcome, answers_);
-      seat(welcome.shard).lane().welcomed(welcome.taken, answers_);
+      replica(welcome.shard).lane().welcomed(welcome.taken, answers_);
     }
   }
   for (const records::LaneNews& news : letter.lanes) {
@@ -132,38 +132,40 @@ void ShardServer::read_as_owner(NodeId from, records::Letter& letter) {
 // Reads what owners and other shards send to the shards that are led here.
 void ShardServer::read_as_leader(NodeId from, records::Letter& letter) {
   for (const records::RoutesKnown& known : letter.routes_known) {
-    if (Seat* seat = leading_seat(known.shard)) {
-      seat->allowances().confirm(from, raft::LogIndex(known.index));
+    if (ShardReplica* replica = leading_replica(known.shard)) {
+      replica->allowances().confirm(from, raft::LogIndex(known.index));
     }
   }
   for (records::Greeting& greeting : letter.greetings) {
-    if (Seat* seat = leading_seat(greeting.shard)) {
-      seat->guests().greet(from, letter.from, std::move(greeting.clients));
-      if (seat->knows_all()) {
-        receive_guests(greeting.shard, *seat);  // Its clients must come before later requests.
+    if (ShardReplica* replica = leading_replica(greeting.shard)) {
+      replica->guests().greet(from, letter.from, std::move(greeting.clients));
+      if (replica->knows_all()) {
+        receive_guests(greeting.shard, *replica);  // Its clients must come before later requests.
       }
     }
   }
   // Ignore a process that has not greeted since this node became leader, or that was dismissed. It
   // does not know that yet, and some of its messages may have been skipped. It will greet and
   // resend everything in order.
-  const auto has_greeted = [&](Seat& seat) {
-    return seat.guests().visit_of(from) != 0 || planted(Mutant::kHearsTheUnwelcome);
+  const auto has_greeted = [&](ShardReplica& replica) {
+    return replica.guests().visit_of(from) != 0 || planted(Mutant::kHearsTheUnwelcome);
   };
   for (const records::Unregistered& client : letter.unregistered) {
-    if (Seat* seat = leading_seat(client.shard); seat != nullptr && has_greeted(*seat)) {
-      seat->unregister(client);
+    if (ShardReplica* replica = leading_replica(client.shard);
+        replica != nullptr && has_greeted(*replica)) {
+      replica->unregister(client);
     }
   }
   for (records::LaneBatch& batch : letter.batches) {
-    Seat* seat = leading_seat(batch.to);
-    if (seat != nullptr && (records::is_shard_lane(batch.batch.lane) || has_greeted(*seat))) {
-      seat->take_from_lane(std::move(batch.batch));
+    ShardReplica* replica = leading_replica(batch.to);
+    if (replica != nullptr && (records::is_shard_lane(batch.batch.lane) || has_greeted(*replica))) {
+      replica->take_from_lane(std::move(batch.batch));
     }
   }
   for (Request& request : letter.requests) {
-    if (Seat* seat = leading_seat(request.shard); seat != nullptr && has_greeted(*seat)) {
-      ask(*seat, std::move(request), from);
+    if (ShardReplica* replica = leading_replica(request.shard);
+        replica != nullptr && has_greeted(*replica)) {
+      ask(*replica, std::move(request), from);
     }
   }
   for (const records::ReadQuery& query : letter.read_queries) {
@@ -205,12 +207,12 @@ void ShardServer::hear(Answers::One one) {
 void ShardServer::hear(const records::LaneNews& news) {
   if (records::is_shard_lane(news.lane)) {
     const ShardId source = records::shard_of(news.lane);
-    Seat* seat = leading_seat(source);
-    if (seat != nullptr && news.is_taken) {
-      if (seat->shard().outboxes().waits(news.of, news.sequence)) {
-        seat->propose(records::OutboxDone{Destination(news.of), news.sequence});
+    ShardReplica* replica = leading_replica(source);
+    if (replica != nullptr && news.is_taken) {
+      if (replica->shard().outboxes().waits(news.of, news.sequence)) {
+        replica->propose(records::OutboxDone{Destination(news.of), news.sequence});
       }
-    } else if (seat != nullptr) {
+    } else if (replica != nullptr) {
       close_gap(source, news.of, news.sequence);
     }
     return;
@@ -221,9 +223,9 @@ void ShardServer::hear(const records::LaneNews& news) {
   }
   envoy->second.lane_answered();
   if (news.is_taken) {
-    seat(news.of).lane().taken(news.sequence, answers_);
+    replica(news.of).lane().taken(news.sequence, answers_);
   } else {
-    rewind(seat(news.of).lane(), news.sequence);
+    rewind(replica(news.of).lane(), news.sequence);
   }
 }
 
@@ -233,9 +235,9 @@ void ShardServer::rewind(Lane& lane, LaneSequence expected) {
   }
 }
 
-Seat* ShardServer::leading_seat(ShardId shard) {
-  const auto found = seats_.find(shard);
-  return found != seats_.end() && found->second->leads() ? found->second.get() : nullptr;
+ShardReplica* ShardServer::leading_replica(ShardId shard) {
+  const auto found = replicas_.find(shard);
+  return found != replicas_.end() && found->second->leads() ? found->second.get() : nullptr;
 }
 
 // --- out -----------------------------------------------------------------------------------------
@@ -251,22 +253,22 @@ void ShardServer::write_letters() {
   }
   for (auto& [shard, envoy] : envoys_) {
     const auto leader = envoy.leader();
-    if (leader && envoy.has_news(seat(shard).lane()) &&
+    if (leader && envoy.has_news(replica(shard).lane()) &&
         correspondence_.is_open(*leader)) {  // Never open with this node itself.
-      envoy.write(correspondence_.to(*leader), seat(shard).lane(), now, leases_.may_own(shard, now),
-                  answers_);
+      envoy.write(correspondence_.to(*leader), replica(shard).lane(), now,
+                  leases_.may_own(shard, now), answers_);
     }
   }
   correspondence_.take(now, to_peers_.letters);
 }
 
-void ShardServer::ask_own_seats() {
+void ShardServer::ask_own_replicas() {
   for (auto& [shard, envoy] : envoys_) {
     if (envoy.leader() != identity_.node) {
       continue;
     }
     for (const records::Unregistered& client : envoy.take_left()) {
-      seat(shard).unregister(client);
+      replica(shard).unregister(client);
     }
     if (!envoy.has_requests()) {
       continue;
@@ -275,28 +277,29 @@ void ShardServer::ask_own_seats() {
     const Instant now = ports_.clock.now();
     envoy.write_requests(requests, now, leases_.may_own(shard, now), answers_);
     for (Request& request : requests) {
-      ask(seat(shard), std::move(request), identity_.node);
+      ask(replica(shard), std::move(request), identity_.node);
     }
   }
 }
 
-void ShardServer::ask(Seat& seat, Request request, NodeId asker) {
+void ShardServer::ask(ShardReplica& replica, Request request, NodeId asker) {
   Answers answers;
   if (std::holds_alternative<records::Open>(request.command)) {
-    seat.has_lease(has_lease(seat.shard().id()));
+    replica.has_lease(has_lease(replica.shard().id()));
   }
-  seat.request(std::move(request), answers, asker);
+  replica.request(std::move(request), answers, asker);
   hand_on(answers);
 }
 
-void ShardServer::admit(Seat& seat) {
-  if (seat.knows_clients()) {
+void ShardServer::admit(ShardReplica& replica) {
+  if (replica.knows_clients()) {
     return;
   }
   Answers answers;
-  seat.has_lease(has_lease(seat.shard().id()));
-  seat.admit([&](NodeId node) { return node == identity_.node || correspondence_.is_open(node); },
-             ports_.clock.now(), answers);
+  replica.has_lease(has_lease(replica.shard().id()));
+  replica.admit(
+      [&](NodeId node) { return node == identity_.node || correspondence_.is_open(node); },
+      ports_.clock.now(), answers);
   hand_on(answers);
 }
 
@@ -329,10 +332,10 @@ void ShardServer::tell_lane(ShardId by, const records::LaneId& lane, LaneSequenc
                             bool is_taken) {
   const records::LaneNews news{by, lane, sequence, is_taken};
   if (!records::is_shard_lane(lane)) {
-    if (const Guest* guest = seat(by).guests().find(lane)) {
+    if (const Guest* guest = replica(by).guests().find(lane)) {
       correspondence_.to(guest->node).lanes.push_back(news);
     }
-  } else if (leading_seat(records::shard_of(lane)) != nullptr) {
+  } else if (leading_replica(records::shard_of(lane)) != nullptr) {
     hear(news);
   } else if (const auto leader = leader_of(records::shard_of(lane))) {
     correspondence_.to(*leader).lanes.push_back(news);
@@ -342,8 +345,8 @@ void ShardServer::tell_lane(ShardId by, const records::LaneId& lane, LaneSequenc
 // The acknowledgement may have gone to the previous leader, or nowhere if no leader was known.
 void ShardServer::tell_taken(ShardId source) {
   const records::LaneId lane = records::lane_of(source);
-  for (const auto& [shard, seat] : seats_) {
-    const auto taken = seat->leads() ? seat->shard().lanes().last(lane) : std::nullopt;
+  for (const auto& [shard, replica] : replicas_) {
+    const auto taken = replica->leads() ? replica->shard().lanes().last(lane) : std::nullopt;
     if (taken && *taken > LaneSequence() && !planted(Mutant::kTakenToldOnce)) {
       tell_lane(shard, lane, *taken, true);
     }
@@ -351,8 +354,8 @@ void ShardServer::tell_taken(ShardId source) {
 }
 
 void ShardServer::bring_batch(ShardId to, records::PublishBatch batch) {
-  if (Seat* seat = leading_seat(to)) {
-    seat->take_from_lane(std::move(batch));
+  if (ShardReplica* replica = leading_replica(to)) {
+    replica->take_from_lane(std::move(batch));
   } else if (const auto leader = leader_of(to)) {
     correspondence_.to(*leader).batches.push_back({to, std::move(batch)});
   }  // Otherwise the batch is resent when the shard has a leader.
@@ -402,8 +405,8 @@ void ShardServer::hear(NodeId from, records::Relayed message) {
 }
 
 void ShardServer::resend_outboxes(ShardId to) {
-  for (const auto& [shard, seat] : seats_) {
-    if (seat->leads() && !planted(Mutant::kOutboxNotResent)) {
+  for (const auto& [shard, replica] : replicas_) {
+    if (replica->leads() && !planted(Mutant::kOutboxNotResent)) {
       resend_outbox(shard, to, LaneSequence(1));
     }
   }
@@ -415,24 +418,24 @@ std::optional<NodeId> ShardServer::leader_of(ShardId shard) const {
     return std::nullopt;  // The shard does not exist; messages for it wait forever.
   }
   const auto leader = replica->configuration().node_of(replica->role().leader);
-  // The Raft core may already lead while the seat learns that only later in this turn.
+  // The Raft core may already lead while the shard replica learns that only later in this turn.
   return leader == identity_.node ? std::nullopt : leader;
 }
 
 // --- processes that own sessions -----------------------------------------------------------------
 
-void ShardServer::receive_guests(ShardId shard, Seat& seat) {
-  for (const Guest& guest : seat.guests().all()) {
+void ShardServer::receive_guests(ShardId shard, ShardReplica& replica) {
+  for (const Guest& guest : replica.guests().all()) {
     const bool is_new = guest.attachment == records::Attachment() && !guest.is_attaching;
-    if (const auto known = is_new ? seat.shard().lanes().find(guest.process) : std::nullopt;
-        known && !seat.is_lost(known->attachment)) {
-      welcome(shard, seat, *known);
+    if (const auto known = is_new ? replica.shard().lanes().find(guest.process) : std::nullopt;
+        known && !replica.is_lost(known->attachment)) {
+      welcome(shard, replica, *known);
     }
   }
 }
 
-void ShardServer::welcome(ShardId shard, Seat& seat, const shard::Attached& attached) {
-  Guest* guest = seat.welcome(attached, answers_);
+void ShardServer::welcome(ShardId shard, ShardReplica& replica, const shard::Attached& attached) {
+  Guest* guest = replica.welcome(attached, answers_);
   if (guest == nullptr) {
     return;
   }
@@ -449,12 +452,12 @@ void ShardServer::welcome(ShardId shard, Seat& seat, const shard::Attached& atta
   }
   if (registered) {
     Answers displaced;
-    seat.hear_registered(guest->node, *std::move(registered), displaced);
+    replica.hear_registered(guest->node, *std::move(registered), displaced);
     hand_on(displaced);
   }
   shard::Effects again;
-  seat.shard().tell_again(attached.attachment, again);
-  perform(shard, seat, again);
+  replica.shard().tell_again(attached.attachment, again);
+  perform(shard, replica, again);
   resend_outbox(shard, guest->node, LaneSequence(1));
 }
 

@@ -98,7 +98,7 @@ void ShardServer::install(raft::GroupId group, const raft::InstallSnapshot& snap
   std::map<std::pair<TenantId, std::string>, std::int64_t> routes;
   for_each_route_of(shard, [&](const RouteTold& route) { --routes[{route.tenant, route.filter}]; });
   auto retained = retained_topics(shard);
-  const auto installed = seat(shard).install(snapshot.meta, replica::generation_of(snapshot));
+  const auto installed = replica(shard).install(snapshot.meta, replica::generation_of(snapshot));
   if (!installed) {
     fail_with(shard, installed.error().text);
     return;
@@ -113,7 +113,7 @@ void ShardServer::install(raft::GroupId group, const raft::InstallSnapshot& snap
     }
   }
   tell_all_retained(shard, std::move(retained));
-  know_routes(shard, seat(shard), snapshot.meta.last.index);
+  know_routes(shard, replica(shard), snapshot.meta.last.index);
   arrivals_.installed(group);
   has_applied_ = true;
 }

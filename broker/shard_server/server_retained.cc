@@ -29,7 +29,7 @@ void ShardServer::tell_retained(ShardId shard, const shard::Effects& effects) {
 void ShardServer::for_each_retained_of(
     ShardId shard,
     const std::function<void(ByteView record, std::chrono::milliseconds age)>& visit) {
-  shard::Shard& state = seat(shard).shard();
+  shard::Shard& state = replica(shard).shard();
   const auto read = state.for_each_retained(
       [&](records::ShardTime time, ByteView record) { visit(record, state.time() - time); });
   if (!read) {
@@ -73,8 +73,8 @@ void ShardServer::ask_leaders(Instant now) {
     return;
   }
   std::vector<ShardId> all;
-  all.reserve(seats_.size());
-  for (const auto& [shard, seat] : seats_) {
+  all.reserve(replicas_.size());
+  for (const auto& [shard, replica] : replicas_) {
     all.push_back(shard);
   }
   for (const ShardId shard : reads_.to_ask(all, now)) {
@@ -104,7 +104,7 @@ void ShardServer::read_ready(raft::GroupId group, raft::ReadToken token) {
     return;
   }
   const ShardId shard = shard_of(group);
-  const records::ReadIndex index{shard, reader.mapped().number, seat(shard).applied().value()};
+  const records::ReadIndex index{shard, reader.mapped().number, replica(shard).applied().value()};
   if (reader.mapped().node == identity_.node) {
     reads_.answered(index);
   } else {
@@ -118,7 +118,7 @@ void ShardServer::read_lost(raft::GroupId /*group*/, raft::ReadToken token) {
 }
 
 void ShardServer::answer_readers() {
-  const auto applied = [this](ShardId shard) { return seat(shard).applied(); };
+  const auto applied = [this](ShardId shard) { return replica(shard).applied(); };
   const std::vector<Reads::Reader> readers = reads_.take_done(applied);
   const bool has_new = std::ranges::any_of(readers, [](const auto& one) { return !one.is_second; });
   const std::vector<Promised> promised = has_new ? promised_by_all() : std::vector<Promised>();
@@ -142,12 +142,12 @@ void ShardServer::answer_readers() {
 // Returns the last message to be retained in each lane between shards; earlier ones arrive first.
 std::vector<ShardServer::Promised> ShardServer::promised_by_all() {
   std::vector<Promised> promised;
-  for (const auto& [source, seat] : seats_) {
-    if (seat->shard().outboxes().bytes() == 0) {
+  for (const auto& [source, replica] : replicas_) {
+    if (replica->shard().outboxes().bytes() == 0) {
       continue;
     }
-    seat->shard().outboxes().for_each([&](const records::Destination& destination,
-                                          LaneSequence sequence, const records::OutboxRow& row) {
+    replica->shard().outboxes().for_each([&](const records::Destination& destination,
+                                             LaneSequence sequence, const records::OutboxRow& row) {
       const auto* to = std::get_if<ShardId>(&destination);
       if (to == nullptr || !records::is_to_keep(row.message)) {
         return;
@@ -164,7 +164,7 @@ std::vector<ShardServer::Promised> ShardServer::promised_by_all() {
 void ShardServer::look_at_outboxes() {
   std::erase_if(behind_outboxes_, [&](BehindOutboxes& one) {
     std::erase_if(one.promised, [&](const Promised& what) {
-      return seat(what.from).shard().outboxes().find(what.to, what.sequence) == nullptr;
+      return replica(what.from).shard().outboxes().find(what.to, what.sequence) == nullptr;
     });
     if (one.promised.empty()) {
       reads_.wait(one.reader);

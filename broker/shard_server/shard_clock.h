@@ -1,7 +1,7 @@
 // The clock of a shard (P-14). The leader writes the time into each entry. A follower keeps
 // counting from that time, because it may become the next leader.
 //
-// Owned by a seat, used on its thread. Pure.
+// Owned by a shard replica, used on its thread. Pure.
 #pragma once
 
 #include <algorithm>

@@ -16,7 +16,8 @@ namespace godwit::shard_server {
 
 namespace {
 
-// Raft must take every entry that a seat makes, and a second one while the first is uncommitted.
+// Raft must take every entry that a shard replica makes, and a second one while the first is
+// uncommitted.
 replica::DriverOptions with_room_for_entries(replica::DriverOptions options) {
   options.raft.entry_bytes_max = kEntryBytesMax;
   options.raft.uncommitted_bytes_max = 2 * kEntryBytesMax;
@@ -51,36 +52,35 @@ ShardServer::ShardServer(const ServerPorts& ports, const ServerIdentity& identit
 
 ShardServer::~ShardServer() = default;
 
-Result<void, shard::ApplyError> ShardServer::add(ShardId shard, raft::ReplicaId replica,
+Result<void, shard::ApplyError> ShardServer::add(ShardId shard, raft::ReplicaId id,
                                                  raft::Recovered recovered,
                                                  std::uint32_t generation) {
-  auto seat = read(shard, recovered, generation);
-  if (!seat) {
-    return fail(std::move(seat.error()));
+  auto replica = read(shard, recovered, generation);
+  if (!replica) {
+    return fail(std::move(replica.error()));
   }
-  return add(*std::move(seat), replica, std::move(recovered));
+  return add(*std::move(replica), id, std::move(recovered));
 }
 
-Result<std::unique_ptr<Seat>, shard::ApplyError> ShardServer::read(ShardId shard,
-                                                                   const raft::Recovered& recovered,
-                                                                   std::uint32_t generation) const {
-  auto seat = std::make_unique<Seat>(shard, identity_, limits_, ports_.store, recovered.applied,
+Result<std::unique_ptr<ShardReplica>, shard::ApplyError> ShardServer::read(
+    ShardId shard, const raft::Recovered& recovered, std::uint32_t generation) const {
+  auto replica =
+      std::make_unique<ShardReplica>(shard, identity_, limits_, ports_.store, recovered.applied,
                                      replica::end_of(recovered).index, generation);
-  if (auto loaded = seat->load(); !loaded) {
+  if (auto loaded = replica->load(); !loaded) {
     return fail(std::move(loaded.error()));
   }
-  return seat;
+  return replica;
 }
 
-Result<void, shard::ApplyError> ShardServer::add(std::unique_ptr<Seat> seat,
-                                                 raft::ReplicaId replica,
-                                                 raft::Recovered recovered) {
-  const ShardId shard = seat->shard().id();
-  if (auto added = arrivals_.add(ports_.store, group_of(shard), replica, seat->generation());
+Result<void, shard::ApplyError> ShardServer::add(std::unique_ptr<ShardReplica> replica,
+                                                 raft::ReplicaId id, raft::Recovered recovered) {
+  const ShardId shard = replica->shard().id();
+  if (auto added = arrivals_.add(ports_.store, group_of(shard), id, replica->generation());
       !added) {
     return fail(shard::ApplyError{added.error().text});
   }
-  seats_.emplace(shard, std::move(seat));
+  replicas_.emplace(shard, std::move(replica));
   envoys_.emplace(std::piecewise_construct, std::tuple(shard),
                   std::tuple(shard, std::cref(limits_)));
   for (const raft::Member& member : recovered.applied.configuration.members()) {
@@ -89,19 +89,19 @@ Result<void, shard::ApplyError> ShardServer::add(std::unique_ptr<Seat> seat,
       gossip_.add(member.node);
     }
   }
-  driver_.add({group_of(shard), replica}, std::move(recovered));
+  driver_.add({group_of(shard), id}, std::move(recovered));
   return {};
 }
 
 void ShardServer::use(const access::Logins* logins) {
-  for (const auto& [shard, seat] : seats_) {
-    seat->use(logins);
+  for (const auto& [shard, replica] : replicas_) {
+    replica->use(logins);
   }
 }
 
 void ShardServer::set_policy(const access::Policy& policy) {
-  for (const auto& [shard, seat] : seats_) {
-    seat->set_policy(policy);
+  for (const auto& [shard, replica] : replicas_) {
+    replica->set_policy(policy);
   }
 }
 
@@ -113,9 +113,9 @@ void ShardServer::met(NodeId node, bool knows_verdicts) {
   }
   met_nodes_.insert(node);
   const bool has_met_all = met_nodes_.size() >= correspondence_.partners().size();
-  for (const auto& [shard, seat] : seats_) {
-    seat->write_verdicts(earlier_nodes_.empty());
-    seat->count_late_acks(earlier_nodes_.empty() && has_met_all);
+  for (const auto& [shard, replica] : replicas_) {
+    replica->write_verdicts(earlier_nodes_.empty());
+    replica->count_late_acks(earlier_nodes_.empty() && has_met_all);
   }
 }
 
@@ -156,18 +156,18 @@ void ShardServer::give_up(const std::vector<records::GivenUp>& all) {
   if (planted(Mutant::kKeepsGivenUp)) {
     return;
   }
-  std::vector<const records::GivenUp*> by_sessions(seats_.size());
+  std::vector<const records::GivenUp*> by_sessions(replicas_.size());
   for (const records::GivenUp& one : all) {
     by_sessions.at(one.sessions.value()) = &one;
   }
   const auto is_theirs = [&](ThreadIndex front, const records::MessageRecord& message) {
     // `publisher` is the hash that assigned the client's session to its shard.
     const records::GivenUp* one =
-        message.publisher == 0 ? nullptr : by_sessions[message.publisher % seats_.size()];
+        message.publisher == 0 ? nullptr : by_sessions[message.publisher % replicas_.size()];
     return one != nullptr && one->of_front.value_or(front) == front;
   };
-  for (const auto& [shard, seat] : seats_) {
-    seat->lane().give_up(is_theirs, answers_);
+  for (const auto& [shard, replica] : replicas_) {
+    replica->lane().give_up(is_theirs, answers_);
   }
 }
 
@@ -176,18 +176,18 @@ void ShardServer::request(Request request) {
   if (correspondence_.has_partners()) {
     envoys_.at(to).ask(std::move(request), answers_);
   } else {
-    seat(to).request(std::move(request), answers_);
+    replica(to).request(std::move(request), answers_);
   }
 }
 
 void ShardServer::publish(Publish publish) {
-  Seat& to = seat(publish.shard);
+  ShardReplica& to = replica(publish.shard);
   to.publish(std::move(publish), answers_);
 }
 
 void ShardServer::finish(const Finished& finished) {
   for (const raft::GroupId group : finished.states) {
-    seat(shard_of(group)).saved();
+    replica(shard_of(group)).saved();
   }
   arrivals_.written(finished.staged, to_peers_.taken);
   if (finished.number != replica::WriteNumber()) {
@@ -200,7 +200,7 @@ void ShardServer::finish(const Finished& finished) {
 void ShardServer::turn() {
   driver_.turn();
   if (correspondence_.has_partners()) {
-    ask_own_seats();
+    ask_own_replicas();
     ask_leaders(ports_.clock.now());
   }
   // The committed entries have made room for new ones.
@@ -221,14 +221,14 @@ void ShardServer::turn() {
 }
 
 void ShardServer::count_holdings() {
-  Holdings all{.shards = static_cast<std::int64_t>(seats_.size())};
-  for (const auto& [shard, seat] : seats_) {
-    all.session_bytes += static_cast<std::int64_t>(seat->shard().session_bytes());
-    if (!seat->leads()) {
+  Holdings all{.shards = static_cast<std::int64_t>(replicas_.size())};
+  for (const auto& [shard, replica] : replicas_) {
+    all.session_bytes += static_cast<std::int64_t>(replica->shard().session_bytes());
+    if (!replica->leads()) {
       continue;  // The shard's leader counts its sessions and messages.
     }
     ++all.shards_led;
-    shard::Sessions& sessions = seat->shard().sessions();
+    shard::Sessions& sessions = replica->shard().sessions();
     all.sessions += static_cast<std::int64_t>(sessions.size());
     all.sessions_absent += static_cast<std::int64_t>(sessions.absent_count());
     all.subscriptions += static_cast<std::int64_t>(sessions.subscription_count());
@@ -238,8 +238,8 @@ void ShardServer::count_holdings() {
   probe_.holds(all);
   const bool has_room = static_cast<std::size_t>(all.session_bytes) < limits_.session_bytes_max;
   if (std::exchange(has_room_, has_room) != has_room) {
-    for (const auto& [shard, seat] : seats_) {
-      seat->has_room(has_room);
+    for (const auto& [shard, replica] : replicas_) {
+      replica->has_room(has_room);
     }
   }
 }
@@ -247,12 +247,13 @@ void ShardServer::count_holdings() {
 void ShardServer::propose() {
   const Instant now = ports_.clock.now();
   std::size_t bytes_in_flight = 0;
-  for (const auto& [shard, seat] : seats_) {
-    bytes_in_flight += seat->bytes_in_flight();
+  for (const auto& [shard, replica] : replicas_) {
+    bytes_in_flight += replica->bytes_in_flight();
   }
-  auto next = seats_.lower_bound(std::exchange(proposes_first_, std::nullopt).value_or(ShardId()));
-  for (std::size_t left = seats_.size(); left > 0; --left, ++next) {
-    next = next == seats_.end() ? seats_.begin() : next;
+  auto next =
+      replicas_.lower_bound(std::exchange(proposes_first_, std::nullopt).value_or(ShardId()));
+  for (std::size_t left = replicas_.size(); left > 0; --left, ++next) {
+    next = next == replicas_.end() ? replicas_.begin() : next;
     const std::size_t before = bytes_in_flight;
     if (!propose(next->first, *next->second, bytes_in_flight, now) && !proposes_first_) {
       // A shard that has just proposed an entry waits behind all others.
@@ -262,17 +263,18 @@ void ShardServer::propose() {
   }
 }
 
-bool ShardServer::propose(ShardId shard, Seat& seat, std::size_t& bytes_in_flight, Instant now) {
-  if (!seat.knows_all()) {
+bool ShardServer::propose(ShardId shard, ShardReplica& replica, std::size_t& bytes_in_flight,
+                          Instant now) {
+  if (!replica.knows_all()) {
     return true;
   }
-  receive_guests(shard, seat);
-  admit(seat);
+  receive_guests(shard, replica);
+  admit(replica);
   while (!is_handed_over(shard)) {
-    if (bytes_in_flight >= limits_.bytes_in_flight_max && seat.has_much_waiting()) {
+    if (bytes_in_flight >= limits_.bytes_in_flight_max && replica.has_much_waiting()) {
       return false;
     }
-    auto entry = seat.next_entry(now);
+    auto entry = replica.next_entry(now);
     if (!entry) {
       break;
     }
@@ -280,16 +282,17 @@ bool ShardServer::propose(ShardId shard, Seat& seat, std::size_t& bytes_in_fligh
     const auto proposed = driver_.propose(group_of(shard), std::array{*std::move(entry)});
     if (!proposed) {
       // Leadership has just ended: the outcome of the requests is unknown, and their senders may
-      // resend them. A seat's limits are within those of Raft, so no other error is possible.
+      // resend them. A shard replica's limits are within those of Raft, so no other error is
+      // possible.
       CHECK(proposed.error() == raft::ProposeError::kNotLeader);
-      seat.proposed({}, 0);
-      seat.follow(answers_);
+      replica.proposed({}, 0);
+      replica.follow(answers_);
       break;
     }
-    seat.proposed(proposed->first, bytes);
+    replica.proposed(proposed->first, bytes);
     bytes_in_flight += bytes;
     if (planted(Mutant::kAnswersBeforeCommit)) {
-      seat.lane().taken(records::LaneSequence(UINT64_MAX), answers_);
+      replica.lane().taken(records::LaneSequence(UINT64_MAX), answers_);
     }
   }
   return true;
@@ -301,9 +304,9 @@ bool ShardServer::is_handed_over(ShardId shard) const {
 
 void ShardServer::save_due() {
   const Instant now = ports_.clock.now();
-  auto next = seats_.upper_bound(saved_last_);
-  for (std::size_t left = seats_.size(); left > 0 && failure_.empty(); --left, ++next) {
-    next = next == seats_.end() ? seats_.begin() : next;
+  auto next = replicas_.upper_bound(saved_last_);
+  for (std::size_t left = replicas_.size(); left > 0 && failure_.empty(); --left, ++next) {
+    next = next == replicas_.end() ? replicas_.begin() : next;
     if (auto write = next->second->save_if_due(now)) {
       saved_last_ = next->first;
       queue_.save(*std::move(write));
@@ -313,7 +316,7 @@ void ShardServer::save_due() {
 }
 
 void ShardServer::for_each_route(const std::function<void(const RouteTold&)>& visit) {
-  for (const auto& [shard, seat] : seats_) {
+  for (const auto& [shard, replica] : replicas_) {
     if (!planted(Mutant::kRoutesForgotten)) {
       for_each_route_of(shard, visit);
     }
@@ -322,7 +325,7 @@ void ShardServer::for_each_route(const std::function<void(const RouteTold&)>& vi
 
 void ShardServer::for_each_route_of(ShardId shard,
                                     const std::function<void(const RouteTold&)>& visit) {
-  shard::Sessions& sessions = seat(shard).shard().sessions();
+  shard::Sessions& sessions = replica(shard).shard().sessions();
   sessions.for_each([&](const shard::DurableSession& session) {
     for (const records::Subscribe::One& one : sessions.subscriptions(session)) {
       if (shard::brings_messages(one)) {
@@ -333,8 +336,8 @@ void ShardServer::for_each_route_of(ShardId shard,
 }
 
 void ShardServer::for_each_group(const std::function<void(TenantId, records::GroupId)>& visit) {
-  for (auto& [shard, seat] : seats_) {
-    seat->shard().sessions().for_each([&](const shard::DurableSession& session) {
+  for (auto& [shard, replica] : replicas_) {
+    replica->shard().sessions().for_each([&](const shard::DurableSession& session) {
       if (const auto group = records::group_of(session.row.client_id);
           group && !session.row.ended) {
         visit(session.row.tenant, *group);
@@ -344,9 +347,10 @@ void ShardServer::for_each_group(const std::function<void(TenantId, records::Gro
 }
 
 bool ShardServer::has_settled() const {
-  return std::ranges::all_of(seats_, [](const auto& one) {
-    const Seat& seat = *one.second;
-    return seat.attachment() != records::Attachment() && !seat.shard().outboxes().wait_for_shards();
+  return std::ranges::all_of(replicas_, [](const auto& one) {
+    const ShardReplica& replica = *one.second;
+    return replica.attachment() != records::Attachment() &&
+           !replica.shard().outboxes().wait_for_shards();
   });
 }
 
@@ -367,23 +371,23 @@ bool ShardServer::is_idle() const {
     const auto is_done = [&](const auto& one) {
       const auto& [shard, envoy] = one;
       return (!envoy.leader() && !somebody_will_lead) ||
-             (envoy.is_idle() && seats_.at(shard)->lane().bytes() == 0);
+             (envoy.is_idle() && replicas_.at(shard)->lane().bytes() == 0);
     };
     return std::ranges::all_of(envoys_, is_done) && correspondence_.is_all_read() &&
-           std::ranges::none_of(seats_, [&](const auto& one) {
+           std::ranges::none_of(replicas_, [&](const auto& one) {
              return one.second->leads() && successor(one.first, *one.second);
            });
   }
   return !driver_.has_work() &&
-         std::ranges::all_of(seats_, [](const auto& one) { return one.second->is_idle(); });
+         std::ranges::all_of(replicas_, [](const auto& one) { return one.second->is_idle(); });
 }
 
 void ShardServer::save_all() {
-  for (auto& [shard, seat] : seats_) {
+  for (auto& [shard, replica] : replicas_) {
     // Changes made while the last save is in progress are recovered from the log.
-    if (failure_.empty() && !seat->saving() &&
-        seat->saved_index() != driver_.find(group_of(shard))->log().applied()) {
-      queue_.save(seat->save());
+    if (failure_.empty() && !replica->saving() &&
+        replica->saved_index() != driver_.find(group_of(shard))->log().applied()) {
+      queue_.save(replica->save());
     }
   }
 }
@@ -400,9 +404,9 @@ void ShardServer::give_fetched() {
 
 Instant ShardServer::next_deadline() const {
   Instant soonest = driver_.next_deadline();
-  for (const auto& [shard, seat] : seats_) {
-    const bool is_held = is_handed_over(shard) || (proposes_first_ && seat->has_much_waiting());
-    soonest = std::min(soonest, seat->next_deadline(is_held));
+  for (const auto& [shard, replica] : replicas_) {
+    const bool is_held = is_handed_over(shard) || (proposes_first_ && replica->has_much_waiting());
+    soonest = std::min(soonest, replica->next_deadline(is_held));
   }
   return std::min({soonest, correspondence_.next_deadline(), reads_.next_deadline()});
 }

@@ -1,5 +1,5 @@
-// A ShardServer runs the shards of one thread. It has one driver for their Raft groups and a Seat
-// for each shard, and it connects fronts, logs, state machines and the commit thread.
+// A ShardServer runs the shards of one thread. It has one driver for their Raft groups and a
+// ShardReplica for each shard, and it connects fronts, logs, state machines and the commit thread.
 //
 // In each turn, the caller hands in the input (requests, publishes, finished work of the commit
 // thread, messages of other nodes), calls `turn`, and takes the output: answers for the fronts,
@@ -26,7 +26,7 @@
 #include "broker/shard_server/peers.h"
 #include "broker/shard_server/probe.h"
 #include "broker/shard_server/reads.h"
-#include "broker/shard_server/seat.h"
+#include "broker/shard_server/shard_replica.h"
 #include "broker/shard_server/speakers.h"
 #include "broker/shard_server/terms.h"
 #include "cluster/replica/commit_queue.h"
@@ -61,13 +61,13 @@ class ShardServer final : private replica::Transport,
   ~ShardServer() override;
 
   // Starts a shard of this node from its recovered or new state. The error says why that failed.
-  Result<void, shard::ApplyError> add(ShardId shard, raft::ReplicaId replica,
-                                      raft::Recovered recovered, std::uint32_t generation);
+  Result<void, shard::ApplyError> add(ShardId shard, raft::ReplicaId id, raft::Recovered recovered,
+                                      std::uint32_t generation);
   // These two functions do the same in two steps. `read` is the slow step, and several threads may
   // each read a shard.
-  [[nodiscard]] Result<std::unique_ptr<Seat>, shard::ApplyError> read(
+  [[nodiscard]] Result<std::unique_ptr<ShardReplica>, shard::ApplyError> read(
       ShardId shard, const raft::Recovered& recovered, std::uint32_t generation) const;
-  Result<void, shard::ApplyError> add(std::unique_ptr<Seat> seat, raft::ReplicaId replica,
+  Result<void, shard::ApplyError> add(std::unique_ptr<ShardReplica> replica, raft::ReplicaId id,
                                       raft::Recovered recovered);
 
   // Call this after all shards are added. `logins` outlives the last turn; it may be null.
@@ -75,7 +75,8 @@ class ShardServer final : private replica::Transport,
   // Sets the rules that decide which messages the shards led here queue. The first call comes after
   // all shards are added; until then, every message is queued.
   void set_policy(const access::Policy& policy);
-  // Notes that a node has connected, and whether its version knows verdicts (Seat::write_verdicts).
+  // Notes that a node has connected, and whether its version knows verdicts
+  // (ShardReplica::write_verdicts).
   void met(NodeId node, bool knows_verdicts);
 
   // --- input -------------------------------------------------------------------------------------
@@ -149,7 +150,7 @@ class ShardServer final : private replica::Transport,
 
   // Hands all changed state to the commit thread now. Call it before an orderly shutdown.
   void save_all();
-  [[nodiscard]] Seat& seat(ShardId shard) { return *seats_.at(shard); }
+  [[nodiscard]] ShardReplica& replica(ShardId shard) { return *replicas_.at(shard); }
   // Returns this node's Raft replica of the shard.
   [[nodiscard]] const raft::Raft& core(ShardId shard) const {
     return *driver_.find(group_of(shard));
@@ -173,10 +174,10 @@ class ShardServer final : private replica::Transport,
   // Letters (server_letters.cc).
   void write_letters();
   // Passes the requests of local fronts to the shards that are led here.
-  void ask_own_seats();
+  void ask_own_replicas();
   // Passes a request of this or another process to a shard that is led here.
-  void ask(Seat& seat, Request request, NodeId asker);
-  void admit(Seat& seat);
+  void ask(ShardReplica& replica, Request request, NodeId asker);
+  void admit(ShardReplica& replica);
   [[nodiscard]] bool has_lease(ShardId shard) const;
   // Restarts the exchange with that node, because a new conversation has opened.
   void meet(NodeId node);
@@ -187,7 +188,7 @@ class ShardServer final : private replica::Transport,
   void hear(Answers::One one);
   void rewind(Lane& lane, LaneSequence expected);
   // Returns null if the shard is not led here.
-  [[nodiscard]] Seat* leading_seat(ShardId shard);
+  [[nodiscard]] ShardReplica* leading_replica(ShardId shard);
   // Passes the answers on to the fronts of this process or of other processes.
   void hand_on(Answers& answers);
   void tell(const Guest& guest, ThreadIndex to, Answer answer);
@@ -207,8 +208,8 @@ class ShardServer final : private replica::Transport,
   void resend_outboxes(ShardId to);
   // Returns the node that leads the shard, or nothing if that is this node or is unknown.
   [[nodiscard]] std::optional<NodeId> leader_of(ShardId shard) const;
-  void receive_guests(ShardId shard, Seat& seat);
-  void welcome(ShardId shard, Seat& seat, const shard::Attached& attached);
+  void receive_guests(ShardId shard, ShardReplica& replica);
+  void welcome(ShardId shard, ShardReplica& replica, const shard::Attached& attached);
 
   // Gossip (server_gossip.cc).
   [[nodiscard]] records::NodeStatus status() const;
@@ -218,9 +219,11 @@ class ShardServer final : private replica::Transport,
   void keep_leaders_calm(Instant now);
   void hand_over_leaders(Instant now);
   // Returns the replica that should lead the shard instead of this node, if any.
-  [[nodiscard]] std::optional<raft::ReplicaId> successor(ShardId shard, Seat& seat) const;
+  [[nodiscard]] std::optional<raft::ReplicaId> successor(ShardId shard,
+                                                         ShardReplica& replica) const;
   [[nodiscard]] bool waits_for_disk(Instant now) const;
-  [[nodiscard]] bool keeps_up(ShardId shard, Seat& seat, const raft::Member& member) const;
+  [[nodiscard]] bool keeps_up(ShardId shard, ShardReplica& replica,
+                              const raft::Member& member) const;
 
   // Leases (server_leases.cc).
   void keep_leases(Instant now);
@@ -232,7 +235,7 @@ class ShardServer final : private replica::Transport,
   // every node knows them.
   void hurry_routes();
   // Asks the fronts to confirm the routes of this entry, which they have already been sent.
-  void know_routes(ShardId shard, Seat& seat, raft::LogIndex index);
+  void know_routes(ShardId shard, ShardReplica& replica, raft::LogIndex index);
   void heard(ShardId shard, const records::RoutesTold& routes);
   // Renews this process's lease for a shard that is led here, as far as a quorum has confirmed.
   void confirm(ShardId shard);
@@ -267,7 +270,7 @@ class ShardServer final : private replica::Transport,
   void give_up(const std::vector<records::GivenUp>& all);
   void propose();
   // `bytes_in_flight` counts the entries of all shards. Returns false if a large entry has to wait.
-  bool propose(ShardId shard, Seat& seat, std::size_t& bytes_in_flight, Instant now);
+  bool propose(ShardId shard, ShardReplica& replica, std::size_t& bytes_in_flight, Instant now);
   // Returns whether a leadership transfer is in progress. Requests then wait for the next leader.
   [[nodiscard]] bool is_handed_over(ShardId shard) const;
   // Saves at most one shard a turn: often all are due at once, and clients would wait for them all.
@@ -278,7 +281,7 @@ class ShardServer final : private replica::Transport,
   void tell_routes(ShardId shard, const shard::Effects& effects);
   void for_each_route_of(ShardId shard, const std::function<void(const RouteTold&)>& visit);
   // Performs the effects of an entry of a shard that is led here.
-  void perform(ShardId shard, Seat& seat, const shard::Effects& effects);
+  void perform(ShardId shard, ShardReplica& replica, const shard::Effects& effects);
   void resend_outbox(ShardId shard, const records::Destination& to, LaneSequence from);
   // Resends a lane from `expected` on, after shard `to` has refused a batch that came too early.
   void close_gap(ShardId from, ShardId to, LaneSequence expected);
@@ -295,7 +298,7 @@ class ShardServer final : private replica::Transport,
   const Duration heartbeat_interval_;
   replica::CommitQueue queue_;
   replica::Driver driver_;
-  std::map<ShardId, std::unique_ptr<Seat>> seats_;
+  std::map<ShardId, std::unique_ptr<ShardReplica>> replicas_;
   std::map<ShardId, Envoy> envoys_;
   Correspondence correspondence_;
   NodeRoutes node_routes_;

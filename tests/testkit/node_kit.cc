@@ -161,7 +161,8 @@ std::vector<Answers::One> NodeKit::answers() {
 
 Instant NodeKit::now() const {
   for (std::uint16_t shard = 0; shard < kShards && message_time_ > Duration::zero(); ++shard) {
-    const std::int64_t queued = server_->seat(ShardId(shard)).shard().sessions().queued().messages;
+    const std::int64_t queued =
+        server_->replica(ShardId(shard)).shard().sessions().queued().messages;
     time_spent_ += message_time_ * std::abs(queued - std::exchange(queued_.at(shard), queued));
   }
   return now_ + time_spent_;

@@ -42,7 +42,7 @@ void ServerCluster::crash(std::size_t node, std::size_t kept) {
 
 std::optional<std::size_t> ServerCluster::leader(ShardId shard) const {
   for (std::size_t node = 0; node < kNodes; ++node) {
-    if (runs(node) && !network_.is_cut_off(node) && kits_[node]->server().seat(shard).leads()) {
+    if (runs(node) && !network_.is_cut_off(node) && kits_[node]->server().replica(shard).leads()) {
       return node;
     }
   }
@@ -53,7 +53,8 @@ bool ServerCluster::agree() const {
   for (std::uint16_t number = 0; number < kShards; ++number) {
     const ShardId shard(number);
     const auto leading = leader(shard);
-    if (!leading || kits_[*leading]->server().seat(shard).attachment() == records::Attachment()) {
+    if (!leading ||
+        kits_[*leading]->server().replica(shard).attachment() == records::Attachment()) {
       return false;
     }
     const raft::LogIndex last = kits_[*leading]->server().core(shard).log().last().index;
@@ -155,8 +156,8 @@ std::string ServerCluster::compare_all() {
       server(node).save_all();
       for (std::uint16_t number = 0; number < kShards; ++number) {
         const ShardId shard(number);
-        all = all && !server(node).seat(shard).saving() &&
-              server(node).seat(shard).saved_index() == server(node).core(shard).log().applied();
+        all = all && !server(node).replica(shard).saving() &&
+              server(node).replica(shard).saved_index() == server(node).core(shard).log().applied();
       }
     }
     return all && !network_.moves_snapshots() && agree();

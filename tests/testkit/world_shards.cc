@@ -36,7 +36,7 @@ void WorldShards::introduce(front::Front& front) {
   node_->server().for_each_group(
       [&](TenantId tenant, records::GroupId group) { front.know_group(tenant, group); });
   for (std::uint16_t number = 0; number < kCount; ++number) {
-    shard::Shard& shard = node_->server().seat(ShardId(number)).shard();
+    shard::Shard& shard = node_->server().replica(ShardId(number)).shard();
     const auto read = shard.for_each_retained([&](records::ShardTime time, ByteView record) {
       front.know_retained(as_text(record), shard.time() - time, now_);
     });
@@ -51,7 +51,7 @@ Instant WorldShards::next_deadline() const {
   // Without the heartbeats of replicas that are alone: time flies in tests.
   Instant soonest = kNever;
   for (std::uint16_t number = 0; number < kCount; ++number) {
-    soonest = std::min(soonest, node_->server().seat(ShardId(number)).next_deadline(false));
+    soonest = std::min(soonest, node_->server().replica(ShardId(number)).next_deadline(false));
   }
   return soonest;
 }

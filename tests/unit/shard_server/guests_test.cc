@@ -27,7 +27,7 @@ TEST(Guests, are_one_a_node) {
   EXPECT_EQ(guests.all().size(), 1U);
 }
 
-// By which a seat knows what was asked before, and is asked again.
+// By which a shard replica knows what was asked before, and is asked again.
 TEST(Guests, begin_another_visit_with_each_greeting) {
   Guests guests;
   EXPECT_EQ(guests.visit_of(kNode), 0U);

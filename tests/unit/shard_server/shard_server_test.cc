@@ -47,7 +47,7 @@ class ShardServerTest : public testing::Test {
     node_.turn();
     node_.cycle();
     node_.turn();
-    return node_.server().seat(kHostedShard).saved_index();
+    return node_.server().replica(kHostedShard).saved_index();
   }
   // "thread +filter", for each that was told.
   static std::vector<std::string> routes_in(const std::vector<Answers::One>& answers) {
@@ -303,7 +303,7 @@ TEST_F(ShardServerTest, passes_on_qos_2_to_other_shards_and_completes_when_they_
   EXPECT_THAT(told, ElementsAre("pubrec", "pubcomp"));
   bool left = false;
   node_.server()
-      .seat(kHostedShard)
+      .replica(kHostedShard)
       .shard()
       .outboxes()
       .for_each([&](const auto&, const auto&, const auto&) { left = true; });
@@ -315,7 +315,7 @@ TEST_F(ShardServerTest, closes_a_gap_between_shards_once) {
   const Owned by = opened(open("a"));
   for (std::uint64_t early = 10; early < 30; ++early) {
     node_.server()
-        .seat(ShardId(2))
+        .replica(ShardId(2))
         .take_from_lane({records::lane_of(kHostedShard), records::LaneSequence(early),
                          make_record("t", "early", mqtt::Qos::kAtLeastOnce)});
   }
@@ -326,7 +326,7 @@ TEST_F(ShardServerTest, closes_a_gap_between_shards_once) {
   static_cast<void>(node_.round());
   static_cast<void>(node_.round());
   // The message, and the same again.
-  EXPECT_THAT(node_.server().seat(ShardId(2)).effects().events, SizeIs(2));
+  EXPECT_THAT(node_.server().replica(ShardId(2)).effects().events, SizeIs(2));
 }
 
 TEST_F(ShardServerTest, asks_for_a_match_of_a_will_and_brings_it_to_clean_sessions) {
@@ -347,7 +347,7 @@ TEST_F(ShardServerTest, asks_for_a_match_of_a_will_and_brings_it_to_clean_sessio
   EXPECT_EQ(payload_of(message.record), "gone");
   request(records::OutboxDone{records::Destination(NodeId(1)), message.sequence});
   static_cast<void>(node_.round());
-  EXPECT_EQ(node_.server().seat(kHostedShard).shard().outboxes().bytes(), 0);
+  EXPECT_EQ(node_.server().replica(kHostedShard).shard().outboxes().bytes(), 0);
 }
 
 TEST_F(ShardServerTest, writes_an_entry_when_a_session_expires) {
@@ -356,11 +356,11 @@ TEST_F(ShardServerTest, writes_an_entry_when_a_session_expires) {
   static_cast<void>(node_.round());
   node_.pass(std::chrono::seconds(99));
   settle();
-  EXPECT_EQ(node_.server().seat(kHostedShard).shard().sessions().size(), 1);
+  EXPECT_EQ(node_.server().replica(kHostedShard).shard().sessions().size(), 1);
   EXPECT_LE(node_.server().next_deadline(), node_.now() + std::chrono::seconds(1));
   node_.pass(std::chrono::seconds(1));
   settle();
-  EXPECT_EQ(node_.server().seat(kHostedShard).shard().sessions().size(), 0);
+  EXPECT_EQ(node_.server().replica(kHostedShard).shard().sessions().size(), 0);
 }
 
 // A process that starts again on the disk of the last one, whose connections had the same numbers.
@@ -374,7 +374,7 @@ TEST_F(ShardServerTest, tells_nobody_what_it_reads_back_from_the_log) {
   for (const Answers::One& one : again.answers()) {
     EXPECT_TRUE(std::holds_alternative<RouteTold>(one.answer));
   }
-  EXPECT_EQ(again.server().seat(kHostedShard).shard().sessions().size(), 1);
+  EXPECT_EQ(again.server().replica(kHostedShard).shard().sessions().size(), 1);
 }
 
 // What is in the saved state, so that no entry is read back that would send it.
@@ -385,14 +385,14 @@ TEST_F(ShardServerTest, sends_on_after_a_start_what_other_shards_do_not_have) {
                                make_record("t", "x", mqtt::Qos::kExactlyOnce),
                                {{ShardId(2)}, {}, {}}});
   static_cast<void>(node_.round());
-  ASSERT_GT(node_.server().seat(kHostedShard).shard().outboxes().bytes(), 0);
+  ASSERT_GT(node_.server().replica(kHostedShard).shard().outboxes().bytes(), 0);
   node_.server().save_all();
   node_.turn();
   node_.cycle();
   NodeKit again(disk_, 2, node_.now() + std::chrono::seconds(5));
   EXPECT_EQ(again.problem(), "");
   again.settle();
-  EXPECT_EQ(again.server().seat(kHostedShard).shard().outboxes().bytes(), 0);
+  EXPECT_EQ(again.server().replica(kHostedShard).shard().outboxes().bytes(), 0);
 }
 
 // P-10: else who subscribes then would read what is older than what was acknowledged.
@@ -411,19 +411,19 @@ TEST_F(ShardServerTest, has_settled_when_every_shard_has_what_is_retained) {
 TEST_F(ShardServerTest, writes_state_a_second_later) {
   subscriber();
   static_cast<void>(node_.round());
-  const raft::LogIndex before = node_.server().seat(kHostedShard).saved_index();
+  const raft::LogIndex before = node_.server().replica(kHostedShard).saved_index();
   node_.pass(std::chrono::seconds(1));
   node_.turn();
   node_.cycle();
   node_.turn();
-  EXPECT_GT(node_.server().seat(kHostedShard).saved_index(), before);
+  EXPECT_GT(node_.server().replica(kHostedShard).saved_index(), before);
 }
 
 TEST_F(ShardServerTest, writes_the_state_of_one_shard_a_turn) {
   constexpr ShardId kOther{2};
   const auto saved = [this] {
-    return std::array{node_.server().seat(kHostedShard).saved_index(),
-                      node_.server().seat(kOther).saved_index()};
+    return std::array{node_.server().replica(kHostedShard).saved_index(),
+                      node_.server().replica(kOther).saved_index()};
   };
   subscriber();
   node_.server().publish(

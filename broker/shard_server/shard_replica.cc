@@ -1,4 +1,4 @@
-#include "broker/shard_server/seat.h"
+#include "broker/shard_server/shard_replica.h"
 
 #include <algorithm>
 #include <utility>
@@ -28,9 +28,10 @@ shard::ShardSetup setup_of(ShardId shard, const ServerIdentity& identity,
 
 }  // namespace
 
-Seat::Seat(ShardId shard, const ServerIdentity& identity, const ServerLimits& limits,
-           const storage::Reader& store, const raft::SnapshotMeta& applied, raft::LogIndex last,
-           std::uint32_t generation)
+ShardReplica::ShardReplica(ShardId shard, const ServerIdentity& identity,
+                           const ServerLimits& limits, const storage::Reader& store,
+                           const raft::SnapshotMeta& applied, raft::LogIndex last,
+                           std::uint32_t generation)
     : identity_(identity),
       limits_(limits),
       store_(store),
@@ -45,7 +46,7 @@ Seat::Seat(ShardId shard, const ServerIdentity& identity, const ServerLimits& li
 
 // --- requests ------------------------------------------------------------------------------------
 
-void Seat::request(Request request, Answers& answers, NodeId asker) {
+void ShardReplica::request(Request request, Answers& answers, NodeId asker) {
   auto* open = std::get_if<records::Open>(&request.command);
   if (!leads_ || (open != nullptr && asker != NodeId() && !may_open(open->attachment))) {
     answers.tell(request.from, Refused{request.token, Refusal::kUnavailable}, asker);
@@ -76,7 +77,7 @@ void Seat::request(Request request, Answers& answers, NodeId asker) {
   take(std::move(request), is_asked_again, answers, asker);
 }
 
-void Seat::take(Request request, bool is_asked_again, Answers& answers, NodeId asker) {
+void ShardReplica::take(Request request, bool is_asked_again, Answers& answers, NodeId asker) {
   const std::size_t bytes = bytes_of(request.command);
   const auto refuse = [&](Refusal reason) {
     turned_away_.refused(request.command);
@@ -109,24 +110,24 @@ void Seat::take(Request request, bool is_asked_again, Answers& answers, NodeId a
 
 // The front may not know that the session is open, and could not close it after a refusal. So a
 // resent Open is not refused for a full queue.
-bool Seat::is_open(const records::Open& open, const shard::DurableSession& there) {
+bool ShardReplica::is_open(const records::Open& open, const shard::DurableSession& there) {
   return there.connected() && there.row.attachment == open.attachment &&
          there.row.connection == open.connection;
 }
 
-bool Seat::is_full_for(const records::Command& command, std::size_t bytes) const {
+bool ShardReplica::is_full_for(const records::Command& command, std::size_t bytes) const {
   return waiting_.size() >= limits_.waiting_requests_max ||
          (waiting_bytes_ + bytes > limits_.waiting_bytes_max && !waiting_.empty()) ||
          (std::holds_alternative<records::Qos2Receive>(command) &&
           shard().outboxes().bytes() > limits_.outbox_bytes_max);
 }
 
-void Seat::propose(records::Command command) {
+void ShardReplica::propose(records::Command command) {
   waiting_bytes_ += bytes_of(command);
   waiting_.push_back({.command = std::move(command)});
 }
 
-void Seat::publish(Publish publish, Answers& answers) {
+void ShardReplica::publish(Publish publish, Answers& answers) {
   if ((!leads_ && !follows_) || lane_.is_lost()) {
     answers.tell(publish.from, Refused{publish.token, Refusal::kUnavailable});
   } else if (publish.record.size() > limits_.record_bytes_max) {
@@ -139,7 +140,7 @@ void Seat::publish(Publish publish, Answers& answers) {
   }
 }
 
-void Seat::answer(std::vector<Waiting>& told, Answers& answers, bool done) {
+void ShardReplica::answer(std::vector<Waiting>& told, Answers& answers, bool done) {
   for (const Waiting& one : told) {
     if (one.opens) {
       opening_.erase(opening_.find(*one.opens));
@@ -165,7 +166,7 @@ void Seat::answer(std::vector<Waiting>& told, Answers& answers, bool done) {
   }
 }
 
-void Seat::answer_done(const Waiting& one, Answers& answers) {
+void ShardReplica::answer_done(const Waiting& one, Answers& answers) {
   if (one.from->node == NodeId() || is_heard(one)) {
     answers.tell(one.from->thread, Done{one.token}, one.from->node);
   }
@@ -174,7 +175,7 @@ void Seat::answer_done(const Waiting& one, Answers& answers) {
 // A process that greets again has missed the effects of earlier entries, and resends its requests.
 // It must resend all subscription changes of a session, because their order matters: if a SUBSCRIBE
 // were done and the UNSUBSCRIBE before it were resent, the SUBSCRIBE would be undone.
-bool Seat::is_heard(const Waiting& one) {
+bool ShardReplica::is_heard(const Waiting& one) {
   const NodeId node = one.from->node;
   if (planted(Mutant::kAnswersNewcomers)) {
     return true;
@@ -183,7 +184,7 @@ bool Seat::is_heard(const Waiting& one) {
                          : guests_.attachment_of(node) != records::Attachment();
 }
 
-Seat::Goal Seat::goal_of(const records::Command& command, NodeId asker) {
+ShardReplica::Goal ShardReplica::goal_of(const records::Command& command, NodeId asker) {
   Goal goal;
   if (const auto* unsubscribe = std::get_if<records::Unsubscribe>(&command)) {
     goal.routes = unsubscribe->by.session;
@@ -210,7 +211,7 @@ Seat::Goal Seat::goal_of(const records::Command& command, NodeId asker) {
   return goal;
 }
 
-bool Seat::is_under_way(const Goal& goal) {
+bool ShardReplica::is_under_way(const Goal& goal) {
   if (goal.releases) {
     const shard::DurableSession* session = shard().sessions().find(goal.releases->by);
     if (session == nullptr) {
@@ -225,7 +226,7 @@ bool Seat::is_under_way(const Goal& goal) {
   return session != nullptr && session->connected() && !session->queue.empty();
 }
 
-void Seat::answer_completed(Answers& answers) {
+void ShardReplica::answer_completed(Answers& answers) {
   std::erase_if(under_way_, [&](const Waiting& one) {
     if (is_under_way(one.goal)) {
       return false;
@@ -235,7 +236,7 @@ void Seat::answer_completed(Answers& answers) {
   });
 }
 
-void Seat::answer_opened(Answers& answers) {
+void ShardReplica::answer_opened(Answers& answers) {
   const auto answer = [&](records::Attachment attachment, records::ConnectionNumber connection) {
     Guest* guest = attachment == records::Attachment() ? nullptr : guests_.find(attachment);
     if (guest == nullptr) {
@@ -258,12 +259,12 @@ void Seat::answer_opened(Answers& answers) {
 
 // --- entries -------------------------------------------------------------------------------------
 
-bool Seat::something_waits(Instant now) const {
+bool ShardReplica::something_waits(Instant now) const {
   const auto due = shard().next_deadline();
   return !waiting_.empty() || lane_.has_unsent() || (due && *due <= shard_time(now));
 }
 
-void Seat::complete(records::Command& command) const {
+void ShardReplica::complete(records::Command& command) const {
   auto* open = std::get_if<records::Open>(&command);
   if (open != nullptr && open->attachment == records::Attachment()) {
     open->attachment = attachment_;
@@ -272,13 +273,13 @@ void Seat::complete(records::Command& command) const {
   }
 }
 
-std::size_t Seat::receivers_of(std::string_view record) const {
+std::size_t ShardReplica::receivers_of(std::string_view record) const {
   BigEndianReader reader(as_bytes(record));
   const records::MessageRecord message = records::take_record(reader).value();
   return shard().sessions().match(message.tenant, message.topic, message.publisher).size();
 }
 
-void Seat::take_waiting(records::Entry& entry) {
+void ShardReplica::take_waiting(records::Entry& entry) {
   std::size_t bytes = 0;
   std::size_t work = 0;
   while (!waiting_.empty() && !lane_.has_unsent_before(waiting_.front().lane_end)) {
@@ -306,7 +307,7 @@ void Seat::take_waiting(records::Entry& entry) {
   }
 }
 
-std::optional<raft::Payload> Seat::next_entry(Instant now) {
+std::optional<raft::Payload> ShardReplica::next_entry(Instant now) {
   now_ = now;
   if (!knows_all() || in_flight_.size() >= limits_.entries_in_flight_max) {
     return std::nullopt;
@@ -334,14 +335,14 @@ std::optional<raft::Payload> Seat::next_entry(Instant now) {
   return std::make_shared<const Bytes>(records::encode(std::move(entry)));
 }
 
-void Seat::proposed(raft::LogPosition at, std::size_t bytes) {
+void ShardReplica::proposed(raft::LogPosition at, std::size_t bytes) {
   in_flight_.push_back({at, bytes, std::move(entry_)});
   bytes_in_flight_ += bytes;
 }
 
-Result<void, shard::ApplyError> Seat::apply(const raft::Entry& entry,
-                                            const raft::Configuration& configuration, Instant now,
-                                            Answers& answers) {
+Result<void, shard::ApplyError> ShardReplica::apply(const raft::Entry& entry,
+                                                    const raft::Configuration& configuration,
+                                                    Instant now, Answers& answers) {
   now_ = now;
   effects_.clear();
   applied_ = {entry.position(), configuration};
@@ -377,8 +378,8 @@ Result<void, shard::ApplyError> Seat::apply(const raft::Entry& entry,
   return {};
 }
 
-Result<void, shard::ApplyError> Seat::install(const raft::SnapshotMeta& applied,
-                                              std::uint32_t generation) {
+Result<void, shard::ApplyError> ShardReplica::install(const raft::SnapshotMeta& applied,
+                                                      std::uint32_t generation) {
   CHECK(!leads_);
   auto state = std::make_unique<State>(setup_of(shard().id(), identity_, generation), store_);
   if (auto loaded = state->shard.load(); !loaded) {
@@ -399,14 +400,14 @@ Result<void, shard::ApplyError> Seat::install(const raft::SnapshotMeta& applied,
 
 // --- saving the state ----------------------------------------------------------------------------
 
-std::optional<replica::StateWrite> Seat::save_if_due(Instant now) {
+std::optional<replica::StateWrite> ShardReplica::save_if_due(Instant now) {
   now_ = now;
   const bool due = changed_ && (now >= *changed_ + limits_.unwritten_time_max ||
                                 shard().unwritten_bytes() >= limits_.unwritten_bytes_max);
   return due && !saving() ? std::optional(save()) : std::nullopt;
 }
 
-replica::StateWrite Seat::save() {
+replica::StateWrite ShardReplica::save() {
   CHECK(!saving());
   saving_ = applied_.last.index;
   changed_.reset();
@@ -421,7 +422,7 @@ replica::StateWrite Seat::save() {
           &state_->overlay.push(shard().flush())};
 }
 
-void Seat::saved() {
+void ShardReplica::saved() {
   if (std::exchange(replaced_, nullptr)) {
     return;
   }
@@ -429,12 +430,12 @@ void Seat::saved() {
   saved_ = *std::exchange(saving_, std::nullopt);
 }
 
-bool Seat::is_idle() const {
+bool ShardReplica::is_idle() const {
   return waiting_.empty() && in_flight_.empty() && lane_.bytes() == 0 &&
          shard().outboxes().bytes() == 0 && shard().wills().due().empty();
 }
 
-Instant Seat::next_deadline(bool is_held) const {
+Instant ShardReplica::next_deadline(bool is_held) const {
   Instant soonest = changed_ && !saving() ? *changed_ + limits_.unwritten_time_max : kNever;
   // While an entry is in flight, its commit causes the next turn.
   const bool can_propose = !is_held && attachment_ != records::Attachment() && in_flight_.empty();

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "broker/shard_server/mutant.h"
-#include "broker/shard_server/seat.h"
+#include "broker/shard_server/shard_replica.h"
 
 namespace godwit::shard_server {
 
@@ -25,9 +25,9 @@ using records::OpenRefusal;
 
 }  // namespace
 
-std::optional<records::SessionEvent> Seat::answer_of(const Open& open,
-                                                     const shard::DurableSession* there,
-                                                     NodeId asker) {
+std::optional<records::SessionEvent> ShardReplica::answer_of(const Open& open,
+                                                             const shard::DurableSession* there,
+                                                             NodeId asker) {
   // A pending will of this client must come first, so its Open goes through the log (P-22).
   if (is_clean(open) && there == nullptr && open.registered == Epoch() &&
       !opening_.contains(open.client_hash) &&
@@ -47,7 +47,7 @@ std::optional<records::SessionEvent> Seat::answer_of(const Open& open,
   return std::nullopt;
 }
 
-Epoch Seat::register_client(const Open& open, NodeId node) {
+Epoch ShardReplica::register_client(const Open& open, NodeId node) {
   if (const Registered::Client* known = registered_.find(open.client_hash)) {
     return is_same(known->open, open) ? known->open.registered : Epoch();
   }
@@ -69,8 +69,8 @@ Epoch Seat::register_client(const Open& open, NodeId node) {
 }
 
 // P-17: only the leader checks the logins, and the log carries the result to the other replicas.
-std::optional<std::string> Seat::gone_user_of(const Open& open,
-                                              const shard::DurableSession* there) const {
+std::optional<std::string> ShardReplica::gone_user_of(const Open& open,
+                                                      const shard::DurableSession* there) const {
   if (logins_ == nullptr || !writes_verdicts_) {
     return std::nullopt;
   }
@@ -87,7 +87,7 @@ std::optional<std::string> Seat::gone_user_of(const Open& open,
 }
 
 // P-9: the registered client gets a session first, and the new connection takes it over as usual.
-void Seat::make_way_for(const Open& open) {
+void ShardReplica::make_way_for(const Open& open) {
   auto there = registered_.take(open.client_hash);
   if (there && !is_same(there->open, open) && !planted(Mutant::kOverlooksRegistered)) {
     propose(std::move(there->open));
@@ -96,7 +96,7 @@ void Seat::make_way_for(const Open& open) {
 
 // --- a new leader --------------------------------------------------------------------------------
 
-void Seat::hear_registered(NodeId node, std::vector<Open> clients, Answers& answers) {
+void ShardReplica::hear_registered(NodeId node, std::vector<Open> clients, Answers& answers) {
   registered_.leave(node);
   for (Open& open : clients) {
     if (opening_.contains(open.client_hash)) {
@@ -117,7 +117,7 @@ void Seat::hear_registered(NodeId node, std::vector<Open> clients, Answers& answ
   }
 }
 
-void Seat::displace(NodeId node, const Open& open, Answers& answers) const {
+void ShardReplica::displace(NodeId node, const Open& open, Answers& answers) const {
   const shard::DurableSession* there = shard().sessions().find(open.tenant, open.client_id);
   records::SessionEvent event =
       records::OpenRefused{open.attachment, open.connection, OpenRefusal::kTakenOver};
@@ -130,7 +130,8 @@ void Seat::displace(NodeId node, const Open& open, Answers& answers) const {
   answers.tell(thread_of(open.connection), Told{shard().id(), std::move(event)}, node);
 }
 
-void Seat::admit(const std::function<bool(NodeId)>& is_reached, Instant now, Answers& answers) {
+void ShardReplica::admit(const std::function<bool(NodeId)>& is_reached, Instant now,
+                         Answers& answers) {
   const auto has_spoken = [&](const auto& attached) {
     const NodeId node = attached.second.node;
     return guests_.attachment_of(node) != records::Attachment() || !is_reached(node);

@@ -1,14 +1,15 @@
-// The leader's part of a seat: which processes may own sessions, and which routes other nodes know.
+// The leader's part of a shard replica: which processes may own sessions, and which routes other
+// nodes know.
 #include <algorithm>
 #include <set>
 #include <utility>
 
 #include "broker/shard_server/mutant.h"
-#include "broker/shard_server/seat.h"
+#include "broker/shard_server/shard_replica.h"
 
 namespace godwit::shard_server {
 
-void Seat::lead(Answers& answers, raft::LogIndex last, Instant now) {
+void ShardReplica::lead(Answers& answers, raft::LogIndex last, Instant now) {
   now_ = now;
   step_down(answers);
   leads_ = true;
@@ -23,14 +24,14 @@ void Seat::lead(Answers& answers, raft::LogIndex last, Instant now) {
   clock_.lead(shard().time(), now);
 }
 
-void Seat::follow(Answers& answers) {
+void ShardReplica::follow(Answers& answers) {
   if (leads_) {
     step_down(answers);
   }
   follows_ = true;
 }
 
-void Seat::step_down(Answers& answers) {
+void ShardReplica::step_down(Answers& answers) {
   leads_ = false;
   attachment_ = {};
   guests_.clear();
@@ -58,7 +59,7 @@ void Seat::step_down(Answers& answers) {
 
 // --- owners of sessions --------------------------------------------------------------------------
 
-Guest* Seat::welcome(const shard::Attached& attached, Answers& answers) {
+Guest* ShardReplica::welcome(const shard::Attached& attached, Answers& answers) {
   Guest* guest = guests_.find(attached.process);
   if (guest == nullptr) {
     return nullptr;
@@ -72,11 +73,11 @@ Guest* Seat::welcome(const shard::Attached& attached, Answers& answers) {
   return guest;
 }
 
-bool Seat::may_open(records::Attachment attachment) const {
+bool ShardReplica::may_open(records::Attachment attachment) const {
   return shard().lanes().attached(attachment) && !is_lost(attachment);
 }
 
-void Seat::dismiss_lost_owners(Instant now) {
+void ShardReplica::dismiss_lost_owners(Instant now) {
   for (const auto& [attachment, row] : shard().lanes().attachments()) {
     if (row.node != identity_.node && allowances_.has_lost_sessions(row.node, now) &&
         lost_.insert(attachment).second) {
@@ -93,14 +94,14 @@ void Seat::dismiss_lost_owners(Instant now) {
 // --- what other nodes know -----------------------------------------------------------------------
 
 // P-1: a node that lacks a route sends every publish to this shard once its lease has expired.
-bool Seat::all_know(raft::LogIndex routes, Instant now) const {
+bool ShardReplica::all_know(raft::LogIndex routes, Instant now) const {
   return std::ranges::all_of(applied_.configuration.members(), [&](const raft::Member& member) {
     return member.node == identity_.node ? known_routes() >= routes
                                          : allowances_.knows_routes(member.node, routes, now);
   });
 }
 
-std::vector<shard::OutboxAdded> Seat::news_for(const std::vector<ShardId>& groups) const {
+std::vector<shard::OutboxAdded> ShardReplica::news_for(const std::vector<ShardId>& groups) const {
   std::vector<shard::OutboxAdded> news;
   for (const ShardId group : groups) {
     news.push_back({group, shard().outboxes().last(group)});
@@ -110,14 +111,14 @@ std::vector<shard::OutboxAdded> Seat::news_for(const std::vector<ShardId>& group
 
 // P-11: if the sender of a message does not know the group, the group's shard picks among the
 // members that it knows. So that shard must know the new member too.
-bool Seat::all_know(const Subscribed& one, Instant now) const {
+bool ShardReplica::all_know(const Subscribed& one, Instant now) const {
   return all_know(one.routes, now) &&
          std::ranges::none_of(one.news, [&](const shard::OutboxAdded& news) {
            return shard().outboxes().find(news.destination, news.sequence) != nullptr;
          });
 }
 
-bool Seat::waits_for(NodeId node, Instant now) const {
+bool ShardReplica::waits_for(NodeId node, Instant now) const {
   return std::ranges::any_of(subscribed_, [&](const Subscribed& one) {
     return !allowances_.knows_routes(node, one.routes, now);
   });
@@ -125,7 +126,7 @@ bool Seat::waits_for(NodeId node, Instant now) const {
 
 // The requests of a session are answered in order. A request without a reply is resent to the next
 // leader, and would undo a later request that is already done.
-void Seat::answer_when_known(Subscribed one, Answers& answers) {
+void ShardReplica::answer_when_known(Subscribed one, Answers& answers) {
   const records::SessionNumber session = *one.told.goal.routes;
   if (all_know(one, now_) && !subscribing_.contains(session)) {
     answer_done(one.told, answers);
@@ -135,7 +136,7 @@ void Seat::answer_when_known(Subscribed one, Answers& answers) {
   }
 }
 
-void Seat::answer_subscribed(Instant now, Answers& answers) {
+void ShardReplica::answer_subscribed(Instant now, Answers& answers) {
   std::set<records::SessionNumber> waiting;
   bool are_routes_known = true;
   std::erase_if(subscribed_, [&](const Subscribed& one) {

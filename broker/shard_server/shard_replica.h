@@ -1,10 +1,11 @@
-// A seat is a shard's replica in this process: its state machine, the requests that wait for the
-// log, and the changes of state that are not on disk yet.
+// A shard replica is a shard's replica in this process: its state machine, the requests that wait
+// for the log, and the changes of state that are not on disk yet.
 //
 //   requests, publishes ──► waiting ──► one entry ──► (raft, disk) ──► apply ──► answers
 //                                                                        └──► save, now and then
 //
-// A snapshot from another node replaces the state; the requests that wait in the seat stay.
+// A snapshot from another node replaces the state; the requests that wait in the shard replica
+// stay.
 //
 // Owned by the shard server, used on its thread. Pure.
 #pragma once
@@ -94,13 +95,13 @@ struct ServerIdentity {
 // them.
 inline constexpr Duration kClientsToldMax = std::chrono::seconds(2);
 
-class Seat {
+class ShardReplica {
  public:
   // `applied` is the position of the stored state, and `last` is the last index of the recovered
-  // log. The store must outlive the seat.
-  Seat(ShardId shard, const ServerIdentity& identity, const ServerLimits& limits,
-       const storage::Reader& store, const raft::SnapshotMeta& applied, raft::LogIndex last,
-       std::uint32_t generation);
+  // log. The store must outlive the shard replica.
+  ShardReplica(ShardId shard, const ServerIdentity& identity, const ServerLimits& limits,
+               const storage::Reader& store, const raft::SnapshotMeta& applied, raft::LogIndex last,
+               std::uint32_t generation);
 
   Result<void, shard::ApplyError> load() { return state_->shard.load(); }
 
@@ -112,7 +113,8 @@ class Seat {
   void has_room(bool has_room) { has_room_ = has_room; }
   // Sets whether the Raft lease holds, so that no other node can lead. Call it before each Open.
   void has_lease(bool has_lease) { has_lease_ = has_lease; }
-  // `logins` must outlive the seat's work. Without it, every owner of a session can log in.
+  // `logins` must outlive the shard replica's work. Without it, every owner of a session can log
+  // in.
   void use(const access::Logins* logins) { logins_ = logins; }
   void set_policy(const access::Policy& policy) { guard_.set_policy(policy); }
   // Verdicts are denials, gone users and a lower expiry. A replica of an earlier version would
@@ -130,13 +132,14 @@ class Seat {
 
   // --- the log ---------------------------------------------------------------------------------
 
-  // Makes this seat the leader. `last` is the last index of the log at that moment.
+  // Makes this shard replica the leader. `last` is the last index of the log at that moment.
   void lead(Answers& answers, raft::LogIndex last, Instant now);
-  // Makes this seat a follower: another node leads, or may. Uncommitted proposals may be lost.
+  // Makes this shard replica a follower: another node leads, or may. Uncommitted proposals may be
+  // lost.
   void follow(Answers& answers);
   [[nodiscard]] bool leads() const { return leads_; }
-  // Returns true if the seat leads and has applied all earlier entries, so that its view of every
-  // session is current.
+  // Returns true if the shard replica leads and has applied all earlier entries, so that its view
+  // of every session is current.
   [[nodiscard]] bool knows_all() const {
     return leads_ && (applied_.last.index >= leads_from_ || planted(Mutant::kWelcomesTooEarly));
   }
@@ -168,10 +171,11 @@ class Seat {
     return front_routes_.known(applied_.last.index);
   }
   // Replaces the state with the one that the store has under `generation`. After an error the old
-  // state stays. The seat must not be leading.
+  // state stays. The shard replica must not be leading.
   Result<void, shard::ApplyError> install(const raft::SnapshotMeta& applied,
                                           std::uint32_t generation);
-  // Returns the processes that own sessions of this shard while the seat leads, this one included.
+  // Returns the processes that own sessions of this shard while the shard replica leads, this one
+  // included.
   [[nodiscard]] Guests& guests() { return guests_; }
   // Records a guest's attachment and returns the guest, or null if the process is not a guest.
   Guest* welcome(const shard::Attached& attached, Answers& answers);
@@ -187,7 +191,7 @@ class Seat {
   // P-12: handles the Opens that have arrived since this node leads, as soon as it knows which
   // clients are connected already. `is_reached` says whether a node can report its clients.
   void admit(const std::function<bool(NodeId)>& is_reached, Instant now, Answers& answers);
-  // Returns the leases that this seat has granted to other nodes as leader.
+  // Returns the leases that this shard replica has granted to other nodes as leader.
   [[nodiscard]] Allowances& allowances() { return allowances_; }
   // Ends the attachment of each process whose lease has expired (P-7).
   void dismiss_lost_owners(Instant now);
@@ -216,7 +220,7 @@ class Seat {
   // Returns true if no command is pending, and no will or outgoing message waits.
   [[nodiscard]] bool is_idle() const;
   // Returns when work is next due without new input. `is_held` means that the shard server takes no
-  // entry from this seat at present.
+  // entry from this shard replica at present.
   [[nodiscard]] Instant next_deadline(bool is_held) const;
   [[nodiscard]] shard::Shard& shard() const { return state_->shard; }
   // Returns the generation of the state's rows in the store (P-15).
@@ -286,7 +290,7 @@ class Seat {
   [[nodiscard]] bool may_open(records::Attachment attachment) const;
   // Returns true if the connection of `open` has the session already.
   [[nodiscard]] static bool is_open(const records::Open& open, const shard::DurableSession& there);
-  // Decides an Open without a log entry (seat_clients.cc). Returns nothing if the log has to
+  // Decides an Open without a log entry (replica_clients.cc). Returns nothing if the log has to
   // decide. `there` is the client's existing session, or null.
   [[nodiscard]] std::optional<records::SessionEvent> answer_of(const records::Open& open,
                                                                const shard::DurableSession* there,
