@@ -4,7 +4,8 @@
 //   CONNECT ──► registered ──► gone
 //                    └──► SUBSCRIBE, QoS 2, or another CONNECT with its client id: a session
 //
-// A client takes about 250 bytes. Its node keeps a copy (envoy.h) and sends it to the next leader.
+// A client takes about 250 bytes. Its node keeps a copy (shard_client.h) and sends it to the next
+// leader.
 //
 // Owned by a shard replica, used on its thread. Pure.
 #pragma once

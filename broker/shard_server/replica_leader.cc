@@ -37,7 +37,7 @@ void ShardReplica::step_down(Answers& answers) {
   guests_.clear();
   registered_.clear();
   guard_.forget();
-  early_.clear();  // The envoys resend these to the next leader.
+  early_.clear();  // The shard clients resend these to the next leader.
   for (InFlight& entry : std::exchange(in_flight_, {})) {
     answer(entry.told, answers, false);
   }

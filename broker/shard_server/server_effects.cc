@@ -115,20 +115,20 @@ void ShardServer::role_changed(raft::GroupId group, const raft::RoleChange& chan
   ShardReplica& of = replica(shard_of(group));
   const ShardId shard = shard_of(group);
   has_applied_ = true;  // Count again, because only its leader counts a shard's holdings.
-  Envoy& envoy = envoys_.at(shard);
+  ShardClient& shard_client = shard_clients_.at(shard);
   if (const auto loss = terms_.end(shard, change.term, ports_.clock.now())) {
     probe_.leader_lost(*loss);
   }
   if (change.role != raft::RoleName::kLeader) {
     of.follow(answers_);
-    envoy.serve(leader_of(shard), answers_);
+    shard_client.serve(leader_of(shard), answers_);
     resend_outboxes(shard);
     tell_taken(shard);
     return;
   }
   terms_.begin(shard, change.term);
   of.lead(answers_, core(shard).log().last().index, ports_.clock.now());
-  envoy.serve(identity_.node, answers_);
+  shard_client.serve(identity_.node, answers_);
   keep_leaders_calm(ports_.clock.now());
   gaps_.clear();
   // The outboxes still have to be delivered, from this shard and to it. Destinations recognise the

@@ -27,7 +27,7 @@ void ShardServer::keep_leases(Instant now) {
       confirm(shard);
       replica->dismiss_lost_owners(now);
     } else if (!replica->leads() && !leases_.may_own(shard, now)) {
-      envoys_.at(shard).greet_late(now, answers_);
+      shard_clients_.at(shard).greet_late(now, answers_);
     }
   }
   hand_on(done);
@@ -144,8 +144,8 @@ void ShardServer::ask_for_leases(NodeId node, records::Letter& letter, Instant n
   }
   letter.lease_request = request;
   letter.statuses = gossip_.told();
-  for (const auto& [shard, envoy] : envoys_) {
-    if (envoy.leader() == node) {
+  for (const auto& [shard, shard_client] : shard_clients_) {
+    if (shard_client.leader() == node) {
       letter.routes_known.push_back({shard, replica(shard).known_routes().value()});
     }
   }

@@ -62,10 +62,10 @@ void ShardServer::meet(NodeId node) {
   lease_requests_.erase(node);
   leases_.ask_again(node);
   node_routes_.meet(node);
-  for (auto& [shard, envoy] : envoys_) {
+  for (auto& [shard, shard_client] : shard_clients_) {
     replica(shard).guests().leave(node);  // The node will greet again.
-    if (envoy.leader() == node) {
-      envoy.greet_again(answers_);
+    if (shard_client.leader() == node) {
+      shard_client.greet_again(answers_);
       resend_outboxes(shard);
     }
   }
@@ -95,19 +95,19 @@ void ShardServer::read(NodeId from, Letter& letter) {
 void ShardServer::read_as_owner(NodeId from, records::Letter& letter) {
   for (const records::Lease& lease : letter.leases) {
     leases_.renewed(from, lease);
-    const auto envoy = envoys_.find(lease.shard);
-    if (envoy == envoys_.end()) {
+    const auto shard_client = shard_clients_.find(lease.shard);
+    if (shard_client == shard_clients_.end()) {
       continue;
     }
     leases_.knows(lease.shard, replica(lease.shard).applied());  // The next entry may be far off.
-    if (envoy->second.leader() == from) {
-      envoy->second.is_attached(lease.attachment, answers_);
+    if (shard_client->second.leader() == from) {
+      shard_client->second.is_attached(lease.attachment, answers_);
     }
   }
   for (const records::Welcome& welcome : letter.welcomes) {
-    if (const auto envoy = envoys_.find(welcome.shard);
-        envoy != envoys_.end() && envoy->second.leader() == from) {
-      envoy->second.welcomed(welcome, answers_);
+    if (const auto shard_client = shard_clients_.find(welcome.shard);
+        shard_client != shard_clients_.end() && shard_client->second.leader() == from) {
+      shard_client->second.welcomed(welcome, answers_);
       replica(welcome.shard).lane().welcomed(welcome.taken, answers_);
     }
   }
@@ -119,9 +119,10 @@ void ShardServer::read_as_owner(NodeId from, records::Letter& letter) {
   }
   for (Answers::One& one : letter.answers) {
     const auto shard = said_by_leader_of(one.answer);
-    const auto envoy = shard ? envoys_.find(*shard) : envoys_.end();
+    const auto shard_client = shard ? shard_clients_.find(*shard) : shard_clients_.end();
     // Ignore a former leader: the next one gets all requests again, and a packet id may be reused.
-    const bool is_late = envoy != envoys_.end() && !envoy->second.believes(from) &&
+    const bool is_late = shard_client != shard_clients_.end() &&
+                         !shard_client->second.believes(from) &&
                          !planted(Mutant::kHearsFormerLeaders);
     if (one.to.value() < identity_.thread_count && !is_late) {
       hear(std::move(one));
@@ -178,10 +179,11 @@ void ShardServer::hear(Answers::One one) {
   const auto* refused = std::get_if<Refused>(&one.answer);
   if (auto* told = std::get_if<Told>(&one.answer)) {
     auto* completed = std::get_if<records::Qos2Completed>(&told->event);
-    if (const auto envoy = envoys_.find(told->shard); envoy != envoys_.end()) {
-      envoy->second.hear(told->event);
+    if (const auto shard_client = shard_clients_.find(told->shard);
+        shard_client != shard_clients_.end()) {
+      shard_client->second.hear(told->event);
       if (completed != nullptr) {
-        envoy->second.forgive(*completed);
+        shard_client->second.forgive(*completed);
       }
     }
     if (const auto* opened = std::get_if<records::Opened>(&told->event);
@@ -199,8 +201,8 @@ void ShardServer::hear(Answers::One one) {
     return;
   }
   const ShardId shard = shard_of(done != nullptr ? done->token : refused->token);
-  if (const auto envoy = envoys_.find(shard); envoy != envoys_.end()) {
-    envoy->second.answered(one.answer, answers_);
+  if (const auto shard_client = shard_clients_.find(shard); shard_client != shard_clients_.end()) {
+    shard_client->second.answered(one.answer, answers_);
   }
 }
 
@@ -217,11 +219,11 @@ void ShardServer::hear(const records::LaneNews& news) {
     }
     return;
   }
-  const auto envoy = envoys_.find(news.of);
-  if (envoy == envoys_.end() || news.lane != identity_.process) {
+  const auto shard_client = shard_clients_.find(news.of);
+  if (shard_client == shard_clients_.end() || news.lane != identity_.process) {
     return;
   }
-  envoy->second.lane_answered();
+  shard_client->second.lane_answered();
   if (news.is_taken) {
     replica(news.of).lane().taken(news.sequence, answers_);
   } else {
@@ -251,31 +253,31 @@ void ShardServer::write_letters() {
       ask_for_leases(node, correspondence_.to(node), now);
     }
   }
-  for (auto& [shard, envoy] : envoys_) {
-    const auto leader = envoy.leader();
-    if (leader && envoy.has_news(replica(shard).lane()) &&
+  for (auto& [shard, shard_client] : shard_clients_) {
+    const auto leader = shard_client.leader();
+    if (leader && shard_client.has_news(replica(shard).lane()) &&
         correspondence_.is_open(*leader)) {  // Never open with this node itself.
-      envoy.write(correspondence_.to(*leader), replica(shard).lane(), now,
-                  leases_.may_own(shard, now), answers_);
+      shard_client.write(correspondence_.to(*leader), replica(shard).lane(), now,
+                         leases_.may_own(shard, now), answers_);
     }
   }
   correspondence_.take(now, to_peers_.letters);
 }
 
 void ShardServer::ask_own_replicas() {
-  for (auto& [shard, envoy] : envoys_) {
-    if (envoy.leader() != identity_.node) {
+  for (auto& [shard, shard_client] : shard_clients_) {
+    if (shard_client.leader() != identity_.node) {
       continue;
     }
-    for (const records::Unregistered& client : envoy.take_left()) {
+    for (const records::Unregistered& client : shard_client.take_left()) {
       replica(shard).unregister(client);
     }
-    if (!envoy.has_requests()) {
+    if (!shard_client.has_requests()) {
       continue;
     }
     std::vector<Request> requests;
     const Instant now = ports_.clock.now();
-    envoy.write_requests(requests, now, leases_.may_own(shard, now), answers_);
+    shard_client.write_requests(requests, now, leases_.may_own(shard, now), answers_);
     for (Request& request : requests) {
       ask(replica(shard), std::move(request), identity_.node);
     }
@@ -442,11 +444,11 @@ void ShardServer::welcome(ShardId shard, ShardReplica& replica, const shard::Att
   const records::Welcome welcome{shard, attached.attachment, attached.last};
   auto registered = std::exchange(guest->registered, std::nullopt);
   if (guest->node == identity_.node) {
-    // Reset the envoy first if the attachment has changed. Otherwise it would ignore the welcome
-    // and wait for the answer to a new greeting, which a node never sends to itself.
-    envoys_.at(shard).is_attached(welcome.attachment, answers_);
-    envoys_.at(shard).welcomed(welcome, answers_);
-    registered = envoys_.at(shard).registered();
+    // Reset the shard client first if the attachment has changed. Otherwise it would ignore the
+    // welcome and wait for the answer to a new greeting, which a node never sends to itself.
+    shard_clients_.at(shard).is_attached(welcome.attachment, answers_);
+    shard_clients_.at(shard).welcomed(welcome, answers_);
+    registered = shard_clients_.at(shard).registered();
   } else {
     correspondence_.to(guest->node).welcomes.push_back(welcome);
   }

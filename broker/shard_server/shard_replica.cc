@@ -160,7 +160,7 @@ void ShardReplica::answer(std::vector<Waiting>& told, Answers& answers, bool don
       under_way_.push_back(one);
     } else if (done) {
       answer_done(one, answers);
-    } else if (one.from->node == NodeId()) {  // Envoys resend to the next leader.
+    } else if (one.from->node == NodeId()) {  // Shard clients resend to the next leader.
       answers.tell(one.from->thread, Refused{one.token, Refusal::kUnavailable});
     }
   }

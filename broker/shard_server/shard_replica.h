@@ -245,8 +245,8 @@ class ShardReplica {
     // A batch of retained messages is done when this session's queue is empty again, so that the
     // reader of those messages is no faster than the client.
     std::optional<records::SessionNumber> fills;
-    // A PUBREL from an envoy is done when its exchange is complete, because an envoy resends only
-    // requests that are not done.
+    // A PUBREL from a shard client is done when its exchange is complete, because a shard client
+    // resends only requests that are not done.
     std::optional<records::Qos2Release> releases;
     // Likewise, an Open is done when this connection has been told the result (Guest::openings).
     std::optional<records::ConnectionNumber> opens;

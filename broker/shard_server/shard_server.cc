@@ -81,8 +81,8 @@ Result<void, shard::ApplyError> ShardServer::add(std::unique_ptr<ShardReplica> r
     return fail(shard::ApplyError{added.error().text});
   }
   replicas_.emplace(shard, std::move(replica));
-  envoys_.emplace(std::piecewise_construct, std::tuple(shard),
-                  std::tuple(shard, std::cref(limits_)));
+  shard_clients_.emplace(std::piecewise_construct, std::tuple(shard),
+                         std::tuple(shard, std::cref(limits_)));
   for (const raft::Member& member : recovered.applied.configuration.members()) {
     if (member.node != identity_.node) {
       correspondence_.add(member.node);
@@ -129,7 +129,7 @@ void ShardServer::take(records::ShardMail& mail) {
     bring(message);
   }
   for (const records::ClientLeft& client : mail.clients_left) {
-    envoys_.at(client.shard).leave(client.connection);
+    shard_clients_.at(client.shard).leave(client.connection);
   }
   for (Request& one : mail.requests) {
     request(std::move(one));
@@ -174,7 +174,7 @@ void ShardServer::give_up(const std::vector<records::GivenUp>& all) {
 void ShardServer::request(Request request) {
   const ShardId to = request.shard;
   if (correspondence_.has_partners()) {
-    envoys_.at(to).ask(std::move(request), answers_);
+    shard_clients_.at(to).ask(std::move(request), answers_);
   } else {
     replica(to).request(std::move(request), answers_);
   }
@@ -369,11 +369,11 @@ bool ShardServer::is_idle() const {
         partners, [&](NodeId node) { return correspondence_.is_open(node); }));
     const bool somebody_will_lead = 2 * (reached + 1) > partners.size() + 1;
     const auto is_done = [&](const auto& one) {
-      const auto& [shard, envoy] = one;
-      return (!envoy.leader() && !somebody_will_lead) ||
-             (envoy.is_idle() && replicas_.at(shard)->lane().bytes() == 0);
+      const auto& [shard, shard_client] = one;
+      return (!shard_client.leader() && !somebody_will_lead) ||
+             (shard_client.is_idle() && replicas_.at(shard)->lane().bytes() == 0);
     };
-    return std::ranges::all_of(envoys_, is_done) && correspondence_.is_all_read() &&
+    return std::ranges::all_of(shard_clients_, is_done) && correspondence_.is_all_read() &&
            std::ranges::none_of(replicas_, [&](const auto& one) {
              return one.second->leads() && successor(one.first, *one.second);
            });

@@ -20,12 +20,12 @@
 #include "broker/records/group_list.h"
 #include "broker/shard_server/arrivals.h"
 #include "broker/shard_server/correspondence.h"
-#include "broker/shard_server/envoy.h"
 #include "broker/shard_server/gossip.h"
 #include "broker/shard_server/node_routes.h"
 #include "broker/shard_server/peers.h"
 #include "broker/shard_server/probe.h"
 #include "broker/shard_server/reads.h"
+#include "broker/shard_server/shard_client.h"
 #include "broker/shard_server/shard_replica.h"
 #include "broker/shard_server/speakers.h"
 #include "broker/shard_server/terms.h"
@@ -299,7 +299,7 @@ class ShardServer final : private replica::Transport,
   replica::CommitQueue queue_;
   replica::Driver driver_;
   std::map<ShardId, std::unique_ptr<ShardReplica>> replicas_;
-  std::map<ShardId, Envoy> envoys_;
+  std::map<ShardId, ShardClient> shard_clients_;
   Correspondence correspondence_;
   NodeRoutes node_routes_;
   Leases leases_;

@@ -1,7 +1,7 @@
 // The connections of which a QoS 2 publish was refused. Their later QoS 2 publishes are refused too
 // until the connection ends, because those would overtake the one that the client resends (P-22).
 //
-// Part of a shard replica or an envoy; used on its thread. Pure.
+// Part of a shard replica or a shard client; used on its thread. Pure.
 #pragma once
 
 #include <set>

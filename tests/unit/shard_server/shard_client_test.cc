@@ -1,4 +1,4 @@
-#include "broker/shard_server/envoy.h"
+#include "broker/shard_server/shard_client.h"
 
 #include <gtest/gtest.h>
 #include "tests/unit/shard_server/values.h"
@@ -6,28 +6,28 @@
 namespace godwit::shard_server {
 namespace {
 
-class EnvoyTest : public testing::Test {
+class ShardClientTest : public testing::Test {
  protected:
-  EnvoyTest() {
-    envoy_.serve(kLeader, answers_);
-    envoy_.ask({ThreadIndex(0), kShard, Token(1), records::Open{}}, answers_);
+  ShardClientTest() {
+    shard_client_.serve(kLeader, answers_);
+    shard_client_.ask({ThreadIndex(0), kShard, Token(1), records::Open{}}, answers_);
   }
   records::Letter written(Duration after = {}) {
     records::Letter letter;
-    envoy_.write(letter, lane_, kStart + after, true, answers_);
+    shard_client_.write(letter, lane_, kStart + after, true, answers_);
     return letter;
   }
   void welcome(std::uint64_t attachment) {
-    envoy_.welcomed({kShard, records::Attachment(attachment), {}}, answers_);
+    shard_client_.welcomed({kShard, records::Attachment(attachment), {}}, answers_);
   }
 
   const ServerLimits limits_;
-  Envoy envoy_{kShard, limits_};
+  ShardClient shard_client_{kShard, limits_};
   Lane lane_{records::LaneId{}, [](std::string_view /*record*/) { return 1; }};
   Answers answers_;
 };
 
-TEST_F(EnvoyTest, asks_whoever_has_welcomed_it) {
+TEST_F(ShardClientTest, asks_whoever_has_welcomed_it) {
   const records::Letter first = written();
   EXPECT_EQ(first.greetings.size(), 1U);
   EXPECT_EQ(first.requests.size(), 0U);
@@ -38,7 +38,7 @@ TEST_F(EnvoyTest, asks_whoever_has_welcomed_it) {
 
 // Two greetings were under way, and the second attachment has ended the first: what was asked under
 // that one is refused, and nobody hears of it.
-TEST_F(EnvoyTest, asks_again_under_another_attachment) {
+TEST_F(ShardClientTest, asks_again_under_another_attachment) {
   static_cast<void>(written());
   welcome(5);
   EXPECT_EQ(written().requests.size(), 1U);
@@ -50,22 +50,22 @@ TEST_F(EnvoyTest, asks_again_under_another_attachment) {
 
 // P-22: the next leader does not know what the last one had refused, and must not take what is
 // behind it before its client says it again.
-TEST_F(EnvoyTest, asks_nobody_for_what_is_behind_a_refusal) {
+TEST_F(ShardClientTest, asks_nobody_for_what_is_behind_a_refusal) {
   const records::Owned by{records::SessionNumber(1), records::Epoch(1)};
   const records::Owned next{records::SessionNumber(1), records::Epoch(2)};
   for (const std::uint16_t id : {std::uint16_t{1}, std::uint16_t{2}}) {
-    envoy_.ask(
+    shard_client_.ask(
         {ThreadIndex(0), kShard, Token(id + 1U), records::Qos2Receive{by, mqtt::PacketId(id)}},
         answers_);
   }
-  envoy_.ask({ThreadIndex(0), kShard, Token(4), records::Close{.by = by}}, answers_);
-  envoy_.ask({ThreadIndex(0), kShard, Token(5), records::Qos2Receive{next, mqtt::PacketId(1)}},
-             answers_);
+  shard_client_.ask({ThreadIndex(0), kShard, Token(4), records::Close{.by = by}}, answers_);
+  shard_client_.ask(
+      {ThreadIndex(0), kShard, Token(5), records::Qos2Receive{next, mqtt::PacketId(1)}}, answers_);
   welcome(5);
   const Token first = written().requests.at(1).token;
-  envoy_.answered(Refused{first, Refusal::kBusy}, answers_);
+  shard_client_.answered(Refused{first, Refusal::kBusy}, answers_);
   EXPECT_EQ(answers_.all.size(), 2U);
-  envoy_.serve(NodeId(3), answers_);
+  shard_client_.serve(NodeId(3), answers_);
   welcome(5);
   const records::Letter again = written();
   ASSERT_EQ(again.requests.size(), 3U);
@@ -75,15 +75,15 @@ TEST_F(EnvoyTest, asks_nobody_for_what_is_behind_a_refusal) {
 }
 
 // Their clients had repeated something, and went on when they heard that it was done before.
-TEST_F(EnvoyTest, asks_for_no_repeat_in_front_of_the_next_step_at_qos_2) {
+TEST_F(ShardClientTest, asks_for_no_repeat_in_front_of_the_next_step_at_qos_2) {
   const records::Owned by{records::SessionNumber(1), records::Epoch(1)};
   const auto release = [&](std::uint16_t id) {
-    envoy_.ask({ThreadIndex(0), kShard, Token(2), records::Qos2Release{by, mqtt::PacketId(id)}},
-               answers_);
+    shard_client_.ask(
+        {ThreadIndex(0), kShard, Token(2), records::Qos2Release{by, mqtt::PacketId(id)}}, answers_);
   };
   const auto receive = [&](std::uint16_t id) {
-    envoy_.ask({ThreadIndex(0), kShard, Token(3), records::Qos2Receive{by, mqtt::PacketId(id)}},
-               answers_);
+    shard_client_.ask(
+        {ThreadIndex(0), kShard, Token(3), records::Qos2Receive{by, mqtt::PacketId(id)}}, answers_);
   };
   release(5);
   release(6);
@@ -93,7 +93,7 @@ TEST_F(EnvoyTest, asks_for_no_repeat_in_front_of_the_next_step_at_qos_2) {
   welcome(5);
   EXPECT_EQ(written().requests.size(), 6U);
   EXPECT_EQ(answers_.all.size(), 0U);
-  envoy_.serve(NodeId(3), answers_);
+  shard_client_.serve(NodeId(3), answers_);
   welcome(5);
   const records::Letter again = written();
   ASSERT_EQ(again.requests.size(), 4U);
@@ -106,24 +106,24 @@ TEST_F(EnvoyTest, asks_for_no_repeat_in_front_of_the_next_step_at_qos_2) {
 
 // A client was refused, and may be connected elsewhere: nobody is to throw it out for that. But
 // what a leader may have done already is asked again, so that it can be undone.
-TEST_F(EnvoyTest, asks_for_no_session_for_which_nobody_waits) {
+TEST_F(ShardClientTest, asks_for_no_session_for_which_nobody_waits) {
   const auto open = [&](std::uint64_t token) {
-    envoy_.ask(
+    shard_client_.ask(
         {ThreadIndex(0), kShard, Token(token), records::Open{}, kStart + std::chrono::seconds(15)},
         answers_);
   };
   open(2);
   welcome(5);
   EXPECT_EQ(written().requests.size(), 2U);
-  envoy_.serve(std::nullopt, answers_);
+  shard_client_.serve(std::nullopt, answers_);
   open(3);
-  envoy_.serve(NodeId(3), answers_);
+  shard_client_.serve(NodeId(3), answers_);
   welcome(5);
   EXPECT_EQ(written(std::chrono::seconds(15)).requests.size(), 2U);
   ASSERT_EQ(answers_.all.size(), 1U);
   EXPECT_EQ(std::get<Refused>(answers_.all[0].answer).token, Token(3));
   // What was done under the last attachment has ended with it.
-  envoy_.serve(NodeId(1), answers_);
+  shard_client_.serve(NodeId(1), answers_);
   welcome(6);
   EXPECT_EQ(written(std::chrono::seconds(15)).requests.size(), 1U);
   EXPECT_EQ(answers_.all.size(), 2U);
@@ -131,18 +131,18 @@ TEST_F(EnvoyTest, asks_for_no_session_for_which_nobody_waits) {
 
 // It says who subscribes, and that may have changed: its client says it again, whether a leader has
 // done it or not, and all that it has said behind it.
-TEST_F(EnvoyTest, asks_for_no_publish_whose_destinations_are_old) {
+TEST_F(ShardClientTest, asks_for_no_publish_whose_destinations_are_old) {
   const records::Owned by{records::SessionNumber(1), records::Epoch(1)};
   const auto receive = [&](std::uint16_t id, Instant until) {
-    envoy_.ask({ThreadIndex(0), kShard, Token(1U + id),
-                records::Qos2Receive{by, mqtt::PacketId(id)}, until},
-               answers_);
+    shard_client_.ask({ThreadIndex(0), kShard, Token(1U + id),
+                       records::Qos2Receive{by, mqtt::PacketId(id)}, until},
+                      answers_);
   };
   receive(1, kStart + std::chrono::seconds(3));
   receive(2, kNever);
   welcome(5);
   EXPECT_EQ(written(std::chrono::seconds(2)).requests.size(), 3U);
-  envoy_.serve(NodeId(3), answers_);
+  shard_client_.serve(NodeId(3), answers_);
   welcome(5);
   EXPECT_EQ(written(std::chrono::seconds(3)).requests.size(), 1U);
   EXPECT_EQ(answers_.all.size(), 2U);
@@ -151,15 +151,15 @@ TEST_F(EnvoyTest, asks_for_no_publish_whose_destinations_are_old) {
 }
 
 // Nobody would ask for it again.
-TEST_F(EnvoyTest, takes_the_end_of_something_however_much_waits) {
+TEST_F(ShardClientTest, takes_the_end_of_something_however_much_waits) {
   const ServerLimits none{.waiting_requests_max = 0};
-  Envoy envoy(kShard, none);
-  envoy.ask({ThreadIndex(0), kShard, Token(2), records::Open{}}, answers_);
+  ShardClient shard_client(kShard, none);
+  shard_client.ask({ThreadIndex(0), kShard, Token(2), records::Open{}}, answers_);
   ASSERT_EQ(answers_.all.size(), 1U);
   EXPECT_EQ(std::get<Refused>(answers_.all[0].answer).reason, Refusal::kBusy);
-  envoy.ask({ThreadIndex(0), kShard, Token(), records::Close{}}, answers_);
+  shard_client.ask({ThreadIndex(0), kShard, Token(), records::Close{}}, answers_);
   EXPECT_EQ(answers_.all.size(), 1U);
-  EXPECT_FALSE(envoy.is_idle());
+  EXPECT_FALSE(shard_client.is_idle());
 }
 
 }  // namespace

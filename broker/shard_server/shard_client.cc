@@ -1,4 +1,4 @@
-#include "broker/shard_server/envoy.h"
+#include "broker/shard_server/shard_client.h"
 
 #include <algorithm>
 #include <set>
@@ -17,7 +17,7 @@ constexpr records::Epoch kGone{1};
 
 }  // namespace
 
-void Envoy::ask(Request request, Answers& answers) {
+void ShardClient::ask(Request request, Answers& answers) {
   if (auto* open = std::get_if<records::Open>(&request.command);
       open != nullptr && open->registered != records::Epoch()) {
     const auto client = registered_.find(open->connection);
@@ -51,7 +51,7 @@ void Envoy::ask(Request request, Answers& answers) {
   }
 }
 
-void Envoy::serve(std::optional<NodeId> leader, Answers& answers) {
+void ShardClient::serve(std::optional<NodeId> leader, Answers& answers) {
   leader_ = leader;
   if (leader && leader != believed_) {
     believed_.reset();
@@ -59,7 +59,7 @@ void Envoy::serve(std::optional<NodeId> leader, Answers& answers) {
   greet_again(answers);
 }
 
-void Envoy::greet_again(Answers& answers) {
+void ShardClient::greet_again(Answers& answers) {
   if (!planted(Mutant::kReleasesAgain)) {
     forget_repeats(answers);
   }
@@ -76,7 +76,7 @@ void Envoy::greet_again(Answers& answers) {
 // At QoS 2 a client continues once a step is acknowledged (section 4.3.3), even if it had repeated
 // that step. Resending such a repeat before the next step is harmful: a PUBREL would end the next
 // message with its packet id, and a PUBLISH before its PUBREL would be published again.
-void Envoy::forget_repeats(Answers& answers) {
+void ShardClient::forget_repeats(Answers& answers) {
   using Exchange = std::tuple<records::SessionNumber, records::Epoch, mqtt::PacketId>;
   std::set<Exchange> begun;
   std::set<Exchange> released;
@@ -98,8 +98,8 @@ void Envoy::forget_repeats(Answers& answers) {
   }
 }
 
-Envoy::AllAsked::iterator Envoy::end(AllAsked::iterator one, std::optional<Refusal> refused,
-                                     Answers& answers) {
+ShardClient::AllAsked::iterator ShardClient::end(AllAsked::iterator one,
+                                                 std::optional<Refusal> refused, Answers& answers) {
   const Request& request = one->second.request;
   if (request.token != Token()) {
     answers.tell(request.from,
@@ -112,7 +112,7 @@ Envoy::AllAsked::iterator Envoy::end(AllAsked::iterator one, std::optional<Refus
   return asked_.erase(one);
 }
 
-void Envoy::welcomed(const records::Welcome& welcome, Answers& answers) {
+void ShardClient::welcomed(const records::Welcome& welcome, Answers& answers) {
   believed_ = leader_;
   // Two greetings get two welcomes. If the attachment differs, requests under the first one fail.
   const bool is_first = attachment_ == records::Attachment();
@@ -122,14 +122,14 @@ void Envoy::welcomed(const records::Welcome& welcome, Answers& answers) {
   }
 }
 
-void Envoy::is_attached(records::Attachment attachment, Answers& answers) {
+void ShardClient::is_attached(records::Attachment attachment, Answers& answers) {
   if (attachment_ != records::Attachment() && attachment_ != attachment &&
       !planted(Mutant::kKeepsOldAttachment)) {
     greet_again(answers);
   }
 }
 
-void Envoy::answered(const Answer& answer, Answers& answers) {
+void ShardClient::answered(const Answer& answer, Answers& answers) {
   const auto* refused = std::get_if<Refused>(&answer);
   const Token number = refused != nullptr ? refused->token : std::get<Done>(answer).token;
   const auto found = asked_.find(number);
@@ -150,7 +150,7 @@ void Envoy::answered(const Answer& answer, Answers& answers) {
 }
 
 // The next leader does not know of the refusal, and might get the client's later publishes.
-void Envoy::turn_away(AllAsked::iterator refused, Answers& answers) {
+void ShardClient::turn_away(AllAsked::iterator refused, Answers& answers) {
   turned_away_.refused(refused->second.request.command);
   for (auto one = asked_.begin(); one != asked_.end();) {
     const records::Command& command = one->second.request.command;
@@ -163,7 +163,7 @@ void Envoy::turn_away(AllAsked::iterator refused, Answers& answers) {
   }
 }
 
-bool Envoy::remember(records::Command& done) {
+bool ShardClient::remember(records::Command& done) {
   auto* open = std::get_if<records::Open>(&done);
   const auto client = open == nullptr ? registered_.end() : registered_.find(open->connection);
   if (client == registered_.end() || client->second.client_hash != 0) {
@@ -176,7 +176,7 @@ bool Envoy::remember(records::Command& done) {
   return true;
 }
 
-void Envoy::hear(const records::SessionEvent& event) {
+void ShardClient::hear(const records::SessionEvent& event) {
   if (const auto* opened = std::get_if<records::Opened>(&event)) {
     const records::Owner& owner = opened->owner;
     if (owner.session == records::SessionNumber()) {
@@ -193,7 +193,7 @@ void Envoy::hear(const records::SessionEvent& event) {
   }
 }
 
-void Envoy::leave(records::ConnectionNumber connection) {
+void ShardClient::leave(records::ConnectionNumber connection) {
   if (const auto client = registered_.extract(connection)) {
     left_.push_back({shard_, client.mapped().client_hash, client.mapped().registered});
   } else if (const auto open = opens_.find(connection); open != opens_.end()) {
@@ -201,7 +201,7 @@ void Envoy::leave(records::ConnectionNumber connection) {
   }
 }
 
-std::vector<records::Open> Envoy::registered() const {
+std::vector<records::Open> ShardClient::registered() const {
   std::vector<records::Open> clients;
   for (const auto& [connection, open] : registered_) {
     if (open.client_hash != 0) {
@@ -211,7 +211,7 @@ std::vector<records::Open> Envoy::registered() const {
   return clients;
 }
 
-void Envoy::forgive(records::Qos2Completed& completed) const {
+void ShardClient::forgive(records::Qos2Completed& completed) const {
   const records::Owned by{completed.owner.session, completed.owner.epoch};
   completed.known = completed.known || std::ranges::any_of(asked_, [&](const auto& one) {
                       const Asked& asked = one.second;
@@ -222,14 +222,14 @@ void Envoy::forgive(records::Qos2Completed& completed) const {
                     });
 }
 
-void Envoy::greet_late(Instant now, Answers& answers) {
+void ShardClient::greet_late(Instant now, Answers& answers) {
   if (has_greeted_ && now > greeted_ + 2 * kLeaseInterval) {
     greet_again(answers);
   }
 }
 
-void Envoy::write(records::Letter& letter, Lane& lane, Instant now, bool may_own,
-                  Answers& answers) {
+void ShardClient::write(records::Letter& letter, Lane& lane, Instant now, bool may_own,
+                        Answers& answers) {
   if (!std::exchange(has_greeted_, true)) {
     greeted_ = now;
     letter.greetings.push_back({shard_, registered()});
@@ -253,14 +253,14 @@ void Envoy::write(records::Letter& letter, Lane& lane, Instant now, bool may_own
 
 // An applied Open is undone only when its attachment ends, so it is resent until then. An applied
 // publish is recognised by its packet id when the client resends it.
-bool Envoy::is_too_late(const Asked& asked, Instant now) const {
+bool ShardClient::is_too_late(const Asked& asked, Instant now) const {
   return now >= asked.request.until &&
          (asked.sent_under != attachment_ ||
           std::holds_alternative<records::Qos2Receive>(asked.request.command));
 }
 
-void Envoy::write_requests(std::vector<Request>& requests, Instant now, bool may_own,
-                           Answers& answers) {
+void ShardClient::write_requests(std::vector<Request>& requests, Instant now, bool may_own,
+                                 Answers& answers) {
   if (attachment_ == records::Attachment() || !may_own) {
     return;
   }

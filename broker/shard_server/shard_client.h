@@ -1,6 +1,6 @@
-// An Envoy is this process's client of a replicated shard, whichever node leads it. Requests of the
-// fronts wait here until a leader is known and has welcomed this process, and are then sent in
-// order. Unanswered requests are resent when the connection is lost or the leader changes.
+// An ShardClient is this process's client of a replicated shard, whichever node leads it. Requests
+// of the fronts wait here until a leader is known and has welcomed this process, and are then sent
+// in order. Unanswered requests are resent when the connection is lost or the leader changes.
 //
 // A shard can therefore get a request twice, always in order, and the second copy changes nothing.
 // Requests for which that does not hold are not resent (forget_repeats).
@@ -20,10 +20,10 @@
 
 namespace godwit::shard_server {
 
-class Envoy {
+class ShardClient {
  public:
   // `limits` outlives this object.
-  Envoy(ShardId shard, const ServerLimits& limits) : shard_(shard), limits_(limits) {}
+  ShardClient(ShardId shard, const ServerLimits& limits) : shard_(shard), limits_(limits) {}
 
   void ask(Request request, Answers& answers);
 
@@ -43,7 +43,7 @@ class Envoy {
   void is_attached(records::Attachment attachment, Answers& answers);
   // Notes that the leader has answered a batch of the lane.
   void lane_answered() { batches_out_ -= batches_out_ > 0 ? 1 : 0; }
-  // Takes the leader's Done or Refused, which carries the token that this envoy assigned.
+  // Takes the leader's Done or Refused, which carries the token that this shard client assigned.
   void answered(const Answer& answer, Answers& answers);
   // Takes the leader's event about a client.
   void hear(const records::SessionEvent& event);
@@ -100,7 +100,7 @@ class Envoy {
   Instant greeted_ = Instant::min();
   records::Attachment attachment_;  // 0 until the leader's welcome arrives.
   TurnedAway turned_away_;
-  AllAsked asked_;  // Keyed by this envoy's tokens, which increase.
+  AllAsked asked_;  // Keyed by this shard client's tokens, which increase.
   Token sent_;      // Token of the last request sent to the leader.
   // Holds the registered clients as they are reported to the next leader. An entry without a client
   // hash has its Opened event but not yet its Done.
@@ -112,7 +112,7 @@ class Envoy {
   std::uint64_t numbers_ = 0;
 };
 
-// Returns the shard that an envoy's token belongs to.
+// Returns the shard that a shard client's token belongs to.
 [[nodiscard]] constexpr ShardId shard_of(Token number) {
   return ShardId(static_cast<std::uint16_t>(number.value() >> 48U));
 }
