@@ -17,8 +17,8 @@
 namespace godwit::records {
 
 // A process sends this when it wants to own sessions of a shard, or may have missed something from
-// the shard's leader. The leader replies with Welcome and resends everything that is pending.
-struct Greeting {
+// the shard's leader. The leader replies with AttachReply and resends everything that is pending.
+struct AttachRequest {
   ShardId shard;
   // The process's clients that the previous leader had registered, each as an Open (P-12).
   std::vector<Open> clients = {};
@@ -29,7 +29,7 @@ struct Unregistered {
   std::uint64_t client_hash = 0;
   Epoch epoch;  // Open::registered.
 };
-struct Welcome {
+struct AttachReply {
   ShardId shard;
   Attachment attachment;  // The process opens sessions under this attachment from now on.
   LaneSequence taken;     // Last message that the shard has taken from the process's lane.
@@ -120,14 +120,14 @@ struct Letter {
   // These fields go to leaders. The writer chooses the tokens.
   std::uint64_t lease_request = 0;  // Number of the request; 0 means that no lease is wanted.
   std::vector<RoutesKnown> routes_known;
-  std::vector<Greeting> greetings;
+  std::vector<AttachRequest> attach_requests;
   std::vector<Unregistered> unregistered;
   std::vector<LaneBatch> batches;
   std::vector<Request> requests;
   std::vector<ReadQuery> read_queries;
   // These fields come from leaders.
   std::vector<Lease> leases;
-  std::vector<Welcome> welcomes;
+  std::vector<AttachReply> attach_replies;
   std::vector<LaneNews> lanes;
   std::vector<Answers::One> answers;
   std::vector<ReadIndex> read_indexes;
@@ -141,9 +141,9 @@ struct Letter {
 
   // Returns true if the letter has no content and only shows that its writer is alive.
   [[nodiscard]] bool empty() const {
-    return lease_request == 0 && routes_known.empty() && greetings.empty() &&
+    return lease_request == 0 && routes_known.empty() && attach_requests.empty() &&
            unregistered.empty() && batches.empty() && requests.empty() && leases.empty() &&
-           welcomes.empty() && lanes.empty() && answers.empty() && read_queries.empty() &&
+           attach_replies.empty() && lanes.empty() && answers.empty() && read_queries.empty() &&
            read_indexes.empty() && node_routes.version == 0 && knows_version == 0 &&
            relayed.empty();
   }

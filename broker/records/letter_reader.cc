@@ -103,11 +103,11 @@ class LetterReader {
     for (const pb::RoutesKnown& known : from.routes_known()) {
       letter.routes_known.push_back({shard(known.shard()), known.index()});
     }
-    for (const std::uint32_t greeting : from.greetings()) {
-      letter.greetings.push_back({shard(greeting)});
+    for (const std::uint32_t attach_request : from.attach_requests()) {
+      letter.attach_requests.push_back({shard(attach_request)});
     }
-    for (pb::GreetingClients& clients : *from.mutable_greeting_clients()) {
-      read_clients(clients, letter.greetings);
+    for (pb::AttachClients& clients : *from.mutable_attach_clients()) {
+      read_clients(clients, letter.attach_requests);
     }
     for (const pb::Unregistered& client : from.unregistered()) {
       letter.unregistered.push_back(
@@ -134,9 +134,10 @@ class LetterReader {
     }
   }
 
-  void read_clients(pb::GreetingClients& from, std::vector<Greeting>& greetings) {
-    const auto greeting = std::ranges::find(greetings, shard(from.shard()), &Greeting::shard);
-    fields_.expect(greeting != greetings.end());
+  void read_clients(pb::AttachClients& from, std::vector<AttachRequest>& attach_requests) {
+    const auto attach_request =
+        std::ranges::find(attach_requests, shard(from.shard()), &AttachRequest::shard);
+    fields_.expect(attach_request != attach_requests.end());
     for (pb::Command& one : *from.mutable_opens()) {
       auto command = records::read(fields_, one);
       auto* open = command ? std::get_if<Open>(&*command) : nullptr;
@@ -144,7 +145,7 @@ class LetterReader {
       if (!fields_.ok()) {
         return;
       }
-      greeting->clients.push_back(std::move(*open));
+      attach_request->clients.push_back(std::move(*open));
     }
   }
 
@@ -153,9 +154,10 @@ class LetterReader {
       letter.leases.push_back(
           {shard(lease.shard()), lease.request(), lease.routes(), Attachment(lease.attachment())});
     }
-    for (const pb::Welcome& welcome : from.welcomes()) {
-      letter.welcomes.push_back({shard(welcome.shard()), Attachment(welcome.attachment()),
-                                 LaneSequence(welcome.taken())});
+    for (const pb::AttachReply& attach_reply : from.attach_replies()) {
+      letter.attach_replies.push_back({shard(attach_reply.shard()),
+                                       Attachment(attach_reply.attachment()),
+                                       LaneSequence(attach_reply.taken())});
     }
     for (const pb::LaneNews& news : from.lanes()) {
       letter.lanes.push_back({shard(news.shard()), fields_.lane(news.lane()),

@@ -127,14 +127,14 @@ void write_questions(pb::Letter& to, Letter& letter) {
     one.set_shard(known.shard.value());
     one.set_index(known.index);
   }
-  for (Greeting& greeting : letter.greetings) {
-    to.add_greetings(greeting.shard.value());
-    if (greeting.clients.empty()) {
+  for (AttachRequest& attach_request : letter.attach_requests) {
+    to.add_attach_requests(attach_request.shard.value());
+    if (attach_request.clients.empty()) {
       continue;
     }
-    pb::GreetingClients& clients = *to.add_greeting_clients();
-    clients.set_shard(greeting.shard.value());
-    for (Open& open : greeting.clients) {
+    pb::AttachClients& clients = *to.add_attach_clients();
+    clients.set_shard(attach_request.shard.value());
+    for (Open& open : attach_request.clients) {
       Command command = std::move(open);
       records::write(*clients.add_opens(), command);
     }
@@ -172,11 +172,11 @@ void write_answers(pb::Letter& to, Letter& letter) {
     one.set_routes(lease.routes);
     one.set_attachment(lease.attachment.value());
   }
-  for (const Welcome& welcome : letter.welcomes) {
-    pb::Welcome& one = *to.add_welcomes();
-    one.set_shard(welcome.shard.value());
-    one.set_attachment(welcome.attachment.value());
-    one.set_taken(welcome.taken.value());
+  for (const AttachReply& attach_reply : letter.attach_replies) {
+    pb::AttachReply& one = *to.add_attach_replies();
+    one.set_shard(attach_reply.shard.value());
+    one.set_attachment(attach_reply.attachment.value());
+    one.set_taken(attach_reply.taken.value());
   }
   for (const LaneNews& news : letter.lanes) {
     pb::LaneNews& one = *to.add_lanes();

@@ -18,10 +18,10 @@ namespace {
 Letter take_leases(Letter& draft) {
   Letter urgent{.lease_request = std::exchange(draft.lease_request, 0),
                 .statuses = std::exchange(draft.statuses, {})};
-  const bool all_prolong =
-      draft.welcomes.empty() && std::ranges::none_of(draft.leases, [](const records::Lease& lease) {
-        return lease.attachment == records::Attachment();
-      });
+  const bool all_prolong = draft.attach_replies.empty() &&
+                           std::ranges::none_of(draft.leases, [](const records::Lease& lease) {
+                             return lease.attachment == records::Attachment();
+                           });
   if (all_prolong) {
     urgent.leases = std::exchange(draft.leases, {});
   }

@@ -57,7 +57,7 @@ void Lane::taken(LaneSequence last, Answers& answers) {
   }
 }
 
-void Lane::welcomed(LaneSequence last, Answers& answers) {
+void Lane::take_attach_reply(LaneSequence last, Answers& answers) {
   taken(planted(Mutant::kLaneTakesMore) ? records::after(last) : last, answers);
   if (!planted(Mutant::kLaneNotRewound)) {
     rewind();

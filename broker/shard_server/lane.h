@@ -33,7 +33,7 @@ class Lane {
   // Answers and removes the messages up to `last`, which the shard has taken.
   void taken(records::LaneSequence last, Answers& answers);
   // Resumes after a leader's welcome: the shard has taken everything up to `last` and nothing more.
-  void welcomed(records::LaneSequence last, Answers& answers);
+  void take_attach_reply(records::LaneSequence last, Answers& answers);
   // Refuses the waiting messages that `is_given_up` selects by front and record. Empty records
   // replace them, because a lane has no gaps. Messages that the shard has already taken stay there.
   using IsGivenUp = std::function<bool(ThreadIndex from, const records::MessageRecord&)>;

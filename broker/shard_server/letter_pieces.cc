@@ -28,9 +28,9 @@ std::size_t weight_of(const records::Request& request) { return bytes_of(request
 std::size_t weight_of(const records::Answers::One& answer) {
   return std::visit(AnswerBytes(), answer.answer);
 }
-std::size_t weight_of(const records::Greeting& greeting) {
+std::size_t weight_of(const records::AttachRequest& attach_request) {
   std::size_t bytes = 0;
-  for (const records::Open& open : greeting.clients) {
+  for (const records::Open& open : attach_request.clients) {
     bytes += bytes_of(open);
   }
   return bytes;
@@ -82,7 +82,7 @@ class Cutter {
 }  // namespace
 
 std::size_t weight_of(const Letter& letter) {
-  return weight_of_all(letter.greetings) + weight_of_all(letter.unregistered) +
+  return weight_of_all(letter.attach_requests) + weight_of_all(letter.unregistered) +
          weight_of_all(letter.batches) + weight_of_all(letter.requests) +
          weight_of_all(letter.answers) + weight_of_all(letter.node_routes.changes) +
          (letter.node_routes.slice ? weight_of_all(letter.node_routes.slice->routes) : 0) +
@@ -94,14 +94,14 @@ void cut(Letter letter, std::size_t bytes_max, std::deque<Letter>& pieces) {
     // The lists are added in the order in which a letter is read (server_letters.cc).
     auto relayed = std::exchange(letter.relayed, {});
     auto answers = std::exchange(letter.answers, {});
-    auto greetings = std::exchange(letter.greetings, {});
+    auto attach_requests = std::exchange(letter.attach_requests, {});
     auto unregistered = std::exchange(letter.unregistered, {});
     auto batches = std::exchange(letter.batches, {});
     auto requests = std::exchange(letter.requests, {});
     Cutter cutter(letter, bytes_max, pieces);
     cutter.add(&Letter::relayed, std::move(relayed));
     cutter.add(&Letter::answers, std::move(answers));
-    cutter.add(&Letter::greetings, std::move(greetings));
+    cutter.add(&Letter::attach_requests, std::move(attach_requests));
     cutter.add(&Letter::unregistered, std::move(unregistered));
     cutter.add(&Letter::batches, std::move(batches));
     cutter.add(&Letter::requests, std::move(requests));

@@ -134,7 +134,7 @@ void ShardReplica::admit(const std::function<bool(NodeId)>& is_reached, Instant 
                          Answers& answers) {
   const auto has_spoken = [&](const auto& attached) {
     const NodeId node = attached.second.node;
-    return guests_.attachment_of(node) != records::Attachment() || !is_reached(node);
+    return processes_.attachment_of(node) != records::Attachment() || !is_reached(node);
   };
   if (now < led_since_ + kClientsToldMax && !planted(Mutant::kAdmitsTooEarly) &&
       !std::ranges::all_of(shard().lanes().attachments(), has_spoken)) {

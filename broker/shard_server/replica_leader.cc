@@ -20,7 +20,7 @@ void ShardReplica::lead(Answers& answers, raft::LogIndex last, Instant now) {
   routes_ = last;
   allowances_.begin(now);
   lost_.clear();
-  guests_.greet(identity_.node, identity_.process, {});
+  processes_.add(identity_.node, identity_.process, {});
   clock_.lead(shard().time(), now);
 }
 
@@ -34,7 +34,7 @@ void ShardReplica::follow(Answers& answers) {
 void ShardReplica::step_down(Answers& answers) {
   leads_ = false;
   attachment_ = {};
-  guests_.clear();
+  processes_.clear();
   registered_.clear();
   guard_.forget();
   early_.clear();  // The shard clients resend these to the next leader.
@@ -59,18 +59,18 @@ void ShardReplica::step_down(Answers& answers) {
 
 // --- owners of sessions --------------------------------------------------------------------------
 
-Guest* ShardReplica::welcome(const shard::Attached& attached, Answers& answers) {
-  Guest* guest = guests_.find(attached.process);
-  if (guest == nullptr) {
+AttachedProcess* ShardReplica::attach_reply(const shard::Attached& attached, Answers& answers) {
+  AttachedProcess* attached_process = processes_.find(attached.process);
+  if (attached_process == nullptr) {
     return nullptr;
   }
-  guest->attachment = attached.attachment;
-  guest->first_message = attached.first_message;
-  if (guest->process == identity_.process) {
+  attached_process->attachment = attached.attachment;
+  attached_process->first_message = attached.first_message;
+  if (attached_process->process == identity_.process) {
     attachment_ = attached.attachment;
-    lane_.welcomed(attached.last, answers);
+    lane_.take_attach_reply(attached.last, answers);
   }
-  return guest;
+  return attached_process;
 }
 
 bool ShardReplica::may_open(records::Attachment attachment) const {
@@ -82,10 +82,10 @@ void ShardReplica::dismiss_lost_owners(Instant now) {
     if (row.node != identity_.node && allowances_.has_lost_sessions(row.node, now) &&
         lost_.insert(attachment).second) {
       propose(records::OwnerLost{attachment});
-      if (planted(Mutant::kForgetsGreetings)) {
-        guests_.leave(row.node);
+      if (planted(Mutant::kForgetsAttachRequests)) {
+        processes_.leave(row.node);
       }
-      guests_.leave(attachment);
+      processes_.leave(attachment);
       registered_.leave(row.node);
     }
   }

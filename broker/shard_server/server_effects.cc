@@ -31,9 +31,10 @@ struct ShardServer::Performer {
   void answer(const shard::Owner& owner, Answer answer) const {
     if (is_here(owner)) {
       server.hear({thread_of(owner.connection), std::move(answer)});
-    } else if (const Guest* guest = replica.guests().find(owner.attachment);
-               guest != nullptr && owner.attachment != records::Attachment()) {
-      server.tell(*guest, thread_of(owner.connection), std::move(answer));
+    } else if (const AttachedProcess* attached_process =
+                   replica.attached_processes().find(owner.attachment);
+               attached_process != nullptr && owner.attachment != records::Attachment()) {
+      server.tell(*attached_process, thread_of(owner.connection), std::move(answer));
     }
   }
   // Connections of earlier processes are gone, and their numbers are reused. Entries that are
@@ -42,14 +43,14 @@ struct ShardServer::Performer {
     return owner.attachment == replica.attachment() || planted(Mutant::kTellsFormerOwners);
   }
   [[nodiscard]] bool knows(const shard::Owner& owner) const {
-    return is_here(owner) || replica.guests().find(owner.attachment) != nullptr;
+    return is_here(owner) || replica.attached_processes().find(owner.attachment) != nullptr;
   }
   // This event concerns no connection.
   void operator()(const shard::SessionEnded& /*ended*/) const {}
   void operator()(const shard::Attached& attached) const {
     // The attachment may also be a replayed one of an earlier process, or belong to a process that
     // waits at another node.
-    server.welcome(shard, replica, attached);
+    server.attach_reply(shard, replica, attached);
   }
   void operator()(const shard::Opened& opened) const {
     records::Opened told = opened;
@@ -253,11 +254,11 @@ void ShardServer::send_outbox(ShardId shard, const Destination& to, LaneSequence
                 {records::lane_of(shard), sequence, records::aged(row.message, age)});
     return;
   }
-  for (const Guest& guest : replica(shard).guests().all()) {
-    if (guest.node == *node && guest.attachment != records::Attachment()) {
-      tell(guest, kRouter,
-           ForNode{shard, sequence, records::aged(row.message, age), sequence < guest.first_message,
-                   age});
+  for (const AttachedProcess& attached_process : replica(shard).attached_processes().all()) {
+    if (attached_process.node == *node && attached_process.attachment != records::Attachment()) {
+      tell(attached_process, kRouter,
+           ForNode{shard, sequence, records::aged(row.message, age),
+                   sequence < attached_process.first_message, age});
     }
   }
 }

@@ -79,7 +79,7 @@ bool ShardServer::keeps_up(ShardId shard, ShardReplica& replica, const raft::Mem
   const auto peer = std::ranges::find(leader->peers(), member.replica, &raft::Progress::replica);
   return peer != leader->peers().end() && peer->state() == raft::ProgressState::kReplicate &&
          peer->match().value() + kLagMax >= core(shard).log().last().index.value() &&
-         replica.guests().attachment_of(member.node) != records::Attachment();
+         replica.attached_processes().attachment_of(member.node) != records::Attachment();
 }
 
 }  // namespace godwit::shard_server

@@ -27,7 +27,7 @@ void ShardServer::keep_leases(Instant now) {
       confirm(shard);
       replica->dismiss_lost_owners(now);
     } else if (!replica->leads() && !leases_.may_own(shard, now)) {
-      shard_clients_.at(shard).greet_late(now, answers_);
+      shard_clients_.at(shard).attach_again_if_late(now, answers_);
     }
   }
   hand_on(done);
@@ -90,7 +90,7 @@ void ShardServer::answer_lease_request(NodeId node, LeaseRequest& request, Insta
     replica->allowances().allow(node, now, routes);
     correspondence_.to(node).leases.push_back({shard, request.number,
                                                routes ? replica->applied().value() : 0,
-                                               replica->guests().attachment_of(node)});
+                                               replica->attached_processes().attachment_of(node)});
   }
 }
 

@@ -63,9 +63,9 @@ void ShardServer::meet(NodeId node) {
   leases_.ask_again(node);
   node_routes_.meet(node);
   for (auto& [shard, shard_client] : shard_clients_) {
-    replica(shard).guests().leave(node);  // The node will greet again.
+    replica(shard).attached_processes().leave(node);  // The node will greet again.
     if (shard_client.leader() == node) {
-      shard_client.greet_again(answers_);
+      shard_client.attach_again(answers_);
       resend_outboxes(shard);
     }
   }
@@ -104,11 +104,11 @@ void ShardServer::read_as_owner(NodeId from, records::Letter& letter) {
       shard_client->second.is_attached(lease.attachment, answers_);
     }
   }
-  for (const records::Welcome& welcome : letter.welcomes) {
-    if (const auto shard_client = shard_clients_.find(welcome.shard);
+  for (const records::AttachReply& attach_reply : letter.attach_replies) {
+    if (const auto shard_client = shard_clients_.find(attach_reply.shard);
         shard_client != shard_clients_.end() && shard_client->second.leader() == from) {
-      shard_client->second.welcomed(welcome, answers_);
-      replica(welcome.shard).lane().welcomed(welcome.taken, answers_);
+      shard_client->second.take_attach_reply(attach_reply, answers_);
+      replica(attach_reply.shard).lane().take_attach_reply(attach_reply.taken, answers_);
     }
   }
   for (const records::LaneNews& news : letter.lanes) {
@@ -137,35 +137,38 @@ void ShardServer::read_as_leader(NodeId from, records::Letter& letter) {
       replica->allowances().confirm(from, raft::LogIndex(known.index));
     }
   }
-  for (records::Greeting& greeting : letter.greetings) {
-    if (ShardReplica* replica = leading_replica(greeting.shard)) {
-      replica->guests().greet(from, letter.from, std::move(greeting.clients));
+  for (records::AttachRequest& attach_request : letter.attach_requests) {
+    if (ShardReplica* replica = leading_replica(attach_request.shard)) {
+      replica->attached_processes().add(from, letter.from, std::move(attach_request.clients));
       if (replica->knows_all()) {
-        receive_guests(greeting.shard, *replica);  // Its clients must come before later requests.
+        receive_processes(attach_request.shard,
+                          *replica);  // Its clients must come before later requests.
       }
     }
   }
   // Ignore a process that has not greeted since this node became leader, or that was dismissed. It
   // does not know that yet, and some of its messages may have been skipped. It will greet and
   // resend everything in order.
-  const auto has_greeted = [&](ShardReplica& replica) {
-    return replica.guests().visit_of(from) != 0 || planted(Mutant::kHearsTheUnwelcome);
+  const auto has_sent_attach = [&](ShardReplica& replica) {
+    return replica.attached_processes().registration_of(from) != 0 ||
+           planted(Mutant::kHearsTheUnwelcome);
   };
   for (const records::Unregistered& client : letter.unregistered) {
     if (ShardReplica* replica = leading_replica(client.shard);
-        replica != nullptr && has_greeted(*replica)) {
+        replica != nullptr && has_sent_attach(*replica)) {
       replica->unregister(client);
     }
   }
   for (records::LaneBatch& batch : letter.batches) {
     ShardReplica* replica = leading_replica(batch.to);
-    if (replica != nullptr && (records::is_shard_lane(batch.batch.lane) || has_greeted(*replica))) {
+    if (replica != nullptr &&
+        (records::is_shard_lane(batch.batch.lane) || has_sent_attach(*replica))) {
       replica->take_from_lane(std::move(batch.batch));
     }
   }
   for (Request& request : letter.requests) {
     if (ShardReplica* replica = leading_replica(request.shard);
-        replica != nullptr && has_greeted(*replica)) {
+        replica != nullptr && has_sent_attach(*replica)) {
       ask(*replica, std::move(request), from);
     }
   }
@@ -322,11 +325,11 @@ void ShardServer::hand_on(Answers& answers) {
   }
 }
 
-void ShardServer::tell(const Guest& guest, ThreadIndex to, Answer answer) {
-  if (guest.node == identity_.node) {
+void ShardServer::tell(const AttachedProcess& attached_process, ThreadIndex to, Answer answer) {
+  if (attached_process.node == identity_.node) {
     hear({to, std::move(answer)});
   } else {
-    correspondence_.to(guest.node).answers.push_back({to, std::move(answer)});
+    correspondence_.to(attached_process.node).answers.push_back({to, std::move(answer)});
   }
 }
 
@@ -334,8 +337,8 @@ void ShardServer::tell_lane(ShardId by, const records::LaneId& lane, LaneSequenc
                             bool is_taken) {
   const records::LaneNews news{by, lane, sequence, is_taken};
   if (!records::is_shard_lane(lane)) {
-    if (const Guest* guest = replica(by).guests().find(lane)) {
-      correspondence_.to(guest->node).lanes.push_back(news);
+    if (const AttachedProcess* attached_process = replica(by).attached_processes().find(lane)) {
+      correspondence_.to(attached_process->node).lanes.push_back(news);
     }
   } else if (leading_replica(records::shard_of(lane)) != nullptr) {
     hear(news);
@@ -426,41 +429,44 @@ std::optional<NodeId> ShardServer::leader_of(ShardId shard) const {
 
 // --- processes that own sessions -----------------------------------------------------------------
 
-void ShardServer::receive_guests(ShardId shard, ShardReplica& replica) {
-  for (const Guest& guest : replica.guests().all()) {
-    const bool is_new = guest.attachment == records::Attachment() && !guest.is_attaching;
-    if (const auto known = is_new ? replica.shard().lanes().find(guest.process) : std::nullopt;
+void ShardServer::receive_processes(ShardId shard, ShardReplica& replica) {
+  for (const AttachedProcess& attached_process : replica.attached_processes().all()) {
+    const bool is_new =
+        attached_process.attachment == records::Attachment() && !attached_process.is_attaching;
+    if (const auto known =
+            is_new ? replica.shard().lanes().find(attached_process.process) : std::nullopt;
         known && !replica.is_lost(known->attachment)) {
-      welcome(shard, replica, *known);
+      attach_reply(shard, replica, *known);
     }
   }
 }
 
-void ShardServer::welcome(ShardId shard, ShardReplica& replica, const shard::Attached& attached) {
-  Guest* guest = replica.welcome(attached, answers_);
-  if (guest == nullptr) {
+void ShardServer::attach_reply(ShardId shard, ShardReplica& replica,
+                               const shard::Attached& attached) {
+  AttachedProcess* attached_process = replica.attach_reply(attached, answers_);
+  if (attached_process == nullptr) {
     return;
   }
-  const records::Welcome welcome{shard, attached.attachment, attached.last};
-  auto registered = std::exchange(guest->registered, std::nullopt);
-  if (guest->node == identity_.node) {
+  const records::AttachReply attach_reply{shard, attached.attachment, attached.last};
+  auto registered = std::exchange(attached_process->registered, std::nullopt);
+  if (attached_process->node == identity_.node) {
     // Reset the shard client first if the attachment has changed. Otherwise it would ignore the
-    // welcome and wait for the answer to a new greeting, which a node never sends to itself.
-    shard_clients_.at(shard).is_attached(welcome.attachment, answers_);
-    shard_clients_.at(shard).welcomed(welcome, answers_);
+    // welcome and wait for the answer to a new attach request, which a node never sends to itself.
+    shard_clients_.at(shard).is_attached(attach_reply.attachment, answers_);
+    shard_clients_.at(shard).take_attach_reply(attach_reply, answers_);
     registered = shard_clients_.at(shard).registered();
   } else {
-    correspondence_.to(guest->node).welcomes.push_back(welcome);
+    correspondence_.to(attached_process->node).attach_replies.push_back(attach_reply);
   }
   if (registered) {
     Answers displaced;
-    replica.hear_registered(guest->node, *std::move(registered), displaced);
+    replica.hear_registered(attached_process->node, *std::move(registered), displaced);
     hand_on(displaced);
   }
   shard::Effects again;
   replica.shard().tell_again(attached.attachment, again);
   perform(shard, replica, again);
-  resend_outbox(shard, guest->node, LaneSequence(1));
+  resend_outbox(shard, attached_process->node, LaneSequence(1));
 }
 
 }  // namespace godwit::shard_server

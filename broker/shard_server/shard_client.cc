@@ -56,14 +56,14 @@ void ShardClient::serve(std::optional<NodeId> leader, Answers& answers) {
   if (leader && leader != believed_) {
     believed_.reset();
   }
-  greet_again(answers);
+  attach_again(answers);
 }
 
-void ShardClient::greet_again(Answers& answers) {
+void ShardClient::attach_again(Answers& answers) {
   if (!planted(Mutant::kReleasesAgain)) {
     forget_repeats(answers);
   }
-  has_greeted_ = false;
+  has_sent_attach_ = false;
   attachment_ = {};
   batches_out_ = 0;
   const auto unsent = asked_.upper_bound(sent_);
@@ -112,20 +112,21 @@ ShardClient::AllAsked::iterator ShardClient::end(AllAsked::iterator one,
   return asked_.erase(one);
 }
 
-void ShardClient::welcomed(const records::Welcome& welcome, Answers& answers) {
+void ShardClient::take_attach_reply(const records::AttachReply& attach_reply, Answers& answers) {
   believed_ = leader_;
-  // Two greetings get two welcomes. If the attachment differs, requests under the first one fail.
+  // Two attach requests get two welcomes. If the attachment differs, requests under the first one
+  // fail.
   const bool is_first = attachment_ == records::Attachment();
-  is_attached(welcome.attachment, answers);
+  is_attached(attach_reply.attachment, answers);
   if (is_first) {
-    attachment_ = welcome.attachment;
+    attachment_ = attach_reply.attachment;
   }
 }
 
 void ShardClient::is_attached(records::Attachment attachment, Answers& answers) {
   if (attachment_ != records::Attachment() && attachment_ != attachment &&
       !planted(Mutant::kKeepsOldAttachment)) {
-    greet_again(answers);
+    attach_again(answers);
   }
 }
 
@@ -139,8 +140,8 @@ void ShardClient::answered(const Answer& answer, Answers& answers) {
   if (refused == nullptr) {
     const bool is_registered = remember(found->second.request.command);
     end(found, std::nullopt, answers);
-    if (is_registered && number > sent_ && has_greeted_) {
-      greet_again(answers);  // The greeting in flight does not name this client yet.
+    if (is_registered && number > sent_ && has_sent_attach_) {
+      attach_again(answers);  // The attach request in flight does not name this client yet.
     }
   } else if (std::holds_alternative<records::Qos2Receive>(found->second.request.command)) {
     turn_away(found, answers);
@@ -222,17 +223,17 @@ void ShardClient::forgive(records::Qos2Completed& completed) const {
                     });
 }
 
-void ShardClient::greet_late(Instant now, Answers& answers) {
-  if (has_greeted_ && now > greeted_ + 2 * kLeaseInterval) {
-    greet_again(answers);
+void ShardClient::attach_again_if_late(Instant now, Answers& answers) {
+  if (has_sent_attach_ && now > attach_sent_at_ + 2 * kLeaseInterval) {
+    attach_again(answers);
   }
 }
 
 void ShardClient::write(records::Letter& letter, Lane& lane, Instant now, bool may_own,
                         Answers& answers) {
-  if (!std::exchange(has_greeted_, true)) {
-    greeted_ = now;
-    letter.greetings.push_back({shard_, registered()});
+  if (!std::exchange(has_sent_attach_, true)) {
+    attach_sent_at_ = now;
+    letter.attach_requests.push_back({shard_, registered()});
     left_.clear();
   }
   if (attachment_ == records::Attachment()) {

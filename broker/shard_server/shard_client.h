@@ -33,12 +33,12 @@ class ShardClient {
   // Returns whether `node` is the last known leader and its messages since its welcome have arrived
   // without a gap. Messages of a former leader are stale: the next leader resends everything.
   [[nodiscard]] bool believes(NodeId node) const { return believed_ == node; }
-  // Restarts with a greeting, because messages to or from the leader may be lost.
-  void greet_again(Answers& answers);
-  // Greets again, unless the last greeting is recent. Call it when the lease to own sessions has
-  // expired: the leader may have forgotten this process.
-  void greet_late(Instant now, Answers& answers);
-  void welcomed(const records::Welcome& welcome, Answers& answers);
+  // Restarts with an attach request, because messages to or from the leader may be lost.
+  void attach_again(Answers& answers);
+  // Greets again, unless the last attach request is recent. Call it when the lease to own sessions
+  // has expired: the leader may have forgotten this process.
+  void attach_again_if_late(Instant now, Answers& answers);
+  void take_attach_reply(const records::AttachReply& attach_reply, Answers& answers);
   // Takes the attachment that the leader reports for this process; 0 means that it has ended.
   void is_attached(records::Attachment attachment, Answers& answers);
   // Notes that the leader has answered a batch of the lane.
@@ -57,7 +57,7 @@ class ShardClient {
   void forgive(records::Qos2Completed& completed) const;
   // Returns whether there is something to send to the leader.
   [[nodiscard]] bool has_news(const Lane& lane) const {
-    return !has_greeted_ || lane.has_unsent() || has_requests() || !left_.empty();
+    return !has_sent_attach_ || lane.has_unsent() || has_requests() || !left_.empty();
   }
   [[nodiscard]] bool has_requests() const {
     return !asked_.empty() && asked_.rbegin()->first > sent_;
@@ -96,8 +96,8 @@ class ShardClient {
   const ServerLimits& limits_;
   std::optional<NodeId> leader_;
   std::optional<NodeId> believed_;  // Stays set while no leader is known.
-  bool has_greeted_ = false;
-  Instant greeted_ = Instant::min();
+  bool has_sent_attach_ = false;
+  Instant attach_sent_at_ = Instant::min();
   records::Attachment attachment_;  // 0 until the leader's welcome arrives.
   TurnedAway turned_away_;
   AllAsked asked_;  // Keyed by this shard client's tokens, which increase.

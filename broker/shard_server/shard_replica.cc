@@ -104,7 +104,7 @@ void ShardReplica::take(Request request, bool is_asked_again, Answers& answers, 
   // A retained batch may hold a message that is still in the lane. The shard leaves it out only if
   // the live copy comes first (P-10).
   const records::LaneSequence lane_end = goal.fills ? lane_.end() : records::LaneSequence();
-  waiting_.push_back({Asker{asker, request.from, guests_.visit_of(asker)}, request.token,
+  waiting_.push_back({Asker{asker, request.from, processes_.registration_of(asker)}, request.token,
                       std::move(request.command), opens, goal, lane_end});
 }
 
@@ -150,9 +150,9 @@ void ShardReplica::answer(std::vector<Waiting>& told, Answers& answers, bool don
     }
     if (done && one.goal.opens) {
       // A process that has greeted again since then resends its request.
-      if (Guest* guest = guests_.find(one.from->node);
-          guest != nullptr && guest->visit == one.from->visit) {
-        guest->openings[*one.goal.opens] = {one.from->thread, one.token};
+      if (AttachedProcess* attached_process = processes_.find(one.from->node);
+          attached_process != nullptr && attached_process->registration == one.from->registration) {
+        attached_process->openings[*one.goal.opens] = {one.from->thread, one.token};
       }
     } else if (done && one.goal.routes) {
       answer_when_known({routes_, news_for(one.goal.groups), one}, answers);
@@ -180,8 +180,8 @@ bool ShardReplica::is_heard(const Waiting& one) {
   if (planted(Mutant::kAnswersNewcomers)) {
     return true;
   }
-  return one.goal.routes ? guests_.visit_of(node) == one.from->visit
-                         : guests_.attachment_of(node) != records::Attachment();
+  return one.goal.routes ? processes_.registration_of(node) == one.from->registration
+                         : processes_.attachment_of(node) != records::Attachment();
 }
 
 ShardReplica::Goal ShardReplica::goal_of(const records::Command& command, NodeId asker) {
@@ -238,12 +238,13 @@ void ShardReplica::answer_completed(Answers& answers) {
 
 void ShardReplica::answer_opened(Answers& answers) {
   const auto answer = [&](records::Attachment attachment, records::ConnectionNumber connection) {
-    Guest* guest = attachment == records::Attachment() ? nullptr : guests_.find(attachment);
-    if (guest == nullptr) {
+    AttachedProcess* attached_process =
+        attachment == records::Attachment() ? nullptr : processes_.find(attachment);
+    if (attached_process == nullptr) {
       return;
     }
-    if (const auto opening = guest->openings.extract(connection)) {
-      answers.tell(opening.mapped().thread, Done{opening.mapped().token}, guest->node);
+    if (const auto opening = attached_process->openings.extract(connection)) {
+      answers.tell(opening.mapped().thread, Done{opening.mapped().token}, attached_process->node);
     }
   };
   for (const shard::Event& event : effects_.events) {
@@ -315,9 +316,9 @@ std::optional<raft::Payload> ShardReplica::next_entry(Instant now) {
   records::Entry entry{.time = shard_time(now)};
   entry_.clear();
   // An entry has at most one Attach, because the entry's index is the attachment.
-  if (Guest* guest = guests_.next_new()) {
-    guest->is_attaching = true;
-    records::Attach attach{guest->node, guest->process};
+  if (AttachedProcess* attached_process = processes_.next_new()) {
+    attached_process->is_attaching = true;
+    records::Attach attach{attached_process->node, attached_process->process};
     if (writes_verdicts_ && limits_.session_expiry_seconds_max != UINT32_MAX) {
       attach.expiry_seconds_max = limits_.session_expiry_seconds_max;
     }

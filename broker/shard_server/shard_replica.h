@@ -20,7 +20,7 @@
 
 #include "broker/access/logins.h"
 #include "broker/shard/shard.h"
-#include "broker/shard_server/guests.h"
+#include "broker/shard_server/attached_processes.h"
 #include "broker/shard_server/lane.h"
 #include "broker/shard_server/leases.h"
 #include "broker/shard_server/mutant.h"
@@ -141,7 +141,8 @@ class ShardReplica {
   // Returns true if the shard replica leads and has applied all earlier entries, so that its view
   // of every session is current.
   [[nodiscard]] bool knows_all() const {
-    return leads_ && (applied_.last.index >= leads_from_ || planted(Mutant::kWelcomesTooEarly));
+    return leads_ &&
+           (applied_.last.index >= leads_from_ || planted(Mutant::kRepliesToAttachTooEarly));
   }
   // Returns the time that an entry proposed now would carry.
   [[nodiscard]] records::ShardTime shard_time(Instant now) const { return clock_.at(now); }
@@ -176,9 +177,10 @@ class ShardReplica {
                                           std::uint32_t generation);
   // Returns the processes that own sessions of this shard while the shard replica leads, this one
   // included.
-  [[nodiscard]] Guests& guests() { return guests_; }
-  // Records a guest's attachment and returns the guest, or null if the process is not a guest.
-  Guest* welcome(const shard::Attached& attached, Answers& answers);
+  [[nodiscard]] AttachedProcesses& attached_processes() { return processes_; }
+  // Records an attached process's attachment and returns the attached process, or null if the
+  // process is not an attached process.
+  AttachedProcess* attach_reply(const shard::Attached& attached, Answers& answers);
   // Takes the clients that the former leader had registered for the welcomed process of `node`.
   // That process is told about each client that has a session or another connection by now.
   void hear_registered(NodeId node, std::vector<records::Open> clients, Answers& answers);
@@ -238,7 +240,7 @@ class ShardReplica {
   struct Asker {
     NodeId node;  // 0 means that a front of this process asked directly.
     ThreadIndex thread;
-    Visit visit = 0;
+    Registration registration = 0;
   };
   // The conditions that must hold, after a command is applied, before its requester gets Done.
   struct Goal {
@@ -248,7 +250,8 @@ class ShardReplica {
     // A PUBREL from a shard client is done when its exchange is complete, because a shard client
     // resends only requests that are not done.
     std::optional<records::Qos2Release> releases;
-    // Likewise, an Open is done when this connection has been told the result (Guest::openings).
+    // Likewise, an Open is done when this connection has been told the result
+    // (AttachedProcess::openings).
     std::optional<records::ConnectionNumber> opens;
     // A SUBSCRIBE or UNSUBSCRIBE of this session is done when every node knows the change and the
     // session's earlier ones are done.
@@ -354,12 +357,12 @@ class ShardReplica {
   records::Epoch last_registered_;
   bool knows_clients_ = false;  // The wait for the registered clients of all nodes is over.
   std::vector<Early> early_;    // Opens that arrived before that wait was over.
-  Guests guests_;
+  AttachedProcesses processes_;
   Allowances allowances_;
   FrontRoutes front_routes_;
   std::set<records::Attachment> lost_;  // Attachments for which OwnerLost is proposed.
   raft::LogIndex routes_;               // The last entry that may have changed routes.
-  records::Attachment attachment_;      // Attachment of this process as a guest.
+  records::Attachment attachment_;      // Attachment of this process as an attached process.
   Lane lane_;
   TurnedAway turned_away_;
   QueueGuard guard_;

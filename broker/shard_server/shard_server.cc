@@ -268,7 +268,7 @@ bool ShardServer::propose(ShardId shard, ShardReplica& replica, std::size_t& byt
   if (!replica.knows_all()) {
     return true;
   }
-  receive_guests(shard, replica);
+  receive_processes(shard, replica);
   admit(replica);
   while (!is_handed_over(shard)) {
     if (bytes_in_flight >= limits_.bytes_in_flight_max && replica.has_much_waiting()) {

@@ -191,7 +191,7 @@ class ShardServer final : private replica::Transport,
   [[nodiscard]] ShardReplica* leading_replica(ShardId shard);
   // Passes the answers on to the fronts of this process or of other processes.
   void hand_on(Answers& answers);
-  void tell(const Guest& guest, ThreadIndex to, Answer answer);
+  void tell(const AttachedProcess& attached_process, ThreadIndex to, Answer answer);
   void bring_batch(ShardId to, records::PublishBatch batch);
   void bring(const records::NodePublish& message);
   // Relays a message through a node that reaches `to` (P-20). Returns false if no node can take it,
@@ -208,8 +208,8 @@ class ShardServer final : private replica::Transport,
   void resend_outboxes(ShardId to);
   // Returns the node that leads the shard, or nothing if that is this node or is unknown.
   [[nodiscard]] std::optional<NodeId> leader_of(ShardId shard) const;
-  void receive_guests(ShardId shard, ShardReplica& replica);
-  void welcome(ShardId shard, ShardReplica& replica, const shard::Attached& attached);
+  void receive_processes(ShardId shard, ShardReplica& replica);
+  void attach_reply(ShardId shard, ShardReplica& replica, const shard::Attached& attached);
 
   // Gossip (server_gossip.cc).
   [[nodiscard]] records::NodeStatus status() const;

@@ -45,10 +45,10 @@ class TwoStepMethod final : public access::AuthenticationMethod {
       if (word != "open") {
         return {};
       }
-      const ByteView welcome = as_bytes("welcome");
+      const ByteView attach_reply = as_bytes("welcome");
       return {.verdict = kAccepted,
               .principal = {TenantId(0), user_name_},
-              .data = {welcome.begin(), welcome.end()}};
+              .data = {attach_reply.begin(), attach_reply.end()}};
     }
 
    private:

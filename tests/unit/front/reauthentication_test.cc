@@ -21,9 +21,9 @@ TEST(Reauthentication, ends_with_success_and_may_be_repeated) {
     EXPECT_EQ(question.reason_code, ReasonCode::kContinueAuthentication);
     testkit::expect_exchange(question.properties, "word?");
     auth.send(client, {});
-    const auto welcome = client.expect<mqtt::Auth>();
-    EXPECT_EQ(welcome.reason_code, ReasonCode::kSuccess);
-    testkit::expect_exchange(welcome.properties, "welcome");
+    const auto attach_reply = client.expect<mqtt::Auth>();
+    EXPECT_EQ(attach_reply.reason_code, ReasonCode::kSuccess);
+    testkit::expect_exchange(attach_reply.properties, "welcome");
   }
 }
 

@@ -102,9 +102,9 @@ class Node final : NewsReceiver, Clock, Random, LogSink {
   // Until the other one can be sent to.
   void wait_for_way_to(Node& other) {
     for (;;) {
-      shard_server::ToPeers greeting;
-      greeting.letters.push_back({other.id(), {.number = 99}});
-      post_.send(std::move(greeting));
+      shard_server::ToPeers attach_request;
+      attach_request.letters.push_back({other.id(), {.number = 99}});
+      post_.send(std::move(attach_request));
       std::unique_lock lock(other.mutex_);
       if (other.changed_.wait_for(lock, std::chrono::milliseconds(20), [&] {
             return std::ranges::any_of(other.heard_, [](const News& news) {

@@ -87,7 +87,7 @@ TEST(LetterCodec, knows_a_letter_that_says_nothing) {
 }
 
 TEST(LetterCodec, refuses_a_shard_that_is_not_there) {
-  EXPECT_EQ(error_of({.greetings = {{ShardId(kShards)}}}), RecordError::kMalformed);
+  EXPECT_EQ(error_of({.attach_requests = {{ShardId(kShards)}}}), RecordError::kMalformed);
   EXPECT_EQ(error_of({.answers = {{{}, ForNode{ShardId(kShards), {}, one_message()}}}}),
             RecordError::kMalformed);
   // In a log it would stop whoever leads, again and again.

@@ -17,8 +17,8 @@ class ShardClientTest : public testing::Test {
     shard_client_.write(letter, lane_, kStart + after, true, answers_);
     return letter;
   }
-  void welcome(std::uint64_t attachment) {
-    shard_client_.welcomed({kShard, records::Attachment(attachment), {}}, answers_);
+  void attach_reply(std::uint64_t attachment) {
+    shard_client_.take_attach_reply({kShard, records::Attachment(attachment), {}}, answers_);
   }
 
   const ServerLimits limits_;
@@ -27,24 +27,24 @@ class ShardClientTest : public testing::Test {
   Answers answers_;
 };
 
-TEST_F(ShardClientTest, asks_whoever_has_welcomed_it) {
+TEST_F(ShardClientTest, asks_whoever_has_attached_it) {
   const records::Letter first = written();
-  EXPECT_EQ(first.greetings.size(), 1U);
+  EXPECT_EQ(first.attach_requests.size(), 1U);
   EXPECT_EQ(first.requests.size(), 0U);
-  welcome(5);
+  attach_reply(5);
   EXPECT_EQ(written().requests.size(), 1U);
   EXPECT_EQ(written().requests.size(), 0U);
 }
 
-// Two greetings were under way, and the second attachment has ended the first: what was asked under
-// that one is refused, and nobody hears of it.
+// Two attach requests were under way, and the second attachment has ended the first: what was asked
+// under that one is refused, and nobody hears of it.
 TEST_F(ShardClientTest, asks_again_under_another_attachment) {
   static_cast<void>(written());
-  welcome(5);
+  attach_reply(5);
   EXPECT_EQ(written().requests.size(), 1U);
-  welcome(6);
-  EXPECT_EQ(written().greetings.size(), 1U);
-  welcome(6);
+  attach_reply(6);
+  EXPECT_EQ(written().attach_requests.size(), 1U);
+  attach_reply(6);
   EXPECT_EQ(written().requests.size(), 1U);
 }
 
@@ -61,12 +61,12 @@ TEST_F(ShardClientTest, asks_nobody_for_what_is_behind_a_refusal) {
   shard_client_.ask({ThreadIndex(0), kShard, Token(4), records::Close{.by = by}}, answers_);
   shard_client_.ask(
       {ThreadIndex(0), kShard, Token(5), records::Qos2Receive{next, mqtt::PacketId(1)}}, answers_);
-  welcome(5);
+  attach_reply(5);
   const Token first = written().requests.at(1).token;
   shard_client_.answered(Refused{first, Refusal::kBusy}, answers_);
   EXPECT_EQ(answers_.all.size(), 2U);
   shard_client_.serve(NodeId(3), answers_);
-  welcome(5);
+  attach_reply(5);
   const records::Letter again = written();
   ASSERT_EQ(again.requests.size(), 3U);
   EXPECT_TRUE(std::holds_alternative<records::Open>(again.requests[0].command));
@@ -90,11 +90,11 @@ TEST_F(ShardClientTest, asks_for_no_repeat_in_front_of_the_next_step_at_qos_2) {
   receive(5);
   receive(7);
   release(7);
-  welcome(5);
+  attach_reply(5);
   EXPECT_EQ(written().requests.size(), 6U);
   EXPECT_EQ(answers_.all.size(), 0U);
   shard_client_.serve(NodeId(3), answers_);
-  welcome(5);
+  attach_reply(5);
   const records::Letter again = written();
   ASSERT_EQ(again.requests.size(), 4U);
   EXPECT_EQ(std::get<records::Qos2Release>(again.requests[1].command).packet_id, mqtt::PacketId(6));
@@ -113,18 +113,18 @@ TEST_F(ShardClientTest, asks_for_no_session_for_which_nobody_waits) {
         answers_);
   };
   open(2);
-  welcome(5);
+  attach_reply(5);
   EXPECT_EQ(written().requests.size(), 2U);
   shard_client_.serve(std::nullopt, answers_);
   open(3);
   shard_client_.serve(NodeId(3), answers_);
-  welcome(5);
+  attach_reply(5);
   EXPECT_EQ(written(std::chrono::seconds(15)).requests.size(), 2U);
   ASSERT_EQ(answers_.all.size(), 1U);
   EXPECT_EQ(std::get<Refused>(answers_.all[0].answer).token, Token(3));
   // What was done under the last attachment has ended with it.
   shard_client_.serve(NodeId(1), answers_);
-  welcome(6);
+  attach_reply(6);
   EXPECT_EQ(written(std::chrono::seconds(15)).requests.size(), 1U);
   EXPECT_EQ(answers_.all.size(), 2U);
 }
@@ -140,10 +140,10 @@ TEST_F(ShardClientTest, asks_for_no_publish_whose_destinations_are_old) {
   };
   receive(1, kStart + std::chrono::seconds(3));
   receive(2, kNever);
-  welcome(5);
+  attach_reply(5);
   EXPECT_EQ(written(std::chrono::seconds(2)).requests.size(), 3U);
   shard_client_.serve(NodeId(3), answers_);
-  welcome(5);
+  attach_reply(5);
   EXPECT_EQ(written(std::chrono::seconds(3)).requests.size(), 1U);
   EXPECT_EQ(answers_.all.size(), 2U);
   receive(3, kNever);
