@@ -1,7 +1,7 @@
 # The schemas of what is stored and sent, and the code that protoc makes of them. Only rooms that
 # turn bytes into values link it, in their .cc files.
 set(schemas proto/peer/v1/hello.proto proto/shard/v1/commands.proto
-    proto/shard/v1/letters.proto proto/shard/v1/rows.proto)
+    proto/shard/v1/peer_batch.proto proto/shard/v1/rows.proto)
 set(sources "")
 set(headers "")
 foreach(schema IN LISTS schemas)

@@ -10,7 +10,7 @@
 namespace godwit::app {
 namespace {
 
-// One letter may carry a batch for every shard.
+// One peer batch may carry a batch for every shard.
 constexpr std::size_t kQueueBytesMax = std::size_t{128} << 20U;
 // An old copy of a store may go unnoticed if it is at most this much out of date.
 constexpr Duration kProgressInterval = std::chrono::milliseconds(200);

@@ -101,8 +101,8 @@ class NodeShards::Here final : public front::ShardPort {
   void take(post::FrameFrom& from) {
     shards_.shard_server_.receive(from.node, std::move(from.frame));
   }
-  void take(post::LetterFrom& from) {
-    shards_.shard_server_.receive(from.node, std::move(from.letter));
+  void take(post::BatchFrom& from) {
+    shards_.shard_server_.receive(from.node, std::move(from.peer_batch));
   }
   void take(post::ChunkFrom& from) {
     if (!shards_.shard_server_.receive_chunk(from.node, from.chunk)) {

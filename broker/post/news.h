@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "broker/post/progress_note.h"
-#include "broker/records/letter.h"
+#include "broker/records/peer_batch.h"
 #include "cluster/peer/hello.h"
 #include "cluster/raft/ids.h"
 #include "cluster/replica/snapshot_chunk.h"
@@ -20,9 +20,9 @@ struct FrameFrom {  // receive
   NodeId node;
   replica::Frame frame;
 };
-struct LetterFrom {  // receive
+struct BatchFrom {  // receive
   NodeId node;
-  records::Letter letter;
+  records::PeerBatch peer_batch;
 };
 struct ChunkFrom {  // receive_chunk; on refusal PostOffice::refuse
   NodeId node;
@@ -49,7 +49,7 @@ struct SnapshotSent {  // snapshot_sent
   raft::ReplicaId to;
   std::optional<raft::LogPosition> sent;  // Empty if the snapshot did not arrive.
 };
-using News = std::variant<FrameFrom, LetterFrom, ChunkFrom, Met, ProgressFrom, Unreachable, Delayed,
+using News = std::variant<FrameFrom, BatchFrom, ChunkFrom, Met, ProgressFrom, Unreachable, Delayed,
                           SnapshotSent>;
 
 // Thread: the peer thread, the courier's thread and the shard server's thread call it. It must not

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/big_endian.h"
-#include "broker/records/letter_codec.h"
+#include "broker/records/peer_batch_codec.h"
 #include "cluster/peer/raft_messages.h"
 #include "cluster/replica/message_codec.h"
 #include "cluster/replica/snapshot_chunk.h"
@@ -51,9 +51,9 @@ void PostOffice::send(shard_server::ToPeers to_peers) {
       lost.insert(to);
     }
   }
-  for (shard_server::LetterTo& letter : to_peers.letters) {
-    const NodeId to = letter.to;
-    if (!send_letter(std::move(letter))) {
+  for (shard_server::BatchTo& peer_batch : to_peers.peer_batches) {
+    const NodeId to = peer_batch.to;
+    if (!send_peer_batch(std::move(peer_batch))) {
       lost.insert(to);
     }
   }
@@ -120,10 +120,10 @@ bool PostOffice::send_messages(NodeId to, peer::Frames& frames) {
   return goes_out;
 }
 
-bool PostOffice::send_letter(shard_server::LetterTo letter) {
-  const Bytes bytes = records::encode(std::move(letter.letter));
-  return LetterParts::cut(bytes, [&](PartKind kind, ByteView part) {
-    return post(letter.to, StreamKind::kData, static_cast<std::uint16_t>(kind), part);
+bool PostOffice::send_peer_batch(shard_server::BatchTo peer_batch) {
+  const Bytes bytes = records::encode(std::move(peer_batch.peer_batch));
+  return BatchParts::cut(bytes, [&](PartKind kind, ByteView part) {
+    return post(peer_batch.to, StreamKind::kData, static_cast<std::uint16_t>(kind), part);
   });
 }
 
@@ -197,7 +197,7 @@ bool PostOffice::read(const peer::Received& received, std::vector<News>& news) {
   }
   return std::ranges::all_of(received.frames, [&](const peer::Frame& frame) {
     if (received.stream == StreamKind::kData) {
-      return read_letter(received.from, frame, news);
+      return read_peer_batch(received.from, frame, news);
     }
     if (received.stream == StreamKind::kStatus) {
       return read_status(received, frame, news);
@@ -207,17 +207,17 @@ bool PostOffice::read(const peer::Received& received, std::vector<News>& news) {
   });
 }
 
-bool PostOffice::read_letter(NodeId from, const peer::Frame& frame, std::vector<News>& news) {
-  const auto whole = letters_[from].join(frame.header.kind, frame.body);
+bool PostOffice::read_peer_batch(NodeId from, const peer::Frame& frame, std::vector<News>& news) {
+  const auto whole = peer_batches_[from].join(frame.header.kind, frame.body);
   if (!whole || !*whole) {
     return whole.has_value();
   }
-  auto letter = records::decode_letter(**whole, shard_count_);
-  if (!letter) {
+  auto peer_batch = records::decode_peer_batch(**whole, shard_count_);
+  if (!peer_batch) {
     return false;
   }
-  probe_.letter_came();
-  news.emplace_back(LetterFrom{from, *std::move(letter)});
+  probe_.peer_batch_received();
+  news.emplace_back(BatchFrom{from, *std::move(peer_batch)});
   return true;
 }
 
@@ -258,7 +258,7 @@ void PostOffice::peer_up(const peer::Identity& peer, std::uint32_t level) {
 }
 
 void PostOffice::peer_down(const peer::Identity& peer) {
-  letters_.erase(peer.node);
+  peer_batches_.erase(peer.node);
   backlogs_.set_listens(peer.node, false);
   courier_.lost(peer.node);
   tell_unreachable({peer.node}, news_);

@@ -14,7 +14,7 @@
 #include "base/log.h"
 #include "base/metrics.h"
 #include "broker/post/backlogs.h"
-#include "broker/post/letter_parts.h"
+#include "broker/post/batch_parts.h"
 #include "broker/post/news.h"
 #include "broker/post/probe.h"
 #include "broker/post/snapshot_courier.h"
@@ -77,12 +77,13 @@ class PostOffice final : public peer::Receiver, private SnapshotCourier::Way {
   [[nodiscard]] bool post(NodeId to, peer::StreamKind stream, std::uint16_t kind, ByteView body);
   [[nodiscard]] bool send_frame(NodeId to, const replica::Frame& frame);
   [[nodiscard]] bool send_messages(NodeId to, peer::Frames& frames);
-  [[nodiscard]] bool send_letter(shard_server::LetterTo letter);
+  [[nodiscard]] bool send_peer_batch(shard_server::BatchTo peer_batch);
   [[nodiscard]] bool send_word(NodeId to, replica::SnapshotId snapshot, ChunkWord word);
 
   // Each of these returns false if the data cannot be decoded.
   [[nodiscard]] bool read(const peer::Received& received, std::vector<News>& news);
-  [[nodiscard]] bool read_letter(NodeId from, const peer::Frame& frame, std::vector<News>& news);
+  [[nodiscard]] bool read_peer_batch(NodeId from, const peer::Frame& frame,
+                                     std::vector<News>& news);
   [[nodiscard]] bool read_status(const peer::Received& received, const peer::Frame& frame,
                                  std::vector<News>& news);
   [[nodiscard]] bool read_word(NodeId from, const peer::Frame& frame);
@@ -91,8 +92,8 @@ class PostOffice final : public peer::Receiver, private SnapshotCourier::Way {
   const std::uint16_t shard_count_;
   Probe probe_;
   const Log log_;
-  peer::Sender* sender_ = nullptr;         // Set by `open`.
-  std::map<NodeId, LetterParts> letters_;  // Incoming letters; peer thread only.
+  peer::Sender* sender_ = nullptr;             // Set by `open`.
+  std::map<NodeId, BatchParts> peer_batches_;  // Incoming peer batches; peer thread only.
   Backlogs backlogs_;
   SnapshotCourier courier_;
 };

@@ -3,9 +3,9 @@
 namespace godwit::post {
 
 Probe::Probe(MetricSheet& sheet)
-    : letters_(&sheet.add({.kind = MetricKind::kCounter,
-                           .name = "godwit_cluster_letters_received_total",
-                           .help = "Letters that hosts of other nodes have written."})),
+    : peer_batches_(&sheet.add({.kind = MetricKind::kCounter,
+                                .name = "godwit_cluster_letters_received_total",
+                                .help = "Letters that hosts of other nodes have written."})),
       unreadable_(&sheet.add({.kind = MetricKind::kCounter,
                               .name = "godwit_cluster_unreadable_total",
                               .help = "What came from other nodes and could not be read."})) {}

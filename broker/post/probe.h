@@ -12,11 +12,11 @@ class Probe {
  public:
   explicit Probe(MetricSheet& sheet);
 
-  void letter_came() { letters_->increment(); }
+  void peer_batch_received() { peer_batches_->increment(); }
   void was_unreadable() { unreadable_->increment(); }
 
  private:
-  Metric* letters_;
+  Metric* peer_batches_;
   Metric* unreadable_;
 };
 

@@ -11,7 +11,7 @@ namespace godwit::records {
 struct NodeStatus {
   NodeId node;
   std::uint64_t version = 0;    // Higher than in every earlier status of this node.
-  std::vector<NodeId> reached;  // The nodes with which this node exchanges letters.
+  std::vector<NodeId> reached;  // The nodes with which this node exchanges peer batches.
   bool is_leaving = false;      // The node is about to stop; nothing new may begin there.
   bool waits_for_disk = false;  // The node has been waiting for its disk for seconds.
   bool lacks_space = false;     // Disk space is low; the node takes no more client messages.

@@ -3,21 +3,21 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/shard_server/letter_pieces.h"
+#include "broker/shard_server/batch_pieces.h"
 #include "broker/shard_server/mutant.h"
 
 namespace godwit::shard_server {
 
-using records::Letter;
+using records::PeerBatch;
 
 namespace {
 
 // Leases do not wait for room with the rest of a draft, because clients depend on them. But only a
 // lease that extends an attachment may overtake. A stale Opened may follow the end of an
 // attachment, and the reader refuses that Opened only while it has no lease (P-7).
-Letter take_leases(Letter& draft) {
-  Letter urgent{.lease_request = std::exchange(draft.lease_request, 0),
-                .statuses = std::exchange(draft.statuses, {})};
+PeerBatch take_leases(PeerBatch& draft) {
+  PeerBatch urgent{.lease_request = std::exchange(draft.lease_request, 0),
+                   .statuses = std::exchange(draft.statuses, {})};
   const bool all_prolong = draft.attach_replies.empty() &&
                            std::ranges::none_of(draft.leases, [](const records::Lease& lease) {
                              return lease.attachment == records::Attachment();
@@ -106,61 +106,61 @@ bool Correspondence::hear(const records::Relayed& message) {
     partner.is_over = true;
     return true;
   }
-  // The first letter of a conversation is empty, so it cannot have overtaken the message.
+  // The first peer batch of a conversation is empty, so it cannot have overtaken the message.
   return message.conversation == partner.theirs && !partner.is_over && partner.read <= 1;
 }
 
-Correspondence::Heard Correspondence::hear(NodeId from, const Letter& letter, Instant now) {
+Correspondence::Heard Correspondence::hear(NodeId from, const PeerBatch& peer_batch, Instant now) {
   const auto known = partners_.find(from);
   if (known == partners_.end()) {
     return {};
   }
   Partner& partner = known->second;
-  if (letter.number == 1) {
+  if (peer_batch.number == 1) {
     partner.owes_answer = true;  // A repeat needs an answer too: the last answer was lost.
-    if (letter.from != partner.process || letter.conversation > partner.theirs) {
-      if (letter.from != partner.process) {
+    if (peer_batch.from != partner.process || peer_batch.conversation > partner.theirs) {
+      if (peer_batch.from != partner.process) {
         partner.delay = {};
       }
-      partner.process = letter.from;
-      partner.theirs = letter.conversation;
+      partner.process = peer_batch.from;
+      partner.theirs = peer_batch.conversation;
       partner.read = 0;
     }
     partner.is_over = false;
   }
-  if (letter.from != partner.process || letter.conversation != partner.theirs) {
+  if (peer_batch.from != partner.process || peer_batch.conversation != partner.theirs) {
     return {};
   }
   if (partner.is_over) {
-    partner.owes_answer = true;  // The answer shows the peer that its letters are not read.
+    partner.owes_answer = true;  // The answer shows the peer that its peer batches are not read.
     return {};
   }
-  const bool is_first_again = letter.number == 1 && partner.read == 1;
-  if (!is_first_again && letter.number != partner.read + 1) {
-    if (letter.number > partner.read && !planted(Mutant::kReadsBehindGap)) {
-      partner.theirs = 0;  // The answer shows the peer that its letters are not read.
+  const bool is_first_again = peer_batch.number == 1 && partner.read == 1;
+  if (!is_first_again && peer_batch.number != partner.read + 1) {
+    if (peer_batch.number > partner.read && !planted(Mutant::kReadsBehindGap)) {
+      partner.theirs = 0;  // The answer shows the peer that its peer batches are not read.
       partner.owes_answer = true;
     }
     if (!planted(Mutant::kReadsBehindGap)) {
       return {};
     }
   }
-  partner.read = letter.number;
-  partner.untold_bytes += weight_of(letter);
-  const bool begins = letter.number == 1 && !is_first_again;
+  partner.read = peer_batch.number;
+  partner.untold_bytes += weight_of(peer_batch);
+  const bool begins = peer_batch.number == 1 && !is_first_again;
   const bool was_heard = partner.is_heard;
-  if (letter.to == self_ && letter.hears == partner.ours) {
+  if (peer_batch.to == self_ && peer_batch.hears == partner.ours) {
     partner.is_heard = true;
-    partner.has_read(letter.has_read);
+    partner.has_read(peer_batch.has_read);
   } else {
     partner.begin_anew();
   }
   return {.in_order = true,
           .opens = partner.is_heard && (!was_heard || begins),
-          .age = partner.delay.hear(letter.written, now)};
+          .age = partner.delay.hear(peer_batch.written, now)};
 }
 
-void Correspondence::take(Instant now, std::vector<LetterTo>& letters) {
+void Correspondence::take(Instant now, std::vector<BatchTo>& peer_batches) {
   const auto shown = std::chrono::floor<std::chrono::milliseconds>(now.time_since_epoch());
   for (auto& [node, partner] : partners_) {
     const bool owes_word = partner.owes_answer || partner.untold_bytes >= kUntoldBytesMax;
@@ -176,35 +176,35 @@ void Correspondence::take(Instant now, std::vector<LetterTo>& letters) {
     while (partner.has_news() && partner.unread_bytes < kUnreadBytesMax) {
       if (partner.unsent.empty()) {
         partner.draft.written = shown;
-        cut(std::exchange(partner.draft, {}), kLetterBytesMax, partner.unsent);
+        cut(std::exchange(partner.draft, {}), kBatchBytesMax, partner.unsent);
         partner.brought_bytes = 0;
       }
-      letters.push_back({node, write(partner, std::move(partner.unsent.front()))});
+      peer_batches.push_back({node, write(partner, std::move(partner.unsent.front()))});
       partner.unsent.pop_front();
       is_written = true;
     }
-    Letter urgent = take_leases(partner.draft);
+    PeerBatch urgent = take_leases(partner.draft);
     urgent.written = shown;
     if (!urgent.empty() || (!is_written && (owes_word || !partner.is_heard))) {
-      letters.push_back({node, write(partner, std::move(urgent))});
+      peer_batches.push_back({node, write(partner, std::move(urgent))});
     }
   }
 }
 
-Letter Correspondence::write(Partner& partner, Letter letter) const {
+PeerBatch Correspondence::write(Partner& partner, PeerBatch peer_batch) const {
   partner.owes_answer = false;
   partner.untold_bytes = 0;
-  letter.from = self_;
-  letter.conversation = partner.ours;
-  letter.number = partner.written = partner.is_heard ? partner.written + 1 : 1;
-  letter.to = partner.process;
-  letter.hears = partner.is_over ? 0 : partner.theirs;
-  letter.has_read = partner.read;
-  if (const std::size_t bytes = weight_of(letter); bytes > 0) {
-    partner.unread.push_back({letter.number, bytes});
+  peer_batch.from = self_;
+  peer_batch.conversation = partner.ours;
+  peer_batch.number = partner.written = partner.is_heard ? partner.written + 1 : 1;
+  peer_batch.to = partner.process;
+  peer_batch.hears = partner.is_over ? 0 : partner.theirs;
+  peer_batch.has_read = partner.read;
+  if (const std::size_t bytes = weight_of(peer_batch); bytes > 0) {
+    partner.unread.push_back({peer_batch.number, bytes});
     partner.unread_bytes += bytes;
   }
-  return letter;
+  return peer_batch;
 }
 
 Instant Correspondence::next_deadline() const {

@@ -1,14 +1,17 @@
-// Exchanges letters between this process and the processes of other nodes. The draft for each node
-// grows during a turn and is sent at the end of the turn.
+// Exchanges peer batches between this process and the processes of other nodes. The draft for each
+// node grows during a turn and is sent at the end of the turn.
 //
-// The letters of a conversation are read in order and without gaps. When a letter may be lost, the
-// writer begins a new conversation. It opens when the peer has read its first letter, and then both
-// sides restart their exchange. Until then, the writer sends only that first letter.
+// The peer batches of a conversation are read in order and without gaps. When a peer batch may be
+// lost, the writer begins a new conversation. It opens when the peer has read its first peer batch,
+// and then both sides restart their exchange. Until then, the writer sends only that first peer
+// batch.
 //
-//   writer: begin anew ──► letter 1, empty ──► reader: "hears" in its next letter ──► writer: open
+//   writer: begin anew ──► peer batch 1, empty ──► reader: "hears" in its next peer batch ──►
+//   writer: open
 //
-// Each letter acknowledges the peer's letters. While too many bytes are unacknowledged, the draft
-// waits and grows. Messages that may be lost are then left out, and leases overtake the draft.
+// Each peer batch acknowledges the peer's peer batches. While too many bytes are unacknowledged,
+// the draft waits and grows. Messages that may be lost are then left out, and leases overtake the
+// draft.
 //
 // Owned by the shard server, used on its thread. Pure.
 #pragma once
@@ -28,13 +31,13 @@ namespace godwit::shard_server {
 
 class Correspondence {
  public:
-  // The first letter is resent at this interval until the peer answers.
+  // The first peer batch is resent at this interval until the peer answers.
   static constexpr Duration kRetryInterval = std::chrono::milliseconds(100);
   // This limits the bytes of messages, filters and the like that a node has not acknowledged.
   static constexpr std::size_t kUnreadBytesMax = std::size_t{8} << 20U;
-  // This limits one letter, unless a single message is longer. Together with the unacknowledged
+  // This limits one peer batch, unless a single message is longer. Together with the unacknowledged
   // bytes, it is less than a stream between nodes holds (peer::Settings).
-  static constexpr std::size_t kLetterBytesMax = std::size_t{4} << 20U;
+  static constexpr std::size_t kBatchBytesMax = std::size_t{4} << 20U;
   // After reading this many bytes, this side acknowledges them even if it has nothing else to send.
   static constexpr std::size_t kUntoldBytesMax = std::size_t{256} << 10U;
 
@@ -47,9 +50,9 @@ class Correspondence {
   [[nodiscard]] std::vector<NodeId> partners() const;
 
   // Returns the draft for that node. It is sent at the end of the turn if the conversation is open.
-  [[nodiscard]] records::Letter& to(NodeId node) { return partners_.at(node).draft; }
+  [[nodiscard]] records::PeerBatch& to(NodeId node) { return partners_.at(node).draft; }
   [[nodiscard]] bool is_open(NodeId node) const;
-  // Returns whether the peers have acknowledged all letters that carry messages and the like.
+  // Returns whether the peers have acknowledged all peer batches that carry messages and the like.
   [[nodiscard]] bool is_all_read() const {
     return std::ranges::all_of(partners_,
                                [](const auto& one) { return one.second.unread.empty(); });
@@ -62,43 +65,43 @@ class Correspondence {
   // Returns the conversation number that a relayed message to that node carries.
   [[nodiscard]] std::uint64_t conversation_with(NodeId node) const;
   // Checks a relayed message. Returns false if it must be dropped, because something newer from its
-  // writer may have been read. From now on, the writer's older direct letters are ignored.
+  // writer may have been read. From now on, the writer's older direct peer batches are ignored.
   [[nodiscard]] bool hear(const records::Relayed& message);
-  // Begins a new conversation, because a letter to that node may be lost.
+  // Begins a new conversation, because a peer batch to that node may be lost.
   void lost(NodeId node) { partners_[node].begin_anew(); }
 
   struct Heard {
-    bool in_order = false;            // If false, the letter must be ignored.
-    bool opens = false;               // Both sides restart before this letter is read.
-    std::chrono::milliseconds age{};  // Time for which the letter was delayed.
+    bool in_order = false;            // If false, the peer batch must be ignored.
+    bool opens = false;               // Both sides restart before this peer batch is read.
+    std::chrono::milliseconds age{};  // Time for which the peer batch was delayed.
   };
-  [[nodiscard]] Heard hear(NodeId from, const records::Letter& letter, Instant now);
+  [[nodiscard]] Heard hear(NodeId from, const records::PeerBatch& peer_batch, Instant now);
 
   // Finishes the drafts that have content or must be sent even when empty.
-  void take(Instant now, std::vector<LetterTo>& letters);
-  // Returns when a letter is next due even if there is nothing new to send.
+  void take(Instant now, std::vector<BatchTo>& peer_batches);
+  // Returns when a peer batch is next due even if there is nothing new to send.
   [[nodiscard]] Instant next_deadline() const;
 
  private:
   struct Partner {
-    records::Letter draft;
+    records::PeerBatch draft;
     std::uint64_t ours = 1;     // The conversation that this side writes.
-    std::uint64_t written = 0;  // Number of letters written in `ours`.
-    bool is_heard = false;      // The peer has read the first letter of `ours`.
+    std::uint64_t written = 0;  // Number of peer batches written in `ours`.
+    bool is_heard = false;      // The peer has read the first peer batch of `ours`.
     records::LaneId process;    // The peer's process.
-    std::uint64_t theirs = 0;   // The conversation that the peer writes; 0 after a lost letter.
-    std::uint64_t read = 0;     // Number of letters read in `theirs`.
+    std::uint64_t theirs = 0;   // The conversation that the peer writes; 0 after a lost peer batch.
+    std::uint64_t read = 0;     // Number of peer batches read in `theirs`.
     Delay delay;
-    bool is_over = false;      // A relayed message is newer than all letters of `theirs`.
-    bool owes_answer = false;  // The peer waits to learn whether its letters are read.
+    bool is_over = false;      // A relayed message is newer than all peer batches of `theirs`.
+    bool owes_answer = false;  // The peer waits to learn whether its peer batches are read.
     Instant next_try = Instant::min();
 
     struct Written {
       std::uint64_t number;
       std::size_t bytes;
     };
-    std::deque<records::Letter> unsent;  // Remaining pieces of a long draft.
-    std::deque<Written> unread;          // Sent letters that are not acknowledged yet.
+    std::deque<records::PeerBatch> unsent;  // Remaining pieces of a long draft.
+    std::deque<Written> unread;             // Sent peer batches that are not acknowledged yet.
     std::size_t unread_bytes = 0;
     std::size_t brought_bytes = 0;  // Bytes that `bring` has added to the draft.
     std::size_t untold_bytes = 0;   // Bytes read from the peer and not acknowledged yet.
@@ -110,7 +113,7 @@ class Correspondence {
 
   // Returns null if too many bytes are in flight to that node or the conversation is not open.
   [[nodiscard]] Partner* with_room(NodeId node);
-  [[nodiscard]] records::Letter write(Partner& partner, records::Letter letter) const;
+  [[nodiscard]] records::PeerBatch write(Partner& partner, records::PeerBatch peer_batch) const;
 
   const records::LaneId self_;
   std::map<NodeId, Partner> partners_;

@@ -1,5 +1,5 @@
-// Measures how much longer than usual a letter from another process took. The two clocks share only
-// their rate, so the baseline is the fastest transit of at least the last half minute.
+// Measures how much longer than usual a peer batch from another process took. The two clocks share
+// only their rate, so the baseline is the fastest transit of at least the last half minute.
 //
 // Owned by the correspondence. Pure.
 #pragma once
@@ -14,7 +14,7 @@ namespace godwit::shard_server {
 
 class Delay {
  public:
-  // Returns the delay of a letter. `written` is its send time on the sender's clock.
+  // Returns the delay of a peer batch. `written` is its send time on the sender's clock.
   std::chrono::milliseconds hear(std::chrono::milliseconds written, Instant now) {
     // The transit time includes the offset between the two clocks.
     const auto way =

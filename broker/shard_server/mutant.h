@@ -27,7 +27,7 @@ enum class Mutant : std::uint32_t {
   kNewLeaderHurries = 366,     // The next leader does not wait for leases of the last one.
   kLeaseWithoutQuorum = 367,   // A leader without a quorum still grants leases.
   kRoutesKnownToNobody = 369,  // SUBACK does not wait for other nodes.
-  kReadsBehindGap = 370,       // Letters are read although one before them was lost.
+  kReadsBehindGap = 370,       // Peer batches are read although one before them was lost.
   kLaneNotRewound = 371,       // Unacknowledged publishes are not resent to the next leader.
   kLaneTakesMore = 372,        // A welcome acknowledges one message too many.
   kFencesNobody = 373,         // The former owner of a session is not told.

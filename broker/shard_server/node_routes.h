@@ -1,8 +1,8 @@
 // Node routes are the subscriptions whose messages no shard delivers to the client's node. This
 // class sends the filters of this node to all other nodes, and keeps their filters (P-21).
 //
-//   front ── NodeRoute ──► change ──► letters ──► hear ──► every front over there
-//   front ── NodeBarrier ► wait ◄──── known ◄──── letters ◄── heard ◄──┘
+//   front ── NodeRoute ──► change ──► peer batches ──► hear ──► every front over there
+//   front ── NodeBarrier ► wait ◄──── known ◄──── peer batches ◄── heard ◄──┘
 //
 // Owned by the shard server, used on its thread. Pure.
 #pragma once
@@ -23,13 +23,14 @@ namespace godwit::shard_server {
 
 class NodeRoutes {
  public:
-  // A node gets the full set of routes in slices of at most this size, one in a letter. The next
-  // slice is sent when the fronts of that node know the previous one.
+  // A node gets the full set of routes in slices of at most this size, one in a peer batch. The
+  // next slice is sent when the fronts of that node know the previous one.
   static constexpr std::size_t kSliceRoutesMax = 5'000;
 
   // `process` is the id of this process. Versions begin with a part of it, so that versions of
   // another process can be recognised.
-  NodeRoutes(const records::LaneId& process, std::uint16_t thread_count, Correspondence& letters);
+  NodeRoutes(const records::LaneId& process, std::uint16_t thread_count,
+             Correspondence& peer_batches);
 
   // --- routes of this node ---------------------------------------------------------------------
 
@@ -97,7 +98,7 @@ class NodeRoutes {
   void hear(NodeId node, const records::NodeRoute& change, Answers& answers);
 
   const std::uint16_t thread_count_;
-  Correspondence& letters_;
+  Correspondence& peer_batches_;
   std::map<Route, std::uint32_t> ours_;  // Number of subscriptions for each route.
   const std::uint64_t first_version_;
   std::uint64_t version_;     // Rises with each change that is sent to other nodes.

@@ -6,7 +6,7 @@
 #include <memory>
 #include <vector>
 
-#include "broker/records/letter.h"
+#include "broker/records/peer_batch.h"
 #include "cluster/replica/snapshot_source.h"
 #include "cluster/replica/transport.h"
 
@@ -31,14 +31,14 @@ struct ChunkTaken {
   bool complete = false;
 };
 
-struct LetterTo {
+struct BatchTo {
   NodeId to;
-  records::Letter letter;
+  records::PeerBatch peer_batch;
 };
 
 struct ToPeers {
   std::map<NodeId, replica::Frame> frames;
-  std::vector<LetterTo> letters;  // In sending order; letters of later turns follow these.
+  std::vector<BatchTo> peer_batches;  // In sending order; peer batches of later turns follow these.
   std::vector<SnapshotToSend> snapshots;
   std::vector<ChunkTaken> taken;
 };

@@ -196,7 +196,8 @@ void ShardServer::tell_routes(ShardId shard, const shard::Effects& effects) {
 }
 
 // The client may reuse the packet id once it learns of this event. So its node must learn in the
-// same letter that the request is done, or it could resend it to the next leader (letter_pieces.h).
+// same peer batch that the request is done, or it could resend it to the next leader
+// (batch_pieces.h).
 static bool ends_exchange(const shard::Event& event) {
   return std::holds_alternative<shard::Qos2Received>(event) ||
          std::holds_alternative<shard::Qos2Completed>(event);

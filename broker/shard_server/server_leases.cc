@@ -137,16 +137,16 @@ void ShardServer::heard(ShardId shard, const records::RoutesTold& routes) {
 
 // --- lease requests of this node -----------------------------------------------------------------
 
-void ShardServer::ask_for_leases(NodeId node, records::Letter& letter, Instant now) {
+void ShardServer::ask_for_leases(NodeId node, records::PeerBatch& peer_batch, Instant now) {
   const std::uint64_t request = leases_.ask(node, now);
   if (request == 0) {
     return;  // The previous request may still be in this draft, and must stay.
   }
-  letter.lease_request = request;
-  letter.statuses = gossip_.told();
+  peer_batch.lease_request = request;
+  peer_batch.statuses = gossip_.told();
   for (const auto& [shard, shard_client] : shard_clients_) {
     if (shard_client.leader() == node) {
-      letter.routes_known.push_back({shard, replica(shard).known_routes().value()});
+      peer_batch.routes_known.push_back({shard, replica(shard).known_routes().value()});
     }
   }
 }

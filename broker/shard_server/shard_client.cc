@@ -229,27 +229,27 @@ void ShardClient::attach_again_if_late(Instant now, Answers& answers) {
   }
 }
 
-void ShardClient::write(records::Letter& letter, Lane& lane, Instant now, bool may_own,
+void ShardClient::write(records::PeerBatch& peer_batch, Lane& lane, Instant now, bool may_own,
                         Answers& answers) {
   if (!std::exchange(has_sent_attach_, true)) {
     attach_sent_at_ = now;
-    letter.attach_requests.push_back({shard_, registered()});
+    peer_batch.attach_requests.push_back({shard_, registered()});
     left_.clear();
   }
   if (attachment_ == records::Attachment()) {
     return;
   }
   for (const records::Unregistered& client : take_left()) {
-    letter.unregistered.push_back(client);
+    peer_batch.unregistered.push_back(client);
   }
   for (; batches_out_ < limits_.entries_in_flight_max; ++batches_out_) {
     auto batch = lane.next_batch(limits_.entry_bytes_max, now);
     if (!batch) {
       break;
     }
-    letter.batches.push_back({shard_, *std::move(batch)});
+    peer_batch.batches.push_back({shard_, *std::move(batch)});
   }
-  write_requests(letter.requests, now, may_own, answers);
+  write_requests(peer_batch.requests, now, may_own, answers);
 }
 
 // An applied Open is undone only when its attachment ends, so it is resent until then. An applied

@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "broker/records/letter.h"
+#include "broker/records/peer_batch.h"
 #include "broker/shard_server/lane.h"
 #include "broker/shard_server/shard_replica.h"
 #include "broker/shard_server/turned_away.h"
@@ -64,7 +64,8 @@ class ShardClient {
   }
   // Appends everything that is due for the leader.
   // `may_own` says whether this process has the lease to keep the sessions that it opens.
-  void write(records::Letter& letter, Lane& lane, Instant now, bool may_own, Answers& answers);
+  void write(records::PeerBatch& peer_batch, Lane& lane, Instant now, bool may_own,
+             Answers& answers);
   // Appends only the requests, as a leader in this process needs. An expired request is refused
   // instead, unless a leader may have applied it.
   void write_requests(std::vector<Request>& requests, Instant now, bool may_own, Answers& answers);

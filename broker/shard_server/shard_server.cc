@@ -211,7 +211,7 @@ void ShardServer::turn() {
   }
   if (correspondence_.has_partners()) {
     answer_readers();
-    write_letters();
+    write_peer_batches();
   }
   save_due();
   give_fetched();

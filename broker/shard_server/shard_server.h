@@ -92,9 +92,9 @@ class ShardServer final : private replica::Transport,
   // --- from other nodes (server_peers.cc) --------------------------------------------------------
 
   void receive(NodeId from, replica::Frame frame);
-  // Letters must be handed in in the order in which they were sent.
-  void receive(NodeId from, records::Letter letter);
-  // Notes that a frame or letter to `node` was lost, or that `node` is unreachable.
+  // Peer batches must be handed in in the order in which they were sent.
+  void receive(NodeId from, records::PeerBatch peer_batch);
+  // Notes that a frame or peer batch to `node` was lost, or that `node` is unreachable.
   void unreachable(NodeId node);
   // Notes that `node`, which may be this one, runs but sends late (raft::Raft::delayed).
   void delayed(NodeId node);
@@ -171,8 +171,8 @@ class ShardServer final : private replica::Transport,
   void read_ready(raft::GroupId group, raft::ReadToken token) override;
   void read_lost(raft::GroupId group, raft::ReadToken token) override;
 
-  // Letters (server_letters.cc).
-  void write_letters();
+  // Peer batches (server_batches.cc).
+  void write_peer_batches();
   // Passes the requests of local fronts to the shards that are led here.
   void ask_own_replicas();
   // Passes a request of this or another process to a shard that is led here.
@@ -181,9 +181,9 @@ class ShardServer final : private replica::Transport,
   [[nodiscard]] bool has_lease(ShardId shard) const;
   // Restarts the exchange with that node, because a new conversation has opened.
   void meet(NodeId node);
-  void read(NodeId from, records::Letter& letter);
-  void read_as_owner(NodeId from, records::Letter& letter);
-  void read_as_leader(NodeId from, records::Letter& letter);
+  void read(NodeId from, records::PeerBatch& peer_batch);
+  void read_as_owner(NodeId from, records::PeerBatch& peer_batch);
+  void read_as_leader(NodeId from, records::PeerBatch& peer_batch);
   void hear(const records::LaneNews& news);
   void hear(Answers::One one);
   void rewind(Lane& lane, LaneSequence expected);
@@ -229,7 +229,7 @@ class ShardServer final : private replica::Transport,
   void keep_leases(Instant now);
   void answer_lease_requests(Instant now);
   void answer_lease_request(NodeId node, LeaseRequest& request, Instant now);
-  void ask_for_leases(NodeId node, records::Letter& letter, Instant now);
+  void ask_for_leases(NodeId node, records::PeerBatch& peer_batch, Instant now);
   void tell_standings();
   // Tells followers at once of this turn's commits that change routes, because a client waits until
   // every node knows them.

@@ -1,7 +1,7 @@
 // The byte layout of the consensus data in the store and in the end marker.
 //
 // Numbers are big-endian. The value of every row is sealed (storage/seal.h). Format numbers and key
-// letters are never reused for another meaning.
+// peer batches are never reused for another meaning.
 //
 //   table node   'R' group u32 → format u8 = 1, replica u64
 //                'H' group u32 → format u8 = 1, term u64, vote u64, flags u8 (1: amnesiac)

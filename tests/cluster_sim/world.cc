@@ -45,7 +45,7 @@ class World {
       at_.push_back(0);
     }
     faults_ = {.frames_lost = chance_.one_in(2) ? below(10) : 0,
-               .letters_lost = chance_.one_in(2) ? below(10) : 0,
+               .peer_batches_lost = chance_.one_in(2) ? below(10) : 0,
                .delay_max = std::chrono::milliseconds(20 * below(5))};
     has_group_ = chance_.one_in(2);
     has_rules_ = has_group_ && chance_.one_in(2);
@@ -170,10 +170,11 @@ class World {
   // Between all nodes, each time another time.
   void be_slow() {
     shard_server::NetworkFaults faults = faults_;
-    const bool are_letters = chance_.one_in(2);
-    Duration& delay_max = are_letters ? faults.letters_delay_max : faults.frames_delay_max;
+    const bool are_peer_batches = chance_.one_in(2);
+    Duration& delay_max =
+        are_peer_batches ? faults.peer_batches_delay_max : faults.frames_delay_max;
     delay_max = std::chrono::milliseconds(below(2000));
-    trace_.say(now_, "{} take up to {} ms", are_letters ? "letters" : "elections and logs",
+    trace_.say(now_, "{} take up to {} ms", are_peer_batches ? "letters" : "elections and logs",
                delay_max / std::chrono::milliseconds(1));
     network_.set_faults(faults);
   }
@@ -183,7 +184,7 @@ class World {
       return network_.cut(one, other);
     }
     using enum shard_server::ServerNetwork::Streams;
-    static constexpr std::array kStreams{kBoth, kFrames, kLetters};
+    static constexpr std::array kStreams{kBoth, kFrames, kPeerBatches};
     static constexpr std::array kWhat{"in all", "of elections and logs", "in letters"};
     const std::size_t which = below(kStreams.size());
     trace_.say(now_, "nodes {} and {} hear each other late, {}", one, other, kWhat.at(which));

@@ -5,8 +5,8 @@
 
 #include "base/check.h"
 #include "broker/records/command_codec.h"
-#include "broker/records/letter_codec.h"
 #include "broker/records/message_record.h"
+#include "broker/records/peer_batch_codec.h"
 #include "broker/records/row_codec.h"
 
 namespace godwit::records {
@@ -41,14 +41,14 @@ void read_counts(ByteView bytes) {
 }
 
 // Written twice it is the same: the first time its bytes may be put in another order.
-void read_letter(ByteView bytes) {
+void read_peer_batch(ByteView bytes) {
   constexpr std::uint16_t kShards = 64;
-  auto letter = decode_letter(bytes, kShards);
-  if (!letter) {
+  auto peer_batch = decode_peer_batch(bytes, kShards);
+  if (!peer_batch) {
     return;
   }
-  const Bytes written = encode(*std::move(letter));
-  auto again = decode_letter(written, kShards);
+  const Bytes written = encode(*std::move(peer_batch));
+  auto again = decode_peer_batch(written, kShards);
   CHECK(again.has_value() && encode(*std::move(again)) == written);
 }
 
@@ -86,7 +86,7 @@ void read(std::uint8_t which, ByteView bytes) {
       &read_counts,
       &read_block,
       [](ByteView of) { read_twice<Qos2Row>(of, &decode_qos2); },
-      &read_letter};
+      &read_peer_batch};
   kReaders.at(which % kReaders.size())(bytes);
 }
 

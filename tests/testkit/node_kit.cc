@@ -141,7 +141,7 @@ void NodeKit::send(ToPeers to_peers) {
   for (auto& [node, frame] : to_peers.frames) {
     move_behind(to_peers_.frames[node].messages, frame.messages);
   }
-  move_behind(to_peers_.letters, to_peers.letters);
+  move_behind(to_peers_.peer_batches, to_peers.peer_batches);
   move_behind(to_peers_.snapshots, to_peers.snapshots);
   move_behind(to_peers_.taken, to_peers.taken);
 }

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/records/letter_codec.h"
+#include "broker/records/peer_batch_codec.h"
 #include "tests/testkit/node_kit.h"
 
 namespace godwit::shard_server {
@@ -30,7 +30,7 @@ void ServerNetwork::ended(std::size_t node) {
     }
   }
   std::erase_if(frames_, [&](const auto& one) { return one.to == node; });
-  std::erase_if(letters_, [&](const auto& one) { return one.to == node; });
+  std::erase_if(peer_batches_, [&](const auto& one) { return one.to == node; });
   for (std::size_t other = 0; other < kNodes; ++other) {
     if (other != node && runs(other)) {
       server_at_(other)->unreachable(node_at(node));
@@ -50,8 +50,8 @@ void ServerNetwork::take_from(std::size_t node, ToPeers to_peers, Instant now) {
     const Instant due = arrival(now, faults_.delay_max + faults_.frames_delay_max);
     frames_.push_back({node, place_of(to), due, std::move(frame)});
   }
-  for (LetterTo& letter : to_peers.letters) {
-    send(node, std::move(letter), now);
+  for (BatchTo& peer_batch : to_peers.peer_batches) {
+    send(node, std::move(peer_batch), now);
   }
   for (SnapshotToSend& snapshot : to_peers.snapshots) {
     const std::size_t to = place_of(snapshot.to);
@@ -67,31 +67,31 @@ Instant ServerNetwork::arrival(Instant now, Duration delay_max) {
   return now + kStep * static_cast<int>(random_() % steps);
 }
 
-void ServerNetwork::send(std::size_t node, LetterTo letter, Instant now) {
-  const std::size_t to = place_of(letter.to);
-  if (!connected(node, to) || one_of_hundred(faults_.letters_lost)) {
-    server_at_(node)->unreachable(letter.to);
+void ServerNetwork::send(std::size_t node, BatchTo peer_batch, Instant now) {
+  const std::size_t to = place_of(peer_batch.to);
+  if (!connected(node, to) || one_of_hundred(faults_.peer_batches_lost)) {
+    server_at_(node)->unreachable(peer_batch.to);
     return;
   }
-  Instant due = arrival(now, faults_.delay_max + faults_.letters_delay_max);
-  for (const auto& before : letters_) {
+  Instant due = arrival(now, faults_.delay_max + faults_.peer_batches_delay_max);
+  for (const auto& before : peer_batches_) {
     due = before.from == node && before.to == to ? std::max(due, before.due) : due;
   }
-  Bytes bytes = records::encode(std::move(letter.letter));
+  Bytes bytes = records::encode(std::move(peer_batch.peer_batch));
   if (bytes.size() > kStreamBytesMax) {
-    server_at_(node)->unreachable(letter.to);
+    server_at_(node)->unreachable(peer_batch.to);
     return;
   }
-  if (faults_.letters_changed > 0 && one_of_hundred(faults_.letters_changed)) {
+  if (faults_.peer_batches_changed > 0 && one_of_hundred(faults_.peer_batches_changed)) {
     change(bytes);
   }
-  letters_.push_back({node, to, due, std::move(bytes)});
+  peer_batches_.push_back({node, to, due, std::move(bytes)});
 }
 
-void ServerNetwork::change(Bytes& letter) {
-  has_changed_letters_ = true;
+void ServerNetwork::change(Bytes& peer_batch) {
+  has_changed_peer_batches_ = true;
   for (std::uint64_t count = 1 + random_() % 3; count > 0; --count) {
-    letter[random_() % letter.size()] = static_cast<std::byte>(random_());
+    peer_batch[random_() % peer_batch.size()] = static_cast<std::byte>(random_());
   }
 }
 
@@ -112,9 +112,9 @@ void ServerNetwork::note_taken(std::size_t node, const ChunkTaken& taken) {
 // --- in ------------------------------------------------------------------------------------------
 
 void ServerNetwork::deliver(Instant now) {
-  for (auto& one : std::exchange(letters_, {})) {
+  for (auto& one : std::exchange(peer_batches_, {})) {
     if (is_under_way(one, now)) {
-      letters_.push_back(std::move(one));
+      peer_batches_.push_back(std::move(one));
     } else if (connected(one.from, one.to)) {
       receive(one.from, one.to, one.content);
     } else if (runs(one.from)) {
@@ -132,13 +132,13 @@ void ServerNetwork::deliver(Instant now) {
 }
 
 void ServerNetwork::receive(std::size_t from, std::size_t to, ByteView bytes) {
-  auto letter = records::decode_letter(bytes, kShards);
-  if (letter) {
-    server_at_(to)->receive(node_at(from), *std::move(letter));
-  } else if (has_changed_letters_) {
+  auto peer_batch = records::decode_peer_batch(bytes, kShards);
+  if (peer_batch) {
+    server_at_(to)->receive(node_at(from), *std::move(peer_batch));
+  } else if (has_changed_peer_batches_) {
     server_at_(to)->unreachable(node_at(from));  // As broker/post does.
   } else {
-    problem_ = fmt::format("a letter is {}", records::name_of(letter.error()));
+    problem_ = fmt::format("a letter is {}", records::name_of(peer_batch.error()));
   }
 }
 

@@ -1,5 +1,5 @@
 // A network between shard servers in one thread, which loses, delays and damages as the test wants.
-// Letters between two nodes keep their order, as those of a stream do.
+// Peer batches between two nodes keep their order, as those of a stream do.
 #pragma once
 
 #include <array>
@@ -23,17 +23,17 @@ inline constexpr std::size_t kNodes = 3;
   return static_cast<std::size_t>(node.value()) - 1;
 }
 
-// A letter that is longer does not fit into the stream between two nodes (peer::Settings).
+// A peer batch that is longer does not fit into the stream between two nodes (peer::Settings).
 inline constexpr std::size_t kStreamBytesMax = std::size_t{32} << 20U;
 
 struct NetworkFaults {
-  std::size_t frames_lost = 0;      // Of a hundred.
-  std::size_t letters_lost = 0;     // The same.
-  std::size_t letters_changed = 0;  // The same: as if their writer was broken, or hostile.
-  std::size_t chunks_damaged = 0;   // Of a hundred.
+  std::size_t frames_lost = 0;           // Of a hundred.
+  std::size_t peer_batches_lost = 0;     // The same.
+  std::size_t peer_batches_changed = 0;  // The same: as if their writer was broken, or hostile.
+  std::size_t chunks_damaged = 0;        // Of a hundred.
   Duration delay_max{};
-  Duration frames_delay_max{};   // More than that, of what is said of elections and logs,
-  Duration letters_delay_max{};  // and of letters.
+  Duration frames_delay_max{};        // More than that, of what is said of elections and logs,
+  Duration peer_batches_delay_max{};  // and of peer batches.
 };
 
 class ServerNetwork {
@@ -50,8 +50,8 @@ class ServerNetwork {
   // Nothing goes between these two.
   void cut(std::size_t one, std::size_t other) { cut_ = {one, other}; }
   // What goes between these two arrives when that is over, as TCP does it. Frames of consensus and
-  // letters have streams of their own.
-  enum class Streams : std::uint8_t { kBoth, kFrames, kLetters };
+  // peer batches have streams of their own.
+  enum class Streams : std::uint8_t { kBoth, kFrames, kPeerBatches };
   void hold(std::size_t one, std::size_t other, Streams streams = Streams::kBoth) {
     held_ = {one, other};
     held_streams_ = streams;
@@ -93,14 +93,14 @@ class ServerNetwork {
   template <class Content>
   [[nodiscard]] bool is_under_way(const Sent<Content>& one, Instant now) const {
     constexpr Streams kOther =
-        std::is_same_v<Content, replica::Frame> ? Streams::kLetters : Streams::kFrames;
+        std::is_same_v<Content, replica::Frame> ? Streams::kPeerBatches : Streams::kFrames;
     return one.due > now || (held_streams_ != kOther && (held_ == std::pair(one.from, one.to) ||
                                                          held_ == std::pair(one.to, one.from)));
   }
   [[nodiscard]] Instant arrival(Instant now, Duration delay_max);
-  void send(std::size_t node, LetterTo letter, Instant now);
+  void send(std::size_t node, BatchTo peer_batch, Instant now);
   void receive(std::size_t from, std::size_t to, ByteView bytes);
-  void change(Bytes& letter);
+  void change(Bytes& peer_batch);
   void note_taken(std::size_t node, const ChunkTaken& taken);
   void move_snapshots();
   // False: it is over.
@@ -110,13 +110,13 @@ class ServerNetwork {
   std::mt19937_64 random_;
   ServerAt server_at_;
   NetworkFaults faults_;
-  bool has_changed_letters_ = false;
+  bool has_changed_peer_batches_ = false;
   std::array<bool, kNodes> cut_off_{};
   std::optional<std::pair<std::size_t, std::size_t>> cut_;
   std::optional<std::pair<std::size_t, std::size_t>> held_;
   Streams held_streams_ = Streams::kBoth;
   std::vector<Sent<replica::Frame>> frames_;
-  std::vector<Sent<Bytes>> letters_;
+  std::vector<Sent<Bytes>> peer_batches_;
   std::vector<Transfer> transfers_;
   std::string problem_;
 };

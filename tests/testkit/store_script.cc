@@ -160,10 +160,10 @@ class Draw {
 
   std::size_t below(std::size_t count) { return random_() % count; }
   std::string key() {
-    static constexpr std::array<std::string_view, 5> kLetters = {"a", "b", "c", "%00", "%ff"};
-    std::string key(kLetters.at(below(5)));
+    static constexpr std::array<std::string_view, 5> kPeerBatches = {"a", "b", "c", "%00", "%ff"};
+    std::string key(kPeerBatches.at(below(5)));
     for (std::size_t more = below(3); more > 0; --more) {
-      key += kLetters.at(below(5));
+      key += kPeerBatches.at(below(5));
     }
     return key;
   }

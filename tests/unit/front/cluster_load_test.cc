@@ -66,7 +66,7 @@ TEST_F(ClusterLoad, what_was_acknowledged_on_a_cut_connection_does_not_come_agai
     const auto messages = before.take_publishes();
     ASSERT_EQ(messages.size(), 2U);
 
-    cluster_.hold(0, 1, Streams::kLetters);
+    cluster_.hold(0, 1, Streams::kPeerBatches);
     before.send(testkit::make_ack(mqtt::PacketType::kPuback, messages[0].packet_id));
     before.drop();
     testkit::TestClient& after = cluster_.node(1).open();

@@ -1,4 +1,4 @@
-set(sources letter_parts_test.cc)
+set(sources batch_parts_test.cc)
 # Debian's gRPC is not built for the thread sanitizer (tests/unit/peer).
 if(NOT GODWIT_SANITIZE MATCHES "thread")
   list(APPEND sources post_office_test.cc ../peer/leaks.cc)

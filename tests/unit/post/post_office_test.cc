@@ -103,12 +103,12 @@ class Node final : NewsReceiver, Clock, Random, LogSink {
   void wait_for_way_to(Node& other) {
     for (;;) {
       shard_server::ToPeers attach_request;
-      attach_request.letters.push_back({other.id(), {.number = 99}});
+      attach_request.peer_batches.push_back({other.id(), {.number = 99}});
       post_.send(std::move(attach_request));
       std::unique_lock lock(other.mutex_);
       if (other.changed_.wait_for(lock, std::chrono::milliseconds(20), [&] {
             return std::ranges::any_of(other.heard_, [](const News& news) {
-              return std::holds_alternative<LetterFrom>(news);
+              return std::holds_alternative<BatchFrom>(news);
             });
           })) {
         return;
@@ -173,19 +173,19 @@ class PostOfficeTest : public testing::Test {
   Node other_{2};
 };
 
-TEST_F(PostOfficeTest, brings_letters_in_order_however_long_they_are) {
+TEST_F(PostOfficeTest, brings_peer_batches_in_order_however_long_they_are) {
   shard_server::ToPeers said;
   for (const std::size_t size : {std::size_t{5}, std::size_t{5'000'000}, std::size_t{6}}) {
-    records::Letter letter{.number = size};
-    letter.batches.push_back({ShardId(3), {{}, records::LaneSequence(1), message(size)}});
-    said.letters.push_back({other_.id(), std::move(letter)});
+    records::PeerBatch peer_batch{.number = size};
+    peer_batch.batches.push_back({ShardId(3), {{}, records::LaneSequence(1), message(size)}});
+    said.peer_batches.push_back({other_.id(), std::move(peer_batch)});
   }
   one_.post().send(std::move(said));
   for (const std::size_t size : {5, 5'000'000, 6}) {
-    const auto heard = other_.wait_for<LetterFrom>();
+    const auto heard = other_.wait_for<BatchFrom>();
     EXPECT_EQ(heard.node, one_.id());
-    ASSERT_EQ(heard.letter.number, size);
-    EXPECT_EQ(heard.letter.batches.at(0).batch.messages, message(size));
+    ASSERT_EQ(heard.peer_batch.number, size);
+    EXPECT_EQ(heard.peer_batch.batches.at(0).batch.messages, message(size));
   }
 }
 
@@ -231,7 +231,7 @@ TEST(ProgressNote, is_refused_if_it_is_too_short_or_too_long) {
 
 TEST_F(PostOfficeTest, tells_who_cannot_be_reached) {
   shard_server::ToPeers said;
-  said.letters.push_back({NodeId(9), {.number = 1}});
+  said.peer_batches.push_back({NodeId(9), {.number = 1}});
   one_.post().send(std::move(said));
   EXPECT_EQ(one_.wait_for<Unreachable>().node, NodeId(9));
 }

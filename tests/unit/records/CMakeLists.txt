@@ -1,4 +1,5 @@
 add_room_test(records
-  SOURCES command_codec_test.cc golden_test.cc keys_test.cc letter_codec_test.cc message_record_test.cc row_codec_test.cc samples.cc
+  SOURCES command_codec_test.cc golden_test.cc keys_test.cc message_record_test.cc
+          peer_batch_codec_test.cc row_codec_test.cc samples.cc
   MAY_USE base mqtt
   PACKAGES fmt::fmt)

@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include "broker/records/command_codec.h"
-#include "broker/records/letter_codec.h"
 #include "broker/records/message_record.h"
+#include "broker/records/peer_batch_codec.h"
 #include "broker/records/row_codec.h"
 
 namespace godwit::records {
@@ -125,7 +125,7 @@ std::vector<Answers::One> some_answers() {
 
 }  // namespace
 
-Letter some_letter() {
+PeerBatch some_peer_batch() {
   const Owned by{SessionNumber(7), Epoch(300)};
   return {.from = some_lane(),
           .conversation = 2,
@@ -267,7 +267,7 @@ std::vector<std::pair<std::string, Bytes>> all_samples() {
   QueuePage page = some_page();
   page.front().message.of_group = true;
   samples.emplace_back("page-of-group", encode(page, QueueSequence(100)));
-  samples.emplace_back("letter", encode(some_letter()));
+  samples.emplace_back("letter", encode(some_peer_batch()));
   samples.emplace_back("counts", encode_counts({0, 1, 127, 128, UINT32_MAX}));
   return samples;
 }

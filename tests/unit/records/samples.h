@@ -7,7 +7,7 @@
 
 #include "base/bytes.h"
 #include "broker/records/command.h"
-#include "broker/records/letter.h"
+#include "broker/records/peer_batch.h"
 #include "broker/records/row.h"
 
 namespace godwit::records {
@@ -18,7 +18,7 @@ namespace godwit::records {
 // Every kind of command, with and without what is optional.
 [[nodiscard]] std::vector<Command> some_commands();
 // With all that can be in it; a delivery is the last answer.
-[[nodiscard]] Letter some_letter();
+[[nodiscard]] PeerBatch some_peer_batch();
 [[nodiscard]] SessionRow some_session();
 // Retained messages are on their way to it.
 [[nodiscard]] SessionRow some_session_that_reads();

@@ -19,26 +19,26 @@ class CorrespondenceTest : public testing::Test {
     exchange();
   }
 
-  std::vector<LetterTo> take(Correspondence& writer) {
-    std::vector<LetterTo> letters;
-    writer.take(now_ += Correspondence::kRetryInterval, letters);
-    return letters;
+  std::vector<BatchTo> take(Correspondence& writer) {
+    std::vector<BatchTo> peer_batches;
+    writer.take(now_ += Correspondence::kRetryInterval, peer_batches);
+    return peer_batches;
   }
-  // A letter from here with one question in it.
-  records::Letter written(std::uint64_t question) {
+  // A peer batch from here with one question in it.
+  records::PeerBatch written(std::uint64_t question) {
     here_.to(kThere).read_queries.push_back({ShardId(0), question});
-    std::vector<LetterTo> letters = take(here_);
-    EXPECT_EQ(letters.size(), 1U);
-    return std::move(letters.at(0).letter);
+    std::vector<BatchTo> peer_batches = take(here_);
+    EXPECT_EQ(peer_batches.size(), 1U);
+    return std::move(peer_batches.at(0).peer_batch);
   }
   // Until both have read each other's.
   void exchange() {
     for (int round = 0; round < 4; ++round) {
-      for (const LetterTo& one : take(here_)) {
-        static_cast<void>(there_.hear(kHere, one.letter, now_));
+      for (const BatchTo& one : take(here_)) {
+        static_cast<void>(there_.hear(kHere, one.peer_batch, now_));
       }
-      for (const LetterTo& one : take(there_)) {
-        static_cast<void>(here_.hear(kThere, one.letter, now_));
+      for (const BatchTo& one : take(there_)) {
+        static_cast<void>(here_.hear(kThere, one.peer_batch, now_));
       }
     }
     ASSERT_TRUE(here_.is_open(kThere));
@@ -50,9 +50,9 @@ class CorrespondenceTest : public testing::Test {
   Correspondence there_{process(2)};
 };
 
-TEST_F(CorrespondenceTest, letters_are_read_in_order_and_once) {
-  const records::Letter first = written(1);
-  const records::Letter second = written(2);
+TEST_F(CorrespondenceTest, peer_batches_are_read_in_order_and_once) {
+  const records::PeerBatch first = written(1);
+  const records::PeerBatch second = written(2);
   EXPECT_TRUE(there_.hear(kHere, first, now_).in_order);
   EXPECT_FALSE(there_.hear(kHere, first, now_).in_order);
   EXPECT_TRUE(there_.hear(kHere, second, now_).in_order);
@@ -60,7 +60,7 @@ TEST_F(CorrespondenceTest, letters_are_read_in_order_and_once) {
 
 // What was in the lost one is said again when everything begins anew; until then what follows from
 // it must not be read.
-TEST_F(CorrespondenceTest, behind_a_lost_letter_nothing_is_read_until_all_begins_anew) {
+TEST_F(CorrespondenceTest, behind_a_lost_peer_batch_nothing_is_read_until_all_begins_anew) {
   written(1);
   EXPECT_FALSE(there_.hear(kHere, written(2), now_).in_order);
   EXPECT_FALSE(there_.hear(kHere, written(3), now_).in_order);
@@ -71,16 +71,16 @@ TEST_F(CorrespondenceTest, behind_a_lost_letter_nothing_is_read_until_all_begins
 TEST_F(CorrespondenceTest, another_process_of_the_node_begins_anew) {
   Correspondence next(process(3));
   next.add(kThere);
-  const std::vector<LetterTo> letters = take(next);
-  ASSERT_EQ(letters.size(), 1U);
-  EXPECT_TRUE(there_.hear(kHere, letters[0].letter, now_).in_order);
+  const std::vector<BatchTo> peer_batches = take(next);
+  ASSERT_EQ(peer_batches.size(), 1U);
+  EXPECT_TRUE(there_.hear(kHere, peer_batches[0].peer_batch, now_).in_order);
   EXPECT_FALSE(there_.is_open(kHere));
   EXPECT_FALSE(there_.hear(kHere, written(1), now_).in_order);
 }
 
 // P-20: what comes over another node is older than what is said directly afterwards.
 TEST_F(CorrespondenceTest, what_is_relayed_does_not_come_behind_what_is_newer) {
-  const records::Letter old = written(1);
+  const records::PeerBatch old = written(1);
   here_.lost(kThere);
   const records::Relayed relayed{kHere, kThere, process(1), here_.conversation_with(kThere), {}};
   EXPECT_TRUE(there_.hear(relayed));
@@ -102,17 +102,17 @@ TEST_F(CorrespondenceTest, much_goes_out_bit_by_bit) {
   }
   std::uint64_t read = 0;
   for (int round = 0; round < 20 && read < kCount; ++round) {
-    const std::vector<LetterTo> letters = take(here_);
-    EXPECT_LE(letters.size(), 2U);
-    for (const LetterTo& one : letters) {
-      EXPECT_LE(one.letter.batches.size(), 4U);
-      ASSERT_TRUE(there_.hear(kHere, one.letter, now_).in_order);
-      for (const records::LaneBatch& batch : one.letter.batches) {
+    const std::vector<BatchTo> peer_batches = take(here_);
+    EXPECT_LE(peer_batches.size(), 2U);
+    for (const BatchTo& one : peer_batches) {
+      EXPECT_LE(one.peer_batch.batches.size(), 4U);
+      ASSERT_TRUE(there_.hear(kHere, one.peer_batch, now_).in_order);
+      for (const records::LaneBatch& batch : one.peer_batch.batches) {
         EXPECT_EQ(batch.batch.first.value(), ++read);
       }
     }
-    for (const LetterTo& one : take(there_)) {
-      static_cast<void>(here_.hear(kThere, one.letter, now_));
+    for (const BatchTo& one : take(there_)) {
+      static_cast<void>(here_.hear(kThere, one.peer_batch, now_));
     }
   }
   EXPECT_EQ(read, kCount);
@@ -123,17 +123,17 @@ TEST_F(CorrespondenceTest, leases_go_ahead_of_what_waits_for_room) {
     here_.to(kThere).batches.push_back(
         {ShardId(0), {{}, records::LaneSequence(number), std::string(std::size_t{1} << 20U, 'x')}});
   }
-  for (const LetterTo& one : take(here_)) {
-    ASSERT_TRUE(there_.hear(kHere, one.letter, now_).in_order);
+  for (const BatchTo& one : take(here_)) {
+    ASSERT_TRUE(there_.hear(kHere, one.peer_batch, now_).in_order);
   }
   here_.to(kThere).lease_request = 7;
   here_.to(kThere).leases.push_back({ShardId(0), 3, 0, records::Attachment(52)});
-  const std::vector<LetterTo> letters = take(here_);
-  ASSERT_EQ(letters.size(), 1U);
-  EXPECT_EQ(letters[0].letter.lease_request, 7U);
-  EXPECT_EQ(letters[0].letter.leases.size(), 1U);
-  EXPECT_TRUE(letters[0].letter.batches.empty());
-  EXPECT_TRUE(there_.hear(kHere, letters[0].letter, now_).in_order);
+  const std::vector<BatchTo> peer_batches = take(here_);
+  ASSERT_EQ(peer_batches.size(), 1U);
+  EXPECT_EQ(peer_batches[0].peer_batch.lease_request, 7U);
+  EXPECT_EQ(peer_batches[0].peer_batch.leases.size(), 1U);
+  EXPECT_TRUE(peer_batches[0].peer_batch.batches.empty());
+  EXPECT_TRUE(there_.hear(kHere, peer_batches[0].peer_batch, now_).in_order);
 
   // An owner that was dismissed has to read first what it was told before.
   here_.to(kThere).leases.push_back({ShardId(0), 4, 0, records::Attachment()});

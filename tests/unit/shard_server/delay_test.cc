@@ -1,4 +1,4 @@
-// How late a letter is, though nobody knows the clock that it was written by.
+// How late a peer batch is, though nobody knows the clock that it was written by.
 #include "broker/shard_server/delay.h"
 
 #include <gtest/gtest.h>
@@ -9,7 +9,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-TEST(Delay, is_what_a_letter_took_longer_than_the_quickest) {
+TEST(Delay, is_what_a_peer_batch_took_longer_than_the_quickest) {
   Delay delay;
   EXPECT_EQ(delay.hear(milliseconds(7'000), kStart), milliseconds(0));
   EXPECT_EQ(delay.hear(milliseconds(8'000), kStart + milliseconds(1'300)), milliseconds(300));

@@ -15,27 +15,27 @@ constexpr NodeId kSecond{2};
 // A node's side: what it writes is read by the other one.
 struct Side {
   Side(NodeId its_node, NodeId its_partner, std::uint8_t number)
-      : node(its_node), partner(its_partner), letters(process(number)) {
-    letters.add(partner);
+      : node(its_node), partner(its_partner), peer_batches(process(number)) {
+    peer_batches.add(partner);
   }
 
   void write_to(Side& other) {
-    std::vector<LetterTo> written;
+    std::vector<BatchTo> written;
     routes.answer_barriers(answers);
-    letters.take(now += Correspondence::kRetryInterval, written);
-    for (LetterTo& one : written) {
-      other.read(std::move(one.letter));
+    peer_batches.take(now += Correspondence::kRetryInterval, written);
+    for (BatchTo& one : written) {
+      other.read(std::move(one.peer_batch));
     }
   }
   void change(const records::NodeRoute& change) { routes.change(change, node, answers); }
-  void read(records::Letter letter) {
-    if (letters.hear(partner, letter, now).opens) {
+  void read(records::PeerBatch peer_batch) {
+    if (peer_batches.hear(partner, peer_batch, now).opens) {
       routes.meet(partner);
     }
-    if (letter.node_routes.version > 0) {
-      routes.hear(partner, letter.node_routes, answers);
+    if (peer_batch.node_routes.version > 0) {
+      routes.hear(partner, peer_batch.node_routes, answers);
     }
-    routes.known(partner, letter.knows_version);
+    routes.known(partner, peer_batch.knows_version);
   }
   // Its fronts say back what they were told, and know then what they have read.
   void read_answers() {
@@ -53,8 +53,8 @@ struct Side {
   NodeId node;
   NodeId partner;
   Instant now{};
-  Correspondence letters;
-  NodeRoutes routes{process(static_cast<std::uint8_t>(node.value())), 2, letters};
+  Correspondence peer_batches;
+  NodeRoutes routes{process(static_cast<std::uint8_t>(node.value())), 2, peer_batches};
   Answers answers;
   int known = 0;  // Routes, by all fronts together.
   int done = 0;   // Barriers.
@@ -106,7 +106,7 @@ TEST_F(NodeRoutesTest, are_done_when_every_front_over_there_knows_them) {
 
 TEST_F(NodeRoutesTest, wait_for_nobody_who_does_not_answer) {
   exchange();
-  here_.letters.lost(kSecond);
+  here_.peer_batches.lost(kSecond);
   here_.change({.filter = "a"});
   here_.routes.wait({});
   here_.routes.answer_barriers(here_.answers);
@@ -120,7 +120,7 @@ TEST_F(NodeRoutesTest, begin_anew_after_a_loss) {
   here_.change({.filter = "a"});
   here_.change({.filter = "b"});
   exchange();
-  here_.letters.lost(kSecond);
+  here_.peer_batches.lost(kSecond);
   here_.change({.filter = "a", .add = false});
   exchange();
   EXPECT_EQ(there_.known, 2);
@@ -167,8 +167,8 @@ TEST_F(ManyNodeRoutes, are_told_on_though_a_front_answers_late) {
   exchange(3 * kSlices);
   change(kMany, true);
   here_.write_to(there_);
-  here_.letters.lost(kSecond);
-  for (int letter = 0; letter < 3; ++letter) {
+  here_.peer_batches.lost(kSecond);
+  for (int peer_batch = 0; peer_batch < 3; ++peer_batch) {
     here_.write_to(there_);
     there_.write_to(here_);
   }
@@ -194,7 +194,7 @@ TEST_F(ManyNodeRoutes, may_change_meanwhile) {
 
 TEST_F(ManyNodeRoutes, are_news_only_where_they_differ) {
   exchange(3 * kSlices);
-  here_.letters.lost(kSecond);
+  here_.peer_batches.lost(kSecond);
   change(0, false);
   change(kMany - 1, false);
   change(kMany, true);
@@ -238,21 +238,21 @@ TEST_F(NodeRoutesTest, are_compared_with_what_their_node_says) {
 
 TEST_F(NodeRoutesTest, messages_go_while_there_is_room) {
   const std::string message(std::size_t{1} << 20U, 'x');
-  EXPECT_FALSE(here_.letters.bring(kSecond, message));  // Nobody reads.
+  EXPECT_FALSE(here_.peer_batches.bring(kSecond, message));  // Nobody reads.
   exchange();
   std::size_t brought = 0;
-  while (here_.letters.bring(kSecond, message)) {
+  while (here_.peer_batches.bring(kSecond, message)) {
     ++brought;
   }
   EXPECT_EQ(brought, Correspondence::kUnreadBytesMax / message.size());
-  std::vector<LetterTo> written;
-  here_.letters.take(here_.now, written);
-  EXPECT_FALSE(here_.letters.bring(kSecond, message));  // It is on its way.
-  for (LetterTo& one : written) {
-    there_.read(std::move(one.letter));
+  std::vector<BatchTo> written;
+  here_.peer_batches.take(here_.now, written);
+  EXPECT_FALSE(here_.peer_batches.bring(kSecond, message));  // It is on its way.
+  for (BatchTo& one : written) {
+    there_.read(std::move(one.peer_batch));
   }
-  there_.write_to(here_);  // That it was read is news enough for a letter.
-  EXPECT_TRUE(here_.letters.bring(kSecond, message));
+  there_.write_to(here_);  // That it was read is news enough for a peer batch.
+  EXPECT_TRUE(here_.peer_batches.bring(kSecond, message));
 }
 
 }  // namespace

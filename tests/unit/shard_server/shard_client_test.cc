@@ -12,10 +12,10 @@ class ShardClientTest : public testing::Test {
     shard_client_.serve(kLeader, answers_);
     shard_client_.ask({ThreadIndex(0), kShard, Token(1), records::Open{}}, answers_);
   }
-  records::Letter written(Duration after = {}) {
-    records::Letter letter;
-    shard_client_.write(letter, lane_, kStart + after, true, answers_);
-    return letter;
+  records::PeerBatch written(Duration after = {}) {
+    records::PeerBatch peer_batch;
+    shard_client_.write(peer_batch, lane_, kStart + after, true, answers_);
+    return peer_batch;
   }
   void attach_reply(std::uint64_t attachment) {
     shard_client_.take_attach_reply({kShard, records::Attachment(attachment), {}}, answers_);
@@ -28,7 +28,7 @@ class ShardClientTest : public testing::Test {
 };
 
 TEST_F(ShardClientTest, asks_whoever_has_attached_it) {
-  const records::Letter first = written();
+  const records::PeerBatch first = written();
   EXPECT_EQ(first.attach_requests.size(), 1U);
   EXPECT_EQ(first.requests.size(), 0U);
   attach_reply(5);
@@ -67,7 +67,7 @@ TEST_F(ShardClientTest, asks_nobody_for_what_is_behind_a_refusal) {
   EXPECT_EQ(answers_.all.size(), 2U);
   shard_client_.serve(NodeId(3), answers_);
   attach_reply(5);
-  const records::Letter again = written();
+  const records::PeerBatch again = written();
   ASSERT_EQ(again.requests.size(), 3U);
   EXPECT_TRUE(std::holds_alternative<records::Open>(again.requests[0].command));
   EXPECT_TRUE(std::holds_alternative<records::Close>(again.requests[1].command));
@@ -95,7 +95,7 @@ TEST_F(ShardClientTest, asks_for_no_repeat_in_front_of_the_next_step_at_qos_2) {
   EXPECT_EQ(answers_.all.size(), 0U);
   shard_client_.serve(NodeId(3), answers_);
   attach_reply(5);
-  const records::Letter again = written();
+  const records::PeerBatch again = written();
   ASSERT_EQ(again.requests.size(), 4U);
   EXPECT_EQ(std::get<records::Qos2Release>(again.requests[1].command).packet_id, mqtt::PacketId(6));
   EXPECT_EQ(std::get<records::Qos2Receive>(again.requests[2].command).packet_id, mqtt::PacketId(5));

@@ -1,5 +1,5 @@
-// Exchanges letters with the processes of other nodes: those that own sessions of shards led here,
-// and those that lead shards whose sessions are owned here.
+// Exchanges peer batches with the processes of other nodes: those that own sessions of shards led
+// here, and those that lead shards whose sessions are owned here.
 #include <utility>
 
 #include "broker/shard_server/mutant.h"
@@ -8,19 +8,19 @@
 namespace godwit::shard_server {
 
 using records::Destination;
-using records::Letter;
+using records::PeerBatch;
 
 namespace {
 
-// Adds the letter's delay to the age of its messages. They may arrive after newer messages that
+// Adds the peer batch's delay to the age of its messages. They may arrive after newer messages that
 // their receiver got at another node.
-void grow_older(Letter& letter, std::chrono::milliseconds age) {
-  for (Answers::One& one : letter.answers) {
+void grow_older(PeerBatch& peer_batch, std::chrono::milliseconds age) {
+  for (Answers::One& one : peer_batch.answers) {
     if (auto* message = std::get_if<records::ForNode>(&one.answer)) {
       message->age += age;
     }
   }
-  for (records::Relayed& message : letter.relayed) {
+  for (records::Relayed& message : peer_batch.relayed) {
     message.age += age;
   }
 }
@@ -44,16 +44,16 @@ std::optional<ShardId> said_by_leader_of(const Answer& answer) {
 
 // --- in ------------------------------------------------------------------------------------------
 
-void ShardServer::receive(NodeId from, Letter letter) {
-  const Correspondence::Heard heard = correspondence_.hear(from, letter, ports_.clock.now());
+void ShardServer::receive(NodeId from, PeerBatch peer_batch) {
+  const Correspondence::Heard heard = correspondence_.hear(from, peer_batch, ports_.clock.now());
   if (heard.opens) {
     meet(from);
   }
   if (heard.in_order) {
     if (heard.age > std::chrono::milliseconds(0)) {
-      grow_older(letter, heard.age);
+      grow_older(peer_batch, heard.age);
     }
-    read(from, letter);
+    read(from, peer_batch);
   }
 }
 
@@ -71,29 +71,29 @@ void ShardServer::meet(NodeId node) {
   }
 }
 
-void ShardServer::read(NodeId from, Letter& letter) {
-  if (letter.lease_request > 0) {
+void ShardServer::read(NodeId from, PeerBatch& peer_batch) {
+  if (peer_batch.lease_request > 0) {
     std::deque<LeaseRequest>& requests = lease_requests_[from];
-    requests.push_back({letter.lease_request, ports_.clock.now(), {}});
+    requests.push_back({peer_batch.lease_request, ports_.clock.now(), {}});
     if (requests.size() > kLeaseRequestsMax) {
       requests.pop_front();
     }
   }
-  if (letter.node_routes.version > 0) {
-    node_routes_.hear(from, letter.node_routes, answers_);
+  if (peer_batch.node_routes.version > 0) {
+    node_routes_.hear(from, peer_batch.node_routes, answers_);
   }
-  node_routes_.known(from, letter.knows_version);
-  hear(letter.statuses);
-  for (records::Relayed& message : letter.relayed) {
+  node_routes_.known(from, peer_batch.knows_version);
+  hear(peer_batch.statuses);
+  for (records::Relayed& message : peer_batch.relayed) {
     hear(from, std::move(message));
   }
-  read_as_owner(from, letter);
-  read_as_leader(from, letter);
+  read_as_owner(from, peer_batch);
+  read_as_leader(from, peer_batch);
 }
 
 // Reads what leaders send about their shards to this process, which has clients there.
-void ShardServer::read_as_owner(NodeId from, records::Letter& letter) {
-  for (const records::Lease& lease : letter.leases) {
+void ShardServer::read_as_owner(NodeId from, records::PeerBatch& peer_batch) {
+  for (const records::Lease& lease : peer_batch.leases) {
     leases_.renewed(from, lease);
     const auto shard_client = shard_clients_.find(lease.shard);
     if (shard_client == shard_clients_.end()) {
@@ -104,20 +104,20 @@ void ShardServer::read_as_owner(NodeId from, records::Letter& letter) {
       shard_client->second.is_attached(lease.attachment, answers_);
     }
   }
-  for (const records::AttachReply& attach_reply : letter.attach_replies) {
+  for (const records::AttachReply& attach_reply : peer_batch.attach_replies) {
     if (const auto shard_client = shard_clients_.find(attach_reply.shard);
         shard_client != shard_clients_.end() && shard_client->second.leader() == from) {
       shard_client->second.take_attach_reply(attach_reply, answers_);
       replica(attach_reply.shard).lane().take_attach_reply(attach_reply.taken, answers_);
     }
   }
-  for (const records::LaneNews& news : letter.lanes) {
+  for (const records::LaneNews& news : peer_batch.lanes) {
     hear(news);
   }
-  for (const records::ReadIndex& index : letter.read_indexes) {
+  for (const records::ReadIndex& index : peer_batch.read_indexes) {
     reads_.answered(index);
   }
-  for (Answers::One& one : letter.answers) {
+  for (Answers::One& one : peer_batch.answers) {
     const auto shard = said_by_leader_of(one.answer);
     const auto shard_client = shard ? shard_clients_.find(*shard) : shard_clients_.end();
     // Ignore a former leader: the next one gets all requests again, and a packet id may be reused.
@@ -131,15 +131,15 @@ void ShardServer::read_as_owner(NodeId from, records::Letter& letter) {
 }
 
 // Reads what owners and other shards send to the shards that are led here.
-void ShardServer::read_as_leader(NodeId from, records::Letter& letter) {
-  for (const records::RoutesKnown& known : letter.routes_known) {
+void ShardServer::read_as_leader(NodeId from, records::PeerBatch& peer_batch) {
+  for (const records::RoutesKnown& known : peer_batch.routes_known) {
     if (ShardReplica* replica = leading_replica(known.shard)) {
       replica->allowances().confirm(from, raft::LogIndex(known.index));
     }
   }
-  for (records::AttachRequest& attach_request : letter.attach_requests) {
+  for (records::AttachRequest& attach_request : peer_batch.attach_requests) {
     if (ShardReplica* replica = leading_replica(attach_request.shard)) {
-      replica->attached_processes().add(from, letter.from, std::move(attach_request.clients));
+      replica->attached_processes().add(from, peer_batch.from, std::move(attach_request.clients));
       if (replica->knows_all()) {
         receive_processes(attach_request.shard,
                           *replica);  // Its clients must come before later requests.
@@ -153,26 +153,26 @@ void ShardServer::read_as_leader(NodeId from, records::Letter& letter) {
     return replica.attached_processes().registration_of(from) != 0 ||
            planted(Mutant::kHearsTheUnwelcome);
   };
-  for (const records::Unregistered& client : letter.unregistered) {
+  for (const records::Unregistered& client : peer_batch.unregistered) {
     if (ShardReplica* replica = leading_replica(client.shard);
         replica != nullptr && has_sent_attach(*replica)) {
       replica->unregister(client);
     }
   }
-  for (records::LaneBatch& batch : letter.batches) {
+  for (records::LaneBatch& batch : peer_batch.batches) {
     ShardReplica* replica = leading_replica(batch.to);
     if (replica != nullptr &&
         (records::is_shard_lane(batch.batch.lane) || has_sent_attach(*replica))) {
       replica->take_from_lane(std::move(batch.batch));
     }
   }
-  for (Request& request : letter.requests) {
+  for (Request& request : peer_batch.requests) {
     if (ShardReplica* replica = leading_replica(request.shard);
         replica != nullptr && has_sent_attach(*replica)) {
       ask(*replica, std::move(request), from);
     }
   }
-  for (const records::ReadQuery& query : letter.read_queries) {
+  for (const records::ReadQuery& query : peer_batch.read_queries) {
     read_index(query, from);
   }
 }
@@ -247,7 +247,7 @@ ShardReplica* ShardServer::leading_replica(ShardId shard) {
 
 // --- out -----------------------------------------------------------------------------------------
 
-void ShardServer::write_letters() {
+void ShardServer::write_peer_batches() {
   const Instant now = ports_.clock.now();
   keep_leases(now);
   node_routes_.answer_barriers(answers_);
@@ -264,7 +264,7 @@ void ShardServer::write_letters() {
                          leases_.may_own(shard, now), answers_);
     }
   }
-  correspondence_.take(now, to_peers_.letters);
+  correspondence_.take(now, to_peers_.peer_batches);
 }
 
 void ShardServer::ask_own_replicas() {

@@ -1,14 +1,14 @@
-#include "broker/post/letter_parts.h"
+#include "broker/post/batch_parts.h"
 
 #include <utility>
 
 namespace godwit::post {
 
-Result<std::optional<ByteView>, LetterParts::Fault> LetterParts::join(std::uint16_t kind,
-                                                                      ByteView part) {
+Result<std::optional<ByteView>, BatchParts::Fault> BatchParts::join(std::uint16_t kind,
+                                                                    ByteView part) {
   const auto is = [&](PartKind one) { return kind == static_cast<std::uint16_t>(one); };
   joined_ = {};
-  // The start of a new letter means that the sender has abandoned any incomplete letter.
+  // The start of a new peer batch means that the sender has abandoned any incomplete peer batch.
   if (is(PartKind::kOnly) || is(PartKind::kFirst)) {
     begun_.emplace();
   }
@@ -18,13 +18,13 @@ Result<std::optional<ByteView>, LetterParts::Fault> LetterParts::join(std::uint1
     begun_.reset();
     return fail(Fault::kOutOfOrder);
   }
-  if (begun_->size() + part.size() > letter_bytes_max_) {
+  if (begun_->size() + part.size() > peer_batch_bytes_max_) {
     begun_.reset();
     return fail(Fault::kTooLong);
   }
   if (is(PartKind::kOnly)) {
     begun_.reset();
-    return part;  // Nearly every letter has one part, and is not copied.
+    return part;  // Nearly every peer batch has one part, and is not copied.
   }
   if (!is(PartKind::kLast)) {
     append(*begun_, part);

@@ -1,8 +1,8 @@
 // The messages about shards that two processes of a cluster exchange: requests from fronts to a
 // shard's leader on another node, the leader's replies, and messages from shard to shard. One
-// letter holds everything that a turn has for one node.
+// peer batch holds everything that a turn has for one node.
 //
-// These types are plain values. broker/shard_server/correspondence.h explains how letters keep
+// These types are plain values. broker/shard_server/correspondence.h explains how peer batches keep
 // their order.
 #pragma once
 
@@ -53,7 +53,7 @@ struct LaneNews {
 // (P-7, P-1).
 struct Lease {
   ShardId shard;
-  std::uint64_t request = 0;  // The Letter::lease_request that this lease answers.
+  std::uint64_t request = 0;  // The PeerBatch::lease_request that this lease answers.
   // The lease covers the routes as of this log index. 0 means that it covers no routes, because a
   // SUBSCRIBE waits for this node to learn a route.
   std::uint64_t routes = 0;
@@ -79,7 +79,7 @@ struct ReadIndex {
 };
 
 // Carries a QoS 0 message to a node that its writer cannot reach, through exactly one node that
-// reaches both (P-20). Later direct letters belong to `conversation` or a higher one, so the
+// reaches both (P-20). Later direct peer batches belong to `conversation` or a higher one, so the
 // receiver knows which is older (broker/shard_server/correspondence.h).
 struct Relayed {
   NodeId from;
@@ -93,8 +93,9 @@ struct Relayed {
 // The routes for which clients of the writer's node want messages from other nodes.
 struct NodeRoutes {
   // The full set of routes is sent in slices, sorted by tenant, filter and takes_all, because a
-  // million routes in one letter would block the reader for seconds. A slice replaces the writer's
-  // routes that the reader has after the previous slice's last route, up to its own last route.
+  // million routes in one peer batch would block the reader for seconds. A slice replaces the
+  // writer's routes that the reader has after the previous slice's last route, up to its own last
+  // route.
   struct Slice {
     bool is_first = false;
     bool is_last = false;
@@ -106,15 +107,15 @@ struct NodeRoutes {
   std::vector<NodeRoute> changes;  // Changes that are newer than the slice.
 };
 
-struct Letter {
+struct PeerBatch {
   LaneId from;                     // The process that writes.
-  std::uint64_t conversation = 0;  // If it is higher than before, earlier letters may be lost.
+  std::uint64_t conversation = 0;  // If it is higher than before, earlier peer batches may be lost.
   std::uint64_t number = 0;        // Position in the conversation, from 1.
   LaneId to;                       // The process that the writer has last heard from.
   std::uint64_t hears = 0;         // The conversation of `to` that the writer reads.
-  std::uint64_t has_read = 0;      // The last letter that the writer has read in `hears`.
-  // Time of writing by the writer's clock, whose origin is arbitrary. A piece of a long letter may
-  // have waited since then.
+  std::uint64_t has_read = 0;      // The last peer batch that the writer has read in `hears`.
+  // Time of writing by the writer's clock, whose origin is arbitrary. A piece of a long peer batch
+  // may have waited since then.
   std::chrono::milliseconds written{};
 
   // These fields go to leaders. The writer chooses the tokens.
@@ -139,7 +140,7 @@ struct Letter {
   // Statuses of all nodes that the writer knows. They are sent with a lease_request.
   std::vector<NodeStatus> statuses;
 
-  // Returns true if the letter has no content and only shows that its writer is alive.
+  // Returns true if the peer batch has no content and only shows that its writer is alive.
   [[nodiscard]] bool empty() const {
     return lease_request == 0 && routes_known.empty() && attach_requests.empty() &&
            unregistered.empty() && batches.empty() && requests.empty() && leases.empty() &&

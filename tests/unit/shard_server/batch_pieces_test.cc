@@ -1,4 +1,4 @@
-#include "broker/shard_server/letter_pieces.h"
+#include "broker/shard_server/batch_pieces.h"
 
 #include <gtest/gtest.h>
 
@@ -8,7 +8,7 @@ namespace godwit::shard_server {
 namespace {
 
 using records::LaneSequence;
-using records::Letter;
+using records::PeerBatch;
 
 constexpr std::size_t kMax = 100;
 
@@ -19,8 +19,8 @@ records::LaneBatch batch(std::uint64_t first, std::size_t size) {
   return {ShardId(0), {{}, LaneSequence(first), std::string(size, 'x')}};
 }
 
-TEST(LetterPieces, leave_a_short_letter_as_it_is) {
-  std::deque<Letter> pieces;
+TEST(BatchPieces, leave_a_short_peer_batch_as_it_is) {
+  std::deque<PeerBatch> pieces;
   cut({.lease_request = 7, .batches = {batch(1, 40)}, .answers = {answer(40)}}, kMax, pieces);
   ASSERT_EQ(pieces.size(), 1U);
   EXPECT_EQ(pieces[0].lease_request, 7U);
@@ -28,14 +28,14 @@ TEST(LetterPieces, leave_a_short_letter_as_it_is) {
 }
 
 // Answers are read before batches, and what is short before both.
-TEST(LetterPieces, say_the_same_in_the_same_order) {
-  std::deque<Letter> pieces;
+TEST(BatchPieces, say_the_same_in_the_same_order) {
+  std::deque<PeerBatch> pieces;
   cut({.lease_request = 7,
        .batches = {batch(1, 30), batch(2, 250), batch(3, 30)},
        .answers = {answer(60), answer(60)}},
       kMax, pieces);
   std::string told;
-  for (const Letter& piece : pieces) {
+  for (const PeerBatch& piece : pieces) {
     told += piece.lease_request == 7 ? "lease " : "";
     for (const records::Answers::One& one : piece.answers) {
       told += "answer ";

@@ -1,6 +1,6 @@
-// Letters whose bytes somebody has changed on the way, or written so. Whatever can be read of them
-// is done or ignored: no replica stops. A leader that lies about a lane can bring that to a halt,
-// but not beyond the next start of its process.
+// Peer batches whose bytes somebody has changed on the way, or written so. Whatever can be read of
+// them is done or ignored: no replica stops. A leader that lies about a lane can bring that to a
+// halt, but not beyond the next start of its process.
 #include <gtest/gtest.h>
 
 #include <random>
@@ -92,7 +92,7 @@ class Clients {
   std::set<std::uint64_t> done_;
 };
 
-TEST(ChangedLetters, stop_nobody) {
+TEST(ChangedPeerBatches, stop_nobody) {
   constexpr std::uint64_t kSeeds = 60;
   for (std::uint64_t seed = 1; seed <= kSeeds; ++seed) {
     Clients* clients = nullptr;
@@ -100,7 +100,7 @@ TEST(ChangedLetters, stop_nobody) {
     Clients all(cluster, seed);
     clients = &all;
     ASSERT_TRUE(cluster.until([&] { return cluster.agree(); }));
-    cluster.set_faults({.letters_changed = 25});
+    cluster.set_faults({.peer_batches_changed = 25});
     for (int round = 0; round < 300; ++round) {
       all.speak();
       all.speak();

@@ -1,14 +1,14 @@
-// Reads letters from protobuf.
+// Reads peer batches from protobuf.
 #include <algorithm>
 #include <utility>
 
 #include "base/big_endian.h"
 #include "broker/mqtt/topic.h"
 #include "broker/records/command_proto.h"
-#include "broker/records/letter_codec.h"
 #include "broker/records/member_news.h"
+#include "broker/records/peer_batch_codec.h"
 #include "broker/records/proto_bytes.h"
-#include "proto/shard/v1/letters.pb.h"
+#include "proto/shard/v1/peer_batch.pb.h"
 
 namespace godwit::records {
 namespace {
@@ -94,29 +94,29 @@ NodeStatus read(const pb::NodeStatus& from) {
   return status;
 }
 
-class LetterReader {
+class PeerBatchReader {
  public:
-  explicit LetterReader(std::uint16_t shard_count) : check_(shard_count) {}
+  explicit PeerBatchReader(std::uint16_t shard_count) : check_(shard_count) {}
 
-  void read_questions(pb::Letter& from, Letter& letter) {
-    letter.lease_request = from.lease_request();
+  void read_questions(pb::PeerBatch& from, PeerBatch& peer_batch) {
+    peer_batch.lease_request = from.lease_request();
     for (const pb::RoutesKnown& known : from.routes_known()) {
-      letter.routes_known.push_back({shard(known.shard()), known.index()});
+      peer_batch.routes_known.push_back({shard(known.shard()), known.index()});
     }
     for (const std::uint32_t attach_request : from.attach_requests()) {
-      letter.attach_requests.push_back({shard(attach_request)});
+      peer_batch.attach_requests.push_back({shard(attach_request)});
     }
     for (pb::AttachClients& clients : *from.mutable_attach_clients()) {
-      read_clients(clients, letter.attach_requests);
+      read_clients(clients, peer_batch.attach_requests);
     }
     for (const pb::Unregistered& client : from.unregistered()) {
-      letter.unregistered.push_back(
+      peer_batch.unregistered.push_back(
           {shard(client.shard()), client.client_hash(), Epoch(client.epoch())});
     }
     for (pb::LaneBatch& batch : *from.mutable_batches()) {
-      letter.batches.push_back(
+      peer_batch.batches.push_back(
           {shard(batch.shard()), records::read(fields_, *batch.mutable_batch())});
-      fields_.expect(check_.are_messages(letter.batches.back().batch.messages));
+      fields_.expect(check_.are_messages(peer_batch.batches.back().batch.messages));
     }
     for (pb::Request& request : *from.mutable_requests()) {
       auto command = records::read(fields_, *request.mutable_command());
@@ -125,12 +125,12 @@ class LetterReader {
         return;
       }
       fields_.expect(std::visit(check_, *command));
-      letter.requests.push_back({fields_.narrow<ThreadIndex>(request.thread()),
-                                 shard(request.shard()), Token(request.token()),
-                                 *std::move(command)});
+      peer_batch.requests.push_back({fields_.narrow<ThreadIndex>(request.thread()),
+                                     shard(request.shard()), Token(request.token()),
+                                     *std::move(command)});
     }
     for (const pb::ReadQuery& query : from.read_queries()) {
-      letter.read_queries.push_back({shard(query.shard()), query.number()});
+      peer_batch.read_queries.push_back({shard(query.shard()), query.number()});
     }
   }
 
@@ -149,23 +149,23 @@ class LetterReader {
     }
   }
 
-  void read_answers(pb::Letter& from, Letter& letter) {
+  void read_answers(pb::PeerBatch& from, PeerBatch& peer_batch) {
     for (const pb::Lease& lease : from.leases()) {
-      letter.leases.push_back(
+      peer_batch.leases.push_back(
           {shard(lease.shard()), lease.request(), lease.routes(), Attachment(lease.attachment())});
     }
     for (const pb::AttachReply& attach_reply : from.attach_replies()) {
-      letter.attach_replies.push_back({shard(attach_reply.shard()),
-                                       Attachment(attach_reply.attachment()),
-                                       LaneSequence(attach_reply.taken())});
+      peer_batch.attach_replies.push_back({shard(attach_reply.shard()),
+                                           Attachment(attach_reply.attachment()),
+                                           LaneSequence(attach_reply.taken())});
     }
     for (const pb::LaneNews& news : from.lanes()) {
-      letter.lanes.push_back({shard(news.shard()), fields_.lane(news.lane()),
-                              LaneSequence(news.sequence()), news.is_taken()});
+      peer_batch.lanes.push_back({shard(news.shard()), fields_.lane(news.lane()),
+                                  LaneSequence(news.sequence()), news.is_taken()});
     }
     for (pb::Answer& answer : *from.mutable_answers()) {
       if (auto read = read_answer(answer)) {
-        letter.answers.push_back(
+        peer_batch.answers.push_back(
             {fields_.narrow<ThreadIndex>(answer.thread()), *std::move(read), {}});
       } else {
         knows_all_ = false;
@@ -173,7 +173,7 @@ class LetterReader {
       }
     }
     for (const pb::ReadIndex& index : from.read_indexes()) {
-      letter.read_indexes.push_back({shard(index.shard()), index.number(), index.index()});
+      peer_batch.read_indexes.push_back({shard(index.shard()), index.number(), index.index()});
     }
   }
 
@@ -199,7 +199,7 @@ class LetterReader {
             !from.removed()};
   }
 
-  void read_relayed(pb::Letter& from, std::vector<Relayed>& relayed) {
+  void read_relayed(pb::PeerBatch& from, std::vector<Relayed>& relayed) {
     for (pb::Relayed& one : *from.mutable_relayed()) {
       fields_.expect(check_.is_message(one.message()));
       relayed.push_back({NodeId(one.from()), NodeId(one.to()), fields_.lane(one.process()),
@@ -209,7 +209,7 @@ class LetterReader {
   }
 
   LaneId lane(const std::string& bytes) { return fields_.lane(bytes); }
-  // Returns false if the letter held something from a later version.
+  // Returns false if the peer batch held something from a later version.
   [[nodiscard]] bool knows_all() const { return knows_all_; }
   [[nodiscard]] bool ok() const { return fields_.ok(); }
 
@@ -323,26 +323,26 @@ class LetterReader {
 
 }  // namespace
 
-Result<Letter, RecordError> decode_letter(ByteView bytes, std::uint16_t shard_count) {
-  auto from = parse<pb::Letter>(bytes);
+Result<PeerBatch, RecordError> decode_peer_batch(ByteView bytes, std::uint16_t shard_count) {
+  auto from = parse<pb::PeerBatch>(bytes);
   if (!from) {
     return fail(from.error());
   }
-  LetterReader reader(shard_count);
-  Letter letter{.from = reader.lane(from->from()),
-                .conversation = from->conversation(),
-                .number = from->number(),
-                .to = reader.lane(from->to()),
-                .hears = from->hears(),
-                .has_read = from->has_read(),
-                .written = duration(from->written_ms()),
-                .knows_version = from->knows_version()};
-  reader.read_questions(*from, letter);
-  reader.read_answers(*from, letter);
-  reader.read_routes(*from->mutable_node_routes(), letter.node_routes);
-  reader.read_relayed(*from, letter.relayed);
+  PeerBatchReader reader(shard_count);
+  PeerBatch peer_batch{.from = reader.lane(from->from()),
+                       .conversation = from->conversation(),
+                       .number = from->number(),
+                       .to = reader.lane(from->to()),
+                       .hears = from->hears(),
+                       .has_read = from->has_read(),
+                       .written = duration(from->written_ms()),
+                       .knows_version = from->knows_version()};
+  reader.read_questions(*from, peer_batch);
+  reader.read_answers(*from, peer_batch);
+  reader.read_routes(*from->mutable_node_routes(), peer_batch.node_routes);
+  reader.read_relayed(*from, peer_batch.relayed);
   for (const pb::NodeStatus& status : from->statuses()) {
-    letter.statuses.push_back(read(status));
+    peer_batch.statuses.push_back(read(status));
   }
   if (!reader.knows_all()) {
     return fail(RecordError::kUnknownCommand);
@@ -350,7 +350,7 @@ Result<Letter, RecordError> decode_letter(ByteView bytes, std::uint16_t shard_co
   if (!reader.ok()) {
     return fail(RecordError::kMalformed);
   }
-  return letter;
+  return peer_batch;
 }
 
 }  // namespace godwit::records

@@ -1,4 +1,4 @@
-#include "broker/records/letter_codec.h"
+#include "broker/records/peer_batch_codec.h"
 
 #include <gtest/gtest.h>
 
@@ -14,22 +14,22 @@ namespace {
 
 constexpr std::uint16_t kShards = 64;
 
-RecordError error_of(Letter letter) {
-  const auto read = decode_letter(encode(std::move(letter)), kShards);
+RecordError error_of(PeerBatch peer_batch) {
+  const auto read = decode_peer_batch(encode(std::move(peer_batch)), kShards);
   return read ? RecordError() : read.error();
 }
 
 // Every field of the sample has a value of its own: one that is lost or taken for another shows.
-TEST(LetterCodec, gives_back_every_letter) {
-  const Bytes bytes = encode(some_letter());
-  auto read = decode_letter(bytes, kShards);
+TEST(PeerBatchCodec, gives_back_every_peer_batch) {
+  const Bytes bytes = encode(some_peer_batch());
+  auto read = decode_peer_batch(bytes, kShards);
   ASSERT_TRUE(read);
-  EXPECT_EQ(read->answers.size(), some_letter().answers.size());
+  EXPECT_EQ(read->answers.size(), some_peer_batch().answers.size());
   EXPECT_EQ(encode(*std::move(read)), bytes);
 }
 
-TEST(LetterCodec, gives_back_a_delivery) {
-  const auto read = decode_letter(encode(some_letter()), kShards);
+TEST(PeerBatchCodec, gives_back_a_delivery) {
+  const auto read = decode_peer_batch(encode(some_peer_batch()), kShards);
   ASSERT_TRUE(read);
   const auto& delivered = std::get<Delivered>(read->answers.back().answer);
   EXPECT_EQ(delivered.shard, ShardId(63));
@@ -46,7 +46,7 @@ TEST(LetterCodec, gives_back_a_delivery) {
   EXPECT_EQ(delivered.record, one_message());
 }
 
-TEST(LetterCodec, gives_back_what_nodes_say_of_themselves) {
+TEST(PeerBatchCodec, gives_back_what_nodes_say_of_themselves) {
   const NodeStatus status{.node = NodeId(3),
                           .version = 17,
                           .reached = {NodeId(30), NodeId(31)},
@@ -58,16 +58,16 @@ TEST(LetterCodec, gives_back_what_nodes_say_of_themselves) {
                           .routes_version = 1ULL << 63U,
                           .routes_digest = UINT64_MAX};
   const std::vector<NodeStatus> statuses{status, {.node = NodeId(4)}};
-  const auto read = decode_letter(encode({.from = some_lane(), .statuses = statuses}), kShards);
+  const auto read = decode_peer_batch(encode({.from = some_lane(), .statuses = statuses}), kShards);
   ASSERT_TRUE(read);
   EXPECT_EQ(read->statuses, statuses);
 }
 
-TEST(LetterCodec, gives_back_what_is_passed_on) {
+TEST(PeerBatchCodec, gives_back_what_is_passed_on) {
   Bytes message;
   append_record(message, {.topic = mqtt::TopicName::from_checked("a")});
   const Relayed relayed{NodeId(1), NodeId(2), some_lane(), 3, std::string(as_text(message))};
-  auto read = decode_letter(encode({.from = some_lane(), .relayed = {relayed}}), kShards);
+  auto read = decode_peer_batch(encode({.from = some_lane(), .relayed = {relayed}}), kShards);
   ASSERT_TRUE(read);
   EXPECT_FALSE(read->empty());
   ASSERT_EQ(read->relayed.size(), 1U);
@@ -78,15 +78,15 @@ TEST(LetterCodec, gives_back_what_is_passed_on) {
             RecordError::kMalformed);
 }
 
-TEST(LetterCodec, knows_a_letter_that_says_nothing) {
-  const auto read = decode_letter(encode({.from = some_lane(), .number = 3}), kShards);
+TEST(PeerBatchCodec, knows_a_peer_batch_that_says_nothing) {
+  const auto read = decode_peer_batch(encode({.from = some_lane(), .number = 3}), kShards);
   ASSERT_TRUE(read);
   EXPECT_TRUE(read->empty());
   EXPECT_EQ(read->from, some_lane());
   EXPECT_EQ(read->number, 3U);
 }
 
-TEST(LetterCodec, refuses_a_shard_that_is_not_there) {
+TEST(PeerBatchCodec, refuses_a_shard_that_is_not_there) {
   EXPECT_EQ(error_of({.attach_requests = {{ShardId(kShards)}}}), RecordError::kMalformed);
   EXPECT_EQ(error_of({.answers = {{{}, ForNode{ShardId(kShards), {}, one_message()}}}}),
             RecordError::kMalformed);
@@ -98,7 +98,7 @@ TEST(LetterCodec, refuses_a_shard_that_is_not_there) {
 }
 
 // What is in the log has to be readable for every replica, or all of them stop.
-TEST(LetterCodec, refuses_messages_that_cannot_be_read) {
+TEST(PeerBatchCodec, refuses_messages_that_cannot_be_read) {
   const std::string cut = one_message().substr(0, 9);
   const Owned by{SessionNumber(1), Epoch(1)};
   for (const Command& command :
@@ -114,16 +114,16 @@ TEST(LetterCodec, refuses_messages_that_cannot_be_read) {
   EXPECT_EQ(error_of({.answers = {{{}, ForNode{ShardId(1), {}, cut}}}}), RecordError::kMalformed);
 }
 
-TEST(LetterCodec, survives_whatever_is_cut_or_changed) {
+TEST(PeerBatchCodec, survives_whatever_is_cut_or_changed) {
   std::mt19937 random(1);
-  const Bytes bytes = encode(some_letter());
+  const Bytes bytes = encode(some_peer_batch());
   for (std::size_t size = 0; size < bytes.size(); ++size) {
-    static_cast<void>(decode_letter(ByteView(bytes).first(size), kShards).has_value());
+    static_cast<void>(decode_peer_batch(ByteView(bytes).first(size), kShards).has_value());
   }
   for (int round = 0; round < 5'000; ++round) {
     Bytes changed = bytes;
     changed[random() % changed.size()] = static_cast<std::byte>(random());
-    static_cast<void>(decode_letter(changed, kShards).has_value());
+    static_cast<void>(decode_peer_batch(changed, kShards).has_value());
   }
 }
 

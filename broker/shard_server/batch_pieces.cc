@@ -1,4 +1,4 @@
-#include "broker/shard_server/letter_pieces.h"
+#include "broker/shard_server/batch_pieces.h"
 
 #include <utility>
 #include <variant>
@@ -8,7 +8,7 @@
 
 namespace godwit::shard_server {
 
-using records::Letter;
+using records::PeerBatch;
 
 namespace {
 
@@ -52,14 +52,14 @@ std::size_t weight_of_all(const std::vector<Item>& items) {
 
 class Cutter {
  public:
-  Cutter(Letter& piece, std::size_t bytes_max, std::deque<Letter>& pieces)
+  Cutter(PeerBatch& piece, std::size_t bytes_max, std::deque<PeerBatch>& pieces)
       : piece_(piece),
         bytes_max_(bytes_max),
         pieces_(pieces),
         bytes_(shard_server::weight_of(piece)) {}
 
   template <class Item>
-  void add(std::vector<Item> Letter::*list, std::vector<Item> items) {
+  void add(std::vector<Item> PeerBatch::*list, std::vector<Item> items) {
     for (Item& item : items) {
       const std::size_t bytes = weight_of(item);
       if (bytes > 0 && bytes_ > 0 && bytes_ + bytes > bytes_max_) {
@@ -73,40 +73,40 @@ class Cutter {
   }
 
  private:
-  Letter& piece_;
+  PeerBatch& piece_;
   const std::size_t bytes_max_;
-  std::deque<Letter>& pieces_;
+  std::deque<PeerBatch>& pieces_;
   std::size_t bytes_;
 };
 
 }  // namespace
 
-std::size_t weight_of(const Letter& letter) {
-  return weight_of_all(letter.attach_requests) + weight_of_all(letter.unregistered) +
-         weight_of_all(letter.batches) + weight_of_all(letter.requests) +
-         weight_of_all(letter.answers) + weight_of_all(letter.node_routes.changes) +
-         (letter.node_routes.slice ? weight_of_all(letter.node_routes.slice->routes) : 0) +
-         weight_of_all(letter.relayed);
+std::size_t weight_of(const PeerBatch& peer_batch) {
+  return weight_of_all(peer_batch.attach_requests) + weight_of_all(peer_batch.unregistered) +
+         weight_of_all(peer_batch.batches) + weight_of_all(peer_batch.requests) +
+         weight_of_all(peer_batch.answers) + weight_of_all(peer_batch.node_routes.changes) +
+         (peer_batch.node_routes.slice ? weight_of_all(peer_batch.node_routes.slice->routes) : 0) +
+         weight_of_all(peer_batch.relayed);
 }
 
-void cut(Letter letter, std::size_t bytes_max, std::deque<Letter>& pieces) {
-  if (weight_of(letter) > bytes_max) {
-    // The lists are added in the order in which a letter is read (server_letters.cc).
-    auto relayed = std::exchange(letter.relayed, {});
-    auto answers = std::exchange(letter.answers, {});
-    auto attach_requests = std::exchange(letter.attach_requests, {});
-    auto unregistered = std::exchange(letter.unregistered, {});
-    auto batches = std::exchange(letter.batches, {});
-    auto requests = std::exchange(letter.requests, {});
-    Cutter cutter(letter, bytes_max, pieces);
-    cutter.add(&Letter::relayed, std::move(relayed));
-    cutter.add(&Letter::answers, std::move(answers));
-    cutter.add(&Letter::attach_requests, std::move(attach_requests));
-    cutter.add(&Letter::unregistered, std::move(unregistered));
-    cutter.add(&Letter::batches, std::move(batches));
-    cutter.add(&Letter::requests, std::move(requests));
+void cut(PeerBatch peer_batch, std::size_t bytes_max, std::deque<PeerBatch>& pieces) {
+  if (weight_of(peer_batch) > bytes_max) {
+    // The lists are added in the order in which a peer batch is read (server_batches.cc).
+    auto relayed = std::exchange(peer_batch.relayed, {});
+    auto answers = std::exchange(peer_batch.answers, {});
+    auto attach_requests = std::exchange(peer_batch.attach_requests, {});
+    auto unregistered = std::exchange(peer_batch.unregistered, {});
+    auto batches = std::exchange(peer_batch.batches, {});
+    auto requests = std::exchange(peer_batch.requests, {});
+    Cutter cutter(peer_batch, bytes_max, pieces);
+    cutter.add(&PeerBatch::relayed, std::move(relayed));
+    cutter.add(&PeerBatch::answers, std::move(answers));
+    cutter.add(&PeerBatch::attach_requests, std::move(attach_requests));
+    cutter.add(&PeerBatch::unregistered, std::move(unregistered));
+    cutter.add(&PeerBatch::batches, std::move(batches));
+    cutter.add(&PeerBatch::requests, std::move(requests));
   }
-  pieces.push_back(std::move(letter));
+  pieces.push_back(std::move(peer_batch));
 }
 
 }  // namespace godwit::shard_server

@@ -1,11 +1,11 @@
-// Writes letters as protobuf.
+// Writes peer batches as protobuf.
 #include <utility>
 
 #include "base/check.h"
 #include "broker/records/command_proto.h"
-#include "broker/records/letter_codec.h"
+#include "broker/records/peer_batch_codec.h"
 #include "broker/records/proto_bytes.h"
-#include "proto/shard/v1/letters.pb.h"
+#include "proto/shard/v1/peer_batch.pb.h"
 
 namespace godwit::records {
 namespace {
@@ -108,7 +108,7 @@ class AnswerWriter {
     to.set_is_old(message.is_old);
     to.set_age_ms(static_cast<std::uint64_t>(message.age.count()));
   }
-  // These answers go only to fronts of the same process, never into a letter.
+  // These answers go only to fronts of the same process, never into a peer batch.
   void operator()(const RouteTold& /*told*/) const { CHECK(false); }
   void operator()(const RetainedTold& /*told*/) const { CHECK(false); }
   void operator()(const NodeRouteTold& /*told*/) const { CHECK(false); }
@@ -120,14 +120,14 @@ class AnswerWriter {
   pb::Answer& to_;
 };
 
-void write_questions(pb::Letter& to, Letter& letter) {
-  to.set_lease_request(letter.lease_request);
-  for (const RoutesKnown& known : letter.routes_known) {
+void write_questions(pb::PeerBatch& to, PeerBatch& peer_batch) {
+  to.set_lease_request(peer_batch.lease_request);
+  for (const RoutesKnown& known : peer_batch.routes_known) {
     pb::RoutesKnown& one = *to.add_routes_known();
     one.set_shard(known.shard.value());
     one.set_index(known.index);
   }
-  for (AttachRequest& attach_request : letter.attach_requests) {
+  for (AttachRequest& attach_request : peer_batch.attach_requests) {
     to.add_attach_requests(attach_request.shard.value());
     if (attach_request.clients.empty()) {
       continue;
@@ -139,58 +139,58 @@ void write_questions(pb::Letter& to, Letter& letter) {
       records::write(*clients.add_opens(), command);
     }
   }
-  for (const Unregistered& client : letter.unregistered) {
+  for (const Unregistered& client : peer_batch.unregistered) {
     pb::Unregistered& one = *to.add_unregistered();
     one.set_shard(client.shard.value());
     one.set_client_hash(client.client_hash);
     one.set_epoch(client.epoch.value());
   }
-  for (LaneBatch& batch : letter.batches) {
+  for (LaneBatch& batch : peer_batch.batches) {
     pb::LaneBatch& one = *to.add_batches();
     one.set_shard(batch.to.value());
     records::write(*one.mutable_batch(), batch.batch);
   }
-  for (Request& request : letter.requests) {
+  for (Request& request : peer_batch.requests) {
     pb::Request& one = *to.add_requests();
     one.set_thread(request.from.value());
     one.set_shard(request.shard.value());
     one.set_token(request.token.value());
     records::write(*one.mutable_command(), request.command);
   }
-  for (const ReadQuery& query : letter.read_queries) {
+  for (const ReadQuery& query : peer_batch.read_queries) {
     pb::ReadQuery& one = *to.add_read_queries();
     one.set_shard(query.shard.value());
     one.set_number(query.number);
   }
 }
 
-void write_answers(pb::Letter& to, Letter& letter) {
-  for (const Lease& lease : letter.leases) {
+void write_answers(pb::PeerBatch& to, PeerBatch& peer_batch) {
+  for (const Lease& lease : peer_batch.leases) {
     pb::Lease& one = *to.add_leases();
     one.set_shard(lease.shard.value());
     one.set_request(lease.request);
     one.set_routes(lease.routes);
     one.set_attachment(lease.attachment.value());
   }
-  for (const AttachReply& attach_reply : letter.attach_replies) {
+  for (const AttachReply& attach_reply : peer_batch.attach_replies) {
     pb::AttachReply& one = *to.add_attach_replies();
     one.set_shard(attach_reply.shard.value());
     one.set_attachment(attach_reply.attachment.value());
     one.set_taken(attach_reply.taken.value());
   }
-  for (const LaneNews& news : letter.lanes) {
+  for (const LaneNews& news : peer_batch.lanes) {
     pb::LaneNews& one = *to.add_lanes();
     one.set_shard(news.of.value());
     one.set_lane(text_of(news.lane));
     one.set_sequence(news.sequence.value());
     one.set_is_taken(news.is_taken);
   }
-  for (Answers::One& answer : letter.answers) {
+  for (Answers::One& answer : peer_batch.answers) {
     pb::Answer& one = *to.add_answers();
     one.set_thread(answer.to.value());
     std::visit(AnswerWriter(one), answer.answer);
   }
-  for (const ReadIndex& index : letter.read_indexes) {
+  for (const ReadIndex& index : peer_batch.read_indexes) {
     pb::ReadIndex& one = *to.add_read_indexes();
     one.set_shard(index.shard.value());
     one.set_number(index.number);
@@ -245,27 +245,27 @@ void write(pb::NodeStatus& to, const NodeStatus& status) {
 
 }  // namespace
 
-Bytes encode(Letter letter) {
-  pb::Letter to;
-  to.set_from(text_of(letter.from));
-  to.set_conversation(letter.conversation);
-  to.set_number(letter.number);
-  to.set_to(text_of(letter.to));
-  to.set_hears(letter.hears);
-  to.set_has_read(letter.has_read);
-  to.set_written_ms(static_cast<std::uint64_t>(letter.written.count()));
-  to.set_knows_version(letter.knows_version);
-  if (letter.node_routes.version > 0) {
-    write(*to.mutable_node_routes(), letter.node_routes);
+Bytes encode(PeerBatch peer_batch) {
+  pb::PeerBatch to;
+  to.set_from(text_of(peer_batch.from));
+  to.set_conversation(peer_batch.conversation);
+  to.set_number(peer_batch.number);
+  to.set_to(text_of(peer_batch.to));
+  to.set_hears(peer_batch.hears);
+  to.set_has_read(peer_batch.has_read);
+  to.set_written_ms(static_cast<std::uint64_t>(peer_batch.written.count()));
+  to.set_knows_version(peer_batch.knows_version);
+  if (peer_batch.node_routes.version > 0) {
+    write(*to.mutable_node_routes(), peer_batch.node_routes);
   }
-  for (Relayed& relayed : letter.relayed) {
+  for (Relayed& relayed : peer_batch.relayed) {
     write(*to.add_relayed(), relayed);
   }
-  for (const NodeStatus& status : letter.statuses) {
+  for (const NodeStatus& status : peer_batch.statuses) {
     write(*to.add_statuses(), status);
   }
-  write_questions(to, letter);
-  write_answers(to, letter);
+  write_questions(to, peer_batch);
+  write_answers(to, peer_batch);
   return bytes_of(to);
 }
 

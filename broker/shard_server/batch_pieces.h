@@ -1,0 +1,25 @@
+// A peer batch can be long: a turn may have many large messages for a node, or may have to resend
+// everything. Such a peer batch is split, because a stream between nodes holds only a limited
+// number of bytes at a time.
+//
+// Pure.
+#pragma once
+
+#include <cstddef>
+#include <deque>
+
+#include "broker/records/peer_batch.h"
+
+namespace godwit::shard_server {
+
+// Returns the size in bytes of the parts of a peer batch that can be long, such as messages and
+// filters.
+[[nodiscard]] std::size_t weight_of(const records::PeerBatch& peer_batch);
+
+// Splits `peer_batch` and appends the parts to `pieces`. Read in sequence, they have the same
+// content in the same order. No piece weighs more than `bytes_max`, unless a single item in it
+// does. The node routes count as one item: they all stay in the first piece.
+void cut(records::PeerBatch peer_batch, std::size_t bytes_max,
+         std::deque<records::PeerBatch>& pieces);
+
+}  // namespace godwit::shard_server
