@@ -176,7 +176,7 @@ bool PostOffice::receive(peer::Received& received) {
   }
   std::vector<News> news;
   if (!read(received, news)) {
-    // The sender or this node is faulty. The input is discarded, and both begin a new conversation.
+    // The sender or this node is faulty. The input is discarded, and both begin a new peer session.
     probe_.was_unreadable();
     news.clear();
     news.emplace_back(Unreachable{received.from});

@@ -2,7 +2,7 @@
 // shard's leader on another node, the leader's replies, and messages from shard to shard. One
 // peer batch holds everything that a turn has for one node.
 //
-// These types are plain values. broker/shard_server/correspondence.h explains how peer batches keep
+// These types are plain values. broker/shard_server/peer_sessions.h explains how peer batches keep
 // their order.
 #pragma once
 
@@ -79,13 +79,13 @@ struct ReadIndex {
 };
 
 // Carries a QoS 0 message to a node that its writer cannot reach, through exactly one node that
-// reaches both (P-20). Later direct peer batches belong to `conversation` or a higher one, so the
-// receiver knows which is older (broker/shard_server/correspondence.h).
+// reaches both (P-20). Later direct peer batches belong to `peer_epoch` or a higher one, so the
+// receiver knows which is older (broker/shard_server/peer_sessions.h).
 struct Relayed {
   NodeId from;
   NodeId to;
-  LaneId process;                  // The process of `from`.
-  std::uint64_t conversation = 0;  // The conversation that `from` tries to begin with `to`.
+  LaneId process;                // The process of `from`.
+  std::uint64_t peer_epoch = 0;  // The peer session that `from` tries to begin with `to`.
   std::string record;
   std::chrono::milliseconds age{};  // As ForNode::age.
 };
@@ -108,12 +108,12 @@ struct NodeRoutes {
 };
 
 struct PeerBatch {
-  LaneId from;                     // The process that writes.
-  std::uint64_t conversation = 0;  // If it is higher than before, earlier peer batches may be lost.
-  std::uint64_t number = 0;        // Position in the conversation, from 1.
-  LaneId to;                       // The process that the writer has last heard from.
-  std::uint64_t hears = 0;         // The conversation of `to` that the writer reads.
-  std::uint64_t has_read = 0;      // The last peer batch that the writer has read in `hears`.
+  LaneId from;                   // The process that writes.
+  std::uint64_t peer_epoch = 0;  // If it is higher than before, earlier peer batches may be lost.
+  std::uint64_t number = 0;      // Position in the peer session, from 1.
+  LaneId to;                     // The process that the writer has last heard from.
+  std::uint64_t hears = 0;       // The peer session of `to` that the writer reads.
+  std::uint64_t has_read = 0;    // The last peer batch that the writer has read in `hears`.
   // Time of writing by the writer's clock, whose origin is arbitrary. A piece of a long peer batch
   // may have waited since then.
   std::chrono::milliseconds written{};

@@ -203,7 +203,7 @@ class PeerBatchReader {
     for (pb::Relayed& one : *from.mutable_relayed()) {
       fields_.expect(check_.is_message(one.message()));
       relayed.push_back({NodeId(one.from()), NodeId(one.to()), fields_.lane(one.process()),
-                         one.conversation(), std::move(*one.mutable_message()),
+                         one.peer_epoch(), std::move(*one.mutable_message()),
                          duration(one.age_ms())});
     }
   }
@@ -330,7 +330,7 @@ Result<PeerBatch, RecordError> decode_peer_batch(ByteView bytes, std::uint16_t s
   }
   PeerBatchReader reader(shard_count);
   PeerBatch peer_batch{.from = reader.lane(from->from()),
-                       .conversation = from->conversation(),
+                       .peer_epoch = from->peer_epoch(),
                        .number = from->number(),
                        .to = reader.lane(from->to()),
                        .hears = from->hears(),

@@ -223,7 +223,7 @@ void write(pb::Relayed& to, Relayed& relayed) {
   to.set_from(relayed.from.value());
   to.set_to(relayed.to.value());
   to.set_process(text_of(relayed.process));
-  to.set_conversation(relayed.conversation);
+  to.set_peer_epoch(relayed.peer_epoch);
   to.set_message(std::move(relayed.record));
   to.set_age_ms(static_cast<std::uint64_t>(relayed.age.count()));
 }
@@ -248,7 +248,7 @@ void write(pb::NodeStatus& to, const NodeStatus& status) {
 Bytes encode(PeerBatch peer_batch) {
   pb::PeerBatch to;
   to.set_from(text_of(peer_batch.from));
-  to.set_conversation(peer_batch.conversation);
+  to.set_peer_epoch(peer_batch.peer_epoch);
   to.set_number(peer_batch.number);
   to.set_to(text_of(peer_batch.to));
   to.set_hears(peer_batch.hears);

@@ -25,7 +25,7 @@ bool is_of_same_process(std::uint64_t one, std::uint64_t other) {
 }  // namespace
 
 NodeRoutes::NodeRoutes(const records::LaneId& process, std::uint16_t thread_count,
-                       Correspondence& peer_batches)
+                       PeerSessions& peer_batches)
     : thread_count_(thread_count),
       peer_batches_(peer_batches),
       first_version_((BigEndianReader(process.bytes).number(4) << kCountBits) + 1),

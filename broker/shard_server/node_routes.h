@@ -16,7 +16,7 @@
 #include <tuple>
 #include <vector>
 
-#include "broker/shard_server/correspondence.h"
+#include "broker/shard_server/peer_sessions.h"
 #include "broker/shard_server/request.h"
 
 namespace godwit::shard_server {
@@ -30,7 +30,7 @@ class NodeRoutes {
   // `process` is the id of this process. Versions begin with a part of it, so that versions of
   // another process can be recognised.
   NodeRoutes(const records::LaneId& process, std::uint16_t thread_count,
-             Correspondence& peer_batches);
+             PeerSessions& peer_batches);
 
   // --- routes of this node ---------------------------------------------------------------------
 
@@ -68,14 +68,14 @@ class NodeRoutes {
     std::uint64_t version;
     records::NodeBarrier asked;
   };
-  // The progress of sending all routes to a node since the conversation began.
+  // The progress of sending all routes to a node since the peer session began.
   struct Telling {
     std::optional<Route> last;
     std::uint64_t slices = 0;
   };
   struct Others {
     // Updates for the fronts have their own numbers, because versions begin again with each
-    // conversation, and a front's acknowledgement from before that may still arrive.
+    // peer session, and a front's acknowledgement from before that may still arrive.
     struct Word {
       std::uint64_t number;
       std::uint64_t version;
@@ -98,7 +98,7 @@ class NodeRoutes {
   void hear(NodeId node, const records::NodeRoute& change, Answers& answers);
 
   const std::uint16_t thread_count_;
-  Correspondence& peer_batches_;
+  PeerSessions& peer_batches_;
   std::map<Route, std::uint32_t> ours_;  // Number of subscriptions for each route.
   const std::uint64_t first_version_;
   std::uint64_t version_;     // Rises with each change that is sent to other nodes.

@@ -45,7 +45,7 @@ std::optional<ShardId> said_by_leader_of(const Answer& answer) {
 // --- in ------------------------------------------------------------------------------------------
 
 void ShardServer::receive(NodeId from, PeerBatch peer_batch) {
-  const Correspondence::Heard heard = correspondence_.hear(from, peer_batch, ports_.clock.now());
+  const PeerSessions::Heard heard = peer_sessions_.hear(from, peer_batch, ports_.clock.now());
   if (heard.opens) {
     meet(from);
   }
@@ -190,7 +190,7 @@ void ShardServer::hear(Answers::One one) {
       }
     }
     if (const auto* opened = std::get_if<records::Opened>(&told->event);
-        opened != nullptr && correspondence_.has_partners()) {
+        opened != nullptr && peer_sessions_.has_partners()) {
       speakers_.hear(opened->client_hash, opened->owner.epoch, ports_.clock.now());
     }
   }
@@ -251,20 +251,20 @@ void ShardServer::write_peer_batches() {
   const Instant now = ports_.clock.now();
   keep_leases(now);
   node_routes_.answer_barriers(answers_);
-  for (const NodeId node : correspondence_.partners()) {
-    if (correspondence_.is_open(node)) {
-      ask_for_leases(node, correspondence_.to(node), now);
+  for (const NodeId node : peer_sessions_.partners()) {
+    if (peer_sessions_.is_open(node)) {
+      ask_for_leases(node, peer_sessions_.to(node), now);
     }
   }
   for (auto& [shard, shard_client] : shard_clients_) {
     const auto leader = shard_client.leader();
     if (leader && shard_client.has_news(replica(shard).lane()) &&
-        correspondence_.is_open(*leader)) {  // Never open with this node itself.
-      shard_client.write(correspondence_.to(*leader), replica(shard).lane(), now,
+        peer_sessions_.is_open(*leader)) {  // Never open with this node itself.
+      shard_client.write(peer_sessions_.to(*leader), replica(shard).lane(), now,
                          leases_.may_own(shard, now), answers_);
     }
   }
-  correspondence_.take(now, to_peers_.peer_batches);
+  peer_sessions_.take(now, to_peers_.peer_batches);
 }
 
 void ShardServer::ask_own_replicas() {
@@ -302,9 +302,8 @@ void ShardServer::admit(ShardReplica& replica) {
   }
   Answers answers;
   replica.has_lease(has_lease(replica.shard().id()));
-  replica.admit(
-      [&](NodeId node) { return node == identity_.node || correspondence_.is_open(node); },
-      ports_.clock.now(), answers);
+  replica.admit([&](NodeId node) { return node == identity_.node || peer_sessions_.is_open(node); },
+                ports_.clock.now(), answers);
   hand_on(answers);
 }
 
@@ -320,7 +319,7 @@ void ShardServer::hand_on(Answers& answers) {
     } else if (one.node == identity_.node) {
       hear(std::move(one));
     } else {
-      correspondence_.to(one.node).answers.push_back(std::move(one));
+      peer_sessions_.to(one.node).answers.push_back(std::move(one));
     }
   }
 }
@@ -329,7 +328,7 @@ void ShardServer::tell(const AttachedProcess& attached_process, ThreadIndex to, 
   if (attached_process.node == identity_.node) {
     hear({to, std::move(answer)});
   } else {
-    correspondence_.to(attached_process.node).answers.push_back({to, std::move(answer)});
+    peer_sessions_.to(attached_process.node).answers.push_back({to, std::move(answer)});
   }
 }
 
@@ -338,12 +337,12 @@ void ShardServer::tell_lane(ShardId by, const records::LaneId& lane, LaneSequenc
   const records::LaneNews news{by, lane, sequence, is_taken};
   if (!records::is_shard_lane(lane)) {
     if (const AttachedProcess* attached_process = replica(by).attached_processes().find(lane)) {
-      correspondence_.to(attached_process->node).lanes.push_back(news);
+      peer_sessions_.to(attached_process->node).lanes.push_back(news);
     }
   } else if (leading_replica(records::shard_of(lane)) != nullptr) {
     hear(news);
   } else if (const auto leader = leader_of(records::shard_of(lane))) {
-    correspondence_.to(*leader).lanes.push_back(news);
+    peer_sessions_.to(*leader).lanes.push_back(news);
   }
 }
 
@@ -362,22 +361,22 @@ void ShardServer::bring_batch(ShardId to, records::PublishBatch batch) {
   if (ShardReplica* replica = leading_replica(to)) {
     replica->take_from_lane(std::move(batch));
   } else if (const auto leader = leader_of(to)) {
-    correspondence_.to(*leader).batches.push_back({to, std::move(batch)});
+    peer_sessions_.to(*leader).batches.push_back({to, std::move(batch)});
   }  // Otherwise the batch is resent when the shard has a leader.
 }
 
 void ShardServer::bring(const records::NodePublish& message) {
   for (const NodeId node : message.nodes) {
-    if (!correspondence_.bring(node, message.record) && !bring_around(node, message.record)) {
+    if (!peer_sessions_.bring(node, message.record) && !bring_around(node, message.record)) {
       probe_.node_message_dropped();
     }
   }
 }
 
 bool ShardServer::bring_around(NodeId to, const std::string& record) {
-  const auto way = correspondence_.is_open(to) ? std::nullopt : gossip_.way_to(to);
-  return way && correspondence_.bring(*way, {identity_.node, to, identity_.process,
-                                             correspondence_.conversation_with(to), record});
+  const auto way = peer_sessions_.is_open(to) ? std::nullopt : gossip_.way_to(to);
+  return way && peer_sessions_.bring(*way, {identity_.node, to, identity_.process,
+                                            peer_sessions_.peer_epoch_with(to), record});
 }
 
 void ShardServer::hear(records::ForNode message) {
@@ -396,12 +395,12 @@ void ShardServer::hear(records::ForNode message) {
 // A message is relayed only once: a node passes it on only if it came directly from its writer.
 void ShardServer::hear(NodeId from, records::Relayed message) {
   if (message.to == identity_.node) {
-    if (correspondence_.hear(message)) {
+    if (peer_sessions_.hear(message)) {
       hear(records::ForNode{.record = std::move(message.record), .age = message.age});
     }
   } else if (message.from == from) {
     const NodeId to = message.to;
-    if (correspondence_.bring(to, std::move(message))) {
+    if (peer_sessions_.bring(to, std::move(message))) {
       probe_.node_message_relayed();
     } else {
       probe_.node_message_dropped();
@@ -456,7 +455,7 @@ void ShardServer::attach_reply(ShardId shard, ShardReplica& replica,
     shard_clients_.at(shard).take_attach_reply(attach_reply, answers_);
     registered = shard_clients_.at(shard).registered();
   } else {
-    correspondence_.to(attached_process->node).attach_replies.push_back(attach_reply);
+    peer_sessions_.to(attached_process->node).attach_replies.push_back(attach_reply);
   }
   if (registered) {
     Answers displaced;

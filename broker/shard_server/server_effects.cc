@@ -170,7 +170,7 @@ void ShardServer::apply(raft::GroupId group, const raft::Entry& entry,
   if (to.leads() || !planted(Mutant::kRetainedOnlyAtLeader)) {
     tell_retained(shard, to.effects());
   }
-  if (correspondence_.has_partners()) {
+  if (peer_sessions_.has_partners()) {
     know_routes(shard, to, entry.index);
   }
   if (to.leads()) {

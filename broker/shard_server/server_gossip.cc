@@ -16,8 +16,8 @@ records::NodeStatus ShardServer::status() const {
                                  replicas_, [](const auto& one) { return one.second->leads(); })),
                              .routes_version = node_routes_.version(),
                              .routes_digest = node_routes_.digest()};
-  std::ranges::copy_if(correspondence_.partners(), std::back_inserter(status.reached),
-                       [&](NodeId one) { return correspondence_.is_open(one); });
+  std::ranges::copy_if(peer_sessions_.partners(), std::back_inserter(status.reached),
+                       [&](NodeId one) { return peer_sessions_.is_open(one); });
   return status;
 }
 
@@ -25,9 +25,9 @@ void ShardServer::hear(const std::vector<records::NodeStatus>& statuses) {
   const Instant now = ports_.clock.now();
   for (const records::NodeStatus& status : statuses) {
     if (gossip_.hear(status, now) && node_routes_.differ(status)) {
-      // A new conversation makes the two nodes exchange all their routes again.
+      // A new peer session makes the two nodes exchange all their routes again.
       probe_.node_routes_differed();
-      correspondence_.lost(status.node);
+      peer_sessions_.lost(status.node);
     }
   }
 }
@@ -35,7 +35,7 @@ void ShardServer::hear(const std::vector<records::NodeStatus>& statuses) {
 void ShardServer::leave() {
   leaving_ = true;
   gossip_.say(status());
-  for (const NodeId node : correspondence_.partners()) {
+  for (const NodeId node : peer_sessions_.partners()) {
     leases_.ask_again(node);  // The status travels with the lease request.
   }
 }

@@ -41,8 +41,8 @@ void ShardServer::keep_leases(Instant now) {
         has_caught_up_ && std::ranges::all_of(replicas_, [&](const auto& one) {
           return leases_.may_own(one.first, now) && (one.second->leads() || leader_of(one.first));
         });
-    for (const NodeId node : correspondence_.partners()) {
-      gossip_.see(node, correspondence_.is_open(node), now);
+    for (const NodeId node : peer_sessions_.partners()) {
+      gossip_.see(node, peer_sessions_.is_open(node), now);
     }
     gossip_.say(status());
     hand_over_leaders(now);
@@ -67,7 +67,7 @@ void ShardServer::tell_standings() {
 void ShardServer::answer_lease_requests(Instant now) {
   for (auto& [node, requests] : lease_requests_) {
     for (LeaseRequest& request : requests) {
-      if (request.answered.size() < replicas_.size() && correspondence_.is_open(node)) {
+      if (request.answered.size() < replicas_.size() && peer_sessions_.is_open(node)) {
         answer_lease_request(node, request, now);
       }
     }
@@ -88,9 +88,9 @@ void ShardServer::answer_lease_request(NodeId node, LeaseRequest& request, Insta
     }
     const bool routes = !replica->waits_for(node, now);
     replica->allowances().allow(node, now, routes);
-    correspondence_.to(node).leases.push_back({shard, request.number,
-                                               routes ? replica->applied().value() : 0,
-                                               replica->attached_processes().attachment_of(node)});
+    peer_sessions_.to(node).leases.push_back({shard, request.number,
+                                              routes ? replica->applied().value() : 0,
+                                              replica->attached_processes().attachment_of(node)});
   }
 }
 
@@ -131,7 +131,7 @@ void ShardServer::heard(ShardId shard, const records::RoutesTold& routes) {
   const auto leader = leader_of(shard);
   // A shard that is led here needs no message: it checks the known routes in each turn.
   if (of.front_routes().heard(routes) && leader) {
-    correspondence_.to(*leader).routes_known.push_back({shard, of.known_routes().value()});
+    peer_sessions_.to(*leader).routes_known.push_back({shard, of.known_routes().value()});
   }
 }
 

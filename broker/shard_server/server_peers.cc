@@ -16,7 +16,7 @@ void ShardServer::receive(NodeId from, replica::Frame frame) {
 }
 
 void ShardServer::unreachable(NodeId node) {
-  correspondence_.lost(node);
+  peer_sessions_.lost(node);
   arrivals_.unreachable(node);
   driver_.unreachable(node);
 }

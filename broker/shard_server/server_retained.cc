@@ -81,8 +81,8 @@ void ShardServer::ask_leaders(Instant now) {
     if (planted(Mutant::kReadsUnconfirmed)) {
       reads_.answered({shard, reads_.number(), 0});
     } else if (const auto leader = leader_of(shard)) {
-      if (correspondence_.is_open(*leader)) {
-        correspondence_.to(*leader).read_queries.push_back({shard, reads_.number()});
+      if (peer_sessions_.is_open(*leader)) {
+        peer_sessions_.to(*leader).read_queries.push_back({shard, reads_.number()});
       }
     } else {
       read_index({shard, reads_.number()}, identity_.node);
@@ -108,7 +108,7 @@ void ShardServer::read_ready(raft::GroupId group, raft::ReadToken token) {
   if (reader.mapped().node == identity_.node) {
     reads_.answered(index);
   } else {
-    correspondence_.to(reader.mapped().node).read_indexes.push_back(index);
+    peer_sessions_.to(reader.mapped().node).read_indexes.push_back(index);
   }
 }
 

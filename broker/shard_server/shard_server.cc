@@ -45,8 +45,8 @@ ShardServer::ShardServer(const ServerPorts& ports, const ServerIdentity& identit
       queue_(ports.store),
       driver_({*this, queue_, *this, *this, ports.clock, ports.random, ports.probe},
               with_room_for_entries(options)),
-      correspondence_(identity.process),
-      node_routes_(identity.process, identity.thread_count, correspondence_),
+      peer_sessions_(identity.process),
+      node_routes_(identity.process, identity.thread_count, peer_sessions_),
       gossip_(identity.node),
       arrivals_(queue_, probe_) {}
 
@@ -85,7 +85,7 @@ Result<void, shard::ApplyError> ShardServer::add(std::unique_ptr<ShardReplica> r
                          std::tuple(shard, std::cref(limits_)));
   for (const raft::Member& member : recovered.applied.configuration.members()) {
     if (member.node != identity_.node) {
-      correspondence_.add(member.node);
+      peer_sessions_.add(member.node);
       gossip_.add(member.node);
     }
   }
@@ -112,7 +112,7 @@ void ShardServer::met(NodeId node, bool knows_verdicts) {
     earlier_nodes_.insert(node);
   }
   met_nodes_.insert(node);
-  const bool has_met_all = met_nodes_.size() >= correspondence_.partners().size();
+  const bool has_met_all = met_nodes_.size() >= peer_sessions_.partners().size();
   for (const auto& [shard, replica] : replicas_) {
     replica->write_verdicts(earlier_nodes_.empty());
     replica->count_late_acks(earlier_nodes_.empty() && has_met_all);
@@ -173,7 +173,7 @@ void ShardServer::give_up(const std::vector<records::GivenUp>& all) {
 
 void ShardServer::request(Request request) {
   const ShardId to = request.shard;
-  if (correspondence_.has_partners()) {
+  if (peer_sessions_.has_partners()) {
     shard_clients_.at(to).ask(std::move(request), answers_);
   } else {
     replica(to).request(std::move(request), answers_);
@@ -199,7 +199,7 @@ void ShardServer::finish(const Finished& finished) {
 
 void ShardServer::turn() {
   driver_.turn();
-  if (correspondence_.has_partners()) {
+  if (peer_sessions_.has_partners()) {
     ask_own_replicas();
     ask_leaders(ports_.clock.now());
   }
@@ -209,7 +209,7 @@ void ShardServer::turn() {
   if (driver_.has_work()) {
     driver_.continue_turn();
   }
-  if (correspondence_.has_partners()) {
+  if (peer_sessions_.has_partners()) {
     answer_readers();
     write_peer_batches();
   }
@@ -361,19 +361,19 @@ void ShardServer::forget_routes_told() {
 }
 
 bool ShardServer::is_idle() const {
-  if (correspondence_.has_partners()) {
+  if (peer_sessions_.has_partners()) {
     // Without a majority no shard gets a leader, so waiting is useless. The sessions of publishers
     // are closed after their messages.
-    const std::vector<NodeId> partners = correspondence_.partners();
-    const auto reached = static_cast<std::size_t>(std::ranges::count_if(
-        partners, [&](NodeId node) { return correspondence_.is_open(node); }));
+    const std::vector<NodeId> partners = peer_sessions_.partners();
+    const auto reached = static_cast<std::size_t>(
+        std::ranges::count_if(partners, [&](NodeId node) { return peer_sessions_.is_open(node); }));
     const bool somebody_will_lead = 2 * (reached + 1) > partners.size() + 1;
     const auto is_done = [&](const auto& one) {
       const auto& [shard, shard_client] = one;
       return (!shard_client.leader() && !somebody_will_lead) ||
              (shard_client.is_idle() && replicas_.at(shard)->lane().bytes() == 0);
     };
-    return std::ranges::all_of(shard_clients_, is_done) && correspondence_.is_all_read() &&
+    return std::ranges::all_of(shard_clients_, is_done) && peer_sessions_.is_all_read() &&
            std::ranges::none_of(replicas_, [&](const auto& one) {
              return one.second->leads() && successor(one.first, *one.second);
            });
@@ -408,7 +408,7 @@ Instant ShardServer::next_deadline() const {
     const bool is_held = is_handed_over(shard) || (proposes_first_ && replica->has_much_waiting());
     soonest = std::min(soonest, replica->next_deadline(is_held));
   }
-  return std::min({soonest, correspondence_.next_deadline(), reads_.next_deadline()});
+  return std::min({soonest, peer_sessions_.next_deadline(), reads_.next_deadline()});
 }
 
 void ShardServer::fail_with(ShardId shard, const std::string& text) {

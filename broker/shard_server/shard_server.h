@@ -19,9 +19,9 @@
 
 #include "broker/records/group_list.h"
 #include "broker/shard_server/arrivals.h"
-#include "broker/shard_server/correspondence.h"
 #include "broker/shard_server/gossip.h"
 #include "broker/shard_server/node_routes.h"
+#include "broker/shard_server/peer_sessions.h"
 #include "broker/shard_server/peers.h"
 #include "broker/shard_server/probe.h"
 #include "broker/shard_server/reads.h"
@@ -179,7 +179,7 @@ class ShardServer final : private replica::Transport,
   void ask(ShardReplica& replica, Request request, NodeId asker);
   void admit(ShardReplica& replica);
   [[nodiscard]] bool has_lease(ShardId shard) const;
-  // Restarts the exchange with that node, because a new conversation has opened.
+  // Restarts the exchange with that node, because a new peer session has opened.
   void meet(NodeId node);
   void read(NodeId from, records::PeerBatch& peer_batch);
   void read_as_owner(NodeId from, records::PeerBatch& peer_batch);
@@ -300,7 +300,7 @@ class ShardServer final : private replica::Transport,
   replica::Driver driver_;
   std::map<ShardId, std::unique_ptr<ShardReplica>> replicas_;
   std::map<ShardId, ShardClient> shard_clients_;
-  Correspondence correspondence_;
+  PeerSessions peer_sessions_;
   NodeRoutes node_routes_;
   Leases leases_;
   Gossip gossip_;

@@ -72,7 +72,7 @@ TEST(PeerBatchCodec, gives_back_what_is_passed_on) {
   EXPECT_FALSE(read->empty());
   ASSERT_EQ(read->relayed.size(), 1U);
   const Relayed& one = read->relayed[0];
-  EXPECT_EQ(std::tuple(one.from, one.to, one.process, one.conversation, one.record),
+  EXPECT_EQ(std::tuple(one.from, one.to, one.process, one.peer_epoch, one.record),
             std::tuple(NodeId(1), NodeId(2), some_lane(), 3U, std::string(as_text(message))));
   EXPECT_EQ(error_of({.from = some_lane(), .relayed = {{.process = some_lane(), .record = "?"}}}),
             RecordError::kMalformed);

@@ -128,7 +128,7 @@ std::vector<Answers::One> some_answers() {
 PeerBatch some_peer_batch() {
   const Owned by{SessionNumber(7), Epoch(300)};
   return {.from = some_lane(),
-          .conversation = 2,
+          .peer_epoch = 2,
           .number = 3,
           .to = lane_of(ShardId(1)),
           .hears = 4,

@@ -22,7 +22,7 @@ struct Side {
   void write_to(Side& other) {
     std::vector<BatchTo> written;
     routes.answer_barriers(answers);
-    peer_batches.take(now += Correspondence::kRetryInterval, written);
+    peer_batches.take(now += PeerSessions::kRetryInterval, written);
     for (BatchTo& one : written) {
       other.read(std::move(one.peer_batch));
     }
@@ -53,7 +53,7 @@ struct Side {
   NodeId node;
   NodeId partner;
   Instant now{};
-  Correspondence peer_batches;
+  PeerSessions peer_batches;
   NodeRoutes routes{process(static_cast<std::uint8_t>(node.value())), 2, peer_batches};
   Answers answers;
   int known = 0;  // Routes, by all fronts together.
@@ -244,7 +244,7 @@ TEST_F(NodeRoutesTest, messages_go_while_there_is_room) {
   while (here_.peer_batches.bring(kSecond, message)) {
     ++brought;
   }
-  EXPECT_EQ(brought, Correspondence::kUnreadBytesMax / message.size());
+  EXPECT_EQ(brought, PeerSessions::kUnreadBytesMax / message.size());
   std::vector<BatchTo> written;
   here_.peer_batches.take(here_.now, written);
   EXPECT_FALSE(here_.peer_batches.bring(kSecond, message));  // It is on its way.

@@ -1,4 +1,4 @@
-#include "broker/shard_server/correspondence.h"
+#include "broker/shard_server/peer_sessions.h"
 
 #include <gtest/gtest.h>
 
@@ -11,17 +11,17 @@ namespace {
 constexpr NodeId kHere{1};
 constexpr NodeId kThere{2};
 
-class CorrespondenceTest : public testing::Test {
+class PeerSessionsTest : public testing::Test {
  protected:
-  CorrespondenceTest() {
+  PeerSessionsTest() {
     here_.add(kThere);
     there_.add(kHere);
     exchange();
   }
 
-  std::vector<BatchTo> take(Correspondence& writer) {
+  std::vector<BatchTo> take(PeerSessions& writer) {
     std::vector<BatchTo> peer_batches;
-    writer.take(now_ += Correspondence::kRetryInterval, peer_batches);
+    writer.take(now_ += PeerSessions::kRetryInterval, peer_batches);
     return peer_batches;
   }
   // A peer batch from here with one question in it.
@@ -46,11 +46,11 @@ class CorrespondenceTest : public testing::Test {
   }
 
   Instant now_{};
-  Correspondence here_{process(1)};
-  Correspondence there_{process(2)};
+  PeerSessions here_{process(1)};
+  PeerSessions there_{process(2)};
 };
 
-TEST_F(CorrespondenceTest, peer_batches_are_read_in_order_and_once) {
+TEST_F(PeerSessionsTest, peer_batches_are_read_in_order_and_once) {
   const records::PeerBatch first = written(1);
   const records::PeerBatch second = written(2);
   EXPECT_TRUE(there_.hear(kHere, first, now_).in_order);
@@ -60,7 +60,7 @@ TEST_F(CorrespondenceTest, peer_batches_are_read_in_order_and_once) {
 
 // What was in the lost one is said again when everything begins anew; until then what follows from
 // it must not be read.
-TEST_F(CorrespondenceTest, behind_a_lost_peer_batch_nothing_is_read_until_all_begins_anew) {
+TEST_F(PeerSessionsTest, behind_a_lost_peer_batch_nothing_is_read_until_all_begins_anew) {
   written(1);
   EXPECT_FALSE(there_.hear(kHere, written(2), now_).in_order);
   EXPECT_FALSE(there_.hear(kHere, written(3), now_).in_order);
@@ -68,8 +68,8 @@ TEST_F(CorrespondenceTest, behind_a_lost_peer_batch_nothing_is_read_until_all_be
   EXPECT_TRUE(there_.hear(kHere, written(4), now_).in_order);
 }
 
-TEST_F(CorrespondenceTest, another_process_of_the_node_begins_anew) {
-  Correspondence next(process(3));
+TEST_F(PeerSessionsTest, another_process_of_the_node_begins_anew) {
+  PeerSessions next(process(3));
   next.add(kThere);
   const std::vector<BatchTo> peer_batches = take(next);
   ASSERT_EQ(peer_batches.size(), 1U);
@@ -79,10 +79,10 @@ TEST_F(CorrespondenceTest, another_process_of_the_node_begins_anew) {
 }
 
 // P-20: what comes over another node is older than what is said directly afterwards.
-TEST_F(CorrespondenceTest, what_is_relayed_does_not_come_behind_what_is_newer) {
+TEST_F(PeerSessionsTest, what_is_relayed_does_not_come_behind_what_is_newer) {
   const records::PeerBatch old = written(1);
   here_.lost(kThere);
-  const records::Relayed relayed{kHere, kThere, process(1), here_.conversation_with(kThere), {}};
+  const records::Relayed relayed{kHere, kThere, process(1), here_.peer_epoch_with(kThere), {}};
   EXPECT_TRUE(there_.hear(relayed));
   EXPECT_FALSE(there_.hear(kHere, old, now_).in_order);
   EXPECT_TRUE(there_.hear(relayed));
@@ -93,7 +93,7 @@ TEST_F(CorrespondenceTest, what_is_relayed_does_not_come_behind_what_is_newer) {
 }
 
 // A stream between two nodes holds only so much: what was written at once would never arrive.
-TEST_F(CorrespondenceTest, much_goes_out_bit_by_bit) {
+TEST_F(PeerSessionsTest, much_goes_out_bit_by_bit) {
   constexpr std::size_t kSize = std::size_t{1} << 20U;
   constexpr std::uint64_t kCount = 40;
   for (std::uint64_t number = 1; number <= kCount; ++number) {
@@ -118,7 +118,7 @@ TEST_F(CorrespondenceTest, much_goes_out_bit_by_bit) {
   EXPECT_EQ(read, kCount);
 }
 
-TEST_F(CorrespondenceTest, leases_go_ahead_of_what_waits_for_room) {
+TEST_F(PeerSessionsTest, leases_go_ahead_of_what_waits_for_room) {
   for (std::uint64_t number = 1; number <= 20; ++number) {
     here_.to(kThere).batches.push_back(
         {ShardId(0), {{}, records::LaneSequence(number), std::string(std::size_t{1} << 20U, 'x')}});

@@ -1,4 +1,4 @@
-#include "broker/shard_server/correspondence.h"
+#include "broker/shard_server/peer_sessions.h"
 
 #include <algorithm>
 #include <utility>
@@ -30,7 +30,7 @@ PeerBatch take_leases(PeerBatch& draft) {
 
 }  // namespace
 
-std::vector<NodeId> Correspondence::partners() const {
+std::vector<NodeId> PeerSessions::partners() const {
   std::vector<NodeId> nodes;
   for (const auto& [node, partner] : partners_) {
     nodes.push_back(node);
@@ -38,12 +38,12 @@ std::vector<NodeId> Correspondence::partners() const {
   return nodes;
 }
 
-bool Correspondence::is_open(NodeId node) const {
+bool PeerSessions::is_open(NodeId node) const {
   const auto found = partners_.find(node);
   return found != partners_.end() && found->second.is_heard;
 }
 
-void Correspondence::Partner::begin_anew() {
+void PeerSessions::Partner::begin_anew() {
   if (is_heard) {
     ++ours;
     is_heard = false;
@@ -54,14 +54,14 @@ void Correspondence::Partner::begin_anew() {
   untold_bytes = 0;
 }
 
-void Correspondence::Partner::has_read(std::uint64_t last) {
+void PeerSessions::Partner::has_read(std::uint64_t last) {
   while (!unread.empty() && unread.front().number <= last) {
     unread_bytes -= unread.front().bytes;
     unread.pop_front();
   }
 }
 
-Correspondence::Partner* Correspondence::with_room(NodeId node) {
+PeerSessions::Partner* PeerSessions::with_room(NodeId node) {
   const auto found = partners_.find(node);
   // A draft gets its timestamp only after older pieces are sent, so a message that is added before
   // then would not show how long it waited.
@@ -71,7 +71,7 @@ Correspondence::Partner* Correspondence::with_room(NodeId node) {
   return has_room ? &found->second : nullptr;
 }
 
-bool Correspondence::bring(NodeId node, const std::string& record) {
+bool PeerSessions::bring(NodeId node, const std::string& record) {
   Partner* partner = with_room(node);
   if (partner == nullptr) {
     return false;
@@ -82,7 +82,7 @@ bool Correspondence::bring(NodeId node, const std::string& record) {
   return true;
 }
 
-bool Correspondence::bring(NodeId by, records::Relayed message) {
+bool PeerSessions::bring(NodeId by, records::Relayed message) {
   Partner* partner = with_room(by);
   if (partner == nullptr) {
     return false;
@@ -92,25 +92,23 @@ bool Correspondence::bring(NodeId by, records::Relayed message) {
   return true;
 }
 
-std::uint64_t Correspondence::conversation_with(NodeId node) const {
-  return partners_.at(node).ours;
-}
+std::uint64_t PeerSessions::peer_epoch_with(NodeId node) const { return partners_.at(node).ours; }
 
-bool Correspondence::hear(const records::Relayed& message) {
+bool PeerSessions::hear(const records::Relayed& message) {
   const auto found = partners_.find(message.from);
   if (found == partners_.end() || found->second.process != message.process) {
     return false;
   }
   Partner& partner = found->second;
-  if (message.conversation == partner.theirs + 1) {
+  if (message.peer_epoch == partner.theirs + 1) {
     partner.is_over = true;
     return true;
   }
-  // The first peer batch of a conversation is empty, so it cannot have overtaken the message.
-  return message.conversation == partner.theirs && !partner.is_over && partner.read <= 1;
+  // The first peer batch of a peer session is empty, so it cannot have overtaken the message.
+  return message.peer_epoch == partner.theirs && !partner.is_over && partner.read <= 1;
 }
 
-Correspondence::Heard Correspondence::hear(NodeId from, const PeerBatch& peer_batch, Instant now) {
+PeerSessions::Heard PeerSessions::hear(NodeId from, const PeerBatch& peer_batch, Instant now) {
   const auto known = partners_.find(from);
   if (known == partners_.end()) {
     return {};
@@ -118,17 +116,17 @@ Correspondence::Heard Correspondence::hear(NodeId from, const PeerBatch& peer_ba
   Partner& partner = known->second;
   if (peer_batch.number == 1) {
     partner.owes_answer = true;  // A repeat needs an answer too: the last answer was lost.
-    if (peer_batch.from != partner.process || peer_batch.conversation > partner.theirs) {
+    if (peer_batch.from != partner.process || peer_batch.peer_epoch > partner.theirs) {
       if (peer_batch.from != partner.process) {
         partner.delay = {};
       }
       partner.process = peer_batch.from;
-      partner.theirs = peer_batch.conversation;
+      partner.theirs = peer_batch.peer_epoch;
       partner.read = 0;
     }
     partner.is_over = false;
   }
-  if (peer_batch.from != partner.process || peer_batch.conversation != partner.theirs) {
+  if (peer_batch.from != partner.process || peer_batch.peer_epoch != partner.theirs) {
     return {};
   }
   if (partner.is_over) {
@@ -160,12 +158,12 @@ Correspondence::Heard Correspondence::hear(NodeId from, const PeerBatch& peer_ba
           .age = partner.delay.hear(peer_batch.written, now)};
 }
 
-void Correspondence::take(Instant now, std::vector<BatchTo>& peer_batches) {
+void PeerSessions::take(Instant now, std::vector<BatchTo>& peer_batches) {
   const auto shown = std::chrono::floor<std::chrono::milliseconds>(now.time_since_epoch());
   for (auto& [node, partner] : partners_) {
     const bool owes_word = partner.owes_answer || partner.untold_bytes >= kUntoldBytesMax;
     if (!partner.is_heard) {
-      partner.draft = {};  // The content is written again when the conversation opens.
+      partner.draft = {};  // The content is written again when the peer session opens.
       partner.brought_bytes = 0;
       if (now < partner.next_try && !owes_word) {
         continue;
@@ -191,11 +189,11 @@ void Correspondence::take(Instant now, std::vector<BatchTo>& peer_batches) {
   }
 }
 
-PeerBatch Correspondence::write(Partner& partner, PeerBatch peer_batch) const {
+PeerBatch PeerSessions::write(Partner& partner, PeerBatch peer_batch) const {
   partner.owes_answer = false;
   partner.untold_bytes = 0;
   peer_batch.from = self_;
-  peer_batch.conversation = partner.ours;
+  peer_batch.peer_epoch = partner.ours;
   peer_batch.number = partner.written = partner.is_heard ? partner.written + 1 : 1;
   peer_batch.to = partner.process;
   peer_batch.hears = partner.is_over ? 0 : partner.theirs;
@@ -207,7 +205,7 @@ PeerBatch Correspondence::write(Partner& partner, PeerBatch peer_batch) const {
   return peer_batch;
 }
 
-Instant Correspondence::next_deadline() const {
+Instant PeerSessions::next_deadline() const {
   Instant soonest = kNever;
   for (const auto& [node, partner] : partners_) {
     if (!partner.is_heard) {

@@ -1,8 +1,8 @@
 // Exchanges peer batches between this process and the processes of other nodes. The draft for each
 // node grows during a turn and is sent at the end of the turn.
 //
-// The peer batches of a conversation are read in order and without gaps. When a peer batch may be
-// lost, the writer begins a new conversation. It opens when the peer has read its first peer batch,
+// The peer batches of a peer session are read in order and without gaps. When a peer batch may be
+// lost, the writer begins a new peer session. It opens when the peer has read its first peer batch,
 // and then both sides restart their exchange. Until then, the writer sends only that first peer
 // batch.
 //
@@ -29,7 +29,7 @@
 
 namespace godwit::shard_server {
 
-class Correspondence {
+class PeerSessions {
  public:
   // The first peer batch is resent at this interval until the peer answers.
   static constexpr Duration kRetryInterval = std::chrono::milliseconds(100);
@@ -41,7 +41,7 @@ class Correspondence {
   // After reading this many bytes, this side acknowledges them even if it has nothing else to send.
   static constexpr std::size_t kUntoldBytesMax = std::size_t{256} << 10U;
 
-  explicit Correspondence(const records::LaneId& self) : self_(self) {}
+  explicit PeerSessions(const records::LaneId& self) : self_(self) {}
 
   // Adds a node that has replicas of the same shards.
   void add(NodeId node) { partners_.try_emplace(node); }
@@ -49,7 +49,7 @@ class Correspondence {
 
   [[nodiscard]] std::vector<NodeId> partners() const;
 
-  // Returns the draft for that node. It is sent at the end of the turn if the conversation is open.
+  // Returns the draft for that node. It is sent at the end of the turn if the peer session is open.
   [[nodiscard]] records::PeerBatch& to(NodeId node) { return partners_.at(node).draft; }
   [[nodiscard]] bool is_open(NodeId node) const;
   // Returns whether the peers have acknowledged all peer batches that carry messages and the like.
@@ -58,16 +58,16 @@ class Correspondence {
                                [](const auto& one) { return one.second.unread.empty(); });
   }
   // Adds a message for the clients of that node. Returns false and drops the message if too many
-  // bytes are in flight or the conversation is not open.
+  // bytes are in flight or the peer session is not open.
   [[nodiscard]] bool bring(NodeId node, const std::string& record);
   // Like the above, but `by` relays the message to a node that this process cannot reach (P-20).
   [[nodiscard]] bool bring(NodeId by, records::Relayed message);
-  // Returns the conversation number that a relayed message to that node carries.
-  [[nodiscard]] std::uint64_t conversation_with(NodeId node) const;
+  // Returns the peer session number that a relayed message to that node carries.
+  [[nodiscard]] std::uint64_t peer_epoch_with(NodeId node) const;
   // Checks a relayed message. Returns false if it must be dropped, because something newer from its
   // writer may have been read. From now on, the writer's older direct peer batches are ignored.
   [[nodiscard]] bool hear(const records::Relayed& message);
-  // Begins a new conversation, because a peer batch to that node may be lost.
+  // Begins a new peer session, because a peer batch to that node may be lost.
   void lost(NodeId node) { partners_[node].begin_anew(); }
 
   struct Heard {
@@ -85,11 +85,11 @@ class Correspondence {
  private:
   struct Partner {
     records::PeerBatch draft;
-    std::uint64_t ours = 1;     // The conversation that this side writes.
+    std::uint64_t ours = 1;     // The peer session that this side writes.
     std::uint64_t written = 0;  // Number of peer batches written in `ours`.
     bool is_heard = false;      // The peer has read the first peer batch of `ours`.
     records::LaneId process;    // The peer's process.
-    std::uint64_t theirs = 0;   // The conversation that the peer writes; 0 after a lost peer batch.
+    std::uint64_t theirs = 0;   // The peer session that the peer writes; 0 after a lost peer batch.
     std::uint64_t read = 0;     // Number of peer batches read in `theirs`.
     Delay delay;
     bool is_over = false;      // A relayed message is newer than all peer batches of `theirs`.
@@ -111,7 +111,7 @@ class Correspondence {
     void has_read(std::uint64_t last);
   };
 
-  // Returns null if too many bytes are in flight to that node or the conversation is not open.
+  // Returns null if too many bytes are in flight to that node or the peer session is not open.
   [[nodiscard]] Partner* with_room(NodeId node);
   [[nodiscard]] records::PeerBatch write(Partner& partner, records::PeerBatch peer_batch) const;
 
