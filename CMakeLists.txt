@@ -43,7 +43,7 @@ foreach(
   cluster/replica
   broker/shard_server
   cluster/peer
-  broker/post
+  broker/shard_server/transport
   storage/rocksdb
   broker/app
 )

@@ -45,8 +45,8 @@ ROOMS = {
     "replica": Room("cluster/replica", ("raft", "storage")),
     "shard_server": Room("broker/shard_server", ("mqtt", "access", "session", "routing", "records", "storage", "shard", "raft", "replica")),
     "peer": Room("cluster/peer", ("raft", "replica", "proto"), ("grpc", "protobuf"), pure=False),
-    "post": Room(
-        "broker/post", ("records", "storage", "raft", "replica", "shard_server", "peer"), pure=False
+    "transport": Room(
+        "broker/shard_server/transport", ("records", "storage", "raft", "replica", "shard_server", "peer"), pure=False
     ),
     "rocksdb": Room("storage/rocksdb", ("storage",), ("rocksdb",), pure=False),
     "app": Room(

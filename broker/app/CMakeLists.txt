@@ -43,7 +43,7 @@ add_room(app
           stop_request.h storage_probe.h stored_shards.h sys_topics.h text_decode.h tls_load.h
           version.h warnings.h
   MAY_USE base mqtt session routing access crypto front client net admin storage rocksdb raft replica
-          records shard shard_server peer post
+          records shard shard_server peer transport
   PACKAGES CLI11::CLI11 fmt::fmt nlohmann_json::nlohmann_json tomlplusplus::tomlplusplus)
 
 if(TARGET room_app)

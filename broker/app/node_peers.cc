@@ -41,7 +41,7 @@ NodePeers::NodePeers(Companions companions, const Self& self, const Needs& needs
                    .entries_at_start = self.entries_at_start},
                   log_),
       grpc_log_(needs.sink, log_metrics_, clock_),
-      post_({needs.news, clock_, metrics_, needs.sink}, {.shard_count = self.shard_count}) {}
+      transport_({needs.event, clock_, metrics_, needs.sink}, {.shard_count = self.shard_count}) {}
 
 Result<std::unique_ptr<NodePeers>, Problems> NodePeers::listen(
     const ClusterConfig& config, const ClusterCertificate& certificate, const Self& self,
@@ -66,12 +66,12 @@ Result<std::unique_ptr<NodePeers>, Problems> NodePeers::listen(
   }
   std::unique_ptr<NodePeers> node(new NodePeers(*std::move(companions), self, needs));
   auto peers = peer::Peers::start(
-      settings, {node->post_, node->clock_, node->random_, needs.sink, node->metrics_});
+      settings, {node->transport_, node->clock_, node->random_, needs.sink, node->metrics_});
   if (!peers) {
     return fail(Problems{std::move(peers.error())});
   }
   node->peers_ = std::move(*peers);
-  node->post_.open(*node->peers_);
+  node->transport_.open(*node->peers_);
   return node;
 }
 
@@ -87,7 +87,7 @@ void NodePeers::stop() {
   if (peers_ != nullptr) {
     peers_->stop();  // After this, nothing arrives from other nodes.
   }
-  post_.close();
+  transport_.close();
 }
 
 void NodePeers::tell_progress(const shard_server::ShardServer& shard_server, Instant now) {
@@ -103,12 +103,12 @@ void NodePeers::tell_progress(const shard_server::ShardServer& shard_server, Ins
       old_copies_.was_cast_out();
     }
   }
-  old_copies_.tell(committed, [this](NodeId to, const post::ProgressNote& note) {
-    return post_.send_progress(to, note);
+  old_copies_.tell(committed, [this](NodeId to, const transport::ProgressNote& note) {
+    return transport_.send_progress(to, note);
   });
 }
 
-void NodePeers::meet(const post::Met& met) {
+void NodePeers::meet(const transport::Met& met) {
   const peer::Identity& peer = met.peer;
   old_copies_.meet(peer.node, met.level);
   const bool knew_all = has_met_all();

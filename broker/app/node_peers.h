@@ -1,8 +1,8 @@
 // NodePeers connects this node to the other nodes of its cluster. It holds the streams, the
 // transport that uses them, and the identities of the other nodes.
 //
-//   shard server ──► send ──► PostOffice ──► Peers ══► another node
-//   shard server ◄── NewsReceiver ◄──────────────┘
+//   shard server ──► send ──► PeerTransport ──► Peers ══► another node
+//   shard server ◄── PeerEventReceiver ◄──────────────┘
 //
 // NodeShards owns it, and it is destroyed before the store. The owner's thread calls it, except
 // where a method says otherwise.
@@ -20,8 +20,8 @@
 #include "broker/app/setting.h"
 #include "broker/app/tls_load.h"
 #include "broker/crypto/kernel_random.h"
-#include "broker/post/post_office.h"
 #include "broker/shard_server/shard_server.h"
+#include "broker/shard_server/transport/peer_transport.h"
 #include "cluster/peer/grpc_log.h"
 #include "cluster/peer/peers.h"
 
@@ -38,7 +38,7 @@ class NodePeers {
  public:
   // These objects must outlive NodePeers.
   struct Needs {
-    post::NewsReceiver& news;
+    transport::PeerEventReceiver& event;
     LogSink& sink;
   };
   struct Self {
@@ -63,14 +63,14 @@ class NodePeers {
   void renew(const peer::Tls& certificate) { peers_->renew(certificate); }
 
   // Thread: any.
-  [[nodiscard]] bool announce_delay(bool is_late) { return post_.announce_delay(is_late); }
+  [[nodiscard]] bool announce_delay(bool is_late) { return transport_.announce_delay(is_late); }
 
   // --- the shard server's thread
   // -------------------------------------------------------------------------
 
-  void send(shard_server::ToPeers to_peers) { post_.send(std::move(to_peers)); }
-  void refuse(const post::ChunkFrom& chunk) { post_.refuse(chunk); }
-  void meet(const post::Met& met);
+  void send(shard_server::ToPeers to_peers) { transport_.send(std::move(to_peers)); }
+  void refuse(const transport::ChunkFrom& chunk) { transport_.refuse(chunk); }
+  void meet(const transport::Met& met);
   // Tells the other nodes a few times a second how many entries are committed here, if that number
   // has changed.
   void tell_progress(const shard_server::ShardServer& shard_server, Instant now);
@@ -98,7 +98,7 @@ class NodePeers {
   MetricSheet metrics_;  // The peer thread writes these metrics.
   MetricSheet log_metrics_;
   peer::GrpcLog grpc_log_;
-  post::PostOffice post_;
+  transport::PeerTransport transport_;
   std::unique_ptr<peer::Peers> peers_;
 };
 

@@ -19,7 +19,7 @@ namespace {
 
 // This limits the batches from other nodes that wait for the shard server. Each stream also has its
 // own flow control credit.
-constexpr std::size_t kNewsWaitingMax = 1'000;
+constexpr std::size_t kPeerEventsWaitingMax = 1'000;
 
 // The fronts bound the waiting work: they stop reading from clients that are ahead of the disk.
 // These limits cover what the fronts do not count, and they refuse requests instead.
@@ -236,9 +236,9 @@ void NodeShards::announce_delay() {
     return;
   }
   watch_.announced_delay(is_late);
-  std::vector<post::News> news;
-  news.emplace_back(post::Delayed{identity_.node});
-  hear(std::move(news));
+  std::vector<transport::PeerEvent> event;
+  event.emplace_back(transport::Delayed{identity_.node});
+  hear(std::move(event));
 }
 
 void NodeShards::finished(std::vector<shard_server::Finished> finished) {
@@ -246,12 +246,12 @@ void NodeShards::finished(std::vector<shard_server::Finished> finished) {
 }
 
 bool NodeShards::has_room() const {
-  return news_waiting_.load(std::memory_order_relaxed) < kNewsWaitingMax;
+  return peer_events_waiting_.load(std::memory_order_relaxed) < kPeerEventsWaitingMax;
 }
 
-void NodeShards::hear(std::vector<post::News> news) {
-  news_waiting_ += news.size();
-  inbox_->post_always(std::move(news));
+void NodeShards::hear(std::vector<transport::PeerEvent> event) {
+  peer_events_waiting_ += event.size();
+  inbox_->post_always(std::move(event));
 }
 
 void NodeShards::fail_with(const std::string& text) const {

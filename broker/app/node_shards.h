@@ -34,7 +34,7 @@
 namespace godwit::app {
 
 class NodeShards final : private CommitReceiver,
-                         private post::NewsReceiver,
+                         private transport::PeerEventReceiver,
                          private shard_server::TurnOutput {
  public:
   // Loads all shards. The error says which cannot start, and why. `store` must outlive the result.
@@ -94,7 +94,7 @@ class NodeShards final : private CommitReceiver,
   // A front sends this when it has no more requests.
   struct Goodbye {};
   using InboxItem = std::variant<records::ShardMail, std::vector<shard_server::Finished>,
-                                 std::vector<post::News>, access::Policy, Goodbye>;
+                                 std::vector<transport::PeerEvent>, access::Policy, Goodbye>;
   using Inbox = Mailbox<InboxItem>;
 
   NodeShards(NodeStore& store, const Config& config, const Log& log);
@@ -103,9 +103,9 @@ class NodeShards final : private CommitReceiver,
   // what other shards had for it. Before that, clients would be refused.
   void settle();
   void finished(std::vector<shard_server::Finished> finished) override;
-  // These implement NewsReceiver.
+  // These implement PeerEventReceiver.
   [[nodiscard]] bool has_room() const override;
-  void hear(std::vector<post::News> news) override;
+  void hear(std::vector<transport::PeerEvent> event) override;
   // These implement TurnOutput, in shard_ports.cc.
   void write(std::vector<replica::CommitWork> work) override;
   void send(shard_server::ToPeers to_peers) override;
@@ -128,7 +128,7 @@ class NodeShards final : private CommitReceiver,
   std::unique_ptr<Inbox> inbox_;  // Null before `connect`.
   std::vector<net::IoMailbox*> mailboxes_;
   std::vector<std::unique_ptr<front::ShardPort>> ports_;
-  std::atomic<std::size_t> news_waiting_ = 0;
+  std::atomic<std::size_t> peer_events_waiting_ = 0;
   std::atomic<admin::Readiness> readiness_ = admin::Readiness::kReady;
   std::atomic<bool> is_over_ =
       false;  // True when the shard server has finished all work at a stop.

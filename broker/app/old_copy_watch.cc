@@ -41,7 +41,7 @@ void OldCopyWatch::meet(NodeId node, std::uint32_t level) {
   }
 }
 
-void OldCopyWatch::hear(const post::ProgressFrom& from) {
+void OldCopyWatch::hear(const transport::ProgressFrom& from) {
   if (from.node.value() == 0 || from.node.value() > self_.members.size()) {
     return;  // This bounds the ledger by the number of members.
   }
@@ -76,10 +76,10 @@ void OldCopyWatch::hear(const post::ProgressFrom& from) {
 void OldCopyWatch::tell(std::uint64_t committed, const Send& send) {
   for (auto& [node, last] : told_) {
     const ProgressLedger::Entry entry = ledger_.of(node);
-    const post::ProgressNote note{.at_start = self_.entries_at_start,
-                                  .committed = committed,
-                                  .old_process = entry.process,
-                                  .old_had = entry.had};
+    const transport::ProgressNote note{.at_start = self_.entries_at_start,
+                                       .committed = committed,
+                                       .old_process = entry.process,
+                                       .old_had = entry.had};
     if (last != note && send(node, note)) {
       last = note;
     }

@@ -38,9 +38,9 @@ class OldCopyWatch {
 
   // Notes that the streams to `node` have opened, so that the progress note is sent to it again.
   void meet(NodeId node, std::uint32_t level);
-  void hear(const post::ProgressFrom& from);
+  void hear(const transport::ProgressFrom& from);
   // Calls `send` for each node whose note has changed. `send` returns false if it could not send.
-  using Send = std::function<bool(NodeId, const post::ProgressNote&)>;
+  using Send = std::function<bool(NodeId, const transport::ProgressNote&)>;
   void tell(std::uint64_t committed, const Send& send);
   // Reports that leaders have found this node to lack entries which it had acknowledged to them.
   void was_cast_out();
@@ -60,7 +60,7 @@ class OldCopyWatch {
   bool was_told_ = false;
   bool was_cast_out_ = false;
   // This holds the last note that was sent to each node that understands notes.
-  std::map<NodeId, std::optional<post::ProgressNote>> told_;
+  std::map<NodeId, std::optional<transport::ProgressNote>> told_;
 
   std::mutex mutex_;       // The service thread locks it to read the ledger, not to write the file.
   ProgressLedger ledger_;  // Only the shard server's thread changes it, under mutex_.

@@ -32,7 +32,7 @@ Bytes ProgressLedger::encode() const {
   return bytes;
 }
 
-bool ProgressLedger::hear(const post::ProgressFrom& from) {
+bool ProgressLedger::hear(const transport::ProgressFrom& from) {
   Entry& entry = entries_[from.node];
   const bool is_new_process = entry.process != from.process;
   const bool is_old_copy = is_new_process && from.note.at_start < entry.committed;

@@ -12,7 +12,7 @@
 
 #include "base/bytes.h"
 #include "base/ids.h"
-#include "broker/post/news.h"
+#include "broker/shard_server/transport/peer_event.h"
 
 namespace godwit::app {
 
@@ -30,7 +30,7 @@ class ProgressLedger {
   [[nodiscard]] Bytes encode() const;
 
   // Returns true for the first note of a process that started on an old copy.
-  [[nodiscard]] bool hear(const post::ProgressFrom& from);
+  [[nodiscard]] bool hear(const transport::ProgressFrom& from);
   [[nodiscard]] Entry of(NodeId node) const;
 
  private:

@@ -82,10 +82,10 @@ class NodeShards::Here final : public front::ShardPort {
         for (const shard_server::Finished& one : *finished) {
           shards_.shard_server_.finish(one);
         }
-      } else if (auto* news = std::get_if<std::vector<post::News>>(&item)) {
-        shards_.news_waiting_ -= news->size();
-        for (post::News& one : *news) {
-          if (takes_part() || std::holds_alternative<post::Met>(one)) {
+      } else if (auto* event = std::get_if<std::vector<transport::PeerEvent>>(&item)) {
+        shards_.peer_events_waiting_ -= event->size();
+        for (transport::PeerEvent& one : *event) {
+          if (takes_part() || std::holds_alternative<transport::Met>(one)) {
             std::visit([this](auto& its) { take(its); }, one);
           }
         }
@@ -98,25 +98,25 @@ class NodeShards::Here final : public front::ShardPort {
     items_.clear();
   }
 
-  void take(post::FrameFrom& from) {
+  void take(transport::FrameFrom& from) {
     shards_.shard_server_.receive(from.node, std::move(from.frame));
   }
-  void take(post::BatchFrom& from) {
+  void take(transport::BatchFrom& from) {
     shards_.shard_server_.receive(from.node, std::move(from.peer_batch));
   }
-  void take(post::ChunkFrom& from) {
+  void take(transport::ChunkFrom& from) {
     if (!shards_.shard_server_.receive_chunk(from.node, from.chunk)) {
       shards_.peers_->refuse(from);
     }
   }
-  void take(const post::Met& met) {
+  void take(const transport::Met& met) {
     shards_.shard_server_.met(met.peer.node, met.level >= peer::kVerdictLevel);
     shards_.peers_->meet(met);
   }
-  void take(const post::ProgressFrom& from) { shards_.peers_->old_copies().hear(from); }
-  void take(const post::Unreachable& lost) { shards_.shard_server_.unreachable(lost.node); }
-  void take(const post::Delayed& late) { shards_.shard_server_.delayed(late.node); }
-  void take(const post::SnapshotSent& snapshot) {
+  void take(const transport::ProgressFrom& from) { shards_.peers_->old_copies().hear(from); }
+  void take(const transport::Unreachable& lost) { shards_.shard_server_.unreachable(lost.node); }
+  void take(const transport::Delayed& late) { shards_.shard_server_.delayed(late.node); }
+  void take(const transport::SnapshotSent& snapshot) {
     shards_.shard_server_.snapshot_sent(snapshot.id, snapshot.group, snapshot.to, snapshot.sent);
   }
 

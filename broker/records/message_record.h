@@ -65,7 +65,7 @@ struct MessageRecord {
   GroupList groups;
   bool is_for_groups_only = false;
   // The record is not a message, but one shard's report to another about the target
-  // (member_news.h).
+  // (member_report.h).
   bool is_news = false;
 };
 

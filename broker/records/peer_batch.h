@@ -42,7 +42,7 @@ struct LaneBatch {
 };
 // Reports that a shard has taken a lane up to `sequence`. If `is_taken` is false, the shard has
 // refused a batch because it expects `sequence` next.
-struct LaneNews {
+struct LaneStatus {
   ShardId of;
   LaneId lane;
   LaneSequence sequence;
@@ -129,7 +129,7 @@ struct PeerBatch {
   // These fields come from leaders.
   std::vector<Lease> leases;
   std::vector<AttachReply> attach_replies;
-  std::vector<LaneNews> lanes;
+  std::vector<LaneStatus> lanes;
   std::vector<Answers::One> answers;
   std::vector<ReadIndex> read_indexes;
   // These fields go between any two processes.

@@ -5,7 +5,7 @@
 #include "base/big_endian.h"
 #include "broker/mqtt/topic.h"
 #include "broker/records/command_proto.h"
-#include "broker/records/member_news.h"
+#include "broker/records/member_report.h"
 #include "broker/records/peer_batch_codec.h"
 #include "broker/records/proto_bytes.h"
 #include "proto/shard/v1/peer_batch.pb.h"
@@ -67,7 +67,7 @@ class Check {
     if (!message || (message->target && !is_there(message->target->group_shard))) {
       return false;
     }
-    const auto news = message->is_news ? decode_member_news(message->payload) : std::nullopt;
+    const auto news = message->is_news ? decode_member_report(message->payload) : std::nullopt;
     return !news || is_there(news->shard);
   }
   [[nodiscard]] bool are_there(const Destinations& destinations) const {
@@ -159,7 +159,7 @@ class PeerBatchReader {
                                            Attachment(attach_reply.attachment()),
                                            LaneSequence(attach_reply.taken())});
     }
-    for (const pb::LaneNews& news : from.lanes()) {
+    for (const pb::LaneStatus& news : from.lanes()) {
       peer_batch.lanes.push_back({shard(news.shard()), fields_.lane(news.lane()),
                                   LaneSequence(news.sequence()), news.is_taken()});
     }

@@ -178,8 +178,8 @@ void write_answers(pb::PeerBatch& to, PeerBatch& peer_batch) {
     one.set_attachment(attach_reply.attachment.value());
     one.set_taken(attach_reply.taken.value());
   }
-  for (const LaneNews& news : peer_batch.lanes) {
-    pb::LaneNews& one = *to.add_lanes();
+  for (const LaneStatus& news : peer_batch.lanes) {
+    pb::LaneStatus& one = *to.add_lanes();
     one.set_shard(news.of.value());
     one.set_lane(text_of(news.lane));
     one.set_sequence(news.sequence.value());

@@ -7,7 +7,7 @@
 
 namespace godwit::shard {
 
-using Kind = records::MemberNews::Kind;
+using Kind = records::MemberReport::Kind;
 using mqtt::ShareStrategy;
 
 bool Members::has_room(const Row& row) {
@@ -32,7 +32,7 @@ void Members::load(std::string_view client_id, records::MemberRow row) {
   }
 }
 
-void Members::hear(const records::MemberNews& news, const records::Target& target) {
+void Members::hear(const records::MemberReport& news, const records::Target& target) {
   auto member = all_.find(target.client_id);
   if (member == all_.end()) {
     if (news.kind == Kind::kLeft || news.kind == Kind::kFinished) {

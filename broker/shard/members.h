@@ -15,7 +15,7 @@
 #include <string_view>
 #include <utility>
 
-#include "broker/records/member_news.h"
+#include "broker/records/member_report.h"
 #include "broker/records/row.h"
 
 namespace godwit::shard {
@@ -26,7 +26,7 @@ class Members {
 
   void load(std::string_view client_id, records::MemberRow row);
   // Applies news from a member's shard. `target` names the member.
-  void hear(const records::MemberNews& news, const records::Target& target);
+  void hear(const records::MemberReport& news, const records::Target& target);
 
   // next() returns the client id and row of the member that gets the next message, or null if no
   // member has room. `topic` and `publisher` are those of the message.

@@ -16,7 +16,7 @@
 
 #include "base/result.h"
 #include "broker/records/command.h"
-#include "broker/records/member_news.h"
+#include "broker/records/member_report.h"
 #include "broker/records/message_record.h"
 #include "broker/shard/courier.h"
 #include "broker/shard/lanes.h"
@@ -187,15 +187,15 @@ class Shard {
   // Passes the message to the shard `to`, which may be this shard.
   void pass_on(const records::MessageRecord& message, ShardId to, bool later = false);
   // The next methods, in shard_members.cc, serve the shared groups of a cluster.
-  [[nodiscard]] static records::MemberNews::Kind standing_of(const DurableSession& session);
-  void tell_groups(const DurableSession& session, records::MemberNews::Kind kind);
+  [[nodiscard]] static records::MemberReport::Kind standing_of(const DurableSession& session);
+  void tell_groups(const DurableSession& session, records::MemberReport::Kind kind);
   // Informs the groups of each session whose queue has become full or is empty again.
   void tell_crowding();
   // On a single node, tells the homes of a session's groups whether its queue has room. The event
   // reaches them through the session's front.
   void tell_room(const DurableSession& session);
   void tell_group(const DurableSession& session, std::string_view filter,
-                  const records::SubscriptionRecord& options, records::MemberNews news,
+                  const records::SubscriptionRecord& options, records::MemberReport news,
                   bool later = false);
   // With `later`, a group gets the news in the next entry at the earliest, even in this shard.
   void tell_finished(bool later);

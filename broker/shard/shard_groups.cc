@@ -97,7 +97,7 @@ const DurableSession* Shard::free_member(const MessageRecord& message) {
     return nullptr;
   }
   tell_group(*session, message.target->filter, *options,
-             {.kind = records::MemberNews::Kind::kFinished, .finished = 1});
+             {.kind = records::MemberReport::Kind::kFinished, .finished = 1});
   return session;
 }
 

@@ -10,13 +10,13 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/records/member_news.h"
+#include "broker/records/member_report.h"
 #include "broker/shard/mutant.h"
 #include "broker/shard/shard.h"
 
 namespace godwit::shard {
 
-using records::MemberNews;
+using records::MemberReport;
 using records::MessageRecord;
 
 namespace {
@@ -32,11 +32,11 @@ constexpr std::uint64_t kUnclaimedBytesMax = std::uint64_t{16} << 20U;
 
 // --- in the shard of a member --------------------------------------------------------------------
 
-MemberNews::Kind Shard::standing_of(const DurableSession& session) {
-  return session.takes_shares() ? MemberNews::Kind::kConnected : MemberNews::Kind::kAway;
+MemberReport::Kind Shard::standing_of(const DurableSession& session) {
+  return session.takes_shares() ? MemberReport::Kind::kConnected : MemberReport::Kind::kAway;
 }
 
-void Shard::tell_groups(const DurableSession& session, MemberNews::Kind kind) {
+void Shard::tell_groups(const DurableSession& session, MemberReport::Kind kind) {
   for (const auto& [filter, options] : session.shared) {
     tell_group(session, filter, options, {.kind = kind});
   }
@@ -64,12 +64,12 @@ void Shard::tell_room(const DurableSession& session) {
 }
 
 void Shard::tell_group(const DurableSession& session, std::string_view filter,
-                       const records::SubscriptionRecord& options, MemberNews news, bool later) {
+                       const records::SubscriptionRecord& options, MemberReport news, bool later) {
   if (!options.group || options.qos == mqtt::Qos::kAtMostOnce) {
     return;
   }
-  if (options.is_barred && news.kind == MemberNews::Kind::kConnected) {
-    news.kind = MemberNews::Kind::kAway;  // The session stays a member.
+  if (options.is_barred && news.kind == MemberReport::Kind::kConnected) {
+    news.kind = MemberReport::Kind::kAway;  // The session stays a member.
   }
   news.shard = setup_.shard;
   news.window = std::min(session.row.receive_maximum, kWindowMax);
@@ -96,7 +96,7 @@ void Shard::tell_finished(bool later) {
                              : sessions_.subscription(*session, whose.second);
     if (options && !planted(Mutant::kFinishedNotTold)) {
       tell_group(*session, whose.second, *options,
-                 {.kind = MemberNews::Kind::kFinished, .finished = count}, later);
+                 {.kind = MemberReport::Kind::kFinished, .finished = count}, later);
     }
   }
 }
@@ -104,7 +104,7 @@ void Shard::tell_finished(bool later) {
 // --- in the shard of a group ---------------------------------------------------------------------
 
 void Shard::hear_of_member(const MessageRecord& message) {
-  const auto news = records::decode_member_news(message.payload);
+  const auto news = records::decode_member_report(message.payload);
   if (!news) {
     return;
   }

@@ -34,7 +34,7 @@ records::Former former_of(const DurableSession& there, const records::Open& next
 
 using records::Attachment;
 using records::Epoch;
-using records::MemberNews;
+using records::MemberReport;
 using records::ShardTime;
 
 // --- processes -----------------------------------------------------------------------------------
@@ -285,7 +285,7 @@ void Shard::end_connection(DurableSession& session, bool keeps_will) {
   session.row.will.reset();
   sessions_.attach(session, {});
   session.row.connection = {};
-  tell_groups(session, MemberNews::Kind::kAway);
+  tell_groups(session, MemberReport::Kind::kAway);
   if (planted(Mutant::kWindowEndsAtClose)) {
     session.window.clear();
   }
@@ -327,7 +327,7 @@ void Shard::end_session(DurableSession& session) {
   for (const records::Subscribe::One& one : sessions_.subscriptions(session)) {
     tell_route(session, one.filter, one.options, std::nullopt);
   }
-  tell_groups(session, MemberNews::Kind::kLeft);
+  tell_groups(session, MemberReport::Kind::kLeft);
   if (session.aside != nullptr) {
     sessions_.end(*std::exchange(session.aside, nullptr));
   }
@@ -408,7 +408,7 @@ void Shard::change_member(const DurableSession& session, std::string_view filter
     // The client may have closed its connection since it subscribed.
     tell_group(session, filter, *after, {.kind = standing_of(session)});
   } else if (before) {
-    tell_group(session, filter, *before, {.kind = MemberNews::Kind::kLeft});
+    tell_group(session, filter, *before, {.kind = MemberReport::Kind::kLeft});
   }
 }
 

@@ -111,7 +111,7 @@ void ShardServer::read_as_owner(NodeId from, records::PeerBatch& peer_batch) {
       replica(attach_reply.shard).lane().take_attach_reply(attach_reply.taken, answers_);
     }
   }
-  for (const records::LaneNews& news : peer_batch.lanes) {
+  for (const records::LaneStatus& news : peer_batch.lanes) {
     hear(news);
   }
   for (const records::ReadIndex& index : peer_batch.read_indexes) {
@@ -209,7 +209,7 @@ void ShardServer::hear(Answers::One one) {
   }
 }
 
-void ShardServer::hear(const records::LaneNews& news) {
+void ShardServer::hear(const records::LaneStatus& news) {
   if (records::is_shard_lane(news.lane)) {
     const ShardId source = records::shard_of(news.lane);
     ShardReplica* replica = leading_replica(source);
@@ -334,7 +334,7 @@ void ShardServer::tell(const AttachedProcess& attached_process, ThreadIndex to, 
 
 void ShardServer::tell_lane(ShardId by, const records::LaneId& lane, LaneSequence sequence,
                             bool is_taken) {
-  const records::LaneNews news{by, lane, sequence, is_taken};
+  const records::LaneStatus news{by, lane, sequence, is_taken};
   if (!records::is_shard_lane(lane)) {
     if (const AttachedProcess* attached_process = replica(by).attached_processes().find(lane)) {
       peer_sessions_.to(attached_process->node).lanes.push_back(news);

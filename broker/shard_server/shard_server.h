@@ -184,7 +184,7 @@ class ShardServer final : private replica::Transport,
   void read(NodeId from, records::PeerBatch& peer_batch);
   void read_as_owner(NodeId from, records::PeerBatch& peer_batch);
   void read_as_leader(NodeId from, records::PeerBatch& peer_batch);
-  void hear(const records::LaneNews& news);
+  void hear(const records::LaneStatus& news);
   void hear(Answers::One one);
   void rewind(Lane& lane, LaneSequence expected);
   // Returns null if the shard is not led here.

@@ -21,13 +21,14 @@ namespace godwit::peer {
 using Id = std::array<std::byte, 16>;
 
 // The feature levels from which streams carry pulses (frame.h) and nodes send progress notes
-// (broker/post). A node of level 1 would refuse both.
+// (broker/shard_server/transport). A node of level 1 would refuse both.
 inline constexpr std::uint32_t kPulseLevel = 2;
 inline constexpr std::uint32_t kProgressLevel = 2;
 // From this level on, replicas apply the leader's verdicts in an entry
 // (broker/shard_server/shard_replica.h).
 inline constexpr std::uint32_t kVerdictLevel = 3;
-// From this level on, a node that is late says so on the status stream (broker/post).
+// From this level on, a node that is late says so on the status stream
+// (broker/shard_server/transport).
 inline constexpr std::uint32_t kDelayLevel = 3;
 
 // The range of feature levels that a version of Godwit supports.

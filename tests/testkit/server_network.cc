@@ -136,7 +136,7 @@ void ServerNetwork::receive(std::size_t from, std::size_t to, ByteView bytes) {
   if (peer_batch) {
     server_at_(to)->receive(node_at(from), *std::move(peer_batch));
   } else if (has_changed_peer_batches_) {
-    server_at_(to)->unreachable(node_at(from));  // As broker/post does.
+    server_at_(to)->unreachable(node_at(from));  // As broker/shard_server/transport does.
   } else {
     problem_ = fmt::format("a letter is {}", records::name_of(peer_batch.error()));
   }

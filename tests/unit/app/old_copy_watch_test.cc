@@ -42,7 +42,7 @@ class OldCopyWatchTest : public testing::Test {
   }
   static int tell(Process& from, Process& to, std::uint64_t committed) {
     int notes = 0;
-    from.watch.tell(committed, [&](NodeId /*to*/, const post::ProgressNote& note) {
+    from.watch.tell(committed, [&](NodeId /*to*/, const transport::ProgressNote& note) {
       to.watch.hear({from.node, from.id, note});
       ++notes;
       return true;

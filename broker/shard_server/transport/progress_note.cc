@@ -1,10 +1,10 @@
-#include "broker/post/progress_note.h"
+#include "broker/shard_server/transport/progress_note.h"
 
 #include <algorithm>
 
 #include "base/big_endian.h"
 
-namespace godwit::post {
+namespace godwit::transport {
 
 Bytes encode(const ProgressNote& note) {
   Bytes bytes;
@@ -25,4 +25,4 @@ std::optional<ProgressNote> decode_progress_note(ByteView bytes) {
   return reader.ok() && reader.left() == 0 ? std::optional(note) : std::nullopt;
 }
 
-}  // namespace godwit::post
+}  // namespace godwit::transport

@@ -1,6 +1,6 @@
-#include "broker/post/probe.h"
+#include "broker/shard_server/transport/probe.h"
 
-namespace godwit::post {
+namespace godwit::transport {
 
 Probe::Probe(MetricSheet& sheet)
     : peer_batches_(&sheet.add({.kind = MetricKind::kCounter,
@@ -10,4 +10,4 @@ Probe::Probe(MetricSheet& sheet)
                               .name = "godwit_cluster_unreadable_total",
                               .help = "What came from other nodes and could not be read."})) {}
 
-}  // namespace godwit::post
+}  // namespace godwit::transport

@@ -6,7 +6,7 @@
 //                      reads chunk 1 ◄── heard: next ◄────── the other node
 //   shard server ◄── Way::ended ◄── heard: complete, or refused; its node is lost, or says nothing
 //
-// Owner: the PostOffice. Thread: any for `begin`, `heard` and `lost`; chunks are read on the
+// Owner: the PeerTransport. Thread: any for `begin`, `heard` and `lost`; chunks are read on the
 // courier's own thread.
 #pragma once
 
@@ -21,7 +21,7 @@
 #include "base/time.h"
 #include "broker/shard_server/peers.h"
 
-namespace godwit::post {
+namespace godwit::transport {
 
 // ChunkWord is the receiver's reply to a chunk.
 enum class ChunkWord : std::uint8_t { kNext = 1, kComplete, kRefused };
@@ -106,4 +106,4 @@ class SnapshotCourier {
   ThreadRunner thread_;
 };
 
-}  // namespace godwit::post
+}  // namespace godwit::transport

@@ -12,7 +12,7 @@
 #include "base/bytes.h"
 #include "cluster/peer/hello.h"
 
-namespace godwit::post {
+namespace godwit::transport {
 
 struct ProgressNote {
   std::uint64_t at_start = 0;   // The sender's logs had this many entries when its process started.
@@ -28,4 +28,4 @@ struct ProgressNote {
 // Returns nothing if the bytes are not a note.
 [[nodiscard]] std::optional<ProgressNote> decode_progress_note(ByteView bytes);
 
-}  // namespace godwit::post
+}  // namespace godwit::transport

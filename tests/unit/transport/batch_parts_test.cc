@@ -1,10 +1,10 @@
-#include "broker/post/batch_parts.h"
+#include "broker/shard_server/transport/batch_parts.h"
 
 #include <gtest/gtest.h>
 
 #include <vector>
 
-namespace godwit::post {
+namespace godwit::transport {
 namespace {
 
 struct Part {
@@ -90,4 +90,4 @@ TEST(BatchParts, refuse_unknown_kinds_and_endless_peer_batches) {
 }
 
 }  // namespace
-}  // namespace godwit::post
+}  // namespace godwit::transport

@@ -1,9 +1,9 @@
-#include "broker/post/snapshot_courier.h"
+#include "broker/shard_server/transport/snapshot_courier.h"
 
 #include <algorithm>
 #include <utility>
 
-namespace godwit::post {
+namespace godwit::transport {
 namespace {
 
 // The thread checks the deadlines at this interval while a transfer runs.
@@ -57,11 +57,11 @@ void SnapshotCourier::run() {
 
 bool SnapshotCourier::take(std::vector<Event>& events) {
   std::unique_lock lock(mutex_);
-  const auto has_news = [&] { return stopping_ || !events_.empty(); };
+  const auto has_events = [&] { return stopping_ || !events_.empty(); };
   if (transfers_.empty()) {
-    wake_.wait(lock, has_news);
+    wake_.wait(lock, has_events);
   } else {
-    wake_.wait_for(lock, kLookInterval, has_news);
+    wake_.wait_for(lock, kLookInterval, has_events);
   }
   events.swap(events_);
   return !stopping_;
@@ -137,4 +137,4 @@ void SnapshotCourier::end(Transfers::iterator transfer, bool arrived) {
   transfers_.erase(transfer);
 }
 
-}  // namespace godwit::post
+}  // namespace godwit::transport

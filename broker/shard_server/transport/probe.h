@@ -6,7 +6,7 @@
 
 #include "base/metrics.h"
 
-namespace godwit::post {
+namespace godwit::transport {
 
 class Probe {
  public:
@@ -20,4 +20,4 @@ class Probe {
   Metric* unreadable_;
 };
 
-}  // namespace godwit::post
+}  // namespace godwit::transport

@@ -10,7 +10,7 @@
 #include "base/bytes.h"
 #include "base/result.h"
 
-namespace godwit::post {
+namespace godwit::transport {
 
 // These are the kinds of frames on the data stream.
 enum class PartKind : std::uint16_t { kOnly = 1, kFirst, kNext, kLast };
@@ -58,4 +58,4 @@ class BatchParts {
   Bytes joined_;  // The last peer batch that had several parts.
 };
 
-}  // namespace godwit::post
+}  // namespace godwit::transport

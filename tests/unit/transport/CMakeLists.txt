@@ -1,9 +1,9 @@
 set(sources batch_parts_test.cc)
 # Debian's gRPC is not built for the thread sanitizer (tests/unit/peer).
 if(NOT GODWIT_SANITIZE MATCHES "thread")
-  list(APPEND sources post_office_test.cc ../peer/leaks.cc)
+  list(APPEND sources peer_transport_test.cc ../peer/leaks.cc)
 endif()
-add_room_test(post
+add_room_test(transport
   SOURCES ${sources}
   MAY_USE base records storage raft replica shard_server peer
   PACKAGES fmt::fmt)

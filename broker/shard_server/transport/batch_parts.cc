@@ -1,8 +1,8 @@
-#include "broker/post/batch_parts.h"
+#include "broker/shard_server/transport/batch_parts.h"
 
 #include <utility>
 
-namespace godwit::post {
+namespace godwit::transport {
 
 Result<std::optional<ByteView>, BatchParts::Fault> BatchParts::join(std::uint16_t kind,
                                                                     ByteView part) {
@@ -40,4 +40,4 @@ Result<std::optional<ByteView>, BatchParts::Fault> BatchParts::join(std::uint16_
   return ByteView(joined_);
 }
 
-}  // namespace godwit::post
+}  // namespace godwit::transport

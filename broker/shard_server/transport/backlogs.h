@@ -12,7 +12,7 @@
 
 #include "base/ids.h"
 
-namespace godwit::post {
+namespace godwit::transport {
 
 class Backlogs {
  public:
@@ -51,4 +51,4 @@ class Backlogs {
   std::map<NodeId, Stream> streams_;  // Guarded by mutex_.
 };
 
-}  // namespace godwit::post
+}  // namespace godwit::transport

@@ -1,7 +1,7 @@
 // Sends a shard server's output to other nodes and decodes their input. Start reading the room
 // here.
 //
-//   PostOffice post({news, clock, metrics}, {});        // The receiver of the node's Peers.
+//   PeerTransport post({news, clock, metrics}, {});        // The receiver of the node's Peers.
 //   post.open(*peers);                                  // Before they connect to anybody.
 //   post.send(host.take_to_peers());                    // Each turn.
 //
@@ -13,34 +13,34 @@
 
 #include "base/log.h"
 #include "base/metrics.h"
-#include "broker/post/backlogs.h"
-#include "broker/post/batch_parts.h"
-#include "broker/post/news.h"
-#include "broker/post/probe.h"
-#include "broker/post/snapshot_courier.h"
 #include "broker/shard_server/peers.h"
+#include "broker/shard_server/transport/backlogs.h"
+#include "broker/shard_server/transport/batch_parts.h"
+#include "broker/shard_server/transport/peer_event.h"
+#include "broker/shard_server/transport/probe.h"
+#include "broker/shard_server/transport/snapshot_courier.h"
 #include "cluster/peer/receiver.h"
 #include "cluster/peer/sender.h"
 
-namespace godwit::post {
+namespace godwit::transport {
 
-struct PostSettings {
+struct TransportSettings {
   std::uint16_t shard_count = 0;  // Number of shards in the cluster.
   // The other node must write a chunk of a snapshot within this time.
   Duration chunk_deadline = std::chrono::minutes(1);
 };
 
-class PostOffice final : public peer::Receiver, private SnapshotCourier::Way {
+class PeerTransport final : public peer::Receiver, private SnapshotCourier::Way {
  public:
-  // The ports outlive the PostOffice. `metrics` belongs to the peer thread.
+  // The ports outlive the PeerTransport. `metrics` belongs to the peer thread.
   struct Ports {
-    NewsReceiver& news;
+    PeerEventReceiver& event;
     const Clock& clock;
     MetricSheet& metrics;
     LogSink& log;
   };
-  PostOffice(const Ports& ports, const PostSettings& settings)
-      : news_(ports.news),
+  PeerTransport(const Ports& ports, const TransportSettings& settings)
+      : events_(ports.event),
         shard_count_(settings.shard_count),
         probe_(ports.metrics),
         log_(ports.log),
@@ -81,14 +81,14 @@ class PostOffice final : public peer::Receiver, private SnapshotCourier::Way {
   [[nodiscard]] bool send_word(NodeId to, replica::SnapshotId snapshot, ChunkWord word);
 
   // Each of these returns false if the data cannot be decoded.
-  [[nodiscard]] bool read(const peer::Received& received, std::vector<News>& news);
+  [[nodiscard]] bool read(const peer::Received& received, std::vector<PeerEvent>& event);
   [[nodiscard]] bool read_peer_batch(NodeId from, const peer::Frame& frame,
-                                     std::vector<News>& news);
+                                     std::vector<PeerEvent>& event);
   [[nodiscard]] bool read_status(const peer::Received& received, const peer::Frame& frame,
-                                 std::vector<News>& news);
+                                 std::vector<PeerEvent>& event);
   [[nodiscard]] bool read_word(NodeId from, const peer::Frame& frame);
 
-  NewsReceiver& news_;
+  PeerEventReceiver& events_;
   const std::uint16_t shard_count_;
   Probe probe_;
   const Log log_;
@@ -98,4 +98,4 @@ class PostOffice final : public peer::Receiver, private SnapshotCourier::Way {
   SnapshotCourier courier_;
 };
 
-}  // namespace godwit::post
+}  // namespace godwit::transport

@@ -17,7 +17,7 @@
 
 namespace godwit::records {
 
-struct MemberNews {
+struct MemberReport {
   enum class Kind : std::uint8_t {
     kConnected = 1,  // The member takes messages from now on.
     kAway = 2,       // The member takes no more messages, but stays in the group.
@@ -33,11 +33,11 @@ struct MemberNews {
   std::uint64_t queue_bytes_max = 0;
   // This field belongs to kFinished.
   std::uint32_t finished = 0;
-  friend bool operator==(const MemberNews&, const MemberNews&) = default;
+  friend bool operator==(const MemberReport&, const MemberReport&) = default;
 };
 
-[[nodiscard]] Bytes encode(const MemberNews& news);
+[[nodiscard]] Bytes encode(const MemberReport& news);
 // Returns nothing if the payload is malformed or comes from a later version.
-[[nodiscard]] std::optional<MemberNews> decode_member_news(ByteView payload);
+[[nodiscard]] std::optional<MemberReport> decode_member_report(ByteView payload);
 
 }  // namespace godwit::records

@@ -1,5 +1,5 @@
-// News carries data from other nodes, and the outcomes of sends, to the shard server's thread. The
-// comment beside each type names the function of shard_server::ShardServer that handles it.
+// PeerEvent carries data from other nodes, and the outcomes of sends, to the shard server's thread.
+// The comment beside each type names the function of shard_server::ShardServer that handles it.
 #pragma once
 
 #include <cstdint>
@@ -7,14 +7,14 @@
 #include <variant>
 #include <vector>
 
-#include "broker/post/progress_note.h"
 #include "broker/records/peer_batch.h"
+#include "broker/shard_server/transport/progress_note.h"
 #include "cluster/peer/hello.h"
 #include "cluster/raft/ids.h"
 #include "cluster/replica/snapshot_chunk.h"
 #include "cluster/replica/transport.h"
 
-namespace godwit::post {
+namespace godwit::transport {
 
 struct FrameFrom {  // receive
   NodeId node;
@@ -24,7 +24,7 @@ struct BatchFrom {  // receive
   NodeId node;
   records::PeerBatch peer_batch;
 };
-struct ChunkFrom {  // receive_chunk; on refusal PostOffice::refuse
+struct ChunkFrom {  // receive_chunk; on refusal PeerTransport::refuse
   NodeId node;
   Bytes chunk;
 };
@@ -49,19 +49,19 @@ struct SnapshotSent {  // snapshot_sent
   raft::ReplicaId to;
   std::optional<raft::LogPosition> sent;  // Empty if the snapshot did not arrive.
 };
-using News = std::variant<FrameFrom, BatchFrom, ChunkFrom, Met, ProgressFrom, Unreachable, Delayed,
-                          SnapshotSent>;
+using PeerEvent = std::variant<FrameFrom, BatchFrom, ChunkFrom, Met, ProgressFrom, Unreachable,
+                               Delayed, SnapshotSent>;
 
 // Thread: the peer thread, the courier's thread and the shard server's thread call it. It must not
 // block.
-class NewsReceiver {
+class PeerEventReceiver {
  public:
-  virtual ~NewsReceiver() = default;
+  virtual ~PeerEventReceiver() = default;
   // While this returns false, incoming data waits at its sender. Events that must not be lost are
   // still reported.
   [[nodiscard]] virtual bool has_room() const = 0;
   // Takes the news in order.
-  virtual void hear(std::vector<News> news) = 0;
+  virtual void hear(std::vector<PeerEvent> event) = 0;
 };
 
-}  // namespace godwit::post
+}  // namespace godwit::transport

@@ -1,8 +1,8 @@
-#include "broker/records/member_news.h"
+#include "broker/records/member_report.h"
 
 namespace godwit::records {
 
-Bytes encode(const MemberNews& news) {
+Bytes encode(const MemberReport& news) {
   Bytes bytes;
   put_big_endian(bytes, static_cast<std::uint64_t>(news.kind), 1);
   put_big_endian(bytes, news.shard.value(), 2);
@@ -14,9 +14,9 @@ Bytes encode(const MemberNews& news) {
   return bytes;
 }
 
-std::optional<MemberNews> decode_member_news(ByteView payload) {
+std::optional<MemberReport> decode_member_report(ByteView payload) {
   BigEndianReader reader(payload);
-  MemberNews news;
+  MemberReport news;
   const std::uint64_t kind = reader.number(1);
   news.shard = ShardId(static_cast<std::uint16_t>(reader.number(2)));
   news.window = static_cast<std::uint16_t>(reader.number(2));
@@ -29,7 +29,7 @@ std::optional<MemberNews> decode_member_news(ByteView payload) {
   if (!reader.ok() || reader.left() > 0 || !makes_sense) {
     return std::nullopt;
   }
-  news.kind = static_cast<MemberNews::Kind>(kind);
+  news.kind = static_cast<MemberReport::Kind>(kind);
   news.strategy = static_cast<mqtt::ShareStrategy>(strategy);
   return news;
 }

@@ -1,5 +1,5 @@
 // Two post offices with real streams between them.
-#include "broker/post/post_office.h"
+#include "broker/shard_server/transport/peer_transport.h"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -17,7 +17,7 @@
 #include "cluster/replica/rows.h"
 #include "storage/memory_store.h"
 
-namespace godwit::post {
+namespace godwit::transport {
 namespace {
 
 constexpr auto kPatience = std::chrono::seconds(30);
@@ -55,29 +55,30 @@ class MovedClock final : public Clock {
 };
 
 // A node without a shard server: the test says what that would, and hears what it would.
-class Node final : NewsReceiver, Clock, Random, LogSink {
+class Node final : PeerEventReceiver, Clock, Random, LogSink {
  public:
   explicit Node(std::uint8_t number)
-      : id_(number), post_({*this, post_clock_, post_metrics_, *this}, {.shard_count = kShards}) {
+      : id_(number),
+        transport_({*this, transport_clock_, transport_metrics_, *this}, {.shard_count = kShards}) {
     auto started =
-        peer::Peers::start(settings_of(number), {post_, *this, *this, *this, peer_metrics_});
+        peer::Peers::start(settings_of(number), {transport_, *this, *this, *this, peer_metrics_});
     if (!started) {
       ADD_FAILURE() << started.error().text;
     }
     peers_ = *std::move(started);
-    post_.open(*peers_);
+    transport_.open(*peers_);
   }
   ~Node() override {
     peers_->stop();
-    post_.close();
+    transport_.close();
   }
 
   [[nodiscard]] NodeId id() const { return id_; }
   [[nodiscard]] const std::string& address() const { return peers_->address(); }
   void connect(const std::vector<std::string>& addresses) { peers_->connect(addresses); }
-  [[nodiscard]] PostOffice& post() { return post_; }
+  [[nodiscard]] PeerTransport& post() { return transport_; }
   void stop_reading() { has_room_ = false; }
-  void let_pass(Duration time) { post_clock_.move(time); }
+  void let_pass(Duration time) { transport_clock_.move(time); }
 
   // The next news of this kind; others before it are passed over.
   template <class One>
@@ -104,11 +105,11 @@ class Node final : NewsReceiver, Clock, Random, LogSink {
     for (;;) {
       shard_server::ToPeers attach_request;
       attach_request.peer_batches.push_back({other.id(), {.number = 99}});
-      post_.send(std::move(attach_request));
+      transport_.send(std::move(attach_request));
       std::unique_lock lock(other.mutex_);
       if (other.changed_.wait_for(lock, std::chrono::milliseconds(20), [&] {
-            return std::ranges::any_of(other.heard_, [](const News& news) {
-              return std::holds_alternative<BatchFrom>(news);
+            return std::ranges::any_of(other.heard_, [](const PeerEvent& event) {
+              return std::holds_alternative<BatchFrom>(event);
             });
           })) {
         return;
@@ -122,9 +123,9 @@ class Node final : NewsReceiver, Clock, Random, LogSink {
 
  private:
   [[nodiscard]] bool has_room() const override { return has_room_; }
-  void hear(std::vector<News> news) override {
+  void hear(std::vector<PeerEvent> event) override {
     const std::lock_guard lock(mutex_);
-    for (News& one : news) {
+    for (PeerEvent& one : event) {
       heard_.push_back(std::move(one));
     }
     changed_.notify_all();
@@ -139,19 +140,19 @@ class Node final : NewsReceiver, Clock, Random, LogSink {
 
   const NodeId id_;
   MetricSheet peer_metrics_;
-  MetricSheet post_metrics_;
-  MovedClock post_clock_;
+  MetricSheet transport_metrics_;
+  MovedClock transport_clock_;
   std::atomic<bool> has_room_ = true;
   std::mutex mutex_;
   std::condition_variable changed_;
-  std::deque<News> heard_;  // Guarded by mutex_.
-  PostOffice post_;
+  std::deque<PeerEvent> heard_;  // Guarded by mutex_.
+  PeerTransport transport_;
   std::unique_ptr<peer::Peers> peers_;
 };
 
-class PostOfficeTest : public testing::Test {
+class PeerTransportTest : public testing::Test {
  protected:
-  PostOfficeTest() {
+  PeerTransportTest() {
     const std::vector<std::string> addresses = {one_.address(), other_.address()};
     one_.connect(addresses);
     other_.connect(addresses);
@@ -173,7 +174,7 @@ class PostOfficeTest : public testing::Test {
   Node other_{2};
 };
 
-TEST_F(PostOfficeTest, brings_peer_batches_in_order_however_long_they_are) {
+TEST_F(PeerTransportTest, brings_peer_batches_in_order_however_long_they_are) {
   shard_server::ToPeers said;
   for (const std::size_t size : {std::size_t{5}, std::size_t{5'000'000}, std::size_t{6}}) {
     records::PeerBatch peer_batch{.number = size};
@@ -190,7 +191,7 @@ TEST_F(PostOfficeTest, brings_peer_batches_in_order_however_long_they_are) {
 }
 
 // More than a batch takes goes in several.
-TEST_F(PostOfficeTest, brings_messages_of_groups) {
+TEST_F(PeerTransportTest, brings_messages_of_groups) {
   constexpr std::uint32_t kGroups = 5;
   shard_server::ToPeers said;
   for (std::uint32_t group = 1; group <= kGroups; ++group) {
@@ -211,7 +212,7 @@ TEST_F(PostOfficeTest, brings_messages_of_groups) {
   }
 }
 
-TEST_F(PostOfficeTest, brings_a_progress_note_with_the_process_of_its_sender) {
+TEST_F(PeerTransportTest, brings_a_progress_note_with_the_process_of_its_sender) {
   const ProgressNote note{
       .at_start = 1, .committed = 2, .old_process = {std::byte{3}}, .old_had = 4};
   ASSERT_TRUE(one_.post().send_progress(other_.id(), note));
@@ -229,7 +230,7 @@ TEST(ProgressNote, is_refused_if_it_is_too_short_or_too_long) {
   EXPECT_EQ(decode_progress_note(bytes), std::nullopt);
 }
 
-TEST_F(PostOfficeTest, tells_who_cannot_be_reached) {
+TEST_F(PeerTransportTest, tells_who_cannot_be_reached) {
   shard_server::ToPeers said;
   said.peer_batches.push_back({NodeId(9), {.number = 1}});
   one_.post().send(std::move(said));
@@ -238,9 +239,9 @@ TEST_F(PostOfficeTest, tells_who_cannot_be_reached) {
 
 // --- states --------------------------------------------------------------------------------------
 
-class SnapshotPostTest : public PostOfficeTest {
+class SnapshotTransportTest : public PeerTransportTest {
  protected:
-  SnapshotPostTest() {
+  SnapshotTransportTest() {
     storage::Batch batch;
     replica::put_state(batch, kGroup,
                        {.generation = 1, .applied = meta(), .log_first = kLast.index});
@@ -265,7 +266,7 @@ class SnapshotPostTest : public PostOfficeTest {
   storage::MemoryStore store_;
 };
 
-TEST_F(SnapshotPostTest, brings_the_next_chunk_when_the_last_was_taken) {
+TEST_F(SnapshotTransportTest, brings_the_next_chunk_when_the_last_was_taken) {
   send_state();
   const auto first = other_.wait_for<ChunkFrom>();
   ASSERT_EQ(replica::read_chunk(first.chunk)->kind, replica::ChunkKind::kBegin);
@@ -279,23 +280,23 @@ TEST_F(SnapshotPostTest, brings_the_next_chunk_when_the_last_was_taken) {
   EXPECT_EQ(sent.sent, kLast);
 }
 
-TEST_F(SnapshotPostTest, ends_a_snapshot_that_is_refused) {
+TEST_F(SnapshotTransportTest, ends_a_snapshot_that_is_refused) {
   send_state();
   other_.post().refuse(other_.wait_for<ChunkFrom>());
   EXPECT_EQ(one_.wait_for<SnapshotSent>().sent, std::nullopt);
 }
 
 // Its word may be lost, and the way there not.
-TEST_F(SnapshotPostTest, ends_a_snapshot_of_which_nobody_says_a_word) {
+TEST_F(SnapshotTransportTest, ends_a_snapshot_of_which_nobody_says_a_word) {
   send_state();
   static_cast<void>(other_.wait_for<ChunkFrom>());
-  one_.let_pass(PostSettings().chunk_deadline);
+  one_.let_pass(TransportSettings().chunk_deadline);
   EXPECT_EQ(one_.wait_for<SnapshotSent>().sent, std::nullopt);
 }
 
 // On a slow link the chunks of many shards wait behind each other.
-TEST_F(SnapshotPostTest, keeps_a_snapshot_that_waits_while_another_one_moves) {
-  const Duration most = PostSettings().chunk_deadline * 2 / 3;
+TEST_F(SnapshotTransportTest, keeps_a_snapshot_that_waits_while_another_one_moves) {
+  const Duration most = TransportSettings().chunk_deadline * 2 / 3;
   send_state(replica::SnapshotId(5));
   const auto moving = other_.wait_for<ChunkFrom>();
   send_state(replica::SnapshotId(6));
@@ -310,7 +311,7 @@ TEST_F(SnapshotPostTest, keeps_a_snapshot_that_waits_while_another_one_moves) {
   EXPECT_EQ(one_.wait_for<SnapshotSent>().sent, kLast);
 }
 
-TEST_F(SnapshotPostTest, ends_a_snapshot_whose_chunk_could_not_be_read) {
+TEST_F(SnapshotTransportTest, ends_a_snapshot_whose_chunk_could_not_be_read) {
   send_state();
   auto chunk = other_.wait_for<ChunkFrom>();
   chunk.chunk.back() ^= std::byte{1};
@@ -318,7 +319,7 @@ TEST_F(SnapshotPostTest, ends_a_snapshot_whose_chunk_could_not_be_read) {
   EXPECT_EQ(one_.wait_for<SnapshotSent>().sent, std::nullopt);
 }
 
-TEST_F(PostOfficeTest, announces_a_delay_only_if_the_node_is_late_or_entries_pile_up) {
+TEST_F(PeerTransportTest, announces_a_delay_only_if_the_node_is_late_or_entries_pile_up) {
   EXPECT_FALSE(one_.post().announce_delay(false));
   EXPECT_TRUE(one_.post().announce_delay(true));
   EXPECT_EQ(other_.wait_for<Delayed>().node, one_.id());
@@ -334,4 +335,4 @@ TEST_F(PostOfficeTest, announces_a_delay_only_if_the_node_is_late_or_entries_pil
 }
 
 }  // namespace
-}  // namespace godwit::post
+}  // namespace godwit::transport

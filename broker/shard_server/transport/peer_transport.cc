@@ -1,4 +1,4 @@
-#include "broker/post/post_office.h"
+#include "broker/shard_server/transport/peer_transport.h"
 
 #include <algorithm>
 #include <set>
@@ -10,7 +10,7 @@
 #include "cluster/replica/message_codec.h"
 #include "cluster/replica/snapshot_chunk.h"
 
-namespace godwit::post {
+namespace godwit::transport {
 
 using peer::StreamKind;
 
@@ -25,26 +25,26 @@ constexpr std::uint16_t kDelayNote = 3;  // It has no body.
 // Outcomes name the node and the stream. On the raft stream the token is the size of the send.
 constexpr peer::SendToken kNoToken;
 
-void tell_unreachable(const std::set<NodeId>& nodes, NewsReceiver& receiver) {
-  std::vector<News> news;
+void tell_unreachable(const std::set<NodeId>& nodes, PeerEventReceiver& receiver) {
+  std::vector<PeerEvent> event;
   for (const NodeId node : nodes) {
-    news.emplace_back(Unreachable{node});
+    event.emplace_back(Unreachable{node});
   }
-  if (!news.empty()) {
-    receiver.hear(std::move(news));
+  if (!event.empty()) {
+    receiver.hear(std::move(event));
   }
 }
 
 }  // namespace
 
-void PostOffice::open(peer::Sender& sender) {
+void PeerTransport::open(peer::Sender& sender) {
   sender_ = &sender;
   courier_.start();
 }
 
 // --- out -----------------------------------------------------------------------------------------
 
-void PostOffice::send(shard_server::ToPeers to_peers) {
+void PeerTransport::send(shard_server::ToPeers to_peers) {
   std::set<NodeId> lost;
   for (const auto& [to, frame] : to_peers.frames) {
     if (!send_frame(to, frame)) {
@@ -66,22 +66,22 @@ void PostOffice::send(shard_server::ToPeers to_peers) {
       lost.insert(taken.from);
     }
   }
-  tell_unreachable(lost, news_);
+  tell_unreachable(lost, events_);
 }
 
-void PostOffice::refuse(const ChunkFrom& chunk) {
+void PeerTransport::refuse(const ChunkFrom& chunk) {
   const auto read = replica::read_chunk(chunk.chunk);
   const auto snapshot = read ? read->snapshot : replica::SnapshotId();
   if (!send_word(chunk.node, snapshot, ChunkWord::kRefused)) {
-    tell_unreachable({chunk.node}, news_);
+    tell_unreachable({chunk.node}, events_);
   }
 }
 
-bool PostOffice::send_progress(NodeId to, const ProgressNote& note) {
+bool PeerTransport::send_progress(NodeId to, const ProgressNote& note) {
   return post(to, StreamKind::kStatus, kProgressNote, encode(note));
 }
 
-bool PostOffice::announce_delay(bool is_late) {
+bool PeerTransport::announce_delay(bool is_late) {
   bool has_told = false;
   for (const NodeId node : backlogs_.at_least(is_late ? 0 : Backlogs::kLongBytes)) {
     has_told = post(node, StreamKind::kStatus, kDelayNote, {}) || has_told;
@@ -89,13 +89,13 @@ bool PostOffice::announce_delay(bool is_late) {
   return has_told;
 }
 
-bool PostOffice::post(NodeId to, StreamKind stream, std::uint16_t kind, ByteView body) {
+bool PeerTransport::post(NodeId to, StreamKind stream, std::uint16_t kind, ByteView body) {
   peer::Frames frames;
   frames.add({.kind = kind}, body);
   return sender_->send(to, stream, kNoToken, frames);
 }
 
-bool PostOffice::send_frame(NodeId to, const replica::Frame& frame) {
+bool PeerTransport::send_frame(NodeId to, const replica::Frame& frame) {
   peer::Frames frames;
   for (const raft::Message& message : frame.messages) {
     peer::add_message(message, frames);
@@ -110,7 +110,7 @@ bool PostOffice::send_frame(NodeId to, const replica::Frame& frame) {
   return frames.empty() || send_messages(to, frames);
 }
 
-bool PostOffice::send_messages(NodeId to, peer::Frames& frames) {
+bool PeerTransport::send_messages(NodeId to, peer::Frames& frames) {
   const std::size_t bytes = frames.size_bytes();
   backlogs_.add(to, static_cast<std::int64_t>(bytes));  // The outcome may come at once.
   const bool goes_out = sender_->send(to, StreamKind::kRaft, peer::SendToken(bytes), frames);
@@ -120,37 +120,37 @@ bool PostOffice::send_messages(NodeId to, peer::Frames& frames) {
   return goes_out;
 }
 
-bool PostOffice::send_peer_batch(shard_server::BatchTo peer_batch) {
+bool PeerTransport::send_peer_batch(shard_server::BatchTo peer_batch) {
   const Bytes bytes = records::encode(std::move(peer_batch.peer_batch));
   return BatchParts::cut(bytes, [&](PartKind kind, ByteView part) {
     return post(peer_batch.to, StreamKind::kData, static_cast<std::uint16_t>(kind), part);
   });
 }
 
-bool PostOffice::send_word(NodeId to, replica::SnapshotId snapshot, ChunkWord word) {
+bool PeerTransport::send_word(NodeId to, replica::SnapshotId snapshot, ChunkWord word) {
   Bytes body;
   put_big_endian(body, snapshot.value(), 8);
   put_big_endian(body, static_cast<std::uint64_t>(word), 1);
   return post(to, StreamKind::kStatus, kChunkWord, body);
 }
 
-bool PostOffice::send_chunk(NodeId to, ByteView chunk) {
+bool PeerTransport::send_chunk(NodeId to, ByteView chunk) {
   return post(to, StreamKind::kSnapshot, kChunk, chunk);
 }
 
-void PostOffice::ended(const shard_server::SnapshotToSend& snapshot, bool arrived) {
-  std::vector<News> news;
-  news.emplace_back(SnapshotSent{snapshot.id, snapshot.group, snapshot.replica,
-                                 arrived ? std::optional(snapshot.last) : std::nullopt});
-  news_.hear(std::move(news));
+void PeerTransport::ended(const shard_server::SnapshotToSend& snapshot, bool arrived) {
+  std::vector<PeerEvent> event;
+  event.emplace_back(SnapshotSent{snapshot.id, snapshot.group, snapshot.replica,
+                                  arrived ? std::optional(snapshot.last) : std::nullopt});
+  events_.hear(std::move(event));
 }
 
 // The log is rate-limited because the transfer is retried as long as the other node needs it.
-void PostOffice::unreadable(const storage::StorageError& error) {
+void PeerTransport::unreadable(const storage::StorageError& error) {
   log_.client_event(LogLevel::kError, "snapshot_unreadable", {{"problem", error.text}});
 }
 
-void PostOffice::sent(const std::vector<peer::Sent>& outcomes) {
+void PeerTransport::sent(const std::vector<peer::Sent>& outcomes) {
   std::set<NodeId> lost;
   for (const peer::Sent& one : outcomes) {
     if (one.stream == StreamKind::kRaft) {
@@ -165,49 +165,50 @@ void PostOffice::sent(const std::vector<peer::Sent>& outcomes) {
       lost.insert(one.to);
     }
   }
-  tell_unreachable(lost, news_);
+  tell_unreachable(lost, events_);
 }
 
 // --- in ------------------------------------------------------------------------------------------
 
-bool PostOffice::receive(peer::Received& received) {
-  if (!news_.has_room()) {
+bool PeerTransport::receive(peer::Received& received) {
+  if (!events_.has_room()) {
     return false;
   }
-  std::vector<News> news;
-  if (!read(received, news)) {
+  std::vector<PeerEvent> event;
+  if (!read(received, event)) {
     // The sender or this node is faulty. The input is discarded, and both begin a new peer session.
     probe_.was_unreadable();
-    news.clear();
-    news.emplace_back(Unreachable{received.from});
+    event.clear();
+    event.emplace_back(Unreachable{received.from});
   }
-  if (!news.empty()) {
-    news_.hear(std::move(news));
+  if (!event.empty()) {
+    events_.hear(std::move(event));
   }
   return true;
 }
 
-bool PostOffice::read(const peer::Received& received, std::vector<News>& news) {
+bool PeerTransport::read(const peer::Received& received, std::vector<PeerEvent>& event) {
   if (received.stream == StreamKind::kRaft) {
     auto frame = peer::read_messages(received.frames);
     if (frame) {
-      news.emplace_back(FrameFrom{received.from, *std::move(frame)});
+      event.emplace_back(FrameFrom{received.from, *std::move(frame)});
     }
     return frame.has_value();
   }
   return std::ranges::all_of(received.frames, [&](const peer::Frame& frame) {
     if (received.stream == StreamKind::kData) {
-      return read_peer_batch(received.from, frame, news);
+      return read_peer_batch(received.from, frame, event);
     }
     if (received.stream == StreamKind::kStatus) {
-      return read_status(received, frame, news);
+      return read_status(received, frame, event);
     }
-    news.emplace_back(ChunkFrom{received.from, Bytes(frame.body.begin(), frame.body.end())});
+    event.emplace_back(ChunkFrom{received.from, Bytes(frame.body.begin(), frame.body.end())});
     return frame.header.kind == kChunk;
   });
 }
 
-bool PostOffice::read_peer_batch(NodeId from, const peer::Frame& frame, std::vector<News>& news) {
+bool PeerTransport::read_peer_batch(NodeId from, const peer::Frame& frame,
+                                    std::vector<PeerEvent>& event) {
   const auto whole = peer_batches_[from].join(frame.header.kind, frame.body);
   if (!whole || !*whole) {
     return whole.has_value();
@@ -217,14 +218,14 @@ bool PostOffice::read_peer_batch(NodeId from, const peer::Frame& frame, std::vec
     return false;
   }
   probe_.peer_batch_received();
-  news.emplace_back(BatchFrom{from, *std::move(peer_batch)});
+  event.emplace_back(BatchFrom{from, *std::move(peer_batch)});
   return true;
 }
 
-bool PostOffice::read_status(const peer::Received& received, const peer::Frame& frame,
-                             std::vector<News>& news) {
+bool PeerTransport::read_status(const peer::Received& received, const peer::Frame& frame,
+                                std::vector<PeerEvent>& event) {
   if (frame.header.kind == kDelayNote) {
-    news.emplace_back(Delayed{received.from});
+    event.emplace_back(Delayed{received.from});
     return frame.body.empty();
   }
   if (frame.header.kind != kProgressNote) {
@@ -232,12 +233,12 @@ bool PostOffice::read_status(const peer::Received& received, const peer::Frame& 
   }
   const auto note = decode_progress_note(frame.body);
   if (note) {
-    news.emplace_back(ProgressFrom{received.from, received.process, *note});
+    event.emplace_back(ProgressFrom{received.from, received.process, *note});
   }
   return note.has_value();
 }
 
-bool PostOffice::read_word(NodeId from, const peer::Frame& frame) {
+bool PeerTransport::read_word(NodeId from, const peer::Frame& frame) {
   BigEndianReader reader(frame.body);
   const replica::SnapshotId snapshot(reader.number(8));
   const std::uint64_t word = reader.number(1);
@@ -250,18 +251,18 @@ bool PostOffice::read_word(NodeId from, const peer::Frame& frame) {
   return is_word;
 }
 
-void PostOffice::peer_up(const peer::Identity& peer, std::uint32_t level) {
+void PeerTransport::peer_up(const peer::Identity& peer, std::uint32_t level) {
   backlogs_.set_listens(peer.node, level >= peer::kDelayLevel);
-  std::vector<News> news;
-  news.emplace_back(Met{peer, level});
-  news_.hear(std::move(news));
+  std::vector<PeerEvent> event;
+  event.emplace_back(Met{peer, level});
+  events_.hear(std::move(event));
 }
 
-void PostOffice::peer_down(const peer::Identity& peer) {
+void PeerTransport::peer_down(const peer::Identity& peer) {
   peer_batches_.erase(peer.node);
   backlogs_.set_listens(peer.node, false);
   courier_.lost(peer.node);
-  tell_unreachable({peer.node}, news_);
+  tell_unreachable({peer.node}, events_);
 }
 
-}  // namespace godwit::post
+}  // namespace godwit::transport
