@@ -21,7 +21,7 @@ Shard::Shard(const ShardSetup& setup, const storage::Reader& reader)
       reader_(reader),
       bodies_(keys_, reader_, writer_, setup.bodies),
       sessions_(setup.hash_key, keys_, reader_, writer_),
-      courier_(keys_, sessions_, bodies_, writer_),
+      delivery_(keys_, sessions_, bodies_, writer_),
       lanes_(keys_, reader_, writer_),
       outboxes_(keys_, reader_, writer_),
       wills_(keys_, reader_, writer_),
@@ -67,7 +67,7 @@ Result<void, ApplyError> Shard::apply(std::uint64_t index, ByteView bytes, Effec
   for (const records::Command& command : entry->commands) {
     std::visit([this](const auto& one) { (*this)(one); }, command);
     tell_crowding();
-    for (const records::QueuedMessage& unwanted : courier_.take_unwanted()) {
+    for (const records::QueuedMessage& unwanted : delivery_.take_unwanted()) {
       let_go(unwanted, false);
     }
   }
@@ -76,7 +76,7 @@ Result<void, ApplyError> Shard::apply(std::uint64_t index, ByteView bytes, Effec
                                                    bool in_flight) { let_go(message, in_flight); });
   // Follow-up work goes to the log now: memory is lost on restart, and the chain may be long.
   tell_crowding();
-  for (const records::QueuedMessage& unwanted : courier_.take_unwanted()) {
+  for (const records::QueuedMessage& unwanted : delivery_.take_unwanted()) {
     let_go(unwanted, false, true);
   }
   tell_finished(true);
@@ -92,7 +92,7 @@ Result<void, ApplyError> Shard::apply(std::uint64_t index, ByteView bytes, Effec
 void Shard::begin_entry(ShardTime time, std::size_t entry_bytes) {
   counters_.time = std::max(counters_.time, time);
   bodies_.begin_entry(counters_.time, entry_bytes);
-  courier_.begin_entry(counters_.time, *effects_);
+  delivery_.begin_entry(counters_.time, *effects_);
   for (std::size_t left = setup_.expire_max; left > 0 && !expiries_.empty(); --left) {
     const auto [expires, number] = *expiries_.begin();
     if (expires > counters_.time) {

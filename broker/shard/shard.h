@@ -18,10 +18,10 @@
 #include "broker/records/command.h"
 #include "broker/records/member_report.h"
 #include "broker/records/message_record.h"
-#include "broker/shard/courier.h"
 #include "broker/shard/lanes.h"
 #include "broker/shard/outboxes.h"
 #include "broker/shard/retained_sweep.h"
+#include "broker/shard/session_delivery.h"
 #include "broker/shard/wills.h"
 
 namespace godwit::shard {
@@ -224,7 +224,7 @@ class Shard {
   records::ShardRow counters_;
   Bodies bodies_;
   Sessions sessions_;
-  Courier courier_;
+  SessionDelivery delivery_;
   Lanes lanes_;
   Outboxes outboxes_;
   Wills wills_;

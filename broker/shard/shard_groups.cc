@@ -31,7 +31,7 @@ Member find_member(Sessions& sessions, const MessageRecord& message) {
 void Shard::operator()(const records::GroupAssign& assign) {
   DurableSession* session = sessions_.find(assign.by);
   const auto group = session == nullptr ? std::nullopt : records::group_of(session->row.client_id);
-  const auto body = group ? courier_.take_out(*session, assign.packet_id) : std::nullopt;
+  const auto body = group ? delivery_.take_out(*session, assign.packet_id) : std::nullopt;
   auto message = body ? age(*body) : std::nullopt;
   if (message) {  // Even an expired message is sent: its member keeps room for it (free_member).
     message->target = records::Target{.client_id = assign.client_id,

@@ -44,8 +44,8 @@ void Shard::tell_groups(const DurableSession& session, MemberReport::Kind kind) 
 
 // A group in this shard may at once give its messages to another member, whose queue is full too.
 void Shard::tell_crowding() {
-  std::vector<records::SessionNumber> changed = courier_.take_crowding();
-  for (; !changed.empty(); changed = courier_.take_crowding()) {
+  std::vector<records::SessionNumber> changed = delivery_.take_crowding();
+  for (; !changed.empty(); changed = delivery_.take_crowding()) {
     for (const records::SessionNumber number : changed) {
       const DurableSession* session = sessions_.find(number);
       if (session != nullptr && !session->row.ended) {
@@ -89,7 +89,7 @@ void Shard::tell_group(const DurableSession& session, std::string_view filter,
 }
 
 void Shard::tell_finished(bool later) {
-  for (const auto& [whose, count] : courier_.take_finished()) {
+  for (const auto& [whose, count] : delivery_.take_finished()) {
     const DurableSession* session = sessions_.find(whose.first);
     const auto options = session == nullptr || session->row.ended
                              ? std::nullopt
@@ -141,7 +141,7 @@ DurableSession& Shard::group_session(TenantId tenant, records::GroupId id) {
 
 void Shard::serve(DurableSession& group) {
   while (group.members != nullptr && group.members->has_room()) {
-    const auto oldest = courier_.take_oldest(group);
+    const auto oldest = delivery_.take_oldest(group);
     if (!oldest) {
       return;
     }

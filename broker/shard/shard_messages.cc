@@ -94,7 +94,7 @@ void Shard::give_copy(Published& published, DurableSession& session, records::Qu
   }
   copy.body = *published.body;
   copy.size_bytes = cost_of(published.record, copy);
-  courier_.give(session, std::move(copy));
+  delivery_.give(session, std::move(copy));
 }
 
 bool Shard::is_denied(std::string_view topic, records::SessionNumber session) const {
@@ -109,7 +109,7 @@ void Shard::give_to_subscribers(const MessageRecord& message, Published& publish
     if (qos != mqtt::Qos::kAtMostOnce) {  // QoS 0 does not go through a log.
       note_live(message, *receiver.session);
       // The client's own node checks a message that is sent at once; its rules may be newer.
-      if (!denials_.empty() && !courier_.sends_at_once(*receiver.session) &&
+      if (!denials_.empty() && !delivery_.sends_at_once(*receiver.session) &&
           is_denied(message.topic.text(), receiver.session->number)) {
         ++effects_->dropped.not_authorized;
         continue;
@@ -127,7 +127,7 @@ void Shard::give(DurableSession& session, ByteView record, records::QueuedMessag
   bodies_.hold(body);
   copy.body = body;
   copy.size_bytes = cost_of(record, copy);
-  courier_.give(session, std::move(copy));
+  delivery_.give(session, std::move(copy));
   bodies_.release(body);
 }
 
@@ -254,7 +254,7 @@ void Shard::operator()(const records::OutboxDone& done) {
 void Shard::operator()(const records::Acks& acks) {
   if (DurableSession* session = sessions_.find(acks.by)) {
     for (const records::Ack ack : acks.acks) {
-      courier_.acknowledge(*session, ack);
+      delivery_.acknowledge(*session, ack);
     }
     return;
   }
@@ -264,7 +264,7 @@ void Shard::operator()(const records::Acks& acks) {
   if (session != nullptr && !session->row.ended &&
       std::ranges::count(session->row.formers, acks.by.epoch, &records::Former::epoch) > 0) {
     for (const records::Ack ack : acks.acks) {
-      courier_.acknowledge_late(*session, ack);
+      delivery_.acknowledge_late(*session, ack);
     }
   }
 }

@@ -110,7 +110,7 @@ void Shard::tell_again(Attachment attachment, Effects& effects) {
       }
     }
     if (session.row.attachment == attachment && session.deliverable()) {
-      courier_.tell_again(session, effects);
+      delivery_.tell_again(session, effects);
     }
   });
 }
@@ -138,7 +138,7 @@ void Shard::operator()(const records::Open& open) {
       std::erase_if(effects_->deliveries, [&](const Delivery& delivery) {
         return delivery.owner.session == there->number;
       });
-      courier_.tell_again(*there, *effects_);
+      delivery_.tell_again(*there, *effects_);
     }
     return;
   }
@@ -222,7 +222,7 @@ void Shard::connect(DurableSession& session, const records::Open& open) {
 
 void Shard::begin_connection(DurableSession& session) {
   tell(Opened{session.owner(), session.row.session_present});
-  courier_.begin_connection(session);
+  delivery_.begin_connection(session);
   tell_groups(session, standing_of(session));
   if (session.row.is_crowded) {
     tell_room(session);

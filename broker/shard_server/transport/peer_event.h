@@ -52,8 +52,8 @@ struct SnapshotSent {  // snapshot_sent
 using PeerEvent = std::variant<FrameFrom, BatchFrom, ChunkFrom, Met, ProgressFrom, Unreachable,
                                Delayed, SnapshotSent>;
 
-// Thread: the peer thread, the courier's thread and the shard server's thread call it. It must not
-// block.
+// Thread: the peer thread, the snapshot sender's thread and the shard server's thread call it. It
+// must not block.
 class PeerEventReceiver {
  public:
   virtual ~PeerEventReceiver() = default;

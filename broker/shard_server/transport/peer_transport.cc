@@ -39,7 +39,7 @@ void tell_unreachable(const std::set<NodeId>& nodes, PeerEventReceiver& receiver
 
 void PeerTransport::open(peer::Sender& sender) {
   sender_ = &sender;
-  courier_.start();
+  snapshot_sender_.start();
 }
 
 // --- out -----------------------------------------------------------------------------------------
@@ -58,7 +58,7 @@ void PeerTransport::send(shard_server::ToPeers to_peers) {
     }
   }
   for (shard_server::SnapshotToSend& snapshot : to_peers.snapshots) {
-    courier_.begin(std::move(snapshot));
+    snapshot_sender_.begin(std::move(snapshot));
   }
   for (const shard_server::ChunkTaken& taken : to_peers.taken) {
     const ChunkWord word = taken.complete ? ChunkWord::kComplete : ChunkWord::kNext;
@@ -160,7 +160,7 @@ void PeerTransport::sent(const std::vector<peer::Sent>& outcomes) {
       continue;
     }
     if (one.stream == StreamKind::kSnapshot) {
-      courier_.lost(one.to);
+      snapshot_sender_.lost(one.to);
     } else {
       lost.insert(one.to);
     }
@@ -246,7 +246,7 @@ bool PeerTransport::read_word(NodeId from, const peer::Frame& frame) {
                        word >= static_cast<std::uint64_t>(ChunkWord::kNext) &&
                        word <= static_cast<std::uint64_t>(ChunkWord::kRefused);
   if (is_word) {
-    courier_.heard(from, snapshot, static_cast<ChunkWord>(word));
+    snapshot_sender_.heard(from, snapshot, static_cast<ChunkWord>(word));
   }
   return is_word;
 }
@@ -261,7 +261,7 @@ void PeerTransport::peer_up(const peer::Identity& peer, std::uint32_t level) {
 void PeerTransport::peer_down(const peer::Identity& peer) {
   peer_batches_.erase(peer.node);
   backlogs_.set_listens(peer.node, false);
-  courier_.lost(peer.node);
+  snapshot_sender_.lost(peer.node);
   tell_unreachable({peer.node}, events_);
 }
 

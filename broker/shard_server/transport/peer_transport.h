@@ -18,7 +18,7 @@
 #include "broker/shard_server/transport/batch_parts.h"
 #include "broker/shard_server/transport/peer_event.h"
 #include "broker/shard_server/transport/probe.h"
-#include "broker/shard_server/transport/snapshot_courier.h"
+#include "broker/shard_server/transport/snapshot_sender.h"
 #include "cluster/peer/receiver.h"
 #include "cluster/peer/sender.h"
 
@@ -30,7 +30,7 @@ struct TransportSettings {
   Duration chunk_deadline = std::chrono::minutes(1);
 };
 
-class PeerTransport final : public peer::Receiver, private SnapshotCourier::Way {
+class PeerTransport final : public peer::Receiver, private SnapshotSender::Way {
  public:
   // The ports outlive the PeerTransport. `metrics` belongs to the peer thread.
   struct Ports {
@@ -44,11 +44,11 @@ class PeerTransport final : public peer::Receiver, private SnapshotCourier::Way 
         shard_count_(settings.shard_count),
         probe_(ports.metrics),
         log_(ports.log),
-        courier_(*this, ports.clock, settings.chunk_deadline) {}
+        snapshot_sender_(*this, ports.clock, settings.chunk_deadline) {}
 
   // `sender` outlives the next `close`.
   void open(peer::Sender& sender);
-  void close() { courier_.stop(); }
+  void close() { snapshot_sender_.stop(); }
 
   // A failed send is reported as Unreachable.
   void send(shard_server::ToPeers to_peers);
@@ -68,7 +68,7 @@ class PeerTransport final : public peer::Receiver, private SnapshotCourier::Way 
   void sent(const std::vector<peer::Sent>& outcomes) override;
   void peer_up(const peer::Identity& peer, std::uint32_t level) override;
   void peer_down(const peer::Identity& peer) override;
-  // These functions implement SnapshotCourier::Way.
+  // These functions implement SnapshotSender::Way.
   [[nodiscard]] bool send_chunk(NodeId to, ByteView chunk) override;
   void ended(const shard_server::SnapshotToSend& snapshot, bool arrived) override;
   void unreadable(const storage::StorageError& error) override;
@@ -95,7 +95,7 @@ class PeerTransport final : public peer::Receiver, private SnapshotCourier::Way 
   peer::Sender* sender_ = nullptr;             // Set by `open`.
   std::map<NodeId, BatchParts> peer_batches_;  // Incoming peer batches; peer thread only.
   Backlogs backlogs_;
-  SnapshotCourier courier_;
+  SnapshotSender snapshot_sender_;
 };
 
 }  // namespace godwit::transport

@@ -1,4 +1,4 @@
-#include "broker/shard/courier.h"
+#include "broker/shard/session_delivery.h"
 
 #include <algorithm>
 #include <map>
@@ -31,14 +31,14 @@ QueuedMessage copy_by(const records::SubscriptionRecord& options,
   return copy;
 }
 
-void Courier::begin_entry(records::ShardTime now, Effects& effects) {
+void SessionDelivery::begin_entry(records::ShardTime now, Effects& effects) {
   now_ = now;
   effects_ = &effects;
 }
 
 // --- to the session ------------------------------------------------------------------------------
 
-void Courier::give(DurableSession& session, QueuedMessage message) {
+void SessionDelivery::give(DurableSession& session, QueuedMessage message) {
   sessions_.touch(session);
   bodies_.hold(message.body);
   QueueRow row{session.row.next_sequence, std::move(message)};
@@ -50,7 +50,7 @@ void Courier::give(DurableSession& session, QueuedMessage message) {
   }
 }
 
-void Courier::put_in_queue(DurableSession& session, QueueRow row) {
+void SessionDelivery::put_in_queue(DurableSession& session, QueueRow row) {
   const std::uint64_t size = row.message.size_bytes;
   const auto fits = [&] {
     return session.queue.size() < session.row.queue_messages_max &&
@@ -79,7 +79,7 @@ void Courier::put_in_queue(DurableSession& session, QueueRow row) {
   session.queue.push(std::move(row));
 }
 
-std::optional<QueueRow> Courier::pop(DurableSession& session) {
+std::optional<QueueRow> SessionDelivery::pop(DurableSession& session) {
   const QueueStore store = sessions_.store_of(session);
   if (session.queue.front(store) == nullptr) {
     return std::nullopt;
@@ -96,18 +96,18 @@ std::optional<QueueRow> Courier::pop(DurableSession& session) {
 // A new connection gets its full Receive Maximum even if the last one left messages without
 // PUBCOMP, because a PUBREL does not count. A client that never sends PUBCOMP gets this extra room
 // only once; otherwise the window would grow with each connection.
-std::size_t Courier::window_max(const DurableSession& session) {
+std::size_t SessionDelivery::window_max(const DurableSession& session) {
   return std::min<std::size_t>(kPacketIdsMax, 2 * std::size_t{session.row.receive_maximum});
 }
 
-bool Courier::has_room(const DurableSession& session) const {
+bool SessionDelivery::has_room(const DurableSession& session) const {
   return session.deliverable() && session.to_resend == 0 &&
          session.used < session.row.receive_maximum &&
          session.window.size() < window_max(session) &&
          session.window_bytes < session.row.queue_bytes_max;
 }
 
-void Courier::begin_connection(DurableSession& session) {
+void SessionDelivery::begin_connection(DurableSession& session) {
   CHECK(session.deliverable());
   if (planted(Mutant::kNewIdsOnReconnect)) {
     for (InFlight& entry : session.window) {
@@ -134,7 +134,7 @@ void Courier::begin_connection(DurableSession& session) {
   fill(session);
 }
 
-void Courier::fill(DurableSession& session) {
+void SessionDelivery::fill(DurableSession& session) {
   resend(session);
   while (!session.queue.empty() && has_room(session)) {
     auto row = pop(session);
@@ -161,7 +161,7 @@ void Courier::fill(DurableSession& session) {
   }
 }
 
-void Courier::drop(const DurableSession& session, const QueuedMessage& message) {
+void SessionDelivery::drop(const DurableSession& session, const QueuedMessage& message) {
   if (auto share = share_of(message)) {
     ++finished_[{session.number, *share}];
     if (session.connected()) {
@@ -171,13 +171,13 @@ void Courier::drop(const DurableSession& session, const QueuedMessage& message) 
   bodies_.release(message.body);
 }
 
-void Courier::drop_for_room(DurableSession& session, const QueuedMessage& message) {
+void SessionDelivery::drop_for_room(DurableSession& session, const QueuedMessage& message) {
   drop(session, message);
   ++session.row.dropped_messages;
   ++effects_->dropped.queue_full;
 }
 
-void Courier::resend(DurableSession& session) {
+void SessionDelivery::resend(DurableSession& session) {
   for (InFlight& entry : session.window) {
     if (session.to_resend == 0 || session.used == session.row.receive_maximum) {
       return;
@@ -193,7 +193,7 @@ void Courier::resend(DurableSession& session) {
   }
 }
 
-mqtt::PacketId Courier::next_packet_id(DurableSession& session) {
+mqtt::PacketId SessionDelivery::next_packet_id(DurableSession& session) {
   std::uint16_t id = session.row.last_packet_id.value();
   const bool all_newer =
       session.window.empty() || (session.window.front().issue != 0 &&
@@ -209,7 +209,7 @@ mqtt::PacketId Courier::next_packet_id(DurableSession& session) {
   return session.row.last_packet_id;
 }
 
-void Courier::put_in_window(DurableSession& session, QueueRow row) {
+void SessionDelivery::put_in_window(DurableSession& session, QueueRow row) {
   const mqtt::PacketId packet_id = next_packet_id(session);
   session.window_bytes += row.message.size_bytes;
   const WindowState state = row.message.qos == mqtt::Qos::kAtLeastOnce ? WindowState::kAwaitPuback
@@ -221,7 +221,7 @@ void Courier::put_in_window(DurableSession& session, QueueRow row) {
   deliver(session, session.window.back(), false);
 }
 
-void Courier::deliver(DurableSession& session, InFlight& entry, bool dup) {
+void SessionDelivery::deliver(DurableSession& session, InFlight& entry, bool dup) {
   const auto body = bodies_.read(entry.row.message.body);
   if (!body) {
     return;
@@ -233,8 +233,8 @@ void Courier::deliver(DurableSession& session, InFlight& entry, bool dup) {
   effects_->deliveries.push_back(delivery_of(session, entry, *body));
 }
 
-Delivery Courier::delivery_of(const DurableSession& session, const InFlight& entry,
-                              const Bodies::View& body) {
+Delivery SessionDelivery::delivery_of(const DurableSession& session, const InFlight& entry,
+                                      const Bodies::View& body) {
   return {.owner = session.owner(),
           .sequence = entry.sequence,
           .packet_id = entry.row.packet_id,
@@ -246,7 +246,7 @@ Delivery Courier::delivery_of(const DurableSession& session, const InFlight& ent
           .time = body.time};
 }
 
-void Courier::tell_again(const DurableSession& session, Effects& effects) {
+void SessionDelivery::tell_again(const DurableSession& session, Effects& effects) {
   for (const InFlight& entry : session.window) {
     if (entry.row.state == WindowState::kAwaitPubcomp) {
       effects.events.emplace_back(SendPubrel{session.owner(), entry.row.packet_id});
@@ -261,13 +261,13 @@ void Courier::tell_again(const DurableSession& session, Effects& effects) {
 
 // --- acknowledgements ----------------------------------------------------------------------------
 
-Courier::Place Courier::find(DurableSession& session, mqtt::PacketId packet_id) {
+SessionDelivery::Place SessionDelivery::find(DurableSession& session, mqtt::PacketId packet_id) {
   // Clients acknowledge in order, so the first entry nearly always matches.
   return std::find_if(session.window.begin(), session.window.end(),
                       [&](const InFlight& entry) { return entry.row.packet_id == packet_id; });
 }
 
-void Courier::let_go(DurableSession& session, InFlight& entry) {
+void SessionDelivery::let_go(DurableSession& session, InFlight& entry) {
   if (auto share = share_of(entry.row.message)) {
     ++finished_[{session.number, *std::move(share)}];
   }
@@ -275,7 +275,7 @@ void Courier::let_go(DurableSession& session, InFlight& entry) {
   bodies_.release(entry.row.message.body);
 }
 
-void Courier::release_message(DurableSession& session, InFlight& entry) {
+void SessionDelivery::release_message(DurableSession& session, InFlight& entry) {
   if (entry.row.sent == session.row.epoch) {
     --session.used;
   } else if (session.to_resend > 0) {
@@ -287,14 +287,14 @@ void Courier::release_message(DurableSession& session, InFlight& entry) {
   }
 }
 
-void Courier::remove(DurableSession& session, Place entry) {
+void SessionDelivery::remove(DurableSession& session, Place entry) {
   if (entry->stored && !planted(Mutant::kAcksWithoutWindow)) {
     writer_.remove(storage::Table::kQueue, keys_.window(session.number, entry->sequence));
   }
   session.window.erase(entry);
 }
 
-void Courier::acknowledge(DurableSession& session, Ack ack) {
+void SessionDelivery::acknowledge(DurableSession& session, Ack ack) {
   const Place entry = find(session, ack.packet_id);
   sessions_.touch(session);
   if (ack.kind == AckKind::kPubrec) {
@@ -328,7 +328,7 @@ void Courier::acknowledge(DurableSession& session, Ack ack) {
   }
 }
 
-void Courier::acknowledge_late(DurableSession& session, Ack ack) {
+void SessionDelivery::acknowledge_late(DurableSession& session, Ack ack) {
   const Place entry = find(session, ack.packet_id);
   if (ack.kind == AckKind::kPuback && entry != session.window.end() &&
       entry->row.state == WindowState::kAwaitPuback) {
@@ -336,7 +336,8 @@ void Courier::acknowledge_late(DurableSession& session, Ack ack) {
   }
 }
 
-void Courier::receive_pubrec(DurableSession& session, Place entry, mqtt::PacketId packet_id) {
+void SessionDelivery::receive_pubrec(DurableSession& session, Place entry,
+                                     mqtt::PacketId packet_id) {
   if (entry != session.window.end() && entry->row.state == WindowState::kAwaitPuback) {
     effects_->events.emplace_back(WrongAck{session.owner(), packet_id});
     return;

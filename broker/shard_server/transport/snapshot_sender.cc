@@ -1,4 +1,4 @@
-#include "broker/shard_server/transport/snapshot_courier.h"
+#include "broker/shard_server/transport/snapshot_sender.h"
 
 #include <algorithm>
 #include <utility>
@@ -11,11 +11,11 @@ constexpr auto kLookInterval = std::chrono::milliseconds(200);
 
 }  // namespace
 
-void SnapshotCourier::start() {
+void SnapshotSender::start() {
   thread_.start("snapshots", [this] { run(); });
 }
 
-void SnapshotCourier::stop() {
+void SnapshotSender::stop() {
   {
     const std::lock_guard lock(mutex_);
     stopping_ = true;
@@ -26,15 +26,15 @@ void SnapshotCourier::stop() {
   events_.clear();
 }
 
-void SnapshotCourier::begin(shard_server::SnapshotToSend snapshot) { post(std::move(snapshot)); }
+void SnapshotSender::begin(shard_server::SnapshotToSend snapshot) { post(std::move(snapshot)); }
 
-void SnapshotCourier::heard(NodeId by, replica::SnapshotId snapshot, ChunkWord word) {
+void SnapshotSender::heard(NodeId by, replica::SnapshotId snapshot, ChunkWord word) {
   post(Heard{by, snapshot, word});
 }
 
-void SnapshotCourier::lost(NodeId to) { post(Lost{to}); }
+void SnapshotSender::lost(NodeId to) { post(Lost{to}); }
 
-void SnapshotCourier::post(Event event) {
+void SnapshotSender::post(Event event) {
   {
     const std::lock_guard lock(mutex_);
     events_.push_back(std::move(event));
@@ -44,7 +44,7 @@ void SnapshotCourier::post(Event event) {
 
 // --- its thread ----------------------------------------------------------------------------------
 
-void SnapshotCourier::run() {
+void SnapshotSender::run() {
   std::vector<Event> events;
   while (take(events)) {
     for (Event& event : events) {
@@ -55,7 +55,7 @@ void SnapshotCourier::run() {
   }
 }
 
-bool SnapshotCourier::take(std::vector<Event>& events) {
+bool SnapshotSender::take(std::vector<Event>& events) {
   std::unique_lock lock(mutex_);
   const auto has_events = [&] { return stopping_ || !events_.empty(); };
   if (transfers_.empty()) {
@@ -67,11 +67,11 @@ bool SnapshotCourier::take(std::vector<Event>& events) {
   return !stopping_;
 }
 
-void SnapshotCourier::handle(shard_server::SnapshotToSend& snapshot) {
+void SnapshotSender::handle(shard_server::SnapshotToSend& snapshot) {
   send_next(transfers_.insert(transfers_.end(), {std::move(snapshot), kNever}));
 }
 
-void SnapshotCourier::handle(const Heard& heard) {
+void SnapshotSender::handle(const Heard& heard) {
   for (auto transfer = transfers_.begin(); transfer != transfers_.end();) {
     const auto current = transfer++;
     const bool is_it =
@@ -86,7 +86,7 @@ void SnapshotCourier::handle(const Heard& heard) {
 }
 
 template <class Is>
-void SnapshotCourier::end_those(Is is) {
+void SnapshotSender::end_those(Is is) {
   for (auto transfer = transfers_.begin(); transfer != transfers_.end();) {
     const auto current = transfer++;
     if (is(*current)) {
@@ -95,17 +95,17 @@ void SnapshotCourier::end_those(Is is) {
   }
 }
 
-void SnapshotCourier::handle(const Lost& lost) {
+void SnapshotSender::handle(const Lost& lost) {
   end_those([&](const Transfer& one) { return one.snapshot.to == lost.to; });
 }
 
-void SnapshotCourier::give_up_late() {
+void SnapshotSender::give_up_late() {
   end_those([now = clock_.now()](const Transfer& one) { return now >= one.deadline; });
 }
 
 // The chunks of all shards for one node wait in one queue. On a slow link the last chunk waits for
 // many minutes, so no transfer is late as long as the queue moves.
-void SnapshotCourier::renew_deadlines(NodeId to) {
+void SnapshotSender::renew_deadlines(NodeId to) {
   std::size_t largest = replica::kChunkBytes;
   for (const Transfer& one : transfers_) {
     largest = std::max(largest, one.snapshot.to == to ? one.chunk_bytes : 0);
@@ -120,7 +120,7 @@ void SnapshotCourier::renew_deadlines(NodeId to) {
 }
 
 // An error of this node's disk ends the transfer only.
-void SnapshotCourier::send_next(Transfers::iterator transfer) {
+void SnapshotSender::send_next(Transfers::iterator transfer) {
   const auto chunk = transfer->snapshot.chunks->next();
   transfer->chunk_bytes = chunk && *chunk ? (*chunk)->size() : 0;
   renew_deadlines(transfer->snapshot.to);
@@ -132,7 +132,7 @@ void SnapshotCourier::send_next(Transfers::iterator transfer) {
   }
 }
 
-void SnapshotCourier::end(Transfers::iterator transfer, bool arrived) {
+void SnapshotSender::end(Transfers::iterator transfer, bool arrived) {
   way_.ended(transfer->snapshot, arrived);
   transfers_.erase(transfer);
 }

@@ -7,7 +7,7 @@
 //   shard server ◄── Way::ended ◄── heard: complete, or refused; its node is lost, or says nothing
 //
 // Owner: the PeerTransport. Thread: any for `begin`, `heard` and `lost`; chunks are read on the
-// courier's own thread.
+// snapshot sender's own thread.
 #pragma once
 
 #include <condition_variable>
@@ -26,9 +26,9 @@ namespace godwit::transport {
 // ChunkWord is the receiver's reply to a chunk.
 enum class ChunkWord : std::uint8_t { kNext = 1, kComplete, kRefused };
 
-class SnapshotCourier {
+class SnapshotSender {
  public:
-  // The courier calls these functions on its own thread.
+  // The snapshot sender calls these functions on its own thread.
   class Way {
    public:
     virtual ~Way() = default;
@@ -39,15 +39,15 @@ class SnapshotCourier {
     virtual void unreadable(const storage::StorageError& error) = 0;
   };
 
-  // `way` and `clock` outlive the courier. `word_deadline` is the timeout for the reply to a chunk.
-  // The two directions between nodes fail separately, so the reply may be lost although the chunk
-  // arrived. The timeout counts from the last chunk for that node, and is multiplied for a chunk of
-  // several times the usual size.
-  SnapshotCourier(Way& way, const Clock& clock, Duration word_deadline)
+  // `way` and `clock` outlive the snapshot sender. `word_deadline` is the timeout for the reply to
+  // a chunk. The two directions between nodes fail separately, so the reply may be lost although
+  // the chunk arrived. The timeout counts from the last chunk for that node, and is multiplied for
+  // a chunk of several times the usual size.
+  SnapshotSender(Way& way, const Clock& clock, Duration word_deadline)
       : way_(way), clock_(clock), word_deadline_(word_deadline) {}
-  ~SnapshotCourier() { stop(); }
-  SnapshotCourier(const SnapshotCourier&) = delete;
-  SnapshotCourier& operator=(const SnapshotCourier&) = delete;
+  ~SnapshotSender() { stop(); }
+  SnapshotSender(const SnapshotSender&) = delete;
+  SnapshotSender& operator=(const SnapshotSender&) = delete;
 
   void start();
   // Ends all running transfers without reporting them. Call it before the store closes.
@@ -96,7 +96,7 @@ class SnapshotCourier {
   Way& way_;
   const Clock& clock_;
   const Duration word_deadline_;
-  Transfers transfers_;  // Used only on the courier's thread.
+  Transfers transfers_;  // Used only on the snapshot sender's thread.
 
   std::mutex mutex_;
   std::condition_variable wake_;

@@ -1,7 +1,8 @@
-// The courier delivers messages to sessions. A message goes into the session's window if there is
-// room, and otherwise into its queue. It leaves the window when the client acknowledges it (P-4).
+// The session delivery delivers messages to sessions. A message goes into the session's window if
+// there is room, and otherwise into its queue. It leaves the window when the client acknowledges it
+// (P-4).
 //
-// The shard owns the courier and uses it on the shard's thread.
+// The shard owns the session delivery and uses it on the shard's thread.
 #pragma once
 
 #include <map>
@@ -27,9 +28,10 @@ namespace godwit::shard {
 [[nodiscard]] records::QueuedMessage copy_by(const records::SubscriptionRecord& options,
                                              const records::MessageRecord& message);
 
-class Courier {
+class SessionDelivery {
  public:
-  Courier(const records::Keys& keys, Sessions& sessions, Bodies& bodies, StateWriter& writer)
+  SessionDelivery(const records::Keys& keys, Sessions& sessions, Bodies& bodies,
+                  StateWriter& writer)
       : keys_(keys), sessions_(sessions), bodies_(bodies), writer_(writer) {}
 
   // Begins an entry, whose effects go to `effects`.

@@ -1,10 +1,10 @@
-// This part of the courier handles messages of shared groups (P-11). Such a message comes to a
-// session from its group and may return there. A group also has a session of its own.
+// This part of the session delivery handles messages of shared groups (P-11). Such a message comes
+// to a session from its group and may return there. A group also has a session of its own.
 #include <utility>
 
 #include "broker/records/group_list.h"
-#include "broker/shard/courier.h"
 #include "broker/shard/mutant.h"
+#include "broker/shard/session_delivery.h"
 
 namespace godwit::shard {
 
@@ -15,7 +15,7 @@ using records::WindowState;
 
 // --- the session of a member ---------------------------------------------------------------------
 
-std::optional<std::string> Courier::share_of(const QueuedMessage& message) const {
+std::optional<std::string> SessionDelivery::share_of(const QueuedMessage& message) const {
   const auto body = message.of_group ? bodies_.read(message.body) : std::nullopt;
   if (!body) {
     return std::nullopt;
@@ -26,14 +26,14 @@ std::optional<std::string> Courier::share_of(const QueuedMessage& message) const
                                   : std::nullopt;
 }
 
-void Courier::leave_to_others(const DurableSession& session, QueuedMessage message) {
+void SessionDelivery::leave_to_others(const DurableSession& session, QueuedMessage message) {
   if (auto share = share_of(message)) {
     ++finished_[{session.number, *std::move(share)}];
   }
   unwanted_.push_back(std::move(message));
 }
 
-bool Courier::give_back(DurableSession& session, const QueuedMessage& message) {
+bool SessionDelivery::give_back(DurableSession& session, const QueuedMessage& message) {
   const auto share = share_of(message);
   if (!share) {
     return false;
@@ -49,8 +49,8 @@ bool Courier::give_back(DurableSession& session, const QueuedMessage& message) {
   return true;
 }
 
-bool Courier::is_unwanted(const DurableSession& session, const QueueRow& row,
-                          const Bodies::View& body) const {
+bool SessionDelivery::is_unwanted(const DurableSession& session, const QueueRow& row,
+                                  const Bodies::View& body) const {
   if (!row.message.of_group) {
     return false;
   }
@@ -65,7 +65,7 @@ bool Courier::is_unwanted(const DurableSession& session, const QueueRow& row,
 
 // --- the session of a group ----------------------------------------------------------------------
 
-std::optional<QueueRow> Courier::take_oldest(DurableSession& group) {
+std::optional<QueueRow> SessionDelivery::take_oldest(DurableSession& group) {
   if (group.queue.empty()) {
     return std::nullopt;
   }
@@ -73,7 +73,8 @@ std::optional<QueueRow> Courier::take_oldest(DurableSession& group) {
   return pop(group);
 }
 
-std::optional<Bodies::View> Courier::take_out(DurableSession& session, mqtt::PacketId packet_id) {
+std::optional<Bodies::View> SessionDelivery::take_out(DurableSession& session,
+                                                      mqtt::PacketId packet_id) {
   const Place entry = find(session, packet_id);
   if (entry == session.window.end() || entry->row.state == WindowState::kAwaitPubcomp) {
     return std::nullopt;
@@ -90,7 +91,7 @@ std::optional<Bodies::View> Courier::take_out(DurableSession& session, mqtt::Pac
   return body;
 }
 
-void Courier::hand_on(DurableSession& session, Place entry, AckKind kind) {
+void SessionDelivery::hand_on(DurableSession& session, Place entry, AckKind kind) {
   const bool is_there =
       entry != session.window.end() && entry->row.state != WindowState::kAwaitPubcomp;
   if (kind == AckKind::kAskAgain && session.aside != nullptr) {
@@ -113,7 +114,7 @@ void Courier::hand_on(DurableSession& session, Place entry, AckKind kind) {
   }
 }
 
-void Courier::ask_again(DurableSession& group) {
+void SessionDelivery::ask_again(DurableSession& group) {
   if (planted(Mutant::kAsideForever)) {
     return;
   }
@@ -122,7 +123,7 @@ void Courier::ask_again(DurableSession& group) {
 }
 
 // Messages that were set aside follow the queued ones, because the window is ordered by sequence.
-void Courier::take_from_aside(DurableSession& group) {
+void SessionDelivery::take_from_aside(DurableSession& group) {
   DurableSession& aside = *group.aside;
   while (group.queue.empty() && has_room(group) && !aside.queue.empty()) {
     const QueueRow* first = aside.queue.front(sessions_.store_of(aside));
