@@ -32,7 +32,7 @@ void DurableExchange::receive(Connection& connection, const mqtt::Publish& publi
   Instant until = kNever;
   if (receive.destinations.retained) {
     waiter = needs_.shards.until_kept(waiter, now);
-    until = needs_.standings.knows_all_routes(now) ? needs_.standings.all_known_until() : kNever;
+    until = needs_.leases.knows_all_routes(now) ? needs_.leases.all_known_until() : kNever;
   }
   // The request expires at `until`. After that, a new subscriber may be missing from the
   // destinations and may already have read the previous retained message.

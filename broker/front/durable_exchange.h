@@ -24,7 +24,7 @@ class DurableExchange {
     Lifecycle& lifecycle;
     ShardLink& link;
     ShardPublisher& shards;
-    const Standings& standings;
+    const HeldLeases& leases;
     SubscribeOrder& order;
     Admission& admission;
     Wire& wire;

@@ -9,8 +9,8 @@ namespace godwit::front {
 
 FanoutResult Fanout::publish(const mqtt::Publish& publish, const PublishSource& source) {
   records::GroupList named;
-  const bool is_for_others = publish.retain || !needs_.routes.empty() ||
-                             !needs_.standings.knows_all_routes(source.received);
+  const bool is_for_others =
+      publish.retain || !needs_.routes.empty() || !needs_.leases.knows_all_routes(source.received);
   if (is_for_others) {
     find_destinations(publish, source);
     named = source.named != nullptr ? *source.named : records::GroupList(named_);
@@ -84,8 +84,7 @@ void Fanout::find_destinations(const mqtt::Publish& publish, const PublishSource
     }
     return !is_thread;
   });
-  if (publish.qos != mqtt::Qos::kAtMostOnce &&
-      !needs_.standings.knows_all_routes(source.received)) {
+  if (publish.qos != mqtt::Qos::kAtMostOnce && !needs_.leases.knows_all_routes(source.received)) {
     leave_it_to_all_shards();
   }
   if (const std::size_t groups = records::GroupList(named_).size(); groups > 1) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "broker/front/group_nodes.h"
+#include "broker/front/held_leases.h"
 #include "broker/front/long_fanouts.h"
 #include "broker/front/mailroom.h"
 #include "broker/front/publish_layouts.h"
@@ -17,7 +18,6 @@
 #include "broker/front/session_table.h"
 #include "broker/front/shard_publisher.h"
 #include "broker/front/shared_groups.h"
-#include "broker/front/standings.h"
 #include "broker/mqtt/frame.h"
 #include "broker/routing/route_table.h"
 #include "broker/routing/topic_index.h"
@@ -72,7 +72,7 @@ class Fanout {
     Mailroom& mailroom;
     const routing::TopicIndex& index;
     const routing::RouteTable& routes;
-    const Standings& standings;
+    const HeldLeases& leases;
     GroupNodes& group_nodes;
     ShardLink& link;
     ShardPublisher& shards;

@@ -22,8 +22,8 @@ Front::Parts::Parts(const FrontSettings& its_settings,
       mailroom(settings.self, settings.thread_count),
       timers(now),
       wire(probe),
-      standings(settings.shards),
-      route_wait(standings, connections, wire),
+      leases(settings.shards),
+      route_wait(leases, connections, wire),
       admission(settings.self, metrics, log),
       link(settings),
       shards(link, keeps),
@@ -38,7 +38,7 @@ Front::Parts::Parts(const FrontSettings& its_settings,
       groups({settings, shared, keeper, mailroom, index, probe}),
       long_fanouts(settings.turn.fanout_receivers_max, sessions, delivery, retained, probe),
       fanout({settings, connections, sessions, retained, groups, shared, long_fanouts, mailroom,
-              index, routes, standings, group_nodes, link, shards, receipts}),
+              index, routes, leases, group_nodes, link, shards, receipts}),
       subscriptions(settings, policy, index, shared, mailroom, link, probe),
       entrance(settings, subscriptions, link, wire, probe),
       subscribe_order(connections, receipts, wire),
@@ -54,7 +54,7 @@ Front::Parts::Parts(const FrontSettings& its_settings,
                       long_fanouts, keeps, mailroom, lifecycle, link, subscribe_order, wire,
                       probe}),
       durable({settings, connections, delivery, ledger, retained, fanout, lifecycle, link, shards,
-               standings, subscribe_order, admission, wire}),
+               leases, subscribe_order, admission, wire}),
       publish_flow({settings, policy, connections, delivery, ledger, fanout, retained, places,
                     durable, shards, receipts, lifecycle, wire, probe}) {}
 
@@ -123,14 +123,14 @@ void Front::Parts::begin_next_turn(Instant now) {
 }
 
 void Front::Parts::give_up_lost_sessions(Instant now) {
-  const Instant ended = std::exchange(sessions_end, standings.next_end(now));
-  const std::vector<ShardId> interrupted = standings.take_interrupted();
+  const Instant ended = std::exchange(sessions_end, leases.next_end(now));
+  const std::vector<ShardId> interrupted = leases.take_interrupted();
   if (now < ended && interrupted.empty()) {
     return;
   }
   std::vector<bool> is_lost(settings.shards.count);
   for (std::uint16_t shard = 0; shard < settings.shards.count; ++shard) {
-    const bool may_own = standings.may_own(ShardId(shard), now);
+    const bool may_own = leases.may_own(ShardId(shard), now);
     is_lost[shard] =
         !may_own || std::ranges::find(interrupted, ShardId(shard)) != interrupted.end();
     if (is_lost[shard]) {

@@ -76,7 +76,7 @@ struct Front::Parts {
   Mailroom mailroom;
   Timers timers;
   Wire wire;
-  Standings standings;
+  HeldLeases leases;
   RouteWait route_wait;
   Admission admission;
   ShardLink link;

@@ -38,7 +38,7 @@ bool Places::holds_retained(Connection& connection, const mqtt::Frame& frame, In
     ask_home(at->second.query, now);
     advance(now);
   }
-  connection.waits_for_shards = at->second.standing < Client::Standing::kHasPlace;
+  connection.waits_for_shards = at->second.lease < Client::LeaseState::kHasPlace;
   return connection.waits_for_shards;
 }
 
@@ -69,11 +69,11 @@ bool Places::take(const ConnectionId& id) {
     phase_ = Phase::kIdle;
   }
   const auto client = clients_.extract(id);
-  return client.empty() || client.mapped().standing != Client::Standing::kHasNone;
+  return client.empty() || client.mapped().lease != Client::LeaseState::kHasNone;
 }
 
 void Places::tell(const ConnectionId& id, Client& client, bool has_place) {
-  client.standing = has_place ? Client::Standing::kHasPlace : Client::Standing::kHasNone;
+  client.lease = has_place ? Client::LeaseState::kHasPlace : Client::LeaseState::kHasNone;
   Connection* connection = needs_.connections.find(id);
   if (connection != nullptr && std::exchange(connection->waits_for_shards, false)) {
     needs_.wire.effect(ResumeInput{id.index});
@@ -111,7 +111,7 @@ void Places::hear(const PlaceAnswer& answer, Instant now) {
   if (is_clear) {
     tell(at->first, at->second, answer.place != Place::kFull);
   } else {
-    at->second.standing = Client::Standing::kInLine;
+    at->second.lease = Client::LeaseState::kInLine;
     line_.push_back(answer.client);
   }
 }

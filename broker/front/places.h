@@ -75,10 +75,10 @@ class Places {
 
  private:
   struct Client {
-    enum class Standing : std::uint8_t { kAsksHome, kInLine, kHasPlace, kHasNone };
+    enum class LeaseState : std::uint8_t { kAsksHome, kInLine, kHasPlace, kHasNone };
     PlaceQuery query;
     bool is_told = false;  // The client learns the result: its publish has QoS 1 or 2.
-    Standing standing = Standing::kAsksHome;
+    LeaseState lease = LeaseState::kAsksHome;
   };
   // The line of waiting publishes goes through these phases.
   enum class Phase : std::uint8_t {

@@ -5,7 +5,7 @@
 namespace godwit::front {
 
 bool RouteWait::holds(Connection& connection, const mqtt::Frame& frame, Instant now) {
-  if (standings_->knows_all_routes(now) || !connection.is<Open>() || !is_kept_publish(frame)) {
+  if (leases_->knows_all_routes(now) || !connection.is<Open>() || !is_kept_publish(frame)) {
     return false;
   }
   first_asked_ = std::min(first_asked_, now);
@@ -18,7 +18,7 @@ bool RouteWait::holds(Connection& connection, const mqtt::Frame& frame, Instant 
 }
 
 void RouteWait::advance(Instant now) {
-  if (waiting_.empty() || (!standings_->knows_all_routes(now) && now < end())) {
+  if (waiting_.empty() || (!leases_->knows_all_routes(now) && now < end())) {
     return;
   }
   for (const ConnectionId& id : std::exchange(waiting_, {})) {

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "broker/front/connection.h"
-#include "broker/front/standings.h"
+#include "broker/front/held_leases.h"
 #include "broker/front/wire.h"
 #include "broker/mqtt/frame.h"
 
@@ -25,8 +25,8 @@ namespace godwit::front {
 
 class RouteWait {
  public:
-  RouteWait(const Standings& standings, ConnectionTable& connections, Wire& wire)
-      : standings_(&standings), connections_(&connections), wire_(&wire) {}
+  RouteWait(const HeldLeases& leases, ConnectionTable& connections, Wire& wire)
+      : leases_(&leases), connections_(&connections), wire_(&wire) {}
 
   // Returns true if the packet must wait for a ResumeInput.
   [[nodiscard]] bool holds(Connection& connection, const mqtt::Frame& frame, Instant now);
@@ -40,10 +40,10 @@ class RouteWait {
   static constexpr Duration kPatience = std::chrono::seconds(5);
 
   [[nodiscard]] Instant end() const {
-    return std::max(standings_->all_known_until(), first_asked_) + kPatience;
+    return std::max(leases_->all_known_until(), first_asked_) + kPatience;
   }
 
-  const Standings* standings_;
+  const HeldLeases* leases_;
   ConnectionTable* connections_;
   Wire* wire_;
   Instant first_asked_ = kNever;  // Starts the timeout if the routes have never been known.

@@ -41,7 +41,7 @@ struct ShardSettings {
   std::uint16_t count = 0;  // 0 means no shards: persistent sessions are kept in memory.
   NodeId node;              // The id of this node.
   // True if other nodes lead some shards. The front then acts only under their leases
-  // (standings.h), and every session lives in a shard (ADR 0016, 0020).
+  // (held_leases.h), and every session lives in a shard (ADR 0016, 0020).
   bool is_clustered = false;
   // The key of the hash that maps names to shards. It is equal on all nodes of a cluster and never
   // changes. It is secret, because clients choose the names.

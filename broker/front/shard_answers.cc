@@ -38,7 +38,7 @@ struct TakeEvent {
   void operator()(const records::Opened& opened) const {
     if (GroupKeeper::is_of_group(opened.owner.connection)) {
       parts.groups.opened(shard, opened, now);
-    } else if (parts.standings.may_own(shard, now)) {
+    } else if (parts.leases.may_own(shard, now)) {
       parts.connect_flow.opened_in_shard(shard, opened, now);
     } else {
       if (opened.owner.session == records::SessionNumber()) {
@@ -79,7 +79,7 @@ void kept(Parts& parts, const Keeps::Keep& keep, Instant now) {
   if (keep.waiter.kind != ShardWaiter::Kind::kPublish) {
     return;
   }
-  if (!parts.standings.knew_all_since(keep.routed, now)) {
+  if (!parts.leases.knew_all_since(keep.routed, now)) {
     disconnect(parts, parts.receipts.connection_of(keep.waiter.number), now);
   }
   parts.receipts.part_done(keep.waiter.number);
@@ -310,7 +310,7 @@ struct TakeAnswer {
   void operator()(const records::RoutesTold& told) const {
     parts.keeps.then([&parts = parts, told] { parts.link.mail().routes_heard.push_back(told); });
   }
-  void operator()(const records::Standing& standing) const { parts.standings.hear(standing, now); }
+  void operator()(const records::LeaseState& lease) const { parts.leases.hear(lease, now); }
   void operator()(const records::ForNode& message) const {
     if (message.sequence == records::LaneSequence()) {
       if (parts.for_node.size() >= kForNodeMax) {

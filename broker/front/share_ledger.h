@@ -29,9 +29,9 @@ class ShareLedger {
   // Records that the session's queue is full, or empty again. Its groups skip it in between.
   void crowd(SessionSlot& slot, bool is_crowded);
   // Tells the group's home whether this connected client accepts messages of the group.
-  void tell_standing(SessionSlot& slot, std::uint16_t share);
-  // Calls `tell_standing` for every group of the session.
-  void tell_standings(SessionSlot& slot);
+  void tell_lease(SessionSlot& slot, std::uint16_t share);
+  // Calls `tell_lease` for every group of the session.
+  void tell_leases(SessionSlot& slot);
   void tell(ShareUpdate::Kind kind, SessionSlot& slot, std::uint16_t share);
   [[nodiscard]] ThreadIndex home(std::uint64_t group) const {
     return ThreadIndex(static_cast<std::uint16_t>(group % settings_->thread_count));

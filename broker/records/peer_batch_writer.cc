@@ -113,7 +113,7 @@ class AnswerWriter {
   void operator()(const RetainedTold& /*told*/) const { CHECK(false); }
   void operator()(const NodeRouteTold& /*told*/) const { CHECK(false); }
   void operator()(const RoutesTold& /*told*/) const { CHECK(false); }
-  void operator()(const Standing& /*standing*/) const { CHECK(false); }
+  void operator()(const LeaseState& /*lease*/) const { CHECK(false); }
   void operator()(const WillToMatch& /*will*/) const { CHECK(false); }
 
  private:

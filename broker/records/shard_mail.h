@@ -181,7 +181,7 @@ struct NodeRouteTold {
 };
 // Says when the leases of a front in a cluster expire for this shard unless they are renewed. Every
 // thread gets this answer about once a second.
-struct Standing {
+struct LeaseState {
   ShardId shard;
   // From this time on, clients with sessions in the shard are disconnected, because another process
   // may own the sessions (P-7).
@@ -213,7 +213,7 @@ struct WillToMatch {
 };
 
 using Answer = std::variant<Done, Refused, Told, Delivered, RouteTold, RetainedTold, NodeRouteTold,
-                            RoutesTold, Standing, ForNode, WillToMatch>;
+                            RoutesTold, LeaseState, ForNode, WillToMatch>;
 
 // Returns the thread that holds the retained messages of a shard's topics in memory.
 [[nodiscard]] constexpr ThreadIndex home_of(ShardId shard, std::uint16_t thread_count) {

@@ -32,7 +32,7 @@ void Leases::renewed(NodeId by, const records::Lease& lease) {
   }
   const Instant at = asked.at[asked.at.size() - 1 - later];
   Held& its = held(lease.shard);
-  raise(its, its.standing.owns_sessions_until, at + kOwnerLease);
+  raise(its, its.lease.owns_sessions_until, at + kOwnerLease);
   if (lease.routes > 0) {
     its.routes = {LogIndex(lease.routes), at + kRoutesValidity};
   }
@@ -40,22 +40,22 @@ void Leases::renewed(NodeId by, const records::Lease& lease) {
 
 void Leases::leads(ShardId shard, Instant confirmed) {
   Held& its = held(shard);
-  if (confirmed + kOwnerLease >= its.standing.owns_sessions_until + kLeaseInterval / 2) {
-    raise(its, its.standing.owns_sessions_until, confirmed + kOwnerLease);
-    raise(its, its.standing.knows_routes_until, confirmed + kRoutesValidity);
+  if (confirmed + kOwnerLease >= its.lease.owns_sessions_until + kLeaseInterval / 2) {
+    raise(its, its.lease.owns_sessions_until, confirmed + kOwnerLease);
+    raise(its, its.lease.knows_routes_until, confirmed + kRoutesValidity);
   }
 }
 
 void Leases::knows(ShardId shard, LogIndex applied) {
   Held& its = held(shard);
   if (its.routes && applied >= its.routes->first) {
-    raise(its, its.standing.knows_routes_until, its.routes->second);
+    raise(its, its.lease.knows_routes_until, its.routes->second);
     its.routes.reset();
   }
 }
 
 Leases::Held& Leases::held(ShardId shard) {
-  return held_.try_emplace(shard, Held{.standing = {.shard = shard}}).first->second;
+  return held_.try_emplace(shard, Held{.lease = {.shard = shard}}).first->second;
 }
 
 void Leases::raise(Held& held, Instant& until, Instant to) {
@@ -68,22 +68,22 @@ void Leases::raise(Held& held, Instant& until, Instant to) {
 
 bool Leases::may_own(ShardId shard, Instant now) const {
   const auto found = held_.find(shard);
-  return found != held_.end() && now < found->second.standing.owns_sessions_until;
+  return found != held_.end() && now < found->second.lease.owns_sessions_until;
 }
 
 bool Leases::knows_routes(ShardId shard, Instant now) const {
   const auto found = held_.find(shard);
-  return found != held_.end() && now < found->second.standing.knows_routes_until;
+  return found != held_.end() && now < found->second.lease.knows_routes_until;
 }
 
-std::vector<records::Standing> Leases::take_news() {
-  std::vector<records::Standing> news;
+std::vector<records::LeaseState> Leases::take_news() {
+  std::vector<records::LeaseState> news;
   if (!std::exchange(has_news_, false)) {
     return news;  // The shard server calls this after each entry.
   }
   for (auto& [shard, its] : held_) {
     if (std::exchange(its.is_news, false)) {
-      news.push_back(its.standing);
+      news.push_back(its.lease);
     }
   }
   return news;
@@ -91,12 +91,12 @@ std::vector<records::Standing> Leases::take_news() {
 
 // --- granting leases -----------------------------------------------------------------------------
 
-void Allowances::begin(Instant now) {
+void GrantedLeases::begin(Instant now) {
   begin_ = planted(Mutant::kNewLeaderHurries) ? Instant::min() : now;
   nodes_.clear();
 }
 
-void Allowances::allow(NodeId node, Instant now, bool routes) {
+void GrantedLeases::allow(NodeId node, Instant now, bool routes) {
   Allowed& allowed = nodes_.try_emplace(node, of(node)).first->second;
   allowed.sessions = now;
   if (routes) {
@@ -104,22 +104,22 @@ void Allowances::allow(NodeId node, Instant now, bool routes) {
   }
 }
 
-void Allowances::confirm(NodeId node, LogIndex routes) {
+void GrantedLeases::confirm(NodeId node, LogIndex routes) {
   Allowed& allowed = nodes_.try_emplace(node, of(node)).first->second;
   allowed.known = std::max(allowed.known, routes);
 }
 
-Allowances::Allowed Allowances::of(NodeId node) const {
+GrantedLeases::Allowed GrantedLeases::of(NodeId node) const {
   const auto found = nodes_.find(node);
   return found != nodes_.end() ? found->second : Allowed{begin_, begin_, {}};
 }
 
-bool Allowances::has_lost_sessions(NodeId node, Instant now) const {
+bool GrantedLeases::has_lost_sessions(NodeId node, Instant now) const {
   return now >= of(node).sessions +
                     with_margin(planted(Mutant::kLeaderImpatient) ? kLeaseInterval : kOwnerLease);
 }
 
-bool Allowances::knows_routes(NodeId node, LogIndex index, Instant now) const {
+bool GrantedLeases::knows_routes(NodeId node, LogIndex index, Instant now) const {
   const Allowed allowed = of(node);
   return allowed.known >= index || planted(Mutant::kRoutesKnownToNobody) ||
          now >= allowed.routes + with_margin(kRoutesValidity);

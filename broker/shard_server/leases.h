@@ -50,8 +50,8 @@ class Leases {
   // Returns true while the lease on the shard's routes lasts. The local replica then has all that
   // the leader had applied when the lease was requested.
   [[nodiscard]] bool knows_routes(ShardId shard, Instant now) const;
-  // Returns the standings that have changed since the last call, for the fronts.
-  [[nodiscard]] std::vector<records::Standing> take_news();
+  // Returns the held leases that have changed since the last call, for the fronts.
+  [[nodiscard]] std::vector<records::LeaseState> take_news();
 
  private:
   struct Asked {
@@ -60,7 +60,7 @@ class Leases {
     Instant next = Instant::min();
   };
   struct Held {
-    records::Standing standing;
+    records::LeaseState lease;
     // A granted lease on routes, which becomes valid when this node has applied the given entry.
     std::optional<std::pair<raft::LogIndex, Instant>> routes;
     bool is_news = false;
@@ -74,7 +74,7 @@ class Leases {
 };
 
 // The leases that a shard's leader has granted, and whose expiry it therefore has to wait for.
-class Allowances {
+class GrantedLeases {
  public:
   // Starts a leadership. The former leader may have granted any lease until `now`.
   void begin(Instant now);

@@ -18,7 +18,7 @@ void ShardReplica::lead(Answers& answers, raft::LogIndex last, Instant now) {
   knows_clients_ = !identity_.is_clustered;
   leads_from_ = last;
   routes_ = last;
-  allowances_.begin(now);
+  granted_leases_.begin(now);
   lost_.clear();
   processes_.add(identity_.node, identity_.process, {});
   clock_.lead(shard().time(), now);
@@ -79,7 +79,7 @@ bool ShardReplica::may_open(records::Attachment attachment) const {
 
 void ShardReplica::dismiss_lost_owners(Instant now) {
   for (const auto& [attachment, row] : shard().lanes().attachments()) {
-    if (row.node != identity_.node && allowances_.has_lost_sessions(row.node, now) &&
+    if (row.node != identity_.node && granted_leases_.has_lost_sessions(row.node, now) &&
         lost_.insert(attachment).second) {
       propose(records::OwnerLost{attachment});
       if (planted(Mutant::kForgetsAttachRequests)) {
@@ -97,7 +97,7 @@ void ShardReplica::dismiss_lost_owners(Instant now) {
 bool ShardReplica::all_know(raft::LogIndex routes, Instant now) const {
   return std::ranges::all_of(applied_.configuration.members(), [&](const raft::Member& member) {
     return member.node == identity_.node ? known_routes() >= routes
-                                         : allowances_.knows_routes(member.node, routes, now);
+                                         : granted_leases_.knows_routes(member.node, routes, now);
   });
 }
 
@@ -120,7 +120,7 @@ bool ShardReplica::all_know(const Subscribed& one, Instant now) const {
 
 bool ShardReplica::waits_for(NodeId node, Instant now) const {
   return std::ranges::any_of(subscribed_, [&](const Subscribed& one) {
-    return !allowances_.knows_routes(node, one.routes, now);
+    return !granted_leases_.knows_routes(node, one.routes, now);
   });
 }
 

@@ -134,7 +134,7 @@ void ShardServer::read_as_owner(NodeId from, records::PeerBatch& peer_batch) {
 void ShardServer::read_as_leader(NodeId from, records::PeerBatch& peer_batch) {
   for (const records::RoutesKnown& known : peer_batch.routes_known) {
     if (ShardReplica* replica = leading_replica(known.shard)) {
-      replica->allowances().confirm(from, raft::LogIndex(known.index));
+      replica->granted_leases().confirm(from, raft::LogIndex(known.index));
     }
   }
   for (records::AttachRequest& attach_request : peer_batch.attach_requests) {

@@ -47,7 +47,7 @@ void ShardServer::keep_leases(Instant now) {
     gossip_.say(status());
     hand_over_leaders(now);
   }
-  tell_standings();
+  tell_leases();
 }
 
 void ShardServer::confirm(ShardId shard) {
@@ -56,9 +56,9 @@ void ShardServer::confirm(ShardId shard) {
   }
 }
 
-void ShardServer::tell_standings() {
-  for (const records::Standing& standing : leases_.take_news()) {
-    answers_.tell_every(identity_.thread_count, standing);
+void ShardServer::tell_leases() {
+  for (const records::LeaseState& lease : leases_.take_news()) {
+    answers_.tell_every(identity_.thread_count, lease);
   }
 }
 
@@ -87,7 +87,7 @@ void ShardServer::answer_lease_request(NodeId node, LeaseRequest& request, Insta
       continue;
     }
     const bool routes = !replica->waits_for(node, now);
-    replica->allowances().allow(node, now, routes);
+    replica->granted_leases().allow(node, now, routes);
     peer_sessions_.to(node).leases.push_back({shard, request.number,
                                               routes ? replica->applied().value() : 0,
                                               replica->attached_processes().attachment_of(node)});
@@ -115,7 +115,7 @@ void ShardServer::know_routes(ShardId shard, ShardReplica& replica, raft::LogInd
   } else if (!replica.leads()) {
     leases_.knows(shard, index);
   }
-  tell_standings();  // A front needs the lease to keep the clients that it lets in.
+  tell_leases();  // A front needs the lease to keep the clients that it lets in.
 }
 
 void ShardServer::heard(const records::RoutesTold& routes) {

@@ -194,7 +194,7 @@ class ShardReplica {
   // clients are connected already. `is_reached` says whether a node can report its clients.
   void admit(const std::function<bool(NodeId)>& is_reached, Instant now, Answers& answers);
   // Returns the leases that this shard replica has granted to other nodes as leader.
-  [[nodiscard]] Allowances& allowances() { return allowances_; }
+  [[nodiscard]] GrantedLeases& granted_leases() { return granted_leases_; }
   // Ends the attachment of each process whose lease has expired (P-7).
   void dismiss_lost_owners(Instant now);
   // Returns true if this leader has proposed to end the attachment.
@@ -358,7 +358,7 @@ class ShardReplica {
   bool knows_clients_ = false;  // The wait for the registered clients of all nodes is over.
   std::vector<Early> early_;    // Opens that arrived before that wait was over.
   AttachedProcesses processes_;
-  Allowances allowances_;
+  GrantedLeases granted_leases_;
   FrontRoutes front_routes_;
   std::set<records::Attachment> lost_;  // Attachments for which OwnerLost is proposed.
   raft::LogIndex routes_;               // The last entry that may have changed routes.

@@ -230,7 +230,7 @@ class ShardServer final : private replica::Transport,
   void answer_lease_requests(Instant now);
   void answer_lease_request(NodeId node, LeaseRequest& request, Instant now);
   void ask_for_leases(NodeId node, records::PeerBatch& peer_batch, Instant now);
-  void tell_standings();
+  void tell_leases();
   // Tells followers at once of this turn's commits that change routes, because a client waits until
   // every node knows them.
   void hurry_routes();

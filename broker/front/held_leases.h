@@ -15,20 +15,20 @@
 
 namespace godwit::front {
 
-class Standings {
+class HeldLeases {
  public:
-  explicit Standings(const ShardSettings& shards)
+  explicit HeldLeases(const ShardSettings& shards)
       : of_(shards.is_clustered ? shards.count : 0), all_known_until_(end_of(&routes_until)) {}
 
-  void hear(const records::Standing& standing, Instant now) {
-    records::Standing& its = of_.at(standing.shard.value());
+  void hear(const records::LeaseState& lease, Instant now) {
+    records::LeaseState& its = of_.at(lease.shard.value());
     if (sessions_until(its) > Instant::min() && now >= sessions_until(its)) {
-      interrupted_.push_back(standing.shard);
+      interrupted_.push_back(lease.shard);
     }
     if (now >= routes_until(its)) {
       last_lapse_ = std::max(last_lapse_, routes_until(its));
     }
-    its = standing;
+    its = lease;
     all_known_until_ = end_of(&routes_until);
   }
 
@@ -39,7 +39,7 @@ class Standings {
   [[nodiscard]] Instant all_known_until() const { return all_known_until_; }
   // Returns true if no lease on routes has expired between `then` and `now`.
   [[nodiscard]] bool knew_all_since(Instant then, Instant now) const {
-    return then >= last_lapse_ && std::ranges::none_of(of_, [&](const records::Standing& its) {
+    return then >= last_lapse_ && std::ranges::none_of(of_, [&](const records::LeaseState& its) {
              return then < routes_until(its) && routes_until(its) <= now;
            });
   }
@@ -52,25 +52,25 @@ class Standings {
   // Returns when the first valid lease on sessions expires, or kNever if none is valid.
   [[nodiscard]] Instant next_end(Instant now) const {
     Instant soonest = kNever;
-    for (const records::Standing& standing : of_) {
-      const Instant until = sessions_until(standing);
+    for (const records::LeaseState& lease : of_) {
+      const Instant until = sessions_until(lease);
       soonest = until > now ? std::min(soonest, until) : soonest;
     }
     return soonest;
   }
 
  private:
-  static Instant routes_until(const records::Standing& of) { return of.knows_routes_until; }
-  static Instant sessions_until(const records::Standing& of) { return of.owns_sessions_until; }
-  [[nodiscard]] Instant end_of(Instant (*until)(const records::Standing&)) const {
+  static Instant routes_until(const records::LeaseState& of) { return of.knows_routes_until; }
+  static Instant sessions_until(const records::LeaseState& of) { return of.owns_sessions_until; }
+  [[nodiscard]] Instant end_of(Instant (*until)(const records::LeaseState&)) const {
     Instant soonest = kNever;
-    for (const records::Standing& standing : of_) {
-      soonest = std::min(soonest, until(standing));
+    for (const records::LeaseState& lease : of_) {
+      soonest = std::min(soonest, until(lease));
     }
     return soonest;
   }
 
-  std::vector<records::Standing> of_;  // Leases by shard; empty on a single node.
+  std::vector<records::LeaseState> of_;  // Leases by shard; empty on a single node.
   std::vector<ShardId> interrupted_;
   Instant last_lapse_ = Instant::min();  // Latest expiry of a route lease that was renewed late.
   Instant all_known_until_;
