@@ -60,7 +60,7 @@ void ConnectionTable::remove(Connection& connection) {
   connection.fanning_out = false;
   connection.had_its_turn = false;
   connection.waits_for_shards = false;
-  connection.waits_for_keeps = false;
+  connection.waits_for_retained = false;
   connection.silenced = false;
   connection.qos2_ids_before = 0;
   connection.keep_alive_seconds = 0;

@@ -90,7 +90,7 @@ struct Connection {
   // or the large publishes of other clients (large_publishes.h).
   bool waits_for_shards = false;
   // Input is paused because too many retained QoS 0 bytes are not stored yet (shard_publisher.h).
-  bool waits_for_keeps = false;
+  bool waits_for_retained = false;
   // Nothing more is sent: the client has sent DISCONNECT (MQTT-3.14.4-1), or another connection
   // owns the session (P-9).
   bool silenced = false;
@@ -116,7 +116,7 @@ struct Connection {
   [[nodiscard]] bool waits_for_disk() const { return receipts != nullptr && receipts->held_back; }
   // Returns true if the broker has paused the input, so that the client's silence is not its fault.
   [[nodiscard]] bool is_held_back() const {
-    return fanning_out || waits_for_shards || waits_for_keeps || waits_for_disk();
+    return fanning_out || waits_for_shards || waits_for_retained || waits_for_disk();
   }
   // Returns the session, or null if the connection is not open.
   [[nodiscard]] SessionSlot* slot() const {

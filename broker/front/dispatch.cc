@@ -120,7 +120,7 @@ struct TakeControl {
   }
   void operator()(const RouteBarrier& mail) const {
     // The confirmation follows all publishes that were routed without the new routes.
-    parts.keeps.then([&parts = parts, mail] {
+    parts.pending_retained.then([&parts = parts, mail] {
       parts.mailroom.control(mail.from, RouteConfirmed{mail.barrier});
     });
   }

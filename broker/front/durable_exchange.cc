@@ -31,7 +31,7 @@ void DurableExchange::receive(Connection& connection, const mqtt::Publish& publi
   ShardWaiter waiter = waiter_of(connection);
   Instant until = kNever;
   if (receive.destinations.retained) {
-    waiter = needs_.shards.until_kept(waiter, now);
+    waiter = needs_.shards.until_stored(waiter, now);
     until = needs_.leases.knows_all_routes(now) ? needs_.leases.all_known_until() : kNever;
   }
   // The request expires at `until`. After that, a new subscriber may be missing from the

@@ -289,9 +289,9 @@ std::uint32_t Fanout::hash_of_publisher(const PublishSource& source) const {
 
 void Fanout::hand_to_others(const mqtt::Publish& publish, const mqtt::Publish* retained,
                             const PublishSource& source, const records::GroupList& named) {
-  const bool keep_elsewhere = retained != nullptr && needs_.retained.keeps_itself(publish) &&
-                              !needs_.retained.is_home(source.tenant, publish.topic);
-  if (destinations_.empty() && !keep_elsewhere) {
+  const bool retain_elsewhere = retained != nullptr && needs_.retained.keeps_itself(publish) &&
+                                !needs_.retained.is_home(source.tenant, publish.topic);
+  if (destinations_.empty() && !retain_elsewhere) {
     return;
   }
   MailedPublish mailed{.tenant = source.tenant,
@@ -306,16 +306,16 @@ void Fanout::hand_to_others(const mqtt::Publish& publish, const mqtt::Publish* r
     mailed.version = source.frame_version;
   }
   const ThreadIndex home =
-      keep_elsewhere ? needs_.retained.home(source.tenant, publish.topic) : ThreadIndex(0);
+      retain_elsewhere ? needs_.retained.home(source.tenant, publish.topic) : ThreadIndex(0);
   bool home_served = false;
   for (const routing::Destination& destination : destinations_) {
     CHECK(destination.kind == routing::Destination::Kind::kIoThread);
     const auto to = ThreadIndex(static_cast<std::uint16_t>(destination.number));
-    mailed.retain = keep_elsewhere && to == home && retained == &publish;
+    mailed.retain = retain_elsewhere && to == home && retained == &publish;
     home_served = home_served || mailed.retain;
     needs_.mailroom.publish(to, mailed);
   }
-  if (!keep_elsewhere || home_served) {
+  if (!retain_elsewhere || home_served) {
     return;
   }
   mailed.deliver = false;

@@ -33,7 +33,7 @@ class LargePublishes {
 
   // Returns true if this packet must wait for a ResumeInput.
   [[nodiscard]] bool holds(Connection& connection, const mqtt::Frame& frame, Instant now) {
-    return frame.bytes.size() >= kLargeBytes && is_kept_publish(frame) &&
+    return frame.bytes.size() >= kLargeBytes && is_acknowledged_publish(frame) &&
            holds_large(connection, frame, now);
   }
   // Resumes waiting publishers if earlier publishes have become safe.

@@ -80,7 +80,7 @@ struct Front::Parts {
   RouteWait route_wait;
   Admission admission;
   ShardLink link;
-  Keeps keeps;
+  PendingRetained pending_retained;
   ShardPublisher shards;
   Receipts receipts;
   LargePublishes large_publishes;

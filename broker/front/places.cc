@@ -145,7 +145,7 @@ Instant Places::next_deadline() const {
 
 void Places::look() {
   phase_ = Phase::kLooks;
-  needs_.keeps.then([this] {
+  needs_.pending_retained.then([this] {
     in_line_then_ = line_.size();
     if (needs_.link.is_clustered()) {
       needs_.link.await_retained(std::nullopt, {ShardWaiter::Kind::kPlaces, 0});

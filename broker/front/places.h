@@ -23,8 +23,8 @@
 #include <optional>
 
 #include "broker/front/connection.h"
-#include "broker/front/keeps.h"
 #include "broker/front/mailroom.h"
+#include "broker/front/pending_retained.h"
 #include "broker/front/retained.h"
 #include "broker/front/shard_link.h"
 #include "broker/front/wire.h"
@@ -38,7 +38,7 @@ class Places {
     const FrontSettings& settings;
     ConnectionTable& connections;
     Retained& retained;
-    Keeps& keeps;
+    PendingRetained& pending_retained;
     ShardLink& link;
     Mailroom& mailroom;
     Wire& wire;

@@ -5,7 +5,7 @@
 namespace godwit::front {
 
 bool RouteWait::holds(Connection& connection, const mqtt::Frame& frame, Instant now) {
-  if (leases_->knows_all_routes(now) || !connection.is<Open>() || !is_kept_publish(frame)) {
+  if (leases_->knows_all_routes(now) || !connection.is<Open>() || !is_acknowledged_publish(frame)) {
     return false;
   }
   first_asked_ = std::min(first_asked_, now);

@@ -18,7 +18,7 @@
 namespace godwit::front {
 
 // Returns true for a PUBLISH at QoS 1 or 2, which goes to shards.
-[[nodiscard]] inline bool is_kept_publish(const mqtt::Frame& frame) {
+[[nodiscard]] inline bool is_acknowledged_publish(const mqtt::Frame& frame) {
   constexpr unsigned kQosBits = 0x06;
   return frame.type == mqtt::PacketType::kPublish && (frame.flags & kQosBits) != 0;
 }

@@ -75,14 +75,14 @@ void disconnect(Parts& parts, Connection* connection, Instant now) {
 // Handles the commit of a retained message. If a lease on routes has expired since the publish was
 // routed, a new subscriber may have missed both the live and the retained message. The publisher is
 // then disconnected without an acknowledgement, so that it resends.
-void kept(Parts& parts, const Keeps::Keep& keep, Instant now) {
-  if (keep.waiter.kind != ShardWaiter::Kind::kPublish) {
+void stored(Parts& parts, const PendingRetained::Write& write, Instant now) {
+  if (write.waiter.kind != ShardWaiter::Kind::kPublish) {
     return;
   }
-  if (!parts.leases.knew_all_since(keep.routed, now)) {
-    disconnect(parts, parts.receipts.connection_of(keep.waiter.number), now);
+  if (!parts.leases.knew_all_since(write.routed, now)) {
+    disconnect(parts, parts.receipts.connection_of(write.waiter.number), now);
   }
-  parts.receipts.part_done(keep.waiter.number);
+  parts.receipts.part_done(write.waiter.number);
 }
 
 // Handles a request that has succeeded.
@@ -100,17 +100,17 @@ void done(Parts& parts, ShardWaiter waiter, Instant now) {
     case ShardWaiter::Kind::kRetained:
       parts.retained.taken_by_shard(waiter.number);
       break;
-    case ShardWaiter::Kind::kKeep:
-      parts.shards.kept(waiter.number);
+    case ShardWaiter::Kind::kNewestStored:
+      parts.shards.stored(waiter.number);
       for (const ConnectionId id : parts.shards.take_resumable()) {
         if (Connection* connection = parts.connections.find(id)) {
-          connection->waits_for_keeps = false;
+          connection->waits_for_retained = false;
           parts.wire.effect(ResumeInput{id.index});
         }
       }
       break;
-    case ShardWaiter::Kind::kKept:
-      kept(parts, parts.keeps.end(waiter.number), now);
+    case ShardWaiter::Kind::kRetainedStored:
+      stored(parts, parts.pending_retained.end(waiter.number), now);
       break;
     case ShardWaiter::Kind::kRead:
       parts.retained.caught_up(waiter.number);
@@ -149,8 +149,8 @@ void refused(Parts& parts, ShardWaiter waiter, Instant now) {
     case ShardWaiter::Kind::kPublish:
       publish_refused(parts, waiter.number, now);
       break;
-    case ShardWaiter::Kind::kKept:
-      refused(parts, parts.keeps.end(waiter.number).waiter, now);
+    case ShardWaiter::Kind::kRetainedStored:
+      refused(parts, parts.pending_retained.end(waiter.number).waiter, now);
       break;
     case ShardWaiter::Kind::kOpen:
       parts.connect_flow.refused_by_shard(records::ConnectionNumber(waiter.number),
@@ -170,7 +170,7 @@ void refused(Parts& parts, ShardWaiter waiter, Instant now) {
       break;
     }
     case ShardWaiter::Kind::kRoutes:
-    case ShardWaiter::Kind::kKeep:
+    case ShardWaiter::Kind::kNewestStored:
     case ShardWaiter::Kind::kRead:
     case ShardWaiter::Kind::kPlaces:
     case ShardWaiter::Kind::kFarewell:
@@ -308,7 +308,8 @@ struct TakeAnswer {
   }
   // Confirms the routes only after all retained messages routed without them are committed.
   void operator()(const records::RoutesTold& told) const {
-    parts.keeps.then([&parts = parts, told] { parts.link.mail().routes_heard.push_back(told); });
+    parts.pending_retained.then(
+        [&parts = parts, told] { parts.link.mail().routes_heard.push_back(told); });
   }
   void operator()(const records::LeaseState& lease) const { parts.leases.hear(lease, now); }
   void operator()(const records::ForNode& message) const {
@@ -348,7 +349,7 @@ struct TakeAnswer {
       fire.destinations = {};
     }
     const ShardWaiter waiter =
-        fire.destinations.retained ? parts.shards.until_kept({}, now) : ShardWaiter();
+        fire.destinations.retained ? parts.shards.until_stored({}, now) : ShardWaiter();
     parts.link.request(will.shard, std::move(fire), waiter);
   }
 };

@@ -21,20 +21,20 @@ namespace godwit::front {
 struct ShardWaiter {
   enum class Kind : std::uint8_t {
     kNobody,
-    kPublish,    // A receipt (receipts.h).
-    kOpen,       // A connection that opens its session, by connection number.
-    kSubscribe,  // A barrier of subscribe_flow.h.
-    kRetained,   // A session that receives retained messages, by its number in the table.
-    kKeep,       // A retained message published at QoS 0 (shard_publisher.h).
-    kKept,       // A retained message that Keeps tracks (keeps.h).
-    kRead,       // A read of retained messages (retained.h).
-    kFarewell,   // A connection whose client has sent DISCONNECT, by connection number.
-    kSession,    // A connection that ends if the request is refused, by connection number.
-    kGroup,      // The home of a shared group, by connection number (group_keeper.h).
-    kClaim,      // A claimed message of a shared group (shared_groups.h).
-    kRoutes,     // A barrier of subscribe_flow.h that waits for other nodes.
-    kFenced,     // A connection that was fenced after its client had sent DISCONNECT (fences.h).
-    kPlaces,     // Publishes that are to be retained (places.h).
+    kPublish,         // A receipt (receipts.h).
+    kOpen,            // A connection that opens its session, by connection number.
+    kSubscribe,       // A barrier of subscribe_flow.h.
+    kRetained,        // A session that receives retained messages, by its number in the table.
+    kNewestStored,    // A retained message published at QoS 0 (shard_publisher.h).
+    kRetainedStored,  // A retained message that PendingRetained tracks (pending_retained.h).
+    kRead,            // A read of retained messages (retained.h).
+    kFarewell,        // A connection whose client has sent DISCONNECT, by connection number.
+    kSession,         // A connection that ends if the request is refused, by connection number.
+    kGroup,           // The home of a shared group, by connection number (group_keeper.h).
+    kClaim,           // A claimed message of a shared group (shared_groups.h).
+    kRoutes,          // A barrier of subscribe_flow.h that waits for other nodes.
+    kFenced,  // A connection that was fenced after its client had sent DISCONNECT (fences.h).
+    kPlaces,  // Publishes that are to be retained (places.h).
   };
   Kind kind = Kind::kNobody;
   std::uint64_t number = 0;  // At most 56 bits.

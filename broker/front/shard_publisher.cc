@@ -33,7 +33,7 @@ void ShardPublisher::publish(const mqtt::Publish& publish, const Source& source,
   }
   if (publish.qos == mqtt::Qos::kAtMostOnce) {
     if (source.retained != nullptr) {
-      keep_newest(*source.retained, source);
+      store_newest(*source.retained, source);
     }
     return;
   }
@@ -43,8 +43,9 @@ void ShardPublisher::publish(const mqtt::Publish& publish, const Source& source,
   if (source.retained != nullptr) {
     outdate(source.tenant, publish.topic);
     const bool is_itself = source.retained == &publish;
-    keep(publish, source,
-         is_itself ? record : to_record(*source.retained, source.tenant, source.publisher), waiter);
+    store_retained(
+        publish, source,
+        is_itself ? record : to_record(*source.retained, source.tenant, source.publisher), waiter);
   }
   for (const ShardId shard : source.shards) {
     std::string its = shard == source.shards.back() ? std::move(record) : record;
@@ -57,25 +58,26 @@ void ShardPublisher::publish(const mqtt::Publish& publish, const Source& source,
 }
 
 bool ShardPublisher::is_keeping(TenantId tenant, const mqtt::TopicName& topic) const {
-  return keeping_.contains(name_of(tenant, topic));
+  return storing_.contains(name_of(tenant, topic));
 }
 
 void ShardPublisher::outdate(TenantId tenant, const mqtt::TopicName& topic) {
-  const auto waiting = keeping_.find(name_of(tenant, topic));
-  if (waiting != keeping_.end()) {
+  const auto waiting = storing_.find(name_of(tenant, topic));
+  if (waiting != storing_.end()) {
     replace_newest(waiting->second, {});
-    keeps_->end(std::exchange(waiting->second.next_keep, 0));
+    pending_retained_->end(std::exchange(waiting->second.next_write, 0));
   }
 }
 
-void ShardPublisher::keep(const mqtt::Publish& publish, const Source& source,
-                          const std::string& record, ShardWaiter waiter) {
-  link_->publish(shard_of(source.tenant, publish.topic), records::to_keep(record),
-                 link_->is_clustered() ? until_kept(waiter, source.routed) : waiter);
+void ShardPublisher::store_retained(const mqtt::Publish& publish, const Source& source,
+                                    const std::string& record, ShardWaiter waiter) {
+  link_->publish(shard_of(source.tenant, publish.topic), records::to_retain(record),
+                 link_->is_clustered() ? until_stored(waiter, source.routed) : waiter);
 }
 
-ShardWaiter ShardPublisher::until_kept(ShardWaiter waiter, Instant routed) {
-  return {ShardWaiter::Kind::kKept, keeps_->begin({.waiter = waiter, .routed = routed})};
+ShardWaiter ShardPublisher::until_stored(ShardWaiter waiter, Instant routed) {
+  return {ShardWaiter::Kind::kRetainedStored,
+          pending_retained_->begin({.waiter = waiter, .routed = routed})};
 }
 
 void ShardPublisher::publish_to_nodes(const mqtt::Publish& publish, const Source& source,
@@ -93,63 +95,64 @@ void ShardPublisher::publish_to_group(mqtt::Publish publish, const Source& sourc
                                records::GroupId(group))});
 }
 
-void ShardPublisher::keep_newest(const mqtt::Publish& publish, const Source& source) {
-  std::string record = records::to_keep(to_record(publish, source.tenant, source.publisher));
+void ShardPublisher::store_newest(const mqtt::Publish& publish, const Source& source) {
+  std::string record = records::to_retain(to_record(publish, source.tenant, source.publisher));
   const std::string name = name_of(source.tenant, publish.topic);
-  const auto [at, is_first] = keeping_.try_emplace(name);
-  Keeping& keeping = at->second;
+  const auto [at, is_first] = storing_.try_emplace(name);
+  Storing& storing = at->second;
   if (!is_first) {
-    if (keeping.newest.empty()) {
-      keeping.next_keep = begin_keep(source);
+    if (storing.newest.empty()) {
+      storing.next_write = begin_write(source);
     }
-    replace_newest(keeping, std::move(record));
+    replace_newest(storing, std::move(record));
     return;
   }
-  keeping.number = next_number_++;
-  keeping.keep = begin_keep(source);
-  keeping.shard = link_->shard_of(source.tenant, publish.topic.text());
-  by_number_.emplace(keeping.number, name);
-  keeping.bytes = record.size();
+  storing.number = next_number_++;
+  storing.write = begin_write(source);
+  storing.shard = link_->shard_of(source.tenant, publish.topic.text());
+  by_number_.emplace(storing.number, name);
+  storing.bytes = record.size();
   keeping_bytes_ += record.size() + listed_bytes(name);
-  link_->publish(keeping.shard, std::move(record), {ShardWaiter::Kind::kKeep, keeping.number});
+  link_->publish(storing.shard, std::move(record),
+                 {ShardWaiter::Kind::kNewestStored, storing.number});
 }
 
-void ShardPublisher::replace_newest(Keeping& keeping, std::string record) {
+void ShardPublisher::replace_newest(Storing& storing, std::string record) {
   keeping_bytes_ += record.size();
-  keeping_bytes_ -= keeping.newest.size();
-  keeping.newest = std::move(record);
+  keeping_bytes_ -= storing.newest.size();
+  storing.newest = std::move(record);
 }
 
-std::uint64_t ShardPublisher::begin_keep(const Source& source) {
-  return link_->is_clustered() ? keeps_->begin({.routed = source.routed}) : 0;
+std::uint64_t ShardPublisher::begin_write(const Source& source) {
+  return link_->is_clustered() ? pending_retained_->begin({.routed = source.routed}) : 0;
 }
 
-void ShardPublisher::kept(std::uint64_t number) {
+void ShardPublisher::stored(std::uint64_t number) {
   const auto name = by_number_.find(number);
   if (name == by_number_.end()) {
     return;
   }
-  const auto at = keeping_.find(name->second);
-  Keeping& keeping = at->second;
-  const std::uint64_t kept = std::exchange(keeping.keep, std::exchange(keeping.next_keep, 0));
-  keeping_bytes_ -= std::exchange(keeping.bytes, keeping.newest.size());
-  if (keeping.newest.empty()) {
+  const auto at = storing_.find(name->second);
+  Storing& storing = at->second;
+  const std::uint64_t stored = std::exchange(storing.write, std::exchange(storing.next_write, 0));
+  keeping_bytes_ -= std::exchange(storing.bytes, storing.newest.size());
+  if (storing.newest.empty()) {
     keeping_bytes_ -= listed_bytes(name->second);
-    keeping_.erase(at);
+    storing_.erase(at);
     by_number_.erase(name);
   } else {
-    link_->publish(keeping.shard, std::exchange(keeping.newest, {}),
-                   {ShardWaiter::Kind::kKeep, number});
+    link_->publish(storing.shard, std::exchange(storing.newest, {}),
+                   {ShardWaiter::Kind::kNewestStored, number});
   }
   if (link_->is_clustered()) {
-    keeps_->end(kept);
+    pending_retained_->end(stored);
   }
 }
 
 void ShardPublisher::hold_back_if_much(Connection& connection, const mqtt::Publish& publish) {
   if (publish.retain && publish.qos == mqtt::Qos::kAtMostOnce &&
       keeping_bytes_ >= kKeepingBytesMax) {
-    connection.waits_for_keeps = true;
+    connection.waits_for_retained = true;
     held_back_.push_back(connection.id);
   }
 }

@@ -16,7 +16,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "broker/front/keeps.h"
+#include "broker/front/pending_retained.h"
 #include "broker/front/receipts.h"
 #include "broker/front/shard_link.h"
 #include "broker/mqtt/packet.h"
@@ -28,7 +28,8 @@ namespace godwit::front {
 
 class ShardPublisher {
  public:
-  ShardPublisher(ShardLink& link, Keeps& keeps) : link_(&link), keeps_(&keeps) {}
+  ShardPublisher(ShardLink& link, PendingRetained& pending_retained)
+      : link_(&link), pending_retained_(&pending_retained) {}
 
   // The origin of a publish, and the shards that match it.
   struct Source {
@@ -44,8 +45,8 @@ class ShardPublisher {
   // Drops the topic's waiting QoS 0 retained message, because a newer message replaces it.
   void outdate(TenantId tenant, const mqtt::TopicName& topic);
   // Returns the waiter for a request that carries a retained message. The message counts as
-  // uncommitted (keeps.h) until the reply comes, which is then passed on to `waiter`.
-  [[nodiscard]] ShardWaiter until_kept(ShardWaiter waiter, Instant routed);
+  // uncommitted (pending_retained.h) until the reply comes, which is then passed on to `waiter`.
+  [[nodiscard]] ShardWaiter until_stored(ShardWaiter waiter, Instant routed);
   // Returns the shard that stores the retained message of a topic.
   [[nodiscard]] ShardId shard_of(TenantId tenant, mqtt::TopicName topic) const {
     return link_->shard_of(tenant, topic.text());
@@ -61,7 +62,7 @@ class ShardPublisher {
   void publish_to_group(mqtt::Publish publish, const Source& source, std::uint64_t group,
                         NodeId node);
   // Handles the reply for a QoS 0 retained message, and sends the topic's newest one if it waits.
-  void kept(std::uint64_t number);
+  void stored(std::uint64_t number);
   // Stops reading from the publisher of a QoS 0 retained message if too many bytes wait. At QoS 0
   // there is no acknowledgement that would slow the client down.
   void hold_back_if_much(Connection& connection, const mqtt::Publish& publish);
@@ -73,31 +74,31 @@ class ShardPublisher {
  private:
   static constexpr std::size_t kKeepingBytesMax = std::size_t{32} << 20U;
 
-  void keep(const mqtt::Publish& publish, const Source& source, const std::string& record,
-            ShardWaiter waiter);
-  void keep_newest(const mqtt::Publish& publish, const Source& source);
-  // Registers a message with Keeps and returns its number. Returns 0 on a single node.
-  [[nodiscard]] std::uint64_t begin_keep(const Source& source);
+  void store_retained(const mqtt::Publish& publish, const Source& source, const std::string& record,
+                      ShardWaiter waiter);
+  void store_newest(const mqtt::Publish& publish, const Source& source);
+  // Registers a message with PendingRetained and returns its number. Returns 0 on a single node.
+  [[nodiscard]] std::uint64_t begin_write(const Source& source);
 
   // The uncommitted QoS 0 retained messages of one topic.
-  struct Keeping {
+  struct Storing {
     std::uint64_t number = 0;
     ShardId shard;
     std::size_t bytes = 0;  // Size of the message in flight.
     std::string newest;     // The record to send next; empty means none.
-    // The numbers in Keeps of the message in flight and of `newest`.
-    std::uint64_t keep = 0;
-    std::uint64_t next_keep = 0;
+    // The numbers in PendingRetained of the message in flight and of `newest`.
+    std::uint64_t write = 0;
+    std::uint64_t next_write = 0;
   };
 
   // Replaces the topic's waiting record and updates the byte count.
-  void replace_newest(Keeping& keeping, std::string record);
+  void replace_newest(Storing& storing, std::string record);
 
   ShardLink* link_;
-  Keeps* keeps_;
+  PendingRetained* pending_retained_;
   std::size_t keeping_bytes_ = 0;
-  std::map<std::string, Keeping> keeping_;                    // By tenant and topic.
-  std::unordered_map<std::uint64_t, std::string> by_number_;  // Keys of `keeping_`, by number.
+  std::map<std::string, Storing> storing_;                    // By tenant and topic.
+  std::unordered_map<std::uint64_t, std::string> by_number_;  // Keys of `storing_`, by number.
   std::uint64_t next_number_ = 1;
   std::vector<ConnectionId> held_back_;
 };

@@ -108,8 +108,9 @@ void SubscribeFlow::not_committed(std::uint64_t barrier, Instant now) {
 void SubscribeFlow::confirm_routes(Waiting waiting) {
   const std::vector<std::uint64_t> groups = std::exchange(waiting.kept_groups, {});
   const bool has_nodes = needs_.settings.shards.is_clustered;
-  // This front too may have routed a retained message without the subscription (keeps.h).
-  const bool asks_itself = has_nodes || (waiting.is_asked && !needs_.keeps.empty());
+  // This front too may have routed a retained message without the subscription
+  // (pending_retained.h).
+  const bool asks_itself = has_nodes || (waiting.is_asked && !needs_.pending_retained.empty());
   if ((needs_.settings.thread_count == 1 && groups.empty() && !asks_itself) ||
       waiting.unsubscribes) {
     finish(waiting);

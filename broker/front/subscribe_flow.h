@@ -13,8 +13,8 @@
 #include <unordered_map>
 #include <vector>
 
-#include "broker/front/keeps.h"
 #include "broker/front/lifecycle.h"
+#include "broker/front/pending_retained.h"
 #include "broker/front/subscribe_order.h"
 
 namespace godwit::front {
@@ -29,7 +29,7 @@ class SubscribeFlow {
     Delivery& delivery;
     Retained& retained;
     const LongFanouts& long_fanouts;
-    const Keeps& keeps;
+    const PendingRetained& pending_retained;
     Mailroom& mailroom;
     Lifecycle& lifecycle;
     ShardLink& link;

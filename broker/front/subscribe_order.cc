@@ -12,7 +12,7 @@ bool SubscribeOrder::must_wait(Connection& connection, InShard& session, const m
     return false;
   }
   if (frame.type == mqtt::PacketType::kPublish) {
-    if (!is_kept_publish(frame)) {
+    if (!is_acknowledged_publish(frame)) {
       return false;  // A QoS 0 publish is routed by this front's own tables.
     }
   } else {

@@ -1,4 +1,5 @@
-// Runs callbacks in order, each when all work up to its number is done (receipts.h, keeps.h).
+// Runs callbacks in order, each when all work up to its number is done (receipts.h,
+// pending_retained.h).
 //
 // Thread: the front's. Pure.
 #pragma once

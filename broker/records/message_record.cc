@@ -10,7 +10,7 @@ constexpr std::uint64_t kRecordRetain = 0x04;
 constexpr std::uint64_t kHasLifetime = 0x08;
 constexpr std::uint64_t kHasPublisher = 0x10;
 constexpr std::uint64_t kHasTenant = 0x20;
-constexpr std::uint64_t kToKeep = 0x40;
+constexpr std::uint64_t kToRetain = 0x40;
 constexpr std::uint64_t kHasMore = 0x80;
 // These flags belong to the second flags byte.
 constexpr std::uint64_t kHasTarget = 0x01;
@@ -29,7 +29,7 @@ std::uint64_t more_flags_of(const MessageRecord& message) {
 std::uint64_t flags_of(const MessageRecord& message) {
   return static_cast<std::uint64_t>(message.qos) | (message.retain ? kRecordRetain : 0) |
          (message.lifetime ? kHasLifetime : 0) | (message.publisher != 0 ? kHasPublisher : 0) |
-         (message.tenant != TenantId(0) ? kHasTenant : 0) | (message.to_keep ? kToKeep : 0) |
+         (message.tenant != TenantId(0) ? kHasTenant : 0) | (message.to_retain ? kToRetain : 0) |
          (more_flags_of(message) != 0 ? kHasMore : 0);
 }
 
@@ -102,13 +102,13 @@ void append_record(Bytes& to, const MessageRecord& message) {
   append(to, message.payload);
 }
 
-std::string to_keep(std::string record) {
-  record.at(0) = static_cast<char>(static_cast<unsigned char>(record[0]) | kToKeep);
+std::string to_retain(std::string record) {
+  record.at(0) = static_cast<char>(static_cast<unsigned char>(record[0]) | kToRetain);
   return record;
 }
 
-bool is_to_keep(std::string_view record) {
-  return (static_cast<unsigned char>(record.at(0)) & kToKeep) != 0;
+bool is_to_retain(std::string_view record) {
+  return (static_cast<unsigned char>(record.at(0)) & kToRetain) != 0;
 }
 
 std::string with_groups(std::string_view record, GroupList groups) {
@@ -161,7 +161,7 @@ Result<MessageRecord, RecordError> take_record(BigEndianReader& from) {
   }
   message.qos = static_cast<mqtt::Qos>(flags & kQosMask);
   message.retain = (flags & kRecordRetain) != 0;
-  message.to_keep = (flags & kToKeep) != 0;
+  message.to_retain = (flags & kToRetain) != 0;
   if ((flags & kHasTenant) != 0) {
     message.tenant = TenantId(static_cast<std::uint32_t>(from.number(4)));
   }

@@ -51,7 +51,7 @@ struct MessageRecord {
   bool retain = false;
   // If true, the record is not for subscribers. It becomes its topic's retained message, or removes
   // the retained message if the payload is empty.
-  bool to_keep = false;
+  bool to_retain = false;
   // The keyed hash of the publisher's tenant and client id, for No Local; 0 means no publisher.
   std::uint64_t publisher = 0;
   // The epoch of the publisher's session (P-8) if the order of messages depends on it; otherwise 0.
@@ -70,9 +70,9 @@ struct MessageRecord {
 };
 
 void append_record(Bytes& to, const MessageRecord& message);
-// Returns the record with `to_keep` set.
-[[nodiscard]] std::string to_keep(std::string record);
-[[nodiscard]] bool is_to_keep(std::string_view record);
+// Returns the record with `to_retain` set.
+[[nodiscard]] std::string to_retain(std::string record);
+[[nodiscard]] bool is_to_retain(std::string_view record);
 // These functions return the record addressed also to `groups`, or only to `group`.
 [[nodiscard]] std::string with_groups(std::string_view record, GroupList groups);
 [[nodiscard]] std::string for_group_only(std::string_view record, GroupId group);

@@ -57,7 +57,7 @@ struct RouteChanged {
 };
 
 // The record is the new retained message of its topic. An empty payload means that there is none.
-struct Kept {
+struct RetainedStored {
   std::string record;
 };
 
@@ -77,8 +77,8 @@ struct SessionEnded {
 };
 
 using Event = std::variant<Attached, Opened, OpenRefused, Fence, LaneTaken, LaneRefused,
-                           RouteChanged, Kept, Qos2Received, Qos2Completed, SendPubrel, WrongAck,
-                           ShareFreed, OutboxAdded, WillDue, SessionEnded>;
+                           RouteChanged, RetainedStored, Qos2Received, Qos2Completed, SendPubrel,
+                           WrongAck, ShareFreed, OutboxAdded, WillDue, SessionEnded>;
 
 // Counts the messages that were dropped for a session, by reason.
 struct Dropped {

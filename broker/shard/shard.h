@@ -154,7 +154,7 @@ class Shard {
   // Gives a message to this session only. `copy` holds the options of the subscription.
   void give(DurableSession& session, ByteView record, records::QueuedMessage copy);
   // Stores the message as the retained message of its topic.
-  void keep(ByteView record, const records::MessageRecord& message);
+  void store_retained(ByteView record, const records::MessageRecord& message);
 
   // Gives the session those retained messages of the batch that are not outdated for it.
   void give_retained(DurableSession& session, const records::RetainedBatch& batch,

@@ -52,8 +52,8 @@ std::optional<MessageRecord> Shard::take_message(BigEndianReader& from) {
 }
 
 void Shard::publish(ByteView record, const MessageRecord& message) {
-  if (message.to_keep) {
-    keep(record, message);
+  if (message.to_retain) {
+    store_retained(record, message);
     return;
   }
   if (message.qos == mqtt::Qos::kAtMostOnce) {
@@ -190,7 +190,7 @@ void Shard::send(const records::Destinations& destinations, const records::Outbo
   }
   if (destinations.retained) {
     records::OutboxRow copy = row;
-    copy.message = records::to_keep(std::move(copy.message));
+    copy.message = records::to_retain(std::move(copy.message));
     add_shard(*destinations.retained, std::move(copy));
   }
 }

@@ -11,9 +11,9 @@ namespace godwit::shard {
 using records::MessageRecord;
 using storage::Table;
 
-void Shard::keep(ByteView record, const MessageRecord& message) {
+void Shard::store_retained(ByteView record, const MessageRecord& message) {
   if (setup_.is_clustered) {
-    tell(Kept{std::string(as_text(record))});
+    tell(RetainedStored{std::string(as_text(record))});
   }
   Bytes key = keys_.retained(message.tenant, message.topic.text());
   // MQTT-3.3.1-6: an empty payload removes the retained message. A message with no lifetime left

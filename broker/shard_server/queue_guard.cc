@@ -104,7 +104,7 @@ void QueueGuard::judge_messages(std::string_view messages, shard::Sessions& sess
       return;  // The shard reports that when it applies the entry.
     }
     const std::string_view topic = message->topic.text();
-    const bool is_for_subscribers = message->qos != mqtt::Qos::kAtMostOnce && !message->to_keep &&
+    const bool is_for_subscribers = message->qos != mqtt::Qos::kAtMostOnce && !message->to_retain &&
                                     !message->target && !message->is_for_groups_only;
     if (!is_for_subscribers || verdicts.denied.contains(topic)) {
       continue;

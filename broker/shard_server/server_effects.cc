@@ -76,7 +76,7 @@ struct ShardServer::Performer {
   void operator()(const shard::WrongAck& wrong) const { tell(wrong.owner, wrong); }
   void operator()(const shard::ShareFreed& freed) const { tell(freed.owner, freed); }
   // ShardServer::apply reports these two events for every entry, on leaders and followers.
-  void operator()(const shard::Kept& /*kept*/) const {}
+  void operator()(const shard::RetainedStored& /*kept*/) const {}
   void operator()(const shard::RouteChanged& /*changed*/) const {}
 
   void operator()(const shard::LaneTaken& taken) const {

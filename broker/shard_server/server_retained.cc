@@ -20,7 +20,7 @@ void ShardServer::tell_retained(ShardId shard, std::string record, std::chrono::
 
 void ShardServer::tell_retained(ShardId shard, const shard::Effects& effects) {
   for (const shard::Event& event : effects.events) {
-    if (const auto* kept = std::get_if<shard::Kept>(&event)) {
+    if (const auto* kept = std::get_if<shard::RetainedStored>(&event)) {
       tell_retained(shard, kept->record, {});
     }
   }
@@ -60,7 +60,7 @@ void ShardServer::tell_all_retained(ShardId shard,
   for (const auto& [tenant, topic] : before) {
     Bytes gone;
     records::append_record(
-        gone, {.tenant = tenant, .topic = mqtt::TopicName::from_checked(topic), .to_keep = true});
+        gone, {.tenant = tenant, .topic = mqtt::TopicName::from_checked(topic), .to_retain = true});
     tell_retained(shard, std::string(as_text(gone)), {});
   }
 }
@@ -149,7 +149,7 @@ std::vector<ShardServer::Promised> ShardServer::promised_by_all() {
     replica->shard().outboxes().for_each([&](const records::Destination& destination,
                                              LaneSequence sequence, const records::OutboxRow& row) {
       const auto* to = std::get_if<ShardId>(&destination);
-      if (to == nullptr || !records::is_to_keep(row.message)) {
+      if (to == nullptr || !records::is_to_retain(row.message)) {
         return;
       }
       if (promised.empty() || promised.back().from != source || promised.back().to != *to) {

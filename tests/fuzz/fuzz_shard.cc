@@ -100,7 +100,7 @@ class Player {
                             .payload = payload,
                             .qos = static_cast<mqtt::Qos>(script_.choice(3)),
                             .retain = script_.choice(2) == 0,
-                            .to_keep = script_.choice(8) == 0,
+                            .to_retain = script_.choice(8) == 0,
                             .publisher = script_.choice(3)});
     return std::string(as_text(bytes));
   }

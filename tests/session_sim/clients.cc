@@ -152,7 +152,7 @@ void Client::send_qos1(ShardServer& server, Message message) {
     }
   }
   if (waiting->message.kept_as > 0) {
-    publish_to(shard_of_topic(waiting->message.topic), records::to_keep(record));
+    publish_to(shard_of_topic(waiting->message.topic), records::to_retain(record));
   }
 }
 

@@ -33,7 +33,7 @@ void ClusterTraffic::publish(ServerCluster& cluster, ShardId shard) {
   const std::string topic = std::to_string(number) + "/" + std::to_string(number % 4);
   cluster.server(*leader).publish(
       {kThread, shard, Token(number),
-       records::to_keep(make_record(topic, std::to_string(number), mqtt::Qos::kAtLeastOnce))});
+       records::to_retain(make_record(topic, std::to_string(number), mqtt::Qos::kAtLeastOnce))});
 }
 
 void ClusterTraffic::open(ServerCluster& cluster, ShardId shard, std::size_t client) {

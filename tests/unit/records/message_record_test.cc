@@ -44,12 +44,12 @@ TEST(MessageRecord, gives_back_all_fields_and_ends_where_it_ends) {
 
 TEST(MessageRecord, can_be_told_to_be_kept) {
   const Bytes bytes = record({.topic = mqtt::TopicName::from_checked("a"), .retain = true});
-  const std::string kept = to_keep(std::string(as_text(bytes)));
+  const std::string kept = to_retain(std::string(as_text(bytes)));
   BigEndianReader before(bytes);
   BigEndianReader after(as_bytes(kept));
-  EXPECT_FALSE(take_record(before).value().to_keep);
+  EXPECT_FALSE(take_record(before).value().to_retain);
   const MessageRecord message = take_record(after).value();
-  EXPECT_TRUE(message.to_keep);
+  EXPECT_TRUE(message.to_retain);
   EXPECT_TRUE(message.retain);
   EXPECT_EQ(message.topic.text(), "a");
   EXPECT_EQ(as_text(record(message)), kept);

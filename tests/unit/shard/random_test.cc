@@ -119,9 +119,9 @@ std::vector<Said> draw_messages(Draw& draw) {
                         .payload = draw.said(),
                         .qos = static_cast<mqtt::Qos>(1 + draw.below(2)),
                         .retain = draw.one_in(3),
-                        .to_keep = draw.one_in(8),
+                        .to_retain = draw.one_in(8),
                         .publisher = draw.one_in(3) ? std::hash<std::string>()(draw.client()) : 0});
-    if (messages.back().to_keep && draw.one_in(3)) {
+    if (messages.back().to_retain && draw.one_in(3)) {
       messages.back().payload.clear();
     }
     if (draw.one_in(4)) {

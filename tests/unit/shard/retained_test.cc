@@ -25,7 +25,7 @@ class RetainedTest : public testing::Test {
   }
 
   static Said kept(const std::string& topic, const std::string& payload) {
-    return {.topic = topic, .payload = payload, .retain = true, .to_keep = true};
+    return {.topic = topic, .payload = payload, .retain = true, .to_retain = true};
   }
   std::vector<std::string> give(const std::string& filter) {
     return kit_.apply(RetainedBatch{
@@ -108,14 +108,14 @@ TEST_F(RetainedTest, of_a_qos_2_publish_goes_to_the_shard_of_its_topic) {
       kit_.apply(records::Qos2Receive{
           by_, mqtt::PacketId(5), message, {{kShard, ShardId(9)}, {}, ShardId(9)}}),
       ElementsAre("to shard 9 at 1", "to shard 9 at 2", "pubrec 5", "deliver 1 id 1 t/1:x q1 #5"));
-  const auto is_to_keep = [&](std::uint64_t sequence) {
+  const auto is_to_retain = [&](std::uint64_t sequence) {
     const records::OutboxRow* row =
         kit_.shard().outboxes().find(ShardId(9), records::LaneSequence(sequence));
     BigEndianReader reader(as_bytes(row->message));
-    return records::take_record(reader).value().to_keep;
+    return records::take_record(reader).value().to_retain;
   };
-  EXPECT_FALSE(is_to_keep(1));
-  EXPECT_TRUE(is_to_keep(2));
+  EXPECT_FALSE(is_to_retain(1));
+  EXPECT_TRUE(is_to_retain(2));
   EXPECT_THAT(kit_.retained(), IsEmpty());
   kit_.apply(records::Qos2Receive{by_, mqtt::PacketId(6), message, {{}, {}, kShard}});
   EXPECT_THAT(kit_.retained(), ElementsAre("t/1:x"));

@@ -55,7 +55,7 @@ struct Words {
   std::string operator()(const RouteChanged& changed) const {
     return fmt::format("route {}{}", changed.add ? "+" : "-", changed.filter);
   }
-  std::string operator()(const Kept& kept) const {
+  std::string operator()(const RetainedStored& kept) const {
     BigEndianReader reader(as_bytes(kept.record));
     const records::MessageRecord message = records::take_record(reader).value();
     return fmt::format("kept {}:{}", message.topic.text(), as_text(message.payload));
@@ -97,7 +97,7 @@ std::string record(const Said& said) {
                                  .payload = as_bytes(said.payload),
                                  .qos = said.qos,
                                  .retain = said.retain,
-                                 .to_keep = said.to_keep,
+                                 .to_retain = said.to_retain,
                                  .publisher = said.publisher,
                                  .lifetime = said.lifetime});
   return std::string(as_text(bytes));

@@ -20,7 +20,7 @@ struct Said {
   std::string payload;
   mqtt::Qos qos = mqtt::Qos::kAtLeastOnce;
   bool retain = false;
-  bool to_keep = false;
+  bool to_retain = false;
   std::uint64_t publisher = 0;
   std::optional<std::chrono::milliseconds> lifetime;
 };

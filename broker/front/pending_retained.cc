@@ -1,4 +1,4 @@
-#include "broker/front/keeps.h"
+#include "broker/front/pending_retained.h"
 
 #include <utility>
 
@@ -6,18 +6,18 @@
 
 namespace godwit::front {
 
-std::uint64_t Keeps::begin(const Keep& keep) {
-  under_way_.emplace(++last_, keep);
+std::uint64_t PendingRetained::begin(const Write& write) {
+  under_way_.emplace(++last_, write);
   return last_;
 }
 
-Keeps::Keep Keeps::end(std::uint64_t number) {
+PendingRetained::Write PendingRetained::end(std::uint64_t number) {
   const auto ended = under_way_.extract(number);
   waiting_.done_before(under_way_.empty() ? last_ + 1 : under_way_.begin()->first);
-  return ended.empty() ? Keep() : ended.mapped();
+  return ended.empty() ? Write() : ended.mapped();
 }
 
-void Keeps::then(std::function<void()> next) {
+void PendingRetained::then(std::function<void()> next) {
   if (under_way_.empty() || planted(Mutant::kConfirmsBeforeKept)) {
     next();
   } else {

@@ -1,5 +1,5 @@
-// Keeps tracks retained messages that have left this front and that their shards have not stored
-// yet (P-10). In a cluster it tracks all of them, on a single node only those at QoS 2.
+// PendingRetained tracks retained messages that have left this front and that their shards have not
+// stored yet (P-10). In a cluster it tracks all of them, on a single node only those at QoS 2.
 //
 // A publish may be routed before a subscription is known here, and stored after the subscriber has
 // read the retained messages. The subscriber would then miss it on both paths. So this front
@@ -21,17 +21,17 @@
 
 namespace godwit::front {
 
-class Keeps {
+class PendingRetained {
  public:
-  struct Keep {
+  struct Write {
     ShardWaiter waiter;  // The party that waits until the message is stored.
     Instant routed;
   };
 
   // Starts to track a message and returns its number.
-  std::uint64_t begin(const Keep& keep);
+  std::uint64_t begin(const Write& write);
   // Stops tracking a message: it is stored, or its outcome will never be known.
-  Keep end(std::uint64_t number);
+  Write end(std::uint64_t number);
 
   // Calls `next` when all messages that are tracked now have ended, or at once if there are none.
   void then(std::function<void()> next);
@@ -39,7 +39,7 @@ class Keeps {
 
  private:
   std::uint64_t last_ = 0;
-  std::map<std::uint64_t, Keep> under_way_;
+  std::map<std::uint64_t, Write> under_way_;
   WhenDone waiting_;
 };
 
