@@ -134,9 +134,9 @@ struct TakeControl {
   void operator()(const ShareUpdate& mail) const { parts.groups.update(mail, now); }
   void operator()(const ShareReturned& mail) const { parts.groups.take_back(mail, now); }
   void operator()(const ShareSettled& mail) const { parts.groups.settled(mail); }
-  void operator()(const GroupNamed& mail) const { parts.keeper.name(mail); }
-  void operator()(const GroupKnown& mail) const { parts.keeper.known(mail); }
-  void operator()(const GroupBarrier& mail) const { parts.keeper.barrier(mail); }
+  void operator()(const GroupNamed& mail) const { parts.group_storage.name(mail); }
+  void operator()(const GroupKnown& mail) const { parts.group_storage.known(mail); }
+  void operator()(const GroupBarrier& mail) const { parts.group_storage.barrier(mail); }
 };
 
 }  // namespace

@@ -147,7 +147,7 @@ void Fanout::name_group(std::uint64_t group) {
   // Groups beyond the limit get the message from their homes.
   if (records::GroupList(named_).size() < records::GroupList::kMax) {
     records::add_group(named_, records::GroupId(group));
-    add_shard(GroupKeeper::shard_of(group, needs_.settings));
+    add_shard(GroupStorage::shard_of(group, needs_.settings));
   }
 }
 

@@ -248,7 +248,7 @@ void Front::tick(Turn& turn) {
   parts_->fences.advance(turn.now);
   parts_->route_wait.advance(turn.now);
   parts_->places.advance(turn.now);
-  parts_->keeper.tick(turn.now);
+  parts_->group_storage.tick(turn.now);
   parts_->begin_next_turn(turn.now);
   parts_->advance_fanouts(turn.now);
   parts_->retained.advance(turn.now);
@@ -261,7 +261,7 @@ Instant Front::next_deadline() const {
       parts_->mail_had_its_turn) {
     return Instant::min();
   }
-  return std::min({parts_->timers.next_deadline(), parts_->keeper.next_deadline(),
+  return std::min({parts_->timers.next_deadline(), parts_->group_storage.next_deadline(),
                    parts_->route_wait.next_deadline(), parts_->places.next_deadline(),
                    parts_->admission.next_deadline(), parts_->large_publishes.next_deadline(),
                    parts_->sessions_end});

@@ -122,7 +122,7 @@ struct ShareUpdate {
 struct ShareReturned {
   std::uint64_t group = 0;
   // The member can take the messages once the group's shard has settled them
-  // (GroupKeeper::settle_first).
+  // (GroupStorage::settle_first).
   bool is_claimed = false;
   Bytes records;  // In the format of MailBatch::publishes.
 };
@@ -135,7 +135,7 @@ struct ShareSettled {
   std::string client_id;
 };
 
-// The home of a group sends this to all fronts; see GroupKeeper.
+// The home of a group sends this to all fronts; see GroupStorage.
 struct GroupNamed {
   std::uint64_t group = 0;
   std::uint64_t version = 0;

@@ -34,9 +34,9 @@ struct ShareTarget {
   bool is_forbidden = false;
   std::uint32_t publisher = 0;  // A hash of the publisher.
   // This is the message's packet id in the group's session, where it stays until the member has
-  // finished with it (group_keeper.h). kNoPacketId means that no shard stores the message.
+  // finished with it (group_storage.h). kNoPacketId means that no shard stores the message.
   mqtt::PacketId kept = mqtt::kNoPacketId;
-  // This is the value of GroupKeeper::opening. With 0, the message relies on the order of mail.
+  // This is the value of GroupStorage::opening. With 0, the message relies on the order of mail.
   std::uint32_t opening = 0;
 };
 

@@ -91,7 +91,7 @@ struct Front::Parts {
   Places places;
   SharedSubscriptions shared;
   GroupNodes group_nodes;
-  GroupKeeper keeper;
+  GroupStorage group_storage;
   SharedGroups groups;
   LongFanouts long_fanouts;
   Fanout fanout;

@@ -36,7 +36,7 @@ struct TakeEvent {
   Instant now;
 
   void operator()(const records::Opened& opened) const {
-    if (GroupKeeper::is_of_group(opened.owner.connection)) {
+    if (GroupStorage::is_of_group(opened.owner.connection)) {
       parts.groups.opened(shard, opened, now);
     } else if (parts.leases.may_own(shard, now)) {
       parts.connect_flow.opened_in_shard(shard, opened, now);
@@ -182,7 +182,7 @@ void refused(Parts& parts, ShardWaiter waiter, Instant now) {
       parts.groups.claim_refused(waiter.number, now);
       break;
     case ShardWaiter::Kind::kGroup:
-      parts.keeper.refused(records::ConnectionNumber(waiter.number), now);
+      parts.group_storage.refused(records::ConnectionNumber(waiter.number), now);
       break;
   }
 }
@@ -259,7 +259,7 @@ struct TakeAnswer {
     std::visit(TakeEvent{parts, told.shard, now}, told.event);
   }
   void operator()(const records::Delivered& delivered) const {
-    if (GroupKeeper::is_of_group(delivered.delivery.owner.connection)) {
+    if (GroupStorage::is_of_group(delivered.delivery.owner.connection)) {
       parts.groups.deliver(delivered, now);
     } else {
       parts.durable.deliver(delivered, now);

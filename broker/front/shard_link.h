@@ -30,7 +30,7 @@ struct ShardWaiter {
     kRead,            // A read of retained messages (retained.h).
     kFarewell,        // A connection whose client has sent DISCONNECT, by connection number.
     kSession,         // A connection that ends if the request is refused, by connection number.
-    kGroup,           // The home of a shared group, by connection number (group_keeper.h).
+    kGroup,           // The home of a shared group, by connection number (group_storage.h).
     kClaim,           // A claimed message of a shared group (shared_groups.h).
     kRoutes,          // A barrier of subscribe_flow.h that waits for other nodes.
     kFenced,  // A connection that was fenced after its client had sent DISCONNECT (fences.h).

@@ -74,7 +74,7 @@ void SharedGroups::end_if_empty(Group& group) {
                              -signed_size(group.queue_bytes));
   const Weighing weighing(needs_.index, needs_.probe);
   needs_.index.erase(group.filter, routing::Subscriber(kGroupBit | number));
-  needs_.keeper.end(group.id);
+  needs_.group_storage.end(group.id);
   by_id_.erase(group.id);
   groups_[number] = nullptr;
   free_.push_back(number);
@@ -94,7 +94,7 @@ void SharedGroups::update(const ShareUpdate& update, Instant now) {
     case Kind::kJoin:
       return;
     case Kind::kKeep:
-      needs_.keeper.keep(group->id, group->tenant, group->text, false);
+      needs_.group_storage.store(group->id, group->tenant, group->text, false);
       serve(*group);
       return;
     case Kind::kLeave:
@@ -139,7 +139,7 @@ void SharedGroups::publish(routing::Subscriber number, std::uint32_t publisher,
     return;  // The group's shard delivers the message to this home.
   }
   // Waiting messages go first. A kept group hands out only messages that its shard has stored.
-  const bool waits = !group.queue.empty() || needs_.keeper.is_named(group.id);
+  const bool waits = !group.queue.empty() || needs_.group_storage.is_named(group.id);
   if (waits || !offer(group, its, layouts)) {
     wait(group, its, layouts);
   }
@@ -190,7 +190,7 @@ bool SharedGroups::offer(Group& group, Offer offer, PublishLayouts& layouts) {
                              .is_forbidden = offer.is_forbidden,
                              .publisher = offer.publisher,
                              .kept = offer.kept,
-                             .opening = needs_.keeper.opening(group.id)};
+                             .opening = needs_.group_storage.opening(group.id)};
     if (member->thread != needs_.settings.self) {
       mail(group, target, layouts);
       return true;
@@ -227,7 +227,7 @@ bool SharedGroups::conclude(Group& group, const ShareTarget& target, std::option
     case Outcome::kHeld:
       return true;
     case Outcome::kForShard:
-      needs_.keeper.assign(group.id, target.kept, needs_.members.client_id(target.member));
+      needs_.group_storage.assign(group.id, target.kept, needs_.members.client_id(target.member));
       return true;
     case Outcome::kToClaim:
       claim(target, layouts.message());
@@ -242,7 +242,7 @@ bool SharedGroups::conclude(Group& group, const ShareTarget& target, std::option
     group.members.add_credit(target.member, 1);
   }
   if (outcome == Outcome::kDone && target.kept != mqtt::kNoPacketId) {
-    needs_.keeper.settle(group.id, target.kept);
+    needs_.group_storage.settle(group.id, target.kept);
   }
   return outcome == Outcome::kDone;
 }
@@ -257,13 +257,13 @@ void SharedGroups::mail(const Group& group, const ShareTarget& target, PublishLa
 void SharedGroups::drop(Group& group, mqtt::PacketId kept, DropReason why) {
   needs_.probe.message_dropped(why);
   if (kept != mqtt::kNoPacketId) {
-    needs_.keeper.settle(group.id, kept);
+    needs_.group_storage.settle(group.id, kept);
   }
 }
 
 // Returns true if the group's shard will hand the message out again, or has already done so.
 bool SharedGroups::is_stale(const ShareTarget& from) const {
-  const std::uint32_t opening = needs_.keeper.opening(from.group);
+  const std::uint32_t opening = needs_.group_storage.opening(from.group);
   return from.kept != mqtt::kNoPacketId &&
          (opening == 0 || (from.opening != 0 && from.opening != opening));
 }
@@ -301,7 +301,8 @@ void SharedGroups::take_back(const ShareReturned& returned, Instant now) {
       continue;
     }
     // A returned message is older than the waiting ones, so it is offered first.
-    const bool is_safe = from.kept != mqtt::kNoPacketId || !needs_.keeper.is_named(group->id);
+    const bool is_safe =
+        from.kept != mqtt::kNoPacketId || !needs_.group_storage.is_named(group->id);
     if (!is_safe || !offer(*group, again, layouts_)) {
       wait(*group, again, layouts_);
     }
@@ -321,8 +322,8 @@ void SharedGroups::wait(Group& group, const Offer& offer, PublishLayouts& layout
     needs_.probe.message_dropped(DropReason::kExpired);  // E-076
     return;
   }
-  if (needs_.keeper.is_named(group.id)) {
-    needs_.keeper.put(group.id, group.tenant, layouts.publish(), offer.publisher);
+  if (needs_.group_storage.is_named(group.id)) {
+    needs_.group_storage.put(group.id, group.tenant, layouts.publish(), offer.publisher);
     return;
   }
   if (make_room(group, *layouts.message())) {
@@ -348,7 +349,7 @@ bool SharedGroups::make_room(Group& group, const mqtt::Message& message) {
 void SharedGroups::set_aside(Group& group, const Offer& offer, PublishLayouts& layouts) {
   group.has_aside = true;
   if (offer.kept != mqtt::kNoPacketId) {
-    needs_.keeper.set_aside(group.id, offer.kept);
+    needs_.group_storage.set_aside(group.id, offer.kept);
   } else if (layouts.publish().message_expiry_interval == 0U) {
     needs_.probe.message_dropped(DropReason::kExpired);  // E-076
   } else if (make_room(group, *layouts.message())) {
@@ -360,7 +361,7 @@ void SharedGroups::ask_again(Group& group) {
   if (!std::exchange(group.has_aside, false)) {
     return;
   }
-  needs_.keeper.ask_again(group.id);
+  needs_.group_storage.ask_again(group.id);
   group.queue.insert(group.queue.begin(), group.aside.begin(), group.aside.end());
   group.aside.clear();
 }

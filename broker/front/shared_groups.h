@@ -9,8 +9,8 @@
 //
 // While all members are clean sessions, waiting QoS 1 and 2 messages are in this front's memory. As
 // soon as a persistent session is a member, they are in the group's own session in a shard
-// (group_keeper.h), which gives the home one window of them. Such messages have a packet id in that
-// session, and stay there until a member has finished with them. The waiting messages have the
+// (group_storage.h), which gives the home one window of them. Such messages have a packet id in
+// that session, and stay there until a member has finished with them. The waiting messages have the
 // limits of a session's queue; beyond them the oldest is dropped and counted.
 //
 // Thread: the front's. Pure.
@@ -25,7 +25,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "broker/front/group_keeper.h"
+#include "broker/front/group_storage.h"
 #include "broker/front/mailroom.h"
 #include "broker/front/publish_layouts.h"
 #include "broker/front/shared_subscriptions.h"
@@ -40,7 +40,7 @@ class SharedGroups {
   struct Needs {
     const FrontSettings& settings;
     SharedSubscriptions& members;
-    GroupKeeper& keeper;
+    GroupStorage& group_storage;
     Mailroom& mailroom;
     routing::TopicIndex& index;
     FrontProbe& probe;
@@ -128,13 +128,13 @@ class SharedGroups {
   Group& find_or_make(std::uint64_t id, TenantId tenant, const std::string& filter);
   void end_if_empty(Group& group);
   void serve(const Group& group) {
-    needs_.keeper.serve(group.id, group.members.present_count() > 0);
+    needs_.group_storage.serve(group.id, group.members.present_count() > 0);
   }
   // Returns true if the group's shard is to hand out the messages but does not do so yet. All QoS 1
   // and 2 messages wait until it does.
   [[nodiscard]] bool is_moving(const Group& group) const {
-    return needs_.keeper.keeps(group.id) &&
-           (!needs_.keeper.is_named(group.id) || needs_.keeper.opening(group.id) == 0);
+    return needs_.group_storage.stores(group.id) && (!needs_.group_storage.is_named(group.id) ||
+                                                     needs_.group_storage.opening(group.id) == 0);
   }
   [[nodiscard]] bool is_stale(const ShareTarget& from) const;
 

@@ -199,7 +199,7 @@ void SubscribeFlow::note_group(const SessionSlot& slot, const mqtt::FilterReques
       SharedSubscriptions::group_of(slot.session.key.tenant, request.filter, needs_.settings);
   if (needs_.link.is_clustered()) {
     waiting.to_commit.back().options.group = {records::GroupId(group),
-                                              GroupKeeper::shard_of(group, needs_.settings),
+                                              GroupStorage::shard_of(group, needs_.settings),
                                               needs_.settings.share_strategy};
   } else if (request.options.qos != mqtt::Qos::kAtMostOnce) {
     waiting.kept_groups.push_back(group);

@@ -1,4 +1,4 @@
-// GroupKeeper tracks the shared groups whose messages are stored in shards (PROTOCOL P-11) because
+// GroupStorage tracks the shared groups whose messages are stored in shards (PROTOCOL P-11) because
 // a persistent session is a member. For such a group whose home is this front, it also handles the
 // exchange between the home and the group's shard.
 //
@@ -30,10 +30,10 @@
 
 namespace godwit::front {
 
-class GroupKeeper {
+class GroupStorage {
  public:
-  GroupKeeper(const FrontSettings& settings, ShardLink& link, Mailroom& mailroom,
-              routing::RouteTable& routes, FrontProbe& probe)
+  GroupStorage(const FrontSettings& settings, ShardLink& link, Mailroom& mailroom,
+               routing::RouteTable& routes, FrontProbe& probe)
       : settings_(&settings),
         link_(&link),
         mailroom_(&mailroom),
@@ -55,9 +55,9 @@ class GroupKeeper {
 
   // Starts to store the group's messages: opens a session in its shard and tells all fronts. With
   // `is_start`, the fronts know already and the session probably exists; if so, `found` follows.
-  void keep(std::uint64_t group, TenantId tenant, const std::string& filter, bool is_start);
+  void store(std::uint64_t group, TenantId tenant, const std::string& filter, bool is_start);
   void found(std::uint64_t group);
-  [[nodiscard]] bool keeps(std::uint64_t group) const { return kept_.contains(group); }
+  [[nodiscard]] bool stores(std::uint64_t group) const { return stored_.contains(group); }
   // Sets whether members are connected. The shard delivers the group's messages only while they
   // are.
   void serve(std::uint64_t group, bool has_members);
@@ -103,7 +103,7 @@ class GroupKeeper {
            std::uint32_t publisher);
 
  private:
-  struct Kept {
+  struct Stored {
     TenantId tenant;
     std::string filter;
     std::uint64_t version = 0;  // Version in GroupNamed and GroupKnown.
@@ -117,13 +117,13 @@ class GroupKeeper {
   };
 
   [[nodiscard]] records::ConnectionNumber new_connection();
-  void open(std::uint64_t group, Kept& kept, bool goes_on);
-  void close(Kept& kept, std::optional<std::uint32_t> expiry_interval_seconds);
-  void tell_fronts(std::uint64_t group, Kept& kept);
-  void answer_waiting(Kept& kept);
+  void open(std::uint64_t group, Stored& stored, bool goes_on);
+  void close(Stored& stored, std::optional<std::uint32_t> expiry_interval_seconds);
+  void tell_fronts(std::uint64_t group, Stored& stored);
+  void answer_waiting(Stored& stored);
   void say(std::uint64_t group, records::Ack ack);
-  [[nodiscard]] static ShardWaiter waiter_of(const Kept& kept) {
-    return {ShardWaiter::Kind::kGroup, kept.connection.value()};
+  [[nodiscard]] static ShardWaiter waiter_of(const Stored& stored) {
+    return {ShardWaiter::Kind::kGroup, stored.connection.value()};
   }
 
   const FrontSettings* settings_;
@@ -133,7 +133,7 @@ class GroupKeeper {
   FrontProbe* probe_;
 
   std::unordered_set<std::uint64_t> named_;
-  std::unordered_map<std::uint64_t, Kept> kept_;  // By group.
+  std::unordered_map<std::uint64_t, Stored> stored_;  // By group.
   std::unordered_map<records::ConnectionNumber, std::uint64_t> by_connection_;
   std::uint64_t openings_ = 0;
   Instant open_again_at_ = kNever;

@@ -19,7 +19,7 @@ void SharedGroups::durable_member(const records::RouteTold& told, bool is_start)
   const std::uint64_t id = SharedSubscriptions::group_of(
       told.tenant, mqtt::TopicFilter::from_checked(told.filter), needs_.settings);
   if (is_start) {
-    needs_.keeper.name(
+    needs_.group_storage.name(
         {.group = id, .tenant = told.tenant, .filter = told.filter, .from = needs_.settings.self});
   }
   if (needs_.members.home(id) != needs_.settings.self) {
@@ -27,7 +27,7 @@ void SharedGroups::durable_member(const records::RouteTold& told, bool is_start)
   }
   if (told.add) {
     ++find_or_make(id, told.tenant, told.filter).durable_members;
-    needs_.keeper.keep(id, told.tenant, told.filter, is_start);
+    needs_.group_storage.store(id, told.tenant, told.filter, is_start);
   } else if (Group* group = find(id); group != nullptr && group->durable_members > 0) {
     --group->durable_members;
     end_if_empty(*group);
@@ -39,15 +39,15 @@ void SharedGroups::end_if_unknown(TenantId tenant, std::uint64_t group) {
     return;
   }
   if (find(group) != nullptr) {
-    needs_.keeper.found(group);
+    needs_.group_storage.found(group);
   } else {
-    needs_.keeper.discard(group, tenant);
+    needs_.group_storage.discard(group, tenant);
   }
 }
 
 void SharedGroups::opened(ShardId shard, const records::Opened& opened, Instant now) {
-  const auto id = needs_.keeper.find(opened.owner.connection);
-  needs_.keeper.opened(shard, opened);  // This may close the session again at once.
+  const auto id = needs_.group_storage.find(opened.owner.connection);
+  needs_.group_storage.opened(shard, opened);  // This may close the session again at once.
   Group* group = id ? find(*id) : nullptr;
   if (group == nullptr) {
     return;
@@ -57,14 +57,14 @@ void SharedGroups::opened(ShardId shard, const records::Opened& opened, Instant 
   for (std::size_t left = group->queue.size(); left > 0; --left) {
     const Waiting waiting = pop(*group);
     if (waiting.kept == mqtt::kNoPacketId) {
-      needs_.keeper.put(group->id, group->tenant, mqtt::to_publish(*waiting.message, now),
-                        waiting.publisher);
+      needs_.group_storage.put(group->id, group->tenant, mqtt::to_publish(*waiting.message, now),
+                               waiting.publisher);
     }
   }
 }
 
 void SharedGroups::deliver(const records::Delivered& delivered, Instant now) {
-  const auto id = needs_.keeper.find(delivered.delivery.owner.connection);
+  const auto id = needs_.group_storage.find(delivered.delivery.owner.connection);
   Group* group = id ? find(*id) : nullptr;
   if (group == nullptr) {
     return;
@@ -81,15 +81,15 @@ void SharedGroups::deliver(const records::Delivered& delivered, Instant now) {
 
 void SharedGroups::settled(const ShareSettled& settled) {
   if (settled.client_id.empty()) {
-    needs_.keeper.settle(settled.group, settled.packet_id);
+    needs_.group_storage.settle(settled.group, settled.packet_id);
   } else {
-    needs_.keeper.assign(settled.group, settled.packet_id, settled.client_id);
+    needs_.group_storage.assign(settled.group, settled.packet_id, settled.client_id);
   }
 }
 
 void SharedGroups::claim(const ShareTarget& target, mqtt::MessageRef message) {
   claims_.emplace(++last_claim_, Claim{target, std::move(message)});
-  needs_.keeper.settle_first(target.group, target.kept, last_claim_);
+  needs_.group_storage.settle_first(target.group, target.kept, last_claim_);
 }
 
 void SharedGroups::claim_done(std::uint64_t claim, Instant now) {
@@ -116,7 +116,7 @@ void SharedGroups::claim_refused(std::uint64_t claim, Instant now) {
   Group* group = found.empty() ? nullptr : find(found.mapped().target.group);
   if (group != nullptr) {
     group->members.add_credit(found.mapped().target.member, 1);
-    needs_.keeper.refused(found.mapped().target.group, now);
+    needs_.group_storage.refused(found.mapped().target.group, now);
   }
 }
 
