@@ -237,7 +237,7 @@ void ConnectFlow::attach(Connection& connection, std::unique_ptr<PendingConnect>
       meet_other_user(connection, std::move(connect), *slot, now);
       return;
     }
-    const bool goes_on = !connect->clean_start && slot->session.kept();
+    const bool goes_on = !connect->clean_start && slot->session.is_persistent();
     needs_.lifecycle.take_over(*slot, goes_on, now);
     if (!goes_on) {
       needs_.lifecycle.end_session(*slot, now);

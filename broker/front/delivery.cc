@@ -55,7 +55,7 @@ Outcome Delivery::deliver(SessionSlot& slot, const Grant& grant, PublishLayouts&
     // MQTT-3.1.2-25: the message is discarded as if it had been delivered.
     return cannot(DropReason::kTooLarge, grant);
   }
-  const bool is_repeatable = session.kept() || grant.share != 0;
+  const bool is_repeatable = session.is_persistent() || grant.share != 0;
   flags.packet_id =
       put_in_flight(session, is_repeatable ? outgoing(grant, layouts) : unrepeated(flags));
   if (grant.share != 0) {
@@ -320,7 +320,7 @@ void Delivery::send_first(SessionSlot& slot, Instant now) {
   // `publish` points into the message, so this reference keeps it alive. The subscription
   // identifiers stay at their address.
   const mqtt::MessageRef message = first.message;
-  const bool is_repeatable = session.kept() || first.share != 0;
+  const bool is_repeatable = session.is_persistent() || first.share != 0;
   flags.packet_id = put_in_flight(session, is_repeatable ? std::move(first) : unrepeated(flags));
   send(connection, single_, flags);
 }

@@ -55,7 +55,7 @@ void on_disconnect(Parts& parts, Connection& connection, const mqtt::Frame& fram
   session::Session& session = connection.slot()->session;
   const auto expiry = packet->properties.number(mqtt::PropertyId::kSessionExpiryInterval);
   if (expiry) {
-    if (*expiry != 0 && !session.kept()) {
+    if (*expiry != 0 && !session.is_persistent()) {
       parts.lifecycle.disconnect(connection, ReasonCode::kProtocolError, now);  // E-005
       return;
     }

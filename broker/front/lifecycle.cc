@@ -188,7 +188,7 @@ void Lifecycle::detach(Connection& connection, Instant now) {
 
 void Lifecycle::settle_absent(SessionSlot& slot, Instant now) {
   const session::Session& session = slot.session;
-  if (!session.kept() || slot.is_durable()) {
+  if (!session.is_persistent() || slot.is_durable()) {
     end_session(slot, now);
     return;
   }
@@ -370,7 +370,7 @@ void Lifecycle::publish_all_wills(Instant now) {
       return;
     }
     // A session that outlives the process keeps its will delay (MQTT-3.1.3-9).
-    if (its->will->delay_seconds == 0 || !slot.session.kept()) {
+    if (its->will->delay_seconds == 0 || !slot.session.is_persistent()) {
       // This reaches connected subscribers. The others get the will from the session's shard.
       publish(slot, *its->will->message, now, true);
     }

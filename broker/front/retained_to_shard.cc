@@ -104,7 +104,7 @@ void Retained::hand_to_shard(std::uint64_t number, Read& read, SessionSlot& slot
                        (next == by_filter.end() || next->first != read.filter);
   const bool has_begun = read.home > 0 || !read.read_to.empty() || home_is_done;
   ReadPositions positions;
-  if (slot.session.kept() && has_begun && !is_last && is_newest(number, read, slot)) {
+  if (slot.session.is_persistent() && has_begun && !is_last && is_newest(number, read, slot)) {
     positions = positions_after(read, home_is_done);
   }
   const bool has_moved = !positions.empty() && positions != read.told;

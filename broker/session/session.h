@@ -39,7 +39,7 @@ struct Session {
   MessageQueue queue;
   PacketIdSet received_qos2;
 
-  [[nodiscard]] bool kept() const { return expiry_interval_seconds != 0; }
+  [[nodiscard]] bool is_persistent() const { return expiry_interval_seconds != 0; }
   [[nodiscard]] access::Subject subject() const { return {principal, key.client_id}; }
 };
 

@@ -69,7 +69,7 @@ void Crowd::connect(Client& client) {
     try_again(client);
     return;
   }
-  testkit::ConnectSpec spec = testkit::kept_v5();
+  testkit::ConnectSpec spec = testkit::persistent_v5();
   spec.receive_maximum = plan_.receive_maximum;
   client.connection = &node->open();
   client.connection->push_connect(client.id, spec);

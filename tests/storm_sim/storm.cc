@@ -115,7 +115,7 @@ class Storm {
     crowd_.begin_to_subscribe();
     until([&] { return crowd_.unfinished() == 0; }, "not everybody could subscribe");
     testkit::TestClient& publisher = cluster_.node(0)->open();
-    publisher.push_connect("publisher", testkit::kept_v5());
+    publisher.push_connect("publisher", testkit::persistent_v5());
     pass(seconds(1));
     for (std::uint16_t number = 0; number < plan_.messages; ++number) {
       publisher.push(testkit::make_publish(kStormTopic, std::to_string(number),

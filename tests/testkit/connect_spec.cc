@@ -81,14 +81,14 @@ Bytes connect_bytes(std::string_view client_id, const ConnectSpec& spec) {
   return bytes;
 }
 
-ConnectSpec kept_v5(std::uint32_t session_expiry_seconds) {
+ConnectSpec persistent_v5(std::uint32_t session_expiry_seconds) {
   ConnectSpec spec;
   spec.clean_start = false;
   spec.session_expiry_seconds = session_expiry_seconds;
   return spec;
 }
 
-ConnectSpec kept_v311() {
+ConnectSpec persistent_v311() {
   ConnectSpec spec;
   spec.version = mqtt::ProtocolVersion::k3_1_1;
   spec.clean_start = false;

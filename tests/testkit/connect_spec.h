@@ -40,7 +40,7 @@ struct ConnectSpec {
 [[nodiscard]] Bytes connect_bytes(std::string_view client_id, const ConnectSpec& spec);
 
 // Sessions that outlive their connection, in both families.
-[[nodiscard]] ConnectSpec kept_v5(std::uint32_t session_expiry_seconds = 3600);
-[[nodiscard]] ConnectSpec kept_v311();
+[[nodiscard]] ConnectSpec persistent_v5(std::uint32_t session_expiry_seconds = 3600);
+[[nodiscard]] ConnectSpec persistent_v311();
 
 }  // namespace godwit::testkit

@@ -277,7 +277,7 @@ class Player {
     }
     world_.stop();
     check();
-    // Kept sessions expire; nothing is left then.
+    // Persistent sessions expire; nothing is left then.
     world_.advance(std::chrono::seconds(kExpiryMax + 2));
     testkit::expect_gauges_at_zero(world_);
   }

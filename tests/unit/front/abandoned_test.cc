@@ -13,7 +13,7 @@ namespace {
 
 using mqtt::ReasonCode;
 using testkit::ConnectSpec;
-using testkit::kept_v5;
+using testkit::persistent_v5;
 using testkit::TestClient;
 using testkit::texts_of;
 
@@ -32,7 +32,7 @@ class Abandoned : public Deployed {
                                             "rules"),
            .logins = &removed_});
   }
-  static ConnectSpec of_user(const std::string& name, ConnectSpec spec = kept_v5()) {
+  static ConnectSpec of_user(const std::string& name, ConnectSpec spec = persistent_v5()) {
     spec.user_name = name;
     return spec;
   }
@@ -107,7 +107,7 @@ TEST_P(Abandoned, connected_owner_is_taken_over_and_leaves_its_will_under_its_ow
   subscribe_to(watcher, "will");
   removed_.names = {"old"};
   int count = 0;
-  for (ConnectSpec spec : {ConnectSpec{}, kept_v5()}) {
+  for (ConnectSpec spec : {ConnectSpec{}, persistent_v5()}) {
     for (const bool has_will : {false, true}) {
       const std::string id = "device" + std::to_string(++count);
       if (has_will) {
@@ -151,13 +151,13 @@ TEST_P(AbandonedOnDisk, session_stays_ended_when_the_log_is_read_under_other_use
 
 TEST_P(AbandonedOnDisk, lower_expiry_limit_counts_from_when_the_client_left) {
   const auto is_present = [&](std::string_view id) {
-    return answer_to(open(), id, kept_v5()).session_present;
+    return answer_to(open(), id, persistent_v5()).session_present;
   };
-  drop(connect("for ever", kept_v5(UINT32_MAX)));
-  drop(connect("for an hour", kept_v5(3600)));
+  drop(connect("for ever", persistent_v5(UINT32_MAX)));
+  drop(connect("for an hour", persistent_v5(3600)));
   pass(std::chrono::seconds(12));
-  drop(connect("just left", kept_v5(UINT32_MAX)));
-  drop(connect("left too", kept_v5(UINT32_MAX)));
+  drop(connect("just left", persistent_v5(UINT32_MAX)));
+  drop(connect("left too", persistent_v5(UINT32_MAX)));
   // Three nodes need 15 seconds to restart, and one needs none.
   restart({.session_expiry_seconds_max = GetParam() == Deployment::kCluster ? 25U : 10U});
   pass();

@@ -14,8 +14,8 @@ using mqtt::Qos;
 using mqtt::ReasonCode;
 using testkit::ConnectSpec;
 using testkit::FrontWorld;
-using testkit::kept_v5;
 using testkit::make_publish;
+using testkit::persistent_v5;
 using testkit::TestClient;
 using testkit::text_of;
 using testkit::texts_of;
@@ -141,11 +141,11 @@ TEST(Access, frees_the_id_of_a_repeat_that_it_refuses) {
   FrontWorld world;
   TestClient& alice = world.connect("alice", as_user("alice"));
   subscribe(alice, "#", {.qos = Qos::kExactlyOnce});
-  TestClient& bob = world.connect("bob", as_user("bob", kept_v5()));
+  TestClient& bob = world.connect("bob", as_user("bob", persistent_v5()));
   bob.send(make_publish("secret/x", "taken", Qos::kExactlyOnce, 9));
   bob.drop();
   world.set_policy(*secret_world().policy);
-  TestClient& again = world.connect("bob", as_user("bob", kept_v5()));
+  TestClient& again = world.connect("bob", as_user("bob", persistent_v5()));
   mqtt::Publish repeat = make_publish("secret/x", "taken", Qos::kExactlyOnce, 9);
   repeat.dup = true;
   again.send(repeat);
@@ -164,7 +164,7 @@ TEST(Access, frees_the_id_of_a_repeat_that_it_refuses) {
 TEST(Access, is_asked_about_what_waits_when_its_subscription_has_ended) {
   FrontWorld world;
   TestClient& alice = world.connect("alice", as_user("alice"));
-  ConnectSpec one_at_a_time = as_user("bob", kept_v5());
+  ConnectSpec one_at_a_time = as_user("bob", persistent_v5());
   one_at_a_time.receive_maximum = 1;
   TestClient& bob = world.connect("bob", one_at_a_time);
   subscribe(bob, "#", {.qos = Qos::kAtLeastOnce});
@@ -190,7 +190,7 @@ TEST(Access, lets_through_what_of_a_wide_filter_may_be_seen) {
     for (const char* topic : {"secret/kept", "open/kept"}) {
       alice.send(make_publish(topic, topic, Qos::kAtLeastOnce, 1, true));
     }
-    TestClient& bob = world.connect("bob", as_user("bob", kept_v5()), threads - 1U);
+    TestClient& bob = world.connect("bob", as_user("bob", persistent_v5()), threads - 1U);
     EXPECT_EQ(subscribe(bob, "#", {.qos = Qos::kExactlyOnce}), ReasonCode::kGrantedQos2);
     EXPECT_EQ(subscribe(bob, "secret/#"), ReasonCode::kNotAuthorized);
     std::uint16_t id = 0;
@@ -207,7 +207,7 @@ TEST(Access, lets_through_what_of_a_wide_filter_may_be_seen) {
       alice.send(make_publish(topic, topic, Qos::kAtLeastOnce, 1));
     }
     EXPECT_EQ(world.metric("godwit_queue_messages"), 1);
-    TestClient& again = world.connect("bob", as_user("bob", kept_v5()), threads - 1U);
+    TestClient& again = world.connect("bob", as_user("bob", persistent_v5()), threads - 1U);
     EXPECT_EQ(texts_of(again.take_publishes()).back(), "open/queued");
     EXPECT_EQ(world.metric("godwit_messages_dropped_total", "not_authorized"), 5);
   }

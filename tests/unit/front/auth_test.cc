@@ -132,13 +132,13 @@ TEST(Auth, an_exchange_that_stalls_ends_at_the_connect_deadline) {
 // The session has the principal that the exchange has proven.
 TEST(Auth, the_session_belongs_to_whom_the_exchange_names) {
   AuthWorld auth;
-  testkit::ConnectSpec spec = testkit::kept_v5();
+  testkit::ConnectSpec spec = testkit::persistent_v5();
   spec.authentication_method = "two-step";
   spec.user_name = "eve";  // Says nothing: the exchange does.
   auth.let_in("c", spec).drop();
 
   TestClient& other = auth.world.open();
-  testkit::ConnectSpec plain = testkit::kept_v5();
+  testkit::ConnectSpec plain = testkit::persistent_v5();
   plain.user_name = "eve";
   plain.clean_start = false;
   other.send_connect("c", plain);
@@ -163,7 +163,7 @@ TEST(Auth, an_answer_that_comes_after_the_client_has_gone_is_forgotten) {
 // The connection moves to the thread of its session, and what the method said with it.
 TEST(Auth, the_last_word_comes_along_to_another_thread) {
   AuthWorld auth({.thread_count = 2});
-  testkit::ConnectSpec spec = testkit::kept_v5();
+  testkit::ConnectSpec spec = testkit::persistent_v5();
   spec.authentication_method = "two-step";
   TestClient& first = auth.let_in("c", spec);
   ASSERT_EQ(first.thread(), 0U);

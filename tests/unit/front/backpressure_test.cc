@@ -14,9 +14,9 @@ using mqtt::Qos;
 using mqtt::ReasonCode;
 using testkit::ConnectSpec;
 using testkit::FrontWorld;
-using testkit::kept_v5;
 using testkit::make_ack;
 using testkit::make_publish;
+using testkit::persistent_v5;
 using testkit::TestClient;
 using testkit::texts_of;
 using testkit::WorldOptions;
@@ -132,13 +132,13 @@ TEST(Backpressure, of_a_client_that_never_acknowledges_ends_in_its_queue) {
   expect_no_memory_held(world);
 }
 
-// E-054: what is in flight to a kept session is held in memory too, so it counts.
+// E-054: what is in flight to a persistent session is held in memory too, so it counts.
 TEST(Backpressure, counts_messages_in_flight_against_the_memory_budget) {
   WorldOptions options;
   options.memory_budget_bytes = 1'000'000;
   options.has_shards = false;  // There they are on disk.
   FrontWorld world(options);
-  TestClient& client = world.connect("c", kept_v5());
+  TestClient& client = world.connect("c", persistent_v5());
   TestClient& publisher = world.connect("publisher", ConnectSpec{});
   subscribe(client, "t", {.qos = Qos::kAtLeastOnce});
   std::size_t taken = 0;
@@ -159,7 +159,7 @@ TEST(Backpressure, bounds_the_bytes_in_flight_to_a_kept_session) {
   WorldOptions options;
   options.limits.queue_bytes_max = 10'000;
   FrontWorld world(options);
-  TestClient& client = world.connect("c", kept_v5());
+  TestClient& client = world.connect("c", persistent_v5());
   TestClient& publisher = world.connect("publisher");
   subscribe(client, "t", {.qos = Qos::kExactlyOnce});
   for (std::uint16_t i = 1; i <= 100; ++i) {
@@ -224,7 +224,7 @@ TEST(Backpressure, does_not_refuse_the_repeat_of_a_qos_2_publish_it_has_taken) {
   TestClient& slow = world.connect("slow");
   subscribe(slow, "t");
   slow.stop_reading();
-  TestClient* publisher = &world.connect("publisher", kept_v5());
+  TestClient* publisher = &world.connect("publisher", persistent_v5());
   mqtt::Publish publish = make_publish("u", "x", Qos::kExactlyOnce, 9);
   publisher->send(publish);
   publisher->send(make_publish("t", std::string(200'000, 'x')));
@@ -266,7 +266,7 @@ TEST(Backpressure, holds_nothing_of_a_client_that_has_gone) {
   FrontWorld world;
   TestClient& publisher = world.connect("publisher");
   for (const bool kept : {false, true}) {
-    TestClient& slow = world.connect("slow", kept ? kept_v5(5) : ConnectSpec{});
+    TestClient& slow = world.connect("slow", kept ? persistent_v5(5) : ConnectSpec{});
     subscribe(slow, "t", {.qos = Qos::kExactlyOnce});
     slow.stop_reading();
     for (std::uint16_t i = 1; i <= 20; ++i) {

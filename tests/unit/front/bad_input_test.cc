@@ -18,9 +18,9 @@ using mqtt::ReasonCode;
 using testkit::bytes;
 using testkit::ConnectSpec;
 using testkit::FrontWorld;
-using testkit::kept_v5;
 using testkit::make_ack;
 using testkit::make_publish;
+using testkit::persistent_v5;
 using testkit::TestClient;
 using testkit::text_of;
 
@@ -30,7 +30,7 @@ struct Neighbourhood {
   FrontWorld world;
   TestClient& subscriber = world.connect("subscriber");
   TestClient& publisher = world.connect("publisher", ConnectSpec{});
-  TestClient& busy = world.connect("busy", kept_v5());
+  TestClient& busy = world.connect("busy", persistent_v5());
   TestClient& watcher = world.connect("watcher");
 
   Neighbourhood() {

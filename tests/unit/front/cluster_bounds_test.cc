@@ -16,15 +16,15 @@ using mqtt::PacketType;
 using mqtt::Qos;
 using testkit::BrokerCluster;
 using testkit::ConnectSpec;
-using testkit::kept_v5;
 using testkit::make_ack;
 using testkit::make_publish;
+using testkit::persistent_v5;
 using testkit::TestClient;
 
 // Each of its connections would add to what its shard has to look through.
 TEST(ClusterBounds, give_no_more_to_who_never_completes) {
   BrokerCluster cluster;
-  ConnectSpec few = kept_v5();
+  ConnectSpec few = persistent_v5();
   few.receive_maximum = 10;
   cluster.subscribe(cluster.connect(0, "subscriber", few), "a", Qos::kExactlyOnce);
   TestClient& publisher = cluster.connect(1, "publisher", ConnectSpec{});
@@ -50,8 +50,8 @@ TEST(ClusterBounds, refuse_what_has_no_room_in_an_outbox) {
   BrokerCluster cluster({}, {.outbox_bytes_max = 5'000});
   std::vector<TestClient*> publishers;
   for (const std::string id : {"0", "1", "2", "3", "4", "5"}) {
-    cluster.subscribe(cluster.connect(1, "s" + id, kept_v5()), "a", Qos::kAtLeastOnce);
-    publishers.push_back(&cluster.connect(1, "p" + id, kept_v5()));
+    cluster.subscribe(cluster.connect(1, "s" + id, persistent_v5()), "a", Qos::kAtLeastOnce);
+    publishers.push_back(&cluster.connect(1, "p" + id, persistent_v5()));
   }
   cluster.cut(0, 2);
   for (std::uint16_t id = 1; id <= kMessages; ++id) {
@@ -92,7 +92,7 @@ TEST(ClusterBounds, hold_nobody_back_for_who_was_there_before) {
 // Each says little, and there is no end of them.
 TEST(ClusterBounds, let_go_who_releases_what_was_never_published) {
   BrokerCluster cluster({}, {.waiting_requests_max = 100});
-  TestClient& client = cluster.connect(0, "client", kept_v5());
+  TestClient& client = cluster.connect(0, "client", persistent_v5());
   cluster.cut_off(0, true);
   for (std::uint16_t id = 1; id <= 1'000; ++id) {
     client.push(make_ack(PacketType::kPubrel, PacketId(id)));
@@ -104,16 +104,16 @@ TEST(ClusterBounds, let_go_who_releases_what_was_never_published) {
 // P-22: what comes behind something that was refused would come before it when that is said again.
 TEST(ClusterBounds, keep_the_order_of_what_was_refused) {
   BrokerCluster cluster({}, {.waiting_bytes_max = 5'000});
-  TestClient& subscriber = cluster.connect(1, "subscriber", kept_v5());
+  TestClient& subscriber = cluster.connect(1, "subscriber", persistent_v5());
   cluster.subscribe(subscriber, "a", Qos::kExactlyOnce);
   const std::vector<std::string> texts{std::string(3'000, '1'), std::string(3'000, '2'), "3"};
-  TestClient& first = cluster.connect(0, "publisher", kept_v5());
+  TestClient& first = cluster.connect(0, "publisher", persistent_v5());
   for (std::uint16_t id = 1; id <= 3; ++id) {
     first.push(make_publish("a", texts[id - 1], Qos::kExactlyOnce, id));
   }
   cluster.pass(std::chrono::seconds(1));
   ASSERT_TRUE(first.closed);
-  TestClient& again = cluster.connect(0, "publisher", kept_v5());
+  TestClient& again = cluster.connect(0, "publisher", persistent_v5());
   for (std::uint16_t id = 2; id <= 3; ++id) {
     mqtt::Publish repeat = make_publish("a", texts[id - 1], Qos::kExactlyOnce, id);
     repeat.dup = true;

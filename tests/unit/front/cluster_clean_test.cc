@@ -13,8 +13,8 @@ namespace {
 using mqtt::Qos;
 using mqtt::ReasonCode;
 using testkit::ConnectSpec;
-using testkit::kept_v5;
 using testkit::make_publish;
+using testkit::persistent_v5;
 using testkit::TestClient;
 using testkit::texts_of;
 
@@ -68,7 +68,7 @@ TEST_F(ClusterClean, clients_get_a_session_when_they_need_one) {
 // Whoever leads, and whatever the next one wants with the id.
 TEST_F(ClusterClean, clients_are_taken_over_at_any_node) {
   for (const bool has_new_leaders : {false, true}) {
-    for (const ConnectSpec& kind : {ConnectSpec{}, kept_v5()}) {
+    for (const ConnectSpec& kind : {ConnectSpec{}, persistent_v5()}) {
       for (const std::string& id : ids_) {
         TestClient& first = cluster_.connect(1, id, ConnectSpec{});
         if (has_new_leaders) {
@@ -91,7 +91,7 @@ TEST_F(ClusterClean, clients_are_taken_over_at_any_node) {
 
 // What it had said at the first node is not to come behind what it says at the second (P-22).
 TEST_F(ClusterClean, clients_keep_their_order_when_they_move) {
-  TestClient& subscriber = cluster_.connect(2, "subscriber", kept_v5());
+  TestClient& subscriber = cluster_.connect(2, "subscriber", persistent_v5());
   cluster_.subscribe(subscriber, "a", Qos::kAtLeastOnce);
   for (const std::string& id : ids_) {
     TestClient& first = cluster_.connect(0, id, ConnectSpec{});

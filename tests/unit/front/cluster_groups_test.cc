@@ -15,9 +15,9 @@ using mqtt::PacketType;
 using mqtt::Qos;
 using testkit::BrokerCluster;
 using testkit::ConnectSpec;
-using testkit::kept_v5;
 using testkit::make_ack;
 using testkit::make_publish;
+using testkit::persistent_v5;
 using testkit::TestClient;
 using testkit::texts_of;
 
@@ -27,7 +27,7 @@ using Texts = std::vector<std::string>;
 TEST(ClusterGroups, have_room_again_after_what_expired_on_its_way) {
   BrokerCluster cluster;
   const Texts names{"0", "1", "2", "3", "4", "5", "6", "7", "8", "9", "10", "11"};
-  ConnectSpec one_at_a_time = kept_v5();
+  ConnectSpec one_at_a_time = persistent_v5();
   one_at_a_time.receive_maximum = 1;
   std::vector<TestClient*> members;
   for (const std::string& name : names) {

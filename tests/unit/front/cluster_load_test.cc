@@ -21,7 +21,7 @@ class ClusterLoad : public Cluster {
     std::vector<testkit::TestClient*> clients;
     while (clients.size() < count) {
       clients.push_back(&cluster_.node(0).open());
-      clients.back()->push_connect(std::to_string(clients.size()), testkit::kept_v5());
+      clients.back()->push_connect(std::to_string(clients.size()), testkit::persistent_v5());
     }
     cluster_.node(0).settle();
     return clients;
@@ -59,7 +59,7 @@ TEST_F(ClusterLoad, the_deadline_of_a_connect_counts_from_its_turn) {
 TEST_F(ClusterLoad, what_was_acknowledged_on_a_cut_connection_does_not_come_again) {
   testkit::TestClient& publisher = cluster_.connect(2, "publisher", {});
   for (const std::string id : {"a", "b", "c", "d", "e", "f"}) {
-    testkit::TestClient& before = cluster_.connect(0, id, testkit::kept_v5());
+    testkit::TestClient& before = cluster_.connect(0, id, testkit::persistent_v5());
     cluster_.subscribe(before, id, mqtt::Qos::kAtLeastOnce);
     cluster_.send(publisher, testkit::make_publish(id, "first", mqtt::Qos::kAtLeastOnce, 1));
     cluster_.send(publisher, testkit::make_publish(id, "second", mqtt::Qos::kAtLeastOnce, 2));
@@ -70,7 +70,7 @@ TEST_F(ClusterLoad, what_was_acknowledged_on_a_cut_connection_does_not_come_agai
     before.send(testkit::make_ack(mqtt::PacketType::kPuback, messages[0].packet_id));
     before.drop();
     testkit::TestClient& after = cluster_.node(1).open();
-    after.send_connect(id, testkit::kept_v5());
+    after.send_connect(id, testkit::persistent_v5());
     cluster_.pass(std::chrono::milliseconds(200));
     cluster_.mend();
     cluster_.pass(std::chrono::milliseconds(200));
@@ -79,11 +79,11 @@ TEST_F(ClusterLoad, what_was_acknowledged_on_a_cut_connection_does_not_come_agai
 }
 
 TEST_F(ClusterLoad, large_publishes_take_turns_and_a_small_one_passes_them) {
-  testkit::TestClient& subscriber = cluster_.connect(1, "subscriber", testkit::kept_v5());
+  testkit::TestClient& subscriber = cluster_.connect(1, "subscriber", testkit::persistent_v5());
   cluster_.subscribe(subscriber, "t", mqtt::Qos::kAtLeastOnce);
   std::vector<testkit::TestClient*> publishers;
   for (const char* id : {"0", "1", "2", "small"}) {
-    publishers.push_back(&cluster_.connect(0, id, testkit::kept_v5()));
+    publishers.push_back(&cluster_.connect(0, id, testkit::persistent_v5()));
   }
   for (std::size_t number = 0; number < publishers.size(); ++number) {
     const std::string payload(number < 3 ? 3'000'000 : 1, static_cast<char>('0' + number));
@@ -118,10 +118,10 @@ TEST_F(ClusterLoad, a_node_counts_why_it_stopped_leading) {
 }
 
 TEST_F(ClusterLoad, a_large_publish_gives_up_its_turn_although_its_client_goes_on_publishing) {
-  testkit::TestClient& subscriber = cluster_.connect(1, "subscriber", testkit::kept_v5());
+  testkit::TestClient& subscriber = cluster_.connect(1, "subscriber", testkit::persistent_v5());
   cluster_.subscribe(subscriber, "t", mqtt::Qos::kAtLeastOnce);
-  testkit::TestClient& gateway = cluster_.connect(0, "gateway", testkit::kept_v5());
-  testkit::TestClient& other = cluster_.connect(0, "other", testkit::kept_v5());
+  testkit::TestClient& gateway = cluster_.connect(0, "gateway", testkit::persistent_v5());
+  testkit::TestClient& other = cluster_.connect(0, "other", testkit::persistent_v5());
   const std::string large(3'000'000, 'x');
   gateway.send(testkit::make_publish("t", large, mqtt::Qos::kAtLeastOnce, 1));
   other.send(testkit::make_publish("t", large, mqtt::Qos::kAtLeastOnce, 1));

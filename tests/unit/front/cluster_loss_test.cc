@@ -16,9 +16,9 @@ using mqtt::Qos;
 using mqtt::ReasonCode;
 using testkit::ConnectSpec;
 using testkit::FrontWorld;
-using testkit::kept_v5;
 using testkit::make_ack;
 using testkit::make_publish;
+using testkit::persistent_v5;
 using testkit::TestClient;
 using testkit::texts_of;
 
@@ -41,8 +41,8 @@ TEST_F(Cluster, a_dead_node_keeps_no_publisher_waiting) {
 TEST_F(Cluster, a_short_cut_keeps_no_publisher_waiting) {
   std::vector<TestClient*> publishers;
   for (const std::string id : {"0", "1", "2", "3", "4", "5"}) {
-    cluster_.subscribe(cluster_.connect(2, "s" + id, kept_v5()), "a", Qos::kAtLeastOnce);
-    publishers.push_back(&cluster_.connect(2, "p" + id, kept_v5()));
+    cluster_.subscribe(cluster_.connect(2, "s" + id, persistent_v5()), "a", Qos::kAtLeastOnce);
+    publishers.push_back(&cluster_.connect(2, "p" + id, persistent_v5()));
   }
   for (int round = 0; round < 40; ++round) {
     cluster_.pass(std::chrono::milliseconds(5 * (round % 20)));
@@ -78,7 +78,7 @@ TEST_F(Cluster, a_repeated_pubrel_does_not_release_the_next_message) {
     std::vector<One> all;
     for (int i = 0; i < 6; ++i) {
       const std::string name = std::to_string(6 * round + i);
-      TestClient& client = cluster_.connect(2, name, kept_v5());
+      TestClient& client = cluster_.connect(2, name, persistent_v5());
       cluster_.subscribe(client, name, Qos::kAtLeastOnce);
       cluster_.send(client, make_publish(name, "old", Qos::kExactlyOnce, 1));
       EXPECT_EQ(client.find<mqtt::PublishAck>().type, PacketType::kPubrec);
@@ -124,9 +124,9 @@ TEST_F(Cluster, nodes_that_do_not_reach_each_other_serve_their_clients) {
   for (const int client : {0, 1, 2, 3, 4, 5, 6, 7}) {
     const std::string topic = std::to_string(client);
     const auto subscriber_at = static_cast<std::size_t>(client % 2);
-    TestClient& subscriber = cluster_.connect(subscriber_at, "s" + topic, kept_v5());
+    TestClient& subscriber = cluster_.connect(subscriber_at, "s" + topic, persistent_v5());
     cluster_.subscribe(subscriber, topic, Qos::kAtLeastOnce);
-    TestClient& publisher = cluster_.connect(1 - subscriber_at, "p" + topic, kept_v5());
+    TestClient& publisher = cluster_.connect(1 - subscriber_at, "p" + topic, persistent_v5());
     cluster_.send(publisher, make_publish(topic, "1", Qos::kAtLeastOnce, 1));
     EXPECT_EQ(publisher.find<mqtt::PublishAck>().type, PacketType::kPuback);
     EXPECT_EQ(texts_of(subscriber.take_publishes()), (Texts{"1"}));
@@ -141,7 +141,7 @@ TEST_F(Cluster, nodes_that_do_not_reach_each_other_serve_their_clients) {
 
 // Behind what was published there its publisher's session is closed, and let go to the next node.
 TEST_F(Cluster, a_stop_waits_for_what_was_published) {
-  cluster_.subscribe(cluster_.connect(1, "kept", kept_v5()), "a", Qos::kAtLeastOnce);
+  cluster_.subscribe(cluster_.connect(1, "kept", persistent_v5()), "a", Qos::kAtLeastOnce);
   TestClient& publisher = cluster_.connect(0, "publisher", ConnectSpec{});
   shard_server::ShardServer& server = cluster_.node(0).shards().server();
   server.leave();
@@ -160,7 +160,7 @@ TEST_F(Cluster, a_stopping_node_leaves_no_session_behind) {
   for (int round = 0; round < 20; ++round) {
     std::vector<TestClient*> all;
     for (const std::string& id : ids) {
-      all.push_back(&cluster_.connect(0, id, kept_v5()));
+      all.push_back(&cluster_.connect(0, id, persistent_v5()));
     }
     shard_server::ShardServer& server = cluster_.node(0).shards().server();
     server.leave();
@@ -175,7 +175,7 @@ TEST_F(Cluster, a_stopping_node_leaves_no_session_behind) {
     all.clear();
     for (const std::string& id : ids) {
       all.push_back(&cluster_.node(1).open());
-      all.back()->send_connect(id, kept_v5());
+      all.back()->send_connect(id, persistent_v5());
     }
     cluster_.pass(std::chrono::seconds(2));
     for (TestClient* client : all) {
@@ -202,10 +202,10 @@ TEST_F(Cluster, the_number_of_shards_that_are_led_is_true) {
 
 // P-7: nobody knows whether the node still speaks for them, until its lease has ended.
 TEST_F(Cluster, a_client_of_a_dead_node_waits_for_its_session) {
-  cluster_.subscribe(cluster_.connect(0, "client", kept_v5()), "a", Qos::kAtLeastOnce);
+  cluster_.subscribe(cluster_.connect(0, "client", persistent_v5()), "a", Qos::kAtLeastOnce);
   cluster_.kill(0);
   TestClient& client = cluster_.node(1).open();
-  client.send_connect("client", kept_v5());
+  client.send_connect("client", persistent_v5());
   cluster_.pass(std::chrono::seconds(10));
   const auto connack = client.expect<mqtt::Connack>();
   EXPECT_EQ(connack.reason_code, ReasonCode::kSuccess);
@@ -216,7 +216,7 @@ TEST_F(Cluster, a_client_of_a_dead_node_waits_for_its_session) {
 TEST_F(Cluster, a_session_ends_in_time_whoever_leads) {
   const std::vector<std::string> ids{"0", "1", "2", "3", "4", "5"};
   for (const std::string& id : ids) {
-    cluster_.connect(1, id, kept_v5(20)).drop();
+    cluster_.connect(1, id, persistent_v5(20)).drop();
   }
   cluster_.pass(std::chrono::seconds(10));
   cluster_.cut_off(0, true);
@@ -225,7 +225,7 @@ TEST_F(Cluster, a_session_ends_in_time_whoever_leads) {
   cluster_.pass(std::chrono::seconds(8));
   for (const std::string& id : ids) {
     TestClient& client = cluster_.node(1).open();
-    client.send_connect(id, kept_v5());
+    client.send_connect(id, persistent_v5());
     cluster_.pass(std::chrono::milliseconds(200));
     EXPECT_FALSE(client.expect<mqtt::Connack>().session_present) << "client " << id;
   }
@@ -236,7 +236,7 @@ TEST_F(Cluster, without_a_leader_a_client_is_refused) {
   cluster_.kill(1);
   cluster_.pass(std::chrono::seconds(3));
   TestClient& client = cluster_.node(2).open();
-  client.send_connect("client", kept_v5());
+  client.send_connect("client", persistent_v5());
   cluster_.pass(std::chrono::seconds(14));
   EXPECT_FALSE(client.has_packets());
   cluster_.pass(std::chrono::seconds(2));
@@ -336,14 +336,14 @@ TEST_F(Cluster, what_comes_late_does_not_come_behind_what_is_new) {
 // At most once: it had the message at the first node, and comes to where that is still on its way.
 TEST_F(Cluster, what_a_client_had_at_one_node_does_not_come_again_at_the_next) {
   TestClient& neighbour = cluster_.connect(0, "neighbour", ConnectSpec{});
-  TestClient& there = cluster_.connect(1, "traveller", kept_v5());
+  TestClient& there = cluster_.connect(1, "traveller", persistent_v5());
   cluster_.subscribe(neighbour, "a", Qos::kAtMostOnce);
   cluster_.subscribe(there, "a", Qos::kAtMostOnce);
   TestClient& publisher = cluster_.connect(2, "publisher", ConnectSpec{});
   cluster_.hold(0, 2);
   cluster_.send(publisher, make_publish("a", "old"));
   EXPECT_EQ(texts_of(there.take_publishes()), (Texts{"old"}));
-  TestClient& here = cluster_.connect(0, "traveller", kept_v5());
+  TestClient& here = cluster_.connect(0, "traveller", persistent_v5());
   cluster_.send(publisher, make_publish("a", "new"));
   cluster_.mend();
   cluster_.pass(std::chrono::seconds(1));
@@ -356,7 +356,7 @@ TEST_F(Cluster, what_a_client_had_at_one_node_does_not_come_again_at_the_next) {
 TEST_F(Cluster, a_leader_that_is_out_of_sight_is_believed_all_the_same) {
   std::vector<TestClient*> subscribers;
   for (const std::string id : {"0", "1", "2", "3", "4", "5"}) {
-    subscribers.push_back(&cluster_.connect(0, id, kept_v5()));
+    subscribers.push_back(&cluster_.connect(0, id, persistent_v5()));
     cluster_.subscribe(*subscribers.back(), "a", Qos::kAtLeastOnce);
   }
   TestClient& publisher = cluster_.connect(2, "publisher", ConnectSpec{});
@@ -382,7 +382,7 @@ TEST_F(Cluster, a_leader_that_is_out_of_sight_is_believed_all_the_same) {
 }
 
 TEST_F(Cluster, without_a_majority_nothing_is_acknowledged) {
-  cluster_.subscribe(cluster_.connect(0, "subscriber", kept_v5()), "a", Qos::kAtLeastOnce);
+  cluster_.subscribe(cluster_.connect(0, "subscriber", persistent_v5()), "a", Qos::kAtLeastOnce);
   TestClient& publisher = cluster_.connect(2, "publisher", ConnectSpec{});
   cluster_.cut_off(2, true);
   cluster_.send(publisher, make_publish("a", "1", Qos::kAtLeastOnce, 1));

@@ -31,7 +31,7 @@ class ClusterRetainedLimit : public testing::Test {
  protected:
   explicit ClusterRetainedLimit(const routing::RetainedLimits& limits = {.messages_max = kLimit})
       : cluster_({.retained = limits}) {
-    connect_publishers(testkit::kept_v5());
+    connect_publishers(testkit::persistent_v5());
   }
 
   void connect_publishers(const ConnectSpec& spec) {

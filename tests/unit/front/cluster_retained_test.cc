@@ -15,8 +15,8 @@ using mqtt::PacketId;
 using mqtt::PacketType;
 using mqtt::Qos;
 using testkit::ConnectSpec;
-using testkit::kept_v5;
 using testkit::make_publish;
+using testkit::persistent_v5;
 using testkit::TestClient;
 using testkit::texts_of;
 
@@ -29,11 +29,11 @@ class ClusterRetained : public Cluster {};
 TEST_F(ClusterRetained, messages_are_found_that_their_shard_does_not_have_yet) {
   std::vector<TestClient*> subscribers;
   for (const std::string id : {"0", "1", "2", "3", "4"}) {
-    subscribers.push_back(&cluster_.connect(0, "a" + id, kept_v5()));
-    subscribers.push_back(&cluster_.connect(1, "b" + id, kept_v5()));
+    subscribers.push_back(&cluster_.connect(0, "a" + id, persistent_v5()));
+    subscribers.push_back(&cluster_.connect(1, "b" + id, persistent_v5()));
   }
   for (const std::string topic : {"0", "1", "2", "3", "4", "5", "6", "7"}) {
-    TestClient& publisher = cluster_.connect(2, "p" + topic, kept_v5());
+    TestClient& publisher = cluster_.connect(2, "p" + topic, persistent_v5());
     cluster_.cut(0, 1);
     cluster_.send(publisher, make_publish(topic, "x", Qos::kExactlyOnce, 1, true));
     EXPECT_EQ(publisher.find<mqtt::PublishAck>().type, PacketType::kPubrec);
@@ -77,7 +77,7 @@ TEST_F(ClusterRetained, messages_of_a_client_replace_its_will) {
 
 // At QoS 0 one message of a topic is on its way at a time, and the next one waits.
 TEST_F(ClusterRetained, messages_are_not_replaced_by_older_ones_of_qos_0) {
-  TestClient& publisher = cluster_.connect(0, "publisher", kept_v5());
+  TestClient& publisher = cluster_.connect(0, "publisher", persistent_v5());
   for (std::uint16_t number = 1; number <= 16; ++number) {
     const std::string topic = "t/" + std::to_string(number);
     publisher.push(make_publish(topic, "1", Qos::kAtMostOnce, 0, true));
@@ -94,7 +94,7 @@ TEST_F(ClusterRetained, messages_are_not_replaced_by_older_ones_of_qos_0) {
 TEST_F(ClusterRetained, messages_come_while_others_are_published) {
   std::vector<TestClient*> publishers;
   for (int number = 0; number < 20; ++number) {
-    publishers.push_back(&cluster_.connect(1, "p" + std::to_string(number), kept_v5()));
+    publishers.push_back(&cluster_.connect(1, "p" + std::to_string(number), persistent_v5()));
   }
   cluster_.send(*publishers[0], make_publish("a/1", "x", Qos::kAtLeastOnce, 1, true));
   TestClient& subscriber = cluster_.connect(0, "subscriber", ConnectSpec{});
@@ -117,12 +117,12 @@ TEST_F(ClusterRetained, messages_come_while_others_are_published) {
 // Else it would never get them: what is behind them says that all were read.
 TEST(ClusterRetainedRefused, let_their_reader_go_and_come_again) {
   testkit::BrokerCluster cluster({}, {.record_bytes_max = 500});
-  TestClient& publisher = cluster.connect(0, "publisher", kept_v5());
+  TestClient& publisher = cluster.connect(0, "publisher", persistent_v5());
   for (const std::string topic : {"a", "b", "c", "d"}) {
     cluster.send(publisher, make_publish(topic, std::string(200, 'x'), Qos::kAtLeastOnce, 1, true));
     EXPECT_EQ(publisher.find<mqtt::PublishAck>().reason_code, mqtt::ReasonCode::kSuccess);
   }
-  TestClient& reader = cluster.connect(1, "reader", kept_v5());
+  TestClient& reader = cluster.connect(1, "reader", persistent_v5());
   cluster.subscribe(reader, "#", Qos::kAtLeastOnce);
   cluster.pass(std::chrono::seconds(1));
   EXPECT_FALSE(reader.open());

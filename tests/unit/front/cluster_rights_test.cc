@@ -17,9 +17,9 @@ using mqtt::PacketType;
 using mqtt::Qos;
 using testkit::BrokerCluster;
 using testkit::ConnectSpec;
-using testkit::kept_v5;
 using testkit::make_ack;
 using testkit::make_publish;
+using testkit::persistent_v5;
 using testkit::TestClient;
 using testkit::WorldOptions;
 
@@ -32,7 +32,8 @@ class ClusterRights : public testing::Test {
  protected:
   explicit ClusterRights(const WorldOptions& options = {}) : cluster_(options) {}
 
-  TestClient& join(std::size_t place, std::string_view name, const ConnectSpec& spec = kept_v5()) {
+  TestClient& join(std::size_t place, std::string_view name,
+                   const ConnectSpec& spec = persistent_v5()) {
     TestClient& member = cluster_.connect(place, name, spec);
     cluster_.subscribe(member, "$share/g/a/#", Qos::kExactlyOnce);
     return member;
@@ -104,7 +105,7 @@ TEST_F(ClusterRights, lost_by_one_member_leave_all_to_the_other) {
       EXPECT_EQ(consume(alice), numbers(first, first + 8)) << "at QoS " << static_cast<int>(qos);
     }
     bob.drop();
-    TestClient& back = cluster_.connect(1, "bob", kept_v5());
+    TestClient& back = cluster_.connect(1, "bob", persistent_v5());
     const int first = published_;
     publish(8);
     EXPECT_EQ(consume(alice), numbers(first, first + 8)) << "and his session is back";
@@ -132,7 +133,7 @@ TEST_F(ClusterRights, that_nobody_has_let_messages_wait) {
 }
 
 TEST_F(ClusterRights, lost_while_a_member_is_away_leave_what_it_has_to_others) {
-  ConnectSpec narrow = kept_v5();
+  ConnectSpec narrow = persistent_v5();
   narrow.receive_maximum = 4;
   TestClient& bob = join(1, "bob", narrow);
   publish(2);

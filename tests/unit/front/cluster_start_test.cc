@@ -53,7 +53,7 @@ TEST(ClusterStart, leaves_out_nobody_who_subscribed_meanwhile) {
     cluster.pass(std::chrono::seconds(4));
     cluster.cut_off(2, true);
     cluster.pass(std::chrono::seconds(8));
-    testkit::TestClient& subscriber = cluster.connect(0, "subscriber", testkit::kept_v5());
+    testkit::TestClient& subscriber = cluster.connect(0, "subscriber", testkit::persistent_v5());
     cluster.subscribe(subscriber, "a", mqtt::Qos::kAtLeastOnce);
     for (std::uint16_t id = 1; id <= 300; ++id) {
       subscriber.push(

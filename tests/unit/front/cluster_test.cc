@@ -16,9 +16,9 @@ using mqtt::PacketType;
 using mqtt::Qos;
 using mqtt::ReasonCode;
 using testkit::ConnectSpec;
-using testkit::kept_v5;
 using testkit::make_ack;
 using testkit::make_publish;
+using testkit::persistent_v5;
 using testkit::TestClient;
 using testkit::texts_of;
 
@@ -29,10 +29,10 @@ class Subscribed : public Cluster, public testing::WithParamInterface<Qos> {};
 // Whatever its QoS and its session, it gets what is published at other nodes, once.
 TEST_P(Subscribed, gets_messages_of_other_nodes) {
   TestClient& clean = cluster_.connect(0, "clean", ConnectSpec{});
-  TestClient& kept = cluster_.connect(1, "kept", kept_v5());
+  TestClient& kept = cluster_.connect(1, "kept", persistent_v5());
   cluster_.subscribe(clean, "a/+", GetParam());
   cluster_.subscribe(kept, "a/+", GetParam());
-  for (const ConnectSpec& spec : {ConnectSpec{}, kept_v5()}) {
+  for (const ConnectSpec& spec : {ConnectSpec{}, persistent_v5()}) {
     publish_three(cluster_.connect(2, "publisher", spec), "a/b");
     EXPECT_EQ(texts_of(clean.take_publishes()), (Texts{"0", "1", "2"}));
     EXPECT_EQ(texts_of(kept.take_publishes()), (Texts{"0", "1", "2"}));
@@ -79,7 +79,7 @@ TEST_P(Subscribed, gets_what_is_retained_at_any_node) {
     TestClient& exact = cluster_.connect(node, name, ConnectSpec{});
     cluster_.subscribe(exact, "a/1", GetParam());
     EXPECT_EQ(texts_of(exact.take_publishes()), Texts{"x"});
-    TestClient& all = cluster_.connect(node, name + "all", kept_v5());
+    TestClient& all = cluster_.connect(node, name + "all", persistent_v5());
     cluster_.subscribe(all, "a/#", GetParam());
     EXPECT_EQ(texts_of(all.take_publishes()), (Texts{"x", "x", "x"}));
   }
@@ -115,12 +115,13 @@ TEST_P(Subscribed, shares_messages_with_members_at_other_nodes) {
   std::vector<TestClient*> members;
   for (const std::size_t node : {0, 1, 2}) {
     const std::string name = "member" + std::to_string(node);
-    members.push_back(&cluster_.connect(node, name, node == 1 ? kept_v5() : ConnectSpec{}));
+    members.push_back(&cluster_.connect(node, name, node == 1 ? persistent_v5() : ConnectSpec{}));
     cluster_.subscribe(*members.back(), "$share/g/a/+", GetParam());
   }
   std::vector<std::string> heard;
   for (const std::size_t node : {0, 1, 2}) {
-    TestClient& publisher = cluster_.connect(node, "publisher" + std::to_string(node), kept_v5());
+    TestClient& publisher =
+        cluster_.connect(node, "publisher" + std::to_string(node), persistent_v5());
     publish_three(publisher, "a/b");
   }
   for (TestClient* member : members) {
@@ -137,7 +138,8 @@ TEST_P(Subscribed, shares_messages_from_afar) {
   for (const std::size_t node : {0, 1}) {
     TestClient& member = cluster_.connect(node, "member" + std::to_string(node), ConnectSpec{});
     cluster_.subscribe(member, "$share/g/a", GetParam());
-    publish_three(cluster_.connect(2, "publisher", node == 0 ? ConnectSpec{} : kept_v5()), "a");
+    publish_three(cluster_.connect(2, "publisher", node == 0 ? ConnectSpec{} : persistent_v5()),
+                  "a");
     EXPECT_EQ(texts_of(member.take_publishes()), (Texts{"0", "1", "2"}));
     cluster_.send(member, mqtt::Disconnect{});
   }
@@ -198,7 +200,7 @@ TEST_F(Cluster, members_of_a_dead_node_leave_their_share_to_others) {
   TestClient& lost = cluster_.connect(0, "lost", ConnectSpec{});
   cluster_.subscribe(lost, "$share/g/a", Qos::kAtLeastOnce);
   cluster_.subscribe(cluster_.connect(1, "left", ConnectSpec{}), "$share/g/a", Qos::kAtLeastOnce);
-  TestClient& publisher = cluster_.connect(2, "publisher", kept_v5());
+  TestClient& publisher = cluster_.connect(2, "publisher", persistent_v5());
   cluster_.kill(0);
   for (std::uint16_t id = 1; id <= 4; ++id) {
     cluster_.send(publisher, make_publish("a", std::to_string(id), Qos::kAtLeastOnce, id));
@@ -222,10 +224,10 @@ TEST_F(Cluster, a_client_id_has_one_connection) {
 // lost by itself. Third node leads the shard of some of these clients.
 TEST_F(Cluster, whoever_waits_for_a_former_connection_is_let_in_whatever_is_lost) {
   for (const std::string_view id : {"0", "1", "2", "3", "4", "5"}) {
-    cluster_.connect(0, id, kept_v5());
+    cluster_.connect(0, id, persistent_v5());
     cluster_.cut(0, 2);
     TestClient& client = cluster_.node(1).open();
-    client.send_connect(id, kept_v5());
+    client.send_connect(id, persistent_v5());
     cluster_.pass(std::chrono::milliseconds(200));
     cluster_.cut(1, 2);
     cluster_.pass(std::chrono::milliseconds(500));
@@ -250,7 +252,7 @@ TEST_F(Cluster, whoever_says_goodbye_is_let_go) {
 TEST_F(Cluster, a_client_that_said_goodbye_and_is_back_at_once_has_no_will) {
   TestClient& watcher = cluster_.connect(2, "watcher", ConnectSpec{});
   cluster_.subscribe(watcher, "will", Qos::kAtLeastOnce);
-  for (const ConnectSpec& kind : {ConnectSpec{}, kept_v5()}) {
+  for (const ConnectSpec& kind : {ConnectSpec{}, persistent_v5()}) {
     for (const std::size_t node : {0, 1, 2}) {
       ConnectSpec with_will = kind;
       with_will.will = testkit::WillSpec{.topic = "will"};
@@ -291,7 +293,7 @@ TEST_F(Cluster, a_connection_that_lasts_hears_nothing_twice) {
   std::uint16_t number = 0;
   for (const std::size_t node : {0, 1, 2}) {
     const std::string name = "client" + std::to_string(node);
-    TestClient& client = cluster_.connect(node, name, kept_v5());
+    TestClient& client = cluster_.connect(node, name, persistent_v5());
     cluster_.subscribe(client, name, Qos::kExactlyOnce);
     cluster_.send(publisher, make_publish(name, "x", Qos::kExactlyOnce, ++number));
     const PacketId id = client.expect<mqtt::Publish>().packet_id;
@@ -312,7 +314,7 @@ TEST_F(Cluster, what_a_crash_has_kept_back_is_for_nobody_at_qos_0) {
   cluster_.subscribe(subscriber, "a", Qos::kAtMostOnce);
   std::vector<TestClient*> publishers;
   for (char name = 'a'; name <= 'z'; ++name) {
-    publishers.push_back(&cluster_.connect(1, std::string(1, name), kept_v5()));
+    publishers.push_back(&cluster_.connect(1, std::string(1, name), persistent_v5()));
   }
   for (TestClient* publisher : publishers) {
     publisher->push(make_publish("a", "x", Qos::kExactlyOnce, 1));

@@ -261,7 +261,7 @@ TEST(ConnectRefused, takes_what_was_sent_behind_it_with_it) {
     return access::AuthenticationResult{.verdict = AuthenticationVerdict::kBadCredentials,
                                         .principal = {}};
   };
-  ConnectSpec spec = testkit::kept_v5();
+  ConnectSpec spec = testkit::persistent_v5();
   spec.will = testkit::WillSpec{.topic = "t"};
   intruder.push_connect("intruder", spec);
   intruder.push(make_publish("t", "forged", Qos::kAtMostOnce, 0, true));
@@ -284,7 +284,7 @@ TEST(ConnectRefused, with_somebody_elses_client_id_leaves_that_session_alone) {
   FrontWorld world;
   TestClient& watcher = world.connect("watcher");
   subscribe(watcher, "will");
-  ConnectSpec owner = testkit::kept_v5();
+  ConnectSpec owner = testkit::persistent_v5();
   owner.user_name = "alice";
   owner.will = testkit::WillSpec{};
   TestClient& alice = world.connect("shared-id", owner);
@@ -297,7 +297,7 @@ TEST(ConnectRefused, with_somebody_elses_client_id_leaves_that_session_alone) {
     }
     for (const bool clean : {true, false}) {
       for (const char* user : {"mallory", ""}) {
-        ConnectSpec other = testkit::kept_v5();
+        ConnectSpec other = testkit::persistent_v5();
         other.clean_start = clean;
         if (*user != '\0') {
           other.user_name = user;

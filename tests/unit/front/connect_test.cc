@@ -125,13 +125,13 @@ TEST(Connect, without_a_client_id_gets_one_that_nobody_has) {
 TEST(Connect, resumes_a_session_by_the_id_that_was_assigned) {
   FrontWorld world;
   TestClient& first = world.open();
-  first.send_connect("", testkit::kept_v5());
+  first.send_connect("", testkit::persistent_v5());
   const auto connack = first.expect<mqtt::Connack>();
   const std::string id(*connack.properties.text(mqtt::PropertyId::kAssignedClientIdentifier));
   first.drop();
 
   TestClient& second = world.open();
-  second.send_connect(id, testkit::kept_v5());
+  second.send_connect(id, testkit::persistent_v5());
   EXPECT_TRUE(second.expect<mqtt::Connack>().session_present);
 }
 
@@ -282,7 +282,7 @@ TEST(Connect, whose_connection_has_gone_gets_no_answer_of_the_authenticator) {
 // with it, is found by the client id alone.
 TEST(Connect, finds_the_session_by_the_client_id) {
   FrontWorld world({.thread_count = 2});
-  ConnectSpec spec = testkit::kept_v5(100);
+  ConnectSpec spec = testkit::persistent_v5(100);
   spec.will = testkit::WillSpec{.delay_seconds = 50};
   TestClient& first = world.connect("a", spec);
   subscribe(first, "t", {.qos = Qos::kAtLeastOnce});
@@ -291,7 +291,7 @@ TEST(Connect, finds_the_session_by_the_client_id) {
   first.drop();
   for (const char* other : {"A", "a ", "aa"}) {
     TestClient& client = world.open();
-    client.send_connect(other, testkit::kept_v5(100));
+    client.send_connect(other, testkit::persistent_v5(100));
     EXPECT_FALSE(client.expect<mqtt::Connack>().session_present) << other;
   }
   TestClient& second = world.open(1);

@@ -12,7 +12,7 @@ namespace {
 
 using mqtt::Qos;
 using testkit::ConnectSpec;
-using testkit::kept_v5;
+using testkit::persistent_v5;
 using testkit::TestClient;
 using testkit::texts_of;
 
@@ -35,12 +35,12 @@ class DeniedQueue : public Deployed {
     }
   }
   void subscribe_and_leave(std::string_view client_id) {
-    TestClient& client = connect(client_id, kept_v5());
+    TestClient& client = connect(client_id, persistent_v5());
     subscribe_to(client, "d/#");
     drop(client);
   }
   Topics waiting_for(std::string_view client_id) {
-    return texts_of(connect(client_id, kept_v5()).take_publishes());
+    return texts_of(connect(client_id, persistent_v5()).take_publishes());
   }
 };
 
@@ -52,7 +52,7 @@ TEST_P(DeniedQueue, messages_for_others_push_nothing_out_however_they_come) {
   subscribe_and_leave("me");
   publish(connect("first", ConnectSpec{}), "d/me/1");
   publish(connect("first", ConnectSpec{}), "d/me/2", Qos::kExactlyOnce);
-  ConnectSpec spec = kept_v5();
+  ConnectSpec spec = persistent_v5();
   spec.will = testkit::WillSpec{.topic = "d/other/will", .qos = Qos::kAtLeastOnce};
   for (const char* id : {"p1", "p2", "p3", "p4", "p5", "p6"}) {
     TestClient& publisher = connect(id, spec);
@@ -67,7 +67,7 @@ TEST_P(DeniedQueue, messages_for_others_push_nothing_out_however_they_come) {
 
 TEST_P(DeniedQueue, holds_for_a_connected_client_whose_window_is_full) {
   start_with(own_topics());
-  ConnectSpec slow = kept_v5();
+  ConnectSpec slow = persistent_v5();
   slow.receive_maximum = 1;
   TestClient& client = connect("me", slow);
   subscribe_to(client, "d/#");

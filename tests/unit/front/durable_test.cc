@@ -17,9 +17,9 @@ using mqtt::Qos;
 using mqtt::ReasonCode;
 using testkit::ConnectSpec;
 using testkit::FrontWorld;
-using testkit::kept_v5;
 using testkit::make_ack;
 using testkit::make_publish;
+using testkit::persistent_v5;
 using testkit::TestClient;
 using testkit::text_of;
 using testkit::texts_of;
@@ -32,7 +32,7 @@ class Durable : public testing::Test {
   }
 
   FrontWorld world_{{.has_shards = true}};
-  TestClient& subscriber_ = world_.connect("subscriber", kept_v5());
+  TestClient& subscriber_ = world_.connect("subscriber", persistent_v5());
   TestClient& publisher_ = world_.connect("publisher", ConnectSpec{});
 };
 
@@ -66,7 +66,7 @@ TEST_F(Durable, publishes_are_acknowledged_in_their_order) {
 
 // MQTT-4.6.0-3: also if one is refused at once, and the one in front of it waits for its shard.
 TEST_F(Durable, session_is_answered_in_the_order_of_its_publishes) {
-  TestClient& client = world_.connect("client", kept_v5());
+  TestClient& client = world_.connect("client", persistent_v5());
   client.push(make_publish("t", "x", Qos::kExactlyOnce, 1));
   client.push(make_publish("$SYS/x", "x", Qos::kExactlyOnce, 2));
   client.push(make_publish("t", "x", Qos::kExactlyOnce, 3));
@@ -95,7 +95,7 @@ TEST(DurableReceiveMaximum, is_not_exceeded_by_a_repeat) {
   testkit::WorldOptions options{.has_shards = true};
   options.limits.receive_maximum = 1;
   FrontWorld world(options);
-  TestClient& client = world.connect("client", kept_v5());
+  TestClient& client = world.connect("client", persistent_v5());
   mqtt::Publish publish = make_publish("t", "x", Qos::kExactlyOnce, 1);
   client.send(publish);
   publish.dup = true;
@@ -109,7 +109,7 @@ TEST(DurableReceiveMaximum, is_not_exceeded_by_a_repeat) {
 // What is sent at QoS 0 takes the short way, and is kept for nobody.
 TEST_F(Durable, session_gets_qos_0_only_while_its_client_is_there) {
   publisher_.send(make_publish("t", "missed"));
-  TestClient& back = world_.connect("subscriber", kept_v5());
+  TestClient& back = world_.connect("subscriber", persistent_v5());
   publisher_.send(make_publish("t", "heard"));
   EXPECT_EQ(texts_of(back.take_publishes()), std::vector<std::string>{"heard"});
 }
@@ -122,7 +122,7 @@ TEST_F(Durable, shard_keeps_the_will_of_a_clean_client_and_nothing_else) {
   subscribe(dying, "t", {.qos = Qos::kAtLeastOnce});
   dying.drop();
   EXPECT_EQ(world_.metric("godwit_queue_messages"), 1);
-  TestClient& back = world_.connect("subscriber", kept_v5());
+  TestClient& back = world_.connect("subscriber", persistent_v5());
   EXPECT_EQ(texts_of(back.take_publishes()), std::vector<std::string>{"gone"});
 }
 
@@ -132,7 +132,7 @@ TEST(DurableStart, brings_retained_messages_that_a_subscriber_had_not_got_at_a_c
   {
     const testkit::WorldProcess first{disk, 1, Instant(std::chrono::hours(1)), {}};
     FrontWorld world({.has_shards = true, .process = &first});
-    TestClient& client = world.connect("subscriber", kept_v5());
+    TestClient& client = world.connect("subscriber", persistent_v5());
     client.send(make_publish("t", "kept", Qos::kAtLeastOnce, 1, true));
     client.expect<mqtt::PublishAck>();
     Bytes raw;
@@ -146,7 +146,7 @@ TEST(DurableStart, brings_retained_messages_that_a_subscriber_had_not_got_at_a_c
   const testkit::WorldProcess second{disk, 2, Instant(std::chrono::hours(2)), {}};
   FrontWorld world({.has_shards = true, .process = &second});
   TestClient& back = world.open();
-  back.send_connect("subscriber", kept_v5());
+  back.send_connect("subscriber", persistent_v5());
   EXPECT_TRUE(back.expect<mqtt::Connack>().session_present);
   EXPECT_EQ(texts_of(back.take_publishes()), std::vector<std::string>{"kept"});
 }
@@ -161,14 +161,14 @@ TEST(DurableBounds, refuse_new_sessions_when_there_are_too_many) {
   int refused = 0;
   for (int i = 0; i < 100; ++i) {
     TestClient& client = world.open();
-    client.send_connect("c" + std::to_string(i), kept_v5());
+    client.send_connect("c" + std::to_string(i), persistent_v5());
     const ReasonCode answer = client.expect<mqtt::Connack>().reason_code;
     refused += answer == ReasonCode::kServerBusy ? 1 : 0;
     EXPECT_TRUE(answer == ReasonCode::kSuccess || answer == ReasonCode::kServerBusy);
     client.drop();
   }
   EXPECT_GT(refused, 50);
-  world.connect("c0", kept_v5());  // Who is known is let in, and who keeps nothing.
+  world.connect("c0", persistent_v5());  // Who is known is let in, and who keeps nothing.
   world.connect("clean", ConnectSpec{});
 }
 
@@ -180,14 +180,14 @@ TEST_F(Durable, session_ends_when_its_id_comes_as_a_clean_client) {
   EXPECT_FALSE(clean.has_packets());
   clean.drop();
   TestClient& back = world_.open();
-  back.send_connect("subscriber", kept_v5());
+  back.send_connect("subscriber", persistent_v5());
   EXPECT_FALSE(back.expect<mqtt::Connack>().session_present);
   EXPECT_FALSE(back.has_packets());
 }
 
 // E-069, by the shard's word.
 TEST_F(Durable, acknowledgement_by_the_wrong_packet_ends_the_connection) {
-  TestClient& back = world_.connect("subscriber", kept_v5());
+  TestClient& back = world_.connect("subscriber", persistent_v5());
   publisher_.send(make_publish("t", "x", Qos::kExactlyOnce, 1));
   const auto publish = back.expect<mqtt::Publish>();
   back.send(make_ack(PacketType::kPuback, publish.packet_id));

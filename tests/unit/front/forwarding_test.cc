@@ -18,10 +18,10 @@ using mqtt::ReasonCode;
 using testkit::ConnectSpec;
 using testkit::FrontWorld;
 using testkit::id_for;
-using testkit::kept_v5;
 using testkit::kEveryQos;
 using testkit::make_ack;
 using testkit::make_publish;
+using testkit::persistent_v5;
 using testkit::subscribe;
 using testkit::TestClient;
 using testkit::text_of;
@@ -98,9 +98,9 @@ TEST(Forwarding, reaches_every_session_that_matches_and_no_other) {
   const Row rows[] = {{"a/b", true}, {"a/+", true},    {"#", true},  {"+/b/#", true},
                       {"a", false},  {"a/b/c", false}, {"+", false}, {"/a/b", false}};
   for (const Row& row : rows) {
-    TestClient& client = world.connect(row.filter, kept_v5(), row.matches ? 0 : 1);
+    TestClient& client = world.connect(row.filter, persistent_v5(), row.matches ? 0 : 1);
     subscribe(client, row.filter, {.qos = Qos::kAtLeastOnce});
-    TestClient& away = world.connect(std::string("away ") + row.filter, kept_v5());
+    TestClient& away = world.connect(std::string("away ") + row.filter, persistent_v5());
     subscribe(away, row.filter, {.qos = Qos::kAtLeastOnce});
     away.drop();
   }
@@ -108,7 +108,7 @@ TEST(Forwarding, reaches_every_session_that_matches_and_no_other) {
   for (const Row& row : rows) {
     for (const std::string prefix : {"", "away "}) {
       TestClient& back = world.open();
-      back.send_connect(prefix + row.filter, kept_v5());
+      back.send_connect(prefix + row.filter, persistent_v5());
       const auto publishes = back.take_publishes();
       ASSERT_EQ(publishes.size(), row.matches ? 1U : 0U) << prefix << row.filter;
       if (row.matches) {
@@ -179,7 +179,7 @@ TEST(Forwarding, of_qos_2_happens_at_publish_and_once) {
 // MQTT-4.3.3-4, -13: also when the message has expired meanwhile.
 TEST(Forwarding, completes_a_qos_2_exchange) {
   FrontWorld world;
-  ConnectSpec spec = kept_v5();
+  ConnectSpec spec = persistent_v5();
   TestClient& first = world.connect("s", spec);
   subscribe(first, "t", {.qos = Qos::kExactlyOnce});
   mqtt::Publish publish = make_publish("t", "x", Qos::kExactlyOnce, 1);
@@ -206,7 +206,7 @@ TEST(Forwarding, completes_a_qos_2_exchange) {
 TEST(Forwarding, measures_the_whole_packet_of_each_receiver) {
   for (const Qos qos : kEveryQos) {
     FrontWorld world;
-    ConnectSpec spec = kept_v5();
+    ConnectSpec spec = persistent_v5();
     spec.maximum_packet_size = 100;
     TestClient& narrow = world.connect("narrow", spec);
     TestClient& wide = world.connect("wide", ConnectSpec{});

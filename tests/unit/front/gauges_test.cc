@@ -10,15 +10,15 @@ namespace {
 using mqtt::Qos;
 using testkit::ConnectSpec;
 using testkit::FrontWorld;
-using testkit::kept_v5;
 using testkit::make_publish;
+using testkit::persistent_v5;
 using testkit::TestClient;
 
 TEST(Gauges, count_what_is_there) {
   for (const std::uint16_t threads : testkit::Numbers{1, 3}) {
     FrontWorld world({.thread_count = threads});
     TestClient& silent = world.open();
-    TestClient& one = world.connect("one", kept_v5(), 0);
+    TestClient& one = world.connect("one", persistent_v5(), 0);
     TestClient& two = world.connect("two", ConnectSpec{}, threads - 1U);
     subscribe(one, "t", {.qos = Qos::kAtLeastOnce});
     subscribe(one, "u");
@@ -89,7 +89,7 @@ TEST(Gauges, are_back_at_zero_after_every_way_to_leave) {
   for (const std::uint16_t threads : testkit::Numbers{1, 2}) {
     FrontWorld world({.thread_count = threads});
     const auto arrive = [&](std::uint32_t expiry) -> TestClient& {
-      ConnectSpec spec = kept_v5(expiry);
+      ConnectSpec spec = persistent_v5(expiry);
       spec.keep_alive_seconds = 5;
       spec.will = testkit::WillSpec{.topic = "t", .qos = Qos::kAtLeastOnce, .delay_seconds = 1};
       TestClient& client = world.connect("c", spec, threads - 1U);

@@ -146,8 +146,8 @@ TEST(KeepAlive, of_any_length_is_kept_beside_the_connect_deadline) {
 
 TEST(KeepAlive, follows_a_session_to_its_new_connection) {
   FrontWorld world({.thread_count = 2});
-  world.connect("c", testkit::kept_v5(), 0).drop();
-  ConnectSpec spec = testkit::kept_v5();
+  world.connect("c", testkit::persistent_v5(), 0).drop();
+  ConnectSpec spec = testkit::persistent_v5();
   spec.keep_alive_seconds = 2;
   TestClient& client = world.connect("c", spec, 1);
   world.advance(milliseconds(2'900));

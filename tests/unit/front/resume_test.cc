@@ -16,10 +16,10 @@ using mqtt::ReasonCode;
 using ::testing::UnorderedElementsAre;
 using testkit::ConnectSpec;
 using testkit::FrontWorld;
-using testkit::kept_v311;
-using testkit::kept_v5;
 using testkit::make_ack;
 using testkit::make_publish;
+using testkit::persistent_v311;
+using testkit::persistent_v5;
 using testkit::TestClient;
 using testkit::text_of;
 using testkit::WorldOptions;
@@ -58,7 +58,7 @@ void publish_numbers(TestClient& publisher, int from, int to, Qos qos) {
 // MQTT-4.4.0-1, MQTT-3.3.1-1, MQTT-4.3.2-3, MQTT-4.3.3-3, MQTT311-3.3.1-1, MQTT311-4.1.0-1,
 // MQTT311-4.3.2-1, MQTT311-4.3.3-1, MQTT311-4.4.0-1, MQTT311-4.6.0-1.
 TEST(Resume, repeats_what_was_not_acknowledged_with_its_id_and_dup) {
-  for (const ConnectSpec& spec : {kept_v5(), kept_v311()}) {
+  for (const ConnectSpec& spec : {persistent_v5(), persistent_v311()}) {
     FrontWorld world;
     TestClient& publisher = world.connect("publisher");
     TestClient* client = &come_back(world, spec);
@@ -83,17 +83,17 @@ TEST(Resume, repeats_what_was_not_acknowledged_with_its_id_and_dup) {
 TEST(Resume, repeats_only_the_pubrel_once_that_was_sent) {
   FrontWorld world;
   TestClient& publisher = world.connect("publisher");
-  TestClient* client = &come_back(world, kept_v5());
+  TestClient* client = &come_back(world, persistent_v5());
   subscribe(*client, "t", {.qos = Qos::kExactlyOnce});
   publish_numbers(publisher, 1, 1, Qos::kExactlyOnce);
   client->send(make_ack(PacketType::kPubrec, PacketId(1)));
   EXPECT_EQ(take_all(*client), (Seen{"publish 1 1", "pubrel 1"}));
   client->drop();
-  client = &come_back(world, kept_v5());
+  client = &come_back(world, persistent_v5());
   EXPECT_EQ(take_all(*client), (Seen{"pubrel 1"}));
   client->send(make_ack(PacketType::kPubcomp, PacketId(1)));
   client->drop();
-  client = &come_back(world, kept_v5());
+  client = &come_back(world, persistent_v5());
   EXPECT_EQ(take_all(*client), Seen{});
 }
 
@@ -101,7 +101,7 @@ TEST(Resume, repeats_only_the_pubrel_once_that_was_sent) {
 TEST(Resume, keeps_the_order_of_first_sending_and_puts_new_messages_last) {
   FrontWorld world;
   TestClient& publisher = world.connect("publisher");
-  TestClient* client = &come_back(world, kept_v5());
+  TestClient* client = &come_back(world, persistent_v5());
   subscribe(*client, "t", {.qos = Qos::kExactlyOnce});
   for (int i = 1; i <= 20; ++i) {
     publish_numbers(publisher, i, i, i % 2 == 0 ? Qos::kExactlyOnce : Qos::kAtLeastOnce);
@@ -114,7 +114,7 @@ TEST(Resume, keeps_the_order_of_first_sending_and_puts_new_messages_last) {
   client->drop();
   publish_numbers(publisher, 21, 22, Qos::kAtLeastOnce);
 
-  client = &come_back(world, kept_v5());
+  client = &come_back(world, persistent_v5());
 
   // MQTT-4.6.0-1, -4: each kind in its own order. Nothing is said of publishes against PUBRELs, but
   // that what is new comes last.
@@ -135,11 +135,11 @@ TEST(Resume, keeps_the_order_of_first_sending_and_puts_new_messages_last) {
 TEST(Resume, stays_within_the_receive_maximum_of_the_new_connection) {
   FrontWorld world;
   TestClient& publisher = world.connect("publisher");
-  TestClient* client = &come_back(world, kept_v5());
+  TestClient* client = &come_back(world, persistent_v5());
   subscribe(*client, "t", {.qos = Qos::kAtLeastOnce});
   publish_numbers(publisher, 1, 10, Qos::kAtLeastOnce);
   client->drop();
-  ConnectSpec narrow = kept_v5();
+  ConnectSpec narrow = persistent_v5();
   narrow.receive_maximum = 3;
   client = &come_back(world, narrow);
   publish_numbers(publisher, 11, 11, Qos::kAtLeastOnce);
@@ -160,19 +160,19 @@ TEST(Resume, does_not_repeat_what_is_too_large_for_the_new_connection) {
   for (const Qos qos : {Qos::kAtLeastOnce, Qos::kExactlyOnce}) {
     FrontWorld world;
     TestClient& publisher = world.connect("publisher");
-    TestClient* client = &come_back(world, kept_v5());
+    TestClient* client = &come_back(world, persistent_v5());
     subscribe(*client, "t", {.qos = qos});
     publisher.send(make_publish("t", std::string(100, 'x'), qos, 1));
     publisher.send(make_publish("t", "small", qos, 2));
     client->drop();
-    ConnectSpec narrow = kept_v5();
+    ConnectSpec narrow = persistent_v5();
     narrow.maximum_packet_size = 50;
     narrow.receive_maximum = 1;
     client = &come_back(world, narrow);
     EXPECT_EQ(take_all(*client), (Seen{"publish 2 dup small"}));
     EXPECT_EQ(world.metric("godwit_messages_dropped_total", "too_large"), 1);
     client->drop();
-    client = &come_back(world, kept_v5());
+    client = &come_back(world, persistent_v5());
     EXPECT_EQ(take_all(*client), (Seen{"publish 2 dup small"}));
   }
 }
@@ -181,14 +181,14 @@ TEST(Resume, does_not_repeat_what_is_too_large_for_the_new_connection) {
 TEST(Resume, repeats_a_message_whose_lifetime_has_ended_since) {
   FrontWorld world;
   TestClient& publisher = world.connect("publisher", ConnectSpec{});
-  TestClient* client = &come_back(world, kept_v5());
+  TestClient* client = &come_back(world, persistent_v5());
   subscribe(*client, "t", {.qos = Qos::kExactlyOnce});
   mqtt::Publish publish = make_publish("t", "x", Qos::kExactlyOnce, 1);
   publish.message_expiry_interval = 1;
   publisher.send(publish);
   client->drop();
   world.advance(std::chrono::seconds(3));
-  client = &come_back(world, kept_v5());
+  client = &come_back(world, persistent_v5());
   const auto again = client->expect<mqtt::Publish>();
   EXPECT_EQ(text_of(again), "x");
   EXPECT_EQ(again.message_expiry_interval, 0U);
@@ -200,7 +200,7 @@ TEST(Resume, repeats_a_message_whose_lifetime_has_ended_since) {
 TEST(Resume, does_not_repeat_what_the_client_has_refused) {
   FrontWorld world;
   TestClient& publisher = world.connect("publisher");
-  TestClient* client = &come_back(world, kept_v5());
+  TestClient* client = &come_back(world, persistent_v5());
   subscribe(*client, "t", {.qos = Qos::kExactlyOnce});
   publish_numbers(publisher, 1, 1, Qos::kAtLeastOnce);
   publish_numbers(publisher, 2, 2, Qos::kExactlyOnce);
@@ -208,7 +208,7 @@ TEST(Resume, does_not_repeat_what_the_client_has_refused) {
   client->send(make_ack(PacketType::kPubrec, PacketId(2), ReasonCode::kQuotaExceeded));
   EXPECT_EQ(take_all(*client), (Seen{"publish 1 1", "publish 2 2"}));
   client->drop();
-  client = &come_back(world, kept_v5());
+  client = &come_back(world, persistent_v5());
   EXPECT_EQ(take_all(*client), Seen{});
 }
 
@@ -218,17 +218,17 @@ TEST(Resume, takes_a_repeated_qos_2_publish_of_the_client_for_the_same) {
     FrontWorld world;
     TestClient& subscriber = world.connect("subscriber");
     subscribe(subscriber, "t", {.qos = Qos::kAtLeastOnce});
-    TestClient* client = &come_back(world, kept_v5());
+    TestClient* client = &come_back(world, persistent_v5());
     mqtt::Publish publish = make_publish("t", "x", Qos::kExactlyOnce, 5);
     client->send(publish);
     client->drop();
-    client = &come_back(world, kept_v5());
+    client = &come_back(world, persistent_v5());
     publish.dup = dup;
     client->send(publish);
     EXPECT_EQ(client->expect<mqtt::PublishAck>().type, PacketType::kPubrec);
     EXPECT_EQ(subscriber.take_publishes().size(), 1U);
     client->drop();
-    client = &come_back(world, kept_v5());
+    client = &come_back(world, persistent_v5());
     client->send(make_ack(PacketType::kPubrel, PacketId(5)));
     EXPECT_EQ(client->expect<mqtt::PublishAck>().reason_code, ReasonCode::kSuccess);
     client->send(publish);
@@ -242,11 +242,11 @@ TEST(Resume, does_not_count_open_qos_2_ids_of_the_connection_before) {
   WorldOptions options;
   options.limits.receive_maximum = 2;
   FrontWorld world(options);
-  TestClient* client = &come_back(world, kept_v5());
+  TestClient* client = &come_back(world, persistent_v5());
   client->send(make_publish("t", "1", Qos::kExactlyOnce, 1));
   client->send(make_publish("t", "2", Qos::kExactlyOnce, 2));
   client->drop();
-  client = &come_back(world, kept_v5());
+  client = &come_back(world, persistent_v5());
   client->send(make_publish("t", "3", Qos::kExactlyOnce, 3));
   client->send(make_publish("t", "4", Qos::kExactlyOnce, 4));
   EXPECT_EQ(take_all(*client), (Seen{"ack 3", "ack 4"}));
@@ -257,14 +257,14 @@ TEST(Resume, does_not_count_open_qos_2_ids_of_the_connection_before) {
 // E-073.
 TEST(Resume, keeps_one_id_in_both_directions_apart) {
   FrontWorld world;
-  TestClient* client = &come_back(world, kept_v5());
+  TestClient* client = &come_back(world, persistent_v5());
   subscribe(*client, "t", {.qos = Qos::kExactlyOnce});
   client->send(make_publish("t", "x", Qos::kExactlyOnce, 1));
   EXPECT_THAT(take_all(*client), UnorderedElementsAre("publish 1 x", "ack 1"));
   client->send(make_ack(PacketType::kPubrec, PacketId(1)));
   EXPECT_EQ(take_all(*client), (Seen{"pubrel 1"}));
   client->drop();
-  client = &come_back(world, kept_v5());
+  client = &come_back(world, persistent_v5());
   EXPECT_EQ(take_all(*client), (Seen{"pubrel 1"}));
   client->send(make_ack(PacketType::kPubrel, PacketId(1)));
   EXPECT_EQ(client->expect<mqtt::PublishAck>().reason_code, ReasonCode::kSuccess);
@@ -279,7 +279,7 @@ TEST(Resume, leaves_out_what_has_expired_in_the_queue) {
   TestClient& publisher = world.connect("publisher", ConnectSpec{});
   TestClient& online = world.connect("online", ConnectSpec{});
   subscribe(online, "t", {.qos = Qos::kAtLeastOnce});
-  TestClient* client = &come_back(world, kept_v5());
+  TestClient* client = &come_back(world, persistent_v5());
   subscribe(*client, "t", {.qos = Qos::kAtLeastOnce});
   client->drop();
   for (const std::uint32_t interval : {2U, 10U}) {
@@ -289,7 +289,7 @@ TEST(Resume, leaves_out_what_has_expired_in_the_queue) {
     EXPECT_EQ(online.expect<mqtt::Publish>().message_expiry_interval, interval);  // E-074
   }
   world.advance(std::chrono::seconds(3));
-  client = &come_back(world, kept_v5());
+  client = &come_back(world, persistent_v5());
   const auto publishes = client->take_publishes();
   ASSERT_EQ(publishes.size(), 1U);
   EXPECT_EQ(publishes[0].message_expiry_interval, 7U);

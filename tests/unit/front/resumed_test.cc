@@ -15,9 +15,9 @@ using mqtt::PacketType;
 using mqtt::Qos;
 using testkit::ConnectSpec;
 using testkit::FrontWorld;
-using testkit::kept_v5;
 using testkit::make_ack;
 using testkit::make_publish;
+using testkit::persistent_v5;
 using testkit::TestClient;
 using testkit::texts_of;
 
@@ -34,7 +34,7 @@ class Resumed : public testing::Test {
   }
 
   FrontWorld world_{{.has_shards = true}};
-  TestClient& before_ = world_.connect("me", kept_v5());
+  TestClient& before_ = world_.connect("me", persistent_v5());
   TestClient& publisher_ = world_.connect("publisher", ConnectSpec{});
 };
 
@@ -56,7 +56,7 @@ TEST_F(Resumed, session_that_is_kept_no_longer_ends_with_its_connection) {
   before_.drop();
   come_for_the_last_time().drop();
   TestClient& back = world_.open();
-  back.send_connect("me", kept_v5());
+  back.send_connect("me", persistent_v5());
   EXPECT_FALSE(back.expect<mqtt::Connack>().session_present);
 }
 

@@ -22,7 +22,7 @@ struct SubscribeRace {
 std::size_t copies_in(const SubscribeRace& race) {
   testkit::FrontWorld world;
   testkit::TestClient& publisher = world.connect("publisher", race.publisher);
-  testkit::TestClient& reader = world.connect("reader", testkit::kept_v5());
+  testkit::TestClient& reader = world.connect("reader", testkit::persistent_v5());
   for (int i = 0; i <= race.reads_before; ++i) {
     Bytes raw;
     const std::string filter = i == race.reads_before ? race.filter : std::to_string(i) + "/#";
@@ -40,7 +40,7 @@ class RetainedRace : public testing::TestWithParam<std::tuple<mqtt::Qos, bool>> 
  protected:
   static void expect_one_copy_at_every_turn(int reads_before, const char* filter) {
     const auto [qos, publisher_is_durable] = GetParam();
-    const auto publisher = publisher_is_durable ? testkit::kept_v5() : testkit::ConnectSpec();
+    const auto publisher = publisher_is_durable ? testkit::persistent_v5() : testkit::ConnectSpec();
     for (int turns = 0; turns < 12; ++turns) {
       EXPECT_EQ(copies_in({qos, publisher, reads_before, filter, turns}), 1U)
           << filter << " after " << turns << " turns";

@@ -16,8 +16,8 @@ using mqtt::Qos;
 using testkit::ConnectSpec;
 using testkit::fill_retained;
 using testkit::FrontWorld;
-using testkit::kept_v5;
 using testkit::make_publish;
+using testkit::persistent_v5;
 using testkit::TestClient;
 using testkit::text_of;
 
@@ -43,7 +43,7 @@ std::size_t read_and_acknowledge(TestClient& reader, bool may_repeat = false) {
 TEST(RetainedRead, goes_on_when_what_waited_before_it_has_expired) {
   FrontWorld world({.has_shards = false, .limits = {.send_window_max = 1}});
   fill_retained(world, 1, 10);
-  TestClient& reader = world.connect("reader", kept_v5());
+  TestClient& reader = world.connect("reader", persistent_v5());
   subscribe(reader, "live", {.qos = Qos::kAtLeastOnce});
   TestClient& publisher = world.connect("other", ConnectSpec{});
   publisher.send(make_publish("live", "1", Qos::kAtLeastOnce, 1));
@@ -184,16 +184,16 @@ TEST(RetainedRead, does_not_begin_for_a_subscription_that_has_gone_already) {
   }
 }
 
-// A read that was cut off by a lost connection goes on in the kept session.
+// A read that was cut off by a lost connection goes on in the persistent session.
 TEST(RetainedRead, of_a_kept_session_survives_its_connection) {
   FrontWorld world;
   fill_retained(world, 1'000, 1'000, Qos::kAtLeastOnce);
-  TestClient& first = world.connect("reader", kept_v5());
+  TestClient& first = world.connect("reader", persistent_v5());
   first.stop_reading();
   Bytes raw;
   first.send(testkit::make_subscribe(raw, "a/#", {.qos = Qos::kAtLeastOnce}));
   first.drop();
-  TestClient& second = world.connect("reader", kept_v5());
+  TestClient& second = world.connect("reader", persistent_v5());
   // A shard begins anew: what was in the queue already comes twice.
   EXPECT_EQ(read_and_acknowledge(second, world.has_shards()), 1'000U);
 }

@@ -15,15 +15,15 @@ using mqtt::PacketType;
 using mqtt::Qos;
 using testkit::fill_retained;
 using testkit::FrontWorld;
-using testkit::kept_v5;
 using testkit::make_publish;
+using testkit::persistent_v5;
 using testkit::TestClient;
 
 // MQTT-3.8.4-4: each SUBSCRIBE brings its copy, as the subscription is by then.
 TEST(RetainedReads, go_on_beside_that_of_the_same_filter) {
   FrontWorld world({.limits = {.send_window_max = 1}});
   fill_retained(world, 3, 10, Qos::kAtLeastOnce);
-  TestClient& reader = world.connect("reader", kept_v5());
+  TestClient& reader = world.connect("reader", persistent_v5());
   subscribe(reader, "a/+", {.qos = Qos::kAtLeastOnce});
   subscribe(reader, "a/+", {.qos = Qos::kAtMostOnce});
   std::map<std::string, int> copies;
@@ -44,7 +44,7 @@ TEST(RetainedReads, go_on_beside_that_of_the_same_filter) {
 TEST(RetainedReads, make_room_for_too_many_of_the_same_filter) {
   FrontWorld world({.limits = {.subscriptions_max = 3}});
   fill_retained(world, 1, 10);
-  TestClient& reader = world.connect("reader", kept_v5());
+  TestClient& reader = world.connect("reader", persistent_v5());
   Bytes raw;
   for (int i = 0; i < 10; ++i) {
     raw.clear();
@@ -66,7 +66,7 @@ TEST(RetainedReads, of_a_client_that_does_not_read_hold_one_slice) {
     FrontWorld world({.thread_count = threads, .limits = {.write_buffer_max = 10'000}});
     fill_retained(world, 300, 1'000);
     // Most of the topics are at home elsewhere, and are asked for there.
-    TestClient& reader = world.connect("reader", kept_v5(), threads - 1U);
+    TestClient& reader = world.connect("reader", persistent_v5(), threads - 1U);
     reader.stop_reading();
     Bytes raw;
     for (int i = 0; i < 1'000; ++i) {
@@ -86,7 +86,7 @@ TEST(RetainedReads, of_a_client_that_does_not_read_hold_one_slice) {
 TEST(RetainedReads, count_what_came_live_meanwhile) {
   FrontWorld world({.limits = {.write_buffer_max = 10'000}});
   fill_retained(world, 300, 1'000);
-  TestClient& reader = world.connect("reader", kept_v5());
+  TestClient& reader = world.connect("reader", persistent_v5());
   reader.stop_reading();
   Bytes raw;
   reader.push(testkit::make_subscribe(raw, "#"));
@@ -110,7 +110,7 @@ TEST(RetainedReads, of_one_topic_are_held_only_if_it_has_a_message) {
   for (const std::uint16_t threads : testkit::Numbers{1, 3}) {
     FrontWorld world({.thread_count = threads, .limits = {.write_buffer_max = 10'000}});
     fill_retained(world, 30, 1'000);
-    TestClient& reader = world.connect("reader", kept_v5());
+    TestClient& reader = world.connect("reader", persistent_v5());
     reader.stop_reading();
     Bytes raw;
     std::uint16_t id = 0;

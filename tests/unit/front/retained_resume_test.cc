@@ -27,7 +27,7 @@ using testkit::text_of;
 constexpr int kRetained = 500;
 
 ConnectSpec kept(std::uint16_t receive_maximum) {
-  ConnectSpec spec = testkit::kept_v5();
+  ConnectSpec spec = testkit::persistent_v5();
   spec.clean_start = false;
   spec.receive_maximum = receive_maximum;
   return spec;

@@ -100,7 +100,7 @@ TEST(Retained, counts_what_is_under_way) {
   FrontWorld world({.retained = {.messages_max = 3}});
   std::vector<TestClient*> publishers;
   for (int number = 0; number < 10; ++number) {
-    publishers.push_back(&world.connect("p" + std::to_string(number), testkit::kept_v5()));
+    publishers.push_back(&world.connect("p" + std::to_string(number), testkit::persistent_v5()));
   }
   for (std::size_t number = 0; number < publishers.size(); ++number) {
     const std::string topic = "t/" + std::to_string(number);
@@ -219,7 +219,7 @@ TEST(Retained, comes_by_the_retain_handling_asked_for) {
   FrontWorld world;
   TestClient& publisher = world.connect("publisher");
   retain(publisher, "t", "x");
-  TestClient& reader = world.connect("reader", testkit::kept_v5());
+  TestClient& reader = world.connect("reader", testkit::persistent_v5());
   const mqtt::SubscriptionOptions if_new{.retain_handling = RetainHandling::kSendIfNew};
   subscribe(reader, "t", if_new);
   EXPECT_EQ(reader.take_publishes().size(), 1U);
@@ -229,7 +229,7 @@ TEST(Retained, comes_by_the_retain_handling_asked_for) {
   subscribe(reader, "t", if_new);
   EXPECT_EQ(reader.take_publishes().size(), 1U);
   reader.drop();
-  TestClient& again = world.connect("reader", testkit::kept_v5());
+  TestClient& again = world.connect("reader", testkit::persistent_v5());
   subscribe(again, "t", if_new);
   EXPECT_EQ(again.take_publishes().size(), 0U);
   subscribe(again, "+", {.retain_handling = RetainHandling::kDoNotSend});
@@ -406,14 +406,14 @@ TEST(Retained, keeps_its_deadline_through_every_wait) {
       publisher.send(publish);
     }
     world.advance(std::chrono::milliseconds(1'600));
-    TestClient& reader = world.connect("reader", testkit::kept_v5());
+    TestClient& reader = world.connect("reader", testkit::persistent_v5());
     subscribe(reader, "a/+", {.qos = Qos::kAtLeastOnce});
     for (const mqtt::Publish& publish : reader.take_publishes()) {
       EXPECT_EQ(publish.message_expiry_interval, 4U);
     }
     reader.drop();
     world.advance(std::chrono::milliseconds(600));
-    const auto repeats = world.connect("reader", testkit::kept_v5()).take_publishes();
+    const auto repeats = world.connect("reader", testkit::persistent_v5()).take_publishes();
     EXPECT_EQ(repeats.size(), 4U);
     for (const mqtt::Publish& publish : repeats) {
       EXPECT_EQ(publish.message_expiry_interval, 3U);

@@ -15,9 +15,9 @@ using std::chrono::hours;
 using std::chrono::seconds;
 using testkit::ConnectSpec;
 using testkit::FrontWorld;
-using testkit::kept_v311;
-using testkit::kept_v5;
 using testkit::make_publish;
+using testkit::persistent_v311;
+using testkit::persistent_v5;
 using testkit::TestClient;
 using testkit::text_of;
 using testkit::texts_of;
@@ -57,7 +57,7 @@ mqtt::Disconnect disconnect_with_expiry(Bytes& properties, std::uint32_t interva
 // MQTT-3.1.2-4 to -6, MQTT-3.2.2-2, MQTT-3.2.2-3, MQTT-3.1.4-4, MQTT311-3.1.2-4, -6,
 // MQTT311-3.1.3-2, MQTT311-3.1.4-3, MQTT311-3.2.0-1, MQTT311-3.2.2-1 to -3, MQTT311-4.1.0-1.
 TEST(Session, is_continued_unless_a_clean_start_is_asked_for) {
-  for (const ConnectSpec& spec : {kept_v5(), kept_v311()}) {
+  for (const ConnectSpec& spec : {persistent_v5(), persistent_v311()}) {
     FrontWorld world;
     TestClient* client = nullptr;
     EXPECT_FALSE(comes_back(world, "c", spec, &client));
@@ -81,14 +81,14 @@ TEST(Session, is_continued_unless_a_clean_start_is_asked_for) {
 TEST(Session, begins_each_connection_with_connack_whatever_waits) {
   FrontWorld world;
   TestClient* client = nullptr;
-  comes_back(world, "c", kept_v5(), &client);
+  comes_back(world, "c", persistent_v5(), &client);
   subscribe(*client, "t", {.qos = Qos::kExactlyOnce});
   client->drop();
   TestClient& publisher = world.connect("publisher");
   for (std::uint16_t i = 1; i <= 20; ++i) {
     publisher.send(make_publish("t", std::to_string(i), Qos::kExactlyOnce, i));
   }
-  EXPECT_TRUE(comes_back(world, "c", kept_v5(), &client));
+  EXPECT_TRUE(comes_back(world, "c", persistent_v5(), &client));
   EXPECT_EQ(client->take_publishes().size(), 20U);
 }
 
@@ -100,20 +100,20 @@ TEST(Session, lives_as_long_as_its_expiry_interval_says) {
   visits(world, "none", none);
   EXPECT_FALSE(visits(world, "none", none));  // E-001
 
-  visits(world, "for ever", kept_v5(UINT32_MAX));
-  visits(world, "3.1.1", kept_v311());
-  visits(world, "clean", clean(kept_v5(60)));
-  EXPECT_TRUE(visits(world, "clean", kept_v5(60)));  // E-007
+  visits(world, "for ever", persistent_v5(UINT32_MAX));
+  visits(world, "3.1.1", persistent_v311());
+  visits(world, "clean", clean(persistent_v5(60)));
+  EXPECT_TRUE(visits(world, "clean", persistent_v5(60)));  // E-007
   world.advance(hours(24) * 3'650);
-  EXPECT_TRUE(visits(world, "for ever", kept_v5(UINT32_MAX)));  // E-002
-  EXPECT_TRUE(visits(world, "3.1.1", kept_v311()));
-  EXPECT_FALSE(visits(world, "clean", kept_v5(60)));
+  EXPECT_TRUE(visits(world, "for ever", persistent_v5(UINT32_MAX)));  // E-002
+  EXPECT_TRUE(visits(world, "3.1.1", persistent_v311()));
+  EXPECT_FALSE(visits(world, "clean", persistent_v5(60)));
 }
 
 // MQTT-4.1.0-2, E-006.
 TEST(Session, expires_by_a_clock_that_runs_while_the_client_is_away) {
   FrontWorld world;
-  const ConnectSpec spec = kept_v5(3);
+  const ConnectSpec spec = persistent_v5(3);
   visits(world, "c", spec);
   world.advance(seconds(2));
   TestClient* client = nullptr;
@@ -131,16 +131,16 @@ TEST(Session, expires_by_a_clock_that_runs_while_the_client_is_away) {
 // E-006: the newest interval counts.
 TEST(Session, takes_the_expiry_interval_of_its_newest_connection) {
   FrontWorld world;
-  visits(world, "c", kept_v5(60));
-  EXPECT_TRUE(visits(world, "c", kept_v5(0)));
-  EXPECT_FALSE(visits(world, "c", kept_v5(0)));
+  visits(world, "c", persistent_v5(60));
+  EXPECT_TRUE(visits(world, "c", persistent_v5(0)));
+  EXPECT_FALSE(visits(world, "c", persistent_v5(0)));
 
-  visits(world, "d", kept_v5(2));
-  EXPECT_TRUE(visits(world, "d", kept_v5(100)));
+  visits(world, "d", persistent_v5(2));
+  EXPECT_TRUE(visits(world, "d", persistent_v5(100)));
   world.advance(seconds(90));
-  EXPECT_TRUE(visits(world, "d", kept_v5(5)));
+  EXPECT_TRUE(visits(world, "d", persistent_v5(5)));
   world.advance(seconds(6));
-  EXPECT_FALSE(visits(world, "d", kept_v5(5)));
+  EXPECT_FALSE(visits(world, "d", persistent_v5(5)));
 }
 
 // E-003.
@@ -148,7 +148,8 @@ TEST(Session, expires_at_the_interval_that_was_granted) {
   WorldOptions options;
   options.limits.session_expiry_seconds_max = 60;
   FrontWorld world(options);
-  for (const ConnectSpec& spec : {kept_v5(3'600), kept_v5(UINT32_MAX), kept_v311()}) {
+  for (const ConnectSpec& spec :
+       {persistent_v5(3'600), persistent_v5(UINT32_MAX), persistent_v311()}) {
     TestClient& client = world.open();
     client.send_connect("c", spec);
     const auto connack = client.expect<mqtt::Connack>();
@@ -170,27 +171,27 @@ TEST(Session, takes_the_expiry_interval_of_a_disconnect) {
   options.limits.session_expiry_seconds_max = 200;
   FrontWorld world(options);
   TestClient* client = nullptr;
-  comes_back(world, "shorter", kept_v5(100), &client);
+  comes_back(world, "shorter", persistent_v5(100), &client);
   Bytes properties;
   client->send(disconnect_with_expiry(properties, 5));
   EXPECT_TRUE(client->closed);
   EXPECT_FALSE(client->has_packets());
-  comes_back(world, "at once", kept_v5(100), &client);
+  comes_back(world, "at once", persistent_v5(100), &client);
   properties.clear();
   client->send(disconnect_with_expiry(properties, 0));
-  comes_back(world, "longer", kept_v5(100), &client);
+  comes_back(world, "longer", persistent_v5(100), &client);
   properties.clear();
   client->send(disconnect_with_expiry(properties, 1'000'000));
-  comes_back(world, "as before", kept_v5(100), &client);
+  comes_back(world, "as before", persistent_v5(100), &client);
   client->send(mqtt::Disconnect{});
 
-  EXPECT_FALSE(visits(world, "at once", kept_v5(1)));
+  EXPECT_FALSE(visits(world, "at once", persistent_v5(1)));
   world.advance(seconds(6));
-  EXPECT_FALSE(visits(world, "shorter", kept_v5(1)));
+  EXPECT_FALSE(visits(world, "shorter", persistent_v5(1)));
   world.advance(seconds(93));
-  EXPECT_TRUE(visits(world, "as before", kept_v5(1)));
+  EXPECT_TRUE(visits(world, "as before", persistent_v5(1)));
   world.advance(seconds(100));
-  EXPECT_TRUE(visits(world, "longer", kept_v5(1)));
+  EXPECT_TRUE(visits(world, "longer", persistent_v5(1)));
   world.advance(seconds(2));
   EXPECT_EQ(world.metric("godwit_sessions"), 0);
 }
@@ -209,21 +210,21 @@ TEST(Session, that_ends_with_its_connection_is_not_prolonged_by_a_disconnect) {
   EXPECT_EQ(client->expect<mqtt::Disconnect>().reason_code, ReasonCode::kProtocolError);
   EXPECT_TRUE(client->closed);
   EXPECT_EQ(watcher.take_publishes().size(), 1U);
-  EXPECT_FALSE(visits(world, "c", kept_v5()));
+  EXPECT_FALSE(visits(world, "c", persistent_v5()));
 }
 
 // MQTT311-3.1.2-5, MQTT311-4.5.0-1: QoS 0 is not kept.
 TEST(Session, keeps_qos_1_and_2_for_an_absent_client_and_not_qos_0) {
   FrontWorld world;
   TestClient* client = nullptr;
-  comes_back(world, "c", kept_v311(), &client);
+  comes_back(world, "c", persistent_v311(), &client);
   subscribe(*client, "t", {.qos = Qos::kExactlyOnce});
   client->drop();
   TestClient& publisher = world.connect("publisher");
   for (const int qos : {0, 1, 2}) {
     publisher.send(make_publish("t", std::to_string(qos), Qos(qos), qos == 0 ? 0 : 7));
   }
-  comes_back(world, "c", kept_v311(), &client);
+  comes_back(world, "c", persistent_v311(), &client);
   EXPECT_EQ(texts_of(client->take_publishes()), (std::vector<std::string>{"1", "2"}));
 }
 
@@ -233,7 +234,7 @@ TEST(Session, that_is_full_drops_the_oldest_and_counts) {
   options.limits.queue_messages_max = 3;
   FrontWorld world(options);
   TestClient* client = nullptr;
-  comes_back(world, "c", kept_v5(), &client);
+  comes_back(world, "c", persistent_v5(), &client);
   subscribe(*client, "t", {.qos = Qos::kAtLeastOnce});
   client->drop();
   TestClient& publisher = world.connect("publisher");
@@ -243,7 +244,7 @@ TEST(Session, that_is_full_drops_the_oldest_and_counts) {
   }
   EXPECT_EQ(world.metric("godwit_queue_messages"), 3);
   EXPECT_EQ(world.metric("godwit_messages_dropped_total", "queue_full"), 7);
-  comes_back(world, "c", kept_v5(), &client);
+  comes_back(world, "c", persistent_v5(), &client);
   EXPECT_EQ(texts_of(client->take_publishes()), (std::vector<std::string>{"8", "9", "10"}));
   EXPECT_EQ(world.metric("godwit_queue_bytes"), 0);
 }
@@ -253,7 +254,7 @@ TEST(Session, takes_everything_but_retained_messages_with_it_when_it_ends) {
   FrontWorld world;
   TestClient& publisher = world.connect("publisher");
   TestClient* client = nullptr;
-  comes_back(world, "c", kept_v5(10), &client);
+  comes_back(world, "c", persistent_v5(10), &client);
   subscribe(*client, "t", {.qos = Qos::kExactlyOnce});
   subscribe(*client, "t/#", {.qos = Qos::kExactlyOnce});
   client->send(make_publish("r", "kept", Qos::kExactlyOnce, 3, true));
@@ -268,7 +269,7 @@ TEST(Session, takes_everything_but_retained_messages_with_it_when_it_ends) {
   EXPECT_EQ(world.metric("godwit_queue_bytes"), 0);
   EXPECT_EQ(world.metric("godwit_sessions"), 1);  // The publisher's.
   EXPECT_EQ(world.metric("godwit_retained_messages"), 1);
-  EXPECT_FALSE(comes_back(world, "c", kept_v5(10), &client));
+  EXPECT_FALSE(comes_back(world, "c", persistent_v5(10), &client));
   EXPECT_FALSE(client->has_packets());
   // E-071: its QoS 2 ids are free again.
   client->send(testkit::make_ack(PacketType::kPubrel, mqtt::PacketId(3)));
@@ -279,22 +280,22 @@ TEST(Session, takes_everything_but_retained_messages_with_it_when_it_ends) {
 TEST(Session, carries_over_between_versions) {
   FrontWorld world;
   TestClient* client = nullptr;
-  comes_back(world, "c", kept_v311(), &client);
+  comes_back(world, "c", persistent_v311(), &client);
   subscribe(*client, "t", {.qos = Qos::kExactlyOnce});
   client->drop();
   TestClient& publisher = world.connect("publisher");
   publisher.send(make_publish("t", "1", Qos::kExactlyOnce, 1));
-  EXPECT_TRUE(comes_back(world, "c", kept_v5(), &client));
+  EXPECT_TRUE(comes_back(world, "c", persistent_v5(), &client));
   const auto first = client->expect<mqtt::Publish>();
   EXPECT_EQ(text_of(first), "1");
   client->drop();
-  EXPECT_TRUE(comes_back(world, "c", kept_v311(), &client));
+  EXPECT_TRUE(comes_back(world, "c", persistent_v311(), &client));
   const auto again = client->expect<mqtt::Publish>();
   EXPECT_TRUE(again.dup);
   EXPECT_EQ(again.packet_id, first.packet_id);
 
   // E-095: 3.1 has no Session Present.
-  ConnectSpec oldest = kept_v311();
+  ConnectSpec oldest = persistent_v311();
   oldest.version = ProtocolVersion::k3_1;
   TestClient& old = world.open();
   old.send_connect("c", oldest);

@@ -17,10 +17,10 @@ using mqtt::ReasonCode;
 using routing::ShareStrategy;
 using testkit::ConnectSpec;
 using testkit::FrontWorld;
-using testkit::kept_v5;
 using testkit::make_ack;
 using testkit::make_publish;
 using testkit::numbers;
+using testkit::persistent_v5;
 using testkit::subscribe;
 using testkit::TestClient;
 using testkit::text_of;
@@ -35,14 +35,14 @@ INSTANTIATE_TEST_SUITE_P(Threads, SharedHandOver, testing::Values(1, 2, 3));
 TEST_P(SharedHandOver, keeps_messages_while_no_member_is_connected) {
   FrontWorld world(options());
   for (const char* id : {"a", "b"}) {
-    TestClient& member = connect(world, id, kept_v5());
+    TestClient& member = connect(world, id, persistent_v5());
     subscribe(member, "$share/g/t", {.qos = Qos::kAtLeastOnce});
     member.drop();
   }
   publish(world, "t", 0, 10);
   publish(world, "t", 10, 20, Qos::kAtMostOnce);
   EXPECT_EQ(world.metric("godwit_queue_messages"), 10);
-  TestClient& back = connect(world, "b", kept_v5());
+  TestClient& back = connect(world, "b", persistent_v5());
   EXPECT_EQ(consume(back), numbers(0, 10));
   EXPECT_EQ(world.metric("godwit_queue_messages"), 0);
 }
@@ -50,7 +50,7 @@ TEST_P(SharedHandOver, keeps_messages_while_no_member_is_connected) {
 // E-032.
 TEST_P(SharedHandOver, ends_with_its_last_member_and_begins_empty) {
   FrontWorld world(options());
-  TestClient& first = connect(world, "a", kept_v5(5));
+  TestClient& first = connect(world, "a", persistent_v5(5));
   subscribe(first, "$share/g/t", {.qos = Qos::kAtLeastOnce});
   first.drop();
   publish(world, "t", 0, 10);
@@ -67,7 +67,7 @@ TEST_P(SharedHandOver, ends_with_its_last_member_and_begins_empty) {
 // The same if the last one is away and comes back without its session.
 TEST_P(SharedHandOver, ends_with_the_session_of_its_last_member) {
   FrontWorld world(options());
-  TestClient& first = connect(world, "a", kept_v5());
+  TestClient& first = connect(world, "a", persistent_v5());
   subscribe(first, "$share/g/t", {.qos = Qos::kAtLeastOnce});
   first.drop();
   publish(world, "t", 0, 10);
@@ -164,7 +164,7 @@ TEST_P(SharedHandOver, hands_over_what_an_absent_client_was_not_sent) {
   by_topic.has_shards = false;  // There it is in its session's queue, and stays.
   by_topic.share_strategy = ShareStrategy::kHashTopic;
   FrontWorld world(by_topic);
-  ConnectSpec narrow = kept_v5();
+  ConnectSpec narrow = persistent_v5();
   narrow.receive_maximum = 2;
   TestClient& away = connect(world, "away", narrow);
   subscribe(away, "$share/g/t", {.qos = Qos::kAtLeastOnce});
@@ -219,7 +219,7 @@ TEST_P(SharedHandOver, finishes_a_qos_2_exchange_with_the_member_that_began_it_o
   for (const bool received : {false, true}) {
     FrontWorld world(options());
     publisher_ = nullptr;
-    TestClient& first = connect(world, "first", kept_v5(10));
+    TestClient& first = connect(world, "first", persistent_v5(10));
     subscribe(first, "$share/g/t", {.qos = Qos::kExactlyOnce});
     publish(world, "t", 0, 1, Qos::kExactlyOnce);
     const auto sent = first.expect<mqtt::Publish>();
@@ -230,7 +230,7 @@ TEST_P(SharedHandOver, finishes_a_qos_2_exchange_with_the_member_that_began_it_o
     subscribe(second, "$share/g/t", {.qos = Qos::kExactlyOnce});
     first.drop();
     EXPECT_FALSE(second.has_packets());
-    TestClient& again = connect(world, "first", kept_v5(10));
+    TestClient& again = connect(world, "first", persistent_v5(10));
     if (received) {
       EXPECT_EQ(again.expect<mqtt::PublishAck>().type, PacketType::kPubrel);
     } else {
@@ -285,18 +285,18 @@ TEST_P(SharedHandOver, drops_the_oldest_of_what_waits) {
   WorldOptions bounded = options();
   bounded.limits.queue_messages_max = 3;
   FrontWorld world(bounded);
-  TestClient& member = connect(world, "m", kept_v5());
+  TestClient& member = connect(world, "m", persistent_v5());
   subscribe(member, "$share/g/t", {.qos = Qos::kAtLeastOnce});
   member.drop();
   publish(world, "t", 0, 10);
   EXPECT_EQ(world.metric("godwit_messages_dropped_total", "queue_full"), 7);
-  EXPECT_EQ(consume(connect(world, "m", kept_v5())), numbers(7, 10));
+  EXPECT_EQ(consume(connect(world, "m", persistent_v5())), numbers(7, 10));
 }
 
 // MQTT-3.3.2-6: waiting in a group counts too.
 TEST_P(SharedHandOver, lets_what_waits_expire) {
   FrontWorld world(options());
-  TestClient& member = connect(world, "m", kept_v5());
+  TestClient& member = connect(world, "m", persistent_v5());
   subscribe(member, "$share/g/t", {.qos = Qos::kAtLeastOnce});
   member.drop();
   TestClient& publisher = connect(world, "p");
@@ -306,7 +306,7 @@ TEST_P(SharedHandOver, lets_what_waits_expire) {
     publisher.send(publish);
   }
   world.advance(std::chrono::seconds(10));
-  TestClient& back = connect(world, "m", kept_v5());
+  TestClient& back = connect(world, "m", persistent_v5());
   const auto publishes = back.take_publishes();
   ASSERT_EQ(publishes.size(), 1U);
   EXPECT_EQ(publishes[0].message_expiry_interval, 90U);

@@ -13,9 +13,9 @@ namespace {
 using mqtt::Qos;
 using testkit::ConnectSpec;
 using testkit::FrontWorld;
-using testkit::kept_v5;
 using testkit::make_publish;
 using testkit::numbers;
+using testkit::persistent_v5;
 using testkit::subscribe;
 using testkit::TestClient;
 using testkit::Texts;
@@ -27,7 +27,8 @@ class SharedRights : public testkit::SharedFixture {
     world.set_policy(**access::Policy::parse(std::string(rules) + "allow everyone any #\n", "r"));
     world.settle();
   }
-  TestClient& join(FrontWorld& world, std::string_view name, const ConnectSpec& spec = kept_v5()) {
+  TestClient& join(FrontWorld& world, std::string_view name,
+                   const ConnectSpec& spec = persistent_v5()) {
     TestClient& member = connect(world, name, spec);
     subscribe(member, "$share/g/a/#", {.qos = Qos::kExactlyOnce});
     return member;
@@ -41,7 +42,7 @@ class SharedRights : public testkit::SharedFixture {
 INSTANTIATE_TEST_SUITE_P(Threads, SharedRights, testing::Values(1, 2, 3));
 
 TEST_P(SharedRights, that_one_member_has_lost_leave_all_to_the_other) {
-  for (const ConnectSpec& spec : {kept_v5(), ConnectSpec{}}) {
+  for (const ConnectSpec& spec : {persistent_v5(), ConnectSpec{}}) {
     FrontWorld world(options());
     publisher_ = nullptr;
     TestClient& alice = join(world, "alice", spec);
@@ -76,14 +77,14 @@ TEST_P(SharedRights, of_those_who_are_there_do_not_cost_an_absent_member_its_mes
   publish(world, "a/open", kMany + 10, kMany + 20);
   EXPECT_EQ(consume(bob), numbers(kMany + 10, kMany + 20)) << "and nothing waits behind them";
   EXPECT_EQ(world.metric("godwit_queue_messages"), kMany + 10);
-  EXPECT_EQ(sorted(consume(connect(world, "alice", kept_v5()))), numbers(0, kMany + 10));
+  EXPECT_EQ(sorted(consume(connect(world, "alice", persistent_v5()))), numbers(0, kMany + 10));
   EXPECT_FALSE(bob.has_packets());
   EXPECT_EQ(world.metric("godwit_queue_messages"), 0);
   EXPECT_EQ(world.metric("godwit_messages_dropped_total", "refused_by_share"), 0);
 }
 
 TEST_P(SharedRights, that_nobody_has_let_messages_wait) {
-  for (const ConnectSpec& spec : {kept_v5(), ConnectSpec{}}) {
+  for (const ConnectSpec& spec : {persistent_v5(), ConnectSpec{}}) {
     for (const char* rules :
          {"deny client bob subscribe a/#\n", "deny client bob subscribe a/x\n"}) {
       FrontWorld world(options());
@@ -122,7 +123,7 @@ TEST_P(SharedRights, lost_while_a_member_is_away_leave_what_it_has_to_others) {
   bob.drop();
   TestClient& alice = join(world, "alice");
   set_rules(world, "deny client bob subscribe a/#\n");
-  TestClient& back = connect(world, "bob", kept_v5());
+  TestClient& back = connect(world, "bob", persistent_v5());
   EXPECT_EQ(consume(alice), numbers(0, 3));
   const Texts repeated = consume(back);
   EXPECT_EQ(repeated.size(),
@@ -131,7 +132,7 @@ TEST_P(SharedRights, lost_while_a_member_is_away_leave_what_it_has_to_others) {
 
 // What fills its queue is of no group.
 TEST_P(SharedRights, are_of_no_use_to_a_member_whose_queue_is_full) {
-  for (const ConnectSpec& kind : {kept_v5(), ConnectSpec{}}) {
+  for (const ConnectSpec& kind : {persistent_v5(), ConnectSpec{}}) {
     WorldOptions bounded = options();
     bounded.limits.queue_messages_max = 20;
     FrontWorld world(bounded);

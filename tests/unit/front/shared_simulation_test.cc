@@ -48,7 +48,7 @@ class Member {
   Member(Run& run, std::size_t number) : run_(&run), number_(number) {
     // Some sessions end with their connection and hand over what they had.
     is_kept_ = run.chance(3) != 0;
-    spec_ = testkit::kept_v5(is_kept_ ? UINT32_MAX : 0);
+    spec_ = testkit::persistent_v5(is_kept_ ? UINT32_MAX : 0);
     spec_.receive_maximum = static_cast<std::uint16_t>(1 + run.chance(8));
   }
 
@@ -211,7 +211,7 @@ testkit::WorldOptions options_by(std::uint64_t seed) {
 void run_groups(std::uint64_t seed) {
   Run run{.random = std::mt19937_64(seed), .world = FrontWorld(options_by(seed)), .messages = {}};
   // One that never leaves, so that the group never ends with what waits in it.
-  TestClient& anchor = run.world.connect("anchor", testkit::kept_v5(UINT32_MAX));
+  TestClient& anchor = run.world.connect("anchor", testkit::persistent_v5(UINT32_MAX));
   testkit::subscribe(anchor, kFilter, {.qos = Qos::kExactlyOnce});
   anchor.drop();
   TestClient& publisher = run.world.connect("publisher", ConnectSpec{});

@@ -12,7 +12,7 @@ using mqtt::Qos;
 using mqtt::ReasonCode;
 using testkit::ConnectSpec;
 using testkit::FrontWorld;
-using testkit::kept_v5;
+using testkit::persistent_v5;
 using testkit::TestClient;
 using testkit::WillSpec;
 
@@ -69,7 +69,7 @@ TEST(Stop, publishes_every_will_before_it_tells_anybody_to_go) {
 // them when it is back, whatever becomes of this process.
 TEST(Stop, leaves_wills_to_those_who_watch_durably) {
   FrontWorld world({.has_shards = true});
-  TestClient& watcher = world.connect("watcher", kept_v5());
+  TestClient& watcher = world.connect("watcher", persistent_v5());
   subscribe(watcher, "will", {.qos = mqtt::Qos::kAtLeastOnce});
   watcher.drop();
   ConnectSpec spec;
@@ -84,7 +84,7 @@ TEST(Stop, leaves_a_delayed_will_to_the_session_that_goes_on) {
   FrontWorld world({.has_shards = true});
   TestClient& watcher = world.connect("watcher", ConnectSpec{});
   subscribe(watcher, "will");
-  ConnectSpec spec = kept_v5();
+  ConnectSpec spec = persistent_v5();
   spec.will = WillSpec{.delay_seconds = 60};
   world.connect("restarted", spec);
   spec.will->delay_seconds = 0;
@@ -97,7 +97,7 @@ TEST(Stop, leaves_a_delayed_will_to_the_session_that_goes_on) {
 // E-023: sessions live in memory, so they end with the process, and their wills go out once.
 TEST(Stop, publishes_delayed_wills_too_once) {
   FrontWorld world({.has_shards = false});
-  ConnectSpec spec = kept_v5();
+  ConnectSpec spec = persistent_v5();
   spec.will = WillSpec{.payload = "absent", .delay_seconds = 60};
   world.connect("absent", spec).drop();
   spec.will->payload = "present";
@@ -119,11 +119,11 @@ TEST(Stop, closes_connections_that_change_threads_meanwhile) {
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     FrontWorld world({.thread_count = 3, .seed = seed});
-    world.connect("c", kept_v5(), 0);
+    world.connect("c", persistent_v5(), 0);
     std::vector<TestClient*> clients;
     for (std::size_t i = 0; i < 4; ++i) {
       clients.push_back(&world.open(i % 3));
-      clients.back()->push_connect("c", kept_v5());
+      clients.back()->push_connect("c", persistent_v5());
     }
     for (std::uint64_t steps = seed % 13; steps > 0 && world.step(); --steps) {
     }

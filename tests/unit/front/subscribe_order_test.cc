@@ -14,10 +14,10 @@ namespace {
 using mqtt::Qos;
 using testkit::ConnectSpec;
 using testkit::FrontWorld;
-using testkit::kept_v5;
 using testkit::make_publish;
 using testkit::make_subscribe;
 using testkit::make_unsubscribe;
+using testkit::persistent_v5;
 using testkit::TestClient;
 using testkit::texts_of;
 
@@ -42,7 +42,7 @@ Texts sorted_texts(TestClient& client) {
 class SubscribeOrder : public testing::Test {
  protected:
   FrontWorld world_{{.has_shards = true}};
-  TestClient& client_ = world_.connect("client", kept_v5());
+  TestClient& client_ = world_.connect("client", persistent_v5());
 };
 
 TEST_F(SubscribeOrder, publish_comes_back_by_the_subscribe_in_front_of_it) {
@@ -134,7 +134,7 @@ class ClusterOrder : public Cluster {
 
 TEST_F(ClusterOrder, publish_of_a_clean_client_comes_back) { expect_own_messages(ConnectSpec{}); }
 
-TEST_F(ClusterOrder, publish_of_a_kept_session_comes_back) { expect_own_messages(kept_v5()); }
+TEST_F(ClusterOrder, publish_of_a_kept_session_comes_back) { expect_own_messages(persistent_v5()); }
 
 }  // namespace
 }  // namespace godwit

@@ -97,13 +97,13 @@ TEST(Subscribe, is_undone_by_the_same_text_only) {
 TEST(Subscribe, undone_lets_deliveries_that_have_begun_end) {
   FrontWorld world;
   TestClient& publisher = world.connect("publisher");
-  TestClient& client = world.connect("c", testkit::kept_v5());
+  TestClient& client = world.connect("c", testkit::persistent_v5());
   subscribe(client, "t", {.qos = Qos::kExactlyOnce});
   publisher.send(make_publish("t", "x", Qos::kExactlyOnce, 1));
   const auto publish = client.expect<mqtt::Publish>();
   unsubscribe(client, "t");
   client.drop();
-  TestClient& again = world.connect("c", testkit::kept_v5());
+  TestClient& again = world.connect("c", testkit::persistent_v5());
   EXPECT_EQ(again.expect<mqtt::Publish>().packet_id, publish.packet_id);
   again.send(testkit::make_ack(mqtt::PacketType::kPubrec, publish.packet_id));
   EXPECT_EQ(again.expect<mqtt::PublishAck>().type, mqtt::PacketType::kPubrel);
@@ -154,7 +154,7 @@ TEST(Subscribe, is_answered_under_its_own_packet_id) {
 TEST(Subscribe, with_one_bad_filter_among_good_ones_does_nothing) {
   for (const char* bad : {"a#", "#/a", "a/#/b", "##", "a+", "+a", "a/b+/c", ""}) {
     FrontWorld world;
-    TestClient& client = world.connect("c", testkit::kept_v5());
+    TestClient& client = world.connect("c", testkit::persistent_v5());
     Bytes raw;
     for (const char* filter : {"good/1", bad, "good/2"}) {
       mqtt::append_filter_request(filter, {}, raw);

@@ -14,8 +14,8 @@ using mqtt::PropertyId;
 using mqtt::Qos;
 using testkit::ConnectSpec;
 using testkit::FrontWorld;
-using testkit::kept_v5;
 using testkit::make_publish;
+using testkit::persistent_v5;
 using testkit::TestClient;
 
 using Identifiers = std::vector<std::uint32_t>;
@@ -99,7 +99,7 @@ TEST(SubscriptionIdentifier, is_replaced_with_its_subscription) {
 // Subscriptions change their places in the session's list when one of them goes.
 TEST(SubscriptionIdentifier, stays_with_its_filter_while_others_come_and_go) {
   FrontWorld world;
-  TestClient& client = world.connect("c", kept_v5());
+  TestClient& client = world.connect("c", persistent_v5());
   TestClient& publisher = world.connect("p");
   const auto identifiers_for = [&](std::string_view topic) {
     publisher.send(make_publish(topic, "x"));
@@ -170,7 +170,7 @@ TEST(SubscriptionIdentifier, comes_with_retained_messages_of_every_thread) {
 // again.
 TEST(SubscriptionIdentifier, stays_with_messages_that_wait_or_are_repeated) {
   FrontWorld world;
-  ConnectSpec spec = kept_v5();
+  ConnectSpec spec = persistent_v5();
   spec.receive_maximum = 1;
   TestClient& first = world.connect("c", spec);
   subscribe(first, "t", 7, {.qos = Qos::kAtLeastOnce});
@@ -196,13 +196,13 @@ TEST(SubscriptionIdentifier, stays_with_messages_that_wait_or_are_repeated) {
 // E-010: a session goes on under another version.
 TEST(SubscriptionIdentifier, is_left_out_for_a_3_1_1_client) {
   FrontWorld world;
-  TestClient& v5 = world.connect("c", kept_v5(UINT32_MAX));
+  TestClient& v5 = world.connect("c", persistent_v5(UINT32_MAX));
   subscribe(v5, "t", 7, {.qos = Qos::kAtLeastOnce});
   v5.drop();
   TestClient& publisher = world.connect("p");
   publisher.send(make_publish("t", "x", Qos::kAtLeastOnce, 1));
   TestClient& v311 = world.open();
-  v311.send_connect("c", testkit::kept_v311());
+  v311.send_connect("c", testkit::persistent_v311());
   ASSERT_EQ(v311.take_publishes().size(), 1U);
   publisher.send(make_publish("t", "y", Qos::kAtLeastOnce, 2));
   EXPECT_EQ(v311.take_publishes().size(), 1U);

@@ -15,8 +15,8 @@ using mqtt::Qos;
 using mqtt::ReasonCode;
 using testkit::ConnectSpec;
 using testkit::FrontWorld;
-using testkit::kept_v5;
 using testkit::make_publish;
+using testkit::persistent_v5;
 using testkit::TestClient;
 using testkit::text_of;
 using testkit::texts_of;
@@ -46,13 +46,13 @@ TEST(Takeover, closes_the_older_connection_and_tells_it_if_it_can_be_told) {
 TEST(Takeover, goes_on_with_a_kept_session) {
   FrontWorld world;
   TestClient& publisher = world.connect("publisher");
-  TestClient& first = world.connect("c", kept_v5());
+  TestClient& first = world.connect("c", persistent_v5());
   subscribe(first, "t", {.qos = Qos::kExactlyOnce});
   publisher.send(make_publish("t", "x", Qos::kExactlyOnce, 1));
   const auto original = first.expect<mqtt::Publish>();
 
   TestClient& second = world.open();
-  second.send_connect("c", kept_v5());
+  second.send_connect("c", persistent_v5());
 
   EXPECT_TRUE(second.expect<mqtt::Connack>().session_present);
   const auto again = second.expect<mqtt::Publish>();
@@ -69,7 +69,7 @@ TEST(Takeover, ends_a_session_that_was_not_kept) {
   subscribe(first, "t", {.qos = Qos::kExactlyOnce});
 
   TestClient& second = world.open();
-  second.send_connect("c", kept_v5());
+  second.send_connect("c", persistent_v5());
 
   EXPECT_FALSE(second.expect<mqtt::Connack>().session_present);
   EXPECT_EQ(world.metric("godwit_subscriptions"), 0);
@@ -91,10 +91,10 @@ TEST(Takeover, treats_the_will_by_its_delay_and_the_fate_of_the_session) {
     FrontWorld world;
     TestClient& watcher = world.connect("watcher");
     subscribe(watcher, "will");
-    ConnectSpec old = kept_v5(row.old_expiry);
+    ConnectSpec old = persistent_v5(row.old_expiry);
     old.will = testkit::WillSpec{.delay_seconds = row.delay};
     world.connect("c", old);
-    ConnectSpec young = kept_v5(60);
+    ConnectSpec young = persistent_v5(60);
     young.clean_start = row.clean_start;
 
     TestClient& second = world.connect("c", young);
@@ -127,9 +127,9 @@ TEST(Takeover, does_not_hear_the_older_connection_any_more) {
 TEST(Takeover, meets_a_loss_of_the_older_connection_in_the_same_turn) {
   for (const std::size_t thread : {0U, 1U}) {
     FrontWorld world({.thread_count = 2});
-    TestClient& first = world.connect("c", kept_v5(), 0);
+    TestClient& first = world.connect("c", persistent_v5(), 0);
     TestClient& second = world.open(thread);
-    second.push_connect("c", kept_v5());
+    second.push_connect("c", persistent_v5());
     first.cut();
     world.settle();
     EXPECT_TRUE(second.expect<mqtt::Connack>().session_present);
@@ -148,7 +148,7 @@ TEST(Takeover, leaves_exactly_one_connection_of_many_that_race) {
     std::vector<TestClient*> clients;
     for (int i = 0; i < 6; ++i) {
       clients.push_back(&world.open(random() % threads));
-      ConnectSpec spec = random() % 2 == 0 ? kept_v5() : ConnectSpec{};
+      ConnectSpec spec = random() % 2 == 0 ? persistent_v5() : ConnectSpec{};
       spec.clean_start = random() % 2 == 0;
       clients.back()->push_connect("c", spec);
       for (std::uint64_t steps = random() % 8; steps > 0 && world.step(); --steps) {

@@ -16,9 +16,9 @@ using mqtt::Qos;
 using mqtt::ReasonCode;
 using testkit::ConnectSpec;
 using testkit::FrontWorld;
-using testkit::kept_v5;
 using testkit::make_ack;
 using testkit::make_publish;
+using testkit::persistent_v5;
 using testkit::TestClient;
 using testkit::text_of;
 using testkit::texts_of;
@@ -80,7 +80,7 @@ TEST(Threads, answer_subscribe_when_every_publish_from_then_on_will_arrive) {
     std::mt19937_64 random(seed);
     const auto threads = static_cast<std::uint16_t>(2 + random() % 2);
     FrontWorld world({.thread_count = threads, .seed = seed});
-    TestClient* subscriber = &world.connect("s", kept_v5(), random() % threads);
+    TestClient* subscriber = &world.connect("s", persistent_v5(), random() % threads);
     std::vector<TestClient*> publishers;
     for (std::size_t i = 0; i < threads; ++i) {
       publishers.push_back(&world.connect("p" + std::to_string(i), ConnectSpec{}, i));
@@ -95,7 +95,7 @@ TEST(Threads, answer_subscribe_when_every_publish_from_then_on_will_arrive) {
       }
       subscriber->cut();
       subscriber = &world.open(random() % threads);
-      subscriber->push_connect("s", kept_v5());
+      subscriber->push_connect("s", persistent_v5());
       Bytes raw;
       subscriber->push(testkit::make_subscribe(raw, "t", {.qos = Qos::kAtLeastOnce}, 9));
     }
@@ -153,13 +153,13 @@ TEST(Threads, keep_retained_messages_together) {
 TEST(Threads, hand_a_connection_over_to_where_its_session_lives) {
   FrontWorld world({.thread_count = 3});
   TestClient& publisher = world.connect("publisher", ConnectSpec{}, 0);
-  TestClient& first = world.connect("c", kept_v5(), 0);
+  TestClient& first = world.connect("c", persistent_v5(), 0);
   subscribe(first, "t", {.qos = Qos::kExactlyOnce});
   publisher.send(make_publish("t", "in flight", Qos::kExactlyOnce, 1));
   const auto in_flight = first.expect<mqtt::Publish>();
 
   TestClient& second = world.open(1);  // Takes over.
-  second.push_connect("c", kept_v5());
+  second.push_connect("c", persistent_v5());
   second.push(mqtt::Pingreq{});
   world.settle();
   EXPECT_EQ(first.expect<mqtt::Disconnect>().reason_code, ReasonCode::kSessionTakenOver);
@@ -173,7 +173,7 @@ TEST(Threads, hand_a_connection_over_to_where_its_session_lives) {
   second.drop();
   publisher.send(make_publish("t", "queued", Qos::kAtLeastOnce, 2));
   TestClient& third = world.open(2);  // Resumes.
-  third.push_connect("c", kept_v5());
+  third.push_connect("c", persistent_v5());
   third.push(make_publish("t", "own", Qos::kExactlyOnce, 1));
   world.settle();
   EXPECT_TRUE(third.expect<mqtt::Connack>().session_present);
@@ -184,10 +184,10 @@ TEST(Threads, hand_a_connection_over_to_where_its_session_lives) {
 
 TEST(Threads, do_not_hand_over_the_session_of_somebody_else) {
   FrontWorld world({.thread_count = 2});
-  ConnectSpec alice = kept_v5();
+  ConnectSpec alice = persistent_v5();
   alice.user_name = "alice";
   TestClient& owner = world.connect("c", alice, 0);
-  ConnectSpec mallory = kept_v5();
+  ConnectSpec mallory = persistent_v5();
   mallory.user_name = "mallory";
   TestClient& intruder = world.open(1);
   intruder.push_connect("c", mallory);
@@ -209,7 +209,7 @@ TEST(Threads, forget_who_owned_an_id_once_nobody_does) {
     for (int i = 0; i < 8; ++i) {
       TestClient& client = world.open(random() % 3);
       client.push_connect("c" + std::to_string(random() % 2),
-                          random() % 2 == 0 ? kept_v5(1) : ConnectSpec{});
+                          random() % 2 == 0 ? persistent_v5(1) : ConnectSpec{});
       for (std::uint64_t steps = random() % 10; steps > 0 && world.step(); --steps) {
       }
       if (random() % 2 == 0) {
@@ -238,7 +238,7 @@ TEST(Threads, are_not_sent_what_nobody_there_wants) {
   FrontWorld world({.thread_count = 3});
   TestClient& publisher = world.connect("p", ConnectSpec{}, 0);
   TestClient& one = world.connect("one", ConnectSpec{}, 1);
-  TestClient& two = world.connect("two", kept_v5(5), 1);
+  TestClient& two = world.connect("two", persistent_v5(5), 1);
   const auto batches = [&] {
     const std::size_t before = world.mail_batches();
     publisher.send(make_publish("a/b", "x"));
@@ -261,8 +261,8 @@ TEST(Threads, are_not_sent_what_nobody_there_wants) {
 // MQTT-3.8.3-3: also for a connection that came in on another thread.
 TEST(Threads, keep_no_local) {
   FrontWorld world({.thread_count = 2});
-  world.connect("c", kept_v5(), 0).drop();
-  TestClient& client = world.connect("c", kept_v5(), 1);
+  world.connect("c", persistent_v5(), 0).drop();
+  TestClient& client = world.connect("c", persistent_v5(), 1);
   TestClient& other = world.connect("other", ConnectSpec{}, 1);
   subscribe(client, "t", {.no_local = true});
   client.send(make_publish("t", "own"));

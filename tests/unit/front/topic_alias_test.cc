@@ -13,8 +13,8 @@ using mqtt::Qos;
 using mqtt::ReasonCode;
 using testkit::ConnectSpec;
 using testkit::FrontWorld;
-using testkit::kept_v5;
 using testkit::make_publish;
+using testkit::persistent_v5;
 using testkit::TestClient;
 using testkit::WorldOptions;
 
@@ -64,12 +64,12 @@ TEST(TopicAlias, of_a_client_is_set_used_and_replaced) {
 // MQTT-3.3.2-7: nor that of an earlier connection.
 TEST(TopicAlias, of_a_client_ends_with_the_connection) {
   FrontWorld world;
-  TestClient& first = world.connect("p", kept_v5());
+  TestClient& first = world.connect("p", persistent_v5());
   first.send(aliased("a", 1));
   EXPECT_GT(world.metric("godwit_topic_alias_bytes"), 0);
   first.drop();
   EXPECT_EQ(world.metric("godwit_topic_alias_bytes"), 0);
-  TestClient& second = world.connect("p", kept_v5());
+  TestClient& second = world.connect("p", persistent_v5());
   second.send(aliased("", 1));
   EXPECT_EQ(second.expect<mqtt::Disconnect>().reason_code, ReasonCode::kProtocolError);
 }
@@ -120,7 +120,7 @@ TEST(TopicAlias, of_a_refused_message_counts) {
 // E-046: queue and retained store, other threads and sessions.
 TEST(TopicAlias, of_a_client_is_resolved_before_anything_else) {
   FrontWorld world({.thread_count = 3});
-  TestClient& away = world.connect("away", kept_v5(), 2);
+  TestClient& away = world.connect("away", persistent_v5(), 2);
   testkit::subscribe(away, "some/topic", {.qos = Qos::kAtLeastOnce});
   away.drop();
   TestClient& publisher = world.connect("p", ConnectSpec{}, 1);
@@ -129,7 +129,7 @@ TEST(TopicAlias, of_a_client_is_resolved_before_anything_else) {
   publish.topic_alias = 3;
   publisher.send(publish);
 
-  TestClient& back = world.connect("away", kept_v5(), 0);
+  TestClient& back = world.connect("away", persistent_v5(), 0);
   EXPECT_EQ(topic_of(back), "some/topic");
   TestClient& late = world.connect("late", ConnectSpec{}, 0);
   testkit::subscribe(late, "some/+");
@@ -174,7 +174,7 @@ TEST(TopicAlias, is_not_given_to_a_client_that_takes_none) {
 // E-046: a repeat on a new connection begins with the topic.
 TEST(TopicAlias, given_to_a_client_ends_with_the_connection) {
   FrontWorld world;
-  ConnectSpec spec = kept_v5();
+  ConnectSpec spec = persistent_v5();
   spec.topic_alias_maximum = 5;
   TestClient& first = world.connect("c", spec);
   testkit::subscribe(first, "topic", {.qos = Qos::kAtLeastOnce});

@@ -18,9 +18,9 @@ using mqtt::ReasonCode;
 using testkit::ConnectSpec;
 using testkit::FrontWorld;
 using testkit::id_for;
-using testkit::kept_v311;
 using testkit::kEveryQos;
 using testkit::make_publish;
+using testkit::persistent_v311;
 using testkit::subscribe;
 using testkit::TestClient;
 using testkit::text_of;
@@ -42,7 +42,7 @@ TEST(V311, keeps_a_byte_order_mark) {
 TEST(V311, publishes_a_will_with_or_without_retain_as_it_says) {
   for (const bool retain : {false, true}) {
     FrontWorld world;
-    ConnectSpec spec = kept_v311();
+    ConnectSpec spec = persistent_v311();
     spec.will = testkit::WillSpec{.retain = retain};
     world.connect("owner", spec).drop();
     TestClient& late = world.connect("late");
@@ -71,7 +71,7 @@ TEST(V311, looks_at_nothing_behind_a_connect_that_it_refuses) {
                                         .principal = {}};
   };
   TestClient& client = world.open();
-  client.push_connect("c", kept_v311());
+  client.push_connect("c", persistent_v311());
   client.push(make_publish("t", "x"));
   Bytes raw;
   client.send(testkit::make_subscribe(raw, "t"));
@@ -112,7 +112,7 @@ TEST(V311, keeps_a_retained_message_with_its_qos_and_says_that_it_is_one) {
 // MQTT311-3.10.4-3, -5: what was sent before is finished; UNSUBACK comes also for nothing.
 TEST(V311, unsubscribes_without_breaking_off_and_answers_in_any_case) {
   FrontWorld world;
-  TestClient& client = world.connect("c", kept_v311());
+  TestClient& client = world.connect("c", persistent_v311());
   subscribe(client, "t", {.qos = Qos::kExactlyOnce});
   world.connect("p").send(make_publish("t", "x", Qos::kExactlyOnce, 1));
   testkit::unsubscribe(client, "t");

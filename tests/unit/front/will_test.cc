@@ -13,15 +13,15 @@ using mqtt::ReasonCode;
 using std::chrono::seconds;
 using testkit::ConnectSpec;
 using testkit::FrontWorld;
-using testkit::kept_v5;
 using testkit::make_publish;
+using testkit::persistent_v5;
 using testkit::TestClient;
 using testkit::text_of;
 using testkit::texts_of;
 using testkit::WillSpec;
 
 ConnectSpec with_will(std::uint32_t session_expiry, std::uint32_t delay) {
-  ConnectSpec spec = kept_v5(session_expiry);
+  ConnectSpec spec = persistent_v5(session_expiry);
   spec.will = WillSpec{.delay_seconds = delay};
   return spec;
 }
@@ -116,7 +116,7 @@ TEST(Will, is_dropped_if_the_session_is_resumed_in_time_and_published_if_it_is_r
   WatchedWorld watched;
   watched.client(with_will(60, 3)).drop();
   watched.world.advance(seconds(1));
-  TestClient& back = watched.client(kept_v5(60));
+  TestClient& back = watched.client(persistent_v5(60));
   watched.world.advance(seconds(10));
   EXPECT_EQ(watched.wills(), 0U);
   back.drop();
@@ -134,7 +134,7 @@ TEST(Will, is_forgotten_once_it_was_published) {
   WatchedWorld watched;
   watched.client(with_will(60, 0)).drop();
   EXPECT_EQ(watched.wills(), 1U);
-  watched.client(kept_v5(60)).drop();
+  watched.client(persistent_v5(60)).drop();
   watched.world.advance(seconds(100));
   EXPECT_EQ(watched.wills(), 0U);
 }
