@@ -67,7 +67,7 @@ void ConnectionTable::remove(Connection& connection) {
   connection.maximum_packet_size = UINT32_MAX;
   connection.aliases = nullptr;
   connection.reauthentication = nullptr;
-  connection.receipts = nullptr;
+  connection.pending_acks = nullptr;
   connection.timer_armed = kNever;
   connection.address.clear();
   connection.certificate_name.reset();

@@ -65,12 +65,12 @@ struct Reauthentication {
   std::unique_ptr<access::AuthenticationExchange> exchange = nullptr;
 };
 
-// Publishes of one client that wait for their acknowledgement; see receipts.h.
-struct ReceiptLine {
-  std::uint64_t first = 0;  // Next receipt to send; 0 means none is waiting.
+// Publishes of one client that wait for their acknowledgement; see pending_acks.h.
+struct PendingAckLine {
+  std::uint64_t first = 0;  // Next pending acknowledgement to send; 0 means none is waiting.
   std::uint64_t last = 0;
   std::uint32_t count = 0;
-  std::uint64_t fanout = 0;  // Receipt that waits for a fan-out over several turns.
+  std::uint64_t fanout = 0;  // PendingAck that waits for a fan-out over several turns.
   bool held_back = false;    // Nothing is read from this client.
 };
 
@@ -99,7 +99,7 @@ struct Connection {
   std::uint32_t maximum_packet_size = UINT32_MAX;      // The client's limit for packets sent to it.
   std::unique_ptr<TopicAliases> aliases;               // Null if neither direction uses aliases.
   std::unique_ptr<Reauthentication> reauthentication;  // Null if CONNECT named no method.
-  std::unique_ptr<ReceiptLine> receipts;               // Null until a publish has to wait.
+  std::unique_ptr<PendingAckLine> pending_acks;        // Null until a publish has to wait.
   // Time of the last complete packet; until the connection is open, time of the last connect step.
   Instant last_packet{};
   Instant timer_armed = kNever;  // Deadline in the timer wheel; kNever if there is none.
@@ -113,7 +113,9 @@ struct Connection {
   // Returns true if the input only waits for a later turn, and then resumes by itself.
   [[nodiscard]] bool waits_for_turn() const { return fanning_out || had_its_turn; }
   // Returns true if input is paused because too many of the client's publishes are not safe yet.
-  [[nodiscard]] bool waits_for_disk() const { return receipts != nullptr && receipts->held_back; }
+  [[nodiscard]] bool waits_for_disk() const {
+    return pending_acks != nullptr && pending_acks->held_back;
+  }
   // Returns true if the broker has paused the input, so that the client's silence is not its fault.
   [[nodiscard]] bool is_held_back() const {
     return fanning_out || waits_for_shards || waits_for_retained || waits_for_disk();

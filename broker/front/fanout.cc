@@ -39,8 +39,8 @@ FanoutResult Fanout::publish(const mqtt::Publish& publish, const PublishSource& 
     give_to_loose_groups(publish, source, false);
   }
   const bool is_for_shards = (!shards_.empty() || retained != nullptr) && !source.is_in_shards;
-  const bool has_receipt = is_for_shards && hand_to_shards(publish, retained, source, done);
-  return {.done = done, .has_receipt = has_receipt};
+  const bool has_pending_ack = is_for_shards && hand_to_shards(publish, retained, source, done);
+  return {.done = done, .has_pending_ack = has_pending_ack};
 }
 
 const mqtt::Publish* Fanout::to_retain(const mqtt::Publish& publish, const PublishSource& source) {
@@ -175,20 +175,20 @@ bool Fanout::hand_to_shards(const mqtt::Publish& publish, const mqtt::Publish* r
   if (is_early && publish.qos == mqtt::Qos::kAtLeastOnce && !publish.retain) {
     waits = nullptr;
   }
-  std::uint64_t receipt = 0;
+  std::uint64_t pending_ack = 0;
   if (waits != nullptr) {
-    receipt = needs_.receipts.add(
+    pending_ack = needs_.pending_acks.add(
         *waits, {.type = publish.qos == mqtt::Qos::kAtLeastOnce ? mqtt::PacketType::kPuback
                                                                 : mqtt::PacketType::kPubrec,
                  .packet_id = source.ticket.packet_id,
                  .parts = answers + (is_fanned_out ? 0U : 1U),
                  .bytes = publish.topic.text().size() + publish.payload.size()});
     if (!is_fanned_out) {
-      waits->receipts->fanout = receipt;
+      waits->pending_acks->fanout = pending_ack;
     }
   }
-  needs_.shards.publish(publish, from, receipt);
-  return receipt != 0;
+  needs_.shards.publish(publish, from, pending_ack);
+  return pending_ack != 0;
 }
 
 records::Destinations Fanout::destinations(const mqtt::Publish& publish,

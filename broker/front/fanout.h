@@ -11,8 +11,8 @@
 #include "broker/front/held_leases.h"
 #include "broker/front/long_fanouts.h"
 #include "broker/front/mailroom.h"
+#include "broker/front/pending_acks.h"
 #include "broker/front/publish_layouts.h"
-#include "broker/front/receipts.h"
 #include "broker/front/receivers.h"
 #include "broker/front/retained.h"
 #include "broker/front/session_table.h"
@@ -55,8 +55,9 @@ struct FanoutResult {
   // If false, the fan-out continues in later turns, and LongFanouts returns the source's ticket
   // when all receivers have the message.
   bool done = true;
-  // The publish has a receipt (receipts.h), so it is acknowledged when the message is safe.
-  bool has_receipt = false;
+  // The publish has a pending acknowledgement (pending_acks.h), so it is acknowledged when the
+  // message is safe.
+  bool has_pending_ack = false;
 };
 
 class Fanout {
@@ -76,7 +77,7 @@ class Fanout {
     GroupNodes& group_nodes;
     ShardLink& link;
     ShardPublisher& shards;
-    Receipts& receipts;
+    PendingAcks& pending_acks;
   };
   explicit Fanout(const Needs& needs) : needs_(needs) {}
 
@@ -111,7 +112,7 @@ class Fanout {
   // Null means that nothing changes.
   [[nodiscard]] const mqtt::Publish* to_retain(const mqtt::Publish& publish,
                                                const PublishSource& source);
-  // Returns true if it created a receipt.
+  // Returns true if it created a pending acknowledgement.
   bool hand_to_shards(const mqtt::Publish& publish, const mqtt::Publish* retained,
                       const PublishSource& source, bool is_fanned_out);
   [[nodiscard]] std::uint64_t full_hash_of_publisher(const PublishSource& source) const;

@@ -54,7 +54,7 @@ void Fences::carry_out(const Heard& heard, Instant now) {
       said_goodbye ? ShardWaiter{ShardWaiter::Kind::kFenced, fence.former.connection.value()}
                    : ShardWaiter();
   // The former connection's publishes must not be ordered after its successor's packets (P-22).
-  needs_.receipts.then([&link = needs_.link, shard = heard.shard, fenced, waiter] {
+  needs_.pending_acks.then([&link = needs_.link, shard = heard.shard, fenced, waiter] {
     link.request(shard, fenced, waiter);
   });
 }

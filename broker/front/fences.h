@@ -12,7 +12,7 @@
 
 #include "broker/front/connect_flow.h"
 #include "broker/front/lifecycle.h"
-#include "broker/front/receipts.h"
+#include "broker/front/pending_acks.h"
 #include "broker/front/shard_link.h"
 #include "broker/records/session_event.h"
 
@@ -24,7 +24,7 @@ class Fences {
     ConnectionTable& connections;
     Lifecycle& lifecycle;
     ConnectFlow& connect_flow;
-    Receipts& receipts;
+    PendingAcks& pending_acks;
     ShardLink& link;
   };
   explicit Fences(const Needs& needs) : needs_(needs) {}

@@ -103,7 +103,7 @@ std::size_t Front::receive(ConnectionIndex index, std::span<const std::byte> inp
   return connection.is<Closed>() ? input.size() : used;
 }
 
-bool Front::is_settled() const { return parts_->receipts.empty(); }
+bool Front::is_settled() const { return parts_->pending_acks.empty(); }
 
 bool Front::wants_input(ConnectionIndex index) const {
   const Connection& connection = parts_->connections.at(index);

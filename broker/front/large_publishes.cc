@@ -17,10 +17,10 @@ mqtt::PacketId packet_id_in(const mqtt::Frame& publish) {
 
 }  // namespace
 
-LargePublishes::LargePublishes(ConnectionTable& connections, const Receipts& receipts, Wire& wire,
-                               MetricSheet& metrics)
+LargePublishes::LargePublishes(ConnectionTable& connections, const PendingAcks& pending_acks,
+                               Wire& wire, MetricSheet& metrics)
     : connections_(&connections),
-      receipts_(&receipts),
+      pending_acks_(&pending_acks),
       wire_(&wire),
       waiting_count_(&metrics.add({MetricKind::kGauge, "godwit_large_publishes_waiting",
                                    "Publishers that wait for their turn with a large message."})) {}
@@ -33,8 +33,8 @@ bool LargePublishes::holds_large(Connection& connection, const mqtt::Frame& fram
                             return publish.connection == connection.id && !publish.is_read;
                           }) > 0;
   if (was_called || (waiting_.empty() && has_room(now))) {
-    in_progress_.push_back({connection.id, frame.bytes.size(), now, true, receipts_->next_number(),
-                            packet_id_in(frame)});
+    in_progress_.push_back({connection.id, frame.bytes.size(), now, true,
+                            pending_acks_->next_number(), packet_id_in(frame)});
     return false;
   }
   connection.waits_for_shards = true;
@@ -48,9 +48,10 @@ bool LargePublishes::is_over(const InProgress& publish, Instant now) const {
   if (connection == nullptr || !connection->is<Open>() || now >= publish.since + kOverdue) {
     return true;
   }
-  const std::uint64_t oldest = connection->receipts == nullptr ? 0 : connection->receipts->first;
+  const std::uint64_t oldest =
+      connection->pending_acks == nullptr ? 0 : connection->pending_acks->first;
   const InShard* session = connection->slot()->in_shard.get();
-  const bool is_owed = (oldest != 0 && oldest <= publish.receipt) ||
+  const bool is_owed = (oldest != 0 && oldest <= publish.pending_ack) ||
                        (session != nullptr && session->unanswered.contains(publish.packet_id));
   return publish.is_read && !is_owed;
 }

@@ -15,7 +15,7 @@
 
 #include "base/metrics.h"
 #include "broker/front/connection.h"
-#include "broker/front/receipts.h"
+#include "broker/front/pending_acks.h"
 #include "broker/front/route_wait.h"
 #include "broker/front/wire.h"
 #include "broker/mqtt/frame.h"
@@ -28,7 +28,7 @@ class LargePublishes {
   // Another large publish may begin while fewer bytes than this are not safe yet.
   static constexpr std::size_t kBytesInProgressMax = std::size_t{2} << 20U;
 
-  LargePublishes(ConnectionTable& connections, const Receipts& receipts, Wire& wire,
+  LargePublishes(ConnectionTable& connections, const PendingAcks& pending_acks, Wire& wire,
                  MetricSheet& metrics);
 
   // Returns true if this packet must wait for a ResumeInput.
@@ -52,8 +52,9 @@ class LargePublishes {
     ConnectionId connection;
     std::size_t bytes = 0;
     Instant since;
-    bool is_read = false;       // If false, the connection has only been told to resume.
-    std::uint64_t receipt = 0;  // Number of the publish's receipt, if it needs one.
+    bool is_read = false;  // If false, the connection has only been told to resume.
+    std::uint64_t pending_ack =
+        0;  // Number of the publish's pending acknowledgement, if it needs one.
     mqtt::PacketId packet_id = {};
   };
 
@@ -62,7 +63,7 @@ class LargePublishes {
   [[nodiscard]] bool has_room(Instant now);
 
   ConnectionTable* connections_;
-  const Receipts* receipts_;
+  const PendingAcks* pending_acks_;
   Wire* wire_;
   Metric* waiting_count_;
   std::deque<Waiting> waiting_;

@@ -179,10 +179,10 @@ void Lifecycle::detach(Connection& connection, Instant now) {
   slot->connection = nullptr;
   if (slot->in_shard != nullptr) {
     slot->in_shard->is_publishing =
-        connection.receipts != nullptr && connection.receipts->first != 0;
+        connection.pending_acks != nullptr && connection.pending_acks->first != 0;
   }
   connection.state = Closed{};
-  needs_.receipts.forget_fanout(connection);
+  needs_.pending_acks.forget_fanout(connection);
   settle_absent(*slot, now);
 }
 
@@ -260,7 +260,7 @@ void Lifecycle::say_taken_over(SessionSlot& slot) {
   }
   log_disconnect(*old, ReasonCode::kSessionTakenOver);
   finish(*old, ReasonCode::kSessionTakenOver);
-  needs_.receipts.forget_fanout(*old);
+  needs_.pending_acks.forget_fanout(*old);
 }
 
 void Lifecycle::close_in_shard(SessionSlot& slot) {
@@ -271,7 +271,7 @@ void Lifecycle::close_in_shard(SessionSlot& slot) {
       link.leave(shard, connection);
     };
     // The client's next connection waits until this connection's publishes are safe.
-    its.is_publishing ? needs_.receipts.then(leave) : leave();
+    its.is_publishing ? needs_.pending_acks.then(leave) : leave();
     return;
   }
   const records::Close close{its.by, its.keeps_will, slot.session.expiry_interval_seconds};
@@ -294,7 +294,7 @@ void Lifecycle::close_in_shard(SessionSlot& slot) {
 
 void Lifecycle::close_behind_publishes(ShardId shard, const records::Close& close,
                                        ShardWaiter waiter) {
-  needs_.receipts.then(
+  needs_.pending_acks.then(
       [&link = needs_.link, shard, close, waiter] { link.request(shard, close, waiter); });
 }
 

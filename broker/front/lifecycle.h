@@ -40,7 +40,7 @@ class Lifecycle {
     Timers& timers;
     Wire& wire;
     ShardLink& link;
-    Receipts& receipts;
+    PendingAcks& pending_acks;
     FrontProbe& probe;
     const Log& log;
   };

@@ -82,7 +82,7 @@ struct Front::Parts {
   ShardLink link;
   PendingRetained pending_retained;
   ShardPublisher shards;
-  Receipts receipts;
+  PendingAcks pending_acks;
   LargePublishes large_publishes;
 
   ShareLedger ledger;

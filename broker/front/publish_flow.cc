@@ -54,7 +54,7 @@ void PublishFlow::publish(Connection& connection, const mqtt::Frame& frame, Inst
   if (is_repeat && !slot.is_durable()) {
     // MQTT-4.3.3-10, E-066, E-067: a resend is acknowledged and not published again. While the
     // original waits to be safe, its PUBREC serves both.
-    if (!needs_.receipts.waits(connection, packet->packet_id)) {
+    if (!needs_.pending_acks.waits(connection, packet->packet_id)) {
       confirm(connection, packet->qos, packet->packet_id);
     }
     return;
@@ -88,7 +88,7 @@ void PublishFlow::publish(Connection& connection, const mqtt::Frame& frame, Inst
                                       .has_place = has_place});
   needs_.shards.hold_back_if_much(connection, *packet);
   connection.fanning_out = !result.done;
-  if (result.done && !result.has_receipt) {
+  if (result.done && !result.has_pending_ack) {
     confirm(connection, packet->qos, packet->packet_id);
   }
 }
@@ -97,7 +97,7 @@ void PublishFlow::confirm(Connection& connection, Qos qos, mqtt::PacketId id, Re
   // MQTT-3.3.4-1: every session and store concerned has the message, so it may be acknowledged.
   if (qos != Qos::kAtMostOnce) {
     const PacketType type = qos == Qos::kAtLeastOnce ? PacketType::kPuback : PacketType::kPubrec;
-    needs_.receipts.add(connection, {.type = type, .packet_id = id, .reason = reason});
+    needs_.pending_acks.add(connection, {.type = type, .packet_id = id, .reason = reason});
   }
 }
 
@@ -107,10 +107,10 @@ void PublishFlow::fanned_out(const FanoutTicket& ticket) {
     return;
   }
   connection->fanning_out = false;
-  const std::uint64_t receipt =
-      connection->receipts == nullptr ? 0 : std::exchange(connection->receipts->fanout, 0);
-  if (receipt != 0) {
-    needs_.receipts.part_done(receipt);
+  const std::uint64_t pending_ack =
+      connection->pending_acks == nullptr ? 0 : std::exchange(connection->pending_acks->fanout, 0);
+  if (pending_ack != 0) {
+    needs_.pending_acks.part_done(pending_ack);
   } else {
     confirm(*connection, ticket.qos, ticket.packet_id);
   }

@@ -5,8 +5,8 @@
 
 #include "broker/front/durable_exchange.h"
 #include "broker/front/lifecycle.h"
+#include "broker/front/pending_acks.h"
 #include "broker/front/places.h"
-#include "broker/front/receipts.h"
 
 namespace godwit::front {
 
@@ -23,7 +23,7 @@ class PublishFlow {
     Places& places;
     DurableExchange& durable;
     ShardPublisher& shards;
-    Receipts& receipts;
+    PendingAcks& pending_acks;
     Lifecycle& lifecycle;
     Wire& wire;
     FrontProbe& probe;

@@ -31,7 +31,7 @@ struct TurnLimits {
 
 // These limits bound the publishes that wait to be committed. Beyond a limit, the front stops
 // reading from the clients that wait.
-struct ReceiptLimits {
+struct PendingAckLimits {
   std::size_t waiting_bytes_max = std::size_t{4} << 20U;  // Sum over all clients of a front.
   std::uint32_t waiting_publishes_max = 10'000;           // Limit for each client.
 };
@@ -63,7 +63,7 @@ struct FrontSettings {
   TurnLimits turn;
   Offers offers;
   ShardSettings shards;
-  ReceiptLimits receipts;
+  PendingAckLimits pending_acks;
   routing::ShareStrategy share_strategy = routing::ShareStrategy::kRoundRobin;
   // These limits apply to the whole process; each front enforces its thread's share of them.
   routing::RetainedLimits retained;

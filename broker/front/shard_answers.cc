@@ -80,16 +80,16 @@ void stored(Parts& parts, const PendingRetained::Write& write, Instant now) {
     return;
   }
   if (!parts.leases.knew_all_since(write.routed, now)) {
-    disconnect(parts, parts.receipts.connection_of(write.waiter.number), now);
+    disconnect(parts, parts.pending_acks.connection_of(write.waiter.number), now);
   }
-  parts.receipts.part_done(write.waiter.number);
+  parts.pending_acks.part_done(write.waiter.number);
 }
 
 // Handles a request that has succeeded.
 void done(Parts& parts, ShardWaiter waiter, Instant now) {
   switch (waiter.kind) {
     case ShardWaiter::Kind::kPublish:
-      parts.receipts.part_done(waiter.number);
+      parts.pending_acks.part_done(waiter.number);
       break;
     case ShardWaiter::Kind::kSubscribe:
       parts.subscribe_flow.committed(waiter.number);
@@ -135,10 +135,10 @@ void done(Parts& parts, ShardWaiter waiter, Instant now) {
   }
 }
 
-void publish_refused(Parts& parts, std::uint64_t receipt, Instant now) {
-  if (receipt != 0) {
-    disconnect(parts, parts.receipts.connection_of(receipt), now);
-    parts.receipts.part_done(receipt);
+void publish_refused(Parts& parts, std::uint64_t pending_ack, Instant now) {
+  if (pending_ack != 0) {
+    disconnect(parts, parts.pending_acks.connection_of(pending_ack), now);
+    parts.pending_acks.part_done(pending_ack);
   }
 }
 

@@ -21,7 +21,7 @@ namespace godwit::front {
 struct ShardWaiter {
   enum class Kind : std::uint8_t {
     kNobody,
-    kPublish,         // A receipt (receipts.h).
+    kPublish,         // A pending acknowledgement (pending_acks.h).
     kOpen,            // A connection that opens its session, by connection number.
     kSubscribe,       // A barrier of subscribe_flow.h.
     kRetained,        // A session that receives retained messages, by its number in the table.

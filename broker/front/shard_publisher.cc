@@ -27,7 +27,7 @@ std::uint32_t ShardPublisher::answers(const mqtt::Publish& publish, const Source
 }
 
 void ShardPublisher::publish(const mqtt::Publish& publish, const Source& source,
-                             std::uint64_t receipt) {
+                             std::uint64_t pending_ack) {
   if (!link_->exists()) {
     return;
   }
@@ -37,8 +37,8 @@ void ShardPublisher::publish(const mqtt::Publish& publish, const Source& source,
     }
     return;
   }
-  const ShardWaiter waiter{receipt == 0 ? ShardWaiter::Kind::kNobody : ShardWaiter::Kind::kPublish,
-                           receipt};
+  const ShardWaiter waiter{
+      pending_ack == 0 ? ShardWaiter::Kind::kNobody : ShardWaiter::Kind::kPublish, pending_ack};
   std::string record = to_record(publish, source.tenant, source.publisher);
   if (source.retained != nullptr) {
     outdate(source.tenant, publish.topic);

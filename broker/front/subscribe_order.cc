@@ -16,12 +16,13 @@ bool SubscribeOrder::must_wait(Connection& connection, InShard& session, const m
       return false;  // A QoS 0 publish is routed by this front's own tables.
     }
   } else {
-    const bool has_receipts = connection.receipts != nullptr && connection.receipts->first != 0;
-    if (!has_receipts && session.unanswered.size() == 0) {
+    const bool has_pending_acks =
+        connection.pending_acks != nullptr && connection.pending_acks->first != 0;
+    if (!has_pending_acks && session.unanswered.size() == 0) {
       return false;
     }
-    if (has_receipts) {
-      receipts_->then([this, id = connection.id] {
+    if (has_pending_acks) {
+      pending_acks_->then([this, id = connection.id] {
         if (Connection* its = connections_->find(id)) {
           resume(*its);
         }

@@ -7,7 +7,7 @@
 #pragma once
 
 #include "broker/front/connection.h"
-#include "broker/front/receipts.h"
+#include "broker/front/pending_acks.h"
 #include "broker/front/session_table.h"
 #include "broker/front/wire.h"
 #include "broker/mqtt/frame.h"
@@ -16,8 +16,8 @@ namespace godwit::front {
 
 class SubscribeOrder {
  public:
-  SubscribeOrder(ConnectionTable& connections, Receipts& receipts, Wire& wire)
-      : connections_(&connections), receipts_(&receipts), wire_(&wire) {}
+  SubscribeOrder(ConnectionTable& connections, PendingAcks& pending_acks, Wire& wire)
+      : connections_(&connections), pending_acks_(&pending_acks), wire_(&wire) {}
 
   // Returns true if this packet has to wait; it is read again after a ResumeInput.
   [[nodiscard]] bool holds(Connection& connection, const mqtt::Frame& frame) {
@@ -44,7 +44,7 @@ class SubscribeOrder {
   void resume(Connection& connection);
 
   ConnectionTable* connections_;
-  Receipts* receipts_;
+  PendingAcks* pending_acks_;
   Wire* wire_;
 };
 

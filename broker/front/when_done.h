@@ -1,4 +1,4 @@
-// Runs callbacks in order, each when all work up to its number is done (receipts.h,
+// Runs callbacks in order, each when all work up to its number is done (pending_acks.h,
 // pending_retained.h).
 //
 // Thread: the front's. Pure.

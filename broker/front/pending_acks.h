@@ -24,32 +24,35 @@
 namespace godwit::front {
 
 // An acknowledgement for a client, with the number of replies that it waits for.
-struct Receipt {
+struct PendingAck {
   mqtt::PacketType type = mqtt::PacketType::kPuback;
   mqtt::PacketId packet_id;
   mqtt::ReasonCode reason = mqtt::ReasonCode::kSuccess;
-  std::uint32_t parts = 0;  // Number of replies that must arrive before the receipt is sent.
+  std::uint32_t parts =
+      0;  // Number of replies that must arrive before the pending acknowledgement is sent.
   std::size_t bytes = 0;
 };
 
-class Receipts {
+class PendingAcks {
  public:
-  Receipts(const ReceiptLimits& limits, ConnectionTable& connections, Wire& wire)
+  PendingAcks(const PendingAckLimits& limits, ConnectionTable& connections, Wire& wire)
       : limits_(limits), connections_(&connections), wire_(&wire) {}
 
-  // Appends the receipt to its client's line and returns its number. Returns 0 if the receipt was
-  // sent at once, because the line was empty and the receipt waits for nothing.
-  std::uint64_t add(Connection& connection, const Receipt& receipt);
+  // Appends the pending acknowledgement to its client's line and returns its number. Returns 0 if
+  // the pending acknowledgement was sent at once, because the line was empty and the pending
+  // acknowledgement waits for nothing.
+  std::uint64_t add(Connection& connection, const PendingAck& pending_ack);
   [[nodiscard]] std::uint64_t next_number() const { return first_ + entries_.size(); }
-  // Returns true if the client has an unsent receipt for this packet id.
+  // Returns true if the client has an unsent pending acknowledgement for this packet id.
   [[nodiscard]] bool waits(const Connection& connection, mqtt::PacketId packet_id);
-  // Records that one more part of the receipt `number` is done.
+  // Records that one more part of the pending acknowledgement `number` is done.
   void part_done(std::uint64_t number);
   // Stops waiting for the long fan-out of a client that has disconnected.
   void forget_fanout(Connection& connection);
   // Calls `next` when every publish that waits now is done, or at once if none waits.
   void then(std::function<void()> next);
-  // Returns the connection that waits for the receipt, or null if it is no longer open.
+  // Returns the connection that waits for the pending acknowledgement, or null if it is no longer
+  // open.
   [[nodiscard]] Connection* connection_of(std::uint64_t number);
 
   // Returns true if every publish of this front is safe or refused.
@@ -59,20 +62,21 @@ class Receipts {
 
  private:
   struct Entry {
-    Receipt receipt;
+    PendingAck pending_ack;
     ConnectionId connection;
-    std::uint64_t next = 0;  // Number of the same client's next receipt; 0 means none.
+    std::uint64_t next =
+        0;  // Number of the same client's next pending acknowledgement; 0 means none.
     bool told = false;
   };
 
   [[nodiscard]] Entry& at(std::uint64_t number) { return entries_[number - first_]; }
-  void tell(Connection& connection, const Receipt& receipt);
-  // Sends the finished receipts at the head of this client's line.
+  void tell(Connection& connection, const PendingAck& pending_ack);
+  // Sends the finished pending acknowledgements at the head of this client's line.
   void advance(Connection& connection);
   void drop_told();
   void resume();
 
-  ReceiptLimits limits_;
+  PendingAckLimits limits_;
   ConnectionTable* connections_;
   Wire* wire_;
   std::deque<Entry> entries_;

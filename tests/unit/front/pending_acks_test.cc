@@ -1,4 +1,4 @@
-#include "broker/front/receipts.h"
+#include "broker/front/pending_acks.h"
 
 #include <gtest/gtest.h>
 
@@ -9,9 +9,9 @@
 namespace godwit::front {
 namespace {
 
-class ReceiptsTest : public testing::Test {
+class PendingAcksTest : public testing::Test {
  protected:
-  ~ReceiptsTest() override {
+  ~PendingAcksTest() override {
     for (Connection* connection : {&one_, &two_}) {
       wire_.drop_output(*connection);
     }
@@ -22,7 +22,7 @@ class ReceiptsTest : public testing::Test {
     return connection;
   }
   std::uint64_t publish(Connection& connection) {
-    return receipts_.add(connection, {.packet_id = mqtt::PacketId(1), .parts = 1, .bytes = 60});
+    return pending_acks_.add(connection, {.packet_id = mqtt::PacketId(1), .parts = 1, .bytes = 60});
   }
 
   MetricSheet metrics_;
@@ -32,22 +32,22 @@ class ReceiptsTest : public testing::Test {
   std::array<SessionSlot, 2> slots_;
   Connection& one_ = open(slots_[0]);
   Connection& two_ = open(slots_[1]);
-  Receipts receipts_{{.waiting_bytes_max = 100}, table_, wire_};
+  PendingAcks pending_acks_{{.waiting_bytes_max = 100}, table_, wire_};
 };
 
-TEST_F(ReceiptsTest, hold_back_who_publishes_while_much_waits) {
+TEST_F(PendingAcksTest, hold_back_who_publishes_while_much_waits) {
   publish(one_);
   EXPECT_FALSE(one_.waits_for_disk());
   publish(two_);
   EXPECT_TRUE(two_.waits_for_disk());
 }
 
-TEST_F(ReceiptsTest, let_nobody_wait_for_what_others_have_published) {
+TEST_F(PendingAcksTest, let_nobody_wait_for_what_others_have_published) {
   publish(one_);
   const std::uint64_t its = publish(two_);
-  receipts_.part_done(its);
+  pending_acks_.part_done(its);
   EXPECT_FALSE(two_.waits_for_disk());
-  EXPECT_EQ(receipts_.bytes(), 60U);
+  EXPECT_EQ(pending_acks_.bytes(), 60U);
 }
 
 }  // namespace
