@@ -216,7 +216,7 @@ void ConnectFlow::open_unwanted(const OpenAnswer& answer) {
   if (answer.owner != needs_.settings.self) {
     return;
   }
-  if (needs_.openings.renew(answer.key, answer.epoch)) {
+  if (needs_.pending_opens.renew(answer.key, answer.epoch)) {
     return;
   }
   SessionSlot* slot = needs_.sessions.find(answer.key);

@@ -13,8 +13,8 @@
 
 #include "base/random.h"
 #include "broker/front/admission.h"
-#include "broker/front/entrance.h"
 #include "broker/front/lifecycle.h"
+#include "broker/front/session_on_demand.h"
 
 namespace godwit::front {
 
@@ -31,8 +31,8 @@ class ConnectFlow {
     Retained& retained;
     const LongFanouts& long_fanouts;
     ClientRegistry& registry;
-    Openings& openings;
-    Entrance& entrance;
+    PendingOpens& pending_opens;
+    SessionOnDemand& on_demand;
     Admission& admission;
     Lifecycle& lifecycle;
     Mailroom& mailroom;

@@ -13,7 +13,7 @@ using mqtt::ReasonCode;
 
 void ConnectFlow::await_shard(Connection& connection, std::unique_ptr<PendingConnect> connect,
                               std::uint64_t epoch, Instant now) {
-  needs_.openings.begin(connect->key, epoch);
+  needs_.pending_opens.begin(connect->key, epoch);
   connection.state = AwaitShard{std::move(connect)};
   connection.last_packet = now;
   if (needs_.admission.enter(connection.id, now)) {
@@ -77,7 +77,7 @@ void ConnectFlow::opened_in_shard(ShardId shard, const records::Opened& opened, 
     const bool is_told_again =
         slot != nullptr && slot->in_shard != nullptr && slot->in_shard->by == by;
     if (is_in_shard && slot != nullptr && slot->is_registered()) {
-      needs_.entrance.entered(*slot, by);
+      needs_.on_demand.entered(*slot, by);
     } else if (is_in_shard && !is_told_again) {
       // The connection has closed meanwhile, and its client never got a CONNACK.
       needs_.lifecycle.close_behind_publishes(shard, {.by = by, .keeps_will = true});
@@ -90,7 +90,7 @@ void ConnectFlow::opened_in_shard(ShardId shard, const records::Opened& opened, 
   }
   needs_.admission.opened(connection->id, now - connection->last_packet, is_in_shard, now);
   const std::unique_ptr<PendingConnect> connect = std::move(waiting->connect);
-  const std::uint64_t epoch = needs_.openings.epoch(connect->key).value();
+  const std::uint64_t epoch = needs_.pending_opens.epoch(connect->key).value();
   if (SessionSlot* other = needs_.sessions.find(connect->key)) {
     // Two clean clients with the same id have connected, and the later one takes over.
     needs_.lifecycle.take_over(*other, false, now);
@@ -109,7 +109,7 @@ void ConnectFlow::opened_in_shard(ShardId shard, const records::Opened& opened, 
                 .opened = now,
                 .holds_session = is_in_shard && (outlasts || is_clustered)});
   }
-  needs_.openings.end(connect->key);
+  needs_.pending_opens.end(connect->key);
   if (in_shard != nullptr) {
     in_shard->will = connect->will;
   }

@@ -86,8 +86,8 @@ struct Connection {
   bool fanning_out = false;         // Input waits for a fan-out over several turns.
   bool had_its_turn = false;        // No more input is processed in this turn.
   // Input is paused until shards reply. The client waits for routes (route_wait.h), its session
-  // (entrance.h), an earlier packet (subscribe_order.h), space for a retained message (places.h),
-  // or the large publishes of other clients (large_publishes.h).
+  // (session_on_demand.h), an earlier packet (subscribe_order.h), space for a retained message
+  // (places.h), or the large publishes of other clients (large_publishes.h).
   bool waits_for_shards = false;
   // Input is paused because too many retained QoS 0 bytes are not stored yet (shard_publisher.h).
   bool waits_for_retained = false;

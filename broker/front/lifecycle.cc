@@ -335,7 +335,7 @@ void Lifecycle::forget_open(const Connection& connection) {
 }
 
 void Lifecycle::stop_opening(const session::SessionKey& key) {
-  const auto epoch = needs_.openings.end(key);
+  const auto epoch = needs_.pending_opens.end(key);
   if (!epoch) {
     return;
   }
@@ -347,7 +347,7 @@ void Lifecycle::stop_opening(const session::SessionKey& key) {
 }
 
 void Lifecycle::give_back(const session::SessionKey& key, std::uint64_t epoch) {
-  if (needs_.openings.epoch(key)) {
+  if (needs_.pending_opens.epoch(key)) {
     return;
   }
   const ThreadIndex home = home_of(key, needs_.settings);

@@ -11,7 +11,7 @@
 
 #include "base/log.h"
 #include "broker/front/fanout.h"
-#include "broker/front/openings.h"
+#include "broker/front/pending_opens.h"
 #include "broker/front/registry.h"
 #include "broker/front/retained.h"
 #include "broker/front/shard_link.h"
@@ -36,7 +36,7 @@ class Lifecycle {
     Fanout& fanout;
     Mailroom& mailroom;
     ClientRegistry& registry;
-    Openings& openings;
+    PendingOpens& pending_opens;
     Timers& timers;
     Wire& wire;
     ShardLink& link;

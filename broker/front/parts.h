@@ -30,7 +30,7 @@ struct Front::Parts {
   // Returns true if the packet must wait for a ResumeInput, because shards have to reply first.
   [[nodiscard]] bool holds(Connection& connection, const mqtt::Frame& frame, Instant now) {
     const bool is_clustered = settings.shards.is_clustered;
-    return (is_clustered && entrance.holds(connection, frame)) ||
+    return (is_clustered && on_demand.holds(connection, frame)) ||
            subscribe_order.holds(connection, frame) ||
            (is_clustered && route_wait.holds(connection, frame, now));
   }
@@ -72,7 +72,7 @@ struct Front::Parts {
   ConnectionTable connections;
   SessionTable sessions;
   ClientRegistry registry;
-  Openings openings;
+  PendingOpens pending_opens;
   Mailroom mailroom;
   Timers timers;
   Wire wire;
@@ -96,7 +96,7 @@ struct Front::Parts {
   LongFanouts long_fanouts;
   Fanout fanout;
   Subscriptions subscriptions;
-  Entrance entrance;
+  SessionOnDemand on_demand;
   SubscribeOrder subscribe_order;
   Lifecycle lifecycle;
   ConnectFlow connect_flow;

@@ -33,7 +33,7 @@ struct AttachedProcess {
   records::LaneSequence first_message;
   records::Attachment attachment;  // 0 until the attached process is welcomed.
   bool is_attaching = false;       // A pending log entry will assign the attachment.
-  std::map<records::ConnectionNumber, Opening> openings;
+  std::map<records::ConnectionNumber, Opening> pending_opens;
   // Holds the attached process's clients that the previous leader had registered, until the
   // attached process is welcomed.
   std::optional<std::vector<records::Open>> registered = {};

@@ -152,7 +152,7 @@ void ShardReplica::answer(std::vector<Waiting>& told, Answers& answers, bool don
       // A process that has greeted again since then resends its request.
       if (AttachedProcess* attached_process = processes_.find(one.from->node);
           attached_process != nullptr && attached_process->registration == one.from->registration) {
-        attached_process->openings[*one.goal.opens] = {one.from->thread, one.token};
+        attached_process->pending_opens[*one.goal.opens] = {one.from->thread, one.token};
       }
     } else if (done && one.goal.routes) {
       answer_when_known({routes_, news_for(one.goal.groups), one}, answers);
@@ -243,7 +243,7 @@ void ShardReplica::answer_opened(Answers& answers) {
     if (attached_process == nullptr) {
       return;
     }
-    if (const auto opening = attached_process->openings.extract(connection)) {
+    if (const auto opening = attached_process->pending_opens.extract(connection)) {
       answers.tell(opening.mapped().thread, Done{opening.mapped().token}, attached_process->node);
     }
   };

@@ -251,7 +251,7 @@ class ShardReplica {
     // resends only requests that are not done.
     std::optional<records::Qos2Release> releases;
     // Likewise, an Open is done when this connection has been told the result
-    // (AttachedProcess::openings).
+    // (AttachedProcess::pending_opens).
     std::optional<records::ConnectionNumber> opens;
     // A SUBSCRIBE or UNSUBSCRIBE of this session is done when every node knows the change and the
     // session's earlier ones are done.

@@ -1,4 +1,4 @@
-#include "broker/front/entrance.h"
+#include "broker/front/session_on_demand.h"
 
 #include <utility>
 
@@ -13,7 +13,7 @@ bool needs_session(const mqtt::Frame& frame) {
 
 }  // namespace
 
-bool Entrance::holds(Connection& connection, const mqtt::Frame& frame) {
+bool SessionOnDemand::holds(Connection& connection, const mqtt::Frame& frame) {
   const SessionSlot* slot = needs_session(frame) ? connection.slot() : nullptr;
   if (slot == nullptr || !slot->is_registered()) {
     return false;
@@ -26,7 +26,7 @@ bool Entrance::holds(Connection& connection, const mqtt::Frame& frame) {
   return true;
 }
 
-void Entrance::entered(SessionSlot& slot, const records::Owned& by) {
+void SessionOnDemand::entered(SessionSlot& slot, const records::Owned& by) {
   slot.in_shard->by = by;
   slot.in_shard->holds_session = true;
   probe_->session_ended();  // The shard counts the session from now on.

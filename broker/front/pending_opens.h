@@ -1,6 +1,6 @@
-// Openings holds the client ids for which this front has asked a shard to open the session and has
-// no reply yet. Several connections may wait with one id. The front keeps the id until the last of
-// them has its reply, even if a session or connection ends meanwhile.
+// PendingOpens holds the client ids for which this front has asked a shard to open the session and
+// has no reply yet. Several connections may wait with one id. The front keeps the id until the last
+// of them has its reply, even if a session or connection ends meanwhile.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -13,9 +13,9 @@
 
 namespace godwit::front {
 
-class Openings {
+class PendingOpens {
  public:
-  explicit Openings(HashKey hash_key) : by_key_(0, session::SessionKeyHash(hash_key)) {}
+  explicit PendingOpens(HashKey hash_key) : by_key_(0, session::SessionKeyHash(hash_key)) {}
 
   // `epoch` belongs to this front's ownership of the id. It grows with each request.
   void begin(const session::SessionKey& key, std::uint64_t epoch) {

@@ -15,10 +15,10 @@
 
 namespace godwit::front {
 
-class Entrance {
+class SessionOnDemand {
  public:
-  Entrance(const FrontSettings& settings, Subscriptions& subscriptions, ShardLink& link, Wire& wire,
-           FrontProbe& probe)
+  SessionOnDemand(const FrontSettings& settings, Subscriptions& subscriptions, ShardLink& link,
+                  Wire& wire, FrontProbe& probe)
       : self_(settings.self),
         subscriptions_(&subscriptions),
         link_(&link),
