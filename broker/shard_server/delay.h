@@ -19,9 +19,9 @@ class Delay {
     // The transit time includes the offset between the two clocks.
     const auto way =
         std::chrono::floor<std::chrono::milliseconds>(now.time_since_epoch()) - written;
-    if (now - turned_ >= kMemory) {
+    if (now - rotated_at_ >= kMemory) {
       before_ = std::exchange(quickest_, way);
-      turned_ = now;
+      rotated_at_ = now;
     }
     quickest_ = std::min(quickest_, way);
     return way - std::min(before_, quickest_);
@@ -33,7 +33,7 @@ class Delay {
   std::chrono::milliseconds quickest_ = std::chrono::milliseconds::max();
   // Fastest transit of the previous period.
   std::chrono::milliseconds before_ = std::chrono::milliseconds::max();
-  Instant turned_{};
+  Instant rotated_at_{};
 };
 
 }  // namespace godwit::shard_server

@@ -41,7 +41,7 @@ enum class Mutant : std::uint32_t {
   kKeepsGivenUp = 381,             // Publishes of clients closed at lease expiry arrive later.
   kKeepsOldAttachment = 378,       // A dismissed owner goes on under its old attachment.
   kHearsOldStatus = 385,           // An older status of a node replaces a newer one.
-  kHearsLateSpeakers = 386,        // A late QoS 0 message of a client that has moved is delivered.
+  kAcceptsOldEpochs = 386,         // A late QoS 0 message of a client that has moved is delivered.
   kOpenDoneTooEarly = 387,         // An Open is done while its client waits for a former owner.
   kLosesQuietTime = 388,           // A follower takes the time of the last entry as current.
   kTakenToldOnce = 389,            // A shard acknowledges another shard's messages only once.

@@ -46,7 +46,7 @@ void ShardReplica::step_down(Answers& answers) {
                                std::make_move_iterator(waiting_.end()));
   waiting_.clear();
   waiting_bytes_ = 0;
-  turned_away_.clear();
+  refused_publishers_.clear();
   answer(waiting, answers, false);
   subscribing_.clear();
   for (Subscribed& one : std::exchange(subscribed_, {})) {

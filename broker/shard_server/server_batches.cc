@@ -191,7 +191,7 @@ void ShardServer::hear(Answers::One one) {
     }
     if (const auto* opened = std::get_if<records::Opened>(&told->event);
         opened != nullptr && peer_sessions_.has_partners()) {
-      speakers_.hear(opened->client_hash, opened->owner.epoch, ports_.clock.now());
+      publisher_epochs_.hear(opened->client_hash, opened->owner.epoch, ports_.clock.now());
     }
   }
   if (auto* message = std::get_if<records::ForNode>(&one.answer);
@@ -383,8 +383,8 @@ void ShardServer::hear(records::ForNode message) {
   BigEndianReader reader(as_bytes(message.record));
   const auto record = records::take_record(reader);
   if (record && record->epoch != records::Epoch() &&
-      !speakers_.hear(record->publisher, record->epoch, ports_.clock.now()) &&
-      !planted(Mutant::kHearsLateSpeakers)) {
+      !publisher_epochs_.hear(record->publisher, record->epoch, ports_.clock.now()) &&
+      !planted(Mutant::kAcceptsOldEpochs)) {
     probe_.message_overtaken();
     return;
   }

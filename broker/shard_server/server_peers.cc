@@ -17,7 +17,7 @@ void ShardServer::receive(NodeId from, replica::Frame frame) {
 
 void ShardServer::unreachable(NodeId node) {
   peer_sessions_.lost(node);
-  arrivals_.unreachable(node);
+  incoming_snapshots_.unreachable(node);
   driver_.unreachable(node);
 }
 
@@ -28,7 +28,7 @@ void ShardServer::delayed(NodeId node) {
 }
 
 Result<void, replica::SnapshotRefusal> ShardServer::receive_chunk(NodeId from, ByteView chunk) {
-  auto taken = arrivals_.take(from, chunk, driver_);
+  auto taken = incoming_snapshots_.take(from, chunk, driver_);
   if (!taken) {
     return fail(taken.error());
   }
@@ -40,7 +40,7 @@ Result<void, replica::SnapshotRefusal> ShardServer::receive_chunk(NodeId from, B
     // A Raft core is ahead of its disk only while it waits for an accepted snapshot to be stored.
     const raft::Log& log = driver_.find(group)->log();
     if (log.applied() <= log.durable()) {
-      arrivals_.dismiss(group);
+      incoming_snapshots_.dismiss(group);
     }
   }
   return {};
@@ -114,7 +114,7 @@ void ShardServer::install(raft::GroupId group, const raft::InstallSnapshot& snap
   }
   tell_all_retained(shard, std::move(retained));
   know_routes(shard, replica(shard), snapshot.meta.last.index);
-  arrivals_.installed(group);
+  incoming_snapshots_.installed(group);
   has_applied_ = true;
 }
 

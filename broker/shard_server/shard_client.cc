@@ -31,16 +31,16 @@ void ShardClient::ask(Request request, Answers& answers) {
   const bool is_full = asked_.size() >= limits_.waiting_requests_max ||
                        (bytes_ + bytes > limits_.waiting_bytes_max && !asked_.empty());
   const auto refuse = [&](Refusal reason) {
-    turned_away_.refused(request.command);
+    refused_publishers_.refused(request.command);
     answers.tell(request.from, Refused{request.token, reason});
   };
   if (bytes > limits_.record_bytes_max) {
     refuse(Refusal::kTooLarge);
-  } else if (turned_away_.includes(request.command) ||
+  } else if (refused_publishers_.includes(request.command) ||
              (is_full && can_be_refused(request.command))) {
     refuse(Refusal::kBusy);
   } else {
-    turned_away_.taken(request.command);
+    refused_publishers_.taken(request.command);
     bytes_ += bytes;
     const Token number(std::uint64_t{shard_.value()} << 48U | ++numbers_);
     if (auto* open = std::get_if<records::Open>(&request.command)) {
@@ -152,13 +152,13 @@ void ShardClient::answered(const Answer& answer, Answers& answers) {
 
 // The next leader does not know of the refusal, and might get the client's later publishes.
 void ShardClient::turn_away(AllAsked::iterator refused, Answers& answers) {
-  turned_away_.refused(refused->second.request.command);
+  refused_publishers_.refused(refused->second.request.command);
   for (auto one = asked_.begin(); one != asked_.end();) {
     const records::Command& command = one->second.request.command;
-    if (turned_away_.includes(command)) {
+    if (refused_publishers_.includes(command)) {
       one = end(one, Refusal::kBusy, answers);
     } else {
-      turned_away_.taken(command);
+      refused_publishers_.taken(command);
       ++one;
     }
   }
@@ -265,18 +265,18 @@ void ShardClient::write_requests(std::vector<Request>& requests, Instant now, bo
   if (attachment_ == records::Attachment() || !may_own) {
     return;
   }
-  TurnedAway late;
+  RefusedPublishers late;
   for (auto next = asked_.upper_bound(sent_); next != asked_.end();) {
     Asked& asked = next->second;
     const records::Command& command = asked.request.command;
     if (is_too_late(asked, now) || late.includes(command)) {
       late.refused(command);
-      turned_away_.refused(command);
+      refused_publishers_.refused(command);
       next = end(next, Refusal::kUnavailable, answers);
       continue;
     }
     late.taken(command);
-    turned_away_.taken(command);
+    refused_publishers_.taken(command);
     asked.sent_under = attachment_;
     sent_ = next->first;
     Request& request = requests.emplace_back(asked.request);

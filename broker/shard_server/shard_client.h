@@ -15,8 +15,8 @@
 
 #include "broker/records/peer_batch.h"
 #include "broker/shard_server/lane.h"
+#include "broker/shard_server/refused_publishers.h"
 #include "broker/shard_server/shard_replica.h"
-#include "broker/shard_server/turned_away.h"
 
 namespace godwit::shard_server {
 
@@ -100,7 +100,7 @@ class ShardClient {
   bool has_sent_attach_ = false;
   Instant attach_sent_at_ = Instant::min();
   records::Attachment attachment_;  // 0 until the leader's welcome arrives.
-  TurnedAway turned_away_;
+  RefusedPublishers refused_publishers_;
   AllAsked asked_;  // Keyed by this shard client's tokens, which increase.
   Token sent_;      // Token of the last request sent to the leader.
   // Holds the registered clients as they are reported to the next leader. An entry without a client

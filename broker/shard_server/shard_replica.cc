@@ -80,19 +80,19 @@ void ShardReplica::request(Request request, Answers& answers, NodeId asker) {
 void ShardReplica::take(Request request, bool is_asked_again, Answers& answers, NodeId asker) {
   const std::size_t bytes = bytes_of(request.command);
   const auto refuse = [&](Refusal reason) {
-    turned_away_.refused(request.command);
+    refused_publishers_.refused(request.command);
     answers.tell(request.from, Refused{request.token, reason}, asker);
   };
   if (bytes > limits_.record_bytes_max) {
     refuse(Refusal::kTooLarge);
     return;
   }
-  if (turned_away_.includes(request.command) ||
+  if (refused_publishers_.includes(request.command) ||
       (can_be_refused(request.command) && !is_asked_again && is_full_for(request.command, bytes))) {
     refuse(Refusal::kBusy);
     return;
   }
-  turned_away_.taken(request.command);
+  refused_publishers_.taken(request.command);
   std::optional<std::uint64_t> opens;
   if (const auto* open = std::get_if<records::Open>(&request.command)) {
     make_way_for(*open);

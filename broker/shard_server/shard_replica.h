@@ -25,9 +25,9 @@
 #include "broker/shard_server/leases.h"
 #include "broker/shard_server/mutant.h"
 #include "broker/shard_server/queue_guard.h"
+#include "broker/shard_server/refused_publishers.h"
 #include "broker/shard_server/registered.h"
 #include "broker/shard_server/shard_clock.h"
-#include "broker/shard_server/turned_away.h"
 #include "cluster/raft/raft.h"
 #include "cluster/replica/commit_cycle.h"
 #include "cluster/replica/snapshot_chunk.h"
@@ -364,7 +364,7 @@ class ShardReplica {
   raft::LogIndex routes_;               // The last entry that may have changed routes.
   records::Attachment attachment_;      // Attachment of this process as an attached process.
   Lane lane_;
-  TurnedAway turned_away_;
+  RefusedPublishers refused_publishers_;
   QueueGuard guard_;
   std::deque<Waiting> waiting_;
   std::size_t waiting_bytes_ = 0;

@@ -48,7 +48,7 @@ ShardServer::ShardServer(const ServerPorts& ports, const ServerIdentity& identit
       peer_sessions_(identity.process),
       node_routes_(identity.process, identity.thread_count, peer_sessions_),
       gossip_(identity.node),
-      arrivals_(queue_, probe_) {}
+      incoming_snapshots_(queue_, probe_) {}
 
 ShardServer::~ShardServer() = default;
 
@@ -76,7 +76,8 @@ Result<std::unique_ptr<ShardReplica>, shard::ApplyError> ShardServer::read(
 Result<void, shard::ApplyError> ShardServer::add(std::unique_ptr<ShardReplica> replica,
                                                  raft::ReplicaId id, raft::Recovered recovered) {
   const ShardId shard = replica->shard().id();
-  if (auto added = arrivals_.add(ports_.store, group_of(shard), id, replica->generation());
+  if (auto added =
+          incoming_snapshots_.add(ports_.store, group_of(shard), id, replica->generation());
       !added) {
     return fail(shard::ApplyError{added.error().text});
   }
@@ -189,7 +190,7 @@ void ShardServer::finish(const Finished& finished) {
   for (const raft::GroupId group : finished.states) {
     replica(shard_of(group)).saved();
   }
-  arrivals_.written(finished.staged, to_peers_.taken);
+  incoming_snapshots_.written(finished.staged, to_peers_.taken);
   if (finished.number != replica::WriteNumber()) {
     driver_.written(finished.number);
   }

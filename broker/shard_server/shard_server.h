@@ -18,16 +18,16 @@
 #include <vector>
 
 #include "broker/records/group_list.h"
-#include "broker/shard_server/arrivals.h"
 #include "broker/shard_server/gossip.h"
+#include "broker/shard_server/incoming_snapshots.h"
 #include "broker/shard_server/node_routes.h"
 #include "broker/shard_server/peer_sessions.h"
 #include "broker/shard_server/peers.h"
 #include "broker/shard_server/probe.h"
+#include "broker/shard_server/publisher_epochs.h"
 #include "broker/shard_server/reads.h"
 #include "broker/shard_server/shard_client.h"
 #include "broker/shard_server/shard_replica.h"
-#include "broker/shard_server/speakers.h"
 #include "broker/shard_server/terms.h"
 #include "cluster/replica/commit_queue.h"
 #include "cluster/replica/driver.h"
@@ -306,7 +306,7 @@ class ShardServer final : private replica::Transport,
   Gossip gossip_;
   std::set<NodeId> earlier_nodes_;  // Nodes that last connected without support for verdicts.
   std::set<NodeId> met_nodes_;      // Nodes that have connected since this process began.
-  Speakers speakers_;
+  PublisherEpochs publisher_epochs_;
   std::map<NodeId, std::deque<LeaseRequest>> lease_requests_;  // Each node's latest requests.
   Instant next_look_ = Instant::min();                         // Next check for expired leases.
   bool has_caught_up_ = false;
@@ -326,7 +326,7 @@ class ShardServer final : private replica::Transport,
   std::map<raft::ReadToken, Reader> readers_;  // Pending reads of shards that are led here.
   std::uint64_t last_read_ = 0;
   std::vector<BehindOutboxes> behind_outboxes_;
-  Arrivals arrivals_;
+  IncomingSnapshots incoming_snapshots_;
   // Holds the newest snapshot in transit to each remote replica.
   std::map<std::pair<raft::GroupId, raft::ReplicaId>, replica::SnapshotId> sending_;
   std::optional<replica::StoredState> opened_;  // Set between `snapshot` and `send_snapshot`.

@@ -2,7 +2,7 @@
 #include "base/hex.h"
 #include "broker/records/keys.h"
 #include "broker/records/row_codec.h"
-#include "broker/shard_server/arrivals.h"
+#include "broker/shard_server/incoming_snapshots.h"
 #include "storage/seal.h"
 #include "tests/testkit/server_cluster.h"
 

@@ -1,4 +1,4 @@
-#include "broker/shard_server/arrivals.h"
+#include "broker/shard_server/incoming_snapshots.h"
 
 #include <algorithm>
 #include <utility>
@@ -41,9 +41,10 @@ Bytes prefix_of(raft::GroupId group, std::uint32_t generation) {
   return records::Keys(shard_of(group), generation).prefix();
 }
 
-Result<void, storage::StorageError> Arrivals::add(const storage::Reader& store, raft::GroupId group,
-                                                  raft::ReplicaId replica,
-                                                  std::uint32_t generation) {
+Result<void, storage::StorageError> IncomingSnapshots::add(const storage::Reader& store,
+                                                           raft::GroupId group,
+                                                           raft::ReplicaId replica,
+                                                           std::uint32_t generation) {
   replicas_[group] = {.id = replica, .generation = generation, .newest = generation};
   const storage::KeyRange all = storage::with_prefix(prefix_of_all(group));
   const storage::KeyRange ours = storage::with_prefix(prefix_of(group, generation));
@@ -64,7 +65,8 @@ Result<void, storage::StorageError> Arrivals::add(const storage::Reader& store, 
 
 // --- chunks --------------------------------------------------------------------------------------
 
-Arrivals::Taken Arrivals::take(NodeId from, ByteView bytes, const replica::Driver& driver) {
+IncomingSnapshots::Taken IncomingSnapshots::take(NodeId from, ByteView bytes,
+                                                 const replica::Driver& driver) {
   const auto chunk = replica::read_chunk(bytes);
   if (!chunk) {
     unreachable(from);  // An unreadable chunk could belong to any snapshot of that node.
@@ -86,7 +88,8 @@ Arrivals::Taken Arrivals::take(NodeId from, ByteView bytes, const replica::Drive
   return taken;
 }
 
-Arrivals::Taken Arrivals::begin(NodeId from, const Chunk& chunk, const replica::Driver& driver) {
+IncomingSnapshots::Taken IncomingSnapshots::begin(NodeId from, const Chunk& chunk,
+                                                  const replica::Driver& driver) {
   auto message = replica::read_beginning(chunk);
   if (!message) {
     return fail(message.error());
@@ -116,7 +119,7 @@ Arrivals::Taken Arrivals::begin(NodeId from, const Chunk& chunk, const replica::
   return std::nullopt;
 }
 
-Arrivals::Taken Arrivals::take_next(NodeId from, const Chunk& chunk) {
+IncomingSnapshots::Taken IncomingSnapshots::take_next(NodeId from, const Chunk& chunk) {
   const auto found = std::find_if(replicas_.begin(), replicas_.end(), [&](const auto& one) {
     const std::optional<Arrival>& arrival = one.second.arrival;
     return arrival && !arrival->complete && arrival->from == from &&
@@ -145,7 +148,7 @@ Arrivals::Taken Arrivals::take_next(NodeId from, const Chunk& chunk) {
 
 // --- rows ----------------------------------------------------------------------------------------
 
-void Arrivals::installed(raft::GroupId group) {
+void IncomingSnapshots::installed(raft::GroupId group) {
   Replica& replica = replicas_.at(group);
   const std::uint32_t old =
       std::exchange(replica.generation, std::exchange(replica.arrival, {})->generation);
@@ -155,7 +158,7 @@ void Arrivals::installed(raft::GroupId group) {
   probe_.snapshot_installed();
 }
 
-void Arrivals::unreachable(NodeId node) {
+void IncomingSnapshots::unreachable(NodeId node) {
   for (auto& [group, replica] : replicas_) {
     if (replica.arrival && replica.arrival->from == node && !replica.arrival->complete) {
       drop(group, replica);
@@ -163,13 +166,13 @@ void Arrivals::unreachable(NodeId node) {
   }
 }
 
-void Arrivals::drop(raft::GroupId group, Replica& replica) {
+void IncomingSnapshots::drop(raft::GroupId group, Replica& replica) {
   if (const auto arrival = std::exchange(replica.arrival, std::nullopt)) {
     remove(group, arrival->generation);
   }
 }
 
-void Arrivals::remove(raft::GroupId group, std::uint32_t generation) {
+void IncomingSnapshots::remove(raft::GroupId group, std::uint32_t generation) {
   const storage::KeyRange rows = storage::with_prefix(prefix_of(group, generation));
   storage::Batch batch;
   for (const storage::Table table : replica::kStateTables) {
@@ -178,12 +181,13 @@ void Arrivals::remove(raft::GroupId group, std::uint32_t generation) {
   stage(group, std::move(batch));
 }
 
-void Arrivals::stage(raft::GroupId group, storage::Batch rows, std::optional<ChunkTaken> taken) {
+void IncomingSnapshots::stage(raft::GroupId group, storage::Batch rows,
+                              std::optional<ChunkTaken> taken) {
   queue_.stage({group, std::move(rows)});
   staged_.push_back(taken);
 }
 
-void Arrivals::written(std::size_t count, std::vector<ChunkTaken>& taken) {
+void IncomingSnapshots::written(std::size_t count, std::vector<ChunkTaken>& taken) {
   for (; count > 0; --count) {
     if (const std::optional<ChunkTaken>& first = staged_.front()) {
       taken.push_back(*first);

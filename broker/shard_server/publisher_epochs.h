@@ -15,14 +15,14 @@
 
 namespace godwit::shard_server {
 
-class Speakers {
+class PublisherEpochs {
  public:
   // Records the epoch of `client`, a hash (message_record.h). Returns false if a later epoch of
   // that client is known.
   bool hear(std::uint64_t client, records::Epoch epoch, Instant now) {
-    if (now - turned_ >= kMemory || newest_.size() >= kClientsMax) {
+    if (now - rotated_at_ >= kMemory || newest_.size() >= kClientsMax) {
       before_ = std::exchange(newest_, {});
-      turned_ = now;
+      rotated_at_ = now;
     }
     const auto [at, is_new] = newest_.try_emplace(client, epoch);
     if (is_new) {
@@ -41,7 +41,7 @@ class Speakers {
   // These maps hold the newest epoch by client, for the current half minute and the one before.
   std::unordered_map<std::uint64_t, records::Epoch> newest_;
   std::unordered_map<std::uint64_t, records::Epoch> before_;
-  Instant turned_{};
+  Instant rotated_at_{};
 };
 
 }  // namespace godwit::shard_server

@@ -26,10 +26,10 @@ namespace godwit::shard_server {
 // Returns the key prefix of one generation of a shard's state.
 [[nodiscard]] Bytes prefix_of(raft::GroupId group, std::uint32_t generation);
 
-class Arrivals {
+class IncomingSnapshots {
  public:
   // `queue` and `probe` outlive this object.
-  Arrivals(replica::CommitQueue& queue, Probe& probe) : queue_(queue), probe_(probe) {}
+  IncomingSnapshots(replica::CommitQueue& queue, Probe& probe) : queue_(queue), probe_(probe) {}
 
   // Adds a local replica that starts with this generation of its state. Removes the rows of its
   // other generations from the store.

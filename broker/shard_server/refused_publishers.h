@@ -12,7 +12,7 @@
 
 namespace godwit::shard_server {
 
-class TurnedAway {
+class RefusedPublishers {
  public:
   [[nodiscard]] bool includes(const records::Command& command) const {
     const auto* receive = std::get_if<records::Qos2Receive>(&command);
