@@ -245,7 +245,7 @@ void Front::tick(Turn& turn) {
   parts_->connect_flow.take_over_waiting(turn.now);
   parts_->connect_flow.admit_waiting(turn.now);
   parts_->large_publishes.advance(turn.now);
-  parts_->fences.advance(turn.now);
+  parts_->takeovers.advance(turn.now);
   parts_->route_wait.advance(turn.now);
   parts_->places.advance(turn.now);
   parts_->group_storage.tick(turn.now);
@@ -257,7 +257,7 @@ void Front::tick(Turn& turn) {
 
 Instant Front::next_deadline() const {
   if (parts_->long_fanouts.has_work() || parts_->retained.has_work() ||
-      parts_->connect_flow.has_waiting() || parts_->fences.has_waiting() ||
+      parts_->connect_flow.has_waiting() || parts_->takeovers.has_waiting() ||
       parts_->mail_had_its_turn) {
     return Instant::min();
   }

@@ -9,7 +9,6 @@
 
 #include "broker/front/auth_flow.h"
 #include "broker/front/connect_flow.h"
-#include "broker/front/fences.h"
 #include "broker/front/front.h"
 #include "broker/front/group_nodes.h"
 #include "broker/front/large_publishes.h"
@@ -17,6 +16,7 @@
 #include "broker/front/route_wait.h"
 #include "broker/front/subscribe_flow.h"
 #include "broker/front/subscribe_order.h"
+#include "broker/front/takeovers.h"
 
 namespace godwit::front {
 
@@ -100,7 +100,7 @@ struct Front::Parts {
   SubscribeOrder subscribe_order;
   Lifecycle lifecycle;
   ConnectFlow connect_flow;
-  Fences fences;
+  Takeovers takeovers;
   AuthFlow auth_flow;
   SubscribeFlow subscribe_flow;
   DurableExchange durable;

@@ -59,7 +59,7 @@ struct TakeEvent {
       parts.connect_flow.refused_by_shard(refused.connection, reason_of(refused.reason));
     }
   }
-  void operator()(const records::Fence& fence) const { parts.fences.hear(shard, fence); }
+  void operator()(const records::Fence& fence) const { parts.takeovers.hear(shard, fence); }
   template <class Event>
   void operator()(const Event& event) const {
     parts.durable(event, now);

@@ -33,7 +33,7 @@ struct ShardWaiter {
     kGroup,           // The home of a shared group, by connection number (group_storage.h).
     kClaim,           // A claimed message of a shared group (shared_groups.h).
     kRoutes,          // A barrier of subscribe_flow.h that waits for other nodes.
-    kFenced,  // A connection that was fenced after its client had sent DISCONNECT (fences.h).
+    kFenced,  // A connection that was fenced after its client had sent DISCONNECT (takeovers.h).
     kPlaces,  // Publishes that are to be retained (places.h).
   };
   Kind kind = Kind::kNobody;

@@ -1,4 +1,4 @@
-#include "broker/front/fences.h"
+#include "broker/front/takeovers.h"
 
 #include <utility>
 
@@ -6,7 +6,7 @@
 
 namespace godwit::front {
 
-SessionSlot* Fences::former(const records::Fence& fence) const {
+SessionSlot* Takeovers::former(const records::Fence& fence) const {
   const Connection* connection = needs_.connections.find(fence.former.connection);
   SessionSlot* slot = connection == nullptr ? nullptr : connection->slot();
   // Only the epoch is compared, because a clean start creates another session, while the epoch
@@ -16,7 +16,7 @@ SessionSlot* Fences::former(const records::Fence& fence) const {
   return is_it ? slot : nullptr;
 }
 
-void Fences::hear(ShardId shard, const records::Fence& fence) {
+void Takeovers::hear(ShardId shard, const records::Fence& fence) {
   if (const SessionSlot* slot = former(fence)) {
     slot->connection->silenced = true;
   }
@@ -25,7 +25,7 @@ void Fences::hear(ShardId shard, const records::Fence& fence) {
 
 // The goodbye is remembered longer: the client may reconnect elsewhere before the shard has the
 // reply, and the shard then fences the same connection again.
-bool Fences::remembers_goodbye(const records::Fence& fence) {
+bool Takeovers::remembers_goodbye(const records::Fence& fence) {
   const bool said_goodbye = needs_.lifecycle.takes_will_back(fence.former.connection);
   if (said_goodbye) {
     needs_.lifecycle.remember_goodbye(fence.former.connection);
@@ -33,13 +33,13 @@ bool Fences::remembers_goodbye(const records::Fence& fence) {
   return said_goodbye;
 }
 
-void Fences::advance(Instant now) {
+void Takeovers::advance(Instant now) {
   for (const Heard& heard : std::exchange(due_, std::exchange(heard_, {}))) {
     carry_out(heard, now);
   }
 }
 
-void Fences::carry_out(const Heard& heard, Instant now) {
+void Takeovers::carry_out(const Heard& heard, Instant now) {
   const records::Fence& fence = heard.fence;
   if (SessionSlot* slot = former(fence)) {
     needs_.lifecycle.fence(*slot, now);

@@ -18,7 +18,7 @@
 
 namespace godwit::front {
 
-class Fences {
+class Takeovers {
  public:
   struct Needs {
     ConnectionTable& connections;
@@ -27,7 +27,7 @@ class Fences {
     PendingAcks& pending_acks;
     ShardLink& link;
   };
-  explicit Fences(const Needs& needs) : needs_(needs) {}
+  explicit Takeovers(const Needs& needs) : needs_(needs) {}
 
   void hear(ShardId shard, const records::Fence& fence);
   // Executes the fences of the previous turn. The front calls this at the end of each turn.
@@ -48,8 +48,8 @@ class Fences {
   void carry_out(const Heard& heard, Instant now);
 
   Needs needs_;
-  std::vector<Heard> heard_;  // Fences received in this turn.
-  std::vector<Heard> due_;    // Fences received in the previous turn.
+  std::vector<Heard> heard_;  // Takeovers received in this turn.
+  std::vector<Heard> due_;    // Takeovers received in the previous turn.
 };
 
 }  // namespace godwit::front
