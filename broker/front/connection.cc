@@ -49,7 +49,7 @@ Connection& ConnectionTable::add(Instant now) {
 }
 
 void ConnectionTable::remove(Connection& connection) {
-  CHECK(!connection.is<Vacant>() && connection.outbox.empty());
+  CHECK(!connection.is<Vacant>() && connection.write_buffer.empty());
   const ConnectionId id{connection.id.index, next_generation(connection.id.generation)};
   // The slot is reset in place, because the list of dirty connections may still refer to it.
   connection.state = Vacant{};

@@ -16,9 +16,9 @@
 #include "base/time.h"
 #include "broker/access/authentication.h"
 #include "broker/front/ids.h"
-#include "broker/front/outbox.h"
 #include "broker/front/pending_connect.h"
 #include "broker/front/topic_aliases.h"
+#include "broker/front/write_buffer.h"
 #include "broker/mqtt/decoder.h"
 #include "broker/mqtt/types.h"
 #include "broker/records/ids.h"
@@ -46,7 +46,7 @@ struct Open {
   SessionSlot* slot;  // Never null; the slot points back.
 };
 struct HandedOver {};  // The socket moves to another front, with the unparsed input.
-struct Closed {};      // No more input is read; the outbox may still hold final packets.
+struct Closed {};      // No more input is read; the write buffer may still hold final packets.
 struct Vacant {};      // The slot is free.
 
 using ConnectionState = std::variant<Vacant, AwaitConnect, Authenticating, Exchanging, AwaitOpen,
@@ -77,7 +77,7 @@ struct PendingAckLine {
 struct Connection {
   ConnectionId id;
   ConnectionState state;
-  Outbox outbox;
+  WriteBuffer write_buffer;
 
   mqtt::ProtocolVersion version = mqtt::ProtocolVersion::k5_0;
   bool dirty = false;               // In the front's list of connections to flush.
@@ -128,7 +128,7 @@ struct Connection {
 };
 
 // An idle connection may cost 700 bytes (session_table.h has the sum). This struct takes: ids 8,
-// state 24, outbox 24, small values 16, rarely used parts 32, times 16, address 32.
+// state 24, write buffer 24, small values 16, rarely used parts 32, times 16, address 32.
 static_assert(sizeof(Connection) <= 152);
 
 // The id is empty before the CONNECT has been read, and after the connection was closed.

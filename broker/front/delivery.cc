@@ -44,7 +44,7 @@ Outcome Delivery::deliver(SessionSlot& slot, const Grant& grant, PublishLayouts&
   session::Session& session = slot.session;
   const bool now_possible = connection != nullptr && session.queue.empty() &&
                             window_has_room(session) &&
-                            connection->outbox.size() < settings_->limits.write_buffer_max;
+                            connection->write_buffer.size() < settings_->limits.write_buffer_max;
   if (!now_possible) {
     return queue(slot, grant, layouts);
   }
@@ -153,11 +153,11 @@ mqtt::PacketId Delivery::put_in_flight(session::Session& session,
 
 Outcome Delivery::deliver_at_most_once(Connection& connection, const Grant& grant,
                                        PublishLayouts& layouts) {
-  if (connection.outbox.size() >= settings_->limits.write_buffer_max) {
+  if (connection.write_buffer.size() >= settings_->limits.write_buffer_max) {
     probe_->message_dropped(DropReason::kWriteBufferFull);
     return Outcome::kDone;
   }
-  if (!connection.outbox.empty() && over_memory_budget()) {
+  if (!connection.write_buffer.empty() && over_memory_budget()) {
     probe_->message_dropped(DropReason::kMemoryBudget);
     return Outcome::kDone;
   }
@@ -217,7 +217,7 @@ void Delivery::pump(SessionSlot& slot, Instant now) {
   }
   session::Session& session = slot.session;
   const std::size_t output_max = settings_->limits.write_buffer_max;
-  while (connection->outbox.size() < output_max) {
+  while (connection->write_buffer.size() < output_max) {
     const session::InFlight* again = session.window.next_resend();
     if (again == nullptr) {
       break;
@@ -228,7 +228,7 @@ void Delivery::pump(SessionSlot& slot, Instant now) {
     return;
   }
   while (!session.queue.empty() && window_has_room(session) &&
-         connection->outbox.size() < output_max) {
+         connection->write_buffer.size() < output_max) {
     send_first(slot, now);
   }
   queue_is_empty(slot);

@@ -1,5 +1,6 @@
-// Writes a message for a session to its outbox, or adds it to the session's queue (sections 4.3,
-// 4.4 and 4.9). Only this class decides what a subscriber gets now, later, or not at all.
+// Writes a message for a session to its write buffer, or adds it to the session's queue
+// (sections 4.3, 4.4 and 4.9). Only this class decides what a subscriber gets now, later, or not at
+// all.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -77,7 +78,7 @@ class Delivery {
 
   // Resends unacknowledged packets to a client that has connected, then sends queued messages.
   void resume(SessionSlot& slot, std::uint16_t receive_maximum, Instant now);
-  // Sends pending messages when the window or the outbox has room again.
+  // Sends pending messages when the window or the write buffer has room again.
   void pump(SessionSlot& slot, Instant now);
   // Returns the queued messages of `share` to their group. 0 means all shares.
   void return_shared(SessionSlot& slot, std::uint16_t share);

@@ -14,8 +14,8 @@ namespace godwit::front {
 
 struct PendingConnect;
 
-// Closes the socket when the outbox is written or a grace period ends. The front has already
-// forgotten the connection, except its outbox; `net` calls `release` when it is done.
+// Closes the socket when the write buffer is written or a grace period ends. The front has already
+// forgotten the connection, except its write buffer; `net` calls `release` when it is done.
 struct CloseConnection {
   ConnectionIndex connection;
 };

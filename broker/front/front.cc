@@ -17,7 +17,7 @@ Front::Front(const FrontSettings& settings, std::shared_ptr<const access::Policy
     : parts_(std::make_unique<Parts>(settings, std::move(policy), random, metrics, log, now)) {}
 
 Front::~Front() {
-  // Outboxes do not know the slab that their chunks came from.
+  // Write buffers do not know the slab that their chunks came from.
   parts_->connections.for_each([this](Connection& connection) { parts_->let_go(connection); });
 }
 
@@ -317,7 +317,9 @@ void Front::take_dirty(std::vector<ConnectionIndex>& out) {
 Effects& Front::effects() { return parts_->wire.effects(); }
 std::vector<MailBatch>& Front::outgoing() { return parts_->mailroom.batches(); }
 records::ShardMail& Front::shard_mail() { return parts_->link.mail(); }
-Outbox& Front::outbox(ConnectionIndex index) { return parts_->connections.at(index).outbox; }
+WriteBuffer& Front::write_buffer(ConnectionIndex index) {
+  return parts_->connections.at(index).write_buffer;
+}
 std::size_t Front::output_bytes() const { return parts_->wire.output_bytes(); }
 std::size_t Front::connection_count() const { return parts_->connections.size(); }
 

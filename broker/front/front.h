@@ -1,9 +1,9 @@
 // A front is one I/O thread's share of the broker: its connections, sessions, subscriptions and
 // retained messages, and the path of every packet through them.
 //
-// The class is pure. Bytes and events come in through these calls, bytes go out through outboxes,
-// and everything else goes out through effects and mail. It uses no clock, socket, disk, thread or
-// randomness of its own, so the server, the simulator and the fuzzers run the same code.
+// The class is pure. Bytes and events come in through these calls, bytes go out through write
+// buffers, and everything else goes out through effects and mail. It uses no clock, socket, disk,
+// thread or randomness of its own, so the server, the simulator and the fuzzers run the same code.
 //
 // The caller (broker/net, or a test) does this in each turn:
 //
@@ -33,9 +33,9 @@
 #include "broker/front/effects.h"
 #include "broker/front/ids.h"
 #include "broker/front/mail.h"
-#include "broker/front/outbox.h"
 #include "broker/front/peer.h"
 #include "broker/front/settings.h"
+#include "broker/front/write_buffer.h"
 #include "broker/records/group_list.h"
 #include "broker/records/shard_mail.h"
 
@@ -81,12 +81,12 @@ class Front {
   [[nodiscard]] bool waits_for_turn(ConnectionIndex connection) const;
   // Reports input that cannot be read now, so that the peer does not count as idle.
   void has_unread(ConnectionIndex connection, const Turn& turn);
-  // `count` bytes of the outbox have been written to the socket.
+  // `count` bytes of the write buffer have been written to the socket.
   void written(ConnectionIndex connection, std::size_t count, Turn& turn);
   // Reports that the peer has closed or the socket has failed. The call is not allowed after
   // CloseConnection or HandOver was carried out. Pending effects for the connection are cancelled.
   void lost(ConnectionIndex connection, Turn& turn);
-  // Frees the slot and drops the outbox, after CloseConnection, HandOver or `lost`.
+  // Frees the slot and drops the write buffer, after CloseConnection, HandOver or `lost`.
   void release(ConnectionIndex connection);
 
   // Returns true while the connection's password or other credentials are being checked.
@@ -129,19 +129,19 @@ class Front {
   // Publishes for the broker itself ($SYS) at QoS 0, with RETAIN if retained messages are offered.
   void publish_internal(std::string_view topic, std::string_view payload, Turn& turn);
   // Stops accepting connections, publishes wills, sends 0x8B to 5.0 clients, and closes each
-  // connection once its outbox is written. `connection_count` reaches 0 when that is done.
+  // connection once its write buffer is written. `connection_count` reaches 0 when that is done.
   void stop(Turn& turn);
 
   // The following functions return the output of the turn. The caller empties the effects and swaps
-  // the outgoing batches with empty ones. `take_dirty` moves the connections whose outbox has grown
-  // since the last call to `out`, each once; `out` must be empty.
+  // the outgoing batches with empty ones. `take_dirty` moves the connections whose write buffer has
+  // grown since the last call to `out`, each once; `out` must be empty.
   void take_dirty(std::vector<ConnectionIndex>& out);
   [[nodiscard]] Effects& effects();
   [[nodiscard]] std::vector<MailBatch>& outgoing();  // Indexed by thread; its own stays empty.
   // Returns the mail to the shards. The caller posts it after the mail to other fronts.
   [[nodiscard]] records::ShardMail& shard_mail();
-  [[nodiscard]] Outbox& outbox(ConnectionIndex connection);
-  // Returns the bytes in all outboxes, so that the caller can flush before it reads more.
+  [[nodiscard]] WriteBuffer& write_buffer(ConnectionIndex connection);
+  // Returns the bytes in all write buffers, so that the caller can flush before it reads more.
   [[nodiscard]] std::size_t output_bytes() const;
 
   [[nodiscard]] std::size_t connection_count() const;

@@ -58,7 +58,7 @@ struct Front::Parts {
   // Returns true if the peer keeps sending without reading the replies; its input is then not read.
   // Deliveries alone never reach this limit, so a slow subscriber's acks and pings are still read.
   [[nodiscard]] bool output_is_full(const Connection& connection) const {
-    return connection.outbox.size() >=
+    return connection.write_buffer.size() >=
            settings.limits.write_buffer_max + settings.limits.codec.maximum_packet_size;
   }
 

@@ -50,7 +50,7 @@ FrontProbe::FrontProbe(MetricSheet& sheet)
       in_flight_bytes_(
           &sheet.add({kGauge, "godwit_in_flight_bytes",
                       "Bytes of the messages sent to kept sessions and not acknowledged yet."})),
-      outbox_bytes_(
+      write_buffer_bytes_(
           &sheet.add({kGauge, "godwit_outbox_bytes", "Bytes waiting to be written to clients."})),
       alias_bytes_(&sheet.add({kGauge, "godwit_topic_alias_bytes",
                                "Bytes of the topics behind topic aliases, in both directions."})),

@@ -68,7 +68,7 @@ class FrontProbe {
     in_flight_bytes_->add(static_cast<std::int64_t>(bytes_now) -
                           static_cast<std::int64_t>(bytes_before));
   }
-  void outbox_changed(std::int64_t bytes) { outbox_bytes_->add(bytes); }
+  void write_buffer_changed(std::int64_t bytes) { write_buffer_bytes_->add(bytes); }
   void aliases_changed(std::size_t bytes_before, std::size_t bytes_now) {
     alias_bytes_->add(static_cast<std::int64_t>(bytes_now) -
                       static_cast<std::int64_t>(bytes_before));
@@ -92,7 +92,7 @@ class FrontProbe {
 
   [[nodiscard]] std::size_t memory_bytes() const {
     return static_cast<std::size_t>(queued_bytes_->read() + in_flight_bytes_->read() +
-                                    outbox_bytes_->read() + alias_bytes_->read() +
+                                    write_buffer_bytes_->read() + alias_bytes_->read() +
                                     retained_bytes_->read() + retained_read_bytes_->read() +
                                     subscription_bytes_->read() + waiting_fanout_bytes_->read());
   }
@@ -110,7 +110,7 @@ class FrontProbe {
   Metric* queued_messages_;
   Metric* queued_bytes_;
   Metric* in_flight_bytes_;
-  Metric* outbox_bytes_;
+  Metric* write_buffer_bytes_;
   Metric* alias_bytes_;
   Metric* retained_messages_;
   Metric* retained_bytes_;

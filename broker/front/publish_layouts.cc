@@ -96,7 +96,7 @@ void PublishLayouts::send(Wire& wire, Connection& to, const DeliveryFlags& flags
     packet[layout.packet_id_offset] = std::byte(flags.packet_id.value() >> 8U);
     packet[layout.packet_id_offset + 1] = std::byte(flags.packet_id.value() & 0xFFU);
   };
-  if (!share_ && layout.bytes.size() <= Outbox::kContiguousMax) {
+  if (!share_ && layout.bytes.size() <= WriteBuffer::kContiguousMax) {
     patch(wire.append(to, layout.bytes));
     return;
   }

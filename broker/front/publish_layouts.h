@@ -33,9 +33,9 @@ struct DeliveryFlags {
 
 class PublishLayouts {
  public:
-  // Payloads of at least this size are linked into outboxes by reference if several receivers
-  // match. The value must not be lower: head and payload take one outbox chunk each, so the limit
-  // on an outbox's bytes would no longer bound its memory.
+  // Payloads of at least this size are linked into write buffers by reference if several receivers
+  // match. The value must not be lower: head and payload take one write buffer chunk each, so the
+  // limit on a write buffer's bytes would no longer bound its memory.
   static constexpr std::size_t kShareFrom = ChunkSlab::kChunkBytes;
 
   // Starts a new publish, which is borrowed until the next `begin`. `receivers` is the approximate

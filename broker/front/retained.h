@@ -97,7 +97,7 @@ class Retained {
   void cancel(SessionSlot& slot);
   // Cancels the reads of a subscription that has ended.
   void cancel(SessionSlot& slot, std::string_view filter);
-  // Wakes the session's reads when its outbox or queue has shrunk.
+  // Wakes the session's reads when its write buffer or queue has shrunk.
   void room_has_grown(SessionSlot& slot) {
     if (slot.retained_reads != nullptr) {
       wake(slot);

@@ -1,5 +1,5 @@
 // Runs the retained reads that SUBSCRIBEs have started. A session's reads run one after the other,
-// as far as its outbox and queue have room.
+// as far as its write buffer and queue have room.
 #include <algorithm>
 #include <utility>
 
@@ -17,7 +17,7 @@ constexpr std::size_t kSeenLiveEntryBytes = 64;
 constexpr std::size_t kCopiesMax = 16;
 // Limits the slices of all reads in one turn.
 constexpr std::size_t kSlicesMax = 20;
-// A read pauses while the outbox holds this many bytes.
+// A read pauses while the write buffer holds this many bytes.
 constexpr std::size_t kOutputAhead = std::size_t{128} << 10U;
 
 }  // namespace
@@ -224,7 +224,7 @@ void Retained::cancel(SessionSlot& slot, std::string_view filter) {
 bool Retained::has_room(const SessionSlot& slot) const {
   return slot.connection != nullptr && slot.connection->is<Open>() && slot.session.queue.empty() &&
          !(slot.is_durable() && slot.in_shard->takes_retained) &&
-         slot.connection->outbox.size() <
+         slot.connection->write_buffer.size() <
              std::min(kOutputAhead, settings_->limits.write_buffer_max);
 }
 

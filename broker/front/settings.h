@@ -67,9 +67,9 @@ struct FrontSettings {
   routing::ShareStrategy share_strategy = routing::ShareStrategy::kRoundRobin;
   // These limits apply to the whole process; each front enforces its thread's share of them.
   routing::RetainedLimits retained;
-  // The budget for the queues, outboxes, retained messages and subscriptions of the whole process.
-  // A front that exceeds its share refuses CONNECT (0x89), refuses QoS 1 and 2 publishes and new
-  // subscriptions (0x97), and drops QoS 0 messages.
+  // The budget for the queues, write buffers, retained messages and subscriptions of the whole
+  // process. A front that exceeds its share refuses CONNECT (0x89), refuses QoS 1 and 2 publishes
+  // and new subscriptions (0x97), and drops QoS 0 messages.
   std::size_t memory_budget_bytes = std::size_t{2} << 30U;
   // This object outlives the front. If it is null, every owner of a session can log in.
   const access::Logins* logins = nullptr;

@@ -24,7 +24,7 @@ void Wire::send_ack(Connection& connection, mqtt::PacketType type, mqtt::PacketI
 
 void Wire::grew(Connection& connection, std::size_t bytes) {
   output_bytes_ += bytes;
-  probe_->outbox_changed(static_cast<std::int64_t>(bytes));
+  probe_->write_buffer_changed(static_cast<std::int64_t>(bytes));
   if (connection.dirty) {
     return;
   }
@@ -37,7 +37,7 @@ std::byte* Wire::append(Connection& connection, ByteView bytes) {
     unsaid_.assign(bytes.begin(), bytes.end());
     return unsaid_.data();
   }
-  std::byte* const start = connection.outbox.append(slab_, bytes);
+  std::byte* const start = connection.write_buffer.append(slab_, bytes);
   grew(connection, bytes.size());
   return start;
 }
@@ -46,14 +46,14 @@ void Wire::append_shared(Connection& connection, const SharedBytes& bytes, std::
   if (connection.silenced) {
     return;
   }
-  connection.outbox.append_shared(slab_, bytes, offset);
+  connection.write_buffer.append_shared(slab_, bytes, offset);
   grew(connection, bytes.view().size() - offset);
 }
 
 void Wire::written(Connection& connection, std::size_t count) {
-  connection.outbox.written(slab_, count);
+  connection.write_buffer.written(slab_, count);
   output_bytes_ -= count;
-  probe_->outbox_changed(-static_cast<std::int64_t>(count));
+  probe_->write_buffer_changed(-static_cast<std::int64_t>(count));
 }
 
 void Wire::take_back_effects(ConnectionIndex index) {
@@ -67,6 +67,8 @@ void Wire::take_back_effects(ConnectionIndex index) {
   });
 }
 
-void Wire::drop_output(Connection& connection) { written(connection, connection.outbox.size()); }
+void Wire::drop_output(Connection& connection) {
+  written(connection, connection.write_buffer.size());
+}
 
 }  // namespace godwit::front

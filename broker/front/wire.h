@@ -1,4 +1,4 @@
-// The output side of a front. It appends packets to outboxes, keeps the list of connections to
+// The output side of a front. It appends packets to write buffers, keeps the list of connections to
 // flush, and collects effects such as closing a connection.
 //
 // Thread: the front's. Pure.

@@ -91,7 +91,7 @@ bool Closer::settle(front::Turn& turn) {
 
 bool Closer::has_unsent(ConnectionIndex index) {
   const Socket& socket = needs_.sockets.at(index);
-  return !needs_.front.outbox(index).empty() ||
+  return !needs_.front.write_buffer(index).empty() ||
          (socket.stream != nullptr && !socket.stream->unsent().empty());
 }
 

@@ -59,12 +59,12 @@ void Flusher::send(ConnectionIndex index, front::Turn& turn) {
 }
 
 Flusher::Outcome Flusher::send_plain(ConnectionIndex index, front::Turn& turn) {
-  front::Outbox& outbox = needs_.front.outbox(index);
+  front::WriteBuffer& write_buffer = needs_.front.write_buffer(index);
   for (unsigned sends = 0; sends < kSendsMax; ++sends) {
-    if (outbox.empty()) {
+    if (write_buffer.empty()) {
       return Outcome::kAllSent;
     }
-    const std::span<const ByteView> chunks(chunks_.data(), outbox.gather(chunks_));
+    const std::span<const ByteView> chunks(chunks_.data(), write_buffer.gather(chunks_));
     const std::size_t asked = total(chunks);
     const ssize_t taken = write(index, chunks);
     if (taken < 0) {
@@ -78,7 +78,7 @@ Flusher::Outcome Flusher::send_plain(ConnectionIndex index, front::Turn& turn) {
       return Outcome::kWait;
     }
   }
-  return outbox.empty() ? Outcome::kAllSent : Outcome::kWait;
+  return write_buffer.empty() ? Outcome::kAllSent : Outcome::kWait;
 }
 
 Flusher::Outcome Flusher::send_encoded(ConnectionIndex index, front::Turn& turn) {
@@ -87,9 +87,9 @@ Flusher::Outcome Flusher::send_encoded(ConnectionIndex index, front::Turn& turn)
     return before;
   }
   Stream& stream = *needs_.sockets.at(index).stream;
-  front::Outbox& outbox = needs_.front.outbox(index);
-  for (unsigned sends = 0; sends < kSendsMax && !outbox.empty(); ++sends) {
-    const std::span<const ByteView> chunks(chunks_.data(), outbox.gather(chunks_));
+  front::WriteBuffer& write_buffer = needs_.front.write_buffer(index);
+  for (unsigned sends = 0; sends < kSendsMax && !write_buffer.empty(); ++sends) {
+    const std::span<const ByteView> chunks(chunks_.data(), write_buffer.gather(chunks_));
     const std::size_t plain_bytes = total(chunks);
     const ByteView encoded = stream.encode(chunks, needs_.buffers);
     const ssize_t taken = write(index, {&encoded, 1});
@@ -104,7 +104,7 @@ Flusher::Outcome Flusher::send_encoded(ConnectionIndex index, front::Turn& turn)
       return Outcome::kWait;
     }
   }
-  if (!outbox.empty()) {
+  if (!write_buffer.empty()) {
     return Outcome::kWait;
   }
   if (needs_.sockets.at(index).state != SocketState::kClosing) {

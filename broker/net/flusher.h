@@ -1,7 +1,7 @@
 // Writes to sockets: at the end of a turn, every connection that has output gets one send.
 //
 // The thread waits for writability only after a short send. Until the socket is writable, output
-// collects in the outbox, and the front's limits apply.
+// collects in the write buffer, and the front's limits apply.
 //
 // Owner and thread: the I/O thread.
 #pragma once
@@ -50,8 +50,8 @@ class Flusher {
 
   // A write buffer holds 64 chunks of 16 KiB by default.
   static constexpr std::size_t kChunksMax = 64;
-  // Limits consecutive sends to one connection when the front refills its outbox. The rest waits
-  // for the next turn, so that one fast reader of a long queue does not delay the others.
+  // Limits consecutive sends to one connection when the front refills its write buffer. The rest
+  // waits for the next turn, so that one fast reader of a long queue does not delay the others.
   static constexpr unsigned kSendsMax = 4;
 
   void send(front::ConnectionIndex index, front::Turn& turn);

@@ -73,7 +73,7 @@ void Core::flush(Connection& connection) {
     return;
   }
   std::array<ByteView, 8> spans;
-  while (const std::size_t count = front_.outbox(connection.index).gather(spans)) {
+  while (const std::size_t count = front_.write_buffer(connection.index).gather(spans)) {
     std::size_t written = 0;
     for (const ByteView span : std::span(spans).first(count)) {
       connection.ear.hear(span);

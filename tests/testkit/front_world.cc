@@ -185,11 +185,11 @@ std::size_t FrontWorld::connection_count() const {
   return sum;
 }
 
-std::size_t FrontWorld::outbox_bytes() const {
+std::size_t FrontWorld::write_buffer_bytes() const {
   std::size_t sum = 0;
   for (const Thread& thread : threads_) {
     for (const auto& [index, client] : thread.clients) {
-      sum += thread.front->outbox(index).size();
+      sum += thread.front->write_buffer(index).size();
     }
   }
   return sum;

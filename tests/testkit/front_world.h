@@ -113,8 +113,8 @@ class FrontWorld {
   [[nodiscard]] front::Front& front(std::size_t thread) { return *threads_[thread].front; }
   // Open connections of all fronts.
   [[nodiscard]] std::size_t connection_count() const;
-  // Bytes that wait in all outboxes.
-  [[nodiscard]] std::size_t outbox_bytes() const;
+  // Bytes that wait in all write buffers.
+  [[nodiscard]] std::size_t write_buffer_bytes() const;
   // Batches of mail that the fronts have sent each other.
   [[nodiscard]] std::size_t mail_batches() const { return mail_batches_; }
   // The value of a metric over all threads, with one label value or none.

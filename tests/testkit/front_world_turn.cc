@@ -255,7 +255,7 @@ bool FrontWorld::flush(TestClient& client, std::size_t bytes_max, front::Turn& t
   std::size_t sum = 0;
   while (!client.lost_ && sum < bytes_max) {
     std::array<ByteView, 8> spans;
-    const std::size_t count = front.outbox(client.index_).gather(spans);
+    const std::size_t count = front.write_buffer(client.index_).gather(spans);
     std::size_t written = 0;
     for (const ByteView span : std::span(spans).first(count)) {
       const ByteView part = span.first(std::min(span.size(), bytes_max - sum - written));
@@ -269,7 +269,7 @@ bool FrontWorld::flush(TestClient& client, std::size_t bytes_max, front::Turn& t
     front.written(client.index_, written, turn);
   }
   client.parse();
-  client.waits_for_socket_ = !front.outbox(client.index_).empty();
+  client.waits_for_socket_ = !front.write_buffer(client.index_).empty();
   return sum != 0;
 }
 

@@ -139,9 +139,9 @@ void FrontDriver::flush_dirty(Thread& thread) {
 }
 
 void FrontDriver::flush(Thread& thread, ConnectionIndex index) {
-  front::Outbox& outbox = thread.front->outbox(index);
-  while (!outbox.empty()) {
-    const std::span<const ByteView> chunks(chunks_.data(), outbox.gather(chunks_));
+  front::WriteBuffer& write_buffer = thread.front->write_buffer(index);
+  while (!write_buffer.empty()) {
+    const std::span<const ByteView> chunks(chunks_.data(), write_buffer.gather(chunks_));
     std::size_t bytes = 0;
     for (const ByteView chunk : chunks) {
       bytes += chunk.size();

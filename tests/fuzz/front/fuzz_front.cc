@@ -253,8 +253,8 @@ class Player {
   void check() const {
     const auto connections = static_cast<std::int64_t>(world_.connection_count());
     const auto sessions = sessions_.now();
-    const auto outbox_bytes = outbox_bytes_.now();
-    CHECK(outbox_bytes == static_cast<std::int64_t>(world_.outbox_bytes()));
+    const auto write_buffer_bytes = write_buffer_bytes_.now();
+    CHECK(write_buffer_bytes == static_cast<std::int64_t>(world_.write_buffer_bytes()));
     CHECK(connections_.now() <= connections);
     CHECK(sessions >= 0 && subscriptions_.now() >= 0);
     CHECK(subscriptions_.now() <= sessions * 6);
@@ -266,7 +266,7 @@ class Player {
     CHECK(retained_messages_.now() <= 60);
     // Beyond the write buffer: one publish, a slice of retained ones, and answers to what a client
     // has sent without reading, which it pays for with its own bytes.
-    CHECK(outbox_bytes <= connections * 100'000);
+    CHECK(write_buffer_bytes <= connections * 100'000);
   }
 
   void leave() {
@@ -285,7 +285,7 @@ class Player {
   Script script_;
   FrontWorld world_;
   FrontWorld::Reading sessions_ = world_.reading("godwit_sessions");
-  FrontWorld::Reading outbox_bytes_ = world_.reading("godwit_outbox_bytes");
+  FrontWorld::Reading write_buffer_bytes_ = world_.reading("godwit_outbox_bytes");
   FrontWorld::Reading connections_ = world_.reading("godwit_connections");
   FrontWorld::Reading subscriptions_ = world_.reading("godwit_subscriptions");
   FrontWorld::Reading shared_groups_ = world_.reading("godwit_shared_groups");

@@ -256,8 +256,8 @@ TEST(Backpressure, stops_reading_from_a_client_that_does_not_read_the_answers) {
   }
 }
 
-// A payload hung into an outbox costs it two chunks; it has to be worth them, or the bound on the
-// bytes of an outbox says nothing of its memory.
+// A payload hung into a write buffer costs it two chunks; it has to be worth them, or the bound on
+// the bytes of a write buffer says nothing of its memory.
 TEST(Backpressure, counts_about_what_an_outbox_costs) {
   EXPECT_GE(front::PublishLayouts::kShareFrom, sizeof(front::ChunkSlab::Chunk));
 }

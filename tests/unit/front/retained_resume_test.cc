@@ -120,7 +120,7 @@ TEST_P(RetainedResume, read_at_qos_0_comes_to_its_end) {
       client->reads_bytes_max = 20'000;
     }
   }
-  // At most what was in the outbox goes with a connection.
+  // At most what was in the write buffer goes with a connection.
   EXPECT_GT(got.size(), 50);
   EXPECT_TRUE(got.contains("a/99"));  // The last one.
 }

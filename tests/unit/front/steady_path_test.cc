@@ -79,7 +79,7 @@ class SteadyPath : public testing::TestWithParam<int> {
     front_.take_dirty(dirty_);
     for (const ConnectionIndex client : dirty_) {
       std::array<ByteView, 16> chunks;
-      while (const std::size_t count = front_.outbox(client).gather(chunks)) {
+      while (const std::size_t count = front_.write_buffer(client).gather(chunks)) {
         std::size_t bytes = 0;
         for (std::size_t i = 0; i < count; ++i) {
           bytes += chunks[i].size();

@@ -1,8 +1,8 @@
 // The bytes that wait for one connection's socket.
 //
-// An outbox is a chain of chunks from the thread's slab, so an idle connection holds no chunk. A
-// large payload for several receivers is linked into the chain by a counted reference, not copied.
-// `net` reads the chain as an array of spans and reports how much it has written.
+// A write buffer is a chain of chunks from the thread's slab, so an idle connection holds no chunk.
+// A large payload for several receivers is linked into the chain by a counted reference, not
+// copied. `net` reads the chain as an array of spans and reports how much it has written.
 //
 // Thread: the I/O thread of its front. Pure: memory only.
 #pragma once
@@ -17,7 +17,8 @@
 
 namespace godwit::front {
 
-// Immutable bytes that several outboxes of one thread share. The reference count is not atomic.
+// Immutable bytes that several write buffers of one thread share. The reference count is not
+// atomic.
 class SharedBytes {
  public:
   SharedBytes() = default;
@@ -67,11 +68,11 @@ class ChunkSlab {
   std::size_t free_count_ = 0;
 };
 
-class Outbox {
+class WriteBuffer {
  public:
-  Outbox() = default;
-  Outbox(const Outbox&) = delete;
-  Outbox& operator=(const Outbox&) = delete;
+  WriteBuffer() = default;
+  WriteBuffer(const WriteBuffer&) = delete;
+  WriteBuffer& operator=(const WriteBuffer&) = delete;
 
   // `append` copies `bytes` to the end and returns the start of the copy, so that the caller can
   // fill in a packet id. It returns null if the copy is split, which happens only above this size.

@@ -1,4 +1,4 @@
-#include "broker/front/outbox.h"
+#include "broker/front/write_buffer.h"
 
 #include <algorithm>
 #include <cstring>
@@ -63,7 +63,7 @@ void ChunkSlab::give(Chunk* chunk) {
   ++free_count_;
 }
 
-ChunkSlab::Chunk* Outbox::grow(ChunkSlab& slab) {
+ChunkSlab::Chunk* WriteBuffer::grow(ChunkSlab& slab) {
   ChunkSlab::Chunk* chunk = slab.take();
   if (tail_ == nullptr) {
     head_ = chunk;
@@ -74,7 +74,7 @@ ChunkSlab::Chunk* Outbox::grow(ChunkSlab& slab) {
   return chunk;
 }
 
-std::byte* Outbox::append(ChunkSlab& slab, ByteView bytes) {
+std::byte* WriteBuffer::append(ChunkSlab& slab, ByteView bytes) {
   static_assert(kContiguousMax < sizeof(ChunkSlab::Chunk::data));
   size_ += bytes.size();
   ChunkSlab::Chunk* chunk = tail_;
@@ -102,7 +102,7 @@ std::byte* Outbox::append(ChunkSlab& slab, ByteView bytes) {
   }
 }
 
-void Outbox::append_shared(ChunkSlab& slab, const SharedBytes& bytes, std::size_t offset) {
+void WriteBuffer::append_shared(ChunkSlab& slab, const SharedBytes& bytes, std::size_t offset) {
   const std::size_t size = bytes.view().size();
   DCHECK(offset < size);
   ChunkSlab::Chunk* chunk = grow(slab);
@@ -112,7 +112,7 @@ void Outbox::append_shared(ChunkSlab& slab, const SharedBytes& bytes, std::size_
   size_ += size - offset;
 }
 
-std::size_t Outbox::gather(std::span<ByteView> spans) const {
+std::size_t WriteBuffer::gather(std::span<ByteView> spans) const {
   std::size_t count = 0;
   for (const ChunkSlab::Chunk* chunk = head_; chunk != nullptr && count < spans.size();
        chunk = chunk->next) {
@@ -124,7 +124,7 @@ std::size_t Outbox::gather(std::span<ByteView> spans) const {
   return count;
 }
 
-void Outbox::written(ChunkSlab& slab, std::size_t count) {
+void WriteBuffer::written(ChunkSlab& slab, std::size_t count) {
   DCHECK(count <= size_);
   size_ -= count;
   while (head_ != nullptr) {
@@ -140,6 +140,6 @@ void Outbox::written(ChunkSlab& slab, std::size_t count) {
   tail_ = nullptr;
 }
 
-void Outbox::clear(ChunkSlab& slab) { written(slab, size_); }
+void WriteBuffer::clear(ChunkSlab& slab) { written(slab, size_); }
 
 }  // namespace godwit::front
