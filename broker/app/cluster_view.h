@@ -31,9 +31,9 @@ class ClusterView {
   // Thread: any.
   [[nodiscard]] std::vector<admin::ClusterNode> nodes() const;
   // Sets the number of clients connected to this node. The other nodes learn it by gossip.
-  void has_clients(std::uint64_t count) { clients_ = count; }
+  void set_client_count(std::uint64_t count) { clients_ = count; }
   // Sets whether this node's disk is nearly full. The other nodes learn it by gossip.
-  void lacks_space(bool lacks) { lacks_space_ = lacks; }
+  void set_lacks_space(bool lacks) { lacks_space_ = lacks; }
   // Returns whether no majority has the disk space to store published messages (Gossip).
   [[nodiscard]] bool is_full() const { return is_full_; }
   // Returns whether the other nodes could store what this node refuses for lack of space (Gossip).

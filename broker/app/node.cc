@@ -274,8 +274,8 @@ void Node::build_service() {
     if (store_ != nullptr) {
       ClusterView& cluster = shards_->cluster();
       store_->look(cluster.is_full());
-      cluster.lacks_space(store_->lacks_space());
-      cluster.has_clients(connection_limit_.taken());
+      cluster.set_lacks_space(store_->lacks_space());
+      cluster.set_client_count(connection_limit_.taken());
       shards_->watch().report();
     }
     keep_progress();

@@ -112,7 +112,7 @@ bool Front::wants_input(ConnectionIndex index) const {
           !parts_->output_is_full(connection));
 }
 
-void Front::has_unread(ConnectionIndex index, const Turn& turn) {
+void Front::note_unread(ConnectionIndex index, const Turn& turn) {
   if (wants_input(index)) {
     parts_->connections.at(index).last_packet = turn.now;
   }

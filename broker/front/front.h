@@ -80,7 +80,7 @@ class Front {
   // the received bytes even if the peer has gone.
   [[nodiscard]] bool waits_for_turn(ConnectionIndex connection) const;
   // Reports input that cannot be read now, so that the peer does not count as idle.
-  void has_unread(ConnectionIndex connection, const Turn& turn);
+  void note_unread(ConnectionIndex connection, const Turn& turn);
   // `count` bytes of the write buffer have been written to the socket.
   void written(ConnectionIndex connection, std::size_t count, Turn& turn);
   // Reports that the peer has closed or the socket has failed. The call is not allowed after

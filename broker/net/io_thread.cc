@@ -163,7 +163,7 @@ void IoThread::handle_readable(ConnectionIndex index, bool hung_up, front::Turn&
       break;
   }
   if (stalled_) {
-    needs_.front.has_unread(index, turn);
+    needs_.front.note_unread(index, turn);
     return;
   }
   const bool stream_full =
@@ -238,7 +238,7 @@ void IoThread::flush_answer_of_stream(ConnectionIndex index, front::Turn& turn) 
 bool IoThread::resume_held_back(front::Turn& turn) {
   if (stalled_) {
     std::ranges::for_each(resumable_,
-                          [&](ConnectionIndex one) { needs_.front.has_unread(one, turn); });
+                          [&](ConnectionIndex one) { needs_.front.note_unread(one, turn); });
   }
   if (stalled_ || resumable_.empty()) {
     return false;

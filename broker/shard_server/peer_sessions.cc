@@ -54,7 +54,7 @@ void PeerSessions::Partner::begin_anew() {
   untold_bytes = 0;
 }
 
-void PeerSessions::Partner::has_read(std::uint64_t last) {
+void PeerSessions::Partner::confirm_up_to(std::uint64_t last) {
   while (!unread.empty() && unread.front().number <= last) {
     unread_bytes -= unread.front().bytes;
     unread.pop_front();
@@ -149,7 +149,7 @@ PeerSessions::Heard PeerSessions::hear(NodeId from, const PeerBatch& peer_batch,
   const bool was_heard = partner.is_heard;
   if (peer_batch.to == self_ && peer_batch.hears == partner.ours) {
     partner.is_heard = true;
-    partner.has_read(peer_batch.has_read);
+    partner.confirm_up_to(peer_batch.has_read);
   } else {
     partner.begin_anew();
   }

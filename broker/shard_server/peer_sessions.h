@@ -108,7 +108,7 @@ class PeerSessions {
 
     [[nodiscard]] bool has_news() const { return !unsent.empty() || !draft.empty(); }
     void begin_anew();
-    void has_read(std::uint64_t last);
+    void confirm_up_to(std::uint64_t last);
   };
 
   // Returns null if too many bytes are in flight to that node or the peer session is not open.

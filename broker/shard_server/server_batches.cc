@@ -101,7 +101,7 @@ void ShardServer::read_as_owner(NodeId from, records::PeerBatch& peer_batch) {
     }
     leases_.knows(lease.shard, replica(lease.shard).applied());  // The next entry may be far off.
     if (shard_client->second.leader() == from) {
-      shard_client->second.is_attached(lease.attachment, answers_);
+      shard_client->second.set_attachment(lease.attachment, answers_);
     }
   }
   for (const records::AttachReply& attach_reply : peer_batch.attach_replies) {
@@ -290,7 +290,7 @@ void ShardServer::ask_own_replicas() {
 void ShardServer::ask(ShardReplica& replica, Request request, NodeId asker) {
   Answers answers;
   if (std::holds_alternative<records::Open>(request.command)) {
-    replica.has_lease(has_lease(replica.shard().id()));
+    replica.set_has_lease(has_lease(replica.shard().id()));
   }
   replica.request(std::move(request), answers, asker);
   hand_on(answers);
@@ -301,7 +301,7 @@ void ShardServer::admit(ShardReplica& replica) {
     return;
   }
   Answers answers;
-  replica.has_lease(has_lease(replica.shard().id()));
+  replica.set_has_lease(has_lease(replica.shard().id()));
   replica.admit([&](NodeId node) { return node == identity_.node || peer_sessions_.is_open(node); },
                 ports_.clock.now(), answers);
   hand_on(answers);
@@ -451,7 +451,7 @@ void ShardServer::attach_reply(ShardId shard, ShardReplica& replica,
   if (attached_process->node == identity_.node) {
     // Reset the shard client first if the attachment has changed. Otherwise it would ignore the
     // welcome and wait for the answer to a new attach request, which a node never sends to itself.
-    shard_clients_.at(shard).is_attached(attach_reply.attachment, answers_);
+    shard_clients_.at(shard).set_attachment(attach_reply.attachment, answers_);
     shard_clients_.at(shard).take_attach_reply(attach_reply, answers_);
     registered = shard_clients_.at(shard).registered();
   } else {

@@ -117,13 +117,13 @@ void ShardClient::take_attach_reply(const records::AttachReply& attach_reply, An
   // Two attach requests get two welcomes. If the attachment differs, requests under the first one
   // fail.
   const bool is_first = attachment_ == records::Attachment();
-  is_attached(attach_reply.attachment, answers);
+  set_attachment(attach_reply.attachment, answers);
   if (is_first) {
     attachment_ = attach_reply.attachment;
   }
 }
 
-void ShardClient::is_attached(records::Attachment attachment, Answers& answers) {
+void ShardClient::set_attachment(records::Attachment attachment, Answers& answers) {
   if (attachment_ != records::Attachment() && attachment_ != attachment &&
       !planted(Mutant::kKeepsOldAttachment)) {
     attach_again(answers);

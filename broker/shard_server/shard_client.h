@@ -40,7 +40,7 @@ class ShardClient {
   void attach_again_if_late(Instant now, Answers& answers);
   void take_attach_reply(const records::AttachReply& attach_reply, Answers& answers);
   // Takes the attachment that the leader reports for this process; 0 means that it has ended.
-  void is_attached(records::Attachment attachment, Answers& answers);
+  void set_attachment(records::Attachment attachment, Answers& answers);
   // Notes that the leader has answered a batch of the lane.
   void lane_answered() { batches_out_ -= batches_out_ > 0 ? 1 : 0; }
   // Takes the leader's Done or Refused, which carries the token that this shard client assigned.

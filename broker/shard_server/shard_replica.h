@@ -110,9 +110,9 @@ class ShardReplica {
   // Takes a request from node `asker`, or directly from a front of this process if `asker` is 0.
   void request(Request request, Answers& answers, NodeId asker = {});
   // Sets whether there is memory for another persistent session.
-  void has_room(bool has_room) { has_room_ = has_room; }
+  void set_has_room(bool has_room) { has_room_ = has_room; }
   // Sets whether the Raft lease holds, so that no other node can lead. Call it before each Open.
-  void has_lease(bool has_lease) { has_lease_ = has_lease; }
+  void set_has_lease(bool has_lease) { has_lease_ = has_lease; }
   // `logins` must outlive the shard replica's work. Without it, every owner of a session can log
   // in.
   void use(const access::Logins* logins) { logins_ = logins; }

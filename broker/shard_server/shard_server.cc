@@ -240,7 +240,7 @@ void ShardServer::count_holdings() {
   const bool has_room = static_cast<std::size_t>(all.session_bytes) < limits_.session_bytes_max;
   if (std::exchange(has_room_, has_room) != has_room) {
     for (const auto& [shard, replica] : replicas_) {
-      replica->has_room(has_room);
+      replica->set_has_room(has_room);
     }
   }
 }

@@ -141,8 +141,8 @@ class ShardServer final : private replica::Transport,
   [[nodiscard]] const Probe& probe() const { return probe_; }
   // These two set what other nodes learn by gossip: the number of clients of this process, and
   // whether its disk is nearly full.
-  void has_clients(std::uint64_t count) { clients_ = count; }
-  void lacks_space(bool lacks) { lacks_space_ = lacks; }
+  void set_client_count(std::uint64_t count) { clients_ = count; }
+  void set_lacks_space(bool lacks) { lacks_space_ = lacks; }
   // Returns the status of all nodes, as far as it is known here.
   [[nodiscard]] const Gossip& gossip() const { return gossip_; }
   // Returns whether clients of this node can have sessions in every shard.

@@ -54,7 +54,7 @@ void IncomingStream::read() {
   stream_.Read(&incoming_, read_.tag());
 }
 
-void IncomingStream::has_read(bool ok) {
+void IncomingStream::on_read(bool ok) {
   reading_ = false;
   if (!ok || state_ == State::kClosing) {
     close();
@@ -171,7 +171,7 @@ void IncomingStream::write(Bytes message) {
   stream_.Write(to_buffer(std::move(message)), written_.tag());
 }
 
-void IncomingStream::has_written(bool ok) {
+void IncomingStream::on_written(bool ok) {
   writing_ = false;
   if (!ok) {
     close();

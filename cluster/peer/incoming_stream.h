@@ -47,8 +47,8 @@ class IncomingStream {
   enum class State : std::uint8_t { kWaiting, kGreeting, kOpen, kClosing, kOver };
 
   void was_called(bool ok);
-  void has_read(bool ok);
-  void has_written(bool ok);
+  void on_read(bool ok);
+  void on_written(bool ok);
   void was_cancelled(bool ok);
   void finished(bool ok);
 
@@ -74,8 +74,8 @@ class IncomingStream {
   grpc::ByteBuffer incoming_;
 
   EventOf<IncomingStream, &IncomingStream::was_called> called_{*this};
-  EventOf<IncomingStream, &IncomingStream::has_read> read_{*this};
-  EventOf<IncomingStream, &IncomingStream::has_written> written_{*this};
+  EventOf<IncomingStream, &IncomingStream::on_read> read_{*this};
+  EventOf<IncomingStream, &IncomingStream::on_written> written_{*this};
   EventOf<IncomingStream, &IncomingStream::was_cancelled> cancelled_{*this};
   EventOf<IncomingStream, &IncomingStream::finished> finished_{*this};
 

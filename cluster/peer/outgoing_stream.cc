@@ -80,7 +80,7 @@ void OutgoingStream::started(bool ok) {
   stream_->Read(&incoming_, read_.tag());
 }
 
-void OutgoingStream::has_read(bool ok) {
+void OutgoingStream::on_read(bool ok) {
   reading_ = false;
   if (!ok || state_ == State::kClosing) {
     // The call is not cancelled here: the other node may have sent its reason for ending it.
@@ -125,10 +125,10 @@ Result<void, Refusal> OutgoingStream::take(ByteView message) {
   return confirmed;
 }
 
-void OutgoingStream::has_written(bool ok) {
+void OutgoingStream::on_written(bool ok) {
   writing_ = false;
   if (!ok || state_ == State::kClosing) {
-    // The read tells more about the cause than a failed write, so has_read() ends the stream.
+    // The read tells more about the cause than a failed write, so on_read() ends the stream.
     finish_if_idle();
     return;
   }

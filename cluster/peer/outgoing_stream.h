@@ -54,8 +54,8 @@ class OutgoingStream {
   enum class State : std::uint8_t { kCalling, kGreeting, kOpen, kClosing, kOver };
 
   void started(bool ok);
-  void has_read(bool ok);
-  void has_written(bool ok);
+  void on_read(bool ok);
+  void on_written(bool ok);
   void finished(bool ok);
 
   [[nodiscard]] Result<void, Refusal> take(ByteView message);
@@ -75,8 +75,8 @@ class OutgoingStream {
   grpc::ByteBuffer incoming_;
 
   EventOf<OutgoingStream, &OutgoingStream::started> started_{*this};
-  EventOf<OutgoingStream, &OutgoingStream::has_read> read_{*this};
-  EventOf<OutgoingStream, &OutgoingStream::has_written> written_{*this};
+  EventOf<OutgoingStream, &OutgoingStream::on_read> read_{*this};
+  EventOf<OutgoingStream, &OutgoingStream::on_written> written_{*this};
   EventOf<OutgoingStream, &OutgoingStream::finished> finished_{*this};
 
   State state_ = State::kCalling;

@@ -82,7 +82,7 @@ void PeerThread::stop() {
 
 // The alarm is set in the past: gRPC rounds up to whole milliseconds and would otherwise wait.
 void PeerThread::wake() {
-  bell_.Set(queue_.get(), gpr_inf_past(GPR_CLOCK_MONOTONIC), has_mail_.tag());
+  bell_.Set(queue_.get(), gpr_inf_past(GPR_CLOCK_MONOTONIC), mail_event_.tag());
 }
 
 void PeerThread::run() {
@@ -150,7 +150,7 @@ void PeerThread::sweep() {
 
 // --- mail ----------------------------------------------------------------------------------------
 
-void PeerThread::has_mail(bool /*ok*/) {
+void PeerThread::on_mail(bool /*ok*/) {
   bell_pending_ = false;
   server_is_down_ = stopping_ && !quiet_;
   common_->something_over |= stopping_;

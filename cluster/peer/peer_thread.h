@@ -62,7 +62,7 @@ class PeerThread final : public Waker, public IncomingStream::Owner {
   PeerThread() = default;
 
   void wake() override;
-  void has_mail(bool ok);
+  void on_mail(bool ok);
   void run();
   void take_mail();
   void take(Send& send);
@@ -86,7 +86,7 @@ class PeerThread final : public Waker, public IncomingStream::Owner {
 
   int port_ = 0;
   grpc::Alarm bell_;
-  EventOf<PeerThread, &PeerThread::has_mail> has_mail_{*this};
+  EventOf<PeerThread, &PeerThread::on_mail> mail_event_{*this};
   Mailbox<Mail> mailbox_{kMailItemsMax, *this};
   std::atomic<std::size_t> mail_bytes_ = 0;
   std::vector<Mail> mail_;
