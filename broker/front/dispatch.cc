@@ -20,7 +20,7 @@ void on_connect(Parts& parts, Connection& connection, const mqtt::Frame& frame, 
 }
 
 void on_publish(Parts& parts, Connection& connection, const mqtt::Frame& frame, Instant now) {
-  parts.publish_flow.publish(connection, frame, now);
+  parts.publish_flow.receive(connection, frame, now);
 }
 
 void on_acknowledge(Parts& parts, Connection& connection, const mqtt::Frame& frame, Instant now) {

@@ -7,7 +7,7 @@
 
 namespace godwit::front {
 
-FanoutResult Fanout::publish(const mqtt::Publish& publish, const PublishSource& source) {
+FanoutResult Fanout::distribute(const mqtt::Publish& publish, const PublishSource& source) {
   records::GroupList named;
   const bool is_for_others =
       publish.retain || !needs_.routes.empty() || !needs_.leases.knows_all_routes(source.received);
@@ -187,7 +187,7 @@ bool Fanout::hand_to_shards(const mqtt::Publish& publish, const mqtt::Publish* r
       waits->pending_acks->fanout = pending_ack;
     }
   }
-  needs_.shards.publish(publish, from, pending_ack);
+  needs_.shards.send(publish, from, pending_ack);
   return pending_ack != 0;
 }
 

@@ -83,7 +83,7 @@ class Fanout {
 
   // Sends a publish that has entered the broker on this front to local subscribers, other fronts
   // and shards, and to the retained store if RETAIN is set.
-  FanoutResult publish(const mqtt::Publish& publish, const PublishSource& source);
+  FanoutResult distribute(const mqtt::Publish& publish, const PublishSource& source);
   // Returns the destinations of a publish, for callers that send it through a shard's lane (P-3).
   [[nodiscard]] records::Destinations destinations(const mqtt::Publish& publish,
                                                    const PublishSource& source);

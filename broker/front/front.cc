@@ -281,8 +281,8 @@ void Front::publish_internal(std::string_view topic, std::string_view payload, T
   publish.topic = mqtt::TopicName::from_checked(topic);
   publish.payload = as_bytes(payload);
   publish.retain = parts_->settings.offers.retained_messages;
-  parts_->fanout.publish(publish,
-                         {.tenant = TenantId(0), .received = turn.now, .is_in_shards = true});
+  parts_->fanout.distribute(publish,
+                            {.tenant = TenantId(0), .received = turn.now, .is_in_shards = true});
   parts_->take_own_mail(turn.now);
 }
 

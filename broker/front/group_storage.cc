@@ -276,7 +276,7 @@ void GroupStorage::assign(std::uint64_t group, mqtt::PacketId packet_id,
 
 void GroupStorage::put(std::uint64_t group, TenantId tenant, const mqtt::Publish& publish,
                        std::uint32_t publisher) {
-  link_->publish(
+  link_->enqueue(
       shard_of(group, *settings_),
       records::for_group_only(to_record(publish, tenant, publisher), records::GroupId(group)), {});
 }

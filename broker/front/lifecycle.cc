@@ -372,7 +372,7 @@ void Lifecycle::publish_all_wills(Instant now) {
     // A session that outlives the process keeps its will delay (MQTT-3.1.3-9).
     if (its->will->delay_seconds == 0 || !slot.session.is_persistent()) {
       // This reaches connected subscribers. The others get the will from the session's shard.
-      publish(slot, *its->will->message, now, true);
+      distribute_will(slot, *its->will->message, now, true);
     }
   });
 }
@@ -382,11 +382,11 @@ void Lifecycle::publish_will(SessionSlot& slot, Instant now) {
   const ArmedWill will = std::move(*slot.will);
   slot.will.reset();
   slot.will_due = kNever;
-  publish(slot, *will.message, now, false);
+  distribute_will(slot, *will.message, now, false);
 }
 
-void Lifecycle::publish(SessionSlot& slot, const mqtt::Message& will, Instant now,
-                        bool is_in_shards) {
+void Lifecycle::distribute_will(SessionSlot& slot, const mqtt::Message& will, Instant now,
+                                bool is_in_shards) {
   const mqtt::Publish publish = mqtt::to_publish(will, will.received());
   // E-021: the will is authorized again, because the rules may have changed since CONNECT.
   if (!needs_.policy.authorize(slot.session.subject(), access::Action::kPublish, publish.topic)) {
@@ -396,10 +396,10 @@ void Lifecycle::publish(SessionSlot& slot, const mqtt::Message& will, Instant no
   if (!is_in_shards) {  // Otherwise the will is counted when its shard has it published.
     needs_.probe.will_published();
   }
-  needs_.fanout.publish(publish, {.tenant = slot.session.key.tenant,
-                                  .publisher = &slot,
-                                  .received = now,
-                                  .is_in_shards = is_in_shards});
+  needs_.fanout.distribute(publish, {.tenant = slot.session.key.tenant,
+                                     .publisher = &slot,
+                                     .received = now,
+                                     .is_in_shards = is_in_shards});
 }
 
 }  // namespace godwit::front

@@ -113,7 +113,8 @@ class Lifecycle {
   void close_in_shard(SessionSlot& slot);
   void publish_will(SessionSlot& slot, Instant now);
   // `is_in_shards` has the same meaning as in PublishSource.
-  void publish(SessionSlot& slot, const mqtt::Message& will, Instant now, bool is_in_shards);
+  void distribute_will(SessionSlot& slot, const mqtt::Message& will, Instant now,
+                       bool is_in_shards);
   void log_disconnect(const Connection& connection, mqtt::ReasonCode reason,
                       std::string_view explanation = {}) const;
   void finish(Connection& connection, mqtt::ReasonCode reason);

@@ -25,7 +25,7 @@ ReasonCode check_offers(const Offers& offers, const mqtt::Publish& publish) {
 
 }  // namespace
 
-void PublishFlow::publish(Connection& connection, const mqtt::Frame& frame, Instant now) {
+void PublishFlow::receive(Connection& connection, const mqtt::Frame& frame, Instant now) {
   auto packet =
       mqtt::decode_publish(frame, decode_context(connection, needs_.settings.limits.codec));
   if (!packet) {
@@ -76,16 +76,16 @@ void PublishFlow::publish(Connection& connection, const mqtt::Frame& frame, Inst
   }
 
   const FanoutResult result =
-      needs_.fanout.publish(*packet, {.tenant = slot.session.key.tenant,
-                                      .publisher = &slot,
-                                      .frame = has_alias ? nullptr : &frame,
-                                      .frame_version = connection.version,
-                                      .received = now,
-                                      .ticket = {.whom = FanoutTicket::For::kClient,
-                                                 .connection = connection.id,
-                                                 .qos = packet->qos,
-                                                 .packet_id = packet->packet_id},
-                                      .has_place = has_place});
+      needs_.fanout.distribute(*packet, {.tenant = slot.session.key.tenant,
+                                         .publisher = &slot,
+                                         .frame = has_alias ? nullptr : &frame,
+                                         .frame_version = connection.version,
+                                         .received = now,
+                                         .ticket = {.whom = FanoutTicket::For::kClient,
+                                                    .connection = connection.id,
+                                                    .qos = packet->qos,
+                                                    .packet_id = packet->packet_id},
+                                         .has_place = has_place});
   needs_.shards.hold_back_if_much(connection, *packet);
   connection.fanning_out = !result.done;
   if (result.done && !result.has_pending_ack) {

@@ -30,7 +30,7 @@ class PublishFlow {
   };
   explicit PublishFlow(const Needs& needs) : needs_(needs) {}
 
-  void publish(Connection& connection, const mqtt::Frame& frame, Instant now);
+  void receive(Connection& connection, const mqtt::Frame& frame, Instant now);
   // Called when a publish that took several turns has reached all its receivers.
   void fanned_out(const FanoutTicket& ticket);
   // Handles PUBACK, PUBREC and PUBCOMP for messages to this client, and PUBREL for its publishes.

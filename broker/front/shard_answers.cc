@@ -231,16 +231,16 @@ bool hand_out(Parts& parts, const records::ForNode& message, Instant published, 
   }
   publish.retain = publish.retain && !planted(Mutant::kForgetsRetainFlag);
   const FanoutResult result =
-      parts.fanout.publish(publish, {.tenant = record.tenant,
-                                     .publisher_hash = publisher,
-                                     .received = now,
-                                     // A client that has connected since may have read an older
-                                     // retained message.
-                                     .published = publish.retain ? kNever : published,
-                                     .ticket = {.whom = FanoutTicket::For::kShard},
-                                     .is_in_shards = true,
-                                     .named = &record.groups,
-                                     .is_for_groups = !parts.link.is_clustered()});
+      parts.fanout.distribute(publish, {.tenant = record.tenant,
+                                        .publisher_hash = publisher,
+                                        .received = now,
+                                        // A client that has connected since may have read an older
+                                        // retained message.
+                                        .published = publish.retain ? kNever : published,
+                                        .ticket = {.whom = FanoutTicket::For::kShard},
+                                        .is_in_shards = true,
+                                        .named = &record.groups,
+                                        .is_for_groups = !parts.link.is_clustered()});
   if (result.done) {
     confirm(parts, message);
   }

@@ -37,7 +37,7 @@ void ShardLink::tell_nodes(TenantId tenant, std::string_view filter, mqtt::Qos g
   }
 }
 
-void ShardLink::publish(ShardId shard, std::string record, ShardWaiter waiter) {
+void ShardLink::enqueue(ShardId shard, std::string record, ShardWaiter waiter) {
   mail_.publishes.push_back({settings_->self, shard, token_of(waiter), std::move(record)});
 }
 

@@ -26,8 +26,8 @@ std::uint32_t ShardPublisher::answers(const mqtt::Publish& publish, const Source
   return static_cast<std::uint32_t>(source.shards.size()) + (source.retained != nullptr ? 1U : 0U);
 }
 
-void ShardPublisher::publish(const mqtt::Publish& publish, const Source& source,
-                             std::uint64_t pending_ack) {
+void ShardPublisher::send(const mqtt::Publish& publish, const Source& source,
+                          std::uint64_t pending_ack) {
   if (!link_->exists()) {
     return;
   }
@@ -53,7 +53,7 @@ void ShardPublisher::publish(const mqtt::Publish& publish, const Source& source,
     if (!groups.empty()) {
       its = records::with_groups(its, records::GroupList(groups));
     }
-    link_->publish(shard, std::move(its), waiter);
+    link_->enqueue(shard, std::move(its), waiter);
   }
 }
 
@@ -71,7 +71,7 @@ void ShardPublisher::outdate(TenantId tenant, const mqtt::TopicName& topic) {
 
 void ShardPublisher::store_retained(const mqtt::Publish& publish, const Source& source,
                                     const std::string& record, ShardWaiter waiter) {
-  link_->publish(shard_of(source.tenant, publish.topic), records::to_retain(record),
+  link_->enqueue(shard_of(source.tenant, publish.topic), records::to_retain(record),
                  link_->is_clustered() ? until_stored(waiter, source.routed) : waiter);
 }
 
@@ -113,7 +113,7 @@ void ShardPublisher::store_newest(const mqtt::Publish& publish, const Source& so
   by_number_.emplace(storing.number, name);
   storing.bytes = record.size();
   keeping_bytes_ += record.size() + listed_bytes(name);
-  link_->publish(storing.shard, std::move(record),
+  link_->enqueue(storing.shard, std::move(record),
                  {ShardWaiter::Kind::kNewestStored, storing.number});
 }
 
@@ -141,7 +141,7 @@ void ShardPublisher::stored(std::uint64_t number) {
     storing_.erase(at);
     by_number_.erase(name);
   } else {
-    link_->publish(storing.shard, std::exchange(storing.newest, {}),
+    link_->enqueue(storing.shard, std::exchange(storing.newest, {}),
                    {ShardWaiter::Kind::kNewestStored, number});
   }
   if (link_->is_clustered()) {

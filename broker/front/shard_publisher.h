@@ -54,7 +54,7 @@ class ShardPublisher {
   // Returns how many replies a publish needs before it may be acknowledged.
   [[nodiscard]] std::uint32_t answers(const mqtt::Publish& publish, const Source& source) const;
   // Sends the publish to its shards. Each reply counts towards `pending_ack`, unless that is 0.
-  void publish(const mqtt::Publish& publish, const Source& source, std::uint64_t pending_ack);
+  void send(const mqtt::Publish& publish, const Source& source, std::uint64_t pending_ack);
   // Sends the publish to the clients connected to `nodes`, at most once and without a reply.
   void publish_to_nodes(const mqtt::Publish& publish, const Source& source,
                         const std::vector<NodeId>& nodes);

@@ -147,7 +147,7 @@ class Shard {
   void limit_expiry(std::uint32_t seconds_max);
   void end_attachment(records::Attachment attachment);
   // `message` is the decoded `record`.
-  void publish(ByteView record, const records::MessageRecord& message);
+  void apply_publish(ByteView record, const records::MessageRecord& message);
   // Notes a live message while retained messages are read for the session, so that the older
   // retained message of its topic is left out.
   static void note_live(const records::MessageRecord& message, DurableSession& session);

@@ -68,7 +68,7 @@ void Shard::pass_on(const MessageRecord& message, ShardId to, bool later) {
   if (to == setup_.shard && !later) {
     // Decode the copy: the bytes behind `message` may be freed while other sessions get it.
     BigEndianReader reader(record);
-    publish(record, records::take_record(reader).value());
+    apply_publish(record, records::take_record(reader).value());
     return;
   }
   tell(OutboxAdded{

@@ -33,7 +33,7 @@ void Shard::operator()(const records::PublishBatch& batch) {
     }
     // A message that was accepted before is only acknowledged, not published again (P-2).
     if (sequence >= expected || planted(Mutant::kPublishesRepeats)) {
-      publish(rest.first(rest.size() - messages.left()), *message);
+      apply_publish(rest.first(rest.size() - messages.left()), *message);
     }
     sequence = records::after(sequence);
   }
@@ -51,7 +51,7 @@ std::optional<MessageRecord> Shard::take_message(BigEndianReader& from) {
   return *std::move(message);
 }
 
-void Shard::publish(ByteView record, const MessageRecord& message) {
+void Shard::apply_publish(ByteView record, const MessageRecord& message) {
   if (message.to_retain) {
     store_retained(record, message);
     return;
@@ -168,7 +168,7 @@ void Shard::send(const records::Destinations& destinations, const records::Outbo
     }
     BigEndianReader reader(as_bytes(copy.message));
     if (const auto message = take_message(reader)) {
-      publish(as_bytes(copy.message), *message);
+      apply_publish(as_bytes(copy.message), *message);
     }
   };
   const auto naming = [&](records::GroupList groups) {

@@ -127,7 +127,7 @@ void ShardReplica::propose(records::Command command) {
   waiting_.push_back({.command = std::move(command)});
 }
 
-void ShardReplica::publish(Publish publish, Answers& answers) {
+void ShardReplica::append_to_lane(Publish publish, Answers& answers) {
   if ((!leads_ && !follows_) || lane_.is_lost()) {
     answers.tell(publish.from, Refused{publish.token, Refusal::kUnavailable});
   } else if (publish.record.size() > limits_.record_bytes_max) {

@@ -124,7 +124,7 @@ class ShardReplica {
   // that matter, so the flag also stays off until every other node has reported its version.
   void count_late_acks(bool counts) { counts_late_acks_ = counts; }
   // Adds a publish to the lane of this process, whichever node leads.
-  void publish(Publish publish, Answers& answers);
+  void append_to_lane(Publish publish, Answers& answers);
   // Queues a command for the log. No requester waits for a reply.
   void propose(records::Command command);
   // Queues a batch from the lane of another shard or process. LaneTaken reports the result.

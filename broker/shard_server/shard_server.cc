@@ -124,7 +124,7 @@ void ShardServer::met(NodeId node, bool knows_verdicts) {
 
 void ShardServer::take(records::ShardMail& mail) {
   for (Publish& one : mail.publishes) {
-    publish(std::move(one));
+    submit(std::move(one));
   }
   for (const records::NodePublish& message : mail.node_publishes) {
     bring(message);
@@ -181,9 +181,9 @@ void ShardServer::request(Request request) {
   }
 }
 
-void ShardServer::publish(Publish publish) {
+void ShardServer::submit(Publish publish) {
   ShardReplica& to = replica(publish.shard);
-  to.publish(std::move(publish), answers_);
+  to.append_to_lane(std::move(publish), answers_);
 }
 
 void ShardServer::finish(const Finished& finished) {

@@ -84,7 +84,7 @@ class ShardServer final : private replica::Transport,
   // Takes all the mail of one turn of a front, and clears `mail` for reuse.
   void take(records::ShardMail& mail);
   void request(Request request);
-  void publish(Publish publish);
+  void submit(Publish publish);
   // Notes that a front knows these routes.
   void heard(const records::RoutesTold& routes);
   void finish(const Finished& finished);

@@ -144,7 +144,7 @@ void Client::send_qos1(ShardServer& server, Message message) {
     const Token token(++tokens_);
     ++waiting->shards;
     published_[token] = waiting;
-    server.publish({thread_, shard, token, std::move(copy)});
+    server.submit({thread_, shard, token, std::move(copy)});
   };
   if (!waiting->message.payload.empty()) {
     for (const ShardId shard : around_.routes.shards_of(waiting->message.topic)) {
