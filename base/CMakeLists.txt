@@ -1,7 +1,14 @@
 add_room(base
-  SOURCES base64.cc check.cc crc32c.cc huge_pages.cc log.cc runner.cc siphash.cc timer_wheel.cc
-          plain_text.cc
-  HEADERS base64.h big_endian.h bytes.h check.h compact_text.h crc32c.h fifo.h growing_blocks.h hex.h huge_pages.h ids.h log.h mailbox.h metrics.h mutant.h random.h result.h runner.h siphash.h
-          plain_text.h
-          strong_id.h thin_vector.h time.h timer_wheel.h
+  SOURCES check.cc
+          containers/huge_pages.cc containers/timer_wheel.cc
+          encoding/base64.cc encoding/crc32c.cc encoding/plain_text.cc encoding/siphash.cc
+          telemetry/log.cc
+          threads/runner.cc
+  HEADERS bytes.h check.h ids.h mutant.h random.h result.h strong_id.h time.h
+          containers/compact_text.h containers/fifo.h containers/growing_blocks.h
+          containers/huge_pages.h containers/thin_vector.h containers/timer_wheel.h
+          encoding/base64.h encoding/big_endian.h encoding/crc32c.h encoding/hex.h
+          encoding/plain_text.h encoding/siphash.h
+          telemetry/log.h telemetry/metrics.h
+          threads/mailbox.h threads/runner.h
   PUBLIC_PACKAGES Threads::Threads)

@@ -1,7 +1,7 @@
 #include "storage/seal.h"
 
-#include "base/big_endian.h"
-#include "base/crc32c.h"
+#include "base/encoding/big_endian.h"
+#include "base/encoding/crc32c.h"
 
 namespace godwit::storage {
 

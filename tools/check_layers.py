@@ -74,19 +74,19 @@ EVERYWHERE_IN_SOURCES = ("fmt",)
 
 # Headers of the system that a pure room must not see, and what to use instead.
 IMPURE_HEADERS = {
-    "thread": "base/runner.h",
-    "mutex": "base/mailbox.h",
-    "shared_mutex": "base/mailbox.h",
-    "condition_variable": "base/mailbox.h",
-    "future": "base/mailbox.h",
-    "semaphore": "base/mailbox.h",
-    "latch": "base/mailbox.h",
-    "barrier": "base/mailbox.h",
-    "stop_token": "base/runner.h",
+    "thread": "base/threads/runner.h",
+    "mutex": "base/threads/mailbox.h",
+    "shared_mutex": "base/threads/mailbox.h",
+    "condition_variable": "base/threads/mailbox.h",
+    "future": "base/threads/mailbox.h",
+    "semaphore": "base/threads/mailbox.h",
+    "latch": "base/threads/mailbox.h",
+    "barrier": "base/threads/mailbox.h",
+    "stop_token": "base/threads/runner.h",
     "random": "the Random port of base",
     "fstream": "a port",
     "filesystem": "a port",
-    "iostream": "base/log.h",
+    "iostream": "base/telemetry/log.h",
     "ctime": "the Clock port of base",
     "csignal": "broker/app",
 }
@@ -97,17 +97,17 @@ IMPURE_SYSTEM_HEADER = re.compile(
 IMPURE_CALLS = (
     (re.compile(r"\b(steady|system|high_resolution|utc)_clock::now\b"), "the Clock port of base"),
     (re.compile(r"\b(clock_gettime|gettimeofday)\s*\("), "the Clock port of base"),
-    (re.compile(r"\bstd::(this_thread|jthread|thread)\b"), "base/runner.h"),
+    (re.compile(r"\bstd::(this_thread|jthread|thread)\b"), "base/threads/runner.h"),
     (re.compile(r"\bstd::random_device\b"), "the Random port of base"),
     (re.compile(r"\b(getenv|secure_getenv)\s*\("), "a setting passed in"),
 )
 
 # Files of pure rooms that stand for the outside world, each with what it may do and why.
 PURE_EXCEPTIONS = {
-    "base/huge_pages.cc": "asks for memory, of which nobody sees more than the time it takes",
-    "base/mailbox.h": "the one place where threads meet",
-    "base/runner.h": "owns threads",
-    "base/runner.cc": "owns threads",
+    "base/containers/huge_pages.cc": "asks for memory, of which nobody sees more than the time it takes",
+    "base/threads/mailbox.h": "the one place where threads meet",
+    "base/threads/runner.h": "owns threads",
+    "base/threads/runner.cc": "owns threads",
 }
 
 # Headers that belong to exactly one file.

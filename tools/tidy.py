@@ -44,7 +44,7 @@ BANNED_TEXTS = (
     (EVERYWHERE, (".h", ".cc"), r"\bshared_ptr<\s*(const\s+)?(\w+::)*Session\s*>",
      "a session has one owner; pass a reference or its key"),
     (EVERYWHERE, (".h",), r"\busing\s+namespace\b", "no `using namespace` in headers"),
-    (IN_ROOMS, (".h", ".cc"), r"\bstd::(cout|cerr|clog)\b", "use base/log.h"),
+    (IN_ROOMS, (".h", ".cc"), r"\bstd::(cout|cerr|clog)\b", "use base/telemetry/log.h"),
 )
 BANNED = tuple((where, ends, re.compile(what), instead)
                for where, ends, what, instead in BANNED_TEXTS)

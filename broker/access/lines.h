@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/plain_text.h"
+#include "base/encoding/plain_text.h"
 #include "base/result.h"
 
 namespace godwit::access {

@@ -4,7 +4,7 @@
 #include <optional>
 #include <vector>
 
-#include "base/plain_text.h"
+#include "base/encoding/plain_text.h"
 #include "broker/access/lines.h"
 #include "broker/access/password_line.h"
 

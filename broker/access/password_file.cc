@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/check.h"
-#include "base/plain_text.h"
+#include "base/encoding/plain_text.h"
 #include "broker/access/lines.h"
 #include "broker/access/mosquitto_hash.h"
 #include "broker/access/password_line.h"

@@ -4,7 +4,7 @@
 #include <charconv>
 #include <cstdint>
 
-#include "base/plain_text.h"
+#include "base/encoding/plain_text.h"
 #include "broker/access/password_file.h"
 #include "broker/access/scram_verifier.h"
 

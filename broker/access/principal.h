@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-#include "base/compact_text.h"
+#include "base/containers/compact_text.h"
 #include "base/ids.h"
 
 namespace godwit::access {

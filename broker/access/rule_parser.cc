@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "base/plain_text.h"
+#include "base/encoding/plain_text.h"
 #include "broker/access/lines.h"
 #include "broker/mqtt/limits.h"
 

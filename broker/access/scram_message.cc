@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/base64.h"
+#include "base/encoding/base64.h"
 
 namespace godwit::access {
 namespace {

@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "base/base64.h"
+#include "base/encoding/base64.h"
 #include "broker/access/scram_message.h"
 
 namespace godwit::access {

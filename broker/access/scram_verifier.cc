@@ -4,7 +4,7 @@
 #include <charconv>
 #include <utility>
 
-#include "base/base64.h"
+#include "base/encoding/base64.h"
 
 namespace godwit::access {
 namespace {

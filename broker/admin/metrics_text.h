@@ -6,7 +6,7 @@
 #include <span>
 #include <string>
 
-#include "base/metrics.h"
+#include "base/telemetry/metrics.h"
 #include "broker/admin/operations.h"
 #include "broker/admin/process_metrics.h"
 

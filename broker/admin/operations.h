@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "base/metrics.h"
+#include "base/telemetry/metrics.h"
 #include "broker/admin/readiness.h"
 
 namespace godwit::admin {

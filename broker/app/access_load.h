@@ -7,7 +7,7 @@
 #include <span>
 #include <string>
 
-#include "base/log.h"
+#include "base/telemetry/log.h"
 #include "broker/access/authenticators.h"
 #include "broker/access/password_file.h"
 #include "broker/access/policy.h"

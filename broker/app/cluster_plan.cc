@@ -4,9 +4,9 @@
 #include <sstream>
 #include <string>
 
-#include "base/big_endian.h"
-#include "base/hex.h"
-#include "base/siphash.h"
+#include "base/encoding/big_endian.h"
+#include "base/encoding/hex.h"
+#include "base/encoding/siphash.h"
 
 namespace godwit::app {
 

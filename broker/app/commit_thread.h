@@ -10,8 +10,8 @@
 #include <mutex>
 #include <vector>
 
-#include "base/metrics.h"
-#include "base/runner.h"
+#include "base/telemetry/metrics.h"
+#include "base/threads/runner.h"
 #include "base/time.h"
 #include "broker/app/storage_probe.h"
 #include "broker/shard_server/shard_server.h"

@@ -4,7 +4,7 @@
 #include <string_view>
 #include <utility>
 
-#include "base/big_endian.h"
+#include "base/encoding/big_endian.h"
 #include "broker/app/file.h"
 #include "storage/seal.h"
 

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/log.h"
+#include "base/telemetry/log.h"
 #include "base/time.h"
 #include "broker/net/placement.h"
 #include "broker/net/tls_settings.h"

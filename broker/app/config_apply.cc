@@ -6,7 +6,7 @@
 #include <numeric>
 #include <optional>
 
-#include "base/plain_text.h"
+#include "base/encoding/plain_text.h"
 #include "broker/app/config_table.h"
 #include "broker/app/config_value.h"
 #include "broker/app/listener_kind.h"

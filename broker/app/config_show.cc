@@ -7,7 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <vector>
 
-#include "base/plain_text.h"
+#include "base/encoding/plain_text.h"
 #include "broker/app/config_table.h"
 #include "broker/app/profile.h"
 

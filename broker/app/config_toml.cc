@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <string>
 
-#include "base/plain_text.h"
+#include "base/encoding/plain_text.h"
 #include "broker/app/config_table.h"
 #include "broker/app/config_toml_cause.h"
 #include "broker/app/setting.h"

@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <limits>
 
-#include "base/plain_text.h"
+#include "base/encoding/plain_text.h"
 #include "broker/app/address.h"
 #include "broker/mqtt/utf8.h"
 

@@ -4,7 +4,7 @@
 
 #include <string_view>
 
-#include "base/log.h"
+#include "base/telemetry/log.h"
 #include "storage/rocksdb/fatal.h"
 
 namespace godwit::app {

@@ -14,7 +14,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/log.h"
+#include "base/telemetry/log.h"
 #include "broker/access/password_edit.h"
 #include "broker/access/password_file.h"
 

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/plain_text.h"
+#include "base/encoding/plain_text.h"
 #include "broker/access/policy.h"
 #include "broker/app/file.h"
 #include "broker/app/import_access.h"

@@ -7,7 +7,7 @@
 #include <string>
 #include <utility>
 
-#include "base/metrics.h"
+#include "base/telemetry/metrics.h"
 #include "broker/access/policy.h"
 #include "broker/crypto/kernel_random.h"
 #include "broker/front/front.h"

@@ -6,8 +6,8 @@
 
 #include <cstdint>
 
-#include "base/log.h"
-#include "base/metrics.h"
+#include "base/telemetry/log.h"
+#include "base/telemetry/metrics.h"
 #include "broker/shard_server/probe.h"
 
 namespace godwit::app {

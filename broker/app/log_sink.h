@@ -16,7 +16,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/log.h"
+#include "base/telemetry/log.h"
 #include "base/time.h"
 #include "broker/app/clocks.h"
 #include "broker/app/log_output.h"

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/metrics.h"
+#include "base/telemetry/metrics.h"
 
 namespace godwit::app {
 

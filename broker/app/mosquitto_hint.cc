@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "base/plain_text.h"
+#include "base/encoding/plain_text.h"
 
 namespace godwit::app {
 namespace {

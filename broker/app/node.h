@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "base/log.h"
-#include "base/metrics.h"
+#include "base/telemetry/log.h"
+#include "base/telemetry/metrics.h"
 #include "base/time.h"
 #include "broker/admin/handlers.h"
 #include "broker/app/current_logins.h"

@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "base/log.h"
+#include "base/telemetry/log.h"
 #include "broker/app/clocks.h"
 #include "broker/app/cluster_plan.h"
 #include "broker/app/companions.h"

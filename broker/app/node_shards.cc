@@ -10,7 +10,7 @@
 #include <thread>
 #include <utility>
 
-#include "base/big_endian.h"
+#include "base/encoding/big_endian.h"
 #include "broker/app/exit_code.h"
 #include "broker/shard_server/driver_options.h"
 

@@ -17,7 +17,7 @@
 #include <variant>
 #include <vector>
 
-#include "base/mailbox.h"
+#include "base/threads/mailbox.h"
 #include "broker/app/clocks.h"
 #include "broker/app/cluster_view.h"
 #include "broker/app/commit_thread.h"

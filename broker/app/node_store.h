@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "base/ids.h"
-#include "base/log.h"
-#include "base/metrics.h"
+#include "base/telemetry/log.h"
+#include "base/telemetry/metrics.h"
 #include "broker/app/cluster_plan.h"
 #include "broker/app/commit_thread.h"
 #include "broker/app/config.h"

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string_view>
 
-#include "base/big_endian.h"
+#include "base/encoding/big_endian.h"
 #include "storage/seal.h"
 
 namespace godwit::app {

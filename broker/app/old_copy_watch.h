@@ -19,8 +19,8 @@
 #include <string>
 #include <vector>
 
-#include "base/log.h"
-#include "base/metrics.h"
+#include "base/telemetry/log.h"
+#include "base/telemetry/metrics.h"
 #include "broker/app/progress_ledger.h"
 #include "storage/rocksdb/file.h"
 

@@ -4,7 +4,7 @@
 
 #include <variant>
 
-#include "base/plain_text.h"
+#include "base/encoding/plain_text.h"
 #include "broker/client/settings.h"
 #include "broker/mqtt/decoder.h"
 

@@ -8,7 +8,7 @@
 #include <ctime>
 #include <utility>
 
-#include "base/hex.h"
+#include "base/encoding/hex.h"
 #include "broker/app/pub_sub_json.h"
 
 namespace godwit::app {

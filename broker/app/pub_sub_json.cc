@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "base/base64.h"
+#include "base/encoding/base64.h"
 #include "broker/mqtt/utf8.h"
 
 namespace godwit::app {

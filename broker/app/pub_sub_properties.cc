@@ -7,7 +7,7 @@
 #include <charconv>
 #include <string_view>
 
-#include "base/plain_text.h"
+#include "base/encoding/plain_text.h"
 #include "broker/mqtt/properties.h"
 #include "broker/mqtt/topic.h"
 #include "broker/mqtt/utf8.h"

@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "base/check.h"
-#include "base/plain_text.h"
+#include "base/encoding/plain_text.h"
 #include "broker/app/early_signals.h"
 #include "broker/app/pub_sub_debug.h"
 #include "broker/app/pub_sub_stream.h"

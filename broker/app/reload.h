@@ -12,8 +12,8 @@
 #include <string>
 #include <vector>
 
-#include "base/log.h"
-#include "base/metrics.h"
+#include "base/telemetry/log.h"
+#include "base/telemetry/metrics.h"
 #include "base/time.h"
 #include "broker/app/access_load.h"
 #include "broker/app/config_load.h"

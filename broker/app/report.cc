@@ -4,7 +4,7 @@
 
 #include <cstdio>
 
-#include "base/plain_text.h"
+#include "base/encoding/plain_text.h"
 #include "broker/app/exit_code.h"
 
 namespace godwit::app {

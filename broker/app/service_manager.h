@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/log.h"
+#include "base/telemetry/log.h"
 #include "base/time.h"
 #include "broker/app/environment.h"
 #include "storage/rocksdb/file.h"

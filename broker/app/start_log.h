@@ -1,7 +1,7 @@
 // Writes the log lines of a start, which say plainly what is enabled and what is not safe.
 #pragma once
 
-#include "base/log.h"
+#include "base/telemetry/log.h"
 #include "broker/app/access_load.h"
 #include "broker/app/config.h"
 #include "broker/app/node.h"

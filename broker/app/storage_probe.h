@@ -4,7 +4,7 @@
 // thread.
 #pragma once
 
-#include "base/metrics.h"
+#include "base/telemetry/metrics.h"
 #include "base/time.h"
 #include "cluster/replica/commit_cycle.h"
 #include "storage/rocksdb/space.h"

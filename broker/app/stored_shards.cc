@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "base/big_endian.h"
+#include "base/encoding/big_endian.h"
 #include "broker/shard_server/shard_replica.h"
 #include "storage/rocksdb/synced_end.h"
 #include "storage/seal.h"

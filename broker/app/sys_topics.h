@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/metrics.h"
+#include "base/telemetry/metrics.h"
 #include "base/time.h"
 #include "broker/app/metric_sums.h"
 

@@ -4,7 +4,7 @@
 
 #include <cstdio>
 
-#include "base/plain_text.h"
+#include "base/encoding/plain_text.h"
 #include "broker/app/hash_renewal.h"
 
 namespace godwit::app {

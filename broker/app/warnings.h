@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "base/log.h"
+#include "base/telemetry/log.h"
 #include "broker/app/loaded.h"
 
 namespace godwit::app {

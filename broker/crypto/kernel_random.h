@@ -7,8 +7,8 @@
 #include <cstdint>
 #include <span>
 
+#include "base/encoding/siphash.h"
 #include "base/random.h"
-#include "base/siphash.h"
 
 namespace godwit::crypto {
 

@@ -15,7 +15,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "base/log.h"
+#include "base/telemetry/log.h"
 #include "broker/front/admission_report.h"
 #include "broker/front/admission_window.h"
 #include "broker/front/connection.h"

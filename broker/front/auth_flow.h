@@ -5,7 +5,7 @@
 // Thread: the front's. Pure.
 #pragma once
 
-#include "base/log.h"
+#include "base/telemetry/log.h"
 #include "broker/front/lifecycle.h"
 
 namespace godwit::front {

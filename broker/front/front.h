@@ -24,9 +24,9 @@
 #include <string_view>
 #include <vector>
 
-#include "base/log.h"
-#include "base/metrics.h"
 #include "base/random.h"
+#include "base/telemetry/log.h"
+#include "base/telemetry/metrics.h"
 #include "base/time.h"
 #include "broker/access/authentication.h"
 #include "broker/access/policy.h"

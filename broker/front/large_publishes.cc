@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/big_endian.h"
+#include "base/encoding/big_endian.h"
 #include "broker/front/session_table.h"
 
 namespace godwit::front {

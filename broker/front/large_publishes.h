@@ -13,7 +13,7 @@
 #include <deque>
 #include <vector>
 
-#include "base/metrics.h"
+#include "base/telemetry/metrics.h"
 #include "broker/front/connection.h"
 #include "broker/front/pending_acks.h"
 #include "broker/front/route_wait.h"

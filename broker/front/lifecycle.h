@@ -9,7 +9,7 @@
 #include <set>
 #include <string_view>
 
-#include "base/log.h"
+#include "base/telemetry/log.h"
 #include "broker/front/fanout.h"
 #include "broker/front/pending_opens.h"
 #include "broker/front/registry.h"

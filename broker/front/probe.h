@@ -7,7 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "base/metrics.h"
+#include "base/telemetry/metrics.h"
 #include "broker/mqtt/reason_code.h"
 #include "broker/mqtt/types.h"
 

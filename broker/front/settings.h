@@ -6,9 +6,9 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "base/encoding/siphash.h"
 #include "base/ids.h"
-#include "base/metrics.h"
-#include "base/siphash.h"
+#include "base/telemetry/metrics.h"
 #include "broker/access/logins.h"
 #include "broker/front/offers.h"
 #include "broker/records/shard_mail.h"

@@ -6,7 +6,7 @@
 
 #include <vector>
 
-#include "base/timer_wheel.h"
+#include "base/containers/timer_wheel.h"
 #include "broker/front/connection.h"
 #include "broker/front/session_table.h"
 

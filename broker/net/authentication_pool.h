@@ -22,8 +22,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/metrics.h"
-#include "base/runner.h"
+#include "base/telemetry/metrics.h"
+#include "base/threads/runner.h"
 #include "broker/access/authenticators.h"
 #include "broker/access/login_cache.h"
 #include "broker/net/authentication_service.h"

@@ -14,8 +14,8 @@
 #include <memory>
 #include <string>
 
-#include "base/metrics.h"
 #include "base/result.h"
+#include "base/telemetry/metrics.h"
 #include "base/time.h"
 #include "broker/net/http_message.h"
 #include "broker/net/listen_error.h"

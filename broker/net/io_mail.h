@@ -7,7 +7,7 @@
 #include <variant>
 #include <vector>
 
-#include "base/mailbox.h"
+#include "base/threads/mailbox.h"
 #include "broker/access/authenticator.h"
 #include "broker/access/policy.h"
 #include "broker/front/front.h"

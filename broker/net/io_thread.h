@@ -28,9 +28,9 @@
 #include <vector>
 
 #include "base/ids.h"
-#include "base/log.h"
-#include "base/metrics.h"
-#include "base/runner.h"
+#include "base/telemetry/log.h"
+#include "base/telemetry/metrics.h"
+#include "base/threads/runner.h"
 #include "base/time.h"
 #include "broker/front/front.h"
 #include "broker/front/shard_port.h"

@@ -13,8 +13,8 @@
 #include <memory>
 #include <string>
 
-#include "base/log.h"
 #include "base/result.h"
+#include "base/telemetry/log.h"
 #include "broker/net/distributor.h"
 #include "broker/net/listen_error.h"
 #include "broker/net/owned_socket.h"

@@ -13,7 +13,7 @@
 #include <memory>
 #include <span>
 
-#include "base/mailbox.h"
+#include "base/threads/mailbox.h"
 #include "base/time.h"
 
 namespace godwit::net {

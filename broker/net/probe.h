@@ -10,7 +10,7 @@
 #include <cstdint>
 
 #include "base/ids.h"
-#include "base/metrics.h"
+#include "base/telemetry/metrics.h"
 #include "base/time.h"
 #include "broker/net/transform.h"
 

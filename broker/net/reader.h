@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "base/bytes.h"
-#include "base/log.h"
+#include "base/telemetry/log.h"
 #include "broker/front/front.h"
 #include "broker/net/closer.h"
 #include "broker/net/probe.h"

@@ -14,7 +14,7 @@
 #include <utility>
 
 #include "base/check.h"
-#include "base/runner.h"
+#include "base/threads/runner.h"
 
 namespace godwit::net {
 namespace {

@@ -10,7 +10,7 @@
 #include <ctime>
 
 #include "base/check.h"
-#include "base/plain_text.h"
+#include "base/encoding/plain_text.h"
 #include "broker/net/tls_pem.h"
 
 namespace godwit::net {

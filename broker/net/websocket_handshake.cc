@@ -6,8 +6,8 @@
 #include <array>
 #include <optional>
 
-#include "base/base64.h"
 #include "base/check.h"
+#include "base/encoding/base64.h"
 
 namespace godwit::net {
 namespace {

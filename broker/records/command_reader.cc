@@ -1,7 +1,7 @@
 // Reads commands from protobuf.
 #include <utility>
 
-#include "base/big_endian.h"
+#include "base/encoding/big_endian.h"
 #include "broker/records/command_proto.h"
 #include "proto/shard/v1/commands.pb.h"
 

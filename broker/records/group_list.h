@@ -13,8 +13,8 @@
 #include <string_view>
 #include <vector>
 
-#include "base/big_endian.h"
 #include "base/bytes.h"
+#include "base/encoding/big_endian.h"
 #include "base/ids.h"
 #include "base/strong_id.h"
 

@@ -1,7 +1,7 @@
 #include "broker/records/keys.h"
 
-#include "base/big_endian.h"
 #include "base/check.h"
+#include "base/encoding/big_endian.h"
 
 namespace godwit::records {
 namespace {

@@ -19,7 +19,7 @@
 #include <optional>
 #include <string>
 
-#include "base/big_endian.h"
+#include "base/encoding/big_endian.h"
 #include "base/ids.h"
 #include "base/result.h"
 #include "broker/mqtt/packet.h"

@@ -4,7 +4,7 @@
 // Pure; thread: any.
 #pragma once
 
-#include "base/big_endian.h"
+#include "base/encoding/big_endian.h"
 
 namespace godwit::records {
 

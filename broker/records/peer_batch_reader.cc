@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/big_endian.h"
+#include "base/encoding/big_endian.h"
 #include "broker/mqtt/topic.h"
 #include "broker/records/command_proto.h"
 #include "broker/records/member_report.h"

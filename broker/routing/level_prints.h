@@ -14,8 +14,8 @@
 #include <string_view>
 #include <vector>
 
+#include "base/encoding/siphash.h"
 #include "base/ids.h"
-#include "base/siphash.h"
 #include "broker/mqtt/topic.h"
 
 namespace godwit::routing {

@@ -9,7 +9,7 @@
 #include <memory>
 #include <string_view>
 
-#include "base/siphash.h"
+#include "base/encoding/siphash.h"
 #include "base/strong_id.h"
 #include "broker/routing/linear_hash.h"
 #include "broker/routing/slab.h"

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/growing_blocks.h"
+#include "base/containers/growing_blocks.h"
 #include "base/strong_id.h"
 #include "broker/routing/slab.h"
 

@@ -17,8 +17,8 @@
 #include <memory>
 #include <vector>
 
+#include "base/encoding/siphash.h"
 #include "base/ids.h"
-#include "base/siphash.h"
 #include "broker/mqtt/topic.h"
 
 namespace godwit::routing {

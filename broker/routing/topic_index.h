@@ -15,8 +15,8 @@
 #include <string>
 #include <vector>
 
+#include "base/encoding/siphash.h"
 #include "base/ids.h"
-#include "base/siphash.h"
 #include "base/strong_id.h"
 #include "broker/mqtt/topic.h"
 #include "broker/routing/subscription_bits.h"

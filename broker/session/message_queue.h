@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "base/thin_vector.h"
+#include "base/containers/thin_vector.h"
 #include "broker/session/limits.h"
 #include "broker/session/outgoing_message.h"
 

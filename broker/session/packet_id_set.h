@@ -7,7 +7,7 @@
 
 #include <cstddef>
 
-#include "base/thin_vector.h"
+#include "base/containers/thin_vector.h"
 #include "broker/mqtt/types.h"
 
 namespace godwit::session {

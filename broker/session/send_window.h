@@ -11,7 +11,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "base/thin_vector.h"
+#include "base/containers/thin_vector.h"
 #include "broker/mqtt/types.h"
 #include "broker/session/outgoing_message.h"
 

@@ -5,9 +5,9 @@
 #include <cstdint>
 #include <string_view>
 
-#include "base/compact_text.h"
+#include "base/containers/compact_text.h"
+#include "base/encoding/siphash.h"
 #include "base/ids.h"
-#include "base/siphash.h"
 
 namespace godwit::session {
 

@@ -11,8 +11,8 @@
 #include <optional>
 #include <span>
 
+#include "base/containers/thin_vector.h"
 #include "base/ids.h"
-#include "base/thin_vector.h"
 
 namespace godwit::session {
 

@@ -8,7 +8,7 @@
 #include <memory>
 #include <string>
 
-#include "base/fifo.h"
+#include "base/containers/fifo.h"
 #include "broker/records/row.h"
 #include "broker/routing/topic_index.h"
 #include "broker/session/subscription_list.h"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/siphash.h"
+#include "base/encoding/siphash.h"
 #include "broker/shard/mutant.h"
 
 namespace godwit::shard {

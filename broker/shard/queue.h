@@ -7,7 +7,7 @@
 // The session owns its queue, which is used on the shard's thread.
 #pragma once
 
-#include "base/fifo.h"
+#include "base/containers/fifo.h"
 #include "broker/records/keys.h"
 #include "broker/records/row.h"
 #include "broker/shard/state_reader.h"

@@ -10,7 +10,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "base/siphash.h"
+#include "base/encoding/siphash.h"
 #include "broker/mqtt/topic.h"
 #include "broker/session/session_key.h"
 #include "broker/shard/bodies.h"

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "base/hex.h"
+#include "base/encoding/hex.h"
 #include "broker/shard/mutant.h"
 #include "storage/seal.h"
 

@@ -4,9 +4,9 @@
 #include <iterator>
 #include <utility>
 
-#include "base/big_endian.h"
 #include "base/check.h"
-#include "base/siphash.h"
+#include "base/encoding/big_endian.h"
+#include "base/encoding/siphash.h"
 #include "broker/mqtt/topic.h"
 #include "broker/shard_server/mutant.h"
 

@@ -7,7 +7,7 @@
 #include <array>
 #include <cstdint>
 
-#include "base/metrics.h"
+#include "base/telemetry/metrics.h"
 #include "broker/shard/effects.h"
 #include "cluster/replica/snapshot_chunk.h"
 

@@ -2,8 +2,8 @@
 
 #include <array>
 
-#include "base/big_endian.h"
 #include "base/check.h"
+#include "base/encoding/big_endian.h"
 
 namespace godwit::peer {
 namespace {

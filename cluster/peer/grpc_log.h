@@ -10,8 +10,8 @@
 #include <mutex>
 #include <string_view>
 
-#include "base/log.h"
-#include "base/metrics.h"
+#include "base/telemetry/log.h"
+#include "base/telemetry/metrics.h"
 #include "base/time.h"
 #include "cluster/peer/repeat_filter.h"
 

@@ -17,8 +17,8 @@
 #include <variant>
 #include <vector>
 
-#include "base/mailbox.h"
-#include "base/runner.h"
+#include "base/threads/mailbox.h"
+#include "base/threads/runner.h"
 #include "cluster/peer/incoming_stream.h"
 #include "cluster/peer/link.h"
 

@@ -14,10 +14,10 @@
 #include <string>
 #include <vector>
 
-#include "base/log.h"
-#include "base/metrics.h"
 #include "base/random.h"
 #include "base/result.h"
+#include "base/telemetry/log.h"
+#include "base/telemetry/metrics.h"
 #include "cluster/peer/receiver.h"
 #include "cluster/peer/sender.h"
 #include "cluster/peer/settings.h"

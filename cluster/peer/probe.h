@@ -5,7 +5,7 @@
 
 #include <array>
 
-#include "base/metrics.h"
+#include "base/telemetry/metrics.h"
 #include "cluster/peer/receiver.h"
 #include "cluster/peer/refusal.h"
 

@@ -1,6 +1,6 @@
 // The bytes of a configuration: format u8 = 1, then three lists (voters, outgoing, learners), each
 // a count u8 and that many members (replica u64, node u64). Numbers are big-endian.
-#include "base/big_endian.h"
+#include "base/encoding/big_endian.h"
 #include "cluster/raft/configuration.h"
 
 namespace godwit::raft {

@@ -4,8 +4,8 @@
 #include <array>
 #include <utility>
 
-#include "base/big_endian.h"
 #include "base/check.h"
+#include "base/encoding/big_endian.h"
 #include "cluster/replica/mutant.h"
 
 namespace godwit::replica {

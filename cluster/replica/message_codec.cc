@@ -4,7 +4,7 @@
 #include <optional>
 #include <string_view>
 
-#include "base/big_endian.h"
+#include "base/encoding/big_endian.h"
 
 namespace godwit::replica {
 namespace {

@@ -4,9 +4,9 @@
 
 #include <string_view>
 
-#include "base/big_endian.h"
 #include "base/check.h"
-#include "base/hex.h"
+#include "base/encoding/big_endian.h"
+#include "base/encoding/hex.h"
 #include "storage/seal.h"
 
 namespace godwit::replica {

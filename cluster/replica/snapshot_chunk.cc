@@ -1,6 +1,6 @@
 #include "cluster/replica/snapshot_chunk.h"
 
-#include "base/crc32c.h"
+#include "base/encoding/crc32c.h"
 
 namespace godwit::replica {
 namespace {

@@ -20,7 +20,7 @@
 #include <optional>
 #include <string_view>
 
-#include "base/big_endian.h"
+#include "base/encoding/big_endian.h"
 #include "base/result.h"
 #include "base/strong_id.h"
 #include "storage/table.h"

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/check.h"
-#include "base/hex.h"
+#include "base/encoding/hex.h"
 #include "cluster/replica/message_codec.h"
 #include "cluster/replica/mutant.h"
 #include "storage/seal.h"

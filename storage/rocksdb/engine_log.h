@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "base/log.h"
+#include "base/telemetry/log.h"
 
 namespace godwit::storage::rocks {
 

@@ -5,8 +5,8 @@
 #include <tuple>
 #include <utility>
 
-#include "base/crc32c.h"
-#include "base/hex.h"
+#include "base/encoding/crc32c.h"
+#include "base/encoding/hex.h"
 
 namespace godwit::storage::rocks {
 namespace {

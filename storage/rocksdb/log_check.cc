@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <optional>
 
-#include "base/crc32c.h"
+#include "base/encoding/crc32c.h"
 #include "storage/rocksdb/file.h"
 
 namespace godwit::storage::rocks {

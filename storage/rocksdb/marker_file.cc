@@ -7,9 +7,9 @@
 #include <filesystem>
 #include <utility>
 
-#include "base/big_endian.h"
 #include "base/check.h"
-#include "base/crc32c.h"
+#include "base/encoding/big_endian.h"
+#include "base/encoding/crc32c.h"
 
 namespace godwit::storage::rocks {
 namespace {

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "base/log.h"
 #include "base/result.h"
+#include "base/telemetry/log.h"
 #include "storage/rocksdb/fatal.h"
 #include "storage/rocksdb/stats.h"
 #include "storage/rocksdb/synced_end.h"

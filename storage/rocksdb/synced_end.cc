@@ -1,6 +1,6 @@
 #include "storage/rocksdb/synced_end.h"
 
-#include "base/big_endian.h"
+#include "base/encoding/big_endian.h"
 
 namespace godwit::storage::rocks {
 

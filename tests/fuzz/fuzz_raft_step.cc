@@ -8,7 +8,7 @@
 #include <memory>
 
 #include "base/check.h"
-#include "base/metrics.h"
+#include "base/telemetry/metrics.h"
 #include "cluster/raft/raft.h"
 
 namespace godwit::raft {

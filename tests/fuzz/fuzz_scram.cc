@@ -9,8 +9,8 @@
 #include <string>
 #include <string_view>
 
-#include "base/base64.h"
 #include "base/check.h"
+#include "base/encoding/base64.h"
 #include "broker/access/scram_message.h"
 #include "broker/access/scram_sha256.h"
 #include "broker/crypto/sha256.h"

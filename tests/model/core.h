@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "base/bytes.h"
-#include "base/log.h"
-#include "base/metrics.h"
 #include "base/random.h"
+#include "base/telemetry/log.h"
+#include "base/telemetry/metrics.h"
 #include "broker/front/front.h"
 #include "broker/front/pending_connect.h"
 #include "tests/model/broker.h"

@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "base/timer_wheel.h"
+#include "base/containers/timer_wheel.h"
 #include "tests/model/actions.h"
 #include "tests/model/broker.h"
 #include "tests/model/reference.h"

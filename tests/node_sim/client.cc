@@ -8,7 +8,7 @@
 #include <string_view>
 #include <utility>
 
-#include "base/crc32c.h"
+#include "base/encoding/crc32c.h"
 #include "tests/node_sim/packet_text.h"
 
 namespace godwit::node_sim {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "base/metrics.h"
+#include "base/telemetry/metrics.h"
 #include "cluster/raft/raft.h"
 #include "cluster/replica/end_marker.h"
 

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/metrics.h"
+#include "base/telemetry/metrics.h"
 #include "cluster/replica/driver.h"
 #include "tests/sim/disk.h"
 #include "tests/sim/machine.h"

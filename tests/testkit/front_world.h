@@ -17,9 +17,9 @@
 #include <utility>
 #include <vector>
 
-#include "base/log.h"
-#include "base/metrics.h"
 #include "base/random.h"
+#include "base/telemetry/log.h"
+#include "base/telemetry/metrics.h"
 #include "broker/access/authentication_methods.h"
 #include "broker/access/policy.h"
 #include "broker/front/front.h"

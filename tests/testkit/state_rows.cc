@@ -1,5 +1,5 @@
 // What the store of a node holds of a shard.
-#include "base/hex.h"
+#include "base/encoding/hex.h"
 #include "broker/records/keys.h"
 #include "broker/records/row_codec.h"
 #include "broker/shard_server/incoming_snapshots.h"

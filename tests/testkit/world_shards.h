@@ -5,7 +5,7 @@
 #include <memory>
 #include <vector>
 
-#include "base/metrics.h"
+#include "base/telemetry/metrics.h"
 #include "base/time.h"
 #include "broker/front/front.h"
 #include "tests/testkit/node_kit.h"

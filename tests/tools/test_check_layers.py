@@ -77,7 +77,7 @@ class Layers(PlantedTree):
         self.assert_found(self.problems(), "session.cc:2:", "steady_clock::now", "Clock port")
 
     def test_the_declared_exceptions_of_base_may(self):
-        self.write("base/runner.h", "#include <thread>\n")
+        self.write("base/threads/runner.h", "#include <thread>\n")
         self.assertEqual(self.problems(), [])
 
     def test_does_not_read_comments_and_literals(self):

@@ -6,8 +6,8 @@
 #include <cstdint>
 #include <optional>
 
-#include "base/big_endian.h"
 #include "base/bytes.h"
+#include "base/encoding/big_endian.h"
 #include "base/result.h"
 
 namespace godwit::transport {

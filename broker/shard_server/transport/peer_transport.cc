@@ -4,7 +4,7 @@
 #include <set>
 #include <utility>
 
-#include "base/big_endian.h"
+#include "base/encoding/big_endian.h"
 #include "broker/records/peer_batch_codec.h"
 #include "cluster/peer/raft_messages.h"
 #include "cluster/replica/message_codec.h"

@@ -11,8 +11,8 @@
 #include <map>
 #include <vector>
 
-#include "base/log.h"
-#include "base/metrics.h"
+#include "base/telemetry/log.h"
+#include "base/telemetry/metrics.h"
 #include "broker/shard_server/peers.h"
 #include "broker/shard_server/transport/backlogs.h"
 #include "broker/shard_server/transport/batch_parts.h"

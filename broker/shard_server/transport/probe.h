@@ -4,7 +4,7 @@
 // Thread: the peer thread.
 #pragma once
 
-#include "base/metrics.h"
+#include "base/telemetry/metrics.h"
 
 namespace godwit::transport {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/big_endian.h"
+#include "base/encoding/big_endian.h"
 
 namespace godwit::transport {
 

@@ -17,7 +17,7 @@
 #include <variant>
 #include <vector>
 
-#include "base/runner.h"
+#include "base/threads/runner.h"
 #include "base/time.h"
 #include "broker/shard_server/peers.h"
 

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "base/encoding/siphash.h"
 #include "base/ids.h"
-#include "base/siphash.h"
 #include "broker/mqtt/topic.h"
 #include "tests/bench/micro/packets.h"
 

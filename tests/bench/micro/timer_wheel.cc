@@ -1,6 +1,6 @@
 // The deadlines of 60,000 connections that are armed again when they fire.
 
-#include "base/timer_wheel.h"
+#include "base/containers/timer_wheel.h"
 
 #include <vector>
 

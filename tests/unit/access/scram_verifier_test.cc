@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "base/base64.h"
+#include "base/encoding/base64.h"
 #include "broker/crypto/sha256.h"
 #include "tests/unit/access/values.h"
 

@@ -1,4 +1,4 @@
-#include "base/compact_text.h"
+#include "base/containers/compact_text.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "base/fifo.h"
+#include "base/containers/fifo.h"
 
 #include <gtest/gtest.h>
 

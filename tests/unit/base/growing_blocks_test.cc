@@ -1,4 +1,4 @@
-#include "base/growing_blocks.h"
+#include "base/containers/growing_blocks.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "base/mailbox.h"
+#include "base/threads/mailbox.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "base/runner.h"
+#include "base/threads/runner.h"
 
 #include <gtest/gtest.h>
 #include <pthread.h>

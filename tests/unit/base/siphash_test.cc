@@ -1,4 +1,4 @@
-#include "base/siphash.h"
+#include "base/encoding/siphash.h"
 
 #include <gtest/gtest.h>
 

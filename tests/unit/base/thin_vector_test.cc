@@ -1,4 +1,4 @@
-#include "base/thin_vector.h"
+#include "base/containers/thin_vector.h"
 
 #include <gtest/gtest.h>
 

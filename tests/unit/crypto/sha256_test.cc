@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "base/base64.h"
+#include "base/encoding/base64.h"
 
 namespace godwit::crypto {
 namespace {

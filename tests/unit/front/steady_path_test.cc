@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "base/metrics.h"
+#include "base/telemetry/metrics.h"
 #include "broker/front/front.h"
 #include "tests/testkit/front_world.h"
 #include "tests/testkit/shorthand.h"

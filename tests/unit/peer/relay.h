@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "base/runner.h"
+#include "base/threads/runner.h"
 
 namespace godwit::peer::test {
 

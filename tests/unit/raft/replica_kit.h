@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/metrics.h"
+#include "base/telemetry/metrics.h"
 #include "cluster/raft/raft.h"
 
 namespace godwit::raft {

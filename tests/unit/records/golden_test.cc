@@ -5,7 +5,7 @@
 #include <fstream>
 #include <map>
 
-#include "base/hex.h"
+#include "base/encoding/hex.h"
 #include "broker/records/command_codec.h"
 #include "tests/unit/records/samples.h"
 

@@ -3,7 +3,7 @@
 #include <array>
 #include <utility>
 
-#include "base/big_endian.h"
+#include "base/encoding/big_endian.h"
 
 namespace godwit::replica {
 namespace {

@@ -4,7 +4,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "base/hex.h"
+#include "base/encoding/hex.h"
 #include "storage/seal.h"
 #include "tests/unit/replica/values.h"
 

@@ -4,7 +4,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "base/hex.h"
+#include "base/encoding/hex.h"
 #include "cluster/replica/snapshot_intake.h"
 #include "storage/memory_store.h"
 #include "storage/seal.h"

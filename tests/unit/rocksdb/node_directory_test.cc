@@ -7,7 +7,7 @@
 #include <array>
 #include <filesystem>
 
-#include "base/crc32c.h"
+#include "base/encoding/crc32c.h"
 #include "tests/unit/rocksdb/damage.h"
 #include "tests/unit/rocksdb/rows.h"
 

@@ -1,4 +1,4 @@
-#include "base/crc32c.h"
+#include "base/encoding/crc32c.h"
 
 #include <array>
 #include <cstring>

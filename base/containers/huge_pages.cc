@@ -1,4 +1,4 @@
-#include "base/huge_pages.h"
+#include "base/containers/huge_pages.h"
 
 #include <sys/mman.h>
 

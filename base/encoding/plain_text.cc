@@ -1,4 +1,4 @@
-#include "base/plain_text.h"
+#include "base/encoding/plain_text.h"
 
 #include <algorithm>
 #include <array>

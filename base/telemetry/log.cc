@@ -1,8 +1,8 @@
-#include "base/log.h"
+#include "base/telemetry/log.h"
 
 #include <array>
 
-#include "base/plain_text.h"
+#include "base/encoding/plain_text.h"
 
 namespace godwit {
 namespace {

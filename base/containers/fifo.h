@@ -15,7 +15,7 @@
 #include <utility>
 
 #include "base/check.h"
-#include "base/thin_vector.h"
+#include "base/containers/thin_vector.h"
 
 namespace godwit {
 

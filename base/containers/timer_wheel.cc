@@ -1,4 +1,4 @@
-#include "base/timer_wheel.h"
+#include "base/containers/timer_wheel.h"
 
 #include <algorithm>
 #include <bit>

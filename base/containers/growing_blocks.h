@@ -11,7 +11,7 @@
 #include <memory>
 #include <vector>
 
-#include "base/huge_pages.h"
+#include "base/containers/huge_pages.h"
 
 namespace godwit {
 
