@@ -13,7 +13,7 @@
 #include "base/ids.h"
 #include "broker/app/config.h"
 #include "cluster/raft/configuration.h"
-#include "storage/rocksdb/identity.h"
+#include "storage/rocksdb/files/identity.h"
 
 namespace godwit::app {
 

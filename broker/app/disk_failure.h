@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "base/telemetry/log.h"
-#include "storage/rocksdb/fatal.h"
+#include "storage/rocksdb/files/fatal.h"
 
 namespace godwit::app {
 

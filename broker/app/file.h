@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "storage/rocksdb/file.h"
+#include "storage/rocksdb/files/file.h"
 
 namespace godwit::app {
 

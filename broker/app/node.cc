@@ -9,7 +9,7 @@
 #include "broker/app/exit_code.h"
 #include "broker/app/listen_problem.h"
 #include "broker/app/open_files.h"
-#include "storage/rocksdb/rocks_store.h"
+#include "storage/rocksdb/engine/rocks_store.h"
 
 namespace godwit::app {
 namespace {

@@ -12,7 +12,7 @@
 #include <string>
 
 #include "broker/app/clocks.h"
-#include "storage/rocksdb/file.h"
+#include "storage/rocksdb/files/file.h"
 
 namespace godwit::app {
 

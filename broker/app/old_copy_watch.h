@@ -22,7 +22,7 @@
 #include "base/telemetry/log.h"
 #include "base/telemetry/metrics.h"
 #include "broker/app/progress_ledger.h"
-#include "storage/rocksdb/file.h"
+#include "storage/rocksdb/files/file.h"
 
 namespace godwit::app {
 

@@ -12,7 +12,7 @@
 #include "base/telemetry/log.h"
 #include "base/time.h"
 #include "broker/app/environment.h"
-#include "storage/rocksdb/file.h"
+#include "storage/rocksdb/files/file.h"
 
 namespace godwit::app {
 

@@ -7,8 +7,8 @@
 #include "base/telemetry/metrics.h"
 #include "base/time.h"
 #include "cluster/replica/commit_cycle.h"
-#include "storage/rocksdb/space.h"
-#include "storage/rocksdb/stats.h"
+#include "storage/rocksdb/engine/stats.h"
+#include "storage/rocksdb/files/space.h"
 
 namespace godwit::app {
 

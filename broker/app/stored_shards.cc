@@ -4,7 +4,7 @@
 
 #include "base/encoding/big_endian.h"
 #include "broker/shard_server/shard_replica.h"
-#include "storage/rocksdb/synced_end.h"
+#include "storage/rocksdb/files/synced_end.h"
 #include "storage/seal.h"
 
 namespace godwit::app {

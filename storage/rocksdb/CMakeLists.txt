@@ -1,27 +1,15 @@
 add_room(rocksdb
-  SOURCES
-    ballast.cc
-    engine.cc
-    engine_log.cc
-    engine_options.cc
-    engine_watch.cc
-    fatal.cc
-    file.cc
-    identity.cc
-    lock_file.cc
-    log_check.cc
-    log_recovery.cc
-    marker_file.cc
-    node_directory.cc
-    rocks_open.cc
-    rocks_reader.cc
-    rocks_store.cc
-    space.cc
-    synced_end.cc
+  SOURCES node_directory.cc
+          engine/engine.cc engine/engine_log.cc engine/engine_options.cc engine/engine_watch.cc
+          engine/log_check.cc engine/log_recovery.cc engine/rocks_open.cc engine/rocks_reader.cc
+          engine/rocks_store.cc
+          files/ballast.cc files/fatal.cc files/file.cc files/identity.cc files/lock_file.cc
+          files/marker_file.cc files/space.cc files/synced_end.cc
     # Private, because they show RocksDB.
-    engine.h engine_log.h engine_watch.h rocks_reader.h
-  HEADERS
-    ballast.h fatal.h file.h identity.h lock_file.h log_check.h log_recovery.h marker_file.h
-    node_directory.h rocks_store.h space.h stats.h synced_end.h
+    engine/engine.h engine/engine_log.h engine/engine_watch.h engine/rocks_reader.h
+  HEADERS node_directory.h
+          engine/log_check.h engine/log_recovery.h engine/rocks_store.h engine/stats.h
+          files/ballast.h files/fatal.h files/file.h files/identity.h files/lock_file.h
+          files/marker_file.h files/space.h files/synced_end.h
   MAY_USE base storage
   PACKAGES RocksDB::rocksdb-shared fmt::fmt)

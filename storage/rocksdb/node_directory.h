@@ -2,9 +2,9 @@
 //
 //   FORMAT    format version, cluster, node and disk; it exists only if the store is complete
 //   LOCK      held by the process that uses the directory
-//   rows/     RocksDB (rocks_store.h)
-//   markers   the end markers (marker_file.h)
-//   ballast   a reserve of space (ballast.h)
+//   rows/     RocksDB (engine/rocks_store.h)
+//   markers   the end markers (files/marker_file.h)
+//   ballast   a reserve of space (files/ballast.h)
 //
 // docs/internals/storage.md describes the formats.
 #pragma once
@@ -13,12 +13,12 @@
 #include <optional>
 #include <string>
 
-#include "storage/rocksdb/ballast.h"
-#include "storage/rocksdb/identity.h"
-#include "storage/rocksdb/lock_file.h"
-#include "storage/rocksdb/marker_file.h"
-#include "storage/rocksdb/rocks_store.h"
-#include "storage/rocksdb/space.h"
+#include "storage/rocksdb/engine/rocks_store.h"
+#include "storage/rocksdb/files/ballast.h"
+#include "storage/rocksdb/files/identity.h"
+#include "storage/rocksdb/files/lock_file.h"
+#include "storage/rocksdb/files/marker_file.h"
+#include "storage/rocksdb/files/space.h"
 
 namespace godwit::storage::rocks {
 

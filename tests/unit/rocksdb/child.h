@@ -7,7 +7,7 @@
 
 #include <sys/types.h>
 
-#include "storage/rocksdb/file.h"
+#include "storage/rocksdb/files/file.h"
 
 namespace godwit::storage::rocks {
 

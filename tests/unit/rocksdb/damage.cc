@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <stdexcept>
 
-#include "storage/rocksdb/file.h"
+#include "storage/rocksdb/files/file.h"
 
 namespace godwit::storage::rocks {
 namespace {

@@ -1,4 +1,4 @@
-#include "storage/rocksdb/log_check.h"
+#include "storage/rocksdb/engine/log_check.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "storage/rocksdb/marker_file.h"
+#include "storage/rocksdb/files/marker_file.h"
 
 #include <gtest/gtest.h>
 

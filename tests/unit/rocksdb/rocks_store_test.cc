@@ -1,4 +1,4 @@
-#include "storage/rocksdb/rocks_store.h"
+#include "storage/rocksdb/engine/rocks_store.h"
 
 #include <gtest/gtest.h>
 #include <rocksdb/env.h>

@@ -4,7 +4,7 @@
 #include <memory>
 #include <string>
 
-#include "storage/rocksdb/rocks_store.h"
+#include "storage/rocksdb/engine/rocks_store.h"
 #include "tests/unit/rocksdb/temporary_folder.h"
 
 namespace godwit::storage::rocks {

@@ -1,4 +1,4 @@
-#include "storage/rocksdb/space.h"
+#include "storage/rocksdb/files/space.h"
 
 #include <fcntl.h>
 #include <gmock/gmock.h>

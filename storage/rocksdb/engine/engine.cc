@@ -1,4 +1,4 @@
-#include "storage/rocksdb/engine.h"
+#include "storage/rocksdb/engine/engine.h"
 
 #include "base/check.h"
 

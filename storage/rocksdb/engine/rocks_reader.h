@@ -7,7 +7,7 @@
 #include <memory>
 
 #include "storage/reader.h"
-#include "storage/rocksdb/engine.h"
+#include "storage/rocksdb/engine/engine.h"
 
 namespace godwit::storage::rocks {
 

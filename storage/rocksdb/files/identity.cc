@@ -1,4 +1,4 @@
-#include "storage/rocksdb/identity.h"
+#include "storage/rocksdb/files/identity.h"
 
 #include <fmt/format.h>
 

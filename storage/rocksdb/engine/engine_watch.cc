@@ -1,4 +1,4 @@
-#include "storage/rocksdb/engine_watch.h"
+#include "storage/rocksdb/engine/engine_watch.h"
 
 #include <string>
 

@@ -1,10 +1,10 @@
-#include "storage/rocksdb/space.h"
+#include "storage/rocksdb/files/space.h"
 
 #include <sys/statvfs.h>
 
 #include <algorithm>
 
-#include "storage/rocksdb/file.h"
+#include "storage/rocksdb/files/file.h"
 
 namespace godwit::storage::rocks {
 

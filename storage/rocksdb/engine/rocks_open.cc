@@ -7,10 +7,10 @@
 #include <string_view>
 #include <utility>
 
-#include "storage/rocksdb/engine.h"
-#include "storage/rocksdb/file.h"
-#include "storage/rocksdb/log_recovery.h"
-#include "storage/rocksdb/rocks_store.h"
+#include "storage/rocksdb/engine/engine.h"
+#include "storage/rocksdb/engine/log_recovery.h"
+#include "storage/rocksdb/engine/rocks_store.h"
+#include "storage/rocksdb/files/file.h"
 
 namespace godwit::storage::rocks {
 namespace {

@@ -13,8 +13,8 @@
 
 #include "base/result.h"
 #include "storage/marker_store.h"
-#include "storage/rocksdb/fatal.h"
-#include "storage/rocksdb/file.h"
+#include "storage/rocksdb/files/fatal.h"
+#include "storage/rocksdb/files/file.h"
 
 namespace godwit::storage::rocks {
 

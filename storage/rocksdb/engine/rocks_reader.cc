@@ -1,4 +1,4 @@
-#include "storage/rocksdb/rocks_reader.h"
+#include "storage/rocksdb/engine/rocks_reader.h"
 
 #include <rocksdb/iterator.h>
 #include <rocksdb/snapshot.h>

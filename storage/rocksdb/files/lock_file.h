@@ -4,7 +4,7 @@
 #include <string>
 
 #include "base/result.h"
-#include "storage/rocksdb/file.h"
+#include "storage/rocksdb/files/file.h"
 
 namespace godwit::storage::rocks {
 

@@ -1,4 +1,4 @@
-#include "storage/rocksdb/rocks_store.h"
+#include "storage/rocksdb/engine/rocks_store.h"
 
 #include <rocksdb/cache.h>
 #include <rocksdb/experimental.h>
@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "base/check.h"
-#include "storage/rocksdb/engine.h"
-#include "storage/rocksdb/rocks_reader.h"
+#include "storage/rocksdb/engine/engine.h"
+#include "storage/rocksdb/engine/rocks_reader.h"
 
 namespace godwit::storage::rocks {
 namespace {

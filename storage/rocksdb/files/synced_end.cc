@@ -1,4 +1,4 @@
-#include "storage/rocksdb/synced_end.h"
+#include "storage/rocksdb/files/synced_end.h"
 
 #include "base/encoding/big_endian.h"
 

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "base/result.h"
-#include "storage/rocksdb/space.h"
+#include "storage/rocksdb/files/space.h"
 
 namespace godwit::storage::rocks {
 

@@ -11,7 +11,7 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "storage/rocksdb/rocks_store.h"
+#include "storage/rocksdb/engine/rocks_store.h"
 
 namespace godwit::storage::rocks {
 

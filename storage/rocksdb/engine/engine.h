@@ -10,10 +10,10 @@
 #include <string>
 
 #include "storage/error.h"
-#include "storage/rocksdb/engine_log.h"
-#include "storage/rocksdb/engine_watch.h"
-#include "storage/rocksdb/fatal.h"
-#include "storage/rocksdb/rocks_store.h"
+#include "storage/rocksdb/engine/engine_log.h"
+#include "storage/rocksdb/engine/engine_watch.h"
+#include "storage/rocksdb/engine/rocks_store.h"
+#include "storage/rocksdb/files/fatal.h"
 #include "storage/table.h"
 
 namespace godwit::storage::rocks {
@@ -42,8 +42,8 @@ struct Engine {
   rocksdb::WriteBatch batch;                      // Reused by the writer to keep its memory.
 };
 
-// These functions build RocksDB's options; engine_options.cc gives the reasons. The first also
-// creates the shared objects in `engine`.
+// These functions build RocksDB's options; engine/engine_options.cc gives the reasons. The first
+// also creates the shared objects in `engine`.
 [[nodiscard]] rocksdb::DBOptions database_options(const RowsOptions& options, Engine& engine);
 [[nodiscard]] rocksdb::ColumnFamilyOptions family_options(const RowsOptions& options,
                                                           const Engine& engine);

@@ -1,10 +1,10 @@
-#include "storage/rocksdb/log_check.h"
+#include "storage/rocksdb/engine/log_check.h"
 
 #include <algorithm>
 #include <optional>
 
 #include "base/encoding/crc32c.h"
-#include "storage/rocksdb/file.h"
+#include "storage/rocksdb/files/file.h"
 
 namespace godwit::storage::rocks {
 namespace {

@@ -1,4 +1,4 @@
-#include "storage/rocksdb/fatal.h"
+#include "storage/rocksdb/files/fatal.h"
 
 #include <fmt/format.h>
 

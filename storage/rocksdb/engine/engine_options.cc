@@ -9,7 +9,7 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "storage/rocksdb/engine.h"
+#include "storage/rocksdb/engine/engine.h"
 
 namespace godwit::storage::rocks {
 namespace {

@@ -1,4 +1,4 @@
-#include "storage/rocksdb/ballast.h"
+#include "storage/rocksdb/files/ballast.h"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -7,7 +7,7 @@
 #include <cerrno>
 #include <filesystem>
 
-#include "storage/rocksdb/file.h"
+#include "storage/rocksdb/files/file.h"
 
 namespace godwit::storage::rocks {
 namespace {

@@ -10,9 +10,9 @@
 
 #include "base/result.h"
 #include "base/telemetry/log.h"
-#include "storage/rocksdb/fatal.h"
-#include "storage/rocksdb/stats.h"
-#include "storage/rocksdb/synced_end.h"
+#include "storage/rocksdb/engine/stats.h"
+#include "storage/rocksdb/files/fatal.h"
+#include "storage/rocksdb/files/synced_end.h"
 #include "storage/store.h"
 
 namespace godwit::storage::rocks {

@@ -1,4 +1,4 @@
-#include "storage/rocksdb/engine_log.h"
+#include "storage/rocksdb/engine/engine_log.h"
 
 #include <array>
 #include <cstdarg>

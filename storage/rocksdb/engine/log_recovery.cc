@@ -1,4 +1,4 @@
-#include "storage/rocksdb/log_recovery.h"
+#include "storage/rocksdb/engine/log_recovery.h"
 
 #include <fmt/format.h>
 
@@ -8,8 +8,8 @@
 #include <system_error>
 #include <vector>
 
-#include "storage/rocksdb/file.h"
-#include "storage/rocksdb/log_check.h"
+#include "storage/rocksdb/engine/log_check.h"
+#include "storage/rocksdb/files/file.h"
 
 namespace godwit::storage::rocks {
 namespace {

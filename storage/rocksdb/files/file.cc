@@ -1,4 +1,4 @@
-#include "storage/rocksdb/file.h"
+#include "storage/rocksdb/files/file.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>

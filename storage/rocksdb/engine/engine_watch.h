@@ -6,7 +6,7 @@
 #include <atomic>
 #include <cstdint>
 
-#include "storage/rocksdb/fatal.h"
+#include "storage/rocksdb/files/fatal.h"
 
 namespace godwit::storage::rocks {
 

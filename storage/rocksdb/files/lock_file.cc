@@ -1,4 +1,4 @@
-#include "storage/rocksdb/lock_file.h"
+#include "storage/rocksdb/files/lock_file.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
