@@ -18,8 +18,6 @@
 
 namespace godwit::raft {
 
-struct Fetched;
-
 class Leader {
  public:
   explicit Leader(Self& self);

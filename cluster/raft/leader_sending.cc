@@ -7,7 +7,6 @@
 #include "base/check.h"
 #include "cluster/raft/leader.h"
 #include "cluster/raft/mutant.h"
-#include "cluster/raft/raft.h"
 
 namespace godwit::raft {
 

@@ -30,14 +30,6 @@
 
 namespace godwit::raft {
 
-// Entries read back from disk for a follower, in answer to a Fetch.
-struct Fetched {
-  ReplicaId to;
-  LogPosition previous;  // Position of the entry before the first of `entries`.
-  // The entries directly after `previous`. Empty means that they are gone: send a snapshot.
-  std::vector<Entry> entries;
-};
-
 // The position of a batch of proposals in the leader's log. A proposal is committed when ready()
 // returns an entry of this term at its index, and lost when it returns an entry of another term.
 struct Proposed {

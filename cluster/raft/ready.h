@@ -52,6 +52,14 @@ struct Fetch {
   std::size_t bytes_max = 0;  // The first entry is returned even if it is larger.
 };
 
+// Entries read back from disk for a follower, in answer to a Fetch.
+struct Fetched {
+  ReplicaId to;
+  LogPosition previous;  // Position of the entry before the first of `entries`.
+  // The entries directly after `previous`. Empty means that they are gone: send a snapshot.
+  std::vector<Entry> entries;
+};
+
 enum class RoleName : std::uint8_t { kFollower, kPreCandidate, kCandidate, kLeader };
 
 struct RoleChange {
