@@ -12,7 +12,7 @@
 
 #include "base/ids.h"
 #include "broker/app/config.h"
-#include "cluster/raft/configuration.h"
+#include "cluster/raft/types/configuration.h"
 #include "storage/rocksdb/files/identity.h"
 
 namespace godwit::app {

@@ -19,7 +19,7 @@
 
 #include "base/time.h"
 #include "broker/records/peer_batch.h"
-#include "cluster/raft/ids.h"
+#include "cluster/raft/types/ids.h"
 
 namespace godwit::shard_server {
 

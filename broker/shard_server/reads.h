@@ -24,7 +24,7 @@
 #include "base/time.h"
 #include "broker/records/peer_batch.h"
 #include "broker/shard_server/request.h"
-#include "cluster/raft/ids.h"
+#include "cluster/raft/types/ids.h"
 
 namespace godwit::shard_server {
 

@@ -8,7 +8,7 @@
 
 #include "base/time.h"
 #include "broker/shard_server/probe.h"
-#include "cluster/raft/ids.h"
+#include "cluster/raft/types/ids.h"
 
 namespace godwit::shard_server {
 

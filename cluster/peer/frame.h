@@ -22,7 +22,7 @@
 #include "base/result.h"
 #include "base/strong_id.h"
 #include "cluster/peer/refusal.h"
-#include "cluster/raft/ids.h"
+#include "cluster/raft/types/ids.h"
 
 namespace godwit::peer {
 

@@ -1,8 +1,13 @@
 add_room(raft
-  SOURCES candidate.cc configuration.cc configuration_codec.cc configuration_history.cc follower.cc leader.cc
-          leader_replies.cc leader_sending.cc log.cc message_check.cc probe.cc progress.cc raft.cc raft_step.cc rounds.cc
-          self.cc voting.cc
-  HEADERS candidate.h configuration.h configuration_history.h entry.h follower.h ids.h leader.h log.h message.h
-          message_check.h mutant.h options.h probe.h progress.h quorum.h raft.h ready.h recovered.h refusal.h rounds.h
-          self.h setup.h transition.h voting.h
+  SOURCES probe.cc raft.cc raft_step.cc
+          roles/candidate.cc roles/follower.cc roles/leader.cc roles/leader_replies.cc
+          roles/leader_sending.cc roles/progress.cc roles/rounds.cc roles/voting.cc
+          state/configuration_history.cc state/log.cc state/self.cc
+          types/configuration.cc types/configuration_codec.cc types/message_check.cc
+  HEADERS mutant.h probe.h raft.h setup.h
+          roles/candidate.h roles/follower.h roles/leader.h roles/progress.h roles/quorum.h
+          roles/rounds.h roles/transition.h roles/voting.h
+          state/configuration_history.h state/log.h state/self.h
+          types/configuration.h types/entry.h types/ids.h types/message.h types/message_check.h
+          types/options.h types/ready.h types/recovered.h types/refusal.h
   MAY_USE base)

@@ -6,7 +6,7 @@
 #include <array>
 
 #include "base/telemetry/metrics.h"
-#include "cluster/raft/refusal.h"
+#include "cluster/raft/types/refusal.h"
 
 namespace godwit::raft {
 

@@ -9,7 +9,7 @@
 // and changes nothing. A failed CHECK is our bug and ends the process.
 //
 // Thread: the shard thread of its group. Owner: the driver of the group (cluster/replica).
-// docs/internals/raft.md explains the core; ids.h names the papers.
+// docs/internals/raft.md explains the core; types/ids.h names the papers.
 #pragma once
 
 #include <span>
@@ -18,15 +18,15 @@
 
 #include "base/result.h"
 #include "base/time.h"
-#include "cluster/raft/candidate.h"
-#include "cluster/raft/configuration.h"
-#include "cluster/raft/follower.h"
-#include "cluster/raft/leader.h"
-#include "cluster/raft/message.h"
-#include "cluster/raft/ready.h"
-#include "cluster/raft/refusal.h"
-#include "cluster/raft/self.h"
+#include "cluster/raft/roles/candidate.h"
+#include "cluster/raft/roles/follower.h"
+#include "cluster/raft/roles/leader.h"
 #include "cluster/raft/setup.h"
+#include "cluster/raft/state/self.h"
+#include "cluster/raft/types/configuration.h"
+#include "cluster/raft/types/message.h"
+#include "cluster/raft/types/ready.h"
+#include "cluster/raft/types/refusal.h"
 
 namespace godwit::raft {
 

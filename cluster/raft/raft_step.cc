@@ -1,10 +1,10 @@
 // Handling of a message: first its term, then its content according to the role.
 #include <algorithm>
 
-#include "cluster/raft/message_check.h"
 #include "cluster/raft/mutant.h"
 #include "cluster/raft/raft.h"
-#include "cluster/raft/voting.h"
+#include "cluster/raft/roles/voting.h"
+#include "cluster/raft/types/message_check.h"
 
 namespace godwit::raft {
 namespace {

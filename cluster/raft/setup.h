@@ -2,9 +2,9 @@
 #pragma once
 
 #include "base/random.h"
-#include "cluster/raft/options.h"
 #include "cluster/raft/probe.h"
-#include "cluster/raft/recovered.h"
+#include "cluster/raft/types/options.h"
+#include "cluster/raft/types/recovered.h"
 
 namespace godwit::raft {
 

@@ -10,7 +10,7 @@
 #include <optional>
 
 #include "base/time.h"
-#include "cluster/raft/recovered.h"
+#include "cluster/raft/types/recovered.h"
 
 namespace godwit::replica {
 

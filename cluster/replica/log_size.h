@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <deque>
 
-#include "cluster/raft/ids.h"
+#include "cluster/raft/types/ids.h"
 
 namespace godwit::replica {
 

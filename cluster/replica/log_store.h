@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "base/strong_id.h"
-#include "cluster/raft/ready.h"
+#include "cluster/raft/types/ready.h"
 
 namespace godwit::replica {
 

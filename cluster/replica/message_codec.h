@@ -22,7 +22,7 @@
 
 #include "base/bytes.h"
 #include "base/result.h"
-#include "cluster/raft/message.h"
+#include "cluster/raft/types/message.h"
 
 namespace godwit::replica {
 

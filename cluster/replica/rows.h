@@ -15,8 +15,8 @@
 #pragma once
 
 #include "base/result.h"
-#include "cluster/raft/entry.h"
-#include "cluster/raft/message.h"
+#include "cluster/raft/types/entry.h"
+#include "cluster/raft/types/message.h"
 #include "cluster/replica/end_marker.h"
 #include "storage/batch.h"
 #include "storage/error.h"

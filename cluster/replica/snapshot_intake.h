@@ -4,7 +4,7 @@
 
 #include <optional>
 
-#include "cluster/raft/message.h"
+#include "cluster/raft/types/message.h"
 #include "cluster/replica/snapshot_chunk.h"
 #include "storage/batch.h"
 

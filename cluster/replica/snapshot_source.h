@@ -5,7 +5,7 @@
 #include <memory>
 #include <optional>
 
-#include "cluster/raft/message.h"
+#include "cluster/raft/types/message.h"
 #include "cluster/replica/rows.h"
 #include "cluster/replica/snapshot_chunk.h"
 #include "storage/store.h"

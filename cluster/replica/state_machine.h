@@ -3,9 +3,9 @@
 
 #include <optional>
 
-#include "cluster/raft/entry.h"
-#include "cluster/raft/message.h"
-#include "cluster/raft/ready.h"
+#include "cluster/raft/types/entry.h"
+#include "cluster/raft/types/message.h"
+#include "cluster/raft/types/ready.h"
 
 namespace godwit::replica {
 

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "base/ids.h"
-#include "cluster/raft/message.h"
+#include "cluster/raft/types/message.h"
 
 namespace godwit::replica {
 

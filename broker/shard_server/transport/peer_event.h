@@ -10,7 +10,7 @@
 #include "broker/records/peer_batch.h"
 #include "broker/shard_server/transport/progress_note.h"
 #include "cluster/peer/hello.h"
-#include "cluster/raft/ids.h"
+#include "cluster/raft/types/ids.h"
 #include "cluster/replica/snapshot_chunk.h"
 #include "cluster/replica/transport.h"
 

@@ -1,8 +1,8 @@
-#include "cluster/raft/configuration.h"
+#include "cluster/raft/types/configuration.h"
 
 #include <gtest/gtest.h>
 
-#include "cluster/raft/configuration_history.h"
+#include "cluster/raft/state/configuration_history.h"
 
 namespace godwit::raft {
 namespace {

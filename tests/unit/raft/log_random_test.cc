@@ -6,7 +6,7 @@
 #include <set>
 #include <string>
 
-#include "cluster/raft/log.h"
+#include "cluster/raft/state/log.h"
 #include "tests/unit/raft/replica_kit.h"
 
 namespace godwit::raft {

@@ -1,4 +1,4 @@
-#include "cluster/raft/log.h"
+#include "cluster/raft/state/log.h"
 
 #include <gtest/gtest.h>
 

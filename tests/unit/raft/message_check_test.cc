@@ -1,6 +1,6 @@
 // What can be held against a message by itself: one row for each thing that is checked, next to a
 // row that is just right.
-#include "cluster/raft/message_check.h"
+#include "cluster/raft/types/message_check.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "cluster/raft/progress.h"
+#include "cluster/raft/roles/progress.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "cluster/raft/quorum.h"
+#include "cluster/raft/roles/quorum.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "cluster/raft/rounds.h"
+#include "cluster/raft/roles/rounds.h"
 
 #include <gtest/gtest.h>
 

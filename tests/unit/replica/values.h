@@ -2,7 +2,7 @@
 #pragma once
 
 #include "base/ids.h"
-#include "cluster/raft/configuration.h"
+#include "cluster/raft/types/configuration.h"
 
 namespace godwit::replica {
 
