@@ -55,7 +55,7 @@ bool Companions::are_in(const std::string& directory) { return file_exists(path_
 
 Result<void> Companions::meet(NodeId node, const peer::Id& disk) {
   if (!disks_.try_emplace(node, disk).second) {
-    return {};  // The node is known; a different disk is refused (cluster/peer/roster.h).
+    return {};  // The node is known; a different disk is refused (cluster/peer/security/roster.h).
   }
   Bytes value;
   for (const auto& [known, its_disk] : disks_) {

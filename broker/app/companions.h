@@ -14,7 +14,7 @@
 
 #include "base/ids.h"
 #include "base/result.h"
-#include "cluster/peer/hello.h"
+#include "cluster/peer/wire/hello.h"
 
 namespace godwit::app {
 

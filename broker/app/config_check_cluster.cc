@@ -10,7 +10,7 @@
 
 #include "broker/app/address.h"
 #include "broker/app/cluster_plan.h"
-#include "cluster/peer/hello.h"
+#include "cluster/peer/wire/hello.h"
 
 namespace godwit::app {
 namespace {

@@ -22,8 +22,8 @@
 #include "broker/crypto/kernel_random.h"
 #include "broker/shard_server/shard_server.h"
 #include "broker/shard_server/transport/peer_transport.h"
-#include "cluster/peer/grpc_log.h"
 #include "cluster/peer/peers.h"
+#include "cluster/peer/support/grpc_log.h"
 
 namespace godwit::app {
 

@@ -1,28 +1,17 @@
 add_room(peer
-  SOURCES
-    buffers.cc
-    certificates.cc
-    certified_name.cc
-    common.cc
-    credentials.cc
-    frame.cc
-    grpc_log.cc
-    hello.cc
-    incoming_stream.cc
-    link.cc
-    outgoing_stream.cc
-    peer_thread.cc
-    peers.cc
-    probe.cc
-    raft_messages.cc
-    refusal.cc
-    repeat_filter.cc
-    roster.cc
-    send_queue.cc
+  SOURCES common.cc incoming_stream.cc link.cc outgoing_stream.cc peer_thread.cc peers.cc probe.cc
+          flow/send_queue.cc
+          security/certificates.cc security/certified_name.cc security/credentials.cc
+          security/roster.cc
+          support/grpc_log.cc support/repeat_filter.cc
+          wire/buffers.cc wire/frame.cc wire/hello.cc wire/raft_messages.cc wire/refusal.cc
     # Private, because they show gRPC.
-    buffers.h common.h certificates.h credentials.h event.h incoming_stream.h link.h outgoing_stream.h peer_thread.h
-  HEADERS backoff.h certified_name.h frame.h grpc_log.h hello.h peers.h probe.h raft_messages.h
-          receive_window.h receiver.h refusal.h repeat_filter.h roster.h send_queue.h sender.h
-          settings.h
+    wire/buffers.h common.h security/certificates.h security/credentials.h support/event.h incoming_stream.h link.h outgoing_stream.h peer_thread.h
+  HEADERS peers.h probe.h
+          flow/backoff.h flow/receive_window.h flow/send_queue.h
+          ports/receiver.h ports/sender.h ports/settings.h
+          security/certified_name.h security/roster.h
+          support/grpc_log.h support/repeat_filter.h
+          wire/frame.h wire/hello.h wire/raft_messages.h wire/refusal.h
   MAY_USE base raft replica proto
   PACKAGES gRPC::grpc++ fmt::fmt)

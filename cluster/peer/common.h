@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <span>
 
-#include "cluster/peer/certificates.h"
 #include "cluster/peer/peers.h"
 #include "cluster/peer/probe.h"
-#include "cluster/peer/repeat_filter.h"
-#include "cluster/peer/roster.h"
+#include "cluster/peer/security/certificates.h"
+#include "cluster/peer/security/roster.h"
+#include "cluster/peer/support/repeat_filter.h"
 
 namespace godwit::peer {
 

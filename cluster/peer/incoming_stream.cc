@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "cluster/peer/buffers.h"
 #include "cluster/peer/outgoing_stream.h"
+#include "cluster/peer/wire/buffers.h"
 
 namespace godwit::peer {
 namespace {

@@ -12,8 +12,8 @@
 #include <optional>
 
 #include "cluster/peer/common.h"
-#include "cluster/peer/event.h"
-#include "cluster/peer/receive_window.h"
+#include "cluster/peer/flow/receive_window.h"
+#include "cluster/peer/support/event.h"
 
 namespace godwit::peer {
 

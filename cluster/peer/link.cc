@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "base/check.h"
-#include "cluster/peer/credentials.h"
+#include "cluster/peer/security/credentials.h"
 
 namespace godwit::peer {
 namespace {

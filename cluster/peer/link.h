@@ -12,7 +12,7 @@
 #include <optional>
 #include <string>
 
-#include "cluster/peer/backoff.h"
+#include "cluster/peer/flow/backoff.h"
 #include "cluster/peer/outgoing_stream.h"
 
 namespace godwit::peer {

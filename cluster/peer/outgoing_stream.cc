@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "base/check.h"
-#include "cluster/peer/buffers.h"
+#include "cluster/peer/wire/buffers.h"
 
 namespace godwit::peer {
 

@@ -14,7 +14,7 @@
 #include <string>
 
 #include "cluster/peer/common.h"
-#include "cluster/peer/event.h"
+#include "cluster/peer/support/event.h"
 
 namespace godwit::peer {
 

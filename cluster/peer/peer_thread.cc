@@ -6,8 +6,8 @@
 #include <chrono>
 #include <utility>
 
-#include "cluster/peer/credentials.h"
-#include "cluster/peer/hello.h"
+#include "cluster/peer/security/credentials.h"
+#include "cluster/peer/wire/hello.h"
 
 namespace godwit::peer {
 namespace {

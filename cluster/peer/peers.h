@@ -18,9 +18,9 @@
 #include "base/result.h"
 #include "base/telemetry/log.h"
 #include "base/telemetry/metrics.h"
-#include "cluster/peer/receiver.h"
-#include "cluster/peer/sender.h"
-#include "cluster/peer/settings.h"
+#include "cluster/peer/ports/receiver.h"
+#include "cluster/peer/ports/sender.h"
+#include "cluster/peer/ports/settings.h"
 
 namespace godwit::peer {
 

@@ -6,8 +6,8 @@
 #include <array>
 
 #include "base/telemetry/metrics.h"
-#include "cluster/peer/receiver.h"
-#include "cluster/peer/refusal.h"
+#include "cluster/peer/ports/receiver.h"
+#include "cluster/peer/wire/refusal.h"
 
 namespace godwit::peer {
 

@@ -3,8 +3,8 @@
 #include <cstdint>
 
 #include "base/check.h"
-#include "cluster/peer/frame.h"
-#include "cluster/peer/hello.h"
+#include "cluster/peer/wire/frame.h"
+#include "cluster/peer/wire/hello.h"
 
 namespace godwit::peer {
 namespace {

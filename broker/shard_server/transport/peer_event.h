@@ -9,7 +9,7 @@
 
 #include "broker/records/peer_batch.h"
 #include "broker/shard_server/transport/progress_note.h"
-#include "cluster/peer/hello.h"
+#include "cluster/peer/wire/hello.h"
 #include "cluster/raft/types/ids.h"
 #include "cluster/replica/snapshot_chunk.h"
 #include "cluster/replica/transport.h"

@@ -6,7 +6,7 @@
 
 #include "base/encoding/big_endian.h"
 #include "broker/records/peer_batch_codec.h"
-#include "cluster/peer/raft_messages.h"
+#include "cluster/peer/wire/raft_messages.h"
 #include "cluster/replica/message_codec.h"
 #include "cluster/replica/snapshot_chunk.h"
 

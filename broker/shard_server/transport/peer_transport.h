@@ -19,8 +19,8 @@
 #include "broker/shard_server/transport/peer_event.h"
 #include "broker/shard_server/transport/probe.h"
 #include "broker/shard_server/transport/snapshot_sender.h"
-#include "cluster/peer/receiver.h"
-#include "cluster/peer/sender.h"
+#include "cluster/peer/ports/receiver.h"
+#include "cluster/peer/ports/sender.h"
 
 namespace godwit::transport {
 

@@ -10,7 +10,7 @@
 #include <optional>
 
 #include "base/bytes.h"
-#include "cluster/peer/hello.h"
+#include "cluster/peer/wire/hello.h"
 
 namespace godwit::transport {
 

@@ -1,4 +1,4 @@
-#include "cluster/peer/certified_name.h"
+#include "cluster/peer/security/certified_name.h"
 
 #include <gtest/gtest.h>
 

@@ -3,9 +3,9 @@
 
 #include <deque>
 
-#include "cluster/peer/backoff.h"
-#include "cluster/peer/receive_window.h"
-#include "cluster/peer/send_queue.h"
+#include "cluster/peer/flow/backoff.h"
+#include "cluster/peer/flow/receive_window.h"
+#include "cluster/peer/flow/send_queue.h"
 
 namespace godwit::peer {
 namespace {

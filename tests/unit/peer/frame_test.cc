@@ -1,4 +1,4 @@
-#include "cluster/peer/frame.h"
+#include "cluster/peer/wire/frame.h"
 
 #include <gtest/gtest.h>
 

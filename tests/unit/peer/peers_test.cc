@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "cluster/peer/repeat_filter.h"
+#include "cluster/peer/support/repeat_filter.h"
 #include "tests/unit/peer/relay.h"
 #include "tests/unit/peer/test_node.h"
 

@@ -1,4 +1,4 @@
-#include "cluster/peer/raft_messages.h"
+#include "cluster/peer/wire/raft_messages.h"
 
 #include <gtest/gtest.h>
 

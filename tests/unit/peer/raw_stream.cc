@@ -3,8 +3,8 @@
 #include <chrono>
 
 #include "base/check.h"
-#include "cluster/peer/buffers.h"
-#include "cluster/peer/credentials.h"
+#include "cluster/peer/security/credentials.h"
+#include "cluster/peer/wire/buffers.h"
 
 namespace godwit::peer::test {
 namespace {

@@ -9,7 +9,7 @@
 #include <string>
 
 #include "base/bytes.h"
-#include "cluster/peer/settings.h"
+#include "cluster/peer/ports/settings.h"
 
 namespace godwit::peer::test {
 

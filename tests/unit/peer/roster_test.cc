@@ -1,4 +1,4 @@
-#include "cluster/peer/roster.h"
+#include "cluster/peer/security/roster.h"
 
 #include <gtest/gtest.h>
 

@@ -3,7 +3,7 @@
 
 #include <atomic>
 
-#include "cluster/peer/grpc_log.h"
+#include "cluster/peer/support/grpc_log.h"
 #include "tests/unit/net/test_certificates.h"
 #include "tests/unit/peer/raw_stream.h"
 #include "tests/unit/peer/test_node.h"

@@ -1,4 +1,4 @@
-#include "cluster/peer/refusal.h"
+#include "cluster/peer/wire/refusal.h"
 
 #include <array>
 

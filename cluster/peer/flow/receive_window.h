@@ -8,7 +8,7 @@
 #include <cstddef>
 
 #include "base/time.h"
-#include "cluster/peer/frame.h"
+#include "cluster/peer/wire/frame.h"
 
 namespace godwit::peer {
 

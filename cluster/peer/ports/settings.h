@@ -7,7 +7,7 @@
 #include <string>
 
 #include "base/time.h"
-#include "cluster/peer/hello.h"
+#include "cluster/peer/wire/hello.h"
 
 namespace godwit::peer {
 

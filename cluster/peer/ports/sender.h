@@ -1,8 +1,8 @@
 // The port for sending on the streams.
 #pragma once
 
-#include "cluster/peer/frame.h"
-#include "cluster/peer/send_queue.h"
+#include "cluster/peer/flow/send_queue.h"
+#include "cluster/peer/wire/frame.h"
 
 namespace godwit::peer {
 

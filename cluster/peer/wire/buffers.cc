@@ -1,4 +1,4 @@
-#include "cluster/peer/buffers.h"
+#include "cluster/peer/wire/buffers.h"
 
 #include <utility>
 

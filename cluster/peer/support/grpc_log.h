@@ -13,7 +13,7 @@
 #include "base/telemetry/log.h"
 #include "base/telemetry/metrics.h"
 #include "base/time.h"
-#include "cluster/peer/repeat_filter.h"
+#include "cluster/peer/support/repeat_filter.h"
 
 namespace godwit::peer {
 

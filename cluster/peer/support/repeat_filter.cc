@@ -1,4 +1,4 @@
-#include "cluster/peer/repeat_filter.h"
+#include "cluster/peer/support/repeat_filter.h"
 
 #include <algorithm>
 #include <utility>

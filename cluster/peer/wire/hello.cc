@@ -1,4 +1,4 @@
-#include "cluster/peer/hello.h"
+#include "cluster/peer/wire/hello.h"
 
 #include <arpa/inet.h>
 #include <netinet/in.h>

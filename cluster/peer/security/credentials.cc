@@ -1,4 +1,4 @@
-#include "cluster/peer/credentials.h"
+#include "cluster/peer/security/credentials.h"
 
 #include <grpcpp/create_channel.h>
 #include <grpcpp/support/channel_arguments.h>

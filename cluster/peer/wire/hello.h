@@ -13,14 +13,14 @@
 #include "base/bytes.h"
 #include "base/ids.h"
 #include "base/result.h"
-#include "cluster/peer/refusal.h"
+#include "cluster/peer/wire/refusal.h"
 
 namespace godwit::peer {
 
 // 128 random bits.
 using Id = std::array<std::byte, 16>;
 
-// The feature levels from which streams carry pulses (frame.h) and nodes send progress notes
+// The feature levels from which streams carry pulses (wire/frame.h) and nodes send progress notes
 // (broker/shard_server/transport). A node of level 1 would refuse both.
 inline constexpr std::uint32_t kPulseLevel = 2;
 inline constexpr std::uint32_t kProgressLevel = 2;

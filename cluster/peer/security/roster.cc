@@ -1,9 +1,9 @@
-#include "cluster/peer/roster.h"
+#include "cluster/peer/security/roster.h"
 
 #include <algorithm>
 
 #include "base/check.h"
-#include "cluster/peer/certified_name.h"
+#include "cluster/peer/security/certified_name.h"
 
 namespace godwit::peer {
 

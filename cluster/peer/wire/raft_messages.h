@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <span>
 
-#include "cluster/peer/frame.h"
+#include "cluster/peer/wire/frame.h"
 #include "cluster/replica/transport.h"
 
 namespace godwit::peer {

@@ -8,7 +8,7 @@
 #include <optional>
 #include <vector>
 
-#include "cluster/peer/frame.h"
+#include "cluster/peer/wire/frame.h"
 
 namespace godwit::peer {
 

@@ -1,4 +1,4 @@
-#include "cluster/peer/send_queue.h"
+#include "cluster/peer/flow/send_queue.h"
 
 #include <utility>
 

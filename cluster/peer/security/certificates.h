@@ -9,7 +9,7 @@
 #include <memory>
 #include <mutex>
 
-#include "cluster/peer/settings.h"
+#include "cluster/peer/ports/settings.h"
 
 namespace godwit::peer {
 

@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "cluster/peer/hello.h"
+#include "cluster/peer/wire/hello.h"
 
 namespace godwit::peer {
 

@@ -21,7 +21,7 @@
 #include "base/ids.h"
 #include "base/result.h"
 #include "base/strong_id.h"
-#include "cluster/peer/refusal.h"
+#include "cluster/peer/wire/refusal.h"
 #include "cluster/raft/types/ids.h"
 
 namespace godwit::peer {

@@ -1,5 +1,5 @@
-// Creates the connections between nodes. credentials.cc has all gRPC settings, with their reasons.
-// Private to the room.
+// Creates the connections between nodes. security/credentials.cc has all gRPC settings, with their
+// reasons. Private to the room.
 #pragma once
 
 #include <grpcpp/channel.h>
@@ -8,8 +8,8 @@
 #include <string>
 
 #include "base/result.h"
-#include "cluster/peer/certificates.h"
-#include "cluster/peer/settings.h"
+#include "cluster/peer/ports/settings.h"
+#include "cluster/peer/security/certificates.h"
 
 namespace godwit::peer {
 

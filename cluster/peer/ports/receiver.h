@@ -5,9 +5,9 @@
 #include <string_view>
 #include <vector>
 
-#include "cluster/peer/frame.h"
-#include "cluster/peer/hello.h"
-#include "cluster/peer/send_queue.h"
+#include "cluster/peer/flow/send_queue.h"
+#include "cluster/peer/wire/frame.h"
+#include "cluster/peer/wire/hello.h"
 
 namespace godwit::peer {
 

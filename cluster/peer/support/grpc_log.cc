@@ -1,4 +1,4 @@
-#include "cluster/peer/grpc_log.h"
+#include "cluster/peer/support/grpc_log.h"
 
 #include <grpc/support/log.h>
 

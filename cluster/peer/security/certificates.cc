@@ -1,4 +1,4 @@
-#include "cluster/peer/certificates.h"
+#include "cluster/peer/security/certificates.h"
 
 #include <grpc/grpc_security.h>
 #include <string>
