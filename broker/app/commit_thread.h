@@ -15,7 +15,7 @@
 #include "base/time.h"
 #include "broker/app/storage_probe.h"
 #include "broker/shard_server/shard_server.h"
-#include "cluster/replica/commit_cycle.h"
+#include "cluster/replica/disk/commit_cycle.h"
 
 namespace godwit::app {
 

@@ -10,7 +10,7 @@
 #include "broker/app/stored_shards.h"
 #include "broker/crypto/kernel_random.h"
 #include "broker/shard_server/shard_replica.h"
-#include "cluster/replica/end_marker.h"
+#include "cluster/replica/disk/end_marker.h"
 
 namespace godwit::app {
 namespace {

@@ -23,7 +23,7 @@
 #include "broker/app/node_time.h"
 #include "broker/app/setting.h"
 #include "broker/app/storage_probe.h"
-#include "cluster/replica/commit_cycle.h"
+#include "cluster/replica/disk/commit_cycle.h"
 #include "storage/rocksdb/node_directory.h"
 
 namespace godwit::app {

@@ -6,7 +6,7 @@
 
 #include "base/telemetry/metrics.h"
 #include "base/time.h"
-#include "cluster/replica/commit_cycle.h"
+#include "cluster/replica/disk/commit_cycle.h"
 #include "storage/rocksdb/engine/stats.h"
 #include "storage/rocksdb/files/space.h"
 

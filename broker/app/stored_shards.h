@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "base/ids.h"
-#include "cluster/replica/recovery.h"
+#include "cluster/replica/disk/recovery.h"
 #include "storage/batch.h"
 #include "storage/marker_store.h"
 #include "storage/reader.h"

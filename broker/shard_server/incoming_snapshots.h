@@ -17,9 +17,9 @@
 
 #include "broker/shard_server/peers.h"
 #include "broker/shard_server/probe.h"
-#include "cluster/replica/commit_queue.h"
+#include "cluster/replica/disk/commit_queue.h"
 #include "cluster/replica/driver.h"
-#include "cluster/replica/snapshot_intake.h"
+#include "cluster/replica/snapshots/snapshot_intake.h"
 
 namespace godwit::shard_server {
 

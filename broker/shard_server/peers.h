@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "broker/records/peer_batch.h"
-#include "cluster/replica/snapshot_source.h"
-#include "cluster/replica/transport.h"
+#include "cluster/replica/ports/transport.h"
+#include "cluster/replica/snapshots/snapshot_source.h"
 
 namespace godwit::shard_server {
 

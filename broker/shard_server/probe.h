@@ -9,7 +9,7 @@
 
 #include "base/telemetry/metrics.h"
 #include "broker/shard/effects.h"
-#include "cluster/replica/snapshot_chunk.h"
+#include "cluster/replica/snapshots/snapshot_chunk.h"
 
 namespace godwit::shard_server {
 

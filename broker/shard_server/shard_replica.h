@@ -29,8 +29,8 @@
 #include "broker/shard_server/registered.h"
 #include "broker/shard_server/shard_clock.h"
 #include "cluster/raft/raft.h"
-#include "cluster/replica/commit_cycle.h"
-#include "cluster/replica/snapshot_chunk.h"
+#include "cluster/replica/disk/commit_cycle.h"
+#include "cluster/replica/snapshots/snapshot_chunk.h"
 #include "storage/overlay.h"
 
 namespace godwit::shard_server {

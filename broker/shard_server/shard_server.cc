@@ -10,7 +10,7 @@
 
 #include "base/check.h"
 #include "broker/shard_server/mutant.h"
-#include "cluster/replica/end_marker.h"
+#include "cluster/replica/disk/end_marker.h"
 
 namespace godwit::shard_server {
 

@@ -29,7 +29,7 @@
 #include "broker/shard_server/shard_client.h"
 #include "broker/shard_server/shard_replica.h"
 #include "broker/shard_server/terms.h"
-#include "cluster/replica/commit_queue.h"
+#include "cluster/replica/disk/commit_queue.h"
 #include "cluster/replica/driver.h"
 
 namespace godwit::shard_server {

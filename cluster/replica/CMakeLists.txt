@@ -1,7 +1,11 @@
 add_room(replica
-  SOURCES commit_cycle.cc commit_queue.cc driver.cc end_marker.cc group.cc message_codec.cc recovery.cc rows.cc
-          snapshot_chunk.cc snapshot_intake.cc snapshot_source.cc
-  HEADERS commit_cycle.h commit_queue.h driver.h end_marker.h group.h log_size.h log_store.h message_codec.h mutant.h recovery.h
-          rows.h snapshot_chunk.h snapshot_intake.h snapshot_source.h state_machine.h transport.h
+  SOURCES driver.cc group.cc message_codec.cc
+          disk/commit_cycle.cc disk/commit_queue.cc disk/end_marker.cc disk/recovery.cc disk/rows.cc
+          snapshots/snapshot_chunk.cc snapshots/snapshot_intake.cc snapshots/snapshot_source.cc
+  HEADERS driver.h group.h message_codec.h mutant.h
+          disk/commit_cycle.h disk/commit_queue.h disk/end_marker.h disk/log_size.h disk/recovery.h
+          disk/rows.h
+          ports/log_store.h ports/state_machine.h ports/transport.h
+          snapshots/snapshot_chunk.h snapshots/snapshot_intake.h snapshots/snapshot_source.h
   MAY_USE base raft storage
   PACKAGES fmt::fmt)

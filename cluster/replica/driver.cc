@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "base/check.h"
-#include "cluster/replica/end_marker.h"
+#include "cluster/replica/disk/end_marker.h"
 #include "cluster/replica/mutant.h"
 
 namespace godwit::replica {

@@ -22,9 +22,9 @@
 #include "cluster/raft/probe.h"
 #include "cluster/raft/raft.h"
 #include "cluster/replica/group.h"
-#include "cluster/replica/log_store.h"
-#include "cluster/replica/state_machine.h"
-#include "cluster/replica/transport.h"
+#include "cluster/replica/ports/log_store.h"
+#include "cluster/replica/ports/state_machine.h"
+#include "cluster/replica/ports/transport.h"
 
 namespace godwit::replica {
 

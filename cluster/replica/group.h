@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "cluster/raft/raft.h"
-#include "cluster/replica/log_size.h"
-#include "cluster/replica/state_machine.h"
+#include "cluster/replica/disk/log_size.h"
+#include "cluster/replica/ports/state_machine.h"
 
 namespace godwit::replica {
 

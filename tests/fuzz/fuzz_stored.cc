@@ -4,8 +4,8 @@
 #include <cstdint>
 
 #include "base/check.h"
-#include "cluster/replica/rows.h"
-#include "cluster/replica/snapshot_chunk.h"
+#include "cluster/replica/disk/rows.h"
+#include "cluster/replica/snapshots/snapshot_chunk.h"
 #include "storage/seal.h"
 
 namespace godwit::replica {

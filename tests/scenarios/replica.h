@@ -9,7 +9,7 @@
 
 #include "base/telemetry/metrics.h"
 #include "cluster/raft/raft.h"
-#include "cluster/replica/end_marker.h"
+#include "cluster/replica/disk/end_marker.h"
 
 namespace godwit::scenarios {
 

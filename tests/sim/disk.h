@@ -11,7 +11,7 @@
 #include <optional>
 #include <vector>
 
-#include "cluster/replica/log_store.h"
+#include "cluster/replica/ports/log_store.h"
 #include "tests/sim/image.h"
 #include "tests/sim/plan.h"
 #include "tests/sim/scheduler.h"

@@ -7,8 +7,8 @@
 #include <optional>
 #include <vector>
 
-#include "cluster/replica/end_marker.h"
-#include "cluster/replica/log_store.h"
+#include "cluster/replica/disk/end_marker.h"
+#include "cluster/replica/ports/log_store.h"
 
 namespace godwit::sim {
 

@@ -8,7 +8,7 @@
 #include <map>
 #include <vector>
 
-#include "cluster/replica/state_machine.h"
+#include "cluster/replica/ports/state_machine.h"
 #include "tests/sim/disk.h"
 #include "tests/sim/history.h"
 

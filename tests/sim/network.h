@@ -6,7 +6,7 @@
 #include <optional>
 #include <vector>
 
-#include "cluster/replica/transport.h"
+#include "cluster/replica/ports/transport.h"
 #include "tests/sim/plan.h"
 #include "tests/sim/scheduler.h"
 #include "tests/sim/trace.h"

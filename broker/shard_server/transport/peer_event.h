@@ -11,8 +11,8 @@
 #include "broker/shard_server/transport/progress_note.h"
 #include "cluster/peer/wire/hello.h"
 #include "cluster/raft/types/ids.h"
-#include "cluster/replica/snapshot_chunk.h"
-#include "cluster/replica/transport.h"
+#include "cluster/replica/ports/transport.h"
+#include "cluster/replica/snapshots/snapshot_chunk.h"
 
 namespace godwit::transport {
 

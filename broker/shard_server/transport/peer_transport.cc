@@ -8,7 +8,7 @@
 #include "broker/records/peer_batch_codec.h"
 #include "cluster/peer/wire/raft_messages.h"
 #include "cluster/replica/message_codec.h"
-#include "cluster/replica/snapshot_chunk.h"
+#include "cluster/replica/snapshots/snapshot_chunk.h"
 
 namespace godwit::transport {
 

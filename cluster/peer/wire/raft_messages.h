@@ -6,7 +6,7 @@
 #include <span>
 
 #include "cluster/peer/wire/frame.h"
-#include "cluster/replica/transport.h"
+#include "cluster/replica/ports/transport.h"
 
 namespace godwit::peer {
 

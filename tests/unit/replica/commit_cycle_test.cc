@@ -1,6 +1,6 @@
 // What is acknowledged survives a loss of power at any moment, and the state that comes back is
 // that of the log (P-15).
-#include "cluster/replica/commit_cycle.h"
+#include "cluster/replica/disk/commit_cycle.h"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>

@@ -1,7 +1,7 @@
 // The order in which a driver does what its cores say. Everything else about it is in tests/sim.
 #include "cluster/replica/driver.h"
 
-#include "cluster/replica/end_marker.h"
+#include "cluster/replica/disk/end_marker.h"
 
 #include <gtest/gtest.h>
 

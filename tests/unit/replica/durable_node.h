@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "cluster/replica/commit_queue.h"
+#include "cluster/replica/disk/commit_queue.h"
 #include "cluster/replica/driver.h"
 #include "storage/memory_marker_store.h"
 #include "storage/memory_store.h"

@@ -1,4 +1,4 @@
-#include "cluster/replica/end_marker.h"
+#include "cluster/replica/disk/end_marker.h"
 
 #include <gtest/gtest.h>
 

@@ -3,7 +3,7 @@
 
 #include <array>
 
-#include "cluster/replica/commit_cycle.h"
+#include "cluster/replica/disk/commit_cycle.h"
 #include "storage/memory_marker_store.h"
 #include "storage/memory_store.h"
 

@@ -1,5 +1,5 @@
 // The rows as they are on disk: these bytes must be read by every later version.
-#include "cluster/replica/rows.h"
+#include "cluster/replica/disk/rows.h"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>

@@ -1,11 +1,11 @@
 // A state on its way from one store to another: chunk by chunk, and what is refused of it.
-#include "cluster/replica/snapshot_source.h"
+#include "cluster/replica/snapshots/snapshot_source.h"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include "base/encoding/hex.h"
-#include "cluster/replica/snapshot_intake.h"
+#include "cluster/replica/snapshots/snapshot_intake.h"
 #include "storage/memory_store.h"
 #include "storage/seal.h"
 #include "tests/unit/replica/values.h"

@@ -14,7 +14,7 @@
 #include "broker/records/message_record.h"
 #include "broker/shard_server/incoming_snapshots.h"
 #include "cluster/peer/peers.h"
-#include "cluster/replica/rows.h"
+#include "cluster/replica/disk/rows.h"
 #include "storage/memory_store.h"
 
 namespace godwit::transport {

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "cluster/raft/types/message.h"
-#include "cluster/replica/snapshot_chunk.h"
+#include "cluster/replica/snapshots/snapshot_chunk.h"
 #include "storage/batch.h"
 
 namespace godwit::replica {

@@ -1,4 +1,4 @@
-#include "cluster/replica/rows.h"
+#include "cluster/replica/disk/rows.h"
 
 #include <fmt/format.h>
 

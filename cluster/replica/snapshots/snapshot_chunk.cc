@@ -1,4 +1,4 @@
-#include "cluster/replica/snapshot_chunk.h"
+#include "cluster/replica/snapshots/snapshot_chunk.h"
 
 #include "base/encoding/crc32c.h"
 

@@ -1,4 +1,4 @@
-#include "cluster/replica/commit_cycle.h"
+#include "cluster/replica/disk/commit_cycle.h"
 
 #include <algorithm>
 #include <array>

@@ -1,4 +1,4 @@
-#include "cluster/replica/recovery.h"
+#include "cluster/replica/disk/recovery.h"
 
 #include <fmt/format.h>
 

@@ -6,8 +6,8 @@
 #include <optional>
 
 #include "cluster/raft/types/message.h"
-#include "cluster/replica/rows.h"
-#include "cluster/replica/snapshot_chunk.h"
+#include "cluster/replica/disk/rows.h"
+#include "cluster/replica/snapshots/snapshot_chunk.h"
 #include "storage/store.h"
 
 namespace godwit::replica {

@@ -7,8 +7,8 @@
 #include <string>
 
 #include "cluster/raft/raft.h"
-#include "cluster/replica/end_marker.h"
-#include "cluster/replica/rows.h"
+#include "cluster/replica/disk/end_marker.h"
+#include "cluster/replica/disk/rows.h"
 #include "storage/marker_store.h"
 #include "storage/store.h"
 

@@ -1,4 +1,4 @@
-#include "cluster/replica/snapshot_source.h"
+#include "cluster/replica/snapshots/snapshot_source.h"
 
 #include <fmt/format.h>
 

@@ -17,7 +17,7 @@
 #include "base/result.h"
 #include "cluster/raft/types/entry.h"
 #include "cluster/raft/types/message.h"
-#include "cluster/replica/end_marker.h"
+#include "cluster/replica/disk/end_marker.h"
 #include "storage/batch.h"
 #include "storage/error.h"
 #include "storage/key.h"

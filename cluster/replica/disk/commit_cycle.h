@@ -19,8 +19,8 @@
 #include <span>
 #include <vector>
 
-#include "cluster/replica/log_store.h"
-#include "cluster/replica/recovery.h"
+#include "cluster/replica/disk/recovery.h"
+#include "cluster/replica/ports/log_store.h"
 #include "storage/marker_store.h"
 #include "storage/store.h"
 

@@ -1,4 +1,4 @@
-#include "cluster/replica/commit_queue.h"
+#include "cluster/replica/disk/commit_queue.h"
 
 #include <utility>
 

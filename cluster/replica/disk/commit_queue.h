@@ -2,7 +2,7 @@
 // and the state machines during a turn; the thread hands that work over at the end of the turn.
 #pragma once
 
-#include "cluster/replica/commit_cycle.h"
+#include "cluster/replica/disk/commit_cycle.h"
 
 namespace godwit::replica {
 

@@ -1,4 +1,4 @@
-#include "cluster/replica/snapshot_intake.h"
+#include "cluster/replica/snapshots/snapshot_intake.h"
 
 #include <utility>
 
