@@ -30,7 +30,7 @@ foreach(
   broker/access
   broker/session
   broker/routing
-  broker/crypto
+  broker/access/crypto
   proto
   broker/records
   broker/shard

@@ -5,8 +5,8 @@
 
 namespace godwit {
 
-// Thread: the owner's. broker/crypto implements it with the kernel's generator; tests use a seeded
-// generator.
+// Thread: the owner's. broker/access/crypto implements it with the kernel's generator; tests use a
+// seeded generator.
 class Random {
  public:
   virtual ~Random() = default;

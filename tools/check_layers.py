@@ -32,7 +32,7 @@ ROOMS = {
     "access": Room("broker/access", ("mqtt",)),
     "session": Room("broker/session", ("mqtt", "access")),
     "routing": Room("broker/routing", ("mqtt",)),
-    "crypto": Room("broker/crypto", ("access",), ("openssl", "argon2"), pure=False),
+    "crypto": Room("broker/access/crypto", ("access",), ("openssl", "argon2"), pure=False),
     "proto": Room("proto", libraries=("protobuf",)),
     "records": Room("broker/records", ("mqtt", "proto"), ("protobuf",)),
     "shard": Room("broker/shard", ("mqtt", "session", "routing", "records", "storage")),

@@ -1,40 +1,17 @@
 add_room(access
-  SOURCES
-    authentication_methods.cc
-    authenticator.cc
-    mosquitto_hash.cc
-    password_edit.cc
-    logins.cc
-    password_file.cc
-    password_line.cc
-    policy.cc
-    rule.cc
-    rule_parser.cc
-    scram_message.cc
-    scram_sha256.cc
-    scram_verifier.cc
-    secret_bytes.cc
-    stand_ins.cc
-  HEADERS
-    authentication.h
-    authentication_methods.h
-    authenticator.h
-    authenticators.h
-    lines.h
-    mosquitto_hash.h
-    password_edit.h
-    login_cache.h
-    logins.h
-    password_file.h
-    password_line.h
-    policy.h
-    principal.h
-    rule.h
-    rule_parser.h
-    scram_message.h
-    scram_sha256.h
-    scram_verifier.h
-    secret_bytes.h
-    sha256.h
-    stand_ins.h
+  SOURCES secret_bytes.cc
+          authentication/authentication_methods.cc authentication/authenticator.cc
+          authentication/logins.cc authentication/scram_sha256.cc
+          passwords/mosquitto_hash.cc passwords/password_edit.cc passwords/password_file.cc
+          passwords/password_line.cc passwords/scram_message.cc passwords/scram_verifier.cc
+          passwords/stand_ins.cc
+          rules/policy.cc rules/rule.cc rules/rule_parser.cc
+  HEADERS lines.h principal.h secret_bytes.h sha256.h
+          authentication/authentication.h authentication/authentication_methods.h
+          authentication/authenticator.h authentication/authenticators.h
+          authentication/login_cache.h authentication/logins.h authentication/scram_sha256.h
+          passwords/mosquitto_hash.h passwords/password_edit.h passwords/password_file.h
+          passwords/password_line.h passwords/scram_message.h passwords/scram_verifier.h
+          passwords/stand_ins.h
+          rules/policy.h rules/rule.h rules/rule_parser.h
   MAY_USE base mqtt)

@@ -1,4 +1,4 @@
-// This is the port for SHA-256, HMAC and PBKDF2. broker/crypto implements it.
+// This is the port for SHA-256, HMAC and PBKDF2. broker/access/crypto implements it.
 //
 // Thread: any. All but pbkdf2 take about a microsecond.
 #pragma once

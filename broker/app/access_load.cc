@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/access/scram_sha256.h"
+#include "broker/access/authentication/scram_sha256.h"
 #include "broker/app/file.h"
 #include "broker/app/hash_renewal.h"
 #include "broker/app/mosquitto_hint.h"

@@ -8,9 +8,9 @@
 #include <string>
 
 #include "base/telemetry/log.h"
-#include "broker/access/authenticators.h"
-#include "broker/access/password_file.h"
-#include "broker/access/policy.h"
+#include "broker/access/authentication/authenticators.h"
+#include "broker/access/passwords/password_file.h"
+#include "broker/access/rules/policy.h"
 #include "broker/app/config.h"
 #include "broker/app/setting.h"
 

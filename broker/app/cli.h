@@ -6,7 +6,7 @@
 #include <string>
 #include <variant>
 
-#include "broker/access/scram_verifier.h"
+#include "broker/access/passwords/scram_verifier.h"
 #include "broker/app/config_load.h"
 #include "broker/app/pub_sub.h"
 

@@ -8,12 +8,12 @@
 #include <limits>
 #include <utility>
 
+#include "broker/access/crypto/kernel_random.h"
 #include "broker/app/file.h"
 #include "broker/app/passwd.h"
 #include "broker/app/pub_sub_url.h"
 #include "broker/app/text_decode.h"
 #include "broker/client/send_window.h"
-#include "broker/crypto/kernel_random.h"
 
 namespace godwit::app {
 namespace {

@@ -6,8 +6,8 @@
 #include <memory>
 #include <mutex>
 
-#include "broker/access/authenticators.h"
-#include "broker/access/logins.h"
+#include "broker/access/authentication/authenticators.h"
+#include "broker/access/authentication/logins.h"
 #include "broker/app/config.h"
 
 namespace godwit::app {

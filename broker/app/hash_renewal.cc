@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/access/mosquitto_hash.h"
+#include "broker/access/passwords/mosquitto_hash.h"
 #include "broker/app/file.h"
 #include "broker/app/passwd.h"
 #include "broker/app/text_decode.h"

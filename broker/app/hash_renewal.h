@@ -15,8 +15,8 @@
 #include <string_view>
 
 #include "base/telemetry/log.h"
-#include "broker/access/password_edit.h"
-#include "broker/access/password_file.h"
+#include "broker/access/passwords/password_edit.h"
+#include "broker/access/passwords/password_file.h"
 
 namespace godwit::app {
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/encoding/plain_text.h"
-#include "broker/access/policy.h"
+#include "broker/access/rules/policy.h"
 #include "broker/app/file.h"
 #include "broker/app/import_access.h"
 #include "broker/app/import_acl.h"

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "broker/access/password_file.h"
+#include "broker/access/passwords/password_file.h"
 #include "broker/app/import_notes.h"
 
 namespace godwit::app {

@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "base/telemetry/metrics.h"
-#include "broker/access/policy.h"
-#include "broker/crypto/kernel_random.h"
+#include "broker/access/crypto/kernel_random.h"
+#include "broker/access/rules/policy.h"
 #include "broker/front/front.h"
 #include "broker/net/io_thread.h"
 

@@ -13,13 +13,13 @@
 #include <vector>
 
 #include "base/telemetry/log.h"
+#include "broker/access/crypto/kernel_random.h"
 #include "broker/app/clocks.h"
 #include "broker/app/cluster_plan.h"
 #include "broker/app/companions.h"
 #include "broker/app/old_copy_watch.h"
 #include "broker/app/setting.h"
 #include "broker/app/tls_load.h"
-#include "broker/crypto/kernel_random.h"
 #include "broker/shard_server/shard_server.h"
 #include "broker/shard_server/transport/peer_transport.h"
 #include "cluster/peer/peers.h"

@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "base/threads/mailbox.h"
+#include "broker/access/crypto/kernel_random.h"
 #include "broker/app/clocks.h"
 #include "broker/app/cluster_view.h"
 #include "broker/app/commit_thread.h"
@@ -25,7 +26,6 @@
 #include "broker/app/leader_watch.h"
 #include "broker/app/node_peers.h"
 #include "broker/app/node_store.h"
-#include "broker/crypto/kernel_random.h"
 #include "broker/front/front.h"
 #include "broker/front/shard_port.h"
 #include "broker/net/io_mail.h"

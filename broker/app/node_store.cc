@@ -6,9 +6,9 @@
 #include <string_view>
 #include <utility>
 
+#include "broker/access/crypto/kernel_random.h"
 #include "broker/app/companions.h"
 #include "broker/app/stored_shards.h"
-#include "broker/crypto/kernel_random.h"
 #include "broker/shard_server/shard_replica.h"
 #include "cluster/replica/disk/end_marker.h"
 

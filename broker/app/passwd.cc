@@ -4,14 +4,14 @@
 
 #include <cstdio>
 
-#include "broker/access/password_edit.h"
+#include "broker/access/crypto/password_hasher.h"
+#include "broker/access/crypto/scram_hasher.h"
+#include "broker/access/passwords/password_edit.h"
 #include "broker/app/ask_password.h"
 #include "broker/app/exit_code.h"
 #include "broker/app/file.h"
 #include "broker/app/mosquitto_hint.h"
 #include "broker/app/report.h"
-#include "broker/crypto/password_hasher.h"
-#include "broker/crypto/scram_hasher.h"
 
 namespace godwit::app {
 namespace {

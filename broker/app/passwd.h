@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "broker/access/password_file.h"
+#include "broker/access/passwords/password_file.h"
 #include "broker/app/cli.h"
 
 namespace godwit::app {

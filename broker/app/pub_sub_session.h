@@ -13,11 +13,11 @@
 #include <string_view>
 #include <vector>
 
+#include "broker/access/crypto/kernel_random.h"
 #include "broker/app/clocks.h"
 #include "broker/app/exit_code.h"
 #include "broker/app/pub_sub.h"
 #include "broker/client/client.h"
-#include "broker/crypto/kernel_random.h"
 #include "broker/net/client_connection.h"
 
 namespace godwit::app {

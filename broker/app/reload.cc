@@ -3,11 +3,11 @@
 #include <string_view>
 #include <utility>
 
+#include "broker/access/crypto/kernel_random.h"
 #include "broker/app/config_changes.h"
 #include "broker/app/config_check.h"
 #include "broker/app/node_shards.h"
 #include "broker/app/warnings.h"
-#include "broker/crypto/kernel_random.h"
 
 namespace godwit::app {
 namespace {

@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "broker/access/crypto/kernel_random.h"
 #include "broker/app/clocks.h"
 #include "broker/app/early_signals.h"
 #include "broker/app/exit_code.h"
@@ -19,7 +20,6 @@
 #include "broker/app/start_log.h"
 #include "broker/app/stop_request.h"
 #include "broker/app/warnings.h"
-#include "broker/crypto/kernel_random.h"
 
 namespace godwit::app {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <memory>
 
-#include "broker/access/authentication.h"
+#include "broker/access/authentication/authentication.h"
 #include "broker/front/pending_connect.h"
 #include "broker/mqtt/frame.h"
 #include "broker/mqtt/packet.h"

@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "base/time.h"
-#include "broker/access/authentication.h"
+#include "broker/access/authentication/authentication.h"
 #include "broker/front/ids.h"
 #include "broker/front/pending_connect.h"
 #include "broker/front/topic_aliases.h"

@@ -9,7 +9,7 @@
 #include <optional>
 #include <span>
 
-#include "broker/access/policy.h"
+#include "broker/access/rules/policy.h"
 #include "broker/front/probe.h"
 #include "broker/front/publish_layouts.h"
 #include "broker/front/session_table.h"

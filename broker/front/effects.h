@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/ids.h"
-#include "broker/access/authentication.h"
+#include "broker/access/authentication/authentication.h"
 #include "broker/front/ids.h"
 
 namespace godwit::front {

@@ -9,7 +9,7 @@
 #include "base/encoding/siphash.h"
 #include "base/ids.h"
 #include "base/telemetry/metrics.h"
-#include "broker/access/logins.h"
+#include "broker/access/authentication/logins.h"
 #include "broker/front/offers.h"
 #include "broker/records/shard_mail.h"
 #include "broker/routing/retained_store.h"

@@ -10,7 +10,7 @@
 // Thread: the front's. Pure.
 #pragma once
 
-#include "broker/access/policy.h"
+#include "broker/access/rules/policy.h"
 #include "broker/front/mailroom.h"
 #include "broker/front/probe.h"
 #include "broker/front/session_table.h"

@@ -4,8 +4,8 @@
 // waiting. When the queue is full, the answer is kBusy at once, and the client may try again.
 //
 // The queue is served in order, and a login that has succeeded before does not wait in it
-// (access/login_cache.h). So a hash is not wasted on a client that gives up meanwhile: its next
-// attempt gets in at once.
+// (broker/access/authentication/login_cache.h). So a hash is not wasted on a client that gives up
+// meanwhile: its next attempt gets in at once.
 //
 // Owner: the application. It starts the pool before the I/O threads send requests, and stops it
 // before they are destroyed, since late answers go to their mailboxes.
@@ -24,8 +24,8 @@
 
 #include "base/telemetry/metrics.h"
 #include "base/threads/runner.h"
-#include "broker/access/authenticators.h"
-#include "broker/access/login_cache.h"
+#include "broker/access/authentication/authenticators.h"
+#include "broker/access/authentication/login_cache.h"
 #include "broker/net/authentication_service.h"
 #include "broker/net/pace.h"
 #include "broker/net/probe.h"

@@ -4,7 +4,7 @@
 #include <cstddef>
 #include <optional>
 
-#include "broker/access/authentication.h"
+#include "broker/access/authentication/authentication.h"
 #include "broker/front/effects.h"
 
 namespace godwit::net {

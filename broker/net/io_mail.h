@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "base/threads/mailbox.h"
-#include "broker/access/authenticator.h"
-#include "broker/access/policy.h"
+#include "broker/access/authentication/authenticator.h"
+#include "broker/access/rules/policy.h"
 #include "broker/front/front.h"
 #include "broker/front/mail.h"
 #include "broker/front/pending_connect.h"

@@ -14,7 +14,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "broker/access/policy.h"
+#include "broker/access/rules/policy.h"
 #include "broker/shard/shard.h"
 
 namespace godwit::shard_server {

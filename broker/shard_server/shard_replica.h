@@ -18,7 +18,7 @@
 #include <set>
 #include <unordered_set>
 
-#include "broker/access/logins.h"
+#include "broker/access/authentication/logins.h"
 #include "broker/shard/shard.h"
 #include "broker/shard_server/attached_processes.h"
 #include "broker/shard_server/lane.h"

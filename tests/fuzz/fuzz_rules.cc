@@ -10,8 +10,8 @@
 #include <string_view>
 
 #include "base/check.h"
-#include "broker/access/password_file.h"
-#include "broker/access/policy.h"
+#include "broker/access/passwords/password_file.h"
+#include "broker/access/rules/policy.h"
 #include "broker/mqtt/limits.h"
 
 namespace {

@@ -11,9 +11,9 @@
 
 #include "base/check.h"
 #include "base/encoding/base64.h"
-#include "broker/access/scram_message.h"
-#include "broker/access/scram_sha256.h"
-#include "broker/crypto/sha256.h"
+#include "broker/access/authentication/scram_sha256.h"
+#include "broker/access/crypto/sha256.h"
+#include "broker/access/passwords/scram_message.h"
 
 namespace {
 

@@ -8,7 +8,7 @@
 
 #include "base/bytes.h"
 #include "base/time.h"
-#include "broker/access/policy.h"
+#include "broker/access/rules/policy.h"
 #include "broker/mqtt/types.h"
 #include "tests/model/heard.h"
 

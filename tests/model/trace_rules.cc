@@ -1,5 +1,5 @@
 // Access rules that change while clients are connected, messages wait and retained ones are read.
-#include "broker/access/policy.h"
+#include "broker/access/rules/policy.h"
 #include "tests/model/trace.h"
 
 namespace godwit::model {

@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/access/policy.h"
+#include "broker/access/rules/policy.h"
 #include "broker/mqtt/packet.h"
 
 namespace godwit::node_sim {

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <utility>
 
-#include "broker/access/authentication_methods.h"
+#include "broker/access/authentication/authentication_methods.h"
 
 namespace godwit::testkit {
 

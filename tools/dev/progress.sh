@@ -6,7 +6,7 @@
 usual_seconds() {
   case "$1" in
     broker/app/*/Unity/* | broker/front/*/Unity/* | broker/shard_server/*/Unity/*) say 30 ;;
-    base/* | storage/CMakeFiles/* | broker/mqtt/* | broker/session/* | broker/crypto/*) say 3 ;;
+    base/* | storage/CMakeFiles/* | broker/mqtt/* | broker/session/* | broker/access/crypto/*) say 3 ;;
     broker/access/* | broker/routing/* | broker/client/* | broker/shard_server/transport/*) say 5 ;;
     */Unity/*) say 13 ;;
     *) say 1 ;;

@@ -18,7 +18,7 @@
 #include "base/random.h"
 #include "base/telemetry/log.h"
 #include "base/telemetry/metrics.h"
-#include "broker/access/policy.h"
+#include "broker/access/rules/policy.h"
 #include "broker/front/front.h"
 #include "broker/front/pending_connect.h"
 #include "broker/mqtt/frame.h"

@@ -1,4 +1,4 @@
-#include "broker/access/authentication_methods.h"
+#include "broker/access/authentication/authentication_methods.h"
 
 #include <gtest/gtest.h>
 

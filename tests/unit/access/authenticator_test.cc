@@ -1,4 +1,4 @@
-#include "broker/access/authenticator.h"
+#include "broker/access/authentication/authenticator.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "broker/access/logins.h"
-#include "broker/crypto/sha256.h"
+#include "broker/access/authentication/logins.h"
+#include "broker/access/crypto/sha256.h"
 #include "tests/unit/access/values.h"
 
 namespace godwit::access {

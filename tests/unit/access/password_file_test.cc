@@ -1,4 +1,4 @@
-#include "broker/access/password_file.h"
+#include "broker/access/passwords/password_file.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/access/password_edit.h"
+#include "broker/access/passwords/password_edit.h"
 #include "tests/unit/access/mosquitto_hashes.h"
 
 namespace godwit::access {

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/access/policy.h"
+#include "broker/access/rules/policy.h"
 
 namespace godwit::access {
 namespace {

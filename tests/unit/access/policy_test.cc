@@ -1,4 +1,4 @@
-#include "broker/access/policy.h"
+#include "broker/access/rules/policy.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

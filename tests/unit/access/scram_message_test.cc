@@ -1,4 +1,4 @@
-#include "broker/access/scram_message.h"
+#include "broker/access/passwords/scram_message.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "broker/access/scram_sha256.h"
+#include "broker/access/authentication/scram_sha256.h"
 
 #include <gtest/gtest.h>
 
@@ -6,7 +6,7 @@
 #include <string>
 
 #include "base/encoding/base64.h"
-#include "broker/crypto/sha256.h"
+#include "broker/access/crypto/sha256.h"
 #include "tests/unit/access/values.h"
 
 namespace godwit::access {

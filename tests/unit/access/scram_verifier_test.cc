@@ -1,11 +1,11 @@
-#include "broker/access/scram_verifier.h"
+#include "broker/access/passwords/scram_verifier.h"
 
 #include <gtest/gtest.h>
 
 #include <string>
 
 #include "base/encoding/base64.h"
-#include "broker/crypto/sha256.h"
+#include "broker/access/crypto/sha256.h"
 #include "tests/unit/access/values.h"
 
 namespace godwit::access {

@@ -1,11 +1,11 @@
-#include "broker/access/stand_ins.h"
+#include "broker/access/passwords/stand_ins.h"
 
 #include <gtest/gtest.h>
 
 #include <set>
 #include <string>
 
-#include "broker/crypto/sha256.h"
+#include "broker/access/crypto/sha256.h"
 #include "tests/unit/access/values.h"
 
 namespace godwit::access {

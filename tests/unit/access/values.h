@@ -3,7 +3,7 @@
 
 #include <string_view>
 #include "base/bytes.h"
-#include "broker/crypto/sha256.h"
+#include "broker/access/crypto/sha256.h"
 
 namespace godwit::access {
 

@@ -6,8 +6,8 @@
 
 #include <optional>
 
+#include "broker/access/crypto/password_hasher.h"
 #include "broker/app/file.h"
-#include "broker/crypto/password_hasher.h"
 #include "tests/unit/access/mosquitto_hashes.h"
 #include "tests/unit/app/store_kit.h"
 #include "tests/unit/app/temporary_folder.h"

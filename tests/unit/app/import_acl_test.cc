@@ -5,7 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "broker/access/policy.h"
+#include "broker/access/rules/policy.h"
 
 namespace godwit::app {
 namespace {

@@ -6,8 +6,8 @@
 
 #include <array>
 
+#include "broker/access/crypto/password_hasher.h"
 #include "broker/app/ask_password.h"
-#include "broker/crypto/password_hasher.h"
 #include "tests/unit/app/temporary_folder.h"
 
 namespace godwit::app {

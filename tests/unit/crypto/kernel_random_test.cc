@@ -1,4 +1,4 @@
-#include "broker/crypto/kernel_random.h"
+#include "broker/access/crypto/kernel_random.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "broker/crypto/password_hasher.h"
+#include "broker/access/crypto/password_hasher.h"
 
 #include <argon2.h>
 #include <gmock/gmock.h>
@@ -6,7 +6,7 @@
 
 #include <string>
 
-#include "broker/access/password_file.h"
+#include "broker/access/passwords/password_file.h"
 #include "tests/unit/access/mosquitto_hashes.h"
 
 namespace godwit::crypto {

@@ -1,4 +1,4 @@
-#include "broker/crypto/scram_hasher.h"
+#include "broker/access/crypto/scram_hasher.h"
 
 #include <gtest/gtest.h>
 

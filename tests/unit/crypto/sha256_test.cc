@@ -1,4 +1,4 @@
-#include "broker/crypto/sha256.h"
+#include "broker/access/crypto/sha256.h"
 
 #include <gtest/gtest.h>
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/crypto/sha256.h"
+#include "broker/access/crypto/sha256.h"
 #include "tests/testkit/two_step_method.h"
 #include "tests/unit/net/broker_loop.h"
 

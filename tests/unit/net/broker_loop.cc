@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "broker/access/policy.h"
+#include "broker/access/rules/policy.h"
 #include "broker/mqtt/decoder.h"
 #include "broker/mqtt/encoder.h"
 #include "broker/mqtt/frame.h"

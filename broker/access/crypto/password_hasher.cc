@@ -1,0 +1,48 @@
+#include "broker/access/crypto/password_hasher.h"
+
+#include <argon2.h>
+
+#include <array>
+#include <cstddef>
+
+#include "broker/access/crypto/kernel_random.h"
+#include "broker/access/crypto/mosquitto_password.h"
+
+namespace godwit::crypto {
+namespace {
+
+constexpr std::size_t kPasswordSaltBytes = 16;
+constexpr std::size_t kHashBytes = 32;
+
+}  // namespace
+
+Result<std::string> Argon2PasswordHasher::hash(std::string_view password) const {
+  std::array<std::byte, kPasswordSaltBytes> salt{};
+  fill_random(salt);
+  // The length includes the terminating zero, which is cut off below.
+  std::string encoded(argon2_encodedlen(cost_.passes, cost_.memory_kib, cost_.lanes,
+                                        kPasswordSaltBytes, kHashBytes, Argon2_id),
+                      '\0');
+  const int code = argon2id_hash_encoded(
+      cost_.passes, cost_.memory_kib, cost_.lanes, password.data(), password.size(), salt.data(),
+      kPasswordSaltBytes, kHashBytes, encoded.data(), encoded.size());
+  if (code != ARGON2_OK) {
+    return fail(Error{std::string("cannot hash the password: ") + argon2_error_message(code)});
+  }
+  encoded.resize(encoded.find('\0'));
+  return encoded;
+}
+
+bool Argon2PasswordHasher::verify(std::string_view encoded_hash, std::string_view password) const {
+  if (const auto hash = access::MosquittoHash::parse(encoded_hash)) {
+    return fits_mosquitto_hash(*hash, password);
+  }
+  // The library stops at a zero byte, so a zero inside the text would hide the rest.
+  if (encoded_hash.find('\0') != std::string_view::npos) {
+    return false;
+  }
+  const std::string encoded(encoded_hash);
+  return argon2id_verify(encoded.c_str(), password.data(), password.size()) == ARGON2_OK;
+}
+
+}  // namespace godwit::crypto

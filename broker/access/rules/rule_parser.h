@@ -1,0 +1,16 @@
+// Reads the text of a rule file (rules/policy.h shows the form). Private to the room; pure.
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "broker/access/rules/rule.h"
+
+namespace godwit::access {
+
+// Reports all errors at once, each as "file:line: sentence".
+[[nodiscard]] Result<std::vector<Rule>, std::vector<Error>> parse_rules(std::string_view text,
+                                                                        std::string_view file_name);
+
+}  // namespace godwit::access
