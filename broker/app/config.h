@@ -12,7 +12,7 @@
 #include "base/time.h"
 #include "broker/net/placement.h"
 #include "broker/net/tls_settings.h"
-#include "broker/routing/retained_store.h"
+#include "broker/routing/retained/retained_store.h"
 #include "broker/session/limits.h"
 
 namespace godwit::app {

@@ -24,7 +24,7 @@
 #include "broker/front/mailroom.h"
 #include "broker/front/session_table.h"
 #include "broker/front/shard_link.h"
-#include "broker/routing/retained_store.h"
+#include "broker/routing/retained/retained_store.h"
 
 namespace godwit::front {
 

@@ -5,7 +5,7 @@
 
 #include "broker/front/mutant.h"
 #include "broker/front/retained.h"
-#include "broker/routing/topic_order.h"
+#include "broker/routing/retained/topic_order.h"
 
 namespace godwit::front {
 namespace {

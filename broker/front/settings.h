@@ -12,7 +12,7 @@
 #include "broker/access/authentication/logins.h"
 #include "broker/front/offers.h"
 #include "broker/records/shard_mail.h"
-#include "broker/routing/retained_store.h"
+#include "broker/routing/retained/retained_store.h"
 #include "broker/routing/shared_group.h"
 #include "broker/session/limits.h"
 

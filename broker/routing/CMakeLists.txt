@@ -1,30 +1,11 @@
 add_room(routing
-  SOURCES
-    entry_set.cc
-    filter_tree.cc
-    level_prints.cc
-    level_table.cc
-    print_table.cc
-    retained_store.cc
-    retained_walk.cc
-    route_table.cc
-    shared_group.cc
-    topic_index.cc
-  HEADERS
-    entry_set.h
-    filter_tree.h
-    level_prints.h
-    level_table.h
-    linear_hash.h
-    match_memo.h
-    print_table.h
-    retained_store.h
-    retained_walk.h
-    route_table.h
-    shared_group.h
-    slab.h
-    subscription_bits.h
-    topic_index.h
-    topic_order.h
+  SOURCES route_table.cc shared_group.cc topic_index.cc
+          prints/level_prints.cc prints/print_table.cc
+          retained/retained_store.cc retained/retained_walk.cc
+          tree/entry_set.cc tree/filter_tree.cc tree/level_table.cc
+  HEADERS linear_hash.h route_table.h shared_group.h slab.h subscription_bits.h topic_index.h
+          prints/level_prints.h prints/print_table.h
+          retained/retained_store.h retained/retained_walk.h retained/topic_order.h
+          tree/entry_set.h tree/filter_tree.h tree/level_table.h tree/match_memo.h
   MAY_USE base mqtt
 )

@@ -4,10 +4,10 @@
 #include <map>
 #include <utility>
 
-#include "broker/routing/filter_tree.h"
-#include "broker/routing/level_prints.h"
-#include "broker/routing/match_memo.h"
-#include "broker/routing/print_table.h"
+#include "broker/routing/prints/level_prints.h"
+#include "broker/routing/prints/print_table.h"
+#include "broker/routing/tree/filter_tree.h"
+#include "broker/routing/tree/match_memo.h"
 
 namespace godwit::routing {
 namespace {

@@ -3,7 +3,7 @@
 #include <bit>
 
 #include "base/check.h"
-#include "broker/routing/filter_tree.h"
+#include "broker/routing/tree/filter_tree.h"
 
 namespace godwit::routing {
 namespace {

@@ -8,7 +8,7 @@
 
 namespace godwit::model {
 
-// In the order in which retained messages are read (broker/routing/topic_order.h).
+// In the order in which retained messages are read (broker/routing/retained/topic_order.h).
 inline constexpr std::array<std::string_view, 7> kTopics{"/a",  "$s/a", "a",     "a/",
                                                          "a/b", "b",    "long/b"};
 inline constexpr std::array<std::string_view, 11> kFilters{

@@ -1,6 +1,6 @@
 // Retained messages of 64 bytes, 100,000 of them.
 
-#include "broker/routing/retained_store.h"
+#include "broker/routing/retained/retained_store.h"
 
 #include <string>
 #include <vector>

@@ -1,4 +1,4 @@
-#include "broker/routing/print_table.h"
+#include "broker/routing/prints/print_table.h"
 
 #include <gtest/gtest.h>
 

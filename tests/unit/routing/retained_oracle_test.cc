@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "broker/routing/retained_store.h"
-#include "broker/routing/topic_order.h"
+#include "broker/routing/retained/retained_store.h"
+#include "broker/routing/retained/topic_order.h"
 #include "tests/unit/routing/small_topics.h"
 
 namespace godwit::routing {

@@ -1,4 +1,4 @@
-#include "broker/routing/retained_store.h"
+#include "broker/routing/retained/retained_store.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/routing/topic_order.h"
+#include "broker/routing/retained/topic_order.h"
 #include "tests/unit/routing/small_topics.h"
 #include "tests/unit/routing/values.h"
 

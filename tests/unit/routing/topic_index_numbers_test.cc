@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "broker/routing/filter_tree.h"
 #include "broker/routing/topic_index.h"
+#include "broker/routing/tree/filter_tree.h"
 #include "tests/unit/routing/small_topics.h"
 #include "tests/unit/routing/values.h"
 

@@ -11,7 +11,7 @@
 #include <tuple>
 #include <vector>
 
-#include "broker/routing/filter_tree.h"
+#include "broker/routing/tree/filter_tree.h"
 #include "tests/unit/routing/small_topics.h"
 
 namespace godwit::routing {

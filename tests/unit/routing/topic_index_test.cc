@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/routing/filter_tree.h"
+#include "broker/routing/tree/filter_tree.h"
 #include "tests/unit/routing/allocation_count.h"
 #include "tests/unit/routing/small_topics.h"
 #include "tests/unit/routing/values.h"

@@ -22,11 +22,11 @@
 #include "base/ids.h"
 #include "base/strong_id.h"
 #include "broker/mqtt/topic.h"
-#include "broker/routing/entry_set.h"
-#include "broker/routing/level_table.h"
 #include "broker/routing/linear_hash.h"
-#include "broker/routing/match_memo.h"
 #include "broker/routing/slab.h"
+#include "broker/routing/tree/entry_set.h"
+#include "broker/routing/tree/level_table.h"
+#include "broker/routing/tree/match_memo.h"
 
 namespace godwit::routing {
 

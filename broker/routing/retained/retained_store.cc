@@ -1,4 +1,4 @@
-#include "broker/routing/retained_store.h"
+#include "broker/routing/retained/retained_store.h"
 
 #include <algorithm>
 #include <map>
@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "base/check.h"
-#include "broker/routing/retained_walk.h"
-#include "broker/routing/topic_order.h"
+#include "broker/routing/retained/retained_walk.h"
+#include "broker/routing/retained/topic_order.h"
 
 namespace godwit::routing {
 namespace {

@@ -1,4 +1,4 @@
-#include "broker/routing/filter_tree.h"
+#include "broker/routing/tree/filter_tree.h"
 
 #include <utility>
 

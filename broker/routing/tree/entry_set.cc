@@ -1,4 +1,4 @@
-#include "broker/routing/entry_set.h"
+#include "broker/routing/tree/entry_set.h"
 
 #include <algorithm>
 #include <bit>

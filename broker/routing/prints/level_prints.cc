@@ -1,4 +1,4 @@
-#include "broker/routing/level_prints.h"
+#include "broker/routing/prints/level_prints.h"
 
 #include <algorithm>
 #include <bit>

@@ -1,4 +1,4 @@
-#include "broker/routing/retained_walk.h"
+#include "broker/routing/retained/retained_walk.h"
 
 #include <cstddef>
 

@@ -1,4 +1,4 @@
-#include "broker/routing/level_table.h"
+#include "broker/routing/tree/level_table.h"
 
 namespace godwit::routing {
 
