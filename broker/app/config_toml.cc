@@ -11,7 +11,7 @@
 #include "broker/app/config_table.h"
 #include "broker/app/config_toml_cause.h"
 #include "broker/app/setting.h"
-#include "broker/mqtt/utf8.h"
+#include "broker/mqtt/text/utf8.h"
 
 namespace godwit::app {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "base/encoding/plain_text.h"
 #include "broker/app/address.h"
-#include "broker/mqtt/utf8.h"
+#include "broker/mqtt/text/utf8.h"
 
 namespace godwit::app {
 namespace {

@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "broker/client/settings.h"
-#include "broker/mqtt/topic.h"
+#include "broker/mqtt/text/topic.h"
 
 namespace godwit::app {
 namespace {

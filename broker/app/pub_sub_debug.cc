@@ -6,7 +6,7 @@
 
 #include "base/encoding/plain_text.h"
 #include "broker/client/settings.h"
-#include "broker/mqtt/decoder.h"
+#include "broker/mqtt/codec/decoder.h"
 
 namespace godwit::app {
 namespace {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "broker/mqtt/packet.h"
+#include "broker/mqtt/codec/packet.h"
 
 namespace godwit::app {
 

@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/encoding/base64.h"
-#include "broker/mqtt/utf8.h"
+#include "broker/mqtt/text/utf8.h"
 
 namespace godwit::app {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "broker/mqtt/packet.h"
+#include "broker/mqtt/codec/packet.h"
 
 namespace godwit::app {
 

@@ -8,9 +8,9 @@
 #include <string_view>
 
 #include "base/encoding/plain_text.h"
-#include "broker/mqtt/properties.h"
-#include "broker/mqtt/topic.h"
-#include "broker/mqtt/utf8.h"
+#include "broker/mqtt/codec/properties.h"
+#include "broker/mqtt/text/topic.h"
+#include "broker/mqtt/text/utf8.h"
 
 namespace godwit::app {
 namespace {

@@ -9,7 +9,7 @@
 #include "broker/app/file.h"
 #include "broker/app/pub_sub_lines.h"
 #include "broker/app/pub_sub_session.h"
-#include "broker/mqtt/properties.h"
+#include "broker/mqtt/codec/properties.h"
 
 namespace godwit::app {
 namespace {

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "broker/app/pub_sub_session.h"
-#include "broker/mqtt/utf8.h"
+#include "broker/mqtt/text/utf8.h"
 
 namespace godwit::app {
 namespace {

@@ -33,9 +33,9 @@
 #include "broker/client/send_window.h"
 #include "broker/client/server_offer.h"
 #include "broker/client/settings.h"
-#include "broker/mqtt/error.h"
+#include "broker/mqtt/codec/packet.h"
 #include "broker/mqtt/frame.h"
-#include "broker/mqtt/packet.h"
+#include "broker/mqtt/types/error.h"
 
 namespace godwit::client {
 

@@ -4,7 +4,7 @@
 
 #include "base/check.h"
 #include "broker/client/incoming.h"
-#include "broker/mqtt/decoder.h"
+#include "broker/mqtt/codec/decoder.h"
 
 namespace godwit::client {
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "broker/client/client.h"
-#include "broker/mqtt/encoder.h"
+#include "broker/mqtt/codec/encoder.h"
 
 namespace godwit::client {
 

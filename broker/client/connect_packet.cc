@@ -1,6 +1,6 @@
 #include "broker/client/connect_packet.h"
 
-#include "broker/mqtt/encoder.h"
+#include "broker/mqtt/codec/encoder.h"
 
 namespace godwit::client {
 namespace {

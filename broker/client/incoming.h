@@ -6,7 +6,7 @@
 
 #include "base/check.h"
 #include "broker/client/client_send.h"
-#include "broker/mqtt/packet.h"
+#include "broker/mqtt/codec/packet.h"
 
 namespace godwit::client {
 

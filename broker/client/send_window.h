@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "base/bytes.h"
-#include "broker/mqtt/types.h"
+#include "broker/mqtt/types/types.h"
 
 namespace godwit::client {
 

@@ -5,9 +5,9 @@
 #include <cstdint>
 #include <optional>
 
-#include "broker/mqtt/limits.h"
-#include "broker/mqtt/properties.h"
-#include "broker/mqtt/types.h"
+#include "broker/mqtt/codec/properties.h"
+#include "broker/mqtt/types/limits.h"
+#include "broker/mqtt/types/types.h"
 
 namespace godwit::client {
 

@@ -3,8 +3,8 @@
 #include <string_view>
 
 #include "broker/client/send_window.h"
-#include "broker/mqtt/topic.h"
-#include "broker/mqtt/utf8.h"
+#include "broker/mqtt/text/topic.h"
+#include "broker/mqtt/text/utf8.h"
 
 namespace godwit::client {
 namespace {

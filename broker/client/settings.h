@@ -12,8 +12,8 @@
 
 #include "base/result.h"
 #include "base/time.h"
-#include "broker/mqtt/limits.h"
-#include "broker/mqtt/types.h"
+#include "broker/mqtt/types/limits.h"
+#include "broker/mqtt/types/types.h"
 
 namespace godwit::client {
 

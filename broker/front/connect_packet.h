@@ -5,8 +5,8 @@
 
 #include "broker/access/authentication/authentication.h"
 #include "broker/front/pending_connect.h"
+#include "broker/mqtt/codec/packet.h"
 #include "broker/mqtt/frame.h"
-#include "broker/mqtt/packet.h"
 #include "broker/session/limits.h"
 
 namespace godwit::front {

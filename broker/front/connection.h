@@ -19,8 +19,8 @@
 #include "broker/front/pending_connect.h"
 #include "broker/front/topic_aliases.h"
 #include "broker/front/write_buffer.h"
-#include "broker/mqtt/decoder.h"
-#include "broker/mqtt/types.h"
+#include "broker/mqtt/codec/decoder.h"
+#include "broker/mqtt/types/types.h"
 #include "broker/records/ids.h"
 
 namespace godwit::front {

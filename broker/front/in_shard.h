@@ -9,7 +9,7 @@
 
 #include "base/time.h"
 #include "broker/front/pending_connect.h"
-#include "broker/mqtt/reason_code.h"
+#include "broker/mqtt/types/reason_code.h"
 #include "broker/records/command.h"
 #include "broker/session/packet_id_set.h"
 

@@ -18,7 +18,7 @@
 #include "broker/front/subscriptions.h"
 #include "broker/front/timers.h"
 #include "broker/front/wire.h"
-#include "broker/mqtt/error.h"
+#include "broker/mqtt/types/error.h"
 
 namespace godwit::front {
 

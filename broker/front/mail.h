@@ -16,7 +16,7 @@
 #include "base/bytes.h"
 #include "base/ids.h"
 #include "broker/front/ids.h"
-#include "broker/mqtt/types.h"
+#include "broker/mqtt/types/types.h"
 #include "broker/routing/shared_group.h"
 #include "broker/session/session_key.h"
 

@@ -5,7 +5,7 @@
 #include <type_traits>
 
 #include "base/check.h"
-#include "broker/mqtt/encoder.h"
+#include "broker/mqtt/codec/encoder.h"
 
 namespace godwit::front {
 namespace {

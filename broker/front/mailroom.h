@@ -17,7 +17,7 @@
 #include "base/ids.h"
 #include "base/time.h"
 #include "broker/front/mail.h"
-#include "broker/mqtt/packet.h"
+#include "broker/mqtt/codec/packet.h"
 #include "broker/records/group_list.h"
 
 namespace godwit::front {

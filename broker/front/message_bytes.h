@@ -9,8 +9,8 @@
 #include <string_view>
 
 #include "base/ids.h"
+#include "broker/mqtt/codec/packet.h"
 #include "broker/mqtt/message.h"
-#include "broker/mqtt/packet.h"
 #include "broker/records/message_record.h"
 
 namespace godwit::front {

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "broker/mqtt/types.h"
+#include "broker/mqtt/types/types.h"
 
 namespace godwit::front {
 

@@ -19,7 +19,7 @@
 #include "broker/front/settings.h"
 #include "broker/front/when_done.h"
 #include "broker/front/wire.h"
-#include "broker/mqtt/reason_code.h"
+#include "broker/mqtt/types/reason_code.h"
 
 namespace godwit::front {
 

@@ -10,7 +10,7 @@
 #include "broker/access/principal.h"
 #include "broker/front/peer.h"
 #include "broker/mqtt/message.h"
-#include "broker/mqtt/types.h"
+#include "broker/mqtt/types/types.h"
 #include "broker/session/session_key.h"
 
 namespace godwit::front {

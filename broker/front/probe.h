@@ -8,8 +8,8 @@
 #include <cstdint>
 
 #include "base/telemetry/metrics.h"
-#include "broker/mqtt/reason_code.h"
-#include "broker/mqtt/types.h"
+#include "broker/mqtt/types/reason_code.h"
+#include "broker/mqtt/types/types.h"
 
 namespace godwit::front {
 

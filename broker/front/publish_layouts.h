@@ -15,10 +15,10 @@
 
 #include "broker/front/connection.h"
 #include "broker/front/wire.h"
+#include "broker/mqtt/codec/encode/tailored_publish.h"
+#include "broker/mqtt/codec/packet.h"
 #include "broker/mqtt/frame.h"
 #include "broker/mqtt/message.h"
-#include "broker/mqtt/packet.h"
-#include "broker/mqtt/tailored_publish.h"
 
 namespace godwit::front {
 

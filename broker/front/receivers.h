@@ -14,7 +14,7 @@
 
 #include "broker/front/session_table.h"
 #include "broker/front/shard_link.h"
-#include "broker/mqtt/topic.h"
+#include "broker/mqtt/text/topic.h"
 #include "broker/routing/topic_index.h"
 
 namespace godwit::front {

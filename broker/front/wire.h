@@ -11,7 +11,7 @@
 #include "broker/front/connection.h"
 #include "broker/front/effects.h"
 #include "broker/front/probe.h"
-#include "broker/mqtt/encoder.h"
+#include "broker/mqtt/codec/encoder.h"
 
 namespace godwit::front {
 

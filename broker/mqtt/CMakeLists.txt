@@ -1,9 +1,16 @@
 add_room(mqtt
-  SOURCES decode_ack.cc decode_connect.cc decode_disconnect.cc decode_publish.cc
-          decode_subscribe.cc decoder.cc encode_connect.cc encode_publish.cc encoder.cc frame.cc
-          message.cc packet.cc properties.cc property.cc read_fields.cc reason_code.cc
-          tailored_publish.cc topic.cc types.cc utf8.cc
-  HEADERS cursor.h decoder.h encoder.h error.h frame.h limits.h message.h packet.h packet_writer.h
-          properties.h property.h read_fields.h reason_code.h share_strategy.h subscription_byte.h
-          tailored_publish.h topic.h topic_fault.h types.h utf8.h writer.h
+  SOURCES frame.cc message.cc
+          codec/decoder.cc codec/encoder.cc codec/packet.cc codec/properties.cc codec/read_fields.cc
+          codec/decode/ack.cc codec/decode/connect.cc codec/decode/disconnect.cc
+          codec/decode/publish.cc codec/decode/subscribe.cc
+          codec/encode/connect.cc codec/encode/publish.cc codec/encode/tailored_publish.cc
+          text/topic.cc text/utf8.cc
+          types/property.cc types/reason_code.cc types/types.cc
+  HEADERS frame.h message.h
+          codec/cursor.h codec/decoder.h codec/encoder.h codec/packet.h codec/packet_writer.h
+          codec/properties.h codec/read_fields.h codec/subscription_byte.h codec/writer.h
+          codec/encode/tailored_publish.h
+          text/topic.h text/topic_fault.h text/utf8.h
+          types/error.h types/limits.h types/property.h types/reason_code.h types/share_strategy.h
+          types/types.h
   MAY_USE base)

@@ -6,8 +6,8 @@
 #include <optional>
 
 #include "base/bytes.h"
-#include "broker/mqtt/error.h"
-#include "broker/mqtt/types.h"
+#include "broker/mqtt/types/error.h"
+#include "broker/mqtt/types/types.h"
 
 namespace godwit::mqtt {
 

@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "base/time.h"
-#include "broker/mqtt/packet.h"
+#include "broker/mqtt/codec/packet.h"
 
 namespace godwit::mqtt {
 

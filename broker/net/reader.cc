@@ -9,7 +9,7 @@
 
 #include "base/check.h"
 #include "broker/mqtt/frame.h"
-#include "broker/mqtt/limits.h"
+#include "broker/mqtt/types/limits.h"
 
 namespace godwit::net {
 

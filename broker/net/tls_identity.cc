@@ -4,7 +4,7 @@
 
 #include <string_view>
 
-#include "broker/mqtt/utf8.h"
+#include "broker/mqtt/text/utf8.h"
 #include "broker/net/openssl_pointers.h"
 
 namespace godwit::net {

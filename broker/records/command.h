@@ -7,8 +7,8 @@
 #include <variant>
 #include <vector>
 
-#include "broker/mqtt/share_strategy.h"
-#include "broker/mqtt/types.h"
+#include "broker/mqtt/types/share_strategy.h"
+#include "broker/mqtt/types/types.h"
 #include "broker/records/group_list.h"
 #include "broker/records/ids.h"
 

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "base/bytes.h"
-#include "broker/mqtt/types.h"
+#include "broker/mqtt/types/types.h"
 #include "broker/records/ids.h"
 
 namespace godwit::records {

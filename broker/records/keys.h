@@ -26,7 +26,7 @@
 #include <string_view>
 
 #include "base/bytes.h"
-#include "broker/mqtt/types.h"
+#include "broker/mqtt/types/types.h"
 #include "broker/records/command.h"
 
 namespace godwit::records {

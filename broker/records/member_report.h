@@ -12,7 +12,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "broker/mqtt/share_strategy.h"
+#include "broker/mqtt/types/share_strategy.h"
 #include "broker/records/message_record.h"
 
 namespace godwit::records {

@@ -22,7 +22,7 @@
 #include "base/encoding/big_endian.h"
 #include "base/ids.h"
 #include "base/result.h"
-#include "broker/mqtt/packet.h"
+#include "broker/mqtt/codec/packet.h"
 #include "broker/records/error.h"
 #include "broker/records/group_list.h"
 #include "broker/records/ids.h"

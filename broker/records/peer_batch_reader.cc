@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "base/encoding/big_endian.h"
-#include "broker/mqtt/topic.h"
+#include "broker/mqtt/text/topic.h"
 #include "broker/records/command_proto.h"
 #include "broker/records/member_report.h"
 #include "broker/records/peer_batch_codec.h"

@@ -18,7 +18,7 @@
 #include <vector>
 
 #include "base/ids.h"
-#include "broker/mqtt/share_strategy.h"
+#include "broker/mqtt/types/share_strategy.h"
 #include "broker/routing/topic_index.h"
 
 namespace godwit::routing {

@@ -4,7 +4,7 @@
 #include <cstdint>
 
 #include "base/check.h"
-#include "broker/mqtt/packet.h"
+#include "broker/mqtt/codec/packet.h"
 
 namespace godwit::routing {
 

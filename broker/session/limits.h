@@ -6,7 +6,7 @@
 #include <cstdint>
 
 #include "base/time.h"
-#include "broker/mqtt/limits.h"
+#include "broker/mqtt/types/limits.h"
 
 namespace godwit::session {
 

@@ -8,7 +8,7 @@
 #include <cstddef>
 
 #include "base/containers/thin_vector.h"
-#include "broker/mqtt/types.h"
+#include "broker/mqtt/types/types.h"
 
 namespace godwit::session {
 

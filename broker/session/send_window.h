@@ -12,7 +12,7 @@
 #include <optional>
 
 #include "base/containers/thin_vector.h"
-#include "broker/mqtt/types.h"
+#include "broker/mqtt/types/types.h"
 #include "broker/session/outgoing_message.h"
 
 namespace godwit::session {

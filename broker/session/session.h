@@ -11,7 +11,7 @@
 #include <cstdint>
 
 #include "broker/access/principal.h"
-#include "broker/mqtt/packet.h"
+#include "broker/mqtt/codec/packet.h"
 #include "broker/session/message_queue.h"
 #include "broker/session/packet_id_set.h"
 #include "broker/session/send_window.h"

@@ -14,7 +14,7 @@
 #include <unordered_map>
 
 #include "base/check.h"
-#include "broker/mqtt/types.h"
+#include "broker/mqtt/types/types.h"
 
 namespace godwit::session {
 

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "base/encoding/siphash.h"
-#include "broker/mqtt/topic.h"
+#include "broker/mqtt/text/topic.h"
 #include "broker/session/session_key.h"
 #include "broker/shard/bodies.h"
 #include "broker/shard/durable_session.h"

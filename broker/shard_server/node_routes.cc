@@ -7,7 +7,7 @@
 #include "base/check.h"
 #include "base/encoding/big_endian.h"
 #include "base/encoding/siphash.h"
-#include "broker/mqtt/topic.h"
+#include "broker/mqtt/text/topic.h"
 #include "broker/shard_server/mutant.h"
 
 namespace godwit::shard_server {

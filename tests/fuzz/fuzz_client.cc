@@ -8,7 +8,7 @@
 
 #include "base/check.h"
 #include "broker/client/client.h"
-#include "broker/mqtt/decoder.h"
+#include "broker/mqtt/codec/decoder.h"
 #include "tests/fuzz/script.h"
 
 namespace godwit::fuzz {

@@ -4,9 +4,9 @@
 #include <cstdint>
 
 #include "base/check.h"
-#include "broker/mqtt/decoder.h"
-#include "broker/mqtt/encoder.h"
-#include "broker/mqtt/tailored_publish.h"
+#include "broker/mqtt/codec/decoder.h"
+#include "broker/mqtt/codec/encode/tailored_publish.h"
+#include "broker/mqtt/codec/encoder.h"
 #include "tests/unit/mqtt/describe.h"
 
 namespace godwit::mqtt {

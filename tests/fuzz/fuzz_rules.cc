@@ -12,7 +12,7 @@
 #include "base/check.h"
 #include "broker/access/passwords/password_file.h"
 #include "broker/access/rules/policy.h"
-#include "broker/mqtt/limits.h"
+#include "broker/mqtt/types/limits.h"
 
 namespace {
 

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "base/check.h"
-#include "broker/mqtt/topic.h"
+#include "broker/mqtt/text/topic.h"
 
 namespace godwit::mqtt {
 namespace {

@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "base/time.h"
-#include "broker/mqtt/packet.h"
+#include "broker/mqtt/codec/packet.h"
 #include "tests/model/vocabulary.h"
 
 namespace godwit::model {

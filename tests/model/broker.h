@@ -9,7 +9,7 @@
 #include "base/bytes.h"
 #include "base/time.h"
 #include "broker/access/rules/policy.h"
-#include "broker/mqtt/types.h"
+#include "broker/mqtt/types/types.h"
 #include "tests/model/heard.h"
 
 namespace godwit::model {

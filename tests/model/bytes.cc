@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "broker/mqtt/encoder.h"
+#include "broker/mqtt/codec/encoder.h"
 
 namespace godwit::model {
 

@@ -5,7 +5,7 @@
 #include <stdexcept>
 #include <string_view>
 
-#include "broker/mqtt/decoder.h"
+#include "broker/mqtt/codec/decoder.h"
 
 namespace godwit::model {
 namespace {

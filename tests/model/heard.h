@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-#include "broker/mqtt/types.h"
+#include "broker/mqtt/types/types.h"
 #include "tests/model/vocabulary.h"
 
 namespace godwit::model {

@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "broker/access/rules/policy.h"
-#include "broker/mqtt/packet.h"
+#include "broker/mqtt/codec/packet.h"
 
 namespace godwit::node_sim {
 

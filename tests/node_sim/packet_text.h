@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/mqtt/decoder.h"
+#include "broker/mqtt/codec/decoder.h"
 
 namespace godwit::node_sim {
 

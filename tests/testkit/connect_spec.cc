@@ -1,6 +1,6 @@
 #include "tests/testkit/connect_spec.h"
 
-#include "broker/mqtt/encoder.h"
+#include "broker/mqtt/codec/encoder.h"
 
 namespace godwit::testkit {
 namespace {

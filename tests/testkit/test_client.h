@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "broker/front/ids.h"
-#include "broker/mqtt/decoder.h"
-#include "broker/mqtt/encoder.h"
+#include "broker/mqtt/codec/decoder.h"
+#include "broker/mqtt/codec/encoder.h"
 #include "tests/testkit/connect_spec.h"
 
 namespace godwit::testkit {

@@ -11,9 +11,9 @@ class Layers(PlantedTree):
 
     def test_accepts_what_the_table_allows(self):
         self.write("base/result.h", "#include <tl/expected.hpp>\n#include <string>\n")
-        self.write("broker/mqtt/topic.h", '#include "base/result.h"\n')
+        self.write("broker/mqtt/text/topic.h", '#include "base/result.h"\n')
         self.write(
-            "broker/session/session.cc", '#include "broker/mqtt/topic.h"\n#include <fmt/core.h>\n'
+            "broker/session/session.cc", '#include "broker/mqtt/text/topic.h"\n#include <fmt/core.h>\n'
         )
         self.write("broker/net/tls.cc", "#include <openssl/ssl.h>\n#include <mutex>\n")
         self.write("broker/net/poller.cc", "#include <sys/epoll.h>\n")
@@ -23,8 +23,8 @@ class Layers(PlantedTree):
 
     def test_finds_an_arrow_that_points_up(self):
         self.write("broker/session/session.h")
-        self.write("broker/mqtt/topic.cc", '\n#include "broker/session/session.h"\n')
-        self.assert_found(self.problems(), "broker/mqtt/topic.cc:2:", "must not use session")
+        self.write("broker/mqtt/text/topic.cc", '\n#include "broker/session/session.h"\n')
+        self.assert_found(self.problems(), "broker/mqtt/text/topic.cc:2:", "must not use session")
 
     def test_finds_broker_that_knows_the_cluster(self):
         self.write("cluster/raft/raft.h")
@@ -37,12 +37,12 @@ class Layers(PlantedTree):
         self.assert_found(self.problems(), "storage must not use rocksdb")
 
     def test_finds_an_include_without_the_full_path(self):
-        self.write("broker/mqtt/topic.h")
-        self.write("broker/mqtt/topic.cc", '#include "topic.h"\n')
+        self.write("broker/mqtt/text/topic.h")
+        self.write("broker/mqtt/text/topic.cc", '#include "topic.h"\n')
         self.assert_found(self.problems(), "full path")
 
     def test_finds_a_header_that_does_not_exist(self):
-        self.write("broker/mqtt/topic.cc", '#include "broker/mqtt/topics.h"\n')
+        self.write("broker/mqtt/text/topic.cc", '#include "broker/mqtt/topics.h"\n')
         self.assert_found(self.problems(), "does not exist")
 
     def test_finds_third_party_headers_outside_their_room(self):
@@ -58,7 +58,7 @@ class Layers(PlantedTree):
         self.assert_found(self.problems(), "unknown library")
 
     def test_finds_fmt_in_a_header(self):
-        self.write("broker/mqtt/topic.h", "#include <fmt/format.h>\n")
+        self.write("broker/mqtt/text/topic.h", "#include <fmt/format.h>\n")
         self.assert_found(self.problems(), "in .cc files only")
 
     def test_finds_epoll_outside_the_poller(self):
@@ -82,7 +82,7 @@ class Layers(PlantedTree):
 
     def test_does_not_read_comments_and_literals(self):
         self.write(
-            "broker/mqtt/topic.cc",
+            "broker/mqtt/text/topic.cc",
             """\
             // #include <thread>
             /*

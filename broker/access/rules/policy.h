@@ -25,7 +25,7 @@
 
 #include "base/result.h"
 #include "broker/access/principal.h"
-#include "broker/mqtt/topic.h"
+#include "broker/mqtt/text/topic.h"
 
 namespace godwit::access {
 

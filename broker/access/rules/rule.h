@@ -10,7 +10,7 @@
 
 #include "broker/access/principal.h"
 #include "broker/access/rules/policy.h"
-#include "broker/mqtt/topic.h"
+#include "broker/mqtt/text/topic.h"
 
 namespace godwit::access {
 

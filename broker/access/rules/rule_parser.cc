@@ -6,7 +6,7 @@
 
 #include "base/encoding/plain_text.h"
 #include "broker/access/lines.h"
-#include "broker/mqtt/limits.h"
+#include "broker/mqtt/types/limits.h"
 
 namespace godwit::access {
 namespace {

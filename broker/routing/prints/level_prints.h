@@ -16,7 +16,7 @@
 
 #include "base/encoding/siphash.h"
 #include "base/ids.h"
-#include "broker/mqtt/topic.h"
+#include "broker/mqtt/text/topic.h"
 
 namespace godwit::routing {
 

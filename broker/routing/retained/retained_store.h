@@ -14,7 +14,7 @@
 #include "base/ids.h"
 #include "base/time.h"
 #include "broker/mqtt/message.h"
-#include "broker/mqtt/topic.h"
+#include "broker/mqtt/text/topic.h"
 
 namespace godwit::routing {
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "broker/mqtt/topic.h"
+#include "broker/mqtt/text/topic.h"
 
 namespace godwit::routing {
 

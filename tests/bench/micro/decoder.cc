@@ -1,11 +1,11 @@
 // From bytes to packets, and the cutting of a stream.
 
-#include "broker/mqtt/decoder.h"
+#include "broker/mqtt/codec/decoder.h"
 
 #include <utility>
 
 #include "base/check.h"
-#include "broker/mqtt/encoder.h"
+#include "broker/mqtt/codec/encoder.h"
 #include "broker/mqtt/frame.h"
 #include "tests/bench/micro/packets.h"
 #include "tests/bench/micro/suite.h"

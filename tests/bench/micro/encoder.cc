@@ -1,12 +1,12 @@
 // From packets to bytes: into a buffer that is kept, as the front does it.
 
-#include "broker/mqtt/encoder.h"
+#include "broker/mqtt/codec/encoder.h"
 
 #include <array>
 #include <span>
 
-#include "broker/mqtt/properties.h"
-#include "broker/mqtt/tailored_publish.h"
+#include "broker/mqtt/codec/encode/tailored_publish.h"
+#include "broker/mqtt/codec/properties.h"
 #include "tests/bench/micro/packets.h"
 #include "tests/bench/micro/suite.h"
 

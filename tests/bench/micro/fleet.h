@@ -8,7 +8,7 @@
 
 #include "base/encoding/siphash.h"
 #include "base/ids.h"
-#include "broker/mqtt/topic.h"
+#include "broker/mqtt/text/topic.h"
 #include "tests/bench/micro/packets.h"
 
 namespace godwit::bench {

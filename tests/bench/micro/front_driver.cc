@@ -5,8 +5,8 @@
 #include <variant>
 
 #include "base/check.h"
-#include "broker/mqtt/decoder.h"
-#include "broker/mqtt/encoder.h"
+#include "broker/mqtt/codec/decoder.h"
+#include "broker/mqtt/codec/encoder.h"
 #include "tests/bench/micro/callgrind.h"
 #include "tests/bench/micro/fleet.h"
 #include "tests/bench/micro/packets.h"

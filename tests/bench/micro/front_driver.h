@@ -22,7 +22,7 @@
 #include "broker/front/front.h"
 #include "broker/front/pending_connect.h"
 #include "broker/mqtt/frame.h"
-#include "broker/mqtt/types.h"
+#include "broker/mqtt/types/types.h"
 
 namespace godwit::bench {
 

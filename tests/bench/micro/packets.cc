@@ -2,8 +2,8 @@
 
 #include <cstdint>
 
-#include "broker/mqtt/encoder.h"
-#include "broker/mqtt/properties.h"
+#include "broker/mqtt/codec/encoder.h"
+#include "broker/mqtt/codec/properties.h"
 
 namespace godwit::bench {
 

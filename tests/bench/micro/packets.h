@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/bytes.h"
-#include "broker/mqtt/packet.h"
+#include "broker/mqtt/codec/packet.h"
 
 namespace godwit::bench {
 

@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "broker/client/client.h"
-#include "broker/mqtt/decoder.h"
-#include "broker/mqtt/encoder.h"
+#include "broker/mqtt/codec/decoder.h"
+#include "broker/mqtt/codec/encoder.h"
 
 namespace godwit::client::test {
 

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "base/bytes.h"
-#include "broker/mqtt/property.h"
+#include "broker/mqtt/types/property.h"
 
 namespace godwit::mqtt::test {
 

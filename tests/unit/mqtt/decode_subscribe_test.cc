@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "broker/mqtt/encoder.h"
+#include "broker/mqtt/codec/encoder.h"
 #include "tests/unit/mqtt/expect.h"
 #include "tests/unit/mqtt/rows.h"
 #include "tests/unit/mqtt/wire.h"

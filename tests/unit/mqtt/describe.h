@@ -8,7 +8,7 @@
 
 #include <string>
 
-#include "broker/mqtt/packet.h"
+#include "broker/mqtt/codec/packet.h"
 
 namespace godwit::mqtt::test {
 

@@ -1,4 +1,4 @@
-#include "broker/mqtt/encoder.h"
+#include "broker/mqtt/codec/encoder.h"
 
 #include <gtest/gtest.h>
 

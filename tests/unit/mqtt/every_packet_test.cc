@@ -6,7 +6,7 @@
 #include <string>
 
 #include "base/check.h"
-#include "broker/mqtt/encoder.h"
+#include "broker/mqtt/codec/encoder.h"
 #include "tests/unit/mqtt/describe.h"
 #include "tests/unit/mqtt/expect.h"
 #include "tests/unit/mqtt/rows.h"

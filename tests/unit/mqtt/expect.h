@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "broker/mqtt/decoder.h"
+#include "broker/mqtt/codec/decoder.h"
 #include "tests/unit/mqtt/rows.h"
 
 namespace godwit::mqtt::test {

@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <string>
 
-#include "broker/mqtt/encoder.h"
-#include "broker/mqtt/limits.h"
+#include "broker/mqtt/codec/encoder.h"
+#include "broker/mqtt/types/limits.h"
 #include "tests/unit/mqtt/wire.h"
 
 namespace godwit::mqtt::test {

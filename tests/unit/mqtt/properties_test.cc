@@ -1,4 +1,4 @@
-#include "broker/mqtt/properties.h"
+#include "broker/mqtt/codec/properties.h"
 
 #include <gtest/gtest.h>
 

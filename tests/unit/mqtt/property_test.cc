@@ -1,4 +1,4 @@
-#include "broker/mqtt/property.h"
+#include "broker/mqtt/types/property.h"
 
 #include <gtest/gtest.h>
 

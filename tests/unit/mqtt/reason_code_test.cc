@@ -1,4 +1,4 @@
-#include "broker/mqtt/reason_code.h"
+#include "broker/mqtt/types/reason_code.h"
 
 #include <gtest/gtest.h>
 

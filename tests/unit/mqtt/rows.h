@@ -6,8 +6,8 @@
 #include <span>
 #include <vector>
 
-#include "broker/mqtt/decoder.h"
-#include "broker/mqtt/types.h"
+#include "broker/mqtt/codec/decoder.h"
+#include "broker/mqtt/types/types.h"
 
 namespace godwit::mqtt::test {
 

@@ -1,12 +1,12 @@
-#include "broker/mqtt/tailored_publish.h"
+#include "broker/mqtt/codec/encode/tailored_publish.h"
 
 #include <gtest/gtest.h>
 
 #include <string>
 #include <vector>
 
-#include "broker/mqtt/decoder.h"
-#include "broker/mqtt/encoder.h"
+#include "broker/mqtt/codec/decoder.h"
+#include "broker/mqtt/codec/encoder.h"
 
 namespace godwit::mqtt::test {
 namespace {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/mqtt/topic.h"
+#include "broker/mqtt/text/topic.h"
 #include "tests/unit/mqtt/small_texts.h"
 
 namespace godwit::mqtt::test {

@@ -1,4 +1,4 @@
-#include "broker/mqtt/topic.h"
+#include "broker/mqtt/text/topic.h"
 
 #include <gtest/gtest.h>
 

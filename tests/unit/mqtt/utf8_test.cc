@@ -1,4 +1,4 @@
-#include "broker/mqtt/utf8.h"
+#include "broker/mqtt/text/utf8.h"
 
 #include <gtest/gtest.h>
 

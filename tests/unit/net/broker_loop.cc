@@ -5,10 +5,10 @@
 #include <string>
 
 #include "broker/access/rules/policy.h"
-#include "broker/mqtt/decoder.h"
-#include "broker/mqtt/encoder.h"
+#include "broker/mqtt/codec/decoder.h"
+#include "broker/mqtt/codec/encoder.h"
 #include "broker/mqtt/frame.h"
-#include "broker/mqtt/limits.h"
+#include "broker/mqtt/types/limits.h"
 #include "tests/testkit/shorthand.h"
 
 namespace godwit::net::test {

@@ -13,7 +13,7 @@
 #include "base/telemetry/metrics.h"
 #include "base/time.h"
 #include "broker/front/front.h"
-#include "broker/mqtt/types.h"
+#include "broker/mqtt/types/types.h"
 #include "broker/net/io_thread.h"
 #include "tests/testkit/connect_spec.h"
 #include "tests/testkit/front_world.h"

@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "broker/mqtt/encoder.h"
+#include "broker/mqtt/codec/encoder.h"
 #include "tests/unit/net/loopback.h"
 #include "tests/unit/net/test_transforms.h"
 

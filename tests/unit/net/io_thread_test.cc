@@ -7,7 +7,7 @@
 #include <deque>
 #include <string>
 
-#include "broker/mqtt/encoder.h"
+#include "broker/mqtt/codec/encoder.h"
 #include "tests/testkit/shorthand.h"
 #include "tests/unit/net/broker_loop.h"
 

@@ -5,7 +5,7 @@
 #include <random>
 #include <tuple>
 
-#include "broker/mqtt/topic.h"
+#include "broker/mqtt/text/topic.h"
 #include "broker/records/message_record.h"
 #include "tests/unit/records/samples.h"
 

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/mqtt/topic.h"
+#include "broker/mqtt/text/topic.h"
 
 namespace godwit::routing::testing {
 
