@@ -1,5 +1,5 @@
 // The tables of the store. Each table has its own ordered key space. The keys are defined in
-// broker/records/keys.h and cluster/replica/disk/rows.h.
+// broker/records/rows/keys.h and cluster/replica/disk/rows.h.
 #pragma once
 
 #include <array>

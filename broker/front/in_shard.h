@@ -10,7 +10,7 @@
 #include "base/time.h"
 #include "broker/front/pending_connect.h"
 #include "broker/mqtt/types/reason_code.h"
-#include "broker/records/command.h"
+#include "broker/records/commands/command.h"
 #include "broker/session/packet_id_set.h"
 
 namespace godwit::front {

@@ -20,7 +20,7 @@
 #include "broker/front/pending_retained.h"
 #include "broker/front/shard_link.h"
 #include "broker/mqtt/codec/packet.h"
-#include "broker/records/command.h"
+#include "broker/records/commands/command.h"
 #include "broker/records/group_list.h"
 #include "broker/routing/route_table.h"
 

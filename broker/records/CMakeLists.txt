@@ -1,7 +1,12 @@
 add_room(records
-  SOURCES command_codec.cc command_reader.cc command_writer.cc error.cc keys.cc member_report.cc
-          message_record.cc packed_rows.cc peer_batch_reader.cc peer_batch_writer.cc row_codec.cc
-  HEADERS command.h command_codec.h command_proto.h error.h field_reader.h group_list.h ids.h keys.h
-          member_report.h message_record.h node_status.h packed.h peer_batch.h peer_batch_codec.h
-          proto_bytes.h row.h row_codec.h session_event.h shard_mail.h
+  SOURCES error.cc member_report.cc message_record.cc
+          commands/command_codec.cc commands/command_reader.cc commands/command_writer.cc
+          peers/peer_batch_reader.cc peers/peer_batch_writer.cc
+          rows/keys.cc rows/packed_rows.cc rows/row_codec.cc
+  HEADERS error.h group_list.h ids.h member_report.h message_record.h packed.h session_event.h
+          shard_mail.h
+          commands/command.h commands/command_codec.h commands/command_proto.h
+          peers/node_status.h peers/peer_batch.h peers/peer_batch_codec.h
+          protobuf/field_reader.h protobuf/proto_bytes.h
+          rows/keys.h rows/row.h rows/row_codec.h
   MAY_USE base mqtt proto)

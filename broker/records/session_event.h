@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/bytes.h"
-#include "broker/records/command.h"
+#include "broker/records/commands/command.h"
 
 namespace godwit::records {
 

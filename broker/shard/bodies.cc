@@ -5,7 +5,7 @@
 
 #include "base/check.h"
 #include "broker/records/message_record.h"
-#include "broker/records/row_codec.h"
+#include "broker/records/rows/row_codec.h"
 #include "storage/seal.h"
 
 namespace godwit::shard {

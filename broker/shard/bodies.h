@@ -13,7 +13,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "broker/records/keys.h"
+#include "broker/records/rows/keys.h"
 #include "broker/shard/state_reader.h"
 #include "broker/shard/state_writer.h"
 

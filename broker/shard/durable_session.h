@@ -9,7 +9,7 @@
 #include <string>
 
 #include "base/containers/fifo.h"
-#include "broker/records/row.h"
+#include "broker/records/rows/row.h"
 #include "broker/routing/topic_index.h"
 #include "broker/session/subscription_list.h"
 #include "broker/shard/effects.h"

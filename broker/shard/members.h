@@ -16,7 +16,7 @@
 #include <utility>
 
 #include "broker/records/member_report.h"
-#include "broker/records/row.h"
+#include "broker/records/rows/row.h"
 
 namespace godwit::shard {
 

@@ -7,8 +7,8 @@
 #include <deque>
 #include <map>
 
-#include "broker/records/keys.h"
-#include "broker/records/row.h"
+#include "broker/records/rows/keys.h"
+#include "broker/records/rows/row.h"
 #include "broker/shard/effects.h"
 #include "broker/shard/state_reader.h"
 #include "broker/shard/state_writer.h"

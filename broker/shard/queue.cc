@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "base/check.h"
-#include "broker/records/row_codec.h"
+#include "broker/records/rows/row_codec.h"
 #include "broker/shard/mutant.h"
 #include "storage/seal.h"
 

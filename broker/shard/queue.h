@@ -8,8 +8,8 @@
 #pragma once
 
 #include "base/containers/fifo.h"
-#include "broker/records/keys.h"
-#include "broker/records/row.h"
+#include "broker/records/rows/keys.h"
+#include "broker/records/rows/row.h"
 #include "broker/shard/state_reader.h"
 #include "broker/shard/state_writer.h"
 

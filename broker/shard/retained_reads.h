@@ -16,7 +16,7 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/records/command.h"
+#include "broker/records/commands/command.h"
 
 namespace godwit::shard {
 

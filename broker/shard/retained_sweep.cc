@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/records/row_codec.h"
+#include "broker/records/rows/row_codec.h"
 #include "broker/shard/bodies.h"
 
 namespace godwit::shard {

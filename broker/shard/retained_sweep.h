@@ -7,7 +7,7 @@
 // The shard owns this object and uses it on the shard's thread.
 #pragma once
 
-#include "broker/records/keys.h"
+#include "broker/records/rows/keys.h"
 #include "broker/shard/state_reader.h"
 #include "broker/shard/state_writer.h"
 

@@ -2,7 +2,7 @@
 #include <string>
 #include <utility>
 
-#include "broker/records/row_codec.h"
+#include "broker/records/rows/row_codec.h"
 #include "broker/shard/mutant.h"
 #include "broker/shard/sessions.h"
 

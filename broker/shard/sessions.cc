@@ -6,7 +6,7 @@
 
 #include "base/check.h"
 #include "broker/records/group_list.h"
-#include "broker/records/row_codec.h"
+#include "broker/records/rows/row_codec.h"
 #include "broker/shard/mutant.h"
 
 namespace godwit::shard {

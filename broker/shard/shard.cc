@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "base/check.h"
-#include "broker/records/command_codec.h"
-#include "broker/records/row_codec.h"
+#include "broker/records/commands/command_codec.h"
+#include "broker/records/rows/row_codec.h"
 #include "broker/shard/mutant.h"
 
 namespace godwit::shard {

@@ -15,7 +15,7 @@
 #include <string>
 
 #include "base/result.h"
-#include "broker/records/command.h"
+#include "broker/records/commands/command.h"
 #include "broker/records/member_report.h"
 #include "broker/records/message_record.h"
 #include "broker/shard/lanes.h"

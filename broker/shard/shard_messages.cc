@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "broker/records/message_record.h"
-#include "broker/records/row_codec.h"
+#include "broker/records/rows/row_codec.h"
 #include "broker/shard/mutant.h"
 #include "broker/shard/shard.h"
 

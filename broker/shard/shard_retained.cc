@@ -2,7 +2,7 @@
 // retained messages that its subscription matches (P-10).
 #include <utility>
 
-#include "broker/records/row_codec.h"
+#include "broker/records/rows/row_codec.h"
 #include "broker/shard/mutant.h"
 #include "broker/shard/shard.h"
 

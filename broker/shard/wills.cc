@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "broker/records/row_codec.h"
+#include "broker/records/rows/row_codec.h"
 #include "broker/shard/mutant.h"
 
 namespace godwit::shard {

@@ -8,7 +8,7 @@
 #include <cstddef>
 #include <deque>
 
-#include "broker/records/peer_batch.h"
+#include "broker/records/peers/peer_batch.h"
 
 namespace godwit::shard_server {
 

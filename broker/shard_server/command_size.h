@@ -3,7 +3,7 @@
 
 #include <cstddef>
 
-#include "broker/records/command.h"
+#include "broker/records/commands/command.h"
 
 namespace godwit::shard_server {
 

@@ -13,7 +13,7 @@
 
 #include "base/ids.h"
 #include "base/time.h"
-#include "broker/records/node_status.h"
+#include "broker/records/peers/node_status.h"
 
 namespace godwit::shard_server {
 

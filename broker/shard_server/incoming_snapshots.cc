@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/records/keys.h"
+#include "broker/records/rows/keys.h"
 #include "broker/shard_server/mutant.h"
 #include "broker/shard_server/shard_replica.h"
 

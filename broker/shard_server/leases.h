@@ -18,7 +18,7 @@
 #include <vector>
 
 #include "base/time.h"
-#include "broker/records/peer_batch.h"
+#include "broker/records/peers/peer_batch.h"
 #include "cluster/raft/types/ids.h"
 
 namespace godwit::shard_server {

@@ -6,7 +6,7 @@
 #include <memory>
 #include <vector>
 
-#include "broker/records/peer_batch.h"
+#include "broker/records/peers/peer_batch.h"
 #include "cluster/replica/ports/transport.h"
 #include "cluster/replica/snapshots/snapshot_source.h"
 

@@ -22,7 +22,7 @@
 #include <vector>
 
 #include "base/time.h"
-#include "broker/records/peer_batch.h"
+#include "broker/records/peers/peer_batch.h"
 #include "broker/shard_server/request.h"
 #include "cluster/raft/types/ids.h"
 

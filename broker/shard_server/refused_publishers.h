@@ -8,7 +8,7 @@
 #include <utility>
 #include <variant>
 
-#include "broker/records/command.h"
+#include "broker/records/commands/command.h"
 
 namespace godwit::shard_server {
 

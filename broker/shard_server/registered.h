@@ -15,7 +15,7 @@
 #include <unordered_map>
 #include <utility>
 
-#include "broker/records/command.h"
+#include "broker/records/commands/command.h"
 
 namespace godwit::shard_server {
 

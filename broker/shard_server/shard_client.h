@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "broker/records/peer_batch.h"
+#include "broker/records/peers/peer_batch.h"
 #include "broker/shard_server/lane.h"
 #include "broker/shard_server/refused_publishers.h"
 #include "broker/shard_server/shard_replica.h"

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "base/check.h"
-#include "broker/records/command_codec.h"
+#include "broker/records/commands/command_codec.h"
 #include "broker/records/group_list.h"
 #include "broker/shard_server/command_size.h"
 #include "broker/shard_server/mutant.h"

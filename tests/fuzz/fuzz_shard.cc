@@ -9,7 +9,7 @@
 #include <string>
 
 #include "base/check.h"
-#include "broker/records/command_codec.h"
+#include "broker/records/commands/command_codec.h"
 #include "broker/records/message_record.h"
 #include "broker/shard/shard.h"
 #include "storage/memory_store.h"

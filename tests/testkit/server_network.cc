@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/records/peer_batch_codec.h"
+#include "broker/records/peers/peer_batch_codec.h"
 #include "tests/testkit/node_kit.h"
 
 namespace godwit::shard_server {

@@ -1,7 +1,7 @@
 // What the store of a node holds of a shard.
 #include "base/encoding/hex.h"
-#include "broker/records/keys.h"
-#include "broker/records/row_codec.h"
+#include "broker/records/rows/keys.h"
+#include "broker/records/rows/row_codec.h"
 #include "broker/shard_server/incoming_snapshots.h"
 #include "storage/seal.h"
 #include "tests/testkit/server_cluster.h"

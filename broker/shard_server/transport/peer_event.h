@@ -7,7 +7,7 @@
 #include <variant>
 #include <vector>
 
-#include "broker/records/peer_batch.h"
+#include "broker/records/peers/peer_batch.h"
 #include "broker/shard_server/transport/progress_note.h"
 #include "cluster/peer/wire/hello.h"
 #include "cluster/raft/types/ids.h"

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/encoding/big_endian.h"
-#include "broker/records/peer_batch_codec.h"
+#include "broker/records/peers/peer_batch_codec.h"
 #include "cluster/peer/wire/raft_messages.h"
 #include "cluster/replica/message_codec.h"
 #include "cluster/replica/snapshots/snapshot_chunk.h"

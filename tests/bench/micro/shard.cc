@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/check.h"
-#include "broker/records/command_codec.h"
+#include "broker/records/commands/command_codec.h"
 #include "broker/records/message_record.h"
 #include "broker/shard/shard.h"
 #include "storage/overlay.h"

@@ -1,4 +1,4 @@
-#include "broker/records/command_codec.h"
+#include "broker/records/commands/command_codec.h"
 
 #include <gtest/gtest.h>
 

@@ -6,7 +6,7 @@
 #include <map>
 
 #include "base/encoding/hex.h"
-#include "broker/records/command_codec.h"
+#include "broker/records/commands/command_codec.h"
 #include "tests/unit/records/samples.h"
 
 namespace godwit::records {

@@ -1,4 +1,4 @@
-#include "broker/records/peer_batch_codec.h"
+#include "broker/records/peers/peer_batch_codec.h"
 
 #include <gtest/gtest.h>
 

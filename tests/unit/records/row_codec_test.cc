@@ -1,4 +1,4 @@
-#include "broker/records/row_codec.h"
+#include "broker/records/rows/row_codec.h"
 
 #include <gtest/gtest.h>
 

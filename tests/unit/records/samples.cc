@@ -2,10 +2,10 @@
 
 #include <fmt/format.h>
 
-#include "broker/records/command_codec.h"
+#include "broker/records/commands/command_codec.h"
 #include "broker/records/message_record.h"
-#include "broker/records/peer_batch_codec.h"
-#include "broker/records/row_codec.h"
+#include "broker/records/peers/peer_batch_codec.h"
+#include "broker/records/rows/row_codec.h"
 
 namespace godwit::records {
 

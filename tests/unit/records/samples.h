@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "base/bytes.h"
-#include "broker/records/command.h"
-#include "broker/records/peer_batch.h"
-#include "broker/records/row.h"
+#include "broker/records/commands/command.h"
+#include "broker/records/peers/peer_batch.h"
+#include "broker/records/rows/row.h"
 
 namespace godwit::records {
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/records/command_codec.h"
+#include "broker/records/commands/command_codec.h"
 #include "broker/shard/shard.h"
 #include "storage/memory_store.h"
 #include "storage/overlay.h"

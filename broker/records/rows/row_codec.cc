@@ -1,11 +1,11 @@
 // Encodes and decodes the rows that are stored as protobuf.
-#include "broker/records/row_codec.h"
+#include "broker/records/rows/row_codec.h"
 
 #include <algorithm>
 #include <cstring>
 
-#include "broker/records/command_proto.h"
-#include "broker/records/proto_bytes.h"
+#include "broker/records/commands/command_proto.h"
+#include "broker/records/protobuf/proto_bytes.h"
 #include "proto/shard/v1/rows.pb.h"
 
 namespace godwit::records {

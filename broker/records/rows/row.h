@@ -20,7 +20,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/records/command.h"
+#include "broker/records/commands/command.h"
 
 namespace godwit::records {
 

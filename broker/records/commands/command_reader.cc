@@ -2,7 +2,7 @@
 #include <utility>
 
 #include "base/encoding/big_endian.h"
-#include "broker/records/command_proto.h"
+#include "broker/records/commands/command_proto.h"
 #include "proto/shard/v1/commands.pb.h"
 
 namespace godwit::records {

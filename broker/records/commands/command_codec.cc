@@ -1,10 +1,10 @@
-#include "broker/records/command_codec.h"
+#include "broker/records/commands/command_codec.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "broker/records/command_proto.h"
-#include "broker/records/proto_bytes.h"
+#include "broker/records/commands/command_proto.h"
+#include "broker/records/protobuf/proto_bytes.h"
 #include "proto/shard/v1/commands.pb.h"
 
 namespace godwit::records {

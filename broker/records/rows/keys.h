@@ -27,7 +27,7 @@
 
 #include "base/bytes.h"
 #include "broker/mqtt/types/types.h"
-#include "broker/records/command.h"
+#include "broker/records/commands/command.h"
 
 namespace godwit::records {
 

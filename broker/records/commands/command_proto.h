@@ -5,8 +5,8 @@
 #include <optional>
 #include <vector>
 
-#include "broker/records/command.h"
-#include "broker/records/field_reader.h"
+#include "broker/records/commands/command.h"
+#include "broker/records/protobuf/field_reader.h"
 
 namespace godwit::shard::v1 {
 class Command;

@@ -1,4 +1,4 @@
-// Encodes and decodes rows, without their seal. row.h describes the formats.
+// Encodes and decodes rows, without their seal. rows/row.h describes the formats.
 //
 // Pure; thread: any.
 #pragma once
@@ -6,7 +6,7 @@
 #include "base/bytes.h"
 #include "base/result.h"
 #include "broker/records/error.h"
-#include "broker/records/row.h"
+#include "broker/records/rows/row.h"
 
 namespace godwit::records {
 

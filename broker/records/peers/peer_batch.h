@@ -11,7 +11,7 @@
 #include <optional>
 #include <vector>
 
-#include "broker/records/node_status.h"
+#include "broker/records/peers/node_status.h"
 #include "broker/records/shard_mail.h"
 
 namespace godwit::records {

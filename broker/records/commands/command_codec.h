@@ -5,7 +5,7 @@
 
 #include "base/bytes.h"
 #include "base/result.h"
-#include "broker/records/command.h"
+#include "broker/records/commands/command.h"
 #include "broker/records/error.h"
 
 namespace godwit::records {

@@ -4,10 +4,10 @@
 
 #include "base/encoding/big_endian.h"
 #include "broker/mqtt/text/topic.h"
-#include "broker/records/command_proto.h"
+#include "broker/records/commands/command_proto.h"
 #include "broker/records/member_report.h"
-#include "broker/records/peer_batch_codec.h"
-#include "broker/records/proto_bytes.h"
+#include "broker/records/peers/peer_batch_codec.h"
+#include "broker/records/protobuf/proto_bytes.h"
 #include "proto/shard/v1/peer_batch.pb.h"
 
 namespace godwit::records {

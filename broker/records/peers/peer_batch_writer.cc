@@ -2,9 +2,9 @@
 #include <utility>
 
 #include "base/check.h"
-#include "broker/records/command_proto.h"
-#include "broker/records/peer_batch_codec.h"
-#include "broker/records/proto_bytes.h"
+#include "broker/records/commands/command_proto.h"
+#include "broker/records/peers/peer_batch_codec.h"
+#include "broker/records/protobuf/proto_bytes.h"
 #include "proto/shard/v1/peer_batch.pb.h"
 
 namespace godwit::records {

@@ -1,4 +1,4 @@
-#include "broker/records/keys.h"
+#include "broker/records/rows/keys.h"
 
 #include "base/check.h"
 #include "base/encoding/big_endian.h"

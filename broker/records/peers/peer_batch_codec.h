@@ -6,7 +6,7 @@
 #include "base/bytes.h"
 #include "base/result.h"
 #include "broker/records/error.h"
-#include "broker/records/peer_batch.h"
+#include "broker/records/peers/peer_batch.h"
 
 namespace godwit::records {
 
