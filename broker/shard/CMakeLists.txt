@@ -1,10 +1,15 @@
 add_room(shard
-  SOURCES bodies.cc group_delivery.cc lanes.cc members.cc outboxes.cc queue.cc retained_reads.cc
-          retained_sweep.cc session_delivery.cc session_rows.cc sessions.cc shard.cc shard_groups.cc
-          shard_members.cc shard_messages.cc shard_retained.cc shard_sessions.cc state_reader.cc
-          state_writer.cc wills.cc
-  HEADERS bodies.h durable_session.h effects.h lanes.h members.h mutant.h outboxes.h queue.h
-          retained_reads.h retained_sweep.h session_delivery.h sessions.h shard.h state_reader.h
-          state_writer.h wills.h
+  SOURCES shard.cc shard_groups.cc shard_members.cc shard_messages.cc shard_retained.cc
+          shard_sessions.cc
+          delivery/group_delivery.cc delivery/session_delivery.cc
+          state/bodies.cc state/lanes.cc state/members.cc state/outboxes.cc state/queue.cc
+          state/retained_reads.cc state/retained_sweep.cc state/session_rows.cc state/sessions.cc
+          state/wills.cc
+          store/state_reader.cc store/state_writer.cc
+  HEADERS effects.h mutant.h shard.h
+          delivery/session_delivery.h
+          state/bodies.h state/durable_session.h state/lanes.h state/members.h state/outboxes.h
+          state/queue.h state/retained_reads.h state/retained_sweep.h state/sessions.h state/wills.h
+          store/state_reader.h store/state_writer.h
   MAY_USE base mqtt session routing records storage
   PACKAGES fmt::fmt)

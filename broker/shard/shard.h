@@ -18,11 +18,11 @@
 #include "broker/records/commands/command.h"
 #include "broker/records/member_report.h"
 #include "broker/records/message_record.h"
-#include "broker/shard/lanes.h"
-#include "broker/shard/outboxes.h"
-#include "broker/shard/retained_sweep.h"
-#include "broker/shard/session_delivery.h"
-#include "broker/shard/wills.h"
+#include "broker/shard/delivery/session_delivery.h"
+#include "broker/shard/state/lanes.h"
+#include "broker/shard/state/outboxes.h"
+#include "broker/shard/state/retained_sweep.h"
+#include "broker/shard/state/wills.h"
 
 namespace godwit::shard {
 

@@ -4,7 +4,7 @@
 
 #include "broker/records/rows/row_codec.h"
 #include "broker/shard/mutant.h"
-#include "broker/shard/sessions.h"
+#include "broker/shard/state/sessions.h"
 
 namespace godwit::shard {
 

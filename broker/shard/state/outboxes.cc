@@ -1,4 +1,4 @@
-#include "broker/shard/outboxes.h"
+#include "broker/shard/state/outboxes.h"
 
 #include <algorithm>
 #include <utility>

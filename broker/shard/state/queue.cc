@@ -1,4 +1,4 @@
-#include "broker/shard/queue.h"
+#include "broker/shard/state/queue.h"
 
 #include <algorithm>
 #include <utility>

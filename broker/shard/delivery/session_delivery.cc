@@ -1,4 +1,4 @@
-#include "broker/shard/session_delivery.h"
+#include "broker/shard/delivery/session_delivery.h"
 
 #include <algorithm>
 #include <map>

@@ -1,4 +1,4 @@
-#include "broker/shard/bodies.h"
+#include "broker/shard/state/bodies.h"
 
 #include <algorithm>
 #include <utility>

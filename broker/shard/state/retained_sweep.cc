@@ -1,10 +1,10 @@
-#include "broker/shard/retained_sweep.h"
+#include "broker/shard/state/retained_sweep.h"
 
 #include <algorithm>
 #include <utility>
 
 #include "broker/records/rows/row_codec.h"
-#include "broker/shard/bodies.h"
+#include "broker/shard/state/bodies.h"
 
 namespace godwit::shard {
 

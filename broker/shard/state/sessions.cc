@@ -1,4 +1,4 @@
-#include "broker/shard/sessions.h"
+#include "broker/shard/state/sessions.h"
 
 #include <algorithm>
 #include <string>

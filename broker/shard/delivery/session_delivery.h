@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "broker/records/message_record.h"
-#include "broker/shard/bodies.h"
 #include "broker/shard/effects.h"
-#include "broker/shard/sessions.h"
+#include "broker/shard/state/bodies.h"
+#include "broker/shard/state/sessions.h"
 
 namespace godwit::shard {
 

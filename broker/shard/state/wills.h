@@ -15,8 +15,8 @@
 #include "broker/records/rows/keys.h"
 #include "broker/records/rows/row.h"
 #include "broker/shard/effects.h"
-#include "broker/shard/state_reader.h"
-#include "broker/shard/state_writer.h"
+#include "broker/shard/store/state_reader.h"
+#include "broker/shard/store/state_writer.h"
 
 namespace godwit::shard {
 

@@ -1,4 +1,4 @@
-#include "broker/shard/state_reader.h"
+#include "broker/shard/store/state_reader.h"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "broker/shard/retained_reads.h"
+#include "broker/shard/state/retained_reads.h"
 
 #include <utility>
 

@@ -1,4 +1,4 @@
-#include "broker/shard/state_writer.h"
+#include "broker/shard/store/state_writer.h"
 
 #include <utility>
 

@@ -1,4 +1,4 @@
-#include "broker/shard/lanes.h"
+#include "broker/shard/state/lanes.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "broker/shard/members.h"
+#include "broker/shard/state/members.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "broker/shard/wills.h"
+#include "broker/shard/state/wills.h"
 
 #include <utility>
 

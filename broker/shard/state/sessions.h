@@ -13,8 +13,8 @@
 #include "base/encoding/siphash.h"
 #include "broker/mqtt/text/topic.h"
 #include "broker/session/session_key.h"
-#include "broker/shard/bodies.h"
-#include "broker/shard/durable_session.h"
+#include "broker/shard/state/bodies.h"
+#include "broker/shard/state/durable_session.h"
 
 namespace godwit::shard {
 

@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "broker/records/rows/keys.h"
-#include "broker/shard/state_reader.h"
-#include "broker/shard/state_writer.h"
+#include "broker/shard/store/state_reader.h"
+#include "broker/shard/store/state_writer.h"
 
 namespace godwit::shard {
 

@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "broker/records/group_list.h"
+#include "broker/shard/delivery/session_delivery.h"
 #include "broker/shard/mutant.h"
-#include "broker/shard/session_delivery.h"
 
 namespace godwit::shard {
 

@@ -13,10 +13,10 @@
 #include "broker/routing/topic_index.h"
 #include "broker/session/subscription_list.h"
 #include "broker/shard/effects.h"
-#include "broker/shard/members.h"
 #include "broker/shard/mutant.h"
-#include "broker/shard/queue.h"
-#include "broker/shard/retained_reads.h"
+#include "broker/shard/state/members.h"
+#include "broker/shard/state/queue.h"
+#include "broker/shard/state/retained_reads.h"
 
 namespace godwit::shard {
 
@@ -52,7 +52,7 @@ struct DurableSession {
   DurableSession* aside = nullptr;
   // Shared subscriptions bring no messages to this session by themselves.
   std::map<std::string, records::SubscriptionRecord, std::less<>> shared;
-  // True while wills of the connected client are due or in transit (wills.h).
+  // True while wills of the connected client are due or in transit (state/wills.h).
   bool awaits_wills = false;
   bool stored = false;
   bool dirty = false;
