@@ -1,5 +1,6 @@
 // NodeShards runs the shards of a node. It holds the shard server, which runs beside the front of
-// the first I/O thread, the commit thread, and the port of each front (front/shard_port.h).
+// the first I/O thread, the commit thread, and the port of each front
+// (broker/front/shards/shard_port.h).
 //
 //   front 0 ── exchange ──► shard server ──► CommitThread ──┐
 //   front n ── inbox_ ─────►  ▲  ◄── inbox_ ────────┤
@@ -27,7 +28,7 @@
 #include "broker/app/node_peers.h"
 #include "broker/app/node_store.h"
 #include "broker/front/front.h"
-#include "broker/front/shard_port.h"
+#include "broker/front/shards/shard_port.h"
 #include "broker/net/io_mail.h"
 #include "broker/shard_server/shard_turn.h"
 

@@ -1,21 +1,44 @@
 add_room(front
-  SOURCES admission.cc admission_report.cc admission_window.cc auth_flow.cc connect_answer.cc
-          connect_flow.cc connect_packet.cc connect_shard.cc connection.cc delivery.cc dispatch.cc
-          durable_exchange.cc fanout.cc front.cc group_storage.cc large_publishes.cc lifecycle.cc
-          long_fanouts.cc mailroom.cc message_bytes.cc parts.cc pending_acks.cc pending_retained.cc
-          places.cc probe.cc publish_flow.cc publish_layouts.cc receivers.cc registry.cc retained.cc
-          retained_reads.cc retained_to_shard.cc route_wait.cc session_on_demand.cc session_table.cc
-          shard_answers.cc shard_link.cc shard_publisher.cc share_ledger.cc shared_groups.cc
-          shared_subscriptions.cc stored_groups.cc subscribe_flow.cc subscribe_order.cc
-          subscriptions.cc takeovers.cc timers.cc topic_aliases.cc wire.cc write_buffer.cc
-  HEADERS admission.h admission_report.h admission_window.h auth_flow.h connect_flow.h
-          connect_packet.h connection.h delivery.h dispatch.h durable_exchange.h effects.h fanout.h
-          front.h group_nodes.h group_storage.h held_leases.h ids.h in_shard.h large_publishes.h
-          lifecycle.h long_fanouts.h mail.h mailroom.h message_bytes.h mutant.h offers.h parts.h
-          patience.h peer.h pending_acks.h pending_connect.h pending_opens.h pending_retained.h
-          places.h probe.h publish_flow.h publish_layouts.h receivers.h registry.h retained.h
-          route_wait.h session_on_demand.h session_table.h settings.h shard_link.h shard_port.h
-          shard_publisher.h share_ledger.h shared_groups.h shared_subscriptions.h subscribe_flow.h
-          subscribe_order.h subscriptions.h takeovers.h timers.h topic_aliases.h weighing.h
-          when_done.h wire.h write_buffer.h
+  SOURCES dispatch.cc front.cc parts.cc shard_answers.cc
+          common/probe.cc
+          connections/auth_flow.cc connections/connect_answer.cc connections/connect_flow.cc
+          connections/connect_shard.cc connections/lifecycle.cc connections/registry.cc
+          connections/session_on_demand.cc connections/takeovers.cc connections/timers.cc
+          connections/admission/admission.cc connections/admission/admission_report.cc
+          connections/admission/admission_window.cc
+          delivery/delivery.cc delivery/mailroom.cc delivery/publish_layouts.cc
+          delivery/share_ledger.cc delivery/wire.cc
+          fanout/fanout.cc fanout/long_fanouts.cc fanout/receivers.cc fanout/subscriptions.cc
+          fanout/shared/group_storage.cc fanout/shared/shared_groups.cc
+          fanout/shared/shared_subscriptions.cc fanout/shared/stored_groups.cc
+          packets/durable_exchange.cc packets/large_publishes.cc packets/places.cc
+          packets/publish_flow.cc packets/route_wait.cc packets/subscribe_flow.cc
+          packets/subscribe_order.cc
+          retained/retained.cc retained/retained_reads.cc retained/retained_to_shard.cc
+          shards/message_bytes.cc shards/pending_acks.cc shards/pending_retained.cc
+          shards/shard_link.cc shards/shard_publisher.cc
+          state/connect_packet.cc state/connection.cc state/session_table.cc state/topic_aliases.cc
+          state/write_buffer.cc
+  HEADERS dispatch.h front.h parts.h
+          common/effects.h common/ids.h common/mutant.h common/offers.h common/probe.h
+          common/settings.h common/weighing.h
+          connections/auth_flow.h connections/connect_flow.h connections/lifecycle.h
+          connections/pending_opens.h connections/registry.h connections/session_on_demand.h
+          connections/takeovers.h connections/timers.h
+          connections/admission/admission.h connections/admission/admission_report.h
+          connections/admission/admission_window.h connections/admission/patience.h
+          delivery/delivery.h delivery/mail.h delivery/mailroom.h delivery/publish_layouts.h
+          delivery/share_ledger.h delivery/wire.h
+          fanout/fanout.h fanout/long_fanouts.h fanout/receivers.h fanout/subscriptions.h
+          fanout/shared/group_nodes.h fanout/shared/group_storage.h fanout/shared/shared_groups.h
+          fanout/shared/shared_subscriptions.h
+          packets/durable_exchange.h packets/large_publishes.h packets/places.h
+          packets/publish_flow.h packets/route_wait.h packets/subscribe_flow.h
+          packets/subscribe_order.h
+          retained/retained.h
+          shards/held_leases.h shards/message_bytes.h shards/pending_acks.h
+          shards/pending_retained.h shards/shard_link.h shards/shard_port.h shards/shard_publisher.h
+          shards/when_done.h
+          state/connect_packet.h state/connection.h state/in_shard.h state/peer.h
+          state/pending_connect.h state/session_table.h state/topic_aliases.h state/write_buffer.h
   MAY_USE base mqtt session routing access records)

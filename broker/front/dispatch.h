@@ -2,8 +2,8 @@
 // state. This header is private to the room.
 #pragma once
 
+#include "broker/front/common/weighing.h"
 #include "broker/front/parts.h"
-#include "broker/front/weighing.h"
 
 namespace godwit::front {
 

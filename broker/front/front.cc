@@ -5,10 +5,10 @@
 #include <utility>
 
 #include "base/check.h"
+#include "broker/front/common/mutant.h"
 #include "broker/front/dispatch.h"
-#include "broker/front/message_bytes.h"
-#include "broker/front/mutant.h"
 #include "broker/front/parts.h"
+#include "broker/front/shards/message_bytes.h"
 
 namespace godwit::front {
 

@@ -30,12 +30,12 @@
 #include "base/time.h"
 #include "broker/access/authentication/authentication.h"
 #include "broker/access/rules/policy.h"
-#include "broker/front/effects.h"
-#include "broker/front/ids.h"
-#include "broker/front/mail.h"
-#include "broker/front/peer.h"
-#include "broker/front/settings.h"
-#include "broker/front/write_buffer.h"
+#include "broker/front/common/effects.h"
+#include "broker/front/common/ids.h"
+#include "broker/front/common/settings.h"
+#include "broker/front/delivery/mail.h"
+#include "broker/front/state/peer.h"
+#include "broker/front/state/write_buffer.h"
 #include "broker/records/group_list.h"
 #include "broker/records/shard_mail.h"
 
@@ -91,7 +91,8 @@ class Front {
 
   // Returns true while the connection's password or other credentials are being checked.
   [[nodiscard]] bool awaits_authentication(ConnectionId connection) const;
-  // Returns true while the connection waits for authentication or for admission (admission.h).
+  // Returns true while the connection waits for authentication or for admission
+  // (connections/admission/admission.h).
   [[nodiscard]] bool waits_outside(ConnectionId connection) const;
   // Returns how many clients have left the admission queue since the last call, or nothing if the
   // queue is short.

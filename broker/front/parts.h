@@ -7,16 +7,16 @@
 #include <optional>
 #include <vector>
 
-#include "broker/front/auth_flow.h"
-#include "broker/front/connect_flow.h"
+#include "broker/front/connections/auth_flow.h"
+#include "broker/front/connections/connect_flow.h"
+#include "broker/front/connections/takeovers.h"
+#include "broker/front/fanout/shared/group_nodes.h"
 #include "broker/front/front.h"
-#include "broker/front/group_nodes.h"
-#include "broker/front/large_publishes.h"
-#include "broker/front/publish_flow.h"
-#include "broker/front/route_wait.h"
-#include "broker/front/subscribe_flow.h"
-#include "broker/front/subscribe_order.h"
-#include "broker/front/takeovers.h"
+#include "broker/front/packets/large_publishes.h"
+#include "broker/front/packets/publish_flow.h"
+#include "broker/front/packets/route_wait.h"
+#include "broker/front/packets/subscribe_flow.h"
+#include "broker/front/packets/subscribe_order.h"
 
 namespace godwit::front {
 

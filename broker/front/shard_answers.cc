@@ -2,9 +2,9 @@
 
 #include <variant>
 
+#include "broker/front/common/mutant.h"
 #include "broker/front/dispatch.h"
-#include "broker/front/message_bytes.h"
-#include "broker/front/mutant.h"
+#include "broker/front/shards/message_bytes.h"
 
 namespace godwit::front {
 namespace {

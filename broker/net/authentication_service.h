@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "broker/access/authentication/authentication.h"
-#include "broker/front/effects.h"
+#include "broker/front/common/effects.h"
 
 namespace godwit::net {
 

@@ -7,7 +7,8 @@
 //   pace             While many clients wait for a session, no more handshakes begin than clients
 //                    are admitted (pace.h).
 //   timeout          A handshake must end within `deadline` after the accept, or after it leaves
-//                    the queue. It may stay queued as long as clients wait (front/patience.h).
+//                    the queue. It may stay queued as long as clients wait
+//                    (broker/front/connections/admission/patience.h).
 //   number           At most `unfinished_max` have begun. One more closes the oldest, which has
 //                    waited longest for its client; an honest client answers at once.
 //
@@ -20,8 +21,8 @@
 #include <optional>
 
 #include "base/time.h"
-#include "broker/front/ids.h"
-#include "broker/front/patience.h"
+#include "broker/front/common/ids.h"
+#include "broker/front/connections/admission/patience.h"
 #include "broker/net/closer.h"
 #include "broker/net/pace.h"
 #include "broker/net/probe.h"

@@ -33,7 +33,7 @@
 #include "base/threads/runner.h"
 #include "base/time.h"
 #include "broker/front/front.h"
-#include "broker/front/shard_port.h"
+#include "broker/front/shards/shard_port.h"
 #include "broker/net/authentication_service.h"
 #include "broker/net/closer.h"
 #include "broker/net/flusher.h"

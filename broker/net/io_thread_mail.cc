@@ -50,7 +50,7 @@ bool IoThread::take_drained(front::Turn& turn) {
 void IoThread::post_mail() {
   const bool was_stalled = std::exchange(stalled_, false);
   const std::size_t threads = needs_.front.outgoing().size();
-  // All publishes are posted before any control mail (broker/front/mail.h).
+  // All publishes are posted before any control mail (broker/front/delivery/mail.h).
   for (std::size_t to = 0; to < threads; ++to) {
     post_part(to, &front::MailBatch::publishes);
   }

@@ -1,6 +1,7 @@
-// Ties handshakes and password checks to admission (front/admission.h). While many clients wait for
-// a session, one more may begin for each client that leaves that queue. So the CPU goes to the
-// clients that are admitted or nearly so.
+// Ties handshakes and password checks to admission
+// (broker/front/connections/admission/admission.h). While many clients wait for a session, one more
+// may begin for each client that leaves that queue. So the CPU goes to the clients that are
+// admitted or nearly so.
 //
 // Thread: its owner's. Pure.
 #pragma once

@@ -11,7 +11,7 @@
 #include <memory>
 #include <vector>
 
-#include "broker/front/ids.h"
+#include "broker/front/common/ids.h"
 #include "broker/net/owned_socket.h"
 #include "broker/net/poller.h"
 #include "broker/net/rest.h"

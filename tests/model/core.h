@@ -10,7 +10,7 @@
 #include "base/telemetry/log.h"
 #include "base/telemetry/metrics.h"
 #include "broker/front/front.h"
-#include "broker/front/pending_connect.h"
+#include "broker/front/state/pending_connect.h"
 #include "tests/model/broker.h"
 #include "tests/model/ear.h"
 

@@ -23,7 +23,7 @@
 #include "broker/access/authentication/authentication_methods.h"
 #include "broker/access/rules/policy.h"
 #include "broker/front/front.h"
-#include "broker/front/pending_connect.h"
+#include "broker/front/state/pending_connect.h"
 #include "tests/testkit/test_client.h"
 
 namespace godwit::testkit {

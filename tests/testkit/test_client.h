@@ -11,7 +11,7 @@
 #include <variant>
 #include <vector>
 
-#include "broker/front/ids.h"
+#include "broker/front/common/ids.h"
 #include "broker/mqtt/codec/decoder.h"
 #include "broker/mqtt/codec/encoder.h"
 #include "tests/testkit/connect_spec.h"

@@ -20,7 +20,7 @@
 #include "base/telemetry/metrics.h"
 #include "broker/access/rules/policy.h"
 #include "broker/front/front.h"
-#include "broker/front/pending_connect.h"
+#include "broker/front/state/pending_connect.h"
 #include "broker/mqtt/frame.h"
 #include "broker/mqtt/types/types.h"
 

@@ -1,5 +1,5 @@
 // The queue of clients and its window, without a front around them. tests/storm_sim has the whole.
-#include "broker/front/admission.h"
+#include "broker/front/connections/admission/admission.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "broker/front/publish_layouts.h"
+#include "broker/front/delivery/publish_layouts.h"
 #include "tests/testkit/shorthand.h"
 
 namespace godwit {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/front/admission_window.h"
+#include "broker/front/connections/admission/admission_window.h"
 #include "tests/unit/front/cluster_fixture.h"
 
 namespace godwit {

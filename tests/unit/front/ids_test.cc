@@ -1,6 +1,6 @@
 // Numbers of slots.
 
-#include "broker/front/ids.h"
+#include "broker/front/common/ids.h"
 
 #include <gtest/gtest.h>
 

@@ -1,10 +1,10 @@
-#include "broker/front/pending_acks.h"
+#include "broker/front/shards/pending_acks.h"
 
 #include <gtest/gtest.h>
 
 #include <array>
 
-#include "broker/front/session_table.h"
+#include "broker/front/state/session_table.h"
 
 namespace godwit::front {
 namespace {

@@ -1,4 +1,4 @@
-#include "broker/front/pending_retained.h"
+#include "broker/front/shards/pending_retained.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

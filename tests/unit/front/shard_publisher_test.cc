@@ -1,4 +1,4 @@
-#include "broker/front/shard_publisher.h"
+#include "broker/front/shards/shard_publisher.h"
 
 #include <gtest/gtest.h>
 

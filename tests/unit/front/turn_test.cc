@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "broker/front/long_fanouts.h"
+#include "broker/front/fanout/long_fanouts.h"
 #include "tests/testkit/shorthand.h"
 
 namespace godwit {

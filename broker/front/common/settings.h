@@ -1,0 +1,78 @@
+// The settings of a front. They are plain values, and equal for all fronts of a process except for
+// `self`.
+#pragma once
+
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+
+#include "base/encoding/siphash.h"
+#include "base/ids.h"
+#include "base/telemetry/metrics.h"
+#include "broker/access/authentication/logins.h"
+#include "broker/front/common/offers.h"
+#include "broker/records/shard_mail.h"
+#include "broker/routing/retained/retained_store.h"
+#include "broker/routing/shared_group.h"
+#include "broker/session/limits.h"
+
+namespace godwit::front {
+
+// These limits keep a turn short, so that no client starves the others on its thread.
+struct TurnLimits {
+  // One connection may send this many packets in a turn, and cause this many deliveries. The rest
+  // of its input waits for the next turn.
+  std::size_t packets_max = 4'096;
+  std::size_t deliveries_max = 16'384;
+  // A turn serves this many receivers of one publish; with more, the publish takes several turns. A
+  // message that is sent alone costs about five microseconds, so this is ten milliseconds.
+  std::size_t fanout_receivers_max = 2'048;
+};
+
+// These limits bound the publishes that wait to be committed. Beyond a limit, the front stops
+// reading from the clients that wait.
+struct PendingAckLimits {
+  std::size_t waiting_bytes_max = std::size_t{4} << 20U;  // Sum over all clients of a front.
+  std::uint32_t waiting_publishes_max = 10'000;           // Limit for each client.
+};
+
+// The settings of this node's shards, which hold the persistent sessions.
+struct ShardSettings {
+  std::uint16_t count = 0;  // 0 means no shards: persistent sessions are kept in memory.
+  NodeId node;              // The id of this node.
+  // True if other nodes lead some shards. The front then acts only under their leases
+  // (shards/held_leases.h), and every session lives in a shard (ADR 0016, 0020).
+  bool is_clustered = false;
+  // The key of the hash that maps names to shards. It is equal on all nodes of a cluster and never
+  // changes. It is secret, because clients choose the names.
+  HashKey placement_key;
+  // The largest publish that a log takes.
+  std::size_t record_bytes_max = records::kRecordBytesMax;
+  // This flag is set while the disk is nearly full; QoS 1 and 2 publishes are then refused (P-6).
+  // Null means that space is never low.
+  const std::atomic<bool>* space_is_low = nullptr;
+  // The memory used by sessions in shards and their subscriptions. Null means it is not counted.
+  const Metric* session_bytes = nullptr;
+};
+
+struct FrontSettings {
+  ThreadIndex self;
+  std::uint16_t thread_count = 1;
+  HashKey hash_key;
+  session::SessionLimits limits;
+  TurnLimits turn;
+  Offers offers;
+  ShardSettings shards;
+  PendingAckLimits pending_acks;
+  routing::ShareStrategy share_strategy = routing::ShareStrategy::kRoundRobin;
+  // These limits apply to the whole process; each front enforces its thread's share of them.
+  routing::RetainedLimits retained;
+  // The budget for the queues, write buffers, retained messages and subscriptions of the whole
+  // process. A front that exceeds its share refuses CONNECT (0x89), refuses QoS 1 and 2 publishes
+  // and new subscriptions (0x97), and drops QoS 0 messages.
+  std::size_t memory_budget_bytes = std::size_t{2} << 30U;
+  // This object outlives the front. If it is null, every owner of a session can log in.
+  const access::Logins* logins = nullptr;
+};
+
+}  // namespace godwit::front

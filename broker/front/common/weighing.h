@@ -1,0 +1,32 @@
+// Keeps `godwit_subscription_bytes` correct. Code that changes the topic index or the routes holds
+// a Weighing during the change. So the bytes that a subscription added leave the sum with their
+// last user, in whatever order the subscriptions that share topic levels come and go.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+#include "broker/front/common/probe.h"
+
+namespace godwit::front {
+
+// `Structure` must have a method bytes().
+template <class Structure>
+class Weighing {
+ public:
+  Weighing(const Structure& structure, FrontProbe& probe)
+      : structure_(&structure), probe_(&probe), before_(structure.bytes()) {}
+  Weighing(const Weighing&) = delete;
+  Weighing& operator=(const Weighing&) = delete;
+  ~Weighing() {
+    probe_->subscription_bytes_changed(static_cast<std::int64_t>(structure_->bytes()) -
+                                       static_cast<std::int64_t>(before_));
+  }
+
+ private:
+  const Structure* structure_;
+  FrontProbe* probe_;
+  std::size_t before_;
+};
+
+}  // namespace godwit::front

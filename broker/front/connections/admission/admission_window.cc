@@ -1,0 +1,71 @@
+#include "broker/front/connections/admission/admission_window.h"
+
+#include <algorithm>
+
+namespace godwit::front {
+namespace {
+
+constexpr std::size_t kBytesAsOneMessage = 4'096;
+// The cost of a session is averaged over about the last 64 sessions.
+constexpr double kFading = 63.0 / 64;
+constexpr Duration kOverdueMin = std::chrono::milliseconds(100);
+constexpr Duration kOverdueMax = std::chrono::seconds(5);
+// A connection storm is over when no session has opened for this long.
+constexpr Duration kWindowRest = std::chrono::seconds(1);
+// Disks and networks change, so the lowest latency is measured again after this time.
+constexpr Duration kFastestValidity = std::chrono::minutes(10);
+// A latency of twice the idle latency shows that the bottleneck is always busy.
+constexpr double kTargetLatencies = 2;
+// The window changes by at most this fraction per round trip.
+constexpr double kWindowGain = 0.25;
+
+}  // namespace
+
+std::size_t AdmissionWindow::sessions() const {
+  return std::clamp<std::size_t>(static_cast<std::size_t>(messages_ / cost() + 0.5), 1,
+                                 kSessionsMax);
+}
+
+Duration AdmissionWindow::overdue_after() const {
+  return std::clamp(4 * latency_, kOverdueMin, kOverdueMax);
+}
+
+void AdmissionWindow::count_message(std::size_t bytes) {
+  sent_ += 1 + static_cast<double>(bytes) / kBytesAsOneMessage;
+}
+
+void AdmissionWindow::opened(const Opening& opening, Instant now) {
+  last_opened_ = now;
+  opened_ = opened_ * kFading + 1;
+  sent_ *= kFading;
+  const Duration overdue = overdue_after();
+  latency_ += (std::min(opening.took, 2 * overdue) - latency_) / 8;
+  if (!opening.was_logged || opening.took > overdue) {
+    return;
+  }
+  note_fastest(opening.took, now);
+  const double target = kTargetLatencies * static_cast<double>(fastest_.count() + 1);
+  const double room = std::max(-1.0, 1 - static_cast<double>(opening.took.count()) / target);
+  if (room < 0 || (opening.was_full && sessions() < kSessionsMax)) {
+    const double step = kWindowGain * room * std::min(cost(), messages_);
+    messages_ = std::clamp(messages_ + step, kMessagesMin, kMessagesMax);
+  }
+}
+
+void AdmissionWindow::note_fastest(Duration took, Instant now) {
+  if (took < fastest_ || now > fastest_at_ + kFastestValidity) {
+    fastest_ = took;
+    fastest_at_ = now;
+  }
+}
+
+void AdmissionWindow::rest_until(Instant now) {
+  if (now > last_opened_ + kWindowRest) {
+    messages_ = kMessagesMin;
+    opened_ = 1;
+    sent_ = kFirstGuess;
+    latency_ = {};
+  }
+}
+
+}  // namespace godwit::front

@@ -1,0 +1,62 @@
+#include "broker/front/connections/takeovers.h"
+
+#include <utility>
+
+#include "broker/front/common/mutant.h"
+
+namespace godwit::front {
+
+SessionSlot* Takeovers::former(const records::Fence& fence) const {
+  const Connection* connection = needs_.connections.find(fence.former.connection);
+  SessionSlot* slot = connection == nullptr ? nullptr : connection->slot();
+  // Only the epoch is compared, because a clean start creates another session, while the epoch
+  // still identifies the former owner. A registered client may not know its session yet.
+  const bool is_it = slot != nullptr && slot->in_shard != nullptr &&
+                     (slot->in_shard->by.epoch == fence.former.epoch || slot->is_registered());
+  return is_it ? slot : nullptr;
+}
+
+void Takeovers::hear(ShardId shard, const records::Fence& fence) {
+  if (const SessionSlot* slot = former(fence)) {
+    slot->connection->silenced = true;
+  }
+  heard_.push_back({shard, fence, remembers_goodbye(fence)});
+}
+
+// The goodbye is remembered longer: the client may reconnect elsewhere before the shard has the
+// reply, and the shard then fences the same connection again.
+bool Takeovers::remembers_goodbye(const records::Fence& fence) {
+  const bool said_goodbye = needs_.lifecycle.takes_will_back(fence.former.connection);
+  if (said_goodbye) {
+    needs_.lifecycle.remember_goodbye(fence.former.connection);
+  }
+  return said_goodbye;
+}
+
+void Takeovers::advance(Instant now) {
+  for (const Heard& heard : std::exchange(due_, std::exchange(heard_, {}))) {
+    carry_out(heard, now);
+  }
+}
+
+void Takeovers::carry_out(const Heard& heard, Instant now) {
+  const records::Fence& fence = heard.fence;
+  if (SessionSlot* slot = former(fence)) {
+    needs_.lifecycle.fence(*slot, now);
+  }
+  // The former connection may not have its CONNACK yet, if several connected at once.
+  needs_.connect_flow.refused_by_shard(fence.former.connection, mqtt::ReasonCode::kServerBusy);
+  const bool said_goodbye = heard.said_goodbye || remembers_goodbye(fence);
+  const records::Fenced fenced{.by = {fence.by.session, fence.by.epoch},
+                               .former_epoch = fence.former.epoch,
+                               .said_goodbye = said_goodbye && !planted(Mutant::kForgetsGoodbye)};
+  const ShardWaiter waiter =
+      said_goodbye ? ShardWaiter{ShardWaiter::Kind::kFenced, fence.former.connection.value()}
+                   : ShardWaiter();
+  // The former connection's publishes must not be ordered after its successor's packets (P-22).
+  needs_.pending_acks.then([&link = needs_.link, shard = heard.shard, fenced, waiter] {
+    link.request(shard, fenced, waiter);
+  });
+}
+
+}  // namespace godwit::front

@@ -1,0 +1,55 @@
+// Closes a connection of this front whose session another connection has taken over (P-9). The new
+// connection may begin only when nothing more is sent on behalf of the former one.
+//
+// The former socket may still hold unread packets, and a DISCONNECT among them cancels the will
+// (MQTT-3.1.2-10). So output stops at once, input is read for one more turn, and then the
+// connection is closed.
+//
+// Thread: the front's. Pure.
+#pragma once
+
+#include <vector>
+
+#include "broker/front/connections/connect_flow.h"
+#include "broker/front/connections/lifecycle.h"
+#include "broker/front/shards/pending_acks.h"
+#include "broker/front/shards/shard_link.h"
+#include "broker/records/session_event.h"
+
+namespace godwit::front {
+
+class Takeovers {
+ public:
+  struct Needs {
+    ConnectionTable& connections;
+    Lifecycle& lifecycle;
+    ConnectFlow& connect_flow;
+    PendingAcks& pending_acks;
+    ShardLink& link;
+  };
+  explicit Takeovers(const Needs& needs) : needs_(needs) {}
+
+  void hear(ShardId shard, const records::Fence& fence);
+  // Executes the fences of the previous turn. The front calls this at the end of each turn.
+  void advance(Instant now);
+  // Returns true if a fence is due in the next turn.
+  [[nodiscard]] bool has_waiting() const { return !due_.empty(); }
+
+ private:
+  // Returns the session of the fenced connection, or null if that connection has ended.
+  [[nodiscard]] SessionSlot* former(const records::Fence& fence) const;
+  struct Heard {
+    ShardId shard;
+    records::Fence fence;
+    bool said_goodbye = false;
+  };
+  // Returns true if a DISCONNECT on the fenced connection has cancelled the client's will.
+  [[nodiscard]] bool remembers_goodbye(const records::Fence& fence);
+  void carry_out(const Heard& heard, Instant now);
+
+  Needs needs_;
+  std::vector<Heard> heard_;  // Takeovers received in this turn.
+  std::vector<Heard> due_;    // Takeovers received in the previous turn.
+};
+
+}  // namespace godwit::front

@@ -1,0 +1,136 @@
+// Writes a message for a session to its write buffer, or adds it to the session's queue
+// (sections 4.3, 4.4 and 4.9). Only this class decides what a subscriber gets now, later, or not at
+// all.
+//
+// Thread: the front's. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+
+#include "broker/access/rules/policy.h"
+#include "broker/front/common/probe.h"
+#include "broker/front/common/settings.h"
+#include "broker/front/delivery/publish_layouts.h"
+#include "broker/front/delivery/share_ledger.h"
+#include "broker/front/delivery/wire.h"
+#include "broker/front/state/session_table.h"
+
+namespace godwit::front {
+
+struct Turn;
+
+// The delivery options for one message, merged from all matching subscriptions of a subscriber.
+struct Grant {
+  mqtt::Qos qos = mqtt::Qos::kAtMostOnce;
+  bool retain = false;              // RETAIN flag of the subscriber's copy.
+  bool all_topics_allowed = false;  // The policy need not be asked.
+  // The next three fields are for a message from a shared group, and allow returning it to the
+  // group. `share` is the group's number in the session.
+  std::uint16_t share = 0;
+  std::uint32_t publisher = 0;                 // Hash of the publisher.
+  mqtt::PacketId kept = mqtt::kNoPacketId;     // As in ShareTarget.
+  std::span<const std::uint32_t> identifiers;  // Subscription Identifiers.
+};
+
+// The result of a delivery.
+enum class Outcome : std::uint8_t {
+  kHeld,  // The message is in flight or queued at QoS 1 or 2.
+  kDone,  // The message is sent at QoS 0, or dropped and counted.
+  // A member of a shared group cannot take a packet of this size (kRefused), may not see the topic
+  // (kForbidden), or has no room (kCrowded).
+  kRefused,
+  kForbidden,
+  kCrowded,
+  // A shard stores the group's message. The message must go from that shard to the member's shard
+  // (kForShard), or be removed from the group's shard before the member may have it (kToClaim).
+  kForShard,
+  kToClaim,
+};
+
+class Delivery {
+ public:
+  Delivery(const FrontSettings& settings, const access::Policy& policy, ShareLedger& ledger,
+           Wire& wire, FrontProbe& probe)
+      : settings_(&settings),
+        memory_share_bytes_(settings.memory_budget_bytes / settings.thread_count),
+        policy_(&policy),
+        ledger_(&ledger),
+        wire_(&wire),
+        probe_(&probe) {}
+
+  // Sends, queues or drops one copy for one subscriber, and counts it.
+  Outcome deliver(SessionSlot& slot, const Grant& grant, PublishLayouts& layouts);
+
+  // Returns why a connected member cannot have its group's message (kRefused or kForbidden), or
+  // nothing if it can.
+  [[nodiscard]] std::optional<Outcome> objection(const SessionSlot& slot, const Grant& grant,
+                                                 PublishLayouts& layouts) const;
+
+  // Sends a message that the session's shard has put in flight, with the packet id, DUP and
+  // identifiers of `flags`. Returns kHeld if it is sent. If the client cannot take it or may not
+  // see it, counts the drop and returns kDone. Returns kForbidden instead if the client may not see
+  // it and another member of the shared group is to get it.
+  [[nodiscard]] Outcome deliver_from_shard(SessionSlot& slot, const mqtt::Publish& publish,
+                                           const DeliveryFlags& flags, bool is_of_group,
+                                           Instant now);
+
+  // Resends unacknowledged packets to a client that has connected, then sends queued messages.
+  void resume(SessionSlot& slot, std::uint16_t receive_maximum, Instant now);
+  // Sends pending messages when the window or the write buffer has room again.
+  void pump(SessionSlot& slot, Instant now);
+  // Returns the queued messages of `share` to their group. 0 means all shares.
+  void return_shared(SessionSlot& slot, std::uint16_t share);
+  // Discards the queue and the window of a session that ends.
+  void forget(SessionSlot& slot);
+
+  // Returns true if this front exceeds its share of the memory budget (see FrontSettings).
+  [[nodiscard]] bool over_memory_budget() const {
+    return probe_->memory_bytes() > memory_share_bytes_;
+  }
+
+ private:
+  Outcome deliver_at_most_once(Connection& connection, const Grant& grant, PublishLayouts& layouts);
+  Outcome queue(SessionSlot& slot, const Grant& grant, PublishLayouts& layouts);
+  // Drops a message that this subscriber cannot have, or refuses it if it is from a shared group.
+  Outcome cannot(DropReason why, const Grant& grant);
+  // Drops a queued message that cannot be sent, or returns it to its group unless it has expired.
+  void let_go(SessionSlot& slot, const session::OutgoingMessage& outgoing, DropReason why);
+  [[nodiscard]] bool window_has_room(const session::Session& session) const;
+  [[nodiscard]] mqtt::PacketId put_in_flight(session::Session& session,
+                                             session::OutgoingMessage outgoing);
+  // Returns the fields specific to this receiver. Adds a new topic alias only if the packet fits.
+  [[nodiscard]] static mqtt::PublishTailoring tailor(const Connection& connection,
+                                                     PublishLayouts& layouts, mqtt::Qos qos,
+                                                     std::span<const std::uint32_t> identifiers);
+  // MQTT-3.1.2-24: returns true if the packet is within the client's Maximum Packet Size.
+  [[nodiscard]] static bool fits(const Connection& connection, PublishLayouts& layouts,
+                                 const DeliveryFlags& flags) {
+    return layouts.size(connection.version, flags.qos, flags.tailoring) <=
+           connection.maximum_packet_size;
+  }
+  void send(Connection& connection, PublishLayouts& layouts, const DeliveryFlags& flags);
+  // Lets shared groups give the session messages again, if its queue is empty.
+  void queue_is_empty(SessionSlot& slot);
+  // Resends a PUBLISH or PUBREL. Drops the message if it is now too large. Returns a QoS 1 message
+  // to its shared group if the client may no longer see it.
+  void repeat(SessionSlot& slot, const session::InFlight& entry, Instant now);
+  // Removes a message from the window as if it had been acknowledged.
+  void end_exchange(SessionSlot& slot, mqtt::PacketId id, mqtt::Qos qos);
+  // Sends or drops the first message of the queue.
+  void send_first(SessionSlot& slot, Instant now);
+  [[nodiscard]] bool may_see(const SessionSlot& slot, mqtt::TopicName topic) const {
+    return policy_->authorize(slot.session.subject(), access::Action::kSubscribe, topic);
+  }
+
+  const FrontSettings* settings_;
+  std::size_t memory_share_bytes_;
+  const access::Policy* policy_;
+  ShareLedger* ledger_;
+  Wire* wire_;
+  FrontProbe* probe_;
+  PublishLayouts single_;  // Layouts of a message that goes to only one receiver.
+};
+
+}  // namespace godwit::front

@@ -1,0 +1,210 @@
+#include "broker/front/fanout/shared/shared_subscriptions.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/check.h"
+#include "broker/front/shards/shard_link.h"
+
+namespace godwit::front {
+
+using Kind = ShareUpdate::Kind;
+
+std::uint64_t SharedSubscriptions::group_of(TenantId tenant, mqtt::TopicFilter filter,
+                                            const FrontSettings& settings) {
+  // If shards store the messages of groups, the id must be equal on all nodes and after every
+  // restart (P-17).
+  const HashKey key = settings.shards.count > 0 ? settings.shards.placement_key : settings.hash_key;
+  return session::hash_of(key, tenant, filter.text());
+}
+
+std::uint16_t SharedSubscriptions::join(SessionSlot& slot, mqtt::TopicFilter filter, bool keeps) {
+  session::Session& session = slot.session;
+  const std::uint64_t group = group_of(session.key.tenant, filter, *settings_);
+  const std::uint16_t share = session.shares.add(group);
+  mailroom_->control(home(group), ShareUpdate{.kind = Kind::kJoin,
+                                              .group = group,
+                                              .member = ledger_->member(slot, share),
+                                              .tenant = session.key.tenant,
+                                              .filter = std::string(filter.text())});
+  if (keeps) {  // The group must be kept before this member is offered a message.
+    keep(slot, share);
+  }
+  if (slot.connection != nullptr) {
+    ledger_->tell_lease(slot, share);
+  }
+  return share;
+}
+
+void SharedSubscriptions::leave(SessionSlot& slot, std::uint16_t share) {
+  // This update goes first, so that no returned message is offered to this member again.
+  ledger_->tell(Kind::kDisconnected, slot, share);
+  if (slot.session.shares.at(share).held > 0) {  // The check avoids a useless scan of the queue.
+    delivery_->return_shared(slot, share);
+  }
+  ledger_->tell(Kind::kLeave, slot, share);
+  session::Share& membership = slot.session.shares.at(share);
+  membership.left = true;
+  if (membership.held == 0) {
+    slot.session.shares.erase(share);
+  }
+}
+
+void SharedSubscriptions::connected(SessionSlot& slot) {
+  if (slot.session.queue.empty()) {
+    slot.session.shares.set_crowded(false);
+  }
+  ledger_->tell_leases(slot);
+}
+
+void SharedSubscriptions::authorize(SessionSlot& slot, std::uint16_t share, bool all_topics_allowed,
+                                    bool is_barred) {
+  session::Share& membership = slot.session.shares.at(share);
+  const bool saw_all = std::exchange(membership.all_topics_allowed, all_topics_allowed);
+  const bool was_barred = std::exchange(membership.is_barred, is_barred);
+  if (slot.connection == nullptr) {
+    return;  // The group learns of the change when the client connects.
+  }
+  if (is_barred != was_barred) {
+    ledger_->tell_lease(slot, share);
+  } else if (!saw_all && !is_barred) {
+    ledger_->tell(Kind::kRights, slot, share);
+  }
+  if (is_barred && membership.held > 0) {
+    delivery_->return_shared(slot, share);
+  }
+}
+
+void SharedSubscriptions::disconnected(SessionSlot& slot) {
+  if (slot.session.shares.empty()) {
+    return;
+  }
+  slot.session.shares.for_each([&](std::uint16_t share, const session::Share& membership) {
+    if (!membership.left) {
+      ledger_->tell(Kind::kDisconnected, slot, share);
+    }
+  });
+  slot.session.shares.set_crowded(false);
+  delivery_->return_shared(slot, 0);
+}
+
+void SharedSubscriptions::keep(SessionSlot& slot, std::uint16_t share) {
+  const std::uint64_t group = slot.session.shares.at(share).group;
+  mailroom_->control(home(group), ShareUpdate{.kind = Kind::kKeep, .group = group});
+}
+
+void SharedSubscriptions::session_ends(SessionSlot& slot) {
+  if (slot.session.shares.empty()) {
+    return;
+  }
+  disconnected(slot);
+  slot.session.window.for_each([&](const session::InFlight& entry) {
+    if (entry.share != 0 && entry.state == session::SendState::kAwaitPuback) {
+      ledger_->returned(slot,
+                        {.message = entry.message,
+                         .share = entry.share,
+                         .publisher = entry.publisher,
+                         .kept = entry.kept,
+                         .identifiers = {}},
+                        false);
+    }
+  });
+}
+
+std::optional<Outcome> SharedSubscriptions::deliver(const ShareTarget& target,
+                                                    PublishLayouts& layouts) {
+  const routing::SharedMember& member = target.member;
+  SessionSlot* slot = sessions_->find(member.subscriber, member.generation);
+  if (slot == nullptr || slot->connection == nullptr) {
+    return std::nullopt;
+  }
+  const session::Share* const found = slot->session.shares.find(member.share);
+  if (found == nullptr || found->left) {
+    return std::nullopt;
+  }
+  const session::Share& membership = *found;
+  const mqtt::Publish& publish = layouts.publish();
+  const bool is_kept = target.kept != mqtt::kNoPacketId;
+  const bool is_for_shard = comes_from_shard(*slot, publish.qos, membership.qos);
+  if (is_for_shard && !is_kept) {
+    return Outcome::kRefused;  // The member's SUBACK waits until the group is kept.
+  }
+  const Grant grant{.qos = mqtt::lower(publish.qos, membership.qos),
+                    .retain = publish.retain && membership.retain_as_published,
+                    .all_topics_allowed = membership.all_topics_allowed,
+                    .share = member.share,
+                    .publisher = target.publisher,
+                    .kept = target.kept,
+                    .identifiers = {&membership.identifier, membership.identifier == 0 ? 0U : 1U}};
+  if (!is_kept || (!is_for_shard && grant.qos != mqtt::Qos::kExactlyOnce)) {
+    const Outcome outcome = delivery_->deliver(*slot, grant, layouts);
+    return outcome == Outcome::kCrowded ? std::nullopt : std::optional(outcome);
+  }
+  if (const auto objection = delivery_->objection(*slot, grant, layouts)) {
+    return objection;
+  }
+  if (is_for_shard) {
+    ShareLedger::took(*slot, member.share);
+  }
+  return is_for_shard ? Outcome::kForShard : Outcome::kToClaim;
+}
+
+std::string SharedSubscriptions::client_id(const routing::SharedMember& member) const {
+  const SessionSlot* slot = sessions_->find(member.subscriber, member.generation);
+  return slot == nullptr ? std::string() : std::string(slot->session.key.client_id.view());
+}
+
+void SharedSubscriptions::take(const MailedPublish& mailed) {
+  layouts_.begin(mailed.publish, 1, mailed.received);
+  const std::optional<Outcome> outcome = deliver(*mailed.share, layouts_);
+  const bool is_refused = outcome == Outcome::kRefused || outcome == Outcome::kForbidden;
+  if (mailed.publish.qos != mqtt::Qos::kAtMostOnce || is_refused) {
+    answer(mailed, outcome);
+  }
+}
+
+void SharedSubscriptions::bring(std::uint64_t group, const mqtt::Publish& publish, TenantId tenant,
+                                std::uint32_t publisher, Instant received) {
+  MailedPublish message{.tenant = tenant,
+                        .received = received,
+                        .share = ShareTarget{.group = group, .publisher = publisher},
+                        .publish = publish};
+  message.publish.qos = mqtt::Qos::kAtMostOnce;
+  message.publish.packet_id = mqtt::kNoPacketId;
+  message.publish.dup = false;
+  ShareReturned mail{.group = group};
+  append_record(message, mail.records);
+  mailroom_->control(home(group), std::move(mail));
+}
+
+void SharedSubscriptions::answer(const MailedPublish& mailed, std::optional<Outcome> outcome) {
+  const ShareTarget& target = *mailed.share;
+  const ThreadIndex to = home(target.group);
+  const bool is_done = outcome == Outcome::kDone;
+  const bool is_forbidden = outcome == Outcome::kForbidden;
+  const bool is_refused = is_forbidden || outcome == Outcome::kRefused;
+  if ((is_done || is_refused) && mailed.publish.qos != mqtt::Qos::kAtMostOnce) {
+    // Gives back the credit that the message cost.
+    mailroom_->control(
+        to, ShareUpdate{
+                .kind = Kind::kCredit, .group = target.group, .member = target.member, .count = 1});
+  }
+  const bool is_kept = target.kept != mqtt::kNoPacketId;
+  if (outcome == Outcome::kForShard || (is_done && is_kept)) {
+    mailroom_->control(
+        to, ShareSettled{.group = target.group,
+                         .packet_id = target.kept,
+                         .client_id = is_done ? std::string() : client_id(target.member)});
+  }
+  if (is_done || outcome == Outcome::kForShard || outcome == Outcome::kHeld) {
+    return;
+  }
+  MailedPublish back = mailed;
+  back.share->refusals += is_refused ? 1 : 0;
+  back.share->is_forbidden |= is_forbidden;
+  ShareReturned mail{.group = target.group, .is_claimed = outcome == Outcome::kToClaim};
+  append_record(back, mail.records);
+  mailroom_->control(to, std::move(mail));
+}
+
+}  // namespace godwit::front

@@ -1,0 +1,77 @@
+// The subscriptions of this front's sessions. Each is recorded in the session, in the topic index,
+// and as a route at the other fronts of this node and of other nodes. Only this class changes these
+// records, and it changes them together.
+//
+// The index stores a filter's text once for all its subscribers; a session stores only its number.
+// So a lookup by text goes to the index, which also rebuilds the texts of a session's filters.
+//
+//   by text ──► FilterId ──► bits of this subscriber ──► place ──► session's list ──► FilterId
+//
+// Thread: the front's. Pure.
+#pragma once
+
+#include "broker/access/rules/policy.h"
+#include "broker/front/common/probe.h"
+#include "broker/front/common/settings.h"
+#include "broker/front/delivery/mailroom.h"
+#include "broker/front/fanout/shared/shared_subscriptions.h"
+#include "broker/front/shards/shard_link.h"
+#include "broker/front/state/session_table.h"
+#include "broker/routing/topic_index.h"
+
+namespace godwit::front {
+
+class Subscriptions {
+ public:
+  Subscriptions(const FrontSettings& settings, const access::Policy& policy,
+                routing::TopicIndex& index, SharedSubscriptions& shared, Mailroom& mailroom,
+                ShardLink& link, FrontProbe& probe)
+      : settings_(&settings),
+        policy_(&policy),
+        index_(&index),
+        shared_(&shared),
+        mailroom_(&mailroom),
+        link_(&link),
+        probe_(&probe) {}
+
+  // Creates or replaces the subscription (MQTT-3.8.4-3). Returns true if it is new; the other
+  // fronts are then told. `identifier` is the Subscription Identifier; 0 means none.
+  bool add(SessionSlot& slot, const mqtt::FilterRequest& request, std::uint32_t identifier,
+           access::FilterAccess allowed);
+  [[nodiscard]] bool contains(const SessionSlot& slot, mqtt::TopicFilter filter) const;
+  // Removes the subscription. Returns true if it existed (MQTT-3.10.4-1).
+  bool remove(SessionSlot& slot, mqtt::TopicFilter filter);
+  // Removes all subscriptions of a session that has ended (E-009).
+  void remove_all(SessionSlot& slot);
+  // Checks the session's subscriptions against the access rules again, which may have changed.
+  void authorize_again(SessionSlot& slot);
+  // Marks a shared subscription as barred because it was barred on an earlier connection. This
+  // happens only in a cluster.
+  void was_barred(SessionSlot& slot, mqtt::TopicFilter filter);
+
+ private:
+  // Notes whether the client may see all topics, so that messages from its shard need no check.
+  void note_allowed(const SessionSlot& slot);
+  void count(const SessionSlot& slot, std::int64_t change);
+  bool add_plain(SessionSlot& slot, const mqtt::FilterRequest& request, std::uint32_t identifier,
+                 access::FilterAccess allowed);
+  bool add_shared(SessionSlot& slot, const mqtt::FilterRequest& request, std::uint32_t identifier,
+                  access::FilterAccess allowed);
+  // Removes the subscription from everything except the session's own list.
+  void take_out(SessionSlot& slot, mqtt::TopicFilter filter, FilterId number);
+  void take_out_shared(SessionSlot& slot, mqtt::TopicFilter filter, std::uint16_t share);
+  void tell_routes(SessionSlot& slot, mqtt::TopicFilter filter, bool add);
+  void authorize_shared(SessionSlot& slot, mqtt::TopicFilter filter, std::uint16_t number);
+  // In a cluster, tells the session's shard and the other nodes whether a member is barred.
+  void tell_barred(SessionSlot& slot, mqtt::TopicFilter filter, const session::Share& share);
+
+  const FrontSettings* settings_;
+  const access::Policy* policy_;
+  routing::TopicIndex* index_;
+  SharedSubscriptions* shared_;
+  Mailroom* mailroom_;
+  ShardLink* link_;
+  FrontProbe* probe_;
+};
+
+}  // namespace godwit::front

@@ -1,0 +1,210 @@
+#include "broker/front/packets/durable_exchange.h"
+
+#include "broker/front/common/mutant.h"
+#include "broker/front/shards/message_bytes.h"
+
+namespace godwit::front {
+
+using mqtt::PacketType;
+using mqtt::ReasonCode;
+using records::AckKind;
+
+ShardWaiter DurableExchange::waiter_of(const Connection& connection) const {
+  return {ShardWaiter::Kind::kSession, number_of(needs_.settings.self, connection.id).value()};
+}
+
+// --- packets from the client ---------------------------------------------------------------------
+
+void DurableExchange::receive(Connection& connection, const mqtt::Publish& publish, Instant now) {
+  const SessionSlot& slot = *connection.slot();
+  slot.in_shard->unanswered.insert(publish.packet_id);
+  slot.in_shard->refused.erase(publish.packet_id);
+  const PublishSource source{
+      .tenant = slot.session.key.tenant, .publisher = &slot, .received = now};
+  records::Qos2Receive receive{
+      slot.in_shard->by, publish.packet_id,
+      to_record(publish, source.tenant, client_hash(slot.session.key, needs_.settings)),
+      needs_.fanout.destinations(publish, source)};
+  if (publish.retain && !publish.dup) {  // A resend may be older than the pending message.
+    needs_.shards.outdate(source.tenant, publish.topic);
+  }
+  ShardWaiter waiter = waiter_of(connection);
+  Instant until = kNever;
+  if (receive.destinations.retained) {
+    waiter = needs_.shards.until_stored(waiter, now);
+    until = needs_.leases.knows_all_routes(now) ? needs_.leases.all_known_until() : kNever;
+  }
+  // The request expires at `until`. After that, a new subscriber may be missing from the
+  // destinations and may already have read the previous retained message.
+  needs_.link.request(slot.in_shard->shard, std::move(receive), waiter, until);
+  if (planted(Mutant::kPubrecBeforeCommit)) {
+    needs_.wire.send_ack(connection, PacketType::kPubrec, publish.packet_id, ReasonCode::kSuccess);
+  }
+}
+
+void DurableExchange::refuse(Connection& connection, mqtt::PacketId id, ReasonCode reason) {
+  SessionSlot& slot = *connection.slot();
+  InShard& session = *slot.in_shard;
+  slot.session.received_qos2.erase(id);
+  session.unanswered.insert(id);
+  if (session.refused.insert_or_assign(id, reason).second) {
+    needs_.link.request(session.shard, records::Qos2Release{session.by, id}, waiter_of(connection));
+  }
+}
+
+bool DurableExchange::has_unanswered(const Connection& connection) {
+  return connection.slot()->in_shard->unanswered.size() > 0;
+}
+
+void DurableExchange::acknowledge(Connection& connection, const mqtt::PublishAck& packet) {
+  SessionSlot& slot = *connection.slot();
+  InShard& session = *slot.in_shard;
+  session.released.erase(packet.packet_id);
+  const bool is_over = packet.type == PacketType::kPuback || packet.type == PacketType::kPubcomp ||
+                       (packet.type == PacketType::kPubrec && mqtt::is_error(packet.reason_code));
+  if (is_over) {
+    free_share(slot, slot.session.shares.take_in_flight(packet.packet_id));
+  }
+  const ShardWaiter waiter = waiter_of(connection);
+  switch (packet.type) {
+    case PacketType::kPuback:
+      needs_.link.acknowledge(session, {AckKind::kPuback, packet.packet_id}, waiter);
+      break;
+    case PacketType::kPubrec:
+      needs_.link.acknowledge(
+          session,
+          {mqtt::is_error(packet.reason_code) ? AckKind::kPubrecRefused : AckKind::kPubrec,
+           packet.packet_id},
+          waiter);
+      break;
+    case PacketType::kPubcomp:
+      needs_.link.acknowledge(session, {AckKind::kPubcomp, packet.packet_id}, waiter);
+      break;
+    default:
+      slot.session.received_qos2.erase(packet.packet_id);
+      slot.in_shard->unanswered.insert(packet.packet_id);
+      needs_.link.request(session.shard, records::Qos2Release{session.by, packet.packet_id},
+                          waiter);
+      break;
+  }
+}
+
+// --- messages from the shard ---------------------------------------------------------------------
+
+Connection* DurableExchange::find(const records::Owner& owner) {
+  Connection* connection = needs_.connections.find(owner.connection);
+  const SessionSlot* slot = connection == nullptr ? nullptr : connection->slot();
+  const bool speaks_for_it = slot != nullptr && slot->in_shard != nullptr &&
+                             slot->in_shard->by == records::Owned{owner.session, owner.epoch};
+  return speaks_for_it ? connection : nullptr;
+}
+
+void DurableExchange::deliver(const records::Delivered& delivered, Instant now) {
+  const records::Delivery& delivery = delivered.delivery;
+  Connection* connection = find(delivery.owner);
+  if (connection == nullptr) {
+    return;  // The shard resends the message on the next connection.
+  }
+  SessionSlot& slot = *connection->slot();
+  if (delivery.sequence <= slot.in_shard->taken) {
+    return;
+  }
+  slot.in_shard->taken = delivery.sequence;
+  if (slot.in_shard->backlog_uncounted > 0 && delivered.age > now - slot.in_shard->opened) {
+    --slot.in_shard->backlog_uncounted;
+    needs_.admission.count_message(delivered.record.size());
+  }
+  const records::MessageRecord record = read_record(delivered.record);
+  const mqtt::Publish publish = to_publish(record, delivered.age);
+  const DeliveryFlags flags{.qos = delivery.qos,
+                            .retain = delivery.retain,
+                            .dup = delivery.dup,
+                            .packet_id = delivery.packet_id,
+                            .tailoring = {.subscription_identifiers = delivery.identifiers}};
+  const std::uint16_t share =
+      record.target ? slot.session.shares.number_of(record.target->filter) : std::uint16_t{0};
+  if (share != 0) {
+    slot.session.shares.note_in_flight(delivery.packet_id, share);
+  }
+  const Outcome outcome =
+      needs_.delivery.deliver_from_shard(slot, publish, flags, record.target.has_value(), now);
+  if (outcome != Outcome::kHeld) {
+    free_share(slot, slot.session.shares.take_in_flight(delivery.packet_id));
+    // MQTT-3.1.2-25: the message is acknowledged as if it had been delivered.
+    const AckKind kind = outcome == Outcome::kForbidden            ? AckKind::kNotAllowed
+                         : delivery.qos == mqtt::Qos::kAtLeastOnce ? AckKind::kPuback
+                                                                   : AckKind::kPubrecRefused;
+    needs_.link.acknowledge(*slot.in_shard, {kind, delivery.packet_id}, waiter_of(*connection));
+  }
+}
+
+// Returns true, once, if the client still waits for the reply to its PUBLISH or PUBREL. The client
+// could mistake a second PUBCOMP for that of the next message with this id.
+bool DurableExchange::is_awaited(const Connection& connection, mqtt::PacketId id, bool released) {
+  const SessionSlot& slot = *connection.slot();
+  if (planted(Mutant::kAnswersTwice)) {
+    return true;
+  }
+  return slot.session.received_qos2.contains(id) != released && slot.in_shard->unanswered.erase(id);
+}
+
+void DurableExchange::operator()(const records::Qos2Received& received, Instant /*now*/) {
+  Connection* connection = find(received.owner);
+  if (connection != nullptr && is_awaited(*connection, received.packet_id, false)) {
+    needs_.wire.send_ack(*connection, PacketType::kPubrec, received.packet_id,
+                         ReasonCode::kSuccess);
+    needs_.order.received(*connection);
+  }
+}
+
+void DurableExchange::operator()(const records::Qos2Completed& completed, Instant /*now*/) {
+  Connection* connection = find(completed.owner);
+  if (connection == nullptr || !is_awaited(*connection, completed.packet_id, true)) {
+    return;
+  }
+  if (const auto refused = connection->slot()->in_shard->refused.extract(completed.packet_id)) {
+    needs_.wire.send_ack(*connection, PacketType::kPubrec, completed.packet_id, refused.mapped());
+  } else {
+    needs_.wire.send_ack(
+        *connection, PacketType::kPubcomp, completed.packet_id,
+        completed.known ? ReasonCode::kSuccess : ReasonCode::kPacketIdentifierNotFound);
+  }
+  needs_.order.received(*connection);
+}
+
+void DurableExchange::operator()(const records::SendPubrel& pubrel, Instant /*now*/) {
+  Connection* connection = find(pubrel.owner);
+  if (connection != nullptr &&
+      (!pubrel.known || connection->slot()->in_shard->released.insert(pubrel.packet_id))) {
+    needs_.wire.send_ack(
+        *connection, PacketType::kPubrel, pubrel.packet_id,
+        pubrel.known ? ReasonCode::kSuccess : ReasonCode::kPacketIdentifierNotFound);
+  }
+}
+
+void DurableExchange::operator()(const records::ShareFreed& freed, Instant /*now*/) {
+  if (Connection* connection = find(freed.owner)) {
+    SessionSlot& slot = *connection->slot();
+    if (freed.room == records::ShareFreed::Room::kForOne) {
+      free_share(slot, slot.session.shares.number_of(freed.filter));
+    } else {
+      needs_.ledger.crowd(slot, freed.room == records::ShareFreed::Room::kNone);
+    }
+  }
+}
+
+void DurableExchange::free_share(SessionSlot& slot, std::uint16_t share) {
+  const session::Share* its = slot.session.shares.find(share);
+  // Messages from an earlier connection are not counted on this connection.
+  if (its != nullptr && its->held > 0) {
+    needs_.ledger.finished(slot, share, mqtt::kNoPacketId);
+  }
+}
+
+void DurableExchange::operator()(const records::WrongAck& wrong, Instant now) {
+  if (Connection* connection = find(wrong.owner)) {
+    needs_.lifecycle.disconnect(*connection, ReasonCode::kProtocolError, now);  // E-069
+  }
+}
+
+}  // namespace godwit::front

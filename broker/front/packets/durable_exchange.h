@@ -1,0 +1,69 @@
+// Relays between a client and its session in a shard: outgoing messages, their acknowledgements,
+// and incoming QoS 2 publishes. The shard owns the packet ids and their states. The front tracks
+// only the open QoS 2 exchanges of this connection and what it has already sent (state/in_shard.h).
+//
+// Thread: the front's. Pure.
+#pragma once
+
+#include "broker/front/connections/admission/admission.h"
+#include "broker/front/connections/lifecycle.h"
+#include "broker/front/packets/subscribe_order.h"
+#include "broker/front/shards/shard_link.h"
+
+namespace godwit::front {
+
+class DurableExchange {
+ public:
+  struct Needs {
+    const FrontSettings& settings;
+    ConnectionTable& connections;
+    Delivery& delivery;
+    ShareLedger& ledger;
+    Retained& retained;
+    Fanout& fanout;
+    Lifecycle& lifecycle;
+    ShardLink& link;
+    ShardPublisher& shards;
+    const HeldLeases& leases;
+    SubscribeOrder& order;
+    Admission& admission;
+    Wire& wire;
+  };
+  explicit DurableExchange(const Needs& needs) : needs_(needs) {}
+
+  // --- packets from the client -----------------------------------------------------------------
+
+  // Sends a QoS 2 publish to the shard: packet id, message and destinations are one command (P-3).
+  void receive(Connection& connection, const mqtt::Publish& publish, Instant now);
+  // Refuses a QoS 2 publish. The client gets the refusal after the replies that it already waits
+  // for, and only when the shard has freed the id, which it may still hold if the publish is a
+  // resend.
+  void refuse(Connection& connection, mqtt::PacketId id, mqtt::ReasonCode reason);
+  // Returns true if a QoS 2 PUBLISH or a PUBREL of the client has no reply yet.
+  [[nodiscard]] static bool has_unanswered(const Connection& connection);
+  // Forwards a PUBREL, PUBACK, PUBREC or PUBCOMP to the shard.
+  void acknowledge(Connection& connection, const mqtt::PublishAck& packet);
+
+  // --- messages from the shard -----------------------------------------------------------------
+
+  void deliver(const records::Delivered& delivered, Instant now);
+  void operator()(const records::Qos2Received& received, Instant now);
+  void operator()(const records::Qos2Completed& completed, Instant now);
+  void operator()(const records::SendPubrel& pubrel, Instant now);
+  void operator()(const records::WrongAck& wrong, Instant now);
+  void operator()(const records::ShareFreed& freed, Instant now);
+
+ private:
+  // Allows the shared group to give the session another message.
+  void free_share(SessionSlot& slot, std::uint16_t share);
+  // Returns a waiter that closes the connection if the shard refuses the request.
+  [[nodiscard]] ShardWaiter waiter_of(const Connection& connection) const;
+  [[nodiscard]] static bool is_awaited(const Connection& connection, mqtt::PacketId id,
+                                       bool released);
+  // Returns the connection that holds the session under this ownership, or null if there is none.
+  [[nodiscard]] Connection* find(const records::Owner& owner);
+
+  Needs needs_;
+};
+
+}  // namespace godwit::front

@@ -1,0 +1,194 @@
+#include "broker/front/packets/places.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+namespace godwit::front {
+namespace {
+
+// A node gives out 1/kParts of the remaining places, shared among its fronts, before it catches up
+// again. Other nodes do the same.
+constexpr std::size_t kParts = 16;
+// A client that may proceed but reads no replies blocks the other clients for at most this long.
+constexpr Duration kPatience = std::chrono::seconds(1);
+
+// Returns true for a possible QoS 2 resend. Refusing it could reject an already accepted message.
+bool may_be_known(const SessionSlot& slot, const mqtt::Publish& publish) {
+  return publish.qos == mqtt::Qos::kExactlyOnce &&
+         ((slot.is_durable() && publish.dup) ||
+          slot.session.received_qos2.contains(publish.packet_id));
+}
+
+}  // namespace
+
+// --- clients -------------------------------------------------------------------------------------
+
+bool Places::holds_retained(Connection& connection, const mqtt::Frame& frame, Instant now) {
+  if (!connection.is<Open>() || !needs_.retained.is_nearly_full()) {
+    return false;
+  }
+  auto at = clients_.find(connection.id);
+  if (at == clients_.end()) {
+    auto client = client_of(connection, frame, now);
+    if (!client) {
+      return false;
+    }
+    at = clients_.emplace(connection.id, *std::move(client)).first;
+    ask_home(at->second.query, now);
+    advance(now);
+  }
+  connection.waits_for_shards = at->second.lease < Client::LeaseState::kHasPlace;
+  return connection.waits_for_shards;
+}
+
+std::optional<Places::Client> Places::client_of(const Connection& connection,
+                                                const mqtt::Frame& frame, Instant now) const {
+  auto publish =
+      mqtt::decode_publish(frame, decode_context(connection, needs_.settings.limits.codec));
+  if (!publish || publish->payload.empty() || publish->message_expiry_interval == 0U ||
+      may_be_known(*connection.slot(), *publish)) {
+    return std::nullopt;
+  }
+  if (publish->topic.empty() && connection.aliases != nullptr && publish->topic_alias != 0) {
+    publish->topic = connection.aliases->inbound.find(publish->topic_alias);
+  }
+  if (publish->topic.empty()) {
+    return std::nullopt;
+  }
+  return Client{.query = {.client = connection.id,
+                          .from = needs_.settings.self,
+                          .tenant = connection.slot()->session.key.tenant,
+                          .topic = std::string(publish->topic.text()),
+                          .bytes = mqtt::MessageRef::make(*publish, now)->size_bytes()},
+                .is_told = publish->qos != mqtt::Qos::kAtMostOnce};
+}
+
+bool Places::take(const ConnectionId& id) {
+  if (phase_ == Phase::kLetsGo && first_ == id) {
+    phase_ = Phase::kIdle;
+  }
+  const auto client = clients_.extract(id);
+  return client.empty() || client.mapped().lease != Client::LeaseState::kHasNone;
+}
+
+void Places::tell(const ConnectionId& id, Client& client, bool has_place) {
+  client.lease = has_place ? Client::LeaseState::kHasPlace : Client::LeaseState::kHasNone;
+  Connection* connection = needs_.connections.find(id);
+  if (connection != nullptr && std::exchange(connection->waits_for_shards, false)) {
+    needs_.wire.effect(ResumeInput{id.index});
+  }
+}
+
+// --- homes ---------------------------------------------------------------------------------------
+
+void Places::ask_home(const PlaceQuery& query, Instant now) {
+  const auto topic = mqtt::TopicName::from_checked(query.topic);
+  if (needs_.retained.is_home(query.tenant, topic)) {
+    hear({query.client, needs_.retained.place_for(query, now)}, now);
+  } else {
+    needs_.mailroom.control(needs_.retained.home(query.tenant, topic), query);
+  }
+}
+
+void Places::answer(const PlaceQuery& query, Instant now) {
+  needs_.mailroom.control(query.from,
+                          PlaceAnswer{query.client, needs_.retained.place_for(query, now)});
+}
+
+void Places::hear(const PlaceAnswer& answer, Instant now) {
+  if (phase_ == Phase::kAsksHome && line_.front() == answer.client) {
+    conclude(answer.place, now);
+    return;
+  }
+  const auto at = clients_.find(answer.client);
+  if (at == clients_.end()) {
+    return;
+  }
+  // At QoS 0 local knowledge is enough: the client gets no reply, so it need not wait in line.
+  const bool is_clear =
+      answer.place == Place::kReplaces || (answer.place == Place::kFull && !at->second.is_told);
+  if (is_clear) {
+    tell(at->first, at->second, answer.place != Place::kFull);
+  } else {
+    at->second.lease = Client::LeaseState::kInLine;
+    line_.push_back(answer.client);
+  }
+}
+
+// --- the line ------------------------------------------------------------------------------------
+
+void Places::advance(Instant now) {
+  if (phase_ == Phase::kLetsGo && now >= lets_go_until_) {
+    clients_.erase(first_);  // The client has to ask again.
+    phase_ = Phase::kIdle;
+  }
+  while (phase_ == Phase::kIdle && !line_.empty()) {
+    const auto first = clients_.find(line_.front());
+    if (first == clients_.end()) {
+      leave_line();
+    } else if (in_time_ == 0) {
+      look();
+    } else {
+      phase_ = Phase::kAsksHome;
+      ask_home(first->second.query, now);
+    }
+  }
+}
+
+Instant Places::next_deadline() const {
+  if (phase_ == Phase::kIdle && !line_.empty()) {
+    return Instant::min();
+  }
+  return phase_ == Phase::kLetsGo ? lets_go_until_ : kNever;
+}
+
+void Places::look() {
+  phase_ = Phase::kLooks;
+  needs_.pending_retained.then([this] {
+    in_line_then_ = line_.size();
+    if (needs_.link.is_clustered()) {
+      needs_.link.await_retained(std::nullopt, {ShardWaiter::Kind::kPlaces, 0});
+    } else {
+      caught_up();
+    }
+  });
+}
+
+void Places::caught_up() {
+  phase_ = Phase::kIdle;
+  in_time_ = in_line_then_;
+  const routing::RetainedLimits left = needs_.retained.left();
+  const std::size_t parts = kParts * needs_.settings.thread_count;
+  part_ = {.messages_max = left.messages_max / parts, .bytes_max = left.bytes_max / parts};
+}
+
+void Places::leave_line() {
+  line_.pop_front();
+  in_time_ -= std::min<std::size_t>(in_time_, 1);
+}
+
+void Places::conclude(Place place, Instant now) {
+  const ConnectionId id = line_.front();
+  leave_line();
+  phase_ = Phase::kIdle;
+  const auto client = clients_.find(id);
+  if (client == clients_.end()) {
+    return;
+  }
+  const std::size_t bytes = client->second.query.bytes;
+  if (place != Place::kFull) {
+    phase_ = Phase::kLetsGo;
+    first_ = id;
+    lets_go_until_ = now + kPatience;
+  }
+  if (place == Place::kFree && (part_.messages_max == 0 || part_.bytes_max < bytes)) {
+    in_time_ = 0;  // Catch up again, so that the next decision counts this message.
+  } else if (place == Place::kFree) {
+    --part_.messages_max;
+    part_.bytes_max -= bytes;
+  }
+  tell(id, client->second, place != Place::kFull);
+}
+
+}  // namespace godwit::front

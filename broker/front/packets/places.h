@@ -1,0 +1,115 @@
+// Decides whether a message with RETAIN has a place within the limits on retained messages. The
+// decision comes before the message is accepted anywhere (P-6), and an accepted message stays.
+//
+//   PUBLISH, RETAIN ──► far from the limits, or it replaces a message ──────────► proceeds
+//          └──► in line ──► earlier ones are stored ──► catch up ──► ask home ──► proceeds
+//                                                                        └──────► no place
+//
+// The home of a topic knows which messages are stored, but not which ones other fronts have in
+// flight. So near a limit each front admits one publish at a time. In a cluster it first catches
+// up, each time, with the messages stored anywhere (broker/shard_server/reads.h). A home exceeds
+// its limit by at most one message for each other front that admitted one at the same moment, and
+// all nodes store these messages. While more places are left, a front admits a fraction of them at
+// a time.
+//
+// The front reads no more input from a client whose publish waits.
+//
+// Thread: the front's. Pure.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+
+#include "broker/front/delivery/mailroom.h"
+#include "broker/front/delivery/wire.h"
+#include "broker/front/retained/retained.h"
+#include "broker/front/shards/pending_retained.h"
+#include "broker/front/shards/shard_link.h"
+#include "broker/front/state/connection.h"
+#include "broker/mqtt/frame.h"
+
+namespace godwit::front {
+
+class Places {
+ public:
+  struct Needs {
+    const FrontSettings& settings;
+    ConnectionTable& connections;
+    Retained& retained;
+    PendingRetained& pending_retained;
+    ShardLink& link;
+    Mailroom& mailroom;
+    Wire& wire;
+  };
+  explicit Places(const Needs& needs) : needs_(needs) {}
+
+  // Returns true if the packet must wait for a ResumeInput.
+  [[nodiscard]] bool holds(Connection& connection, const mqtt::Frame& frame, Instant now) {
+    constexpr unsigned kRetainBit = 0x01;
+    return frame.type == mqtt::PacketType::kPublish && (frame.flags & kRetainBit) != 0 &&
+           holds_retained(connection, frame, now);
+  }
+  // Returns whether the connection's publish may be retained. Called when the publish proceeds,
+  // whether it was held or not.
+  [[nodiscard]] bool take(const Connection& connection) {
+    return clients_.empty() || take(connection.id);
+  }
+  // Forgets a connection that has ended.
+  void forget(const Connection& connection) {
+    if (!clients_.empty()) {
+      static_cast<void>(take(connection.id));
+    }
+  }
+
+  // `answer` handles a query at the home of a topic; `hear` handles the reply at the asking front.
+  void answer(const PlaceQuery& query, Instant now);
+  void hear(const PlaceAnswer& answer, Instant now);
+  // Called when this node knows all retained messages that were stored anywhere before it asked.
+  void caught_up();
+
+  // Lets the next waiting publish proceed, if it is due.
+  void advance(Instant now);
+  [[nodiscard]] Instant next_deadline() const;
+
+ private:
+  struct Client {
+    enum class LeaseState : std::uint8_t { kAsksHome, kInLine, kHasPlace, kHasNone };
+    PlaceQuery query;
+    bool is_told = false;  // The client learns the result: its publish has QoS 1 or 2.
+    LeaseState lease = LeaseState::kAsksHome;
+  };
+  // The line of waiting publishes goes through these phases.
+  enum class Phase : std::uint8_t {
+    kIdle,
+    kLooks,     // Waits until this node knows the stored messages.
+    kAsksHome,  // Waits for the home's reply about the first client in line.
+    kLetsGo,    // The first client may proceed, and has not done so yet.
+  };
+
+  [[nodiscard]] bool holds_retained(Connection& connection, const mqtt::Frame& frame, Instant now);
+  // Returns nothing if the publish needs no place, or may have a place already.
+  [[nodiscard]] std::optional<Client> client_of(const Connection& connection,
+                                                const mqtt::Frame& frame, Instant now) const;
+  void ask_home(const PlaceQuery& query, Instant now);
+  bool take(const ConnectionId& id);
+  void look();
+  void leave_line();
+  // Applies the reply of the topic's home to the first client in line.
+  void conclude(Place place, Instant now);
+  void tell(const ConnectionId& id, Client& client, bool has_place);
+
+  Needs needs_;
+  std::map<ConnectionId, Client> clients_;
+  std::deque<ConnectionId> line_;  // May contain connections that have ended.
+  Phase phase_ = Phase::kIdle;
+  ConnectionId first_;              // In kLetsGo, the client that may proceed.
+  Instant lets_go_until_ = kNever;  // In kLetsGo, that client's deadline.
+  std::size_t in_line_then_ = 0;    // Length of the line when this node last began to catch up.
+  std::size_t in_time_ = 0;         // Number of clients from that time that are still in line.
+  // The messages and bytes that these clients may add before this node catches up again.
+  routing::RetainedLimits part_;
+};
+
+}  // namespace godwit::front

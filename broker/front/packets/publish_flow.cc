@@ -1,0 +1,284 @@
+#include "broker/front/packets/publish_flow.h"
+
+#include <utility>
+
+#include "broker/front/state/connect_packet.h"
+
+namespace godwit::front {
+namespace {
+
+using mqtt::PacketType;
+using mqtt::Qos;
+using mqtt::ReasonCode;
+using session::AckOutcome;
+
+// Returns success if the publish uses only features that the CONNACK has offered.
+ReasonCode check_offers(const Offers& offers, const mqtt::Publish& publish) {
+  if (publish.qos > offers.maximum_qos) {
+    return ReasonCode::kQosNotSupported;  // MQTT-3.2.2-11
+  }
+  if (publish.retain && !offers.retained_messages) {
+    return ReasonCode::kRetainNotSupported;  // MQTT-3.2.2-14
+  }
+  return ReasonCode::kSuccess;
+}
+
+}  // namespace
+
+void PublishFlow::receive(Connection& connection, const mqtt::Frame& frame, Instant now) {
+  auto packet =
+      mqtt::decode_publish(frame, decode_context(connection, needs_.settings.limits.codec));
+  if (!packet) {
+    needs_.lifecycle.malformed(connection, packet.error(), now);
+    return;
+  }
+  const bool has_alias = packet->topic_alias != 0;
+  if (has_alias) {
+    const ReasonCode fault = resolve_alias(connection, *packet);
+    if (fault != ReasonCode::kSuccess) {
+      needs_.lifecycle.disconnect(connection, fault, now);
+      return;
+    }
+  }
+  const ReasonCode not_offered = check_offers(needs_.settings.offers, *packet);
+  if (not_offered != ReasonCode::kSuccess) {
+    needs_.lifecycle.disconnect(connection, not_offered, now);
+    return;
+  }
+  needs_.probe.publish_received(packet->qos);
+  SessionSlot& slot = *connection.slot();
+  const bool has_place = needs_.places.take(connection);
+  // Detect a resend before `check` can refuse it: an error tells the client that the id is free.
+  const bool is_repeat =
+      packet->qos == Qos::kExactlyOnce && slot.session.received_qos2.contains(packet->packet_id);
+  if (is_repeat && !slot.is_durable()) {
+    // MQTT-4.3.3-10, E-066, E-067: a resend is acknowledged and not published again. While the
+    // original waits to be safe, its PUBREC serves both.
+    if (!needs_.pending_acks.waits(connection, packet->packet_id)) {
+      confirm(connection, packet->qos, packet->packet_id);
+    }
+    return;
+  }
+  const ReasonCode refusal = check(slot, *packet, has_place);
+  if (refusal != ReasonCode::kSuccess) {
+    refuse(connection, *packet, refusal, now);
+    return;
+  }
+  if (packet->retain && slot.retained_reads != nullptr) {
+    needs_.retained.saw_live(slot, packet->topic);  // Even if No Local hides it from this client.
+  }
+  if (packet->qos == Qos::kExactlyOnce && !note_qos2(connection, packet->packet_id, now)) {
+    return;
+  }
+  if (packet->qos == Qos::kExactlyOnce && slot.is_durable()) {
+    needs_.durable.receive(connection, *packet, now);
+    return;
+  }
+
+  const FanoutResult result =
+      needs_.fanout.distribute(*packet, {.tenant = slot.session.key.tenant,
+                                         .publisher = &slot,
+                                         .frame = has_alias ? nullptr : &frame,
+                                         .frame_version = connection.version,
+                                         .received = now,
+                                         .ticket = {.whom = FanoutTicket::For::kClient,
+                                                    .connection = connection.id,
+                                                    .qos = packet->qos,
+                                                    .packet_id = packet->packet_id},
+                                         .has_place = has_place});
+  needs_.shards.hold_back_if_much(connection, *packet);
+  connection.fanning_out = !result.done;
+  if (result.done && !result.has_pending_ack) {
+    confirm(connection, packet->qos, packet->packet_id);
+  }
+}
+
+void PublishFlow::confirm(Connection& connection, Qos qos, mqtt::PacketId id, ReasonCode reason) {
+  // MQTT-3.3.4-1: every session and store concerned has the message, so it may be acknowledged.
+  if (qos != Qos::kAtMostOnce) {
+    const PacketType type = qos == Qos::kAtLeastOnce ? PacketType::kPuback : PacketType::kPubrec;
+    needs_.pending_acks.add(connection, {.type = type, .packet_id = id, .reason = reason});
+  }
+}
+
+void PublishFlow::fanned_out(const FanoutTicket& ticket) {
+  Connection* const connection = needs_.connections.find(ticket.connection);
+  if (connection == nullptr || !connection->is<Open>()) {
+    return;
+  }
+  connection->fanning_out = false;
+  const std::uint64_t pending_ack =
+      connection->pending_acks == nullptr ? 0 : std::exchange(connection->pending_acks->fanout, 0);
+  if (pending_ack != 0) {
+    needs_.pending_acks.part_done(pending_ack);
+  } else {
+    confirm(*connection, ticket.qos, ticket.packet_id);
+  }
+  needs_.wire.effect(ResumeInput{ticket.connection.index});
+}
+
+ReasonCode PublishFlow::resolve_alias(Connection& connection, mqtt::Publish& packet) {
+  const session::SessionLimits& limits = needs_.settings.limits;
+  // An alias is local to this connection: the forwarded message carries the topic (E-046).
+  const std::uint16_t alias = std::exchange(packet.topic_alias, std::uint16_t{0});
+  if (alias > limits.topic_alias_maximum) {
+    return ReasonCode::kTopicAliasInvalid;  // MQTT-3.3.2-9, MQTT-3.2.2-18
+  }
+  if (packet.topic.empty()) {
+    if (connection.aliases != nullptr) {
+      packet.topic = connection.aliases->inbound.find(alias);
+    }
+    return packet.topic.empty() ? ReasonCode::kProtocolError : ReasonCode::kSuccess;  // E-045
+  }
+  // E-048: the alias is set even if the message is refused later.
+  if (connection.aliases == nullptr) {
+    connection.aliases = std::make_unique<TopicAliases>(0, 0);
+  }
+  InboundAliases& aliases = connection.aliases->inbound;
+  const std::size_t bytes_before = aliases.bytes();
+  const bool fits = aliases.set(alias, packet.topic, limits.topic_alias_bytes_max);
+  needs_.probe.aliases_changed(bytes_before, aliases.bytes());
+  return fits ? ReasonCode::kSuccess : ReasonCode::kQuotaExceeded;
+}
+
+ReasonCode PublishFlow::check(const SessionSlot& slot, const mqtt::Publish& publish,
+                              bool has_place) const {
+  // E-089: clients may not publish to the broker's own topics.
+  if (is_broker_topic(publish.topic)) {
+    return ReasonCode::kNotAuthorized;
+  }
+  // E-034: clients may not publish to the name of a shared subscription.
+  if (publish.topic.text().starts_with("$share/")) {
+    return ReasonCode::kTopicNameInvalid;
+  }
+  if (!needs_.policy.authorize(slot.session.subject(), access::Action::kPublish, publish.topic)) {
+    needs_.probe.denied(DeniedAction::kPublish);
+    return ReasonCode::kNotAuthorized;
+  }
+  // P-6: a publish is refused before it is accepted anywhere, never after. The shard may know a
+  // resend already, and refusing the resend would reject an accepted message.
+  const bool may_be_known = slot.is_durable() && publish.qos == Qos::kExactlyOnce && publish.dup;
+  if (publish.qos != Qos::kAtMostOnce && !may_be_known &&
+      (needs_.delivery.over_memory_budget() || is_too_much_for_disk(publish) ||
+       cannot_be_retained(has_place))) {
+    return ReasonCode::kQuotaExceeded;
+  }
+  return ReasonCode::kSuccess;
+}
+
+bool PublishFlow::cannot_be_retained(bool has_place) const {
+  if (!has_place) {
+    needs_.probe.retained_refused();
+  }
+  return !has_place;
+}
+
+bool PublishFlow::is_too_much_for_disk(const mqtt::Publish& publish) const {
+  const ShardSettings& shards = needs_.settings.shards;
+  return shards.count > 0 &&
+         (publish.payload.size() + publish.properties.raw().size() > shards.record_bytes_max ||
+          (shards.space_is_low != nullptr && shards.space_is_low->load(std::memory_order_relaxed)));
+}
+
+void PublishFlow::refuse(Connection& connection, const mqtt::Publish& publish, ReasonCode reason,
+                         Instant now) {
+  needs_.probe.publish_refused();
+  if (publish.qos == Qos::kAtMostOnce) {
+    return;
+  }
+  const bool is_for_shard = publish.qos == Qos::kExactlyOnce && connection.slot()->is_durable();
+  if (is_for_shard && publish.dup) {
+    needs_.durable.refuse(connection, publish.packet_id, reason);
+    return;
+  }
+  if (!mqtt::is_v5(connection.version) && reason == ReasonCode::kQuotaExceeded) {
+    // MQTT 3.x has no error reply, and a success would be false. The client may reconnect to retry.
+    needs_.lifecycle.disconnect(connection, reason, now);
+    return;
+  }
+  if (is_for_shard && needs_.durable.has_unanswered(connection)) {
+    // MQTT-4.6.0-3: the refusal follows the PUBRECs of earlier publishes.
+    needs_.durable.refuse(connection, publish.packet_id, reason);
+    return;
+  }
+  // A 3.x client gets a normal acknowledgement of a forbidden publish (MQTT311-3.3.5-2).
+  confirm(connection, publish.qos, publish.packet_id, reason);
+}
+
+bool PublishFlow::note_qos2(Connection& connection, mqtt::PacketId id, Instant now) {
+  session::PacketIdSet& received = connection.slot()->session.received_qos2;
+  if (received.contains(id)) {
+    return true;  // A resend does not count again.
+  }
+  // MQTT-3.3.4-7: only 5.0 clients are told the limit; for 3.x the range of ids is the bound. The
+  // count restarts on each connection (4.9), so ids left open by an earlier connection are extra.
+  const std::size_t most =
+      std::size_t{needs_.settings.limits.receive_maximum} + connection.qos2_ids_before;
+  if (mqtt::is_v5(connection.version) && received.size() >= most) {
+    needs_.lifecycle.disconnect(connection, ReasonCode::kReceiveMaximumExceeded, now,
+                                "more unfinished QoS 2 publishes than limits.receive_maximum");
+    return false;
+  }
+  received.insert(id);
+  return true;
+}
+
+void PublishFlow::acknowledge(Connection& connection, const mqtt::Frame& frame, Instant now) {
+  const auto packet =
+      mqtt::decode_publish_ack(frame, decode_context(connection, needs_.settings.limits.codec));
+  if (!packet) {
+    needs_.lifecycle.malformed(connection, packet.error(), now);
+    return;
+  }
+  SessionSlot& slot = *connection.slot();
+  if (slot.is_durable()) {
+    needs_.durable.acknowledge(connection, *packet);
+    return;
+  }
+  session::SendWindow& window = slot.session.window;
+  const std::size_t bytes_before = window.bytes();
+  const session::SendWindow::Origin origin = window.origin_of(packet->packet_id);
+  AckOutcome outcome = AckOutcome::kUnknown;
+  switch (packet->type) {
+    case PacketType::kPuback:
+      outcome = window.puback(packet->packet_id);
+      break;
+    case PacketType::kPubrec:
+      outcome = window.pubrec(packet->packet_id, mqtt::is_error(packet->reason_code));
+      break;
+    case PacketType::kPubcomp:
+      outcome = window.pubcomp(packet->packet_id);
+      break;
+    default:
+      release(connection, *packet);
+      return;
+  }
+  needs_.probe.in_flight_changed(bytes_before, window.bytes());
+  if (outcome == AckOutcome::kWrongPacket) {
+    needs_.lifecycle.disconnect(connection, ReasonCode::kProtocolError, now);  // E-069
+    return;
+  }
+  if (outcome == AckOutcome::kSendPubrel) {
+    needs_.wire.send_ack(connection, PacketType::kPubrel, packet->packet_id, ReasonCode::kSuccess);
+  } else if (outcome == AckOutcome::kUnknown && packet->type == PacketType::kPubrec) {
+    // MQTT-2.2.1-5: the other end is told that there is no such exchange.
+    needs_.wire.send_ack(connection, PacketType::kPubrel, packet->packet_id,
+                         ReasonCode::kPacketIdentifierNotFound);
+  }
+  if (outcome == AckOutcome::kFinished) {
+    needs_.ledger.finished(slot, origin.share, origin.kept);
+    needs_.delivery.pump(slot, now);
+    // The queue may have shrunk even if nothing was sent, because queued messages have expired.
+    needs_.retained.room_has_grown(slot);
+  }
+}
+
+void PublishFlow::release(Connection& connection, const mqtt::PublishAck& pubrel) {
+  const bool known = connection.slot()->session.received_qos2.erase(pubrel.packet_id);
+  // MQTT-4.3.3-11; E-068 covers an unknown id. The message was authorized and forwarded when its
+  // PUBLISH arrived (E-072), so nothing is left to decide here.
+  needs_.wire.send_ack(connection, PacketType::kPubcomp, pubrel.packet_id,
+                       known ? ReasonCode::kSuccess : ReasonCode::kPacketIdentifierNotFound);
+}
+
+}  // namespace godwit::front

@@ -1,0 +1,53 @@
+#include "broker/front/packets/subscribe_order.h"
+
+#include <utility>
+
+#include "broker/front/common/mutant.h"
+#include "broker/front/packets/route_wait.h"
+
+namespace godwit::front {
+
+bool SubscribeOrder::must_wait(Connection& connection, InShard& session, const mqtt::Frame& frame) {
+  if (planted(Mutant::kOvertakesSubscribe)) {
+    return false;
+  }
+  if (frame.type == mqtt::PacketType::kPublish) {
+    if (!is_acknowledged_publish(frame)) {
+      return false;  // A QoS 0 publish is routed by this front's own tables.
+    }
+  } else {
+    const bool has_pending_acks =
+        connection.pending_acks != nullptr && connection.pending_acks->first != 0;
+    if (!has_pending_acks && session.unanswered.size() == 0) {
+      return false;
+    }
+    if (has_pending_acks) {
+      pending_acks_->then([this, id = connection.id] {
+        if (Connection* its = connections_->find(id)) {
+          resume(*its);
+        }
+      });
+    }
+  }
+  session.is_held_in_order = true;
+  connection.waits_for_shards = true;
+  return true;
+}
+
+void SubscribeOrder::answered(Connection& connection) {
+  SessionSlot* slot = connection.slot();
+  if (slot != nullptr && slot->is_durable() && --slot->in_shard->open_subscribes == 0) {
+    resume(connection);
+  }
+}
+
+void SubscribeOrder::resume(Connection& connection) {
+  SessionSlot* slot = connection.slot();
+  if (slot != nullptr && slot->is_durable() &&
+      std::exchange(slot->in_shard->is_held_in_order, false)) {
+    connection.waits_for_shards = false;
+    wire_->effect(ResumeInput{connection.id.index});
+  }
+}
+
+}  // namespace godwit::front

@@ -1,0 +1,226 @@
+// One front's view of the retained messages of the process. The front is the home of some topics
+// (by hash) and asks the other fronts for their topics.
+//
+// A SUBSCRIBE starts a read. The read advances in slices as the subscriber's socket and window take
+// the messages, so a `#` over a million topics needs bounded memory and stalls no other client.
+// From the start of the subscription to the last slice, the session remembers the topics of live
+// messages with the RETAIN flag, and the read skips these topics. So the subscriber never sees a
+// topic go back to an older value (E-040; P-10 within one process). Earlier live messages are in
+// their home's store when the read begins, because all other fronts have confirmed by then that
+// they handed them over. In a cluster each node has all retained messages, and makes sure before a
+// read that it has the newest ones.
+//
+// Thread: the front's. Pure.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "broker/front/delivery/delivery.h"
+#include "broker/front/delivery/mailroom.h"
+#include "broker/front/shards/shard_link.h"
+#include "broker/front/state/connect_packet.h"
+#include "broker/front/state/session_table.h"
+#include "broker/routing/retained/retained_store.h"
+
+namespace godwit::front {
+
+class Retained {
+ public:
+  using ReadPositions = std::vector<records::RetainedPosition>;
+
+  Retained(const FrontSettings& settings, SessionTable& sessions, Delivery& delivery,
+           Mailroom& mailroom, ShardLink& link, FrontProbe& probe);
+
+  // Returns true if the fronts store this retained message when they publish it. Otherwise its
+  // shard stores it and tells the fronts (P-10). The broker's own topics are local to each node.
+  [[nodiscard]] bool keeps_itself(const mqtt::Publish& publish) const {
+    return publish.retain && (!link_->is_clustered() || is_broker_topic(publish.topic));
+  }
+  [[nodiscard]] ThreadIndex home(TenantId tenant, mqtt::TopicName topic) const;
+  [[nodiscard]] bool is_home(TenantId tenant, mqtt::TopicName topic) const {
+    return settings_->thread_count == 1 || home(tenant, topic) == settings_->self;
+  }
+
+  // Returns true if the message must not be stored: it has QoS 0, so its publisher does not wait
+  // for the disk, and disk space is low.
+  [[nodiscard]] bool is_too_much_for_disk(const mqtt::Publish& publish) const;
+  void count_refused() { probe_->retained_refused(); }
+  // Returns true if this front's store has a message for the topic.
+  [[nodiscard]] bool has(TenantId tenant, mqtt::TopicName topic) const {
+    return store_.contains(tenant, topic);
+  }
+  // Returns true if the store is so near its limits that a message may have no place. The stores of
+  // the other homes hold about as many topics as this store.
+  [[nodiscard]] bool is_nearly_full() const;
+  // Returns how many messages and bytes can be added before the limits are reached.
+  [[nodiscard]] routing::RetainedLimits left() const { return store_.left(); }
+  // Decides whether a message has a place. Called only at the topic's home.
+  [[nodiscard]] Place place_for(const PlaceQuery& query, Instant now);
+  // Stores, replaces or removes a retained message whose home is this front. Never refuses: the
+  // limits were checked before the message was accepted (packets/places.h).
+  void set(TenantId tenant, const mqtt::Publish& publish, Instant received);
+  // Works like `set`, but does not remove expired messages. Suits loading many messages in a row.
+  void load(TenantId tenant, const mqtt::Publish& publish, Instant received);
+  // Records that a live publish with RETAIN goes to a subscriber that has reads in progress.
+  void saw_live(SessionSlot& slot, mqtt::TopicName topic);
+
+  // The subscription that asks for retained messages.
+  struct Reader {
+    mqtt::Qos qos = mqtt::Qos::kAtMostOnce;
+    bool all_topics_allowed = false;  // As in Grant.
+    std::uint32_t identifier = 0;     // The Subscription Identifier; 0 means none.
+  };
+  // Creates the read for a new subscription and returns its number. The read records live topics
+  // from now on, but sends nothing before `begin`. Unfinished reads of the same filter continue
+  // with the new options, because each SUBSCRIBE gets its own copy (MQTT-3.8.4-4). They are
+  // cancelled instead if the session has as many reads as it may have subscriptions, or kCopiesMax
+  // reads of this filter.
+  [[nodiscard]] std::uint64_t prepare(SessionSlot& slot, mqtt::TopicFilter filter,
+                                      const Reader& reader);
+  // Works like `prepare`, for a persistent session whose last connection ended during the read. The
+  // read continues after `positions`, once the session's queue is empty.
+  [[nodiscard]] std::uint64_t resume(SessionSlot& slot, mqtt::TopicFilter filter,
+                                     const Reader& reader, ReadPositions positions);
+  // Gives the new options to the unfinished reads of a subscription, when a SUBSCRIBE changes it
+  // and asks for no retained messages. Returns the newest read's positions, or nothing if no read
+  // exists.
+  std::optional<ReadPositions> go_on_as(const SessionSlot& slot, std::string_view filter,
+                                        const Reader& reader);
+  // Starts a read, unless it was cancelled. The read waits for the long fan-outs up to `behind`:
+  // their messages are not newer than the stored ones, and may still go to its subscriber.
+  void begin(std::uint64_t number, std::uint64_t behind);
+  // Cancels all reads of a session that has ended.
+  void cancel(SessionSlot& slot);
+  // Cancels the reads of a subscription that has ended.
+  void cancel(SessionSlot& slot, std::string_view filter);
+  // Wakes the session's reads when its write buffer or queue has shrunk.
+  void room_has_grown(SessionSlot& slot) {
+    if (slot.retained_reads != nullptr) {
+      wake(slot);
+    }
+  }
+
+  // Called when this node knows all messages that were retained before the read's `begin`.
+  void caught_up(std::uint64_t number);
+  // Called when a persistent session has taken a slice and its queue is empty again. `reader` is
+  // the number that the request to the shard carried.
+  void taken_by_shard(std::uint64_t reader);
+  // Returns the reader's session, or null if it has ended; another session may have its slot.
+  [[nodiscard]] SessionSlot* reader_of(std::uint64_t reader) const;
+
+  // Makes all reads authorize each further message, because the access rules have changed.
+  void authorize_again();
+
+  // Continues the reads whose subscriber has room. Runs at the end of a turn.
+  void advance(Instant now);
+  // Records that the long fan-outs up to `last_done` are done, and wakes the reads waiting for it.
+  void fanouts_done(std::uint64_t last_done);
+  // Returns true if some read can continue at once.
+  [[nodiscard]] bool has_work() const { return !ready_.empty(); }
+
+  void answer(const RetainedQuery& query, Instant now);
+  void take(RetainedSlice slice);
+
+ private:
+  // One subscription's read over all homes, one after the other.
+  struct Read {
+    routing::Subscriber subscriber;
+    std::uint32_t slot_generation = 0;
+    TenantId tenant;
+    std::string filter;
+    Reader reader;
+    bool begun = false;
+    std::uint64_t behind = 0;     // The last long fan-out that may deliver an older value.
+    std::uint16_t home = 0;       // The thread that is being read.
+    std::uint16_t homes_end = 0;  // One past the last thread to read.
+    std::string after;            // Topic after which that home's next slice begins.
+    bool asked = false;           // A query is under way.
+    bool ended = false;           // This home has no more messages.
+    Bytes records;                // Messages from another home; unsent from `records_used` on.
+    std::size_t records_used = 0;
+    // In a persistent session, all messages of `home` up to this topic are sent or in `for_shard_`.
+    std::string read_to;
+    // The positions last reported to the session's shard. Positions from processes with another
+    // number of threads tell which topics to skip.
+    ReadPositions told;
+  };
+
+  enum class Progress : std::uint8_t { kDone, kWaiting, kMore };
+
+  [[nodiscard]] bool has_few_bytes() const;
+  // Returns false if it is already known that the read finds nothing.
+  [[nodiscard]] bool look_ahead(std::uint64_t number, Read& read);
+  // Advances the session's oldest read by one slice.
+  void advance(SessionSlot& slot, Instant now);
+  Progress advance(std::uint64_t number, Read& read, SessionSlot& slot, Instant now);
+  Progress advance_here(std::uint64_t number, Read& read, SessionSlot& slot, Instant now);
+  Progress advance_there(std::uint64_t number, Read& read, SessionSlot& slot, Instant now);
+  void send(std::uint64_t number, const Read& read, SessionSlot& slot, const mqtt::Message& message,
+            Instant now);
+  // Sends the collected messages and the read's position to the shard of a persistent session. From
+  // the SUBSCRIBE until the last slice of all reads of this filter, the session records that more
+  // is to come. If the connection or this process ends meanwhile, the read continues from that
+  // position when the client reconnects.
+  void hand_to_shard(std::uint64_t number, Read& read, SessionSlot& slot, Progress progress);
+  void request_batch(SessionSlot& slot, records::RetainedBatch batch);
+  // Returns true if the read is the newest of its filter; only that read reports its position.
+  [[nodiscard]] static bool is_newest(std::uint64_t number, const Read& read,
+                                      const SessionSlot& slot);
+  // Returns the read's positions, counting the messages collected so far.
+  [[nodiscard]] ReadPositions positions_after(const Read& read, bool home_is_done) const;
+  // Moves the read to the position that an earlier connection has reached.
+  void go_on(Read& read) const;
+  // Returns true if an earlier connection read the topic in a process with another thread count.
+  [[nodiscard]] bool was_read(const Read& read, mqtt::TopicName topic) const;
+  // Returns true if no more messages fit into the slice for a session's queue.
+  [[nodiscard]] bool is_slice_full() const;
+  // Returns the number that identifies the session in its shard's reply.
+  [[nodiscard]] static std::uint64_t number_of(const SessionSlot& slot);
+  // Reads one slice from `store_` into `messages_`, and may remove expired messages. Returns true
+  // if more may follow.
+  [[nodiscard]] bool read_store(TenantId tenant, std::string_view filter, Instant now,
+                                std::string& after);
+  [[nodiscard]] bool has_room(const SessionSlot& slot) const;
+  // Replaces the reader in the session's reads of this filter. Returns the number of these reads.
+  std::size_t replace_reader(const SessionSlot& slot, std::string_view filter,
+                             const Reader& reader);
+  // Schedules the session, because its oldest read may be able to continue.
+  void wake(SessionSlot& slot);
+  void wake_session_of(const Read& read);
+  // Removes the read from its session and from `reads_`.
+  void end(std::uint64_t number, SessionSlot& slot);
+  // Ends a read that has no message to read.
+  void end_empty(std::uint64_t number, Read& read);
+  void drop_records(Read& read);
+  // Returns the memory that a read uses, apart from its records.
+  [[nodiscard]] static std::size_t cost(const Read& read);
+  void erase_read(std::uint64_t number);
+  void forget_reads(SessionSlot& slot);
+
+  const FrontSettings* settings_;
+  SessionTable* sessions_;
+  Delivery* delivery_;
+  Mailroom* mailroom_;
+  ShardLink* link_;
+  FrontProbe* probe_;
+  routing::RetainedStore store_;
+  std::map<std::uint64_t, Read> reads_;  // Sorted by number, so oldest first.
+  std::uint64_t next_number_ = 1;
+  struct Waiter {
+    routing::Subscriber subscriber;
+    std::uint32_t generation = 0;
+  };
+  std::vector<Waiter> ready_;  // Holds each session at most once.
+  std::vector<Waiter> advancing_;
+  std::uint64_t fanouts_done_ = 0;
+  PublishLayouts layouts_;
+  std::vector<mqtt::MessageRef> messages_;
+  std::string for_shard_;  // Message records of the slice that is being read.
+  std::size_t for_shard_count_ = 0;
+};
+
+}  // namespace godwit::front

@@ -1,0 +1,133 @@
+// Hands retained messages to the queue of a persistent session, and resumes interrupted reads.
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "broker/front/common/mutant.h"
+#include "broker/front/retained/retained.h"
+#include "broker/routing/retained/topic_order.h"
+
+namespace godwit::front {
+namespace {
+
+// A slice is full when its message records reach this size.
+constexpr std::size_t kQueueSliceBytes = std::size_t{64} << 10U;
+// A read has one position for each I/O thread count among the processes that have read for the
+// session. Beyond this limit the oldest position is dropped, and its topics are read again.
+constexpr std::size_t kPositionsMax = 4;
+
+}  // namespace
+
+std::uint64_t Retained::resume(SessionSlot& slot, mqtt::TopicFilter filter, const Reader& reader,
+                               ReadPositions positions) {
+  const std::uint64_t number = prepare(slot, filter, reader);
+  reads_.at(number).told = std::move(positions);
+  if (!std::exchange(slot.in_shard->takes_retained, true)) {
+    // This batch has no messages: the shard replies when the session's queue is empty.
+    request_batch(slot, {.filter = std::string(filter.text())});
+  }
+  return number;
+}
+
+std::optional<Retained::ReadPositions> Retained::go_on_as(const SessionSlot& slot,
+                                                          std::string_view filter,
+                                                          const Reader& reader) {
+  if (slot.retained_reads == nullptr || replace_reader(slot, filter, reader) == 0) {
+    return std::nullopt;
+  }
+  const auto behind = slot.retained_reads->by_filter.upper_bound({filter, UINT64_MAX});
+  return reads_.at(std::prev(behind)->second).told;
+}
+
+void Retained::go_on(Read& read) const {
+  const auto here =
+      std::ranges::find(read.told, settings_->thread_count, &records::RetainedPosition::threads);
+  if (here != read.told.end() && here->thread < read.homes_end) {
+    read.home = here->thread;
+    read.after = here->topic;
+    read.read_to = here->topic;
+  }
+}
+
+bool Retained::was_read(const Read& read, mqtt::TopicName topic) const {
+  return std::ranges::any_of(read.told, [&](const records::RetainedPosition& position) {
+    if (position.threads == settings_->thread_count) {
+      return false;  // This read has started after that position.
+    }
+    const ShardId shard = link_->shard_of(read.tenant, topic.text());
+    const std::uint16_t thread = records::home_of(shard, position.threads).value();
+    return thread < position.thread || (thread == position.thread && !position.topic.empty() &&
+                                        !routing::topic_before(position.topic, topic.text()));
+  });
+}
+
+bool Retained::is_newest(std::uint64_t number, const Read& read, const SessionSlot& slot) {
+  const auto& by_filter = slot.retained_reads->by_filter;
+  const auto next = by_filter.upper_bound({read.filter, number});
+  return next == by_filter.end() || next->first != read.filter;
+}
+
+Retained::ReadPositions Retained::positions_after(const Read& read, bool home_is_done) const {
+  ReadPositions positions;
+  std::ranges::copy_if(read.told, std::back_inserter(positions),
+                       [&](const records::RetainedPosition& position) {
+                         return position.threads != settings_->thread_count;
+                       });
+  if (positions.size() >= kPositionsMax) {
+    positions.erase(positions.begin());
+  }
+  records::RetainedPosition& here = positions.emplace_back();
+  here.threads = settings_->thread_count;
+  here.thread = read.home;
+  if (home_is_done && read.home + 1 < read.homes_end) {
+    ++here.thread;
+  } else {
+    here.topic = read.read_to;
+  }
+  return positions;
+}
+
+// A slice goes to an empty queue, and leaves half of it for messages that are published meanwhile.
+bool Retained::is_slice_full() const {
+  const session::SessionLimits& limits = settings_->limits;
+  return for_shard_count_ > 0 &&
+         (for_shard_.size() >= std::min(kQueueSliceBytes, limits.queue_bytes_max / 2) ||
+          for_shard_count_ >= limits.queue_messages_max / 2);
+}
+
+void Retained::hand_to_shard(std::uint64_t number, Read& read, SessionSlot& slot,
+                             Progress progress) {
+  const bool home_is_done = progress == Progress::kDone;
+  const auto& by_filter = slot.retained_reads->by_filter;
+  const auto next = std::next(by_filter.lower_bound({read.filter, 0}));
+  const bool is_last = home_is_done && read.home + 1 == read.homes_end &&
+                       (next == by_filter.end() || next->first != read.filter);
+  const bool has_begun = read.home > 0 || !read.read_to.empty() || home_is_done;
+  ReadPositions positions;
+  if (slot.session.is_persistent() && has_begun && !is_last && is_newest(number, read, slot)) {
+    positions = positions_after(read, home_is_done);
+  }
+  const bool has_moved = !positions.empty() && positions != read.told;
+  if (for_shard_.empty() && !is_last && !has_moved) {
+    return;
+  }
+  if (has_moved) {
+    read.told = positions;
+  }
+  slot.in_shard->takes_retained =
+      slot.in_shard->takes_retained || !for_shard_.empty() || planted(Mutant::kEmptyReadHolds);
+  for_shard_count_ = 0;
+  request_batch(slot, {.filter = read.filter,
+                       .messages = std::exchange(for_shard_, {}),
+                       .last = is_last,
+                       .read = std::move(positions)});
+}
+
+void Retained::request_batch(SessionSlot& slot, records::RetainedBatch batch) {
+  batch.by = slot.in_shard->by;
+  batch.number = ++slot.in_shard->retained_batches;
+  link_->request(slot.in_shard->shard, std::move(batch),
+                 {ShardWaiter::Kind::kRetained, number_of(slot)});
+}
+
+}  // namespace godwit::front

@@ -1,0 +1,129 @@
+#include "broker/front/shards/pending_acks.h"
+
+#include <memory>
+#include <utility>
+
+#include "broker/front/common/mutant.h"
+
+namespace godwit::front {
+
+std::uint64_t PendingAcks::add(Connection& connection, const PendingAck& pending_ack) {
+  if (pending_ack.parts == 0 &&
+      (connection.pending_acks == nullptr || connection.pending_acks->first == 0)) {
+    tell(connection, pending_ack);
+    return 0;
+  }
+  if (connection.pending_acks == nullptr) {
+    connection.pending_acks = std::make_unique<PendingAckLine>();
+  }
+  const std::uint64_t number = next_number();
+  entries_.push_back({.pending_ack = pending_ack, .connection = connection.id});
+  bytes_ += pending_ack.bytes;
+  PendingAckLine& line = *connection.pending_acks;
+  if (line.first == 0) {
+    line.first = number;
+  } else {
+    at(line.last).next = number;
+  }
+  line.last = number;
+  ++line.count;
+  if (!line.held_back &&
+      (bytes_ >= limits_.waiting_bytes_max || line.count >= limits_.waiting_publishes_max)) {
+    line.held_back = true;
+    held_back_.insert(connection.id);
+  }
+  return number;
+}
+
+void PendingAcks::tell(Connection& connection, const PendingAck& pending_ack) {
+  wire_->send_ack(connection, pending_ack.type, pending_ack.packet_id, pending_ack.reason);
+}
+
+Connection* PendingAcks::connection_of(std::uint64_t number) {
+  Connection* connection = number < first_ || number - first_ >= entries_.size()
+                               ? nullptr
+                               : connections_->find(at(number).connection);
+  return connection != nullptr && connection->is<Open>() ? connection : nullptr;
+}
+
+bool PendingAcks::waits(const Connection& connection, mqtt::PacketId packet_id) {
+  std::uint64_t number = connection.pending_acks == nullptr ? 0 : connection.pending_acks->first;
+  while (number != 0 && at(number).pending_ack.packet_id != packet_id) {
+    number = at(number).next;
+  }
+  return number != 0;
+}
+
+void PendingAcks::part_done(std::uint64_t number) {
+  if (--at(number).pending_ack.parts > 0) {
+    return;
+  }
+  if (Connection* connection = connection_of(number)) {
+    advance(*connection);
+    PendingAckLine& line = *connection->pending_acks;
+    if (line.first == 0 && line.held_back) {  // Resume even if other clients' publishes wait.
+      held_back_.erase(connection->id);
+      line.held_back = false;
+      wire_->effect(ResumeInput{connection->id.index});
+    }
+  }
+  drop_told();
+  waiting_.done_before(first_);
+  if (!held_back_.empty() && bytes_ <= limits_.waiting_bytes_max / 2) {
+    resume();
+  }
+}
+
+void PendingAcks::forget_fanout(Connection& connection) {
+  if (connection.pending_acks != nullptr && connection.pending_acks->fanout != 0) {
+    part_done(std::exchange(connection.pending_acks->fanout, 0));
+  }
+}
+
+void PendingAcks::then(std::function<void()> next) {
+  if (entries_.empty() || planted(Mutant::kFencedTooEarly)) {
+    next();
+  } else {
+    waiting_.add(first_ + entries_.size() - 1, std::move(next));
+  }
+}
+
+void PendingAcks::advance(Connection& connection) {
+  PendingAckLine& line = *connection.pending_acks;
+  while (line.first != 0 && at(line.first).pending_ack.parts == 0) {
+    Entry& entry = at(line.first);
+    tell(connection, entry.pending_ack);
+    entry.told = true;
+    bytes_ -=
+        std::exchange(entry.pending_ack.bytes, 0);  // The entry may stay behind unfinished ones.
+    --line.count;
+    line.first = entry.next;
+  }
+}
+
+void PendingAcks::drop_told() {
+  // Finished pending acknowledgements of disconnected clients are dropped too, without being sent.
+  while (!entries_.empty() && entries_.front().pending_ack.parts == 0 &&
+         (entries_.front().told || connection_of(first_) == nullptr)) {
+    bytes_ -= entries_.front().pending_ack.bytes;
+    entries_.pop_front();
+    ++first_;
+  }
+}
+
+void PendingAcks::resume() {
+  for (const ConnectionId id : std::exchange(held_back_, {})) {
+    Connection* connection = connections_->find(id);
+    if (connection == nullptr || !connection->is<Open>()) {
+      continue;
+    }
+    if (connection->pending_acks->count >= limits_.waiting_publishes_max / 2) {
+      held_back_.insert(id);
+      continue;
+    }
+    connection->pending_acks->held_back = false;
+    wire_->effect(ResumeInput{id.index});
+  }
+}
+
+}  // namespace godwit::front

@@ -1,0 +1,89 @@
+// Holds the acknowledgements of this front's publishes until the messages are safe. Each client
+// gets its acknowledgements in the order of its publishes (MQTT-4.6.0-2, -3).
+//
+// While too many publishes or bytes wait, the front reads no more from the waiting clients. This
+// slows publishers down to the speed of the disk.
+//
+// Thread: the front's. Pure.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "broker/front/common/settings.h"
+#include "broker/front/delivery/wire.h"
+#include "broker/front/shards/when_done.h"
+#include "broker/front/state/connection.h"
+#include "broker/mqtt/types/reason_code.h"
+
+namespace godwit::front {
+
+// An acknowledgement for a client, with the number of replies that it waits for.
+struct PendingAck {
+  mqtt::PacketType type = mqtt::PacketType::kPuback;
+  mqtt::PacketId packet_id;
+  mqtt::ReasonCode reason = mqtt::ReasonCode::kSuccess;
+  std::uint32_t parts =
+      0;  // Number of replies that must arrive before the pending acknowledgement is sent.
+  std::size_t bytes = 0;
+};
+
+class PendingAcks {
+ public:
+  PendingAcks(const PendingAckLimits& limits, ConnectionTable& connections, Wire& wire)
+      : limits_(limits), connections_(&connections), wire_(&wire) {}
+
+  // Appends the pending acknowledgement to its client's line and returns its number. Returns 0 if
+  // the pending acknowledgement was sent at once, because the line was empty and the pending
+  // acknowledgement waits for nothing.
+  std::uint64_t add(Connection& connection, const PendingAck& pending_ack);
+  [[nodiscard]] std::uint64_t next_number() const { return first_ + entries_.size(); }
+  // Returns true if the client has an unsent pending acknowledgement for this packet id.
+  [[nodiscard]] bool waits(const Connection& connection, mqtt::PacketId packet_id);
+  // Records that one more part of the pending acknowledgement `number` is done.
+  void part_done(std::uint64_t number);
+  // Stops waiting for the long fan-out of a client that has disconnected.
+  void forget_fanout(Connection& connection);
+  // Calls `next` when every publish that waits now is done, or at once if none waits.
+  void then(std::function<void()> next);
+  // Returns the connection that waits for the pending acknowledgement, or null if it is no longer
+  // open.
+  [[nodiscard]] Connection* connection_of(std::uint64_t number);
+
+  // Returns true if every publish of this front is safe or refused.
+  [[nodiscard]] bool empty() const { return entries_.empty(); }
+  // Returns the bytes of the publishes that wait.
+  [[nodiscard]] std::size_t bytes() const { return bytes_; }
+
+ private:
+  struct Entry {
+    PendingAck pending_ack;
+    ConnectionId connection;
+    std::uint64_t next =
+        0;  // Number of the same client's next pending acknowledgement; 0 means none.
+    bool told = false;
+  };
+
+  [[nodiscard]] Entry& at(std::uint64_t number) { return entries_[number - first_]; }
+  void tell(Connection& connection, const PendingAck& pending_ack);
+  // Sends the finished pending acknowledgements at the head of this client's line.
+  void advance(Connection& connection);
+  void drop_told();
+  void resume();
+
+  PendingAckLimits limits_;
+  ConnectionTable* connections_;
+  Wire* wire_;
+  std::deque<Entry> entries_;
+  std::uint64_t first_ = 1;  // The number of the first entry.
+  std::size_t bytes_ = 0;
+  std::set<ConnectionId> held_back_;
+  WhenDone waiting_;
+};
+
+}  // namespace godwit::front

@@ -1,0 +1,46 @@
+// PendingRetained tracks retained messages that have left this front and that their shards have not
+// stored yet (P-10). In a cluster it tracks all of them, on a single node only those at QoS 2.
+//
+// A publish may be routed before a subscription is known here, and stored after the subscriber has
+// read the retained messages. The subscriber would then miss it on both paths. So this front
+// confirms a route only when everything that it has routed without that route is stored:
+//
+//   publish ── begin ──► shard of its topic ──► end
+//   new route ── then ────────────────────────────┴──► "known here" ──► SUBACK, and the read
+//
+// Thread: the front's. Pure.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+
+#include "base/time.h"
+#include "broker/front/shards/shard_link.h"
+#include "broker/front/shards/when_done.h"
+
+namespace godwit::front {
+
+class PendingRetained {
+ public:
+  struct Write {
+    ShardWaiter waiter;  // The party that waits until the message is stored.
+    Instant routed;
+  };
+
+  // Starts to track a message and returns its number.
+  std::uint64_t begin(const Write& write);
+  // Stops tracking a message: it is stored, or its outcome will never be known.
+  Write end(std::uint64_t number);
+
+  // Calls `next` when all messages that are tracked now have ended, or at once if there are none.
+  void then(std::function<void()> next);
+  [[nodiscard]] bool empty() const { return under_way_.empty(); }
+
+ private:
+  std::uint64_t last_ = 0;
+  std::map<std::uint64_t, Write> under_way_;
+  WhenDone waiting_;
+};
+
+}  // namespace godwit::front

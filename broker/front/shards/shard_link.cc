@@ -1,0 +1,44 @@
+#include "broker/front/shards/shard_link.h"
+
+namespace godwit::front {
+
+ShardId ShardLink::shard_of(TenantId tenant, std::string_view name) const {
+  const std::uint64_t hash = session::hash_of(settings_->shards.placement_key, tenant, name);
+  return ShardId(static_cast<std::uint16_t>(hash % settings_->shards.count));
+}
+
+std::uint64_t client_hash(const session::SessionKey& key, const FrontSettings& settings) {
+  const HashKey secret =
+      settings.shards.count > 0 ? settings.shards.placement_key : settings.hash_key;
+  const std::uint64_t hash = session::hash_of(secret, key.tenant, key.client_id.view());
+  return hash == 0 ? 1 : hash;
+}
+
+void ShardLink::request(ShardId shard, records::Command command, ShardWaiter waiter,
+                        Instant until) {
+  mail_.requests.push_back({settings_->self, shard, token_of(waiter), std::move(command), until});
+}
+
+void ShardLink::acknowledge(const InShard& session, records::Ack ack, ShardWaiter waiter) {
+  if (!mail_.requests.empty() && mail_.requests.back().shard == session.shard) {
+    auto* last = std::get_if<records::Acks>(&mail_.requests.back().command);
+    if (last != nullptr && last->by == session.by) {
+      last->acks.push_back(ack);
+      return;
+    }
+  }
+  request(session.shard, records::Acks{session.by, {ack}}, waiter);
+}
+
+void ShardLink::tell_nodes(TenantId tenant, std::string_view filter, mqtt::Qos granted, bool add) {
+  if (settings_->shards.is_clustered) {
+    const bool takes_all = granted == mqtt::Qos::kAtMostOnce;  // QoS 1 and 2 come by shard.
+    mail_.node_routes.push_back({tenant, std::string(filter), takes_all, add});
+  }
+}
+
+void ShardLink::enqueue(ShardId shard, std::string record, ShardWaiter waiter) {
+  mail_.publishes.push_back({settings_->self, shard, token_of(waiter), std::move(record)});
+}
+
+}  // namespace godwit::front

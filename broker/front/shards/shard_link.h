@@ -1,0 +1,107 @@
+// Collects the requests that this front sends to the node's shards during a turn, and records who
+// waits for each reply.
+//
+// Thread: the front's. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "broker/front/common/settings.h"
+#include "broker/front/state/in_shard.h"
+#include "broker/records/shard_mail.h"
+#include "broker/session/session_key.h"
+
+namespace godwit::front {
+
+// Identifies who waits for a reply. The upper bits of the request's token hold the kind.
+struct ShardWaiter {
+  enum class Kind : std::uint8_t {
+    kNobody,
+    kPublish,         // A pending acknowledgement (shards/pending_acks.h).
+    kOpen,            // A connection that opens its session, by connection number.
+    kSubscribe,       // A barrier of packets/subscribe_flow.h.
+    kRetained,        // A session that receives retained messages, by its number in the table.
+    kNewestStored,    // A retained message published at QoS 0 (shards/shard_publisher.h).
+    kRetainedStored,  // A retained message that PendingRetained tracks (shards/pending_retained.h).
+    kRead,            // A read of retained messages (retained/retained.h).
+    kFarewell,        // A connection whose client has sent DISCONNECT, by connection number.
+    kSession,         // A connection that ends if the request is refused, by connection number.
+    kGroup,   // The home of a shared group, by connection number (fanout/shared/group_storage.h).
+    kClaim,   // A claimed message of a shared group (fanout/shared/shared_groups.h).
+    kRoutes,  // A barrier of packets/subscribe_flow.h that waits for other nodes.
+    kFenced,  // A connection that was fenced after its client had sent DISCONNECT
+              // (connections/takeovers.h).
+    kPlaces,  // Publishes that are to be retained (packets/places.h).
+  };
+  Kind kind = Kind::kNobody;
+  std::uint64_t number = 0;  // At most 56 bits.
+};
+
+[[nodiscard]] constexpr records::Token token_of(ShardWaiter waiter) {
+  return records::Token(static_cast<std::uint64_t>(waiter.kind) << 56U | waiter.number);
+}
+[[nodiscard]] constexpr ShardWaiter waiter_of(records::Token token) {
+  constexpr std::uint64_t kNumber = (std::uint64_t{1} << 56U) - 1;
+  return {static_cast<ShardWaiter::Kind>(token.value() >> 56U), token.value() & kNumber};
+}
+
+// Returns the hash that identifies a client in message records, for No Local. It is never 0.
+[[nodiscard]] std::uint64_t client_hash(const session::SessionKey& key,
+                                        const FrontSettings& settings);
+
+class ShardLink {
+ public:
+  explicit ShardLink(const FrontSettings& settings) : settings_(&settings) {}
+
+  // Returns false if there are no shards; sessions are then kept in this process.
+  [[nodiscard]] bool exists() const { return settings_->shards.count > 0; }
+  [[nodiscard]] std::uint16_t shard_count() const { return settings_->shards.count; }
+  // Returns true if the shards belong to a cluster of several nodes.
+  [[nodiscard]] bool is_clustered() const { return settings_->shards.is_clustered; }
+  // Returns true if the memory budget allows a session in a shard one more subscription.
+  [[nodiscard]] bool has_room() const {
+    const Metric* bytes = settings_->shards.session_bytes;
+    return bytes == nullptr ||
+           static_cast<std::size_t>(bytes->read()) < settings_->memory_budget_bytes;
+  }
+  // Returns the shard of a client id's session or of a topic's retained message. The result is
+  // equal on all nodes and after every restart.
+  [[nodiscard]] ShardId shard_of(TenantId tenant, std::string_view name) const;
+
+  // Queues a request. It must not be carried out if it has not been sent to a leader by `until`.
+  void request(ShardId shard, records::Command command, ShardWaiter waiter = {},
+               Instant until = kNever);
+  // Queues a client's acknowledgement. Consecutive acknowledgements of a session share one request.
+  void acknowledge(const InShard& session, records::Ack ack, ShardWaiter waiter);
+  void enqueue(ShardId shard, std::string record, ShardWaiter waiter);
+  // Reports that a registered client has disconnected (P-12).
+  void leave(ShardId shard, records::ConnectionNumber connection) {
+    mail_.clients_left.push_back({shard, connection});
+  }
+  // Tells other nodes that a local client has subscribed to the filter, or has unsubscribed. Does
+  // nothing on a single node.
+  void tell_nodes(TenantId tenant, std::string_view filter, mqtt::Qos granted, bool add);
+  // Asks for a reply when the other nodes know all routes passed to `tell_nodes` so far.
+  void await_nodes(ShardWaiter waiter) {
+    mail_.node_barriers.push_back({settings_->self, token_of(waiter)});
+  }
+
+  // Asks for a reply when all fronts of this node know the messages that were retained before this
+  // call, in the shard `of` or in all shards.
+  void await_retained(std::optional<ShardId> of, ShardWaiter waiter) {
+    mail_.retained_barriers.push_back({settings_->self, token_of(waiter), of});
+  }
+
+  // Returns the mail of this turn, which the caller takes away.
+  [[nodiscard]] records::ShardMail& mail() { return mail_; }
+
+ private:
+  const FrontSettings* settings_;
+  records::ShardMail mail_;
+};
+
+}  // namespace godwit::front

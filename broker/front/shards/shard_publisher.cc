@@ -1,0 +1,165 @@
+#include "broker/front/shards/shard_publisher.h"
+
+#include <utility>
+
+#include "broker/front/shards/message_bytes.h"
+
+namespace godwit::front {
+namespace {
+
+std::string name_of(TenantId tenant, mqtt::TopicName topic) {
+  return std::to_string(tenant.value()).append("/").append(topic.text());
+}
+
+// Returns the memory that a topic's entry uses while a message is in flight, without the message.
+std::size_t listed_bytes(const std::string& name) {
+  constexpr std::size_t kNodes = 256;
+  return kNodes + 2 * name.size();
+}
+
+}  // namespace
+
+std::uint32_t ShardPublisher::answers(const mqtt::Publish& publish, const Source& source) const {
+  if (publish.qos == mqtt::Qos::kAtMostOnce || !link_->exists()) {
+    return 0;
+  }
+  return static_cast<std::uint32_t>(source.shards.size()) + (source.retained != nullptr ? 1U : 0U);
+}
+
+void ShardPublisher::send(const mqtt::Publish& publish, const Source& source,
+                          std::uint64_t pending_ack) {
+  if (!link_->exists()) {
+    return;
+  }
+  if (publish.qos == mqtt::Qos::kAtMostOnce) {
+    if (source.retained != nullptr) {
+      store_newest(*source.retained, source);
+    }
+    return;
+  }
+  const ShardWaiter waiter{
+      pending_ack == 0 ? ShardWaiter::Kind::kNobody : ShardWaiter::Kind::kPublish, pending_ack};
+  std::string record = to_record(publish, source.tenant, source.publisher);
+  if (source.retained != nullptr) {
+    outdate(source.tenant, publish.topic);
+    const bool is_itself = source.retained == &publish;
+    store_retained(
+        publish, source,
+        is_itself ? record : to_record(*source.retained, source.tenant, source.publisher), waiter);
+  }
+  for (const ShardId shard : source.shards) {
+    std::string its = shard == source.shards.back() ? std::move(record) : record;
+    const Bytes groups = records::groups_of(source.groups, shard, link_->shard_count());
+    if (!groups.empty()) {
+      its = records::with_groups(its, records::GroupList(groups));
+    }
+    link_->enqueue(shard, std::move(its), waiter);
+  }
+}
+
+bool ShardPublisher::is_keeping(TenantId tenant, const mqtt::TopicName& topic) const {
+  return storing_.contains(name_of(tenant, topic));
+}
+
+void ShardPublisher::outdate(TenantId tenant, const mqtt::TopicName& topic) {
+  const auto waiting = storing_.find(name_of(tenant, topic));
+  if (waiting != storing_.end()) {
+    replace_newest(waiting->second, {});
+    pending_retained_->end(std::exchange(waiting->second.next_write, 0));
+  }
+}
+
+void ShardPublisher::store_retained(const mqtt::Publish& publish, const Source& source,
+                                    const std::string& record, ShardWaiter waiter) {
+  link_->enqueue(shard_of(source.tenant, publish.topic), records::to_retain(record),
+                 link_->is_clustered() ? until_stored(waiter, source.routed) : waiter);
+}
+
+ShardWaiter ShardPublisher::until_stored(ShardWaiter waiter, Instant routed) {
+  return {ShardWaiter::Kind::kRetainedStored,
+          pending_retained_->begin({.waiter = waiter, .routed = routed})};
+}
+
+void ShardPublisher::publish_to_nodes(const mqtt::Publish& publish, const Source& source,
+                                      const std::vector<NodeId>& nodes) {
+  link_->mail().node_publishes.push_back(
+      {nodes, to_record(publish, source.tenant, source.publisher, source.epoch)});
+}
+
+void ShardPublisher::publish_to_group(mqtt::Publish publish, const Source& source,
+                                      std::uint64_t group, NodeId node) {
+  publish.qos = mqtt::Qos::kAtMostOnce;
+  link_->mail().node_publishes.push_back(
+      {{node},
+       records::for_group_only(to_record(publish, source.tenant, source.publisher),
+                               records::GroupId(group))});
+}
+
+void ShardPublisher::store_newest(const mqtt::Publish& publish, const Source& source) {
+  std::string record = records::to_retain(to_record(publish, source.tenant, source.publisher));
+  const std::string name = name_of(source.tenant, publish.topic);
+  const auto [at, is_first] = storing_.try_emplace(name);
+  Storing& storing = at->second;
+  if (!is_first) {
+    if (storing.newest.empty()) {
+      storing.next_write = begin_write(source);
+    }
+    replace_newest(storing, std::move(record));
+    return;
+  }
+  storing.number = next_number_++;
+  storing.write = begin_write(source);
+  storing.shard = link_->shard_of(source.tenant, publish.topic.text());
+  by_number_.emplace(storing.number, name);
+  storing.bytes = record.size();
+  keeping_bytes_ += record.size() + listed_bytes(name);
+  link_->enqueue(storing.shard, std::move(record),
+                 {ShardWaiter::Kind::kNewestStored, storing.number});
+}
+
+void ShardPublisher::replace_newest(Storing& storing, std::string record) {
+  keeping_bytes_ += record.size();
+  keeping_bytes_ -= storing.newest.size();
+  storing.newest = std::move(record);
+}
+
+std::uint64_t ShardPublisher::begin_write(const Source& source) {
+  return link_->is_clustered() ? pending_retained_->begin({.routed = source.routed}) : 0;
+}
+
+void ShardPublisher::stored(std::uint64_t number) {
+  const auto name = by_number_.find(number);
+  if (name == by_number_.end()) {
+    return;
+  }
+  const auto at = storing_.find(name->second);
+  Storing& storing = at->second;
+  const std::uint64_t stored = std::exchange(storing.write, std::exchange(storing.next_write, 0));
+  keeping_bytes_ -= std::exchange(storing.bytes, storing.newest.size());
+  if (storing.newest.empty()) {
+    keeping_bytes_ -= listed_bytes(name->second);
+    storing_.erase(at);
+    by_number_.erase(name);
+  } else {
+    link_->enqueue(storing.shard, std::exchange(storing.newest, {}),
+                   {ShardWaiter::Kind::kNewestStored, number});
+  }
+  if (link_->is_clustered()) {
+    pending_retained_->end(stored);
+  }
+}
+
+void ShardPublisher::hold_back_if_much(Connection& connection, const mqtt::Publish& publish) {
+  if (publish.retain && publish.qos == mqtt::Qos::kAtMostOnce &&
+      keeping_bytes_ >= kKeepingBytesMax) {
+    connection.waits_for_retained = true;
+    held_back_.push_back(connection.id);
+  }
+}
+
+std::vector<ConnectionId> ShardPublisher::take_resumable() {
+  return keeping_bytes_ > kKeepingBytesMax / 2 ? std::vector<ConnectionId>()
+                                               : std::exchange(held_back_, {});
+}
+
+}  // namespace godwit::front

@@ -1,0 +1,104 @@
+#include "broker/front/state/connection.h"
+
+#include "base/check.h"
+#include "broker/front/state/session_table.h"
+
+namespace godwit::front {
+
+std::string_view client_id_of(const Connection& connection) {
+  if (const SessionSlot* slot = connection.slot()) {
+    return slot->session.key.client_id.view();
+  }
+  const auto of_connect = [](const auto& state) -> std::string_view {
+    if constexpr (requires { state.connect; }) {
+      if (state.connect != nullptr) {
+        return state.connect->key.client_id.view();
+      }
+    }
+    return {};
+  };
+  return std::visit(of_connect, connection.state);
+}
+
+mqtt::DecodeContext decode_context(const Connection& connection, const mqtt::CodecLimits& limits) {
+  return {.version = connection.version, .sender = mqtt::Sender::kClient, .limits = limits};
+}
+
+Instant keep_alive_deadline(const Connection& connection) {
+  if (connection.keep_alive_seconds == 0) {
+    return kNever;
+  }
+  return connection.last_packet + std::chrono::milliseconds(connection.keep_alive_seconds * 1500);
+}
+
+Connection& ConnectionTable::add(Instant now) {
+  if (free_.empty()) {
+    if (end_ == blocks_.size() * kBlock) {
+      blocks_.push_back(std::make_unique<std::array<Connection, kBlock>>());
+    }
+    const ConnectionIndex index(end_++);
+    at(index).id.index = index;
+    free_.push_back(index);
+  }
+  Connection& connection = at(free_.back());
+  free_.pop_back();
+  ++size_;
+  connection.state = AwaitConnect{};
+  connection.last_packet = now;
+  return connection;
+}
+
+void ConnectionTable::remove(Connection& connection) {
+  CHECK(!connection.is<Vacant>() && connection.write_buffer.empty());
+  const ConnectionId id{connection.id.index, next_generation(connection.id.generation)};
+  // The slot is reset in place, because the list of dirty connections may still refer to it.
+  connection.state = Vacant{};
+  connection.id = id;
+  connection.version = mqtt::ProtocolVersion::k5_0;
+  connection.answered_early = false;
+  connection.is_bridge = false;
+  connection.fanning_out = false;
+  connection.had_its_turn = false;
+  connection.waits_for_shards = false;
+  connection.waits_for_retained = false;
+  connection.silenced = false;
+  connection.qos2_ids_before = 0;
+  connection.keep_alive_seconds = 0;
+  connection.maximum_packet_size = UINT32_MAX;
+  connection.aliases = nullptr;
+  connection.reauthentication = nullptr;
+  connection.pending_acks = nullptr;
+  connection.timer_armed = kNever;
+  connection.address.clear();
+  connection.certificate_name.reset();
+  free_.push_back(id.index);
+  --size_;
+}
+
+records::ConnectionNumber number_of(ThreadIndex thread, const ConnectionId& id) {
+  // Index and generation get 24 bits each. A process has fewer open files than that, and a slot is
+  // not reused that often between a request and its reply.
+  constexpr std::uint64_t kLow = 0xFF'FFFF;
+  return records::connection_number(thread,
+                                    (id.index.value() & kLow) << 24U | (id.generation & kLow));
+}
+
+Connection* ConnectionTable::find(records::ConnectionNumber number) {
+  const auto index = static_cast<std::uint32_t>(number.value() >> 24U & 0xFF'FFFFU);
+  if (index >= end_) {
+    return nullptr;
+  }
+  Connection& connection = at(ConnectionIndex(index));
+  const bool is_same = (connection.id.generation & 0xFF'FFFFU) == (number.value() & 0xFF'FFFFU);
+  return is_same && !connection.is<Vacant>() ? &connection : nullptr;
+}
+
+Connection* ConnectionTable::find(const ConnectionId& id) {
+  if (id.index.value() >= end_) {
+    return nullptr;
+  }
+  Connection& connection = at(id.index);
+  return connection.id == id && !connection.is<Vacant>() ? &connection : nullptr;
+}
+
+}  // namespace godwit::front

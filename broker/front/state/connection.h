@@ -1,0 +1,187 @@
+// One network connection as the front sees it: the protocol state of section 4.2 and the bytes that
+// wait for its socket. No socket here.
+//
+// Thread: the front's.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "base/time.h"
+#include "broker/access/authentication/authentication.h"
+#include "broker/front/common/ids.h"
+#include "broker/front/state/pending_connect.h"
+#include "broker/front/state/topic_aliases.h"
+#include "broker/front/state/write_buffer.h"
+#include "broker/mqtt/codec/decoder.h"
+#include "broker/mqtt/types/types.h"
+#include "broker/records/ids.h"
+
+namespace godwit::front {
+
+struct SessionSlot;
+
+// A connection passes through the following states in this order.
+struct AwaitConnect {};
+struct Authenticating {
+  std::unique_ptr<PendingConnect> connect;
+};
+struct Exchanging {  // The client must reply with AUTH or DISCONNECT.
+  std::unique_ptr<PendingConnect> connect;
+  std::unique_ptr<access::AuthenticationExchange> exchange;
+};
+struct AwaitOpen {  // The home of the client id has been asked who owns it.
+  std::unique_ptr<PendingConnect> connect;
+};
+struct AwaitShard {  // The client waits for admission, then for its shard to open the session.
+  std::unique_ptr<PendingConnect> connect;
+};
+struct Open {
+  SessionSlot* slot;  // Never null; the slot points back.
+};
+struct HandedOver {};  // The socket moves to another front, with the unparsed input.
+struct Closed {};      // No more input is read; the write buffer may still hold final packets.
+struct Vacant {};      // The slot is free.
+
+using ConnectionState = std::variant<Vacant, AwaitConnect, Authenticating, Exchanging, AwaitOpen,
+                                     AwaitShard, Open, HandedOver, Closed>;
+
+// The re-authentication state of an open connection whose CONNECT named an authentication method
+// (section 4.12.1).
+struct Reauthentication {
+  enum class Phase : std::uint8_t {
+    kNone,
+    kAsked,     // The method is working on its reply to the client.
+    kAnswered,  // The client has to send the next step.
+  };
+  std::string method;
+  Phase phase = Phase::kNone;
+  std::unique_ptr<access::AuthenticationExchange> exchange = nullptr;
+};
+
+// Publishes of one client that wait for their acknowledgement; see shards/pending_acks.h.
+struct PendingAckLine {
+  std::uint64_t first = 0;  // Next pending acknowledgement to send; 0 means none is waiting.
+  std::uint64_t last = 0;
+  std::uint32_t count = 0;
+  std::uint64_t fanout = 0;  // PendingAck that waits for a fan-out over several turns.
+  bool held_back = false;    // Nothing is read from this client.
+};
+
+struct Connection {
+  ConnectionId id;
+  ConnectionState state;
+  WriteBuffer write_buffer;
+
+  mqtt::ProtocolVersion version = mqtt::ProtocolVersion::k5_0;
+  bool dirty = false;               // In the front's list of connections to flush.
+  bool answered_early : 1 = false;  // Copied from PeerInfo.
+  bool is_bridge : 1 = false;       // The CONNECT had mqtt::kBridgeBit.
+  bool fanning_out = false;         // Input waits for a fan-out over several turns.
+  bool had_its_turn = false;        // No more input is processed in this turn.
+  // Input is paused until shards reply. The client waits for routes (packets/route_wait.h), its
+  // session (connections/session_on_demand.h), an earlier packet (packets/subscribe_order.h), space
+  // for a retained message (packets/places.h), or the large publishes of other clients
+  // (packets/large_publishes.h).
+  bool waits_for_shards = false;
+  // Input is paused because too many retained QoS 0 bytes are not stored yet
+  // (shards/shard_publisher.h).
+  bool waits_for_retained = false;
+  // Nothing more is sent: the client has sent DISCONNECT (MQTT-3.14.4-1), or another connection
+  // owns the session (P-9).
+  bool silenced = false;
+  std::uint16_t qos2_ids_before = 0;     // Inbound QoS 2 ids that earlier connections left open.
+  std::uint16_t keep_alive_seconds = 0;  // 0 means no keep alive.
+  std::uint32_t maximum_packet_size = UINT32_MAX;      // The client's limit for packets sent to it.
+  std::unique_ptr<TopicAliases> aliases;               // Null if neither direction uses aliases.
+  std::unique_ptr<Reauthentication> reauthentication;  // Null if CONNECT named no method.
+  std::unique_ptr<PendingAckLine> pending_acks;        // Null until a publish has to wait.
+  // Time of the last complete packet; until the connection is open, time of the last connect step.
+  Instant last_packet{};
+  Instant timer_armed = kNever;  // Deadline in the timer wheel; kNever if there is none.
+  std::string address;           // For logs.
+  std::unique_ptr<const std::string> certificate_name;  // Null if no certificate names the client.
+
+  template <class State>
+  [[nodiscard]] bool is() const {
+    return std::holds_alternative<State>(state);
+  }
+  // Returns true if the input only waits for a later turn, and then resumes by itself.
+  [[nodiscard]] bool waits_for_turn() const { return fanning_out || had_its_turn; }
+  // Returns true if input is paused because too many of the client's publishes are not safe yet.
+  [[nodiscard]] bool waits_for_disk() const {
+    return pending_acks != nullptr && pending_acks->held_back;
+  }
+  // Returns true if the broker has paused the input, so that the client's silence is not its fault.
+  [[nodiscard]] bool is_held_back() const {
+    return fanning_out || waits_for_shards || waits_for_retained || waits_for_disk();
+  }
+  // Returns the session, or null if the connection is not open.
+  [[nodiscard]] SessionSlot* slot() const {
+    const Open* open = std::get_if<Open>(&state);
+    return open != nullptr ? open->slot : nullptr;
+  }
+};
+
+// An idle connection may cost 700 bytes (state/session_table.h has the sum). This struct takes: ids
+// 8, state 24, write buffer 24, small values 16, rarely used parts 32, times 16, address 32.
+static_assert(sizeof(Connection) <= 152);
+
+// The id is empty before the CONNECT has been read, and after the connection was closed.
+[[nodiscard]] std::string_view client_id_of(const Connection& connection);
+
+// Returns the context for decoding the packets of this client.
+[[nodiscard]] mqtt::DecodeContext decode_context(const Connection& connection,
+                                                 const mqtt::CodecLimits& limits);
+
+// MQTT-3.1.2-22: returns the time of the last packet plus one and a half times the keep alive, or
+// kNever if there is no keep alive.
+[[nodiscard]] Instant keep_alive_deadline(const Connection& connection);
+
+// Returns the number by which shards know a connection. It consists of the thread, the slot, and
+// the low bits of the generation.
+[[nodiscard]] records::ConnectionNumber number_of(ThreadIndex thread, const ConnectionId& id);
+
+// The connections of one front, by index; slots are reused with a new generation.
+class ConnectionTable {
+ public:
+  Connection& add(Instant now);
+  void remove(Connection& connection);
+
+  [[nodiscard]] Connection& at(ConnectionIndex index) {
+    return (*blocks_[index.value() / kBlock])[index.value() % kBlock];
+  }
+  [[nodiscard]] const Connection& at(ConnectionIndex index) const {
+    return (*blocks_[index.value() / kBlock])[index.value() % kBlock];
+  }
+  // Returns null if the connection no longer exists.
+  [[nodiscard]] Connection* find(const ConnectionId& id);
+  // Finds a connection by the number that shards use for it (number_of).
+  [[nodiscard]] Connection* find(records::ConnectionNumber number);
+  [[nodiscard]] std::size_t size() const { return size_; }
+
+  template <class Visit>
+  void for_each(Visit visit) {
+    for (std::uint32_t index = 0; index < end_; ++index) {
+      if (Connection& connection = at(ConnectionIndex(index)); !connection.is<Vacant>()) {
+        visit(connection);
+      }
+    }
+  }
+
+ private:
+  static constexpr std::uint32_t kBlock = 64;
+  // Blocks never move, and are freed only with the table.
+  std::vector<std::unique_ptr<std::array<Connection, kBlock>>> blocks_;
+  std::uint32_t end_ = 0;  // Number of slots that were ever used.
+  std::vector<ConnectionIndex> free_;
+  std::size_t size_ = 0;
+};
+
+}  // namespace godwit::front
