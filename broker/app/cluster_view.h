@@ -12,7 +12,7 @@
 #include "base/time.h"
 #include "broker/admin/operations.h"
 #include "broker/app/cluster_plan.h"
-#include "broker/shard_server/shard_server.h"
+#include "broker/shard_server/server/shard_server.h"
 
 namespace godwit::app {
 

@@ -14,7 +14,7 @@
 #include "base/threads/runner.h"
 #include "base/time.h"
 #include "broker/app/storage_probe.h"
-#include "broker/shard_server/shard_server.h"
+#include "broker/shard_server/server/shard_server.h"
 #include "cluster/replica/disk/commit_cycle.h"
 
 namespace godwit::app {

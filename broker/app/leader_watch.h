@@ -8,7 +8,7 @@
 
 #include "base/telemetry/log.h"
 #include "base/telemetry/metrics.h"
-#include "broker/shard_server/probe.h"
+#include "broker/shard_server/common/probe.h"
 
 namespace godwit::app {
 

@@ -5,7 +5,7 @@
 
 #include "broker/app/address.h"
 #include "broker/app/exit_code.h"
-#include "broker/shard_server/shard_replica.h"
+#include "broker/shard_server/replica/shard_replica.h"
 
 namespace godwit::app {
 namespace {

@@ -20,7 +20,7 @@
 #include "broker/app/old_copy_watch.h"
 #include "broker/app/setting.h"
 #include "broker/app/tls_load.h"
-#include "broker/shard_server/shard_server.h"
+#include "broker/shard_server/server/shard_server.h"
 #include "broker/shard_server/transport/peer_transport.h"
 #include "cluster/peer/peers.h"
 #include "cluster/peer/support/grpc_log.h"

@@ -9,7 +9,7 @@
 #include "broker/access/crypto/kernel_random.h"
 #include "broker/app/companions.h"
 #include "broker/app/stored_shards.h"
-#include "broker/shard_server/shard_replica.h"
+#include "broker/shard_server/replica/shard_replica.h"
 #include "cluster/replica/disk/end_marker.h"
 
 namespace godwit::app {

@@ -14,7 +14,7 @@
 #include "broker/app/file.h"
 #include "broker/app/report.h"
 #include "broker/app/stored_shards.h"
-#include "broker/shard_server/shard_replica.h"
+#include "broker/shard_server/replica/shard_replica.h"
 #include "storage/rocksdb/node_directory.h"
 
 namespace godwit::app {

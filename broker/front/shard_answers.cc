@@ -199,8 +199,8 @@ void confirm(Parts& parts, const records::ForNode& message) {
 // Estimates when the message was published. Returns kNever if the message was not delayed.
 Instant publication(const records::ForNode& message, Instant now) {
   // The clocks of two machines drift apart by less than this in a minute
-  // (broker/shard_server/delay.h). With this margin, a client that has just connected may get a
-  // duplicate, which is better than a loss.
+  // (broker/shard_server/peers/delay.h). With this margin, a client that has just connected may get
+  // a duplicate, which is better than a loss.
   constexpr std::chrono::milliseconds kClocksPart(10);
   return message.age > kClocksPart && !planted(Mutant::kComesAgainElsewhere)
              ? now - (message.age - kClocksPart)

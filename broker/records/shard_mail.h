@@ -45,8 +45,8 @@ struct Publish {
 };
 
 // Tells a front in a cluster that it has been sent every route of a shard up to this log index, or
-// of another node up to this update (broker/shard_server/node_routes.h). The front acknowledges by
-// sending it back (P-1).
+// of another node up to this update (broker/shard_server/peers/node_routes.h). The front
+// acknowledges by sending it back (P-1).
 struct RoutesTold {
   ThreadIndex to;
   Destination of;

@@ -5,8 +5,8 @@
 #include <tuple>
 #include <utility>
 
-#include "broker/shard_server/command_size.h"
-#include "broker/shard_server/mutant.h"
+#include "broker/shard_server/common/command_size.h"
+#include "broker/shard_server/common/mutant.h"
 
 namespace godwit::shard_server {
 namespace {

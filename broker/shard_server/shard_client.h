@@ -14,9 +14,9 @@
 #include <vector>
 
 #include "broker/records/peers/peer_batch.h"
-#include "broker/shard_server/lane.h"
-#include "broker/shard_server/refused_publishers.h"
-#include "broker/shard_server/shard_replica.h"
+#include "broker/shard_server/replica/lane.h"
+#include "broker/shard_server/replica/refused_publishers.h"
+#include "broker/shard_server/replica/shard_replica.h"
 
 namespace godwit::shard_server {
 

@@ -11,7 +11,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "broker/shard_server/shard_server.h"
+#include "broker/shard_server/server/shard_server.h"
 
 namespace godwit::shard_server {
 

@@ -8,7 +8,7 @@
 #include <map>
 #include <string>
 
-#include "broker/shard_server/gossip.h"
+#include "broker/shard_server/peers/gossip.h"
 #include "tests/testkit/server_network.h"
 
 namespace godwit::cluster_sim {

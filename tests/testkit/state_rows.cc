@@ -2,7 +2,7 @@
 #include "base/encoding/hex.h"
 #include "broker/records/rows/keys.h"
 #include "broker/records/rows/row_codec.h"
-#include "broker/shard_server/incoming_snapshots.h"
+#include "broker/shard_server/peers/incoming_snapshots.h"
 #include "storage/seal.h"
 #include "tests/testkit/server_cluster.h"
 

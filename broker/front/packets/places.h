@@ -7,10 +7,10 @@
 //
 // The home of a topic knows which messages are stored, but not which ones other fronts have in
 // flight. So near a limit each front admits one publish at a time. In a cluster it first catches
-// up, each time, with the messages stored anywhere (broker/shard_server/reads.h). A home exceeds
-// its limit by at most one message for each other front that admitted one at the same moment, and
-// all nodes store these messages. While more places are left, a front admits a fraction of them at
-// a time.
+// up, each time, with the messages stored anywhere (broker/shard_server/peers/reads.h). A home
+// exceeds its limit by at most one message for each other front that admitted one at the same
+// moment, and all nodes store these messages. While more places are left, a front admits a fraction
+// of them at a time.
 //
 // The front reads no more input from a client whose publish waits.
 //

@@ -2,8 +2,8 @@
 // shard's leader on another node, the leader's replies, and messages from shard to shard. One
 // peer batch holds everything that a turn has for one node.
 //
-// These types are plain values. broker/shard_server/peer_sessions.h explains how peer batches keep
-// their order.
+// These types are plain values. broker/shard_server/peers/peer_sessions.h explains how peer batches
+// keep their order.
 #pragma once
 
 #include <chrono>
@@ -80,7 +80,7 @@ struct ReadIndex {
 
 // Carries a QoS 0 message to a node that its writer cannot reach, through exactly one node that
 // reaches both (P-20). Later direct peer batches belong to `peer_epoch` or a higher one, so the
-// receiver knows which is older (broker/shard_server/peer_sessions.h).
+// receiver knows which is older (broker/shard_server/peers/peer_sessions.h).
 struct Relayed {
   NodeId from;
   NodeId to;

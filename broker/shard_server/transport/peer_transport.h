@@ -13,7 +13,7 @@
 
 #include "base/telemetry/log.h"
 #include "base/telemetry/metrics.h"
-#include "broker/shard_server/peers.h"
+#include "broker/shard_server/peers/peers.h"
 #include "broker/shard_server/transport/backlogs.h"
 #include "broker/shard_server/transport/batch_parts.h"
 #include "broker/shard_server/transport/peer_event.h"

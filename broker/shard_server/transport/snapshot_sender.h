@@ -19,7 +19,7 @@
 
 #include "base/threads/runner.h"
 #include "base/time.h"
-#include "broker/shard_server/peers.h"
+#include "broker/shard_server/peers/peers.h"
 
 namespace godwit::transport {
 

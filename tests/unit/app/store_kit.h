@@ -8,7 +8,7 @@
 #include <string>
 
 #include "broker/app/node_store.h"
-#include "broker/shard_server/shard_replica.h"
+#include "broker/shard_server/replica/shard_replica.h"
 #include "tests/unit/app/temporary_folder.h"
 
 namespace godwit::app {

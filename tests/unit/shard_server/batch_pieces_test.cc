@@ -1,4 +1,4 @@
-#include "broker/shard_server/batch_pieces.h"
+#include "broker/shard_server/peers/batch_pieces.h"
 
 #include <gtest/gtest.h>
 

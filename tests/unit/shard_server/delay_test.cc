@@ -1,5 +1,5 @@
 // How late a peer batch is, though nobody knows the clock that it was written by.
-#include "broker/shard_server/delay.h"
+#include "broker/shard_server/peers/delay.h"
 
 #include <gtest/gtest.h>
 #include "tests/unit/shard_server/values.h"

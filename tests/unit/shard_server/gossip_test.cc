@@ -1,4 +1,4 @@
-#include "broker/shard_server/gossip.h"
+#include "broker/shard_server/peers/gossip.h"
 
 #include <gtest/gtest.h>
 #include "tests/unit/shard_server/values.h"

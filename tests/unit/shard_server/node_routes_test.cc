@@ -1,4 +1,4 @@
-#include "broker/shard_server/node_routes.h"
+#include "broker/shard_server/peers/node_routes.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "broker/shard_server/peer_sessions.h"
+#include "broker/shard_server/peers/peer_sessions.h"
 
 #include <gtest/gtest.h>
 

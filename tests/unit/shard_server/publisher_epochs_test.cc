@@ -1,5 +1,5 @@
 // What a client said before it went to another node, and comes late (P-22).
-#include "broker/shard_server/publisher_epochs.h"
+#include "broker/shard_server/peers/publisher_epochs.h"
 
 #include <gtest/gtest.h>
 #include "tests/unit/shard_server/values.h"

@@ -1,4 +1,4 @@
-#include "broker/shard_server/reads.h"
+#include "broker/shard_server/peers/reads.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "broker/shard_server/shard_clock.h"
+#include "broker/shard_server/replica/shard_clock.h"
 
 #include <gtest/gtest.h>
 

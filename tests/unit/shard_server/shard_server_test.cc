@@ -1,4 +1,4 @@
-#include "broker/shard_server/shard_server.h"
+#include "broker/shard_server/server/shard_server.h"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>

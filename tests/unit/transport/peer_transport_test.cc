@@ -12,7 +12,7 @@
 #include <mutex>
 
 #include "broker/records/message_record.h"
-#include "broker/shard_server/incoming_snapshots.h"
+#include "broker/shard_server/peers/incoming_snapshots.h"
 #include "cluster/peer/peers.h"
 #include "cluster/replica/disk/rows.h"
 #include "storage/memory_store.h"

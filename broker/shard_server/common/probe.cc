@@ -1,0 +1,72 @@
+#include "broker/shard_server/common/probe.h"
+
+#include <string_view>
+
+namespace godwit::shard_server {
+namespace {
+
+constexpr auto kCounter = MetricKind::kCounter;
+constexpr auto kGauge = MetricKind::kGauge;
+
+}  // namespace
+
+Probe::Probe(MetricSheet& sheet)
+    : shards_(&sheet.add({kGauge, "godwit_shards", "Shards of which this node has a replica."})),
+      shards_led_(&sheet.add({kGauge, "godwit_shards_led", "Shards that this node leads."})),
+      sessions_(&sheet.add(
+          {kGauge, "godwit_sessions", "Sessions held, of connected clients and of absent ones."})),
+      sessions_absent_(&sheet.add({kGauge, "godwit_shard_sessions_absent",
+                                   "Sessions on disk whose client is not connected."})),
+      subscriptions_(&sheet.add({kGauge, "godwit_subscriptions", "Subscriptions held."})),
+      queued_messages_(&sheet.add(
+          {kGauge, "godwit_queue_messages", "Messages waiting in the queues of sessions."})),
+      queued_bytes_(&sheet.add({kGauge, "godwit_queue_bytes",
+                                "Bytes of the messages waiting in the queues of sessions."})),
+      session_bytes_(&sheet.add({kGauge, "godwit_shard_memory_bytes",
+                                 "Memory of sessions, subscriptions and delayed wills in shards, "
+                                 "about."})),
+      queue_full_(
+          &sheet.add({kCounter, "godwit_messages_dropped_total",
+                      "Messages not delivered to a matching subscriber.", "reason", "queue_full"})),
+      expired_(
+          &sheet.add({kCounter, "godwit_messages_dropped_total",
+                      "Messages not delivered to a matching subscriber.", "reason", "expired"})),
+      not_authorized_(&sheet.add({kCounter, "godwit_messages_dropped_total",
+                                  "Messages not delivered to a matching subscriber.", "reason",
+                                  "not_authorized"})),
+      node_full_(
+          &sheet.add({kCounter, "godwit_messages_dropped_total",
+                      "Messages not delivered to a matching subscriber.", "reason", "node_full"})),
+      overtaken_(
+          &sheet.add({kCounter, "godwit_messages_dropped_total",
+                      "Messages not delivered to a matching subscriber.", "reason", "overtaken"})),
+      relayed_(&sheet.add({kCounter, "godwit_messages_relayed_total",
+                           "Messages passed on between two nodes that do not reach each other."})),
+      node_routes_differed_(
+          &sheet.add({kCounter, "godwit_node_routes_differed_total",
+                      "Times that what another node wants was not known here as it should be."})),
+      sessions_expired_(&sheet.add({kCounter, "godwit_sessions_expired_total",
+                                    "Sessions that ended because their expiry interval ran out."})),
+      sessions_abandoned_(
+          &sheet.add({kCounter, "godwit_sessions_abandoned_total",
+                      "Sessions that ended because their owner could no longer log in."})),
+      lanes_lost_(&sheet.add({kCounter, "godwit_lanes_lost_total",
+                              "Shards that take no publishes of this process any more."})),
+      snapshots_installed_(&sheet.add({kCounter, "godwit_snapshots_installed_total",
+                                       "Shards whose state was replaced by another node's."})) {
+  constexpr std::array<std::string_view, 3> kLossValues{"handed_over", "no_quorum", "replaced"};
+  static_assert(kLossValues.size() == static_cast<std::size_t>(LeaderLoss::kCount));
+  for (std::size_t why = 0; why < kLossValues.size(); ++why) {
+    leaders_lost_.at(why) = &sheet.add({kCounter, "godwit_leaders_lost_total",
+                                        "Times that this node stopped leading a shard.", "reason",
+                                        kLossValues.at(why)});
+  }
+  for (std::size_t refusal = 0; refusal < snapshots_refused_.size(); ++refusal) {
+    snapshots_refused_.at(refusal) =
+        &sheet.add({kCounter, "godwit_snapshots_refused_total",
+                    "Snapshots of other nodes that were not taken.", "reason",
+                    replica::name_of(static_cast<replica::SnapshotRefusal>(refusal))});
+  }
+}
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,117 @@
+#include "broker/shard_server/peers/gossip.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/shard_server/common/mutant.h"
+
+namespace godwit::shard_server {
+namespace {
+
+// Wait this long, because a short interruption ends before the shards could move.
+constexpr Duration kPatience = std::chrono::seconds(3);
+// A node counts as dead when no new status of it arrives for this long.
+constexpr Duration kSilence = std::chrono::seconds(3);
+// The last status of a dead node may arrive this much later through another node.
+constexpr Duration kDetour = std::chrono::milliseconds(1'500);
+
+}  // namespace
+
+void Gossip::see(NodeId node, bool is_reached, Instant now) {
+  std::optional<Instant>& lost_at = members_.at(node).lost_at;
+  if (is_reached) {
+    lost_at.reset();
+  } else if (!lost_at) {
+    lost_at = now;
+  }
+}
+
+void Gossip::say(records::NodeStatus status) {
+  records::NodeStatus& ours = members_.at(self_).status;
+  status.node = self_;
+  status.version = ours.version + 1;
+  ours = std::move(status);
+}
+
+bool Gossip::hear(const records::NodeStatus& status, Instant now) {
+  const auto found = members_.find(status.node);
+  if (found == members_.end() ||
+      (status.version <= found->second.status.version && !planted(Mutant::kHearsOldStatus))) {
+    return false;
+  }
+  Member& member = found->second;
+  if (status.node == self_) {
+    // The status is from an earlier process of this node. Our next version must be higher.
+    member.status.version = status.version;
+    return false;
+  }
+  member.status = status;
+  member.heard = now;
+  return true;
+}
+
+std::vector<records::NodeStatus> Gossip::told() const {
+  std::vector<records::NodeStatus> all;
+  for (const auto& [node, member] : members_) {
+    if (member.status.version > 0) {
+      all.push_back(member.status);
+    }
+  }
+  return all;
+}
+
+std::optional<NodeId> Gossip::way_to(NodeId node) const {
+  const auto found = std::ranges::find_if(members_, [&](const auto& one) {
+    return one.first != self_ && !one.second.lost_at && says_it_reaches(one.first, node);
+  });
+  return found == members_.end() ? std::nullopt : std::optional(found->first);
+}
+
+bool Gossip::runs(NodeId node, Instant now) const {
+  const Member& member = members_.at(node);
+  return !member.lost_at ||
+         (member.heard > *member.lost_at + kDetour && now < member.heard + kSilence);
+}
+
+bool Gossip::misses_somebody(Instant now) const {
+  return std::ranges::any_of(members_, [&](const auto& one) {
+    const std::optional<Instant>& lost_at = one.second.lost_at;
+    return lost_at && now >= *lost_at + kPatience && runs(one.first, now);
+  });
+}
+
+bool Gossip::is_complete(NodeId node, Instant now) const {
+  return std::ranges::all_of(members_, [&](const auto& one) {
+    return one.first == node || says_it_reaches(node, one.first) || !runs(one.first, now);
+  });
+}
+
+bool Gossip::is_full(Instant now) const {
+  std::size_t with_space = 0;
+  bool lacks_space = false;
+  for (const auto& [node, member] : members_) {
+    if (is_there(node, now)) {
+      lacks_space = lacks_space || member.status.lacks_space;
+      with_space += member.status.lacks_space ? 0 : 1;
+    }
+  }
+  return lacks_space && with_space <= members_.size() / 2;
+}
+
+bool Gossip::others_have_space(Instant now) const {
+  const auto with_space = std::ranges::count_if(members_, [&](const auto& one) {
+    return one.first != self_ && is_there(one.first, now) && !one.second.status.lacks_space;
+  });
+  return static_cast<std::size_t>(with_space) > members_.size() / 2;
+}
+
+bool Gossip::is_there(NodeId node, Instant now) const {
+  return runs(node, now) || now < *members_.at(node).lost_at + kPatience;
+}
+
+bool Gossip::says_it_reaches(NodeId node, NodeId other) const {
+  const std::vector<NodeId>& reached = members_.at(node).status.reached;
+  return std::ranges::find(reached, other) != reached.end();
+}
+
+}  // namespace godwit::shard_server

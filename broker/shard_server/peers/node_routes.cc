@@ -1,0 +1,201 @@
+#include "broker/shard_server/peers/node_routes.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "base/check.h"
+#include "base/encoding/big_endian.h"
+#include "base/encoding/siphash.h"
+#include "broker/mqtt/text/topic.h"
+#include "broker/shard_server/common/mutant.h"
+
+namespace godwit::shard_server {
+
+using records::NodeRoute;
+
+namespace {
+
+constexpr unsigned kCountBits = 32;
+
+bool is_of_same_process(std::uint64_t one, std::uint64_t other) {
+  return one >> kCountBits == other >> kCountBits;
+}
+
+}  // namespace
+
+NodeRoutes::NodeRoutes(const records::LaneId& process, std::uint16_t thread_count,
+                       PeerSessions& peer_batches)
+    : thread_count_(thread_count),
+      peer_batches_(peer_batches),
+      first_version_((BigEndianReader(process.bytes).number(4) << kCountBits) + 1),
+      version_(first_version_) {}
+
+std::uint64_t NodeRoutes::hash_of(const Route& route) {
+  const auto& [tenant, filter, takes_all] = route;
+  // Every node has the same key, which is no secret.
+  return siphash({tenant.value(), takes_all ? 1U : 0U}, as_bytes(filter));
+}
+
+// --- routes of this node -------------------------------------------------------------------------
+
+void NodeRoutes::change(const NodeRoute& change, NodeId self, Answers& answers) {
+  std::uint32_t& count = ours_[route_of(change)];
+  CHECK(change.add || count > 0);
+  count += change.add ? 1 : planted(Mutant::kCountsNodeRoutesOnce) ? -count : -1U;
+  if (count != (change.add ? 1U : 0U)) {
+    return;
+  }
+  const std::uint64_t hash = hash_of(route_of(change));
+  digest_ += change.add ? hash : -hash;
+  if (!change.add) {
+    ours_.erase(route_of(change));
+  }
+  if (mqtt::TopicFilter::from_checked(change.filter).is_shared()) {
+    answers.tell_every(thread_count_, records::NodeRouteTold{self, change});
+  }
+  ++version_;
+  for (const NodeId node : peer_batches_.partners()) {
+    const auto telling = telling_.find(node);
+    const bool comes_later = telling != telling_.end() && *telling->second.last < route_of(change);
+    if (peer_batches_.is_open(node) && !comes_later) {
+      records::NodeRoutes& routes = peer_batches_.to(node).node_routes;
+      routes.version = version_for(node);
+      routes.changes.push_back(change);
+    }
+  }
+}
+
+void NodeRoutes::meet(NodeId node) {
+  known_[node] = 0;
+  if (planted(Mutant::kForgetsNodeRoutes)) {
+    return;
+  }
+  for (Barrier& barrier : barriers_) {
+    barrier.version = version_;  // All slices but the last carry lower versions.
+  }
+  peer_batches_.to(node).node_routes = {};
+  telling_[node] = {};
+  tell_more(node);
+}
+
+void NodeRoutes::tell_more(NodeId node) {
+  Telling& telling = telling_.at(node);
+  records::NodeRoutes::Slice slice{.is_first = telling.slices == 0};
+  auto next = telling.last ? ours_.upper_bound(*telling.last) : ours_.begin();
+  for (; next != ours_.end() && slice.routes.size() < kSliceRoutesMax; ++next) {
+    const auto& [tenant, filter, takes_all] = next->first;
+    slice.routes.push_back({tenant, filter, takes_all, true});
+    telling.last = next->first;
+  }
+  ++telling.slices;
+  slice.is_last = next == ours_.end();
+  if (slice.is_last) {
+    telling_.erase(node);
+  }
+  records::NodeRoutes& routes = peer_batches_.to(node).node_routes;
+  routes.version = version_for(node);
+  routes.slice = std::move(slice);
+}
+
+std::uint64_t NodeRoutes::version_for(NodeId node) const {
+  const auto telling = telling_.find(node);
+  return telling == telling_.end() ? version_ : first_version_ + telling->second.slices;
+}
+
+void NodeRoutes::known(NodeId by, std::uint64_t version) {
+  if (!is_of_same_process(version, version_)) {
+    return;
+  }
+  known_[by] = version;
+  if (telling_.contains(by) && version == version_for(by)) {
+    tell_more(by);
+  }
+}
+
+bool NodeRoutes::is_known(std::uint64_t version) const {
+  return std::ranges::all_of(known_, [&](const auto& one) {
+    return one.second >= version || !peer_batches_.is_open(one.first);
+  });
+}
+
+void NodeRoutes::answer_barriers(Answers& answers) {
+  std::erase_if(barriers_, [&](const Barrier& barrier) {
+    const bool is_over = is_known(barrier.version);
+    if (is_over) {
+      answers.tell(barrier.asked.from, Done{barrier.asked.token});
+    }
+    return is_over;
+  });
+}
+
+// --- routes of other nodes -----------------------------------------------------------------------
+
+void NodeRoutes::hear(NodeId node, const records::NodeRoutes& routes, Answers& answers) {
+  Others& its = others_[node];
+  if (routes.slice) {
+    hear(node, *routes.slice, answers);
+  }
+  its.heard.resize(thread_count_);
+  for (const NodeRoute& change : routes.changes) {
+    hear(node, change, answers);
+  }
+  its.told = routes.version;
+  its.words.push_back({++its.last_word, routes.version});
+  answers.tell_every(thread_count_, records::RoutesTold{{}, node, its.last_word});
+}
+
+void NodeRoutes::hear(NodeId node, const records::NodeRoutes::Slice& slice, Answers& answers) {
+  Others& its = others_[node];
+  if (slice.is_first) {
+    its.last.reset();
+    its.words.clear();
+  }
+  std::set<Route> wanted;
+  for (const NodeRoute& route : slice.routes) {
+    wanted.insert(route_of(route));
+  }
+  const auto first = its.last ? its.routes.upper_bound(*its.last) : its.routes.begin();
+  const auto end =
+      slice.is_last || wanted.empty() ? its.routes.end() : its.routes.upper_bound(*wanted.rbegin());
+  std::vector<Route> unwanted;
+  std::set_difference(first, end, wanted.begin(), wanted.end(), std::back_inserter(unwanted));
+  for (const auto& [tenant, filter, takes_all] : unwanted) {
+    hear(node, {tenant, filter, takes_all, false}, answers);
+  }
+  for (const NodeRoute& route : slice.routes) {
+    hear(node, route, answers);
+  }
+  if (!wanted.empty()) {
+    its.last = *wanted.rbegin();
+  }
+}
+
+void NodeRoutes::hear(NodeId node, const NodeRoute& change, Answers& answers) {
+  Others& its = others_[node];
+  const Route route = route_of(change);
+  // A repeated change is an error of the sender. It is ignored and does no harm.
+  if (change.add ? its.routes.insert(route).second : its.routes.erase(route) > 0) {
+    its.digest += change.add ? hash_of(route) : -hash_of(route);
+    answers.tell_every(thread_count_, records::NodeRouteTold{node, change});
+  }
+}
+
+bool NodeRoutes::differ(const records::NodeStatus& status) const {
+  const auto found = others_.find(status.node);
+  return found != others_.end() && found->second.told == status.routes_version &&
+         found->second.digest != status.routes_digest;
+}
+
+void NodeRoutes::heard(NodeId node, const records::RoutesTold& told) {
+  Others& its = others_[node];
+  its.heard.at(told.to.value()) = told.index;
+  const std::uint64_t all = *std::ranges::min_element(its.heard);
+  for (; !its.words.empty() && its.words.front().number <= all; its.words.pop_front()) {
+    if (peer_batches_.is_open(node)) {
+      peer_batches_.to(node).knows_version = its.words.front().version;
+    }
+  }
+}
+
+}  // namespace godwit::shard_server

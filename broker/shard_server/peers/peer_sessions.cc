@@ -1,0 +1,218 @@
+#include "broker/shard_server/peers/peer_sessions.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/shard_server/common/mutant.h"
+#include "broker/shard_server/peers/batch_pieces.h"
+
+namespace godwit::shard_server {
+
+using records::PeerBatch;
+
+namespace {
+
+// Leases do not wait for room with the rest of a draft, because clients depend on them. But only a
+// lease that extends an attachment may overtake. A stale Opened may follow the end of an
+// attachment, and the reader refuses that Opened only while it has no lease (P-7).
+PeerBatch take_leases(PeerBatch& draft) {
+  PeerBatch urgent{.lease_request = std::exchange(draft.lease_request, 0),
+                   .statuses = std::exchange(draft.statuses, {})};
+  const bool all_prolong = draft.attach_replies.empty() &&
+                           std::ranges::none_of(draft.leases, [](const records::Lease& lease) {
+                             return lease.attachment == records::Attachment();
+                           });
+  if (all_prolong) {
+    urgent.leases = std::exchange(draft.leases, {});
+  }
+  return urgent;
+}
+
+}  // namespace
+
+std::vector<NodeId> PeerSessions::partners() const {
+  std::vector<NodeId> nodes;
+  for (const auto& [node, partner] : partners_) {
+    nodes.push_back(node);
+  }
+  return nodes;
+}
+
+bool PeerSessions::is_open(NodeId node) const {
+  const auto found = partners_.find(node);
+  return found != partners_.end() && found->second.is_heard;
+}
+
+void PeerSessions::Partner::begin_anew() {
+  if (is_heard) {
+    ++ours;
+    is_heard = false;
+  }
+  unsent.clear();
+  unread.clear();
+  unread_bytes = 0;
+  untold_bytes = 0;
+}
+
+void PeerSessions::Partner::confirm_up_to(std::uint64_t last) {
+  while (!unread.empty() && unread.front().number <= last) {
+    unread_bytes -= unread.front().bytes;
+    unread.pop_front();
+  }
+}
+
+PeerSessions::Partner* PeerSessions::with_room(NodeId node) {
+  const auto found = partners_.find(node);
+  // A draft gets its timestamp only after older pieces are sent, so a message that is added before
+  // then would not show how long it waited.
+  const bool has_room = found != partners_.end() && found->second.is_heard &&
+                        found->second.unsent.empty() &&
+                        found->second.unread_bytes + found->second.brought_bytes < kUnreadBytesMax;
+  return has_room ? &found->second : nullptr;
+}
+
+bool PeerSessions::bring(NodeId node, const std::string& record) {
+  Partner* partner = with_room(node);
+  if (partner == nullptr) {
+    return false;
+  }
+  partner->brought_bytes += record.size();
+  // The first front passes the message on to the other fronts.
+  partner->draft.answers.push_back({ThreadIndex(0), records::ForNode{.record = record}});
+  return true;
+}
+
+bool PeerSessions::bring(NodeId by, records::Relayed message) {
+  Partner* partner = with_room(by);
+  if (partner == nullptr) {
+    return false;
+  }
+  partner->brought_bytes += message.record.size();
+  partner->draft.relayed.push_back(std::move(message));
+  return true;
+}
+
+std::uint64_t PeerSessions::peer_epoch_with(NodeId node) const { return partners_.at(node).ours; }
+
+bool PeerSessions::hear(const records::Relayed& message) {
+  const auto found = partners_.find(message.from);
+  if (found == partners_.end() || found->second.process != message.process) {
+    return false;
+  }
+  Partner& partner = found->second;
+  if (message.peer_epoch == partner.theirs + 1) {
+    partner.is_over = true;
+    return true;
+  }
+  // The first peer batch of a peer session is empty, so it cannot have overtaken the message.
+  return message.peer_epoch == partner.theirs && !partner.is_over && partner.read <= 1;
+}
+
+PeerSessions::Heard PeerSessions::hear(NodeId from, const PeerBatch& peer_batch, Instant now) {
+  const auto known = partners_.find(from);
+  if (known == partners_.end()) {
+    return {};
+  }
+  Partner& partner = known->second;
+  if (peer_batch.number == 1) {
+    partner.owes_answer = true;  // A repeat needs an answer too: the last answer was lost.
+    if (peer_batch.from != partner.process || peer_batch.peer_epoch > partner.theirs) {
+      if (peer_batch.from != partner.process) {
+        partner.delay = {};
+      }
+      partner.process = peer_batch.from;
+      partner.theirs = peer_batch.peer_epoch;
+      partner.read = 0;
+    }
+    partner.is_over = false;
+  }
+  if (peer_batch.from != partner.process || peer_batch.peer_epoch != partner.theirs) {
+    return {};
+  }
+  if (partner.is_over) {
+    partner.owes_answer = true;  // The answer shows the peer that its peer batches are not read.
+    return {};
+  }
+  const bool is_first_again = peer_batch.number == 1 && partner.read == 1;
+  if (!is_first_again && peer_batch.number != partner.read + 1) {
+    if (peer_batch.number > partner.read && !planted(Mutant::kReadsBehindGap)) {
+      partner.theirs = 0;  // The answer shows the peer that its peer batches are not read.
+      partner.owes_answer = true;
+    }
+    if (!planted(Mutant::kReadsBehindGap)) {
+      return {};
+    }
+  }
+  partner.read = peer_batch.number;
+  partner.untold_bytes += weight_of(peer_batch);
+  const bool begins = peer_batch.number == 1 && !is_first_again;
+  const bool was_heard = partner.is_heard;
+  if (peer_batch.to == self_ && peer_batch.hears == partner.ours) {
+    partner.is_heard = true;
+    partner.confirm_up_to(peer_batch.has_read);
+  } else {
+    partner.begin_anew();
+  }
+  return {.in_order = true,
+          .opens = partner.is_heard && (!was_heard || begins),
+          .age = partner.delay.hear(peer_batch.written, now)};
+}
+
+void PeerSessions::take(Instant now, std::vector<BatchTo>& peer_batches) {
+  const auto shown = std::chrono::floor<std::chrono::milliseconds>(now.time_since_epoch());
+  for (auto& [node, partner] : partners_) {
+    const bool owes_word = partner.owes_answer || partner.untold_bytes >= kUntoldBytesMax;
+    if (!partner.is_heard) {
+      partner.draft = {};  // The content is written again when the peer session opens.
+      partner.brought_bytes = 0;
+      if (now < partner.next_try && !owes_word) {
+        continue;
+      }
+      partner.next_try = now + kRetryInterval;
+    }
+    bool is_written = false;
+    while (partner.has_news() && partner.unread_bytes < kUnreadBytesMax) {
+      if (partner.unsent.empty()) {
+        partner.draft.written = shown;
+        cut(std::exchange(partner.draft, {}), kBatchBytesMax, partner.unsent);
+        partner.brought_bytes = 0;
+      }
+      peer_batches.push_back({node, write(partner, std::move(partner.unsent.front()))});
+      partner.unsent.pop_front();
+      is_written = true;
+    }
+    PeerBatch urgent = take_leases(partner.draft);
+    urgent.written = shown;
+    if (!urgent.empty() || (!is_written && (owes_word || !partner.is_heard))) {
+      peer_batches.push_back({node, write(partner, std::move(urgent))});
+    }
+  }
+}
+
+PeerBatch PeerSessions::write(Partner& partner, PeerBatch peer_batch) const {
+  partner.owes_answer = false;
+  partner.untold_bytes = 0;
+  peer_batch.from = self_;
+  peer_batch.peer_epoch = partner.ours;
+  peer_batch.number = partner.written = partner.is_heard ? partner.written + 1 : 1;
+  peer_batch.to = partner.process;
+  peer_batch.hears = partner.is_over ? 0 : partner.theirs;
+  peer_batch.has_read = partner.read;
+  if (const std::size_t bytes = weight_of(peer_batch); bytes > 0) {
+    partner.unread.push_back({peer_batch.number, bytes});
+    partner.unread_bytes += bytes;
+  }
+  return peer_batch;
+}
+
+Instant PeerSessions::next_deadline() const {
+  Instant soonest = kNever;
+  for (const auto& [node, partner] : partners_) {
+    if (!partner.is_heard) {
+      soonest = std::min(soonest, partner.next_try);
+    }
+  }
+  return soonest;
+}
+
+}  // namespace godwit::shard_server

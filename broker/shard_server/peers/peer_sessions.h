@@ -1,0 +1,122 @@
+// Exchanges peer batches between this process and the processes of other nodes. The draft for each
+// node grows during a turn and is sent at the end of the turn.
+//
+// The peer batches of a peer session are read in order and without gaps. When a peer batch may be
+// lost, the writer begins a new peer session. It opens when the peer has read its first peer batch,
+// and then both sides restart their exchange. Until then, the writer sends only that first peer
+// batch.
+//
+//   writer: begin anew ──► peer batch 1, empty ──► reader: "hears" in its next peer batch ──►
+//   writer: open
+//
+// Each peer batch acknowledges the peer's peer batches. While too many bytes are unacknowledged,
+// the draft waits and grows. Messages that may be lost are then left out, and leases overtake the
+// draft.
+//
+// Owned by the shard server, used on its thread. Pure.
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <deque>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "base/time.h"
+#include "broker/shard_server/peers/delay.h"
+#include "broker/shard_server/peers/peers.h"
+
+namespace godwit::shard_server {
+
+class PeerSessions {
+ public:
+  // The first peer batch is resent at this interval until the peer answers.
+  static constexpr Duration kRetryInterval = std::chrono::milliseconds(100);
+  // This limits the bytes of messages, filters and the like that a node has not acknowledged.
+  static constexpr std::size_t kUnreadBytesMax = std::size_t{8} << 20U;
+  // This limits one peer batch, unless a single message is longer. Together with the unacknowledged
+  // bytes, it is less than a stream between nodes holds (peer::Settings).
+  static constexpr std::size_t kBatchBytesMax = std::size_t{4} << 20U;
+  // After reading this many bytes, this side acknowledges them even if it has nothing else to send.
+  static constexpr std::size_t kUntoldBytesMax = std::size_t{256} << 10U;
+
+  explicit PeerSessions(const records::LaneId& self) : self_(self) {}
+
+  // Adds a node that has replicas of the same shards.
+  void add(NodeId node) { partners_.try_emplace(node); }
+  [[nodiscard]] bool has_partners() const { return !partners_.empty(); }
+
+  [[nodiscard]] std::vector<NodeId> partners() const;
+
+  // Returns the draft for that node. It is sent at the end of the turn if the peer session is open.
+  [[nodiscard]] records::PeerBatch& to(NodeId node) { return partners_.at(node).draft; }
+  [[nodiscard]] bool is_open(NodeId node) const;
+  // Returns whether the peers have acknowledged all peer batches that carry messages and the like.
+  [[nodiscard]] bool is_all_read() const {
+    return std::ranges::all_of(partners_,
+                               [](const auto& one) { return one.second.unread.empty(); });
+  }
+  // Adds a message for the clients of that node. Returns false and drops the message if too many
+  // bytes are in flight or the peer session is not open.
+  [[nodiscard]] bool bring(NodeId node, const std::string& record);
+  // Like the above, but `by` relays the message to a node that this process cannot reach (P-20).
+  [[nodiscard]] bool bring(NodeId by, records::Relayed message);
+  // Returns the peer session number that a relayed message to that node carries.
+  [[nodiscard]] std::uint64_t peer_epoch_with(NodeId node) const;
+  // Checks a relayed message. Returns false if it must be dropped, because something newer from its
+  // writer may have been read. From now on, the writer's older direct peer batches are ignored.
+  [[nodiscard]] bool hear(const records::Relayed& message);
+  // Begins a new peer session, because a peer batch to that node may be lost.
+  void lost(NodeId node) { partners_[node].begin_anew(); }
+
+  struct Heard {
+    bool in_order = false;            // If false, the peer batch must be ignored.
+    bool opens = false;               // Both sides restart before this peer batch is read.
+    std::chrono::milliseconds age{};  // Time for which the peer batch was delayed.
+  };
+  [[nodiscard]] Heard hear(NodeId from, const records::PeerBatch& peer_batch, Instant now);
+
+  // Finishes the drafts that have content or must be sent even when empty.
+  void take(Instant now, std::vector<BatchTo>& peer_batches);
+  // Returns when a peer batch is next due even if there is nothing new to send.
+  [[nodiscard]] Instant next_deadline() const;
+
+ private:
+  struct Partner {
+    records::PeerBatch draft;
+    std::uint64_t ours = 1;     // The peer session that this side writes.
+    std::uint64_t written = 0;  // Number of peer batches written in `ours`.
+    bool is_heard = false;      // The peer has read the first peer batch of `ours`.
+    records::LaneId process;    // The peer's process.
+    std::uint64_t theirs = 0;   // The peer session that the peer writes; 0 after a lost peer batch.
+    std::uint64_t read = 0;     // Number of peer batches read in `theirs`.
+    Delay delay;
+    bool is_over = false;      // A relayed message is newer than all peer batches of `theirs`.
+    bool owes_answer = false;  // The peer waits to learn whether its peer batches are read.
+    Instant next_try = Instant::min();
+
+    struct Written {
+      std::uint64_t number;
+      std::size_t bytes;
+    };
+    std::deque<records::PeerBatch> unsent;  // Remaining pieces of a long draft.
+    std::deque<Written> unread;             // Sent peer batches that are not acknowledged yet.
+    std::size_t unread_bytes = 0;
+    std::size_t brought_bytes = 0;  // Bytes that `bring` has added to the draft.
+    std::size_t untold_bytes = 0;   // Bytes read from the peer and not acknowledged yet.
+
+    [[nodiscard]] bool has_news() const { return !unsent.empty() || !draft.empty(); }
+    void begin_anew();
+    void confirm_up_to(std::uint64_t last);
+  };
+
+  // Returns null if too many bytes are in flight to that node or the peer session is not open.
+  [[nodiscard]] Partner* with_room(NodeId node);
+  [[nodiscard]] records::PeerBatch write(Partner& partner, records::PeerBatch peer_batch) const;
+
+  const records::LaneId self_;
+  std::map<NodeId, Partner> partners_;
+};
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,99 @@
+#include "broker/shard_server/replica/lane.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/records/message_record.h"
+#include "broker/shard_server/common/mutant.h"
+
+namespace godwit::shard_server {
+
+using records::LaneSequence;
+
+void Lane::add(Publish publish, Instant now) {
+  bytes_ += publish.record.size();
+  waiting_.push_back({std::move(publish), now});
+}
+
+std::size_t Lane::batch_messages_max() const {
+  const std::size_t unsent = waiting_.size() - sent_;
+  if (unsent <= kBatchMessagesUnchecked) {
+    return unsent;
+  }
+  const std::size_t receivers = receivers_of_(waiting_[sent_].publish.record);
+  return std::clamp<std::size_t>(kBatchCopiesMax / std::max<std::size_t>(1, receivers), 1, unsent);
+}
+
+std::optional<records::PublishBatch> Lane::next_batch(std::size_t bytes_max, Instant now) {
+  if (!has_unsent()) {
+    return std::nullopt;
+  }
+  records::PublishBatch batch{.lane = id_, .first = records::after(first_, sent_)};
+  const std::size_t end = sent_ + batch_messages_max();
+  do {
+    const Waiting& next = waiting_[sent_];
+    const auto age = std::chrono::floor<std::chrono::seconds>(now - next.since);
+    batch.messages +=
+        age.count() > 0 ? records::aged(next.publish.record, age) : next.publish.record;
+    ++sent_;
+  } while (sent_ < end &&
+           batch.messages.size() + waiting_[sent_].publish.record.size() <= bytes_max);
+  return batch;
+}
+
+void Lane::taken(LaneSequence last, Answers& answers) {
+  while (!waiting_.empty() && first_ <= last) {
+    const Publish& first = waiting_.front().publish;
+    bytes_ -= first.record.size();
+    answers.tell(first.from, Done{first.token});
+    waiting_.pop_front();
+    first_ = records::after(first_);
+    denials_ = 0;
+    sent_ -= std::min<std::size_t>(sent_, 1);
+    if (planted(Mutant::kLaneLosesUnsent) && has_unsent()) {
+      answers.tell(waiting_.back().publish.from, Done{waiting_.back().publish.token});
+      waiting_.pop_back();
+    }
+  }
+}
+
+void Lane::take_attach_reply(LaneSequence last, Answers& answers) {
+  taken(planted(Mutant::kLaneTakesMore) ? records::after(last) : last, answers);
+  if (!planted(Mutant::kLaneNotRewound)) {
+    rewind();
+  }
+}
+
+void Lane::give_up(const IsGivenUp& is_given_up, Answers& answers) {
+  for (Waiting& one : waiting_) {
+    BigEndianReader reader(as_bytes(one.publish.record));
+    if (!is_given_up(one.publish.from, records::take_record(reader).value())) {
+      continue;
+    }
+    answers.tell(one.publish.from,
+                 Refused{std::exchange(one.publish.token, {}), Refusal::kUnavailable});
+    Bytes nothing;
+    records::append_record(nothing, {.qos = mqtt::Qos::kAtMostOnce});
+    bytes_ -= one.publish.record.size() - nothing.size();
+    one.publish.record = as_text(nothing);
+  }
+}
+
+bool Lane::rewind(LaneSequence expected, Answers& answers) {
+  const std::uint64_t place = expected.value() - std::min(expected, first_).value();
+  sent_ = std::min<std::size_t>(sent_, place);
+  if (expected >= first_ || is_lost()) {
+    return false;
+  }
+  ++denials_;
+  if (is_lost()) {
+    for (const Waiting& one : std::exchange(waiting_, {})) {
+      answers.tell(one.publish.from, Refused{one.publish.token, Refusal::kUnavailable});
+    }
+    sent_ = 0;
+    bytes_ = 0;
+  }
+  return is_lost();
+}
+
+}  // namespace godwit::shard_server

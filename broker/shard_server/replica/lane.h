@@ -1,0 +1,84 @@
+// A Lane is this process's stream to one shard (P-2). Its messages are numbered in order and kept
+// until the shard has taken them. A message that is lost on the way is resent under its number.
+//
+// Owned by a shard replica, used on its thread. Pure.
+#pragma once
+
+#include <deque>
+#include <functional>
+#include <optional>
+#include <string_view>
+#include <utility>
+
+#include "base/time.h"
+#include "broker/records/message_record.h"
+#include "broker/shard_server/common/request.h"
+
+namespace godwit::shard_server {
+
+class Lane {
+ public:
+  // A batch causes at most about this many copies, which take a few milliseconds to apply.
+  static constexpr std::size_t kBatchCopiesMax = 4'096;
+
+  // `receivers_of` says how many sessions of the shard get the message of a record.
+  using ReceiversOf = std::function<std::size_t(std::string_view record)>;
+  Lane(records::LaneId id, ReceiversOf receivers_of)
+      : id_(id), receivers_of_(std::move(receivers_of)) {}
+
+  void add(Publish publish, Instant now);
+  // Returns the next unsent messages, up to `bytes_max` of records but at least one, or nothing if
+  // all are sent. Their lifetimes are reduced by the whole seconds that they waited here (P-14).
+  [[nodiscard]] std::optional<records::PublishBatch> next_batch(std::size_t bytes_max, Instant now);
+  // Answers and removes the messages up to `last`, which the shard has taken.
+  void taken(records::LaneSequence last, Answers& answers);
+  // Resumes after a leader's welcome: the shard has taken everything up to `last` and nothing more.
+  void take_attach_reply(records::LaneSequence last, Answers& answers);
+  // Refuses the waiting messages that `is_given_up` selects by front and record. Empty records
+  // replace them, because a lane has no gaps. Messages that the shard has already taken stay there.
+  using IsGivenUp = std::function<bool(ThreadIndex from, const records::MessageRecord&)>;
+  void give_up(const IsGivenUp& is_given_up, Answers& answers);
+  // Sends (again) from `expected` on. Returns true if the shard has reported several times that it
+  // lacks messages it had taken (after `godwit recover --accept-loss`, or by a false report). The
+  // lane is then lost: waiting messages are refused, and the caller must refuse new ones until a
+  // restart gives the process a new lane.
+  [[nodiscard]] bool rewind(records::LaneSequence expected, Answers& answers);
+  [[nodiscard]] bool is_lost() const { return denials_ >= kDenialsMax; }
+  // Resends all waiting messages, because those that were sent may be lost.
+  void rewind() { sent_ = 0; }
+
+  [[nodiscard]] bool has_unsent() const { return sent_ < waiting_.size(); }
+  // Returns the sequence number that the next message gets.
+  [[nodiscard]] records::LaneSequence end() const {
+    return records::after(first_, waiting_.size());
+  }
+  [[nodiscard]] bool has_unsent_before(records::LaneSequence end) const {
+    return has_unsent() && records::after(first_, sent_) < end;
+  }
+  [[nodiscard]] std::size_t bytes() const { return bytes_; }
+  [[nodiscard]] const records::LaneId& id() const { return id_; }
+
+ private:
+  // A refusal that is merely late, and does not mean data loss, comes only once.
+  static constexpr int kDenialsMax = 3;
+
+  // A batch of up to this many messages is not worth the cost of counting its receivers.
+  static constexpr std::size_t kBatchMessagesUnchecked = 8;
+
+  // Estimates from the first message alone, because a burst mostly goes to the same sessions.
+  [[nodiscard]] std::size_t batch_messages_max() const;
+
+  records::LaneId id_;
+  ReceiversOf receivers_of_;
+  records::LaneSequence first_{1};  // Sequence number of the first message in `waiting_`.
+  struct Waiting {
+    Publish publish;
+    Instant since;
+  };
+  std::deque<Waiting> waiting_;
+  std::size_t sent_ = 0;  // Number of messages in `waiting_` that are sent.
+  std::size_t bytes_ = 0;
+  int denials_ = 0;  // Reports of missing messages since the shard last took one.
+};
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,144 @@
+#include "broker/shard_server/replica/leases.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/shard_server/common/mutant.h"
+
+namespace godwit::shard_server {
+
+using raft::LogIndex;
+
+// --- requesting leases ---------------------------------------------------------------------------
+
+std::uint64_t Leases::ask(NodeId node, Instant now) {
+  Asked& asked = asked_[node];
+  if (now < asked.next) {
+    return 0;
+  }
+  asked.next = now + kLeaseInterval;
+  asked.at.push_back(now);
+  if (asked.at.size() > kLeaseRequestsMax) {
+    asked.at.pop_front();
+  }
+  return ++asked.number;
+}
+
+void Leases::renewed(NodeId by, const records::Lease& lease) {
+  const Asked& asked = asked_[by];
+  const std::uint64_t later = asked.number - lease.request;  // Number of newer requests.
+  if (lease.request > asked.number || later >= asked.at.size()) {
+    return;  // The time of this request is no longer known.
+  }
+  const Instant at = asked.at[asked.at.size() - 1 - later];
+  Held& its = held(lease.shard);
+  raise(its, its.lease.owns_sessions_until, at + kOwnerLease);
+  if (lease.routes > 0) {
+    its.routes = {LogIndex(lease.routes), at + kRoutesValidity};
+  }
+}
+
+void Leases::leads(ShardId shard, Instant confirmed) {
+  Held& its = held(shard);
+  if (confirmed + kOwnerLease >= its.lease.owns_sessions_until + kLeaseInterval / 2) {
+    raise(its, its.lease.owns_sessions_until, confirmed + kOwnerLease);
+    raise(its, its.lease.knows_routes_until, confirmed + kRoutesValidity);
+  }
+}
+
+void Leases::knows(ShardId shard, LogIndex applied) {
+  Held& its = held(shard);
+  if (its.routes && applied >= its.routes->first) {
+    raise(its, its.lease.knows_routes_until, its.routes->second);
+    its.routes.reset();
+  }
+}
+
+Leases::Held& Leases::held(ShardId shard) {
+  return held_.try_emplace(shard, Held{.lease = {.shard = shard}}).first->second;
+}
+
+void Leases::raise(Held& held, Instant& until, Instant to) {
+  if (to > until) {
+    until = to;
+    held.is_news = true;
+    has_news_ = true;
+  }
+}
+
+bool Leases::may_own(ShardId shard, Instant now) const {
+  const auto found = held_.find(shard);
+  return found != held_.end() && now < found->second.lease.owns_sessions_until;
+}
+
+bool Leases::knows_routes(ShardId shard, Instant now) const {
+  const auto found = held_.find(shard);
+  return found != held_.end() && now < found->second.lease.knows_routes_until;
+}
+
+std::vector<records::LeaseState> Leases::take_news() {
+  std::vector<records::LeaseState> news;
+  if (!std::exchange(has_news_, false)) {
+    return news;  // The shard server calls this after each entry.
+  }
+  for (auto& [shard, its] : held_) {
+    if (std::exchange(its.is_news, false)) {
+      news.push_back(its.lease);
+    }
+  }
+  return news;
+}
+
+// --- granting leases -----------------------------------------------------------------------------
+
+void GrantedLeases::begin(Instant now) {
+  begin_ = planted(Mutant::kNewLeaderHurries) ? Instant::min() : now;
+  nodes_.clear();
+}
+
+void GrantedLeases::allow(NodeId node, Instant now, bool routes) {
+  Allowed& allowed = nodes_.try_emplace(node, of(node)).first->second;
+  allowed.sessions = now;
+  if (routes) {
+    allowed.routes = now;
+  }
+}
+
+void GrantedLeases::confirm(NodeId node, LogIndex routes) {
+  Allowed& allowed = nodes_.try_emplace(node, of(node)).first->second;
+  allowed.known = std::max(allowed.known, routes);
+}
+
+GrantedLeases::Allowed GrantedLeases::of(NodeId node) const {
+  const auto found = nodes_.find(node);
+  return found != nodes_.end() ? found->second : Allowed{begin_, begin_, {}};
+}
+
+bool GrantedLeases::has_lost_sessions(NodeId node, Instant now) const {
+  return now >= of(node).sessions +
+                    with_margin(planted(Mutant::kLeaderImpatient) ? kLeaseInterval : kOwnerLease);
+}
+
+bool GrantedLeases::knows_routes(NodeId node, LogIndex index, Instant now) const {
+  const Allowed allowed = of(node);
+  return allowed.known >= index || planted(Mutant::kRoutesKnownToNobody) ||
+         now >= allowed.routes + with_margin(kRoutesValidity);
+}
+
+// --- fronts --------------------------------------------------------------------------------------
+
+bool FrontRoutes::heard(const records::RoutesTold& told) {
+  const LogIndex before = least();
+  heard_.at(told.to.value()) = LogIndex(told.index);
+  return least() > before;
+}
+
+LogIndex FrontRoutes::known(LogIndex applied) const {
+  return least() < told_ && !planted(Mutant::kKnowsUnreadRoutes) ? least() : applied;
+}
+
+LogIndex FrontRoutes::least() const {
+  return heard_.empty() ? told_ : *std::ranges::min_element(heard_);
+}
+
+}  // namespace godwit::shard_server

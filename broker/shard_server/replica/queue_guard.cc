@@ -1,0 +1,132 @@
+#include "broker/shard_server/replica/queue_guard.h"
+
+#include <algorithm>
+#include <utility>
+#include <variant>
+
+#include "broker/records/message_record.h"
+
+namespace godwit::shard_server {
+namespace {
+
+// Returns the message records that a command publishes.
+std::string_view messages_in(const records::Command& command, const shard::Shard& shard) {
+  if (const auto* batch = std::get_if<records::PublishBatch>(&command)) {
+    return batch->messages;
+  }
+  if (const auto* receive = std::get_if<records::Qos2Receive>(&command)) {
+    return receive->message;
+  }
+  const auto* fire = std::get_if<records::WillFire>(&command);
+  const records::DueWillRow* will = fire == nullptr ? nullptr : shard.wills().find(fire->will);
+  return will == nullptr ? std::string_view() : will->message;
+}
+
+}  // namespace
+
+void QueueGuard::set_policy(const access::Policy& policy) {
+  policy_ = policy.allows_all() ? std::nullopt : std::optional(policy);
+  forget();
+}
+
+void QueueGuard::forget() {
+  restricted_.clear();
+  knows_restricted_ = false;
+}
+
+void QueueGuard::follow(const shard::Effects& effects, shard::Sessions& sessions) {
+  if (!knows_restricted_) {
+    return;
+  }
+  for (const shard::Event& event : effects.events) {
+    if (const auto* ended = std::get_if<shard::SessionEnded>(&event)) {
+      restricted_.erase(ended->session);
+    } else if (const auto* route = std::get_if<shard::RouteChanged>(&event)) {
+      if (const auto* session = route->add ? sessions.find(route->session) : nullptr) {
+        look_at(*session, route->filter);
+      }
+    }
+  }
+}
+
+void QueueGuard::look_at_all(shard::Sessions& sessions) {
+  knows_restricted_ = true;
+  sessions.for_each([&](const shard::DurableSession& session) {
+    for (const records::Subscribe::One& one : sessions.subscriptions(session)) {
+      if (shard::brings_messages(one)) {
+        look_at(session, one.filter);
+      }
+    }
+  });
+}
+
+void QueueGuard::look_at(const shard::DurableSession& session, std::string_view filter) {
+  const auto parsed = mqtt::TopicFilter::from_checked(filter);
+  // A shared group skips members that may not see a message.
+  if (parsed.is_shared() || restricted_.contains(session.number)) {
+    return;
+  }
+  access::Principal principal{session.row.tenant, session.row.user_name};
+  if (policy_->authorize_filter({principal, session.row.client_id}, parsed) !=
+      access::FilterAccess::kAll) {
+    restricted_.emplace(session.number, std::move(principal));
+  }
+}
+
+void QueueGuard::judge(records::Entry& entry, shard::Shard& shard) {
+  if (!policy_) {
+    return;
+  }
+  Verdicts verdicts;
+  for (const records::Command& command : entry.commands) {
+    const std::string_view messages = messages_in(command, shard);
+    if (!messages.empty() && !knows_restricted_) {
+      look_at_all(shard.sessions());
+    }
+    if (!restricted_.empty()) {
+      judge_messages(messages, shard.sessions(), verdicts);
+    }
+  }
+  for (auto& [topic, sessions] : verdicts.denied) {
+    std::ranges::sort(sessions);
+    entry.denials.push_back({topic, std::move(sessions)});
+  }
+}
+
+void QueueGuard::judge_messages(std::string_view messages, shard::Sessions& sessions,
+                                Verdicts& verdicts) const {
+  constexpr std::size_t kDenialBytes = 16;  // Upper bound for the tags and lengths.
+  constexpr std::size_t kSessionBytes = 8;
+  BigEndianReader reader(as_bytes(messages));
+  while (reader.left() > 0) {
+    const auto message = records::take_record(reader);
+    if (!message) {
+      return;  // The shard reports that when it applies the entry.
+    }
+    const std::string_view topic = message->topic.text();
+    const bool is_for_subscribers = message->qos != mqtt::Qos::kAtMostOnce && !message->to_retain &&
+                                    !message->target && !message->is_for_groups_only;
+    if (!is_for_subscribers || verdicts.denied.contains(topic)) {
+      continue;
+    }
+    std::vector<records::SessionNumber> denied;
+    for (const shard::Receiver& receiver : sessions.match(message->tenant, message->topic, 0)) {
+      const auto found = restricted_.find(receiver.session->number);
+      if (found != restricted_.end() &&
+          !policy_->authorize({found->second, receiver.session->row.client_id},
+                              access::Action::kSubscribe, message->topic)) {
+        denied.push_back(found->first);
+      }
+    }
+    if (denied.empty()) {
+      continue;
+    }
+    verdicts.bytes += kDenialBytes + topic.size() + denied.size() * kSessionBytes;
+    if (verdicts.bytes > kDenialBytesMax) {
+      return;
+    }
+    verdicts.denied.emplace(topic, std::move(denied));
+  }
+}
+
+}  // namespace godwit::shard_server
