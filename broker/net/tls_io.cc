@@ -10,7 +10,7 @@ namespace {
 
 TlsIo& io_of(BIO* bio) { return *static_cast<TlsIo*>(BIO_get_data(bio)); }
 
-int read(BIO* bio, char* to, std::size_t wanted, std::size_t* count) {
+int read_bio(BIO* bio, char* to, std::size_t wanted, std::size_t* count) {
   std::span<std::byte>& source = io_of(bio).source;
   BIO_clear_retry_flags(bio);
   if (source.empty()) {
@@ -23,7 +23,7 @@ int read(BIO* bio, char* to, std::size_t wanted, std::size_t* count) {
   return 1;
 }
 
-int write(BIO* bio, const char* from, std::size_t size, std::size_t* count) {
+int write_bio(BIO* bio, const char* from, std::size_t size, std::size_t* count) {
   Bytes* sink = io_of(bio).sink;
   CHECK(sink != nullptr);
   append(*sink, {reinterpret_cast<const std::byte*>(from), size});
@@ -45,8 +45,8 @@ int create(BIO* bio) {
 BIO_METHOD* make_tls_io_method() {
   BIO_METHOD* method = BIO_meth_new(BIO_TYPE_SOURCE_SINK, "span");
   CHECK(method != nullptr);
-  BIO_meth_set_read_ex(method, read);
-  BIO_meth_set_write_ex(method, write);
+  BIO_meth_set_read_ex(method, read_bio);
+  BIO_meth_set_write_ex(method, write_bio);
   BIO_meth_set_ctrl(method, control);
   BIO_meth_set_create(method, create);
   return method;
