@@ -111,7 +111,7 @@ PURE_EXCEPTIONS = {
 }
 
 # Headers that belong to exactly one file.
-ONE_FILE = {"sys/epoll.h": "broker/net/poller.cc"}
+ONE_FILE = {"sys/epoll.h": "broker/net/sockets/poller.cc"}
 
 INCLUDE = re.compile(r'^[ \t]*#[ \t]*include[ \t]*(?:<([^>\n]+)>|"([^"\n]+)")', re.MULTILINE)
 # Comments, literals; the alternatives before them keep a quote in a comment from opening a string.

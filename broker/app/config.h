@@ -10,8 +10,8 @@
 
 #include "base/telemetry/log.h"
 #include "base/time.h"
-#include "broker/net/placement.h"
-#include "broker/net/tls_settings.h"
+#include "broker/net/accept/placement.h"
+#include "broker/net/layers/tls/tls_settings.h"
 #include "broker/routing/retained/retained_store.h"
 #include "broker/session/limits.h"
 

@@ -11,7 +11,7 @@
 #include "broker/access/crypto/kernel_random.h"
 #include "broker/access/rules/policy.h"
 #include "broker/front/front.h"
-#include "broker/net/io_thread.h"
+#include "broker/net/io/io_thread.h"
 
 namespace godwit::app {
 

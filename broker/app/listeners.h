@@ -16,7 +16,7 @@
 #include "broker/app/listener_kind.h"
 #include "broker/app/setting.h"
 #include "broker/app/tls_load.h"
-#include "broker/net/listener.h"
+#include "broker/net/accept/listener.h"
 
 namespace godwit::app {
 

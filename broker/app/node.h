@@ -28,10 +28,10 @@
 #include "broker/app/service_manager.h"
 #include "broker/app/stop_request.h"
 #include "broker/app/sys_topics.h"
+#include "broker/net/accept/distributor.h"
+#include "broker/net/accept/service_thread.h"
 #include "broker/net/authentication_pool.h"
-#include "broker/net/distributor.h"
 #include "broker/net/http_server.h"
-#include "broker/net/service_thread.h"
 
 namespace godwit::app {
 

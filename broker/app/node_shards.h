@@ -29,7 +29,7 @@
 #include "broker/app/node_store.h"
 #include "broker/front/front.h"
 #include "broker/front/shards/shard_port.h"
-#include "broker/net/io_mail.h"
+#include "broker/net/io/io_mail.h"
 #include "broker/shard_server/shard_turn.h"
 
 namespace godwit::app {

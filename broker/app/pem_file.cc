@@ -5,7 +5,7 @@
 
 #include "broker/app/file.h"
 #include "broker/app/text_decode.h"
-#include "broker/net/tls_file.h"
+#include "broker/net/layers/tls/tls_file.h"
 
 namespace godwit::app {
 namespace {

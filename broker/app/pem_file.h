@@ -4,7 +4,7 @@
 #include <string>
 
 #include "base/result.h"
-#include "broker/net/tls_settings.h"
+#include "broker/net/layers/tls/tls_settings.h"
 
 namespace godwit::app {
 

@@ -18,7 +18,7 @@
 #include "broker/app/exit_code.h"
 #include "broker/app/pub_sub.h"
 #include "broker/client/client.h"
-#include "broker/net/client_connection.h"
+#include "broker/net/client/client_connection.h"
 
 namespace godwit::app {
 

@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "broker/app/pem_file.h"
-#include "broker/net/client_layers.h"
-#include "broker/net/client_socket.h"
+#include "broker/net/client/client_layers.h"
+#include "broker/net/client/client_socket.h"
 
 namespace godwit::app {
 namespace {

@@ -6,7 +6,7 @@
 #include "base/random.h"
 #include "base/result.h"
 #include "broker/app/pub_sub.h"
-#include "broker/net/stream.h"
+#include "broker/net/layers/stream.h"
 
 namespace godwit::app {
 

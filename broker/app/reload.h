@@ -22,7 +22,7 @@
 #include "broker/app/loaded.h"
 #include "broker/app/log_sink.h"
 #include "broker/net/authentication_pool.h"
-#include "broker/net/io_mail.h"
+#include "broker/net/io/io_mail.h"
 
 namespace godwit::app {
 

@@ -10,7 +10,7 @@
 
 #include "broker/app/listener_kind.h"
 #include "broker/app/pem_file.h"
-#include "broker/net/tls_file.h"
+#include "broker/net/layers/tls/tls_file.h"
 
 namespace godwit::app {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "broker/app/config.h"
 #include "broker/app/setting.h"
-#include "broker/net/tls_context.h"
+#include "broker/net/layers/tls/tls_context.h"
 #include "cluster/peer/ports/settings.h"
 
 namespace godwit::app {

@@ -1,20 +1,32 @@
 add_room(net
-  SOURCES acceptor.cc acceptor.h address.cc authentication_pool.cc client_connection.cc
-          client_layers.cc client_socket.cc closer.cc distributor.cc flusher.cc handshakes.cc
-          http_message.cc http_server.cc io_thread.cc io_thread_logins.cc io_thread_mail.cc
-          listener.cc
-          openssl_pointers.h owned_socket.cc packet_borders.cc placement.cc poller.cc probe.cc
-          proxy_header.cc proxy_transform.cc reader.cc rest.cc server_layers.cc service_thread.cc
-          socket_table.cc stream.cc tls_anchor.cc tls_anchor.h tls_context.cc tls_file.cc
-          tls_identity.cc tls_identity.h tls_io.cc tls_io.h tls_pem.cc tls_pem.h tls_transform.cc
-          websocket.cc websocket_frame.cc websocket_handshake.cc
-  HEADERS address.h authentication_pool.h authentication_service.h client_connection.h
-          client_layers.h client_socket.h closer.h distributor.h flusher.h handshakes.h
-          http_message.h http_server.h io_mail.h io_thread.h listen_error.h listener.h
-          owned_socket.h pace.h packet_borders.h placement.h poll_timeout.h poller.h probe.h proxy_header.h
-          proxy_transform.h reader.h rest.h server_layers.h service_thread.h socket_table.h stream.h
-          tls_context.h tls_file.h tls_settings.h tls_transform.h transform.h websocket.h
-          websocket_frame.h websocket_handshake.h
+  SOURCES authentication_pool.cc http_server.cc probe.cc
+          accept/acceptor.cc accept/acceptor.h accept/address.cc accept/distributor.cc
+          accept/listener.cc accept/placement.cc accept/service_thread.cc
+          client/client_connection.cc client/client_layers.cc client/client_socket.cc
+          io/handshakes.cc io/io_thread.cc io/io_thread_logins.cc io/io_thread_mail.cc
+          layers/http_message.cc layers/proxy_header.cc layers/proxy_transform.cc
+          layers/server_layers.cc layers/stream.cc
+          layers/tls/openssl_pointers.h layers/tls/tls_anchor.cc layers/tls/tls_anchor.h
+          layers/tls/tls_context.cc layers/tls/tls_file.cc layers/tls/tls_identity.cc
+          layers/tls/tls_identity.h layers/tls/tls_io.cc layers/tls/tls_io.h layers/tls/tls_pem.cc
+          layers/tls/tls_pem.h layers/tls/tls_transform.cc
+          layers/websocket/packet_borders.cc layers/websocket/websocket.cc
+          layers/websocket/websocket_frame.cc layers/websocket/websocket_handshake.cc
+          sockets/closer.cc sockets/flusher.cc sockets/owned_socket.cc sockets/poller.cc
+          sockets/reader.cc sockets/rest.cc sockets/socket_table.cc
+  HEADERS authentication_pool.h http_server.h probe.h
+          accept/address.h accept/distributor.h accept/listen_error.h accept/listener.h
+          accept/placement.h accept/service_thread.h
+          client/client_connection.h client/client_layers.h client/client_socket.h
+          io/authentication_service.h io/handshakes.h io/io_mail.h io/io_thread.h io/pace.h
+          layers/http_message.h layers/proxy_header.h layers/proxy_transform.h
+          layers/server_layers.h layers/stream.h layers/transform.h
+          layers/tls/tls_context.h layers/tls/tls_file.h layers/tls/tls_settings.h
+          layers/tls/tls_transform.h
+          layers/websocket/packet_borders.h layers/websocket/websocket.h
+          layers/websocket/websocket_frame.h layers/websocket/websocket_handshake.h
+          sockets/closer.h sockets/flusher.h sockets/owned_socket.h sockets/poll_timeout.h
+          sockets/poller.h sockets/reader.h sockets/rest.h sockets/socket_table.h
   MAY_USE base mqtt access front client
   PACKAGES asio::asio OpenSSL::SSL OpenSSL::Crypto fmt::fmt)
 
@@ -25,7 +37,7 @@ if(TARGET room_net)
   # clang 14 cannot instrument coroutines: "Cannot represent a difference across sections". No fuzzer
   # gets to these files.
   if(GODWIT_FUZZ)
-    set_source_files_properties(http_server.cc listener.cc service_thread.cc
+    set_source_files_properties(http_server.cc accept/listener.cc accept/service_thread.cc
                                 PROPERTIES COMPILE_OPTIONS -fno-sanitize=all)
   endif()
 endif()

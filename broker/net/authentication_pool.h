@@ -26,8 +26,8 @@
 #include "base/threads/runner.h"
 #include "broker/access/authentication/authenticators.h"
 #include "broker/access/authentication/login_cache.h"
-#include "broker/net/authentication_service.h"
-#include "broker/net/pace.h"
+#include "broker/net/io/authentication_service.h"
+#include "broker/net/io/pace.h"
 #include "broker/net/probe.h"
 
 namespace godwit::net {

@@ -15,7 +15,7 @@
 #include <utility>
 
 #include "base/check.h"
-#include "broker/net/acceptor.h"
+#include "broker/net/accept/acceptor.h"
 #include "broker/net/probe.h"
 
 // g++ 12 gives this warning falsely for Asio's coroutine frames when it inlines their allocation.

@@ -17,9 +17,9 @@
 #include "base/result.h"
 #include "base/telemetry/metrics.h"
 #include "base/time.h"
-#include "broker/net/http_message.h"
-#include "broker/net/listen_error.h"
-#include "broker/net/service_thread.h"
+#include "broker/net/accept/listen_error.h"
+#include "broker/net/accept/service_thread.h"
+#include "broker/net/layers/http_message.h"
 
 namespace godwit::net {
 

@@ -12,7 +12,7 @@
 #include "base/ids.h"
 #include "base/telemetry/metrics.h"
 #include "base/time.h"
-#include "broker/net/transform.h"
+#include "broker/net/layers/transform.h"
 
 namespace godwit::net {
 

@@ -1,5 +1,5 @@
 // A whole process of fronts in one thread, with hand-moved time: what `net` does, turn by turn as
-// in broker/net/io_thread.h. Clients talk bytes; nothing is mocked but the sockets.
+// in broker/net/io/io_thread.h. Clients talk bytes; nothing is mocked but the sockets.
 //
 // A front gets a turn only when something is due for it: input, mail, a socket that takes bytes
 // again, or its own next_deadline(). So a front that forgets to ask for a turn hangs here too.

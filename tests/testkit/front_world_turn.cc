@@ -1,4 +1,4 @@
-// The turn of a front, as broker/net/io_thread.cc does it.
+// The turn of a front, as broker/net/io/io_thread.cc does it.
 
 #include <algorithm>
 #include <array>

@@ -16,7 +16,7 @@ class Layers(PlantedTree):
             "broker/session/session.cc", '#include "broker/mqtt/text/topic.h"\n#include <fmt/core.h>\n'
         )
         self.write("broker/net/tls.cc", "#include <openssl/ssl.h>\n#include <mutex>\n")
-        self.write("broker/net/poller.cc", "#include <sys/epoll.h>\n")
+        self.write("broker/net/sockets/poller.cc", "#include <sys/epoll.h>\n")
         self.write("broker/app/main.cc", '#include "broker/session/session.h"\n')
         self.write("broker/session/session.h")
         self.assertEqual(self.problems(), [])
@@ -62,8 +62,8 @@ class Layers(PlantedTree):
         self.assert_found(self.problems(), "in .cc files only")
 
     def test_finds_epoll_outside_the_poller(self):
-        self.write("broker/net/listener.cc", "#include <sys/epoll.h>\n")
-        self.assert_found(self.problems(), "broker/net/poller.cc only")
+        self.write("broker/net/accept/listener.cc", "#include <sys/epoll.h>\n")
+        self.assert_found(self.problems(), "broker/net/sockets/poller.cc only")
 
     def test_finds_threads_files_and_chance_in_pure_rooms(self):
         for header in ("thread", "mutex", "random", "fstream", "filesystem", "sys/socket.h"):

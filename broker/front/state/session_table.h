@@ -71,7 +71,7 @@ struct SessionSlot {
 }
 
 // An idle connection may cost 700 bytes of user memory in all. The budget is:
-//   socket (net/socket_table.h)      72
+//   socket (broker/net/sockets/socket_table.h)      72
 //   connection (state/connection.h)       152
 //   session                         256 + 16 for its allocation and 8 in the table
 //   client id                        32, if it has no more than 19 bytes

@@ -1,5 +1,5 @@
 // A node's fronts with their clients, in one thread and without sockets: turns as
-// broker/net/io_thread.cc does them, in which each client's bytes are shown in place, mail is
+// broker/net/io/io_thread.cc does them, in which each client's bytes are shown in place, mail is
 // posted in batches, and each dirty write buffer is gathered and reported as written.
 //
 // What the clients do themselves (read packets, write acknowledgements) is not counted.

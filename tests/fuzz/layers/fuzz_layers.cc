@@ -10,9 +10,9 @@
 
 #include "base/check.h"
 #include "base/random.h"
-#include "broker/net/server_layers.h"
-#include "broker/net/tls_transform.h"
-#include "broker/net/websocket.h"
+#include "broker/net/layers/server_layers.h"
+#include "broker/net/layers/tls/tls_transform.h"
+#include "broker/net/layers/websocket/websocket.h"
 #include "tests/fuzz/layers/pieces.h"
 #include "tests/fuzz/script.h"
 #include "tests/unit/net/test_certificates.h"

@@ -7,8 +7,8 @@
 #include <memory>
 
 #include "base/check.h"
-#include "broker/net/proxy_header.h"
-#include "broker/net/proxy_transform.h"
+#include "broker/net/layers/proxy_header.h"
+#include "broker/net/layers/proxy_transform.h"
 #include "tests/fuzz/layers/pieces.h"
 
 namespace godwit::fuzz {

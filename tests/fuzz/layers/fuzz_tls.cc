@@ -7,7 +7,7 @@
 #include <memory>
 
 #include "base/check.h"
-#include "broker/net/tls_transform.h"
+#include "broker/net/layers/tls/tls_transform.h"
 #include "tests/fuzz/layers/pieces.h"
 #include "tests/unit/net/test_certificates.h"
 

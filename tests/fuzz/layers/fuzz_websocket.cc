@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "base/check.h"
-#include "broker/net/websocket.h"
+#include "broker/net/layers/websocket/websocket.h"
 #include "tests/fuzz/layers/frame_reference.h"
 #include "tests/fuzz/layers/pieces.h"
 #include "tests/fuzz/script.h"

@@ -14,7 +14,7 @@
 #include "base/time.h"
 #include "broker/front/front.h"
 #include "broker/mqtt/types/types.h"
-#include "broker/net/io_thread.h"
+#include "broker/net/io/io_thread.h"
 #include "tests/testkit/connect_spec.h"
 #include "tests/testkit/front_world.h"
 #include "tests/unit/net/loopback.h"

@@ -1,5 +1,5 @@
 // A client's connection on the loopback, with the test as the server.
-#include "broker/net/client_connection.h"
+#include "broker/net/client/client_connection.h"
 
 #include <arpa/inet.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // What the distributor makes of what the threads say of their load.
-#include "broker/net/distributor.h"
+#include "broker/net/accept/distributor.h"
 
 #include <gtest/gtest.h>
 

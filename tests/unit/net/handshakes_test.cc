@@ -1,5 +1,5 @@
 // Bounds of handshakes on a real I/O thread: time each, number, time a turn; and what they tell.
-#include "broker/net/handshakes.h"
+#include "broker/net/io/handshakes.h"
 
 #include <gtest/gtest.h>
 
@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/net/server_layers.h"
+#include "broker/net/layers/server_layers.h"
 #include "tests/testkit/shorthand.h"
 #include "tests/unit/net/broker_loop.h"
 #include "tests/unit/net/stream_pair.h"

@@ -1,4 +1,4 @@
-#include "broker/net/http_message.h"
+#include "broker/net/layers/http_message.h"
 
 #include <gtest/gtest.h>
 

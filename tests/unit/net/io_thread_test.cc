@@ -1,5 +1,5 @@
 // The way of bytes through an I/O thread: reading, parsing, gathering, sending.
-#include "broker/net/io_thread.h"
+#include "broker/net/io/io_thread.h"
 
 #include <gtest/gtest.h>
 #include <time.h>

@@ -1,4 +1,4 @@
-#include "broker/net/listener.h"
+#include "broker/net/accept/listener.h"
 
 #include <fcntl.h>
 #include <gtest/gtest.h>

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "base/bytes.h"
-#include "broker/net/owned_socket.h"
+#include "broker/net/sockets/owned_socket.h"
 
 namespace godwit::net::test {
 

@@ -1,4 +1,4 @@
-#include "broker/net/placement.h"
+#include "broker/net/accept/placement.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "broker/net/poller.h"
+#include "broker/net/sockets/poller.h"
 
 #include <gtest/gtest.h>
 

@@ -1,11 +1,11 @@
 // PROXY headers: tables of good and bad ones, and every way to cut the good ones.
-#include "broker/net/proxy_header.h"
+#include "broker/net/layers/proxy_header.h"
 
 #include <gtest/gtest.h>
 
 #include <string>
 
-#include "broker/net/proxy_transform.h"
+#include "broker/net/layers/proxy_transform.h"
 #include "tests/unit/net/stream_pair.h"
 
 namespace godwit::net::test {

@@ -1,4 +1,4 @@
-#include "broker/net/rest.h"
+#include "broker/net/sockets/rest.h"
 
 #include <gtest/gtest.h>
 

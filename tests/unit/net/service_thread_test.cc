@@ -1,4 +1,4 @@
-#include "broker/net/service_thread.h"
+#include "broker/net/accept/service_thread.h"
 
 #include <gtest/gtest.h>
 

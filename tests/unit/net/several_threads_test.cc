@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "broker/net/distributor.h"
-#include "broker/net/listener.h"
-#include "broker/net/service_thread.h"
+#include "broker/net/accept/distributor.h"
+#include "broker/net/accept/listener.h"
+#include "broker/net/accept/service_thread.h"
 #include "tests/testkit/shorthand.h"
 #include "tests/unit/net/broker_loop.h"
 

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "base/bytes.h"
-#include "broker/net/stream.h"
+#include "broker/net/layers/stream.h"
 
 namespace godwit::net::test {
 

@@ -1,4 +1,4 @@
-#include "broker/net/stream.h"
+#include "broker/net/layers/stream.h"
 
 #include <gtest/gtest.h>
 

@@ -5,8 +5,8 @@
 #include <openssl/x509v3.h>
 
 #include "base/check.h"
-#include "broker/net/openssl_pointers.h"
-#include "broker/net/tls_pem.h"
+#include "broker/net/layers/tls/openssl_pointers.h"
+#include "broker/net/layers/tls/tls_pem.h"
 
 namespace godwit::net::test {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/net/tls_settings.h"
+#include "broker/net/layers/tls/tls_settings.h"
 
 struct evp_pkey_st;
 struct x509_st;

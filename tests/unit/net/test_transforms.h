@@ -5,7 +5,7 @@
 #include <span>
 #include <string_view>
 
-#include "broker/net/transform.h"
+#include "broker/net/layers/transform.h"
 
 namespace godwit::net::test {
 

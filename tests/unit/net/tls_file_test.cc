@@ -1,4 +1,4 @@
-#include "broker/net/tls_file.h"
+#include "broker/net/layers/tls/tls_file.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -6,8 +6,8 @@
 
 #include <ctime>
 
-#include "broker/net/tls_context.h"
-#include "broker/net/tls_pem.h"
+#include "broker/net/layers/tls/tls_context.h"
+#include "broker/net/layers/tls/tls_pem.h"
 #include "tests/unit/net/test_certificates.h"
 
 namespace godwit::net::test {

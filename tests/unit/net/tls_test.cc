@@ -5,8 +5,8 @@
 
 #include <string>
 
-#include "broker/net/tls_context.h"
-#include "broker/net/tls_transform.h"
+#include "broker/net/layers/tls/tls_context.h"
+#include "broker/net/layers/tls/tls_transform.h"
 #include "tests/unit/net/loopback.h"
 #include "tests/unit/net/stream_pair.h"
 #include "tests/unit/net/test_certificates.h"

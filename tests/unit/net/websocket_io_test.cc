@@ -4,8 +4,8 @@
 #include <memory>
 #include <string>
 
-#include "broker/net/server_layers.h"
-#include "broker/net/websocket.h"
+#include "broker/net/layers/server_layers.h"
+#include "broker/net/layers/websocket/websocket.h"
 #include "tests/testkit/shorthand.h"
 #include "tests/unit/net/broker_loop.h"
 #include "tests/unit/net/stream_pair.h"

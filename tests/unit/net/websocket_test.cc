@@ -1,5 +1,5 @@
 // WebSocket as a layer: frames of every shape, alone and above TLS.
-#include "broker/net/websocket.h"
+#include "broker/net/layers/websocket/websocket.h"
 
 #include <gtest/gtest.h>
 

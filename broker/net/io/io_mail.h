@@ -1,0 +1,69 @@
+// The items that other threads put into an I/O thread's mailbox.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "base/threads/mailbox.h"
+#include "broker/access/authentication/authenticator.h"
+#include "broker/access/rules/policy.h"
+#include "broker/front/delivery/mail.h"
+#include "broker/front/front.h"
+#include "broker/front/state/pending_connect.h"
+#include "broker/net/layers/stream.h"
+#include "broker/net/sockets/owned_socket.h"
+#include "broker/net/sockets/rest.h"
+
+namespace godwit::net {
+
+// A listener sends this connected, non-blocking socket.
+struct NewSocket {
+  OwnedSocket socket;
+  std::string address;             // The peer's address.
+  std::uint16_t listener = 0;      // Index into IoThreadSettings::listener_names.
+  std::unique_ptr<Stream> stream;  // Null for plain TCP.
+};
+
+// Another I/O thread hands over a connection whose session lives on the receiving thread.
+struct HandedOver {
+  OwnedSocket socket;
+  std::uint16_t listener = 0;
+  std::unique_ptr<Stream> stream;
+  Rest rest;  // Bytes that were read but not yet parsed.
+  std::unique_ptr<front::PendingConnect> connect;
+};
+
+// The authentication pool sends this result.
+struct AuthenticationDone {
+  front::ConnectionId connection;
+  access::AuthenticationResult result;
+};
+
+// This message is passed to Front::publish_internal.
+struct InternalPublish {
+  std::string topic;
+  std::string payload;
+};
+using InternalPublishes = std::vector<InternalPublish>;
+
+// The thread that runs the shards sends these answers, which are passed to Front::answers.
+struct ShardAnswers {
+  std::vector<records::Answer> all;
+};
+
+// This policy is passed to Front::set_policy.
+struct PolicyChanged {
+  access::Policy policy;
+};
+
+// Tells the thread to stop and to finish by the drain deadline.
+struct Stop {};
+
+using IoMail = std::variant<front::MailBatch, NewSocket, HandedOver, AuthenticationDone,
+                            InternalPublishes, PolicyChanged, ShardAnswers, Stop>;
+using IoMailbox = Mailbox<IoMail>;
+
+}  // namespace godwit::net
