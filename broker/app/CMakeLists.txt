@@ -36,7 +36,7 @@ add_room(app
           import_passwords.h import_settings.h io_share.h leader_watch.h listen_problem.h listener_kind.h
           listeners.h loaded.h log_output.h log_sink.h man_page.h metric_sums.h mosquitto_hint.h
           node.h node_peers.h node_shards.h node_store.h node_time.h old_copy_watch.h open_files.h
-          operations.h option_field.h option_rows.h origins.h passwd.h pem_file.h profile.h
+          operations.h option_field.h option_rows.h origins.h passwd.h password_limits.h pem_file.h profile.h
           progress_ledger.h pub_sub.h pub_sub_debug.h pub_sub_format.h pub_sub_json.h
           pub_sub_lines.h pub_sub_properties.h pub_sub_session.h pub_sub_stream.h pub_sub_url.h
           recover.h reload.h report.h run.h serve.h service_manager.h setting.h start_log.h

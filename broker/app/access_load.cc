@@ -7,7 +7,7 @@
 #include "broker/app/file.h"
 #include "broker/app/hash_renewal.h"
 #include "broker/app/mosquitto_hint.h"
-#include "broker/app/passwd.h"
+#include "broker/app/password_limits.h"
 
 namespace godwit::app {
 namespace {

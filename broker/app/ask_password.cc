@@ -12,7 +12,7 @@
 #include <cerrno>
 #include <string_view>
 
-#include "broker/app/passwd.h"
+#include "broker/app/password_limits.h"
 #include "broker/app/text_decode.h"
 
 namespace godwit::app {

@@ -10,7 +10,7 @@
 
 #include "broker/access/crypto/kernel_random.h"
 #include "broker/app/file.h"
-#include "broker/app/passwd.h"
+#include "broker/app/password_limits.h"
 #include "broker/app/pub_sub_url.h"
 #include "broker/app/text_decode.h"
 #include "broker/client/send_window.h"

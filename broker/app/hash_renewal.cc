@@ -5,7 +5,7 @@
 
 #include "broker/access/passwords/mosquitto_hash.h"
 #include "broker/app/file.h"
-#include "broker/app/passwd.h"
+#include "broker/app/password_limits.h"
 #include "broker/app/text_decode.h"
 
 namespace godwit::app {

@@ -11,6 +11,7 @@
 #include "broker/app/exit_code.h"
 #include "broker/app/file.h"
 #include "broker/app/mosquitto_hint.h"
+#include "broker/app/password_limits.h"
 #include "broker/app/report.h"
 
 namespace godwit::app {

@@ -10,10 +10,6 @@
 
 namespace godwit::app {
 
-inline constexpr std::size_t kPasswordFileBytesMax = std::size_t{64} << 20U;
-// A client cannot send a longer password, because MQTT has two bytes for the length.
-inline constexpr std::size_t kPasswordBytesMax = 65'535;
-
 // Reads the file, changes it and replaces it. `set_user` treats a missing file as empty. The error
 // lists all mistakes of a file that does not parse, or is one sentence.
 [[nodiscard]] Result<void, Problems> set_user(const std::string& file, std::string_view user_name,

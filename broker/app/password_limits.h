@@ -1,0 +1,12 @@
+// The limits on passwords and password files that the program reads.
+#pragma once
+
+#include <cstddef>
+
+namespace godwit::app {
+
+inline constexpr std::size_t kPasswordFileBytesMax = std::size_t{64} << 20U;
+// A client cannot send a longer password, because MQTT has two bytes for the length.
+inline constexpr std::size_t kPasswordBytesMax = 65'535;
+
+}  // namespace godwit::app
