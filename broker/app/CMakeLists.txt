@@ -6,42 +6,72 @@ set(write_revision
 add_custom_target(app_revision BYPRODUCTS "${revision_file}" COMMAND ${write_revision})
 
 add_room(app
-  SOURCES access_load.cc address.cc ask_password.cc cli.cc cli_config.cc cli_connection_flags.cc
-          cli_generated.cc cli_import.cc cli_passwd.cc cli_pub_sub.cc cli_recover.cc cli_serve.cc
-          cli_source_flags.cc cli_tree.cc cli_version.cc clocks.cc cluster_plan.cc cluster_view.cc
-          commit_thread.cc companions.cc completion.cc completion_fish.cc completion_values.cc
-          completion_zsh.cc config_apply.cc config_changes.cc config_check.cc
-          config_check_cluster.cc config_load.cc config_reference.cc config_sample.cc config_show.cc
-          config_table.cc config_toml.cc config_toml_cause.cc config_value.cc current_logins.cc
-          disk_failure.cc early_signals.cc environment.cc file.cc hash_renewal.cc import.cc
-          import_access.cc import_acl.cc import_conf.cc import_listeners.cc import_notes.cc
-          import_options.cc import_passwords.cc import_settings.cc leader_watch.cc listen_problem.cc listeners.cc
-          loaded.cc log_output.cc log_sink.cc man_page.cc metric_sums.cc mosquitto_hint.cc node.cc
-          node_peers.cc node_shards.cc node_store.cc node_time.cc old_copy_watch.cc open_files.cc
-          operations.cc option_rows_cluster.cc option_rows_general.cc option_rows_limits.cc
-          option_rows_listeners.cc option_rows_storage.cc origins.cc passwd.cc pem_file.cc
-          profile.cc progress_ledger.cc pub_sub_debug.cc pub_sub_format.cc pub_sub_json.cc
-          pub_sub_lines.cc pub_sub_properties.cc pub_sub_publish.cc pub_sub_session.cc
-          pub_sub_stream.cc pub_sub_subscribe.cc pub_sub_url.cc recover.cc reload.cc report.cc
-          run.cc serve.cc service_manager.cc shard_ports.cc shutdown.cc start_log.cc
-          storage_probe.cc stored_shards.cc sys_topics.cc text_decode.cc tls_load.cc version.cc
-          warnings.cc "${revision_file}"
-  HEADERS access_load.h address.h ask_password.h cli.h cli_connection_flags.h cli_source_flags.h
-          cli_subcommand.h cli_tree.h clocks.h cluster_plan.h cluster_view.h commit_thread.h
-          companions.h completion.h completion_values.h config.h config_changes.h config_check.h
-          config_check_cluster.h config_load.h config_reference.h config_sample.h config_show.h
-          config_table.h config_toml_cause.h config_value.h current_logins.h disk_failure.h
-          early_signals.h environment.h exit_code.h file.h hash_renewal.h import.h import_access.h
-          import_acl.h import_conf.h import_listeners.h import_notes.h import_options.h
-          import_passwords.h import_settings.h io_share.h leader_watch.h listen_problem.h listener_kind.h
-          listeners.h loaded.h log_output.h log_sink.h man_page.h metric_sums.h mosquitto_hint.h
-          node.h node_peers.h node_shards.h node_store.h node_time.h old_copy_watch.h open_files.h
-          operations.h option_field.h option_rows.h origins.h passwd.h password_limits.h pem_file.h profile.h
-          progress_ledger.h pub_sub.h pub_sub_debug.h pub_sub_format.h pub_sub_json.h
-          pub_sub_lines.h pub_sub_properties.h pub_sub_session.h pub_sub_stream.h pub_sub_url.h
-          recover.h reload.h report.h run.h serve.h service_manager.h setting.h start_log.h
-          stop_request.h storage_probe.h stored_shards.h sys_topics.h text_decode.h tls_load.h
-          version.h warnings.h
+  SOURCES run.cc
+          cli/cli.cc cli/connection_flags.cc cli/source_flags.cc
+          cli/subcommands/config.cc cli/subcommands/generated.cc cli/subcommands/import.cc
+          cli/subcommands/passwd.cc cli/subcommands/pub_sub.cc cli/subcommands/recover.cc
+          cli/subcommands/serve.cc cli/subcommands/version.cc
+          config/address.cc config/changes.cc config/check.cc config/check_cluster.cc
+          config/cluster_plan.cc config/load.cc config/origins.cc
+          config/options/rows_cluster.cc config/options/rows_general.cc
+          config/options/rows_limits.cc config/options/rows_listeners.cc
+          config/options/rows_storage.cc config/options/table.cc
+          config/print/reference.cc config/print/report.cc config/print/sample.cc
+          config/print/show.cc
+          config/sources/apply.cc config/sources/environment.cc config/sources/mosquitto_hint.cc
+          config/sources/profile.cc config/sources/toml.cc config/sources/toml_cause.cc
+          config/sources/value.cc
+          load/access_load.cc load/hash_renewal.cc load/loaded.cc load/tls_load.cc load/warnings.cc
+          manual/cli_tree.cc manual/completion.cc manual/completion_fish.cc
+          manual/completion_values.cc manual/completion_zsh.cc manual/man_page.cc
+          node/current_logins.cc node/listen_problem.cc node/listeners.cc node/node.cc
+          node/reload.cc node/serve.cc node/shutdown.cc node/start_log.cc
+          node/process/log_output.cc node/process/log_sink.cc node/process/service_manager.cc
+          node/shards/cluster_view.cc node/shards/leader_watch.cc node/shards/node_peers.cc
+          node/shards/node_shards.cc node/shards/old_copy_watch.cc node/shards/progress_ledger.cc
+          node/shards/shard_ports.cc
+          node/status/metric_sums.cc node/status/operations.cc node/status/sys_topics.cc
+          pub_sub/debug.cc pub_sub/format.cc pub_sub/json.cc pub_sub/lines.cc pub_sub/properties.cc
+          pub_sub/publish.cc pub_sub/session.cc pub_sub/stream.cc pub_sub/subscribe.cc
+          pub_sub/url.cc
+          store/commit_thread.cc store/companions.cc store/disk_failure.cc store/node_store.cc
+          store/node_time.cc store/storage_probe.cc store/stored_shards.cc
+          system/clocks.cc system/early_signals.cc system/file.cc system/open_files.cc
+          system/pem_file.cc system/text_decode.cc system/version.cc
+          tools/ask_password.cc tools/passwd.cc tools/recover.cc
+          tools/import/access.cc tools/import/acl.cc tools/import/conf.cc tools/import/import.cc
+          tools/import/listeners.cc tools/import/notes.cc tools/import/options.cc
+          tools/import/passwords.cc tools/import/settings.cc
+          "${revision_file}"
+  HEADERS run.h
+          cli/cli.h cli/connection_flags.h cli/source_flags.h cli/subcommand.h
+          config/address.h config/changes.h config/check.h config/check_cluster.h
+          config/cluster_plan.h config/config.h config/listener_kind.h config/load.h
+          config/origins.h
+          config/options/field.h config/options/rows.h config/options/table.h
+          config/print/reference.h config/print/report.h config/print/sample.h config/print/show.h
+          config/sources/environment.h config/sources/mosquitto_hint.h config/sources/profile.h
+          config/sources/setting.h config/sources/toml_cause.h config/sources/value.h
+          load/access_load.h load/hash_renewal.h load/loaded.h load/tls_load.h load/warnings.h
+          manual/cli_tree.h manual/completion.h manual/completion_values.h manual/man_page.h
+          node/current_logins.h node/io_share.h node/listen_problem.h node/listeners.h node/node.h
+          node/reload.h node/serve.h node/start_log.h
+          node/process/log_output.h node/process/log_sink.h node/process/service_manager.h
+          node/process/stop_request.h
+          node/shards/cluster_view.h node/shards/leader_watch.h node/shards/node_peers.h
+          node/shards/node_shards.h node/shards/old_copy_watch.h node/shards/progress_ledger.h
+          node/status/metric_sums.h node/status/operations.h node/status/sys_topics.h
+          pub_sub/debug.h pub_sub/format.h pub_sub/json.h pub_sub/lines.h pub_sub/properties.h
+          pub_sub/pub_sub.h pub_sub/session.h pub_sub/stream.h pub_sub/url.h
+          store/commit_thread.h store/companions.h store/disk_failure.h store/node_store.h
+          store/node_time.h store/storage_probe.h store/stored_shards.h
+          system/clocks.h system/early_signals.h system/exit_code.h system/file.h
+          system/open_files.h system/password_limits.h system/pem_file.h system/text_decode.h
+          system/version.h
+          tools/ask_password.h tools/passwd.h tools/recover.h
+          tools/import/access.h tools/import/acl.h tools/import/conf.h tools/import/import.h
+          tools/import/listeners.h tools/import/notes.h tools/import/options.h
+          tools/import/passwords.h tools/import/settings.h
   MAY_USE base mqtt session routing access crypto front client net admin storage rocksdb raft replica
           records shard shard_server peer transport
   PACKAGES CLI11::CLI11 fmt::fmt nlohmann_json::nlohmann_json tomlplusplus::tomlplusplus)
@@ -56,7 +86,7 @@ if(TARGET room_app)
     string(APPEND build "-${GODWIT_SANITIZE}")
   endif()
   set_source_files_properties(
-    version.cc PROPERTIES COMPILE_DEFINITIONS
+    system/version.cc PROPERTIES COMPILE_DEFINITIONS
                           "GODWIT_VERSION=\"${PROJECT_VERSION}\";GODWIT_BUILD=\"${build}\""
   )
 endif()

@@ -14,7 +14,7 @@ if(found MATCHES "^[0-9a-f]+")
 endif()
 set(text
     [=[
-#include "broker/app/version.h"
+#include "broker/app/system/version.h"
 
 namespace godwit::app {
 

@@ -6,20 +6,20 @@
 #include <cstdio>
 #include <variant>
 
-#include "broker/app/cli.h"
-#include "broker/app/config_reference.h"
-#include "broker/app/config_sample.h"
-#include "broker/app/config_show.h"
-#include "broker/app/exit_code.h"
-#include "broker/app/import.h"
-#include "broker/app/open_files.h"
-#include "broker/app/passwd.h"
-#include "broker/app/pub_sub.h"
-#include "broker/app/recover.h"
-#include "broker/app/report.h"
-#include "broker/app/serve.h"
-#include "broker/app/version.h"
-#include "broker/app/warnings.h"
+#include "broker/app/cli/cli.h"
+#include "broker/app/config/print/reference.h"
+#include "broker/app/config/print/report.h"
+#include "broker/app/config/print/sample.h"
+#include "broker/app/config/print/show.h"
+#include "broker/app/load/warnings.h"
+#include "broker/app/node/serve.h"
+#include "broker/app/pub_sub/pub_sub.h"
+#include "broker/app/system/exit_code.h"
+#include "broker/app/system/open_files.h"
+#include "broker/app/system/version.h"
+#include "broker/app/tools/import/import.h"
+#include "broker/app/tools/passwd.h"
+#include "broker/app/tools/recover.h"
 
 namespace godwit::app {
 namespace {

@@ -23,7 +23,8 @@ WorldShards::WorldShards(const WorldProcess* process, std::uint16_t thread_count
     is_clustered_ = true;  // The others are needed first.
     return;
   }
-  // As broker/app/node_shards.cc does: nobody is let in before every shard knows this process.
+  // As broker/app/node/shards/node_shards.cc does: nobody is let in before every shard knows this
+  // process.
   while (!node_->server().has_settled()) {
     node_->turn_alone();
     node_->cycle();

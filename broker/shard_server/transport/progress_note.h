@@ -1,6 +1,6 @@
 // Nodes tell each other how much their disks hold, so that a store which was replaced by an older
-// copy is noticed (broker/app/old_copy_watch.h). Each figure is a sum of log indexes over all
-// shards.
+// copy is noticed (broker/app/node/shards/old_copy_watch.h). Each figure is a sum of log indexes
+// over all shards.
 //
 // A note is a frame on the status stream: at_start u64, committed u64, old_process 16 bytes,
 // old_had u64, all big-endian. The functions are pure.

@@ -1,4 +1,4 @@
-#include "broker/app/address.h"
+#include "broker/app/config/address.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

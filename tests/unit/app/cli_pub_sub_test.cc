@@ -5,8 +5,8 @@
 #include <variant>
 #include <vector>
 
-#include "broker/app/cli.h"
-#include "broker/app/exit_code.h"
+#include "broker/app/cli/cli.h"
+#include "broker/app/system/exit_code.h"
 #include "tests/unit/app/inputs.h"
 #include "tests/unit/app/temporary_folder.h"
 

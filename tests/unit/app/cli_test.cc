@@ -1,4 +1,4 @@
-#include "broker/app/cli.h"
+#include "broker/app/cli/cli.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -6,7 +6,7 @@
 #include <initializer_list>
 #include <vector>
 
-#include "broker/app/config_table.h"
+#include "broker/app/config/options/table.h"
 #include "tests/unit/app/inputs.h"
 
 namespace godwit::app {

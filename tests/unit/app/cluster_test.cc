@@ -6,10 +6,10 @@
 #include <filesystem>
 #include <fstream>
 
-#include "broker/app/cluster_plan.h"
-#include "broker/app/companions.h"
-#include "broker/app/config_check.h"
-#include "broker/app/setting.h"
+#include "broker/app/config/check.h"
+#include "broker/app/config/cluster_plan.h"
+#include "broker/app/config/sources/setting.h"
+#include "broker/app/store/companions.h"
 #include "tests/unit/app/store_kit.h"
 
 namespace godwit::app {

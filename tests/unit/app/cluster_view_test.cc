@@ -1,5 +1,5 @@
 // What the administrator's side learns from the gossip between nodes.
-#include "broker/app/cluster_view.h"
+#include "broker/app/node/shards/cluster_view.h"
 
 #include <gtest/gtest.h>
 

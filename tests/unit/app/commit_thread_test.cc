@@ -1,4 +1,4 @@
-#include "broker/app/commit_thread.h"
+#include "broker/app/store/commit_thread.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,11 +1,11 @@
 // What a reload may take over, and what it says needs a restart.
 
-#include "broker/app/config_changes.h"
+#include "broker/app/config/changes.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "broker/app/config_table.h"
+#include "broker/app/config/options/table.h"
 
 namespace godwit::app {
 namespace {

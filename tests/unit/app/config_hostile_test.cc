@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "broker/app/config_table.h"
-#include "broker/app/setting.h"
+#include "broker/app/config/options/table.h"
+#include "broker/app/config/sources/setting.h"
 
 namespace godwit::app {
 namespace {

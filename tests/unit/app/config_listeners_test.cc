@@ -4,11 +4,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "broker/app/config_check.h"
-#include "broker/app/config_table.h"
-#include "broker/app/listener_kind.h"
-#include "broker/app/listeners.h"
-#include "broker/app/setting.h"
+#include "broker/app/config/check.h"
+#include "broker/app/config/listener_kind.h"
+#include "broker/app/config/options/table.h"
+#include "broker/app/config/sources/setting.h"
+#include "broker/app/node/listeners.h"
 #include "tests/unit/app/inputs.h"
 
 namespace godwit::app {

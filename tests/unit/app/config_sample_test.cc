@@ -1,15 +1,15 @@
 // The sample file is the table again: what it says can be taken as it stands.
 
-#include "broker/app/config_sample.h"
+#include "broker/app/config/print/sample.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <sstream>
 
-#include "broker/app/config_show.h"
-#include "broker/app/config_table.h"
-#include "broker/app/setting.h"
+#include "broker/app/config/options/table.h"
+#include "broker/app/config/print/show.h"
+#include "broker/app/config/sources/setting.h"
 
 namespace godwit::app {
 namespace {

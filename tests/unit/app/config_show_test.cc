@@ -1,6 +1,6 @@
 // What `godwit config show` prints: values, where they come from, and never a secret.
 
-#include "broker/app/config_show.h"
+#include "broker/app/config/print/show.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -8,8 +8,8 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "broker/app/config_table.h"
-#include "broker/app/profile.h"
+#include "broker/app/config/options/table.h"
+#include "broker/app/config/sources/profile.h"
 #include "tests/unit/app/temporary_folder.h"
 
 namespace godwit::app {

@@ -6,9 +6,9 @@
 #include <fstream>
 #include <sstream>
 
-#include "broker/app/config_load.h"
-#include "broker/app/config_reference.h"
-#include "broker/app/config_table.h"
+#include "broker/app/config/load.h"
+#include "broker/app/config/options/table.h"
+#include "broker/app/config/print/reference.h"
 #include "tests/unit/app/inputs.h"
 #include "tests/unit/app/temporary_folder.h"
 

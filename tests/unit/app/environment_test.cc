@@ -1,12 +1,12 @@
 // The environment as a source of settings: names, precedence, mistakes, and what others put there.
 
-#include "broker/app/environment.h"
+#include "broker/app/config/sources/environment.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "broker/app/config_load.h"
-#include "broker/app/config_table.h"
+#include "broker/app/config/load.h"
+#include "broker/app/config/options/table.h"
 #include "tests/unit/app/temporary_folder.h"
 
 namespace godwit::app {

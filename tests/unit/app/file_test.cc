@@ -1,4 +1,4 @@
-#include "broker/app/file.h"
+#include "broker/app/system/file.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -6,11 +6,11 @@
 #include <algorithm>
 #include <sstream>
 
-#include "broker/app/cli.h"
-#include "broker/app/completion.h"
-#include "broker/app/config_table.h"
-#include "broker/app/man_page.h"
-#include "broker/app/profile.h"
+#include "broker/app/cli/cli.h"
+#include "broker/app/config/options/table.h"
+#include "broker/app/config/sources/profile.h"
+#include "broker/app/manual/completion.h"
+#include "broker/app/manual/man_page.h"
 
 namespace godwit::app {
 namespace {

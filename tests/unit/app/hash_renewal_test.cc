@@ -1,4 +1,4 @@
-#include "broker/app/hash_renewal.h"
+#include "broker/app/load/hash_renewal.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "broker/access/crypto/password_hasher.h"
-#include "broker/app/file.h"
+#include "broker/app/system/file.h"
 #include "tests/unit/access/mosquitto_hashes.h"
 #include "tests/unit/app/store_kit.h"
 #include "tests/unit/app/temporary_folder.h"

@@ -1,6 +1,6 @@
 // Rules that were translated from an ACL file. tests/clients/test_import.py compares them with the
 // real Mosquitto; these are the cases that it cannot show.
-#include "broker/app/import_acl.h"
+#include "broker/app/tools/import/acl.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

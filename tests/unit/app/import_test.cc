@@ -1,11 +1,11 @@
 // `godwit import mosquitto`, from files to files.
-#include "broker/app/import.h"
+#include "broker/app/tools/import/import.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "broker/app/file.h"
-#include "broker/app/loaded.h"
+#include "broker/app/load/loaded.h"
+#include "broker/app/system/file.h"
 #include "tests/unit/access/mosquitto_hashes.h"
 #include "tests/unit/app/inputs.h"
 #include "tests/unit/app/temporary_folder.h"

@@ -3,8 +3,8 @@
 
 #include <string>
 #include <vector>
-#include "broker/app/cli.h"
-#include "broker/app/config_load.h"
+#include "broker/app/cli/cli.h"
+#include "broker/app/config/load.h"
 
 namespace godwit::app {
 

@@ -1,4 +1,4 @@
-#include "broker/app/log_sink.h"
+#include "broker/app/node/process/log_sink.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,11 +1,11 @@
-#include "broker/app/node_store.h"
+#include "broker/app/store/node_store.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <filesystem>
 
-#include "broker/app/exit_code.h"
+#include "broker/app/system/exit_code.h"
 #include "tests/unit/app/store_kit.h"
 
 namespace godwit::app {

@@ -8,8 +8,8 @@
 #include <thread>
 #include <vector>
 
-#include "broker/app/io_share.h"
-#include "broker/app/node_shards.h"
+#include "broker/app/node/io_share.h"
+#include "broker/app/node/shards/node_shards.h"
 #include "broker/client/client.h"
 #include "tests/unit/app/store_kit.h"
 #include "tests/unit/net/loopback.h"

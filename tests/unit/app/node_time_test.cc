@@ -1,4 +1,4 @@
-#include "broker/app/node_time.h"
+#include "broker/app/store/node_time.h"
 
 #include <gtest/gtest.h>
 

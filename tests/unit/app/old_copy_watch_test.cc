@@ -1,5 +1,5 @@
 // Node 1 is started again and again, and node 2 watches it.
-#include "broker/app/old_copy_watch.h"
+#include "broker/app/node/shards/old_copy_watch.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "broker/app/open_files.h"
+#include "broker/app/system/open_files.h"
 
 #include <gtest/gtest.h>
 

@@ -1,8 +1,8 @@
-#include "broker/app/operations.h"
+#include "broker/app/node/status/operations.h"
 
 #include <gtest/gtest.h>
 
-#include "broker/app/version.h"
+#include "broker/app/system/version.h"
 
 namespace godwit::app {
 namespace {

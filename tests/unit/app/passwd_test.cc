@@ -1,4 +1,4 @@
-#include "broker/app/passwd.h"
+#include "broker/app/tools/passwd.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -7,7 +7,7 @@
 #include <array>
 
 #include "broker/access/crypto/password_hasher.h"
-#include "broker/app/ask_password.h"
+#include "broker/app/tools/ask_password.h"
 #include "tests/unit/app/temporary_folder.h"
 
 namespace godwit::app {

@@ -1,13 +1,13 @@
 // Profiles: what they set below every other source, and what they forbid whatever was set.
 
-#include "broker/app/profile.h"
+#include "broker/app/config/sources/profile.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "broker/app/config_load.h"
-#include "broker/app/config_reference.h"
-#include "broker/app/config_table.h"
+#include "broker/app/config/load.h"
+#include "broker/app/config/options/table.h"
+#include "broker/app/config/print/reference.h"
 #include "tests/unit/app/temporary_folder.h"
 
 namespace godwit::app {

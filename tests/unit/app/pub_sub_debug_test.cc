@@ -1,4 +1,4 @@
-#include "broker/app/pub_sub_debug.h"
+#include "broker/app/pub_sub/debug.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "broker/app/pub_sub_format.h"
+#include "broker/app/pub_sub/format.h"
 
 #include <gtest/gtest.h>
 

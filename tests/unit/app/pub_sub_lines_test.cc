@@ -1,4 +1,4 @@
-#include "broker/app/pub_sub_lines.h"
+#include "broker/app/pub_sub/lines.h"
 
 #include <gtest/gtest.h>
 #include <unistd.h>

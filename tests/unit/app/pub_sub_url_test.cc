@@ -1,4 +1,4 @@
-#include "broker/app/pub_sub_url.h"
+#include "broker/app/pub_sub/url.h"
 
 #include <gtest/gtest.h>
 

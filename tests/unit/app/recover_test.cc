@@ -1,11 +1,11 @@
-#include "broker/app/recover.h"
+#include "broker/app/tools/recover.h"
 
 #include <gmock/gmock.h>
 
 #include <filesystem>
 #include <fstream>
 
-#include "broker/app/companions.h"
+#include "broker/app/store/companions.h"
 #include "tests/unit/app/store_kit.h"
 
 namespace godwit::app {

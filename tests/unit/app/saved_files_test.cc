@@ -5,8 +5,8 @@
 
 #include <filesystem>
 
-#include "broker/app/config_show.h"
-#include "broker/app/loaded.h"
+#include "broker/app/config/print/show.h"
+#include "broker/app/load/loaded.h"
 #include "tests/unit/app/temporary_folder.h"
 
 namespace godwit::app {

@@ -7,7 +7,7 @@
 #include <memory>
 #include <string>
 
-#include "broker/app/node_store.h"
+#include "broker/app/store/node_store.h"
 #include "broker/shard_server/replica/shard_replica.h"
 #include "tests/unit/app/temporary_folder.h"
 

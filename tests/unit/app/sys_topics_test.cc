@@ -1,4 +1,4 @@
-#include "broker/app/sys_topics.h"
+#include "broker/app/node/status/sys_topics.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

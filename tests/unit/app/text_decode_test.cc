@@ -1,4 +1,4 @@
-#include "broker/app/text_decode.h"
+#include "broker/app/system/text_decode.h"
 
 #include <gtest/gtest.h>
 

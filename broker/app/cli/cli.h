@@ -1,0 +1,70 @@
+// The parsed command line, as plain values. Only cli*.cc use CLI11; see cli/subcommand.h.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <variant>
+
+#include "broker/access/passwords/scram_verifier.h"
+#include "broker/app/config/load.h"
+#include "broker/app/pub_sub/pub_sub.h"
+
+namespace godwit::app {
+
+struct ServeCommand {
+  ConfigSources sources;
+};
+
+struct PasswdCommand {
+  std::string file;
+  std::string user_name;
+  bool erase = false;
+  bool scram = false;  // A verifier for SCRAM-SHA-256 instead of an Argon2id hash.
+  std::uint32_t iterations = access::kScramIterationsMin;  // SCRAM iteration count.
+  bool from_standard_input = false;                        // Read one line instead of asking twice.
+};
+
+struct RecoverCommand {
+  std::string directory;
+  bool accept_loss = false;  // If false, nothing is changed.
+};
+
+struct ImportCommand {
+  std::string file;          // A mosquitto.conf, or an ACL or password file of Mosquitto.
+  std::string output = ".";  // The folder for the translated files.
+  bool force = false;        // Replace existing files.
+};
+
+struct ConfigCheckCommand {
+  ConfigSources sources;
+};
+
+struct ConfigShowCommand {
+  ConfigSources sources;
+  bool changed_only = false;
+  bool json = false;  // If false, the output is TOML.
+};
+
+struct ConfigSampleCommand {};
+
+struct ConfigReferenceCommand {};
+
+struct VersionCommand {};
+
+// Prints a text, such as requested help or a usage error, and exits with `exit_code`.
+struct PrintCommand {
+  std::string text;
+  int exit_code;
+};
+
+using Command =
+    std::variant<ServeCommand, PasswdCommand, RecoverCommand, ImportCommand, ConfigCheckCommand,
+                 ConfigShowCommand, ConfigSampleCommand, ConfigReferenceCommand, PubCommand,
+                 SubCommand, VersionCommand, PrintCommand>;
+
+// Parses the arguments. A command that reads a configuration gets `environment` in its sources.
+[[nodiscard]] Command parse_command_line(int argc, const char* const* argv,
+                                         const Environment& environment);
+
+}  // namespace godwit::app

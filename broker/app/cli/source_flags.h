@@ -1,0 +1,45 @@
+// The flags that choose a configuration, shared by every subcommand that needs one. They include
+// every flag that a row of the option table names.
+#pragma once
+
+#include <deque>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "broker/app/config/load.h"
+#include "broker/app/config/options/table.h"
+
+namespace CLI {  // NOLINT(readability-identifier-naming): its library spells it so.
+class App;
+}  // namespace CLI
+
+namespace godwit::app {
+
+// This object must not move after `add_to`, because CLI11 keeps references to its values.
+class SourceFlags {
+ public:
+  SourceFlags() = default;
+  SourceFlags(const SourceFlags&) = delete;
+  SourceFlags& operator=(const SourceFlags&) = delete;
+
+  void add_to(CLI::App& command);
+
+  // Call this after parsing.
+  [[nodiscard]] ConfigSources sources() const;
+
+ private:
+  struct Flag {
+    const Option* option;
+    std::vector<std::string> values;
+  };
+
+  void add_flag_of(const Option& option, CLI::App& command);
+
+  std::optional<std::string> file_;
+  std::optional<std::string> profile_;
+  std::vector<std::string> assignments_;
+  std::deque<Flag> flags_;  // CLI11 keeps references to the values.
+};
+
+}  // namespace godwit::app

@@ -1,0 +1,66 @@
+#include "broker/app/config/cluster_plan.h"
+
+#include <algorithm>
+#include <sstream>
+#include <string>
+
+#include "base/encoding/big_endian.h"
+#include "base/encoding/hex.h"
+#include "base/encoding/siphash.h"
+
+namespace godwit::app {
+
+raft::Configuration ClusterPlan::replicas() const {
+  raft::Configuration::Parts parts;
+  for (std::uint64_t number = 1; number <= std::max<std::size_t>(1, members.size()); ++number) {
+    parts.voters.push_back({raft::ReplicaId(number), NodeId(number)});
+  }
+  return raft::Configuration::make(parts).value();
+}
+
+std::optional<NodeId> ClusterPlan::node_at(std::string_view address) const {
+  const auto found = std::ranges::find(members, address);
+  return found == members.end() ? std::nullopt
+                                : std::optional(NodeId(found - members.begin() + 1U));
+}
+
+std::array<std::byte, 16> agreement_of(const ClusterPlan& plan, std::uint16_t shard_count) {
+  BigEndianReader id(plan.cluster->bytes);
+  const HashKey key{id.number(8), id.number(8)};
+  std::string text = std::to_string(shard_count);
+  for (const std::string& member : plan.members) {
+    text.append(" ").append(member);
+  }
+  Bytes hashes;
+  put_big_endian(hashes, siphash(key, as_bytes(text)), 8);
+  put_big_endian(hashes, siphash({key.k1, key.k0}, as_bytes(text)), 8);
+  std::array<std::byte, 16> agreement{};
+  std::ranges::copy(hashes, agreement.begin());
+  return agreement;
+}
+
+std::string fingerprint_of(const ClusterPlan& plan, const storage::rocks::Id& id) {
+  // No store has 0 shards, so this reveals nothing of the hash that nodes show in the handshake.
+  const auto hash = agreement_of({.members = plan.members, .cluster = id}, 0);
+  return to_hex(ByteView(hash).first(4));
+}
+
+std::vector<std::string> members_of(const ClusterConfig& config) {
+  std::istringstream text(config.members);
+  std::vector<std::string> members;
+  for (std::string member; text >> member;) {
+    members.push_back(member);
+  }
+  return members;
+}
+
+ClusterPlan plan_of(const ClusterConfig& config) {
+  ClusterPlan plan{.members = members_of(config)};
+  if (!plan.members.empty()) {
+    plan.self = plan.node_at(config.self).value();
+    plan.cluster = storage::rocks::id_from_text(config.id).value();
+  }
+  return plan;
+}
+
+}  // namespace godwit::app

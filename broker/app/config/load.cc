@@ -1,0 +1,112 @@
+#include "broker/app/config/load.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "broker/app/config/check.h"
+#include "broker/app/config/sources/mosquitto_hint.h"
+#include "broker/app/config/sources/profile.h"
+#include "broker/app/config/sources/value.h"
+#include "broker/app/system/file.h"
+
+namespace godwit::app {
+namespace {
+
+constexpr std::size_t kConfigBytesMax = std::size_t{1} << 20U;
+
+void read_file_settings(const std::string& file, std::vector<Setting>& settings,
+                        Problems& problems) {
+  const Result<std::string> text = read_text_file(file, kConfigBytesMax);
+  if (!text) {
+    problems.push_back(text.error());
+    return;
+  }
+  Problems found;
+  read_toml(*text, file, settings, found);
+  if (!found.empty()) {
+    add_problems(or_mosquitto_hint(std::move(found), *text, file), problems);
+  }
+}
+
+// `--bind` replaces all plain listeners of the file and the environment.
+void drop_replaced_listeners(std::vector<Setting>& settings, const std::vector<Setting>& flags) {
+  const bool replaced =
+      std::ranges::any_of(flags, [](const Setting& setting) { return setting.origin == "--bind"; });
+  if (!replaced) {
+    return;
+  }
+  std::erase_if(settings, [](const Setting& setting) {
+    return setting.option == "listener.tcp" || setting.option.starts_with("listener.tcp.");
+  });
+}
+
+// A message that is larger than a whole queue would be acknowledged and then dropped.
+void make_room_for_largest_packet(Config& config, const Origins& origins) {
+  constexpr std::size_t kOverheadBytes = std::size_t{1} << 20U;  // Topic, identifiers, bookkeeping.
+  session::SessionLimits& limits = config.limits.session;
+  if (origins.of("limits.queue_bytes_max") == kDefaultOrigin) {
+    limits.queue_bytes_max =
+        std::max(limits.queue_bytes_max, limits.codec.maximum_packet_size + kOverheadBytes);
+  }
+}
+
+Profile choose_profile(const std::optional<std::string>& flag,
+                       const std::optional<std::string>& variable, Problems& problems) {
+  if (!flag.has_value() && !variable.has_value()) {
+    return Profile::kDefault;
+  }
+  const std::string& name = flag.has_value() ? *flag : *variable;
+  const std::optional<Profile> profile = parse_profile(name);
+  if (!profile.has_value()) {
+    problems.push_back(Error{fmt::format("{}: must be one of {}, not {}",
+                                         flag.has_value() ? "--profile" : "GODWIT_PROFILE",
+                                         profile_names(), described(name))});
+  }
+  return profile.value_or(Profile::kDefault);
+}
+
+}  // namespace
+
+Result<LoadedConfig, Problems> load_config_with_origins(const ConfigSources& sources) {
+  Problems problems = sources.problems;
+  std::vector<Setting> settings;
+  const EnvironmentSettings environment = read_environment(sources.environment, problems);
+  const std::optional<std::string>& file =
+      sources.file.has_value() ? sources.file : environment.file;
+  if (file.has_value()) {
+    read_file_settings(*file, settings, problems);
+  }
+  settings.insert(settings.end(), environment.settings.begin(), environment.settings.end());
+  drop_replaced_listeners(settings, sources.flags);
+  settings.insert(settings.end(), sources.flags.begin(), sources.flags.end());
+
+  LoadedConfig loaded;
+  Config& config = loaded.config;
+  apply_settings(settings, config, loaded.origins, problems);
+  config.profile = choose_profile(sources.profile, environment.profile, problems);
+  apply_profile(config, loaded.origins);
+  make_room_for_largest_packet(config, loaded.origins);
+  if (problems.empty()) {
+    check_combinations(config, loaded.origins, problems);
+  }
+  if (!problems.empty()) {
+    // An ignored variable may explain why a setting is missing.
+    for (const std::string& warning : environment.ignored) {
+      problems.push_back(Error{"warning: " + warning});
+    }
+    return fail(std::move(problems));
+  }
+  loaded.ignored_variables = environment.ignored;
+  return loaded;
+}
+
+Result<Config, Problems> load_config(const ConfigSources& sources) {
+  auto loaded = load_config_with_origins(sources);
+  if (!loaded) {
+    return fail(std::move(loaded.error()));
+  }
+  return std::move(loaded->config);
+}
+
+}  // namespace godwit::app

@@ -1,0 +1,22 @@
+// The rows of the option table are split over five files. Only config/options/table.cc uses this
+// header.
+#pragma once
+
+#include <span>
+
+#include "broker/app/config/options/table.h"
+
+namespace godwit::app {
+
+// Returns the rows that none of the functions below returns.
+[[nodiscard]] std::span<const Option> general_option_rows();
+// Returns the rows of the sections `listener.*`, `tls` and `tls.certificate`.
+[[nodiscard]] std::span<const Option> listener_option_rows();
+// Returns the rows of the section `storage`.
+[[nodiscard]] std::span<const Option> storage_option_rows();
+// Returns the rows of the section `cluster`.
+[[nodiscard]] std::span<const Option> cluster_option_rows();
+// Returns the rows of the section `limits`.
+[[nodiscard]] std::span<const Option> limit_option_rows();
+
+}  // namespace godwit::app

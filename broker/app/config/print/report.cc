@@ -1,0 +1,19 @@
+#include "broker/app/config/print/report.h"
+
+#include <fmt/format.h>
+
+#include <cstdio>
+
+#include "base/encoding/plain_text.h"
+#include "broker/app/system/exit_code.h"
+
+namespace godwit::app {
+
+int report(const Problems& problems) {
+  for (const Error& problem : problems) {
+    fmt::print(stderr, "godwit: {}\n", printable(problem.text));
+  }
+  return kExitUsage;
+}
+
+}  // namespace godwit::app

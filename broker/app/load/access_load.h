@@ -1,0 +1,42 @@
+// Reads the password file and the rules file.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+
+#include "base/telemetry/log.h"
+#include "broker/access/authentication/authenticators.h"
+#include "broker/access/passwords/password_file.h"
+#include "broker/access/rules/policy.h"
+#include "broker/app/config/config.h"
+#include "broker/app/config/sources/setting.h"
+
+namespace godwit::app {
+
+struct Access {
+  access::PasswordFile users;
+  std::shared_ptr<const access::Policy> policy;
+  std::optional<std::string> rules;  // Source text of `policy`; unset allows everything.
+  bool password_file_is_readable_by_others = false;
+};
+
+// Loads both files and reports all their mistakes at once. Without a rules file an admitted client
+// may do everything, except that the front reserves $SYS for itself.
+[[nodiscard]] Result<Access, Problems> load_access(const AccessConfig& config);
+
+// The services that authentication needs. They outlive the authenticators that use them.
+struct AuthenticatorPorts {
+  const access::PasswordHasher& hasher;
+  const access::Sha256& sha256;
+  std::function<void(std::span<std::byte>)> fill_random;
+  const Log& log;
+};
+
+// The result offers SCRAM if at least one user has a verifier.
+[[nodiscard]] std::shared_ptr<const access::Authenticators> make_authenticators(
+    const Access& access, const AccessConfig& config, const AuthenticatorPorts& ports);
+
+}  // namespace godwit::app

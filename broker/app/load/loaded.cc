@@ -1,0 +1,48 @@
+#include "broker/app/load/loaded.h"
+
+#include <utility>
+
+#include "broker/app/config/cluster_plan.h"
+#include "storage/rocksdb/node_directory.h"
+
+namespace godwit::app {
+
+Result<LoadedFiles, Problems> load_files(const Config& config,
+                                         const net::TlsTicketKey& ticket_key) {
+  auto access = load_access(config.access);
+  auto certificates = load_certificates(config, ticket_key);
+  Problems problems;
+  if (!access) {
+    add_problems(access.error(), problems);
+  }
+  if (!certificates) {
+    add_problems(certificates.error(), problems);
+  }
+  if (!problems.empty()) {
+    return fail(std::move(problems));
+  }
+  return LoadedFiles{std::move(*access), std::move(*certificates)};
+}
+
+Result<Loaded, Problems> load_all(const ConfigSources& sources,
+                                  const net::TlsTicketKey& ticket_key) {
+  auto config = load_config_with_origins(sources);
+  if (!config) {
+    return fail(std::move(config.error()));
+  }
+  auto files = load_files(config->config, ticket_key);
+  if (!files) {
+    return fail(std::move(files.error()));
+  }
+  return Loaded{std::move(config->config), std::move(*files), std::move(config->ignored_variables)};
+}
+
+Result<void> check_data_folder(const Config& config) {
+  if (!config.storage.enabled) {
+    return {};
+  }
+  return storage::rocks::NodeDirectory::check(config.storage.directory,
+                                              {.cluster = plan_of(config.cluster).cluster});
+}
+
+}  // namespace godwit::app

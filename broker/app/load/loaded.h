@@ -1,0 +1,34 @@
+// Loads everything that a broker starts with or that a reload may change: the configuration and the
+// files that it names.
+#pragma once
+
+#include "broker/app/config/load.h"
+#include "broker/app/load/access_load.h"
+#include "broker/app/load/tls_load.h"
+
+namespace godwit::app {
+
+// The contents of the files that a configuration names.
+struct LoadedFiles {
+  Access access;
+  Certificates certificates;
+};
+
+struct Loaded {
+  Config config;
+  LoadedFiles files;
+  std::vector<std::string> ignored_variables = {};  // One warning for each ignored variable.
+};
+
+// Loads all reloadable files. The error lists the problems of all of them.
+[[nodiscard]] Result<LoadedFiles, Problems> load_files(const Config& config,
+                                                       const net::TlsTicketKey& ticket_key);
+
+// The error lists all problems of the configuration or, if it has none, all problems of the files.
+[[nodiscard]] Result<Loaded, Problems> load_all(const ConfigSources& sources,
+                                                const net::TlsTicketKey& ticket_key);
+
+// Checks that the node can use its data folder, without changing or locking the folder.
+[[nodiscard]] Result<void> check_data_folder(const Config& config);
+
+}  // namespace godwit::app

@@ -1,0 +1,51 @@
+#include "broker/app/load/warnings.h"
+
+#include <fmt/format.h>
+
+#include <cstdio>
+
+#include "base/encoding/plain_text.h"
+#include "broker/app/load/hash_renewal.h"
+
+namespace godwit::app {
+
+void log_warnings(const Log& log, const Loaded& loaded) {
+  for (const std::string& warning : loaded.ignored_variables) {
+    log.warn("variable_ignored", {{"detail", warning}});
+  }
+  log_warnings(log, loaded.files.access);
+  log_warnings(log, loaded.files.certificates);
+}
+
+void log_warnings(const Log& log, const Access& access) {
+  for (const std::string& warning : access.users.warnings()) {
+    log.warn("password_line_doubtful", {{"detail", warning}});
+  }
+  if (const std::size_t count = count_mosquitto_hashes(access.users); count > 0) {
+    log.info("mosquitto_hashes",
+             {{"users", std::to_string(count)},
+              {"detail",
+               "each is replaced with Argon2id at its user's next login if the password file is "
+               "writable; Mosquitto 2.0 cannot read the new hashes"}});
+  }
+}
+
+void log_warnings(const Log& log, const Certificates& certificates) {
+  for (const std::string& warning : certificates.warnings) {
+    log.warn("certificate_not_valid", {{"detail", warning}});
+  }
+}
+
+void print_warnings(const Loaded& loaded) {
+  print_warnings(loaded.ignored_variables);
+  print_warnings(loaded.files.access.users.warnings());
+  print_warnings(loaded.files.certificates.warnings);
+}
+
+void print_warnings(const std::vector<std::string>& warnings) {
+  for (const std::string& warning : warnings) {
+    fmt::print(stderr, "godwit: warning: {}\n", printable(warning));
+  }
+}
+
+}  // namespace godwit::app

@@ -1,0 +1,31 @@
+// Tells fronts and shards which users can log in under the current configuration.
+//
+// Owner: the node. Thread: any.
+#pragma once
+
+#include <memory>
+#include <mutex>
+
+#include "broker/access/authentication/authenticators.h"
+#include "broker/access/authentication/logins.h"
+#include "broker/app/config/config.h"
+
+namespace godwit::app {
+
+class CurrentLogins final : public access::Logins {
+ public:
+  // The listeners of `config` stay as they are while the process runs.
+  CurrentLogins(const Config& config, std::shared_ptr<const access::Authenticators> authenticators);
+
+  [[nodiscard]] std::shared_ptr<const access::Authenticators> authenticators() const;
+  void replace(std::shared_ptr<const access::Authenticators> authenticators);
+  [[nodiscard]] bool can_log_in(const access::SessionOwner& owner) const override;
+
+ private:
+  const access::CertificateNames certificates_;
+  // A mutex is cheap enough here, because queries are rare.
+  mutable std::mutex mutex_;
+  std::shared_ptr<const access::Authenticators> authenticators_;  // Guarded by mutex_.
+};
+
+}  // namespace godwit::app

@@ -1,0 +1,65 @@
+// Binds every listener of the configuration, with its protocol layers.
+//
+// A configured listener may have several addresses (`localhost`, `*`). They share the listener's
+// number, which the I/O threads map to its name.
+//
+// Owner: the node, which destroys it after the service thread has stopped. Thread: the owner's; the
+// service thread may also call set_tls.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "broker/app/config/config.h"
+#include "broker/app/config/listener_kind.h"
+#include "broker/app/config/sources/setting.h"
+#include "broker/app/load/tls_load.h"
+#include "broker/app/node/listen_problem.h"
+#include "broker/net/accept/listener.h"
+
+namespace godwit::app {
+
+struct BoundAddress {
+  std::string kind;     // "tcp", "tls", "ws", "wss", "http"
+  std::string address;  // Includes the port that was actually bound.
+};
+
+class Listeners {
+ public:
+  // Binds all listeners, and adds a problem for each listener that fails.
+  void bind(const Config& config, const TlsContexts& contexts, const net::Listener::Needs& needs,
+            Problems& problems);
+  void start();
+  void close();
+  // Sets the TLS contexts for new connections. `contexts` must have as many elements as in `bind`.
+  void set_tls(const TlsContexts& contexts);
+
+  [[nodiscard]] const std::vector<BoundAddress>& bound() const { return bound_; }
+
+ private:
+  // One listener of the configuration.
+  struct Door {
+    std::size_t number;
+    const ListenerKind& kind;
+    const ListenerConfig& config;
+    const std::shared_ptr<const net::TlsContext>& context;
+    BindOption option;
+  };
+  struct Numbered {
+    std::size_t number;
+    std::unique_ptr<net::Listener> listener;
+  };
+
+  void bind_one(const Door& door, const net::Listener::Needs& needs, Problems& problems);
+
+  std::vector<Numbered> listeners_;
+  std::vector<BoundAddress> bound_;
+};
+
+// Returns the names by listener number: "tcp", or "tcp.0" if there are several of a kind.
+[[nodiscard]] std::vector<std::string> listener_names(const ListenersConfig& config);
+// Returns the durabilities by listener number.
+[[nodiscard]] std::vector<Durability> listener_durabilities(const ListenersConfig& config);
+
+}  // namespace godwit::app

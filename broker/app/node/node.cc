@@ -1,0 +1,359 @@
+#include "broker/app/node/node.h"
+
+#include <algorithm>
+#include <csignal>
+#include <string_view>
+#include <utility>
+
+#include "broker/app/config/address.h"
+#include "broker/app/node/listen_problem.h"
+#include "broker/app/system/exit_code.h"
+#include "broker/app/system/open_files.h"
+#include "storage/rocksdb/engine/rocks_store.h"
+
+namespace godwit::app {
+namespace {
+
+routing::ShareStrategy strategy_of(SharedSubscriptions shared) {
+  switch (shared) {
+    case SharedSubscriptions::kHashTopic:
+      return routing::ShareStrategy::kHashTopic;
+    case SharedSubscriptions::kHashClient:
+      return routing::ShareStrategy::kHashClient;
+    case SharedSubscriptions::kRoundRobin:
+    case SharedSubscriptions::kOff:
+      break;
+  }
+  return routing::ShareStrategy::kRoundRobin;
+}
+
+front::FrontSettings front_settings(const Config& config, const HashKey& key) {
+  front::FrontSettings settings;
+  settings.thread_count = config.io_threads;
+  settings.hash_key = key;
+  settings.limits = config.limits.session;
+  settings.offers = {
+      .shared_subscriptions = config.mqtt.shared_subscriptions != SharedSubscriptions::kOff,
+      .retained_messages = config.mqtt.retained_messages,
+      .maximum_qos = static_cast<mqtt::Qos>(config.mqtt.maximum_qos),
+      .response_information = config.mqtt.response_information,
+      .server_reference = config.mqtt.server_reference,
+      .server_has_moved = config.mqtt.server_has_moved};
+  settings.share_strategy = strategy_of(config.mqtt.shared_subscriptions);
+  settings.retained = config.limits.retained;
+  settings.memory_budget_bytes = config.limits.memory_budget_bytes;
+  return settings;
+}
+
+net::IoThreadSettings thread_settings(const Config& config) {
+  net::IoThreadSettings settings;
+  settings.listener_names = listener_names(config.listeners);
+  for (const Durability durability : listener_durabilities(config.listeners)) {
+    settings.answered_early.push_back(durability == Durability::kMemory);
+  }
+  settings.handshakes = {
+      .deadline = config.limits.handshake_deadline,
+      .unfinished_max = std::max<std::size_t>(1, config.limits.handshakes_max / config.io_threads)};
+  settings.close_grace = config.limits.close_grace;
+  settings.drain_deadline = std::chrono::seconds(config.drain_seconds);
+  return settings;
+}
+
+access::Digest256 random_key() {
+  access::Digest256 key;
+  crypto::fill_random(key);
+  return key;
+}
+
+// Returns the number of file descriptors that are reserved for HTTP and the store.
+std::uint64_t files_of_others(const Config& config) {
+  const auto of_store = static_cast<std::uint64_t>(storage::rocks::RowsOptions().open_files_max);
+  return config.http.connections_max + (config.storage.enabled ? of_store : 0);
+}
+
+std::string_view signal_name(int signal) {
+  switch (signal) {
+    case SIGTERM:
+      return "SIGTERM";
+    case SIGINT:
+      return "SIGINT";
+    case SIGHUP:
+      return "SIGHUP";
+    default:
+      return "signal";
+  }
+}
+
+}  // namespace
+
+Node::Node(Loaded loaded, const Needs& needs, std::unique_ptr<NodeStore> store,
+           std::unique_ptr<NodeShards> shards)
+    : config_(std::move(loaded.config)),
+      files_(std::move(loaded.files)),
+      needs_(needs),
+      log_(needs.sink),
+      built_at_(needs.clock.now()),
+      store_(std::move(store)),
+      shards_(std::move(shards)),
+      logins_(config_, make_authenticators(files_.access, config_.access, ports_)),
+      pool_({.threads = config_.access.authentication_threads,
+             .queue_max = config_.limits.authentication_queue_max,
+             .cache_key = random_key()},
+            {logins_.authenticators(), pool_metrics_}),
+      connections_max_(connections_that_fit(config_.limits.connections_max,
+                                            raise_open_files_limit(), files_of_others(config_))),
+      connection_limit_(connections_max_),
+      listener_probe_(service_metrics_) {
+  build_io_shares();
+  build_http();
+  build_reload();
+  build_service();
+}
+
+Result<std::unique_ptr<Node>, Problems> Node::build(Loaded loaded, const Needs& needs) {
+  std::unique_ptr<NodeStore> store;
+  std::unique_ptr<NodeShards> shards;
+  if (loaded.config.storage.enabled) {
+    auto opened =
+        NodeStore::open(loaded.config.storage, Log(needs.sink), plan_of(loaded.config.cluster));
+    if (!opened) {
+      return fail(std::move(opened.error()));
+    }
+    store = std::move(*opened);
+    auto found =
+        NodeShards::load(*store, loaded.config, *loaded.files.access.policy, Log(needs.sink));
+    if (!found) {
+      return fail(std::move(found.error()));
+    }
+    shards = std::move(*found);
+    if (!store->plan().is_alone()) {
+      if (auto listens =
+              shards->listen(loaded.config.cluster, loaded.files.certificates.cluster, needs.sink);
+          !listens) {
+        return fail(std::move(listens.error()));
+      }
+    }
+  }
+  std::unique_ptr<Node> node(
+      new Node(std::move(loaded), needs, std::move(store), std::move(shards)));
+  Problems problems;
+  node->listeners_.bind(node->config_, node->files_.certificates.listeners,
+                        {.service = node->service_,
+                         .limit = node->connection_limit_,
+                         .distributor = *node->distributor_,
+                         .probe = node->listener_probe_,
+                         .log = node->log_},
+                        problems);
+  node->bound_ = node->listeners_.bound();
+  node->bind_http(problems);
+  if (!problems.empty()) {
+    return fail(std::move(problems));
+  }
+  return node;
+}
+
+void Node::build_io_shares() {
+  IoShareSettings settings{.front = front_settings(config_, crypto::make_hash_key()),
+                           .thread = thread_settings(config_)};
+  settings.front.logins = &logins_;
+  if (shards_ != nullptr) {
+    settings.front.shards = shards_->settings();
+    shards_->use(logins_);
+  }
+  for (std::uint16_t index = 0; index < config_.io_threads; ++index) {
+    settings.front.self = ThreadIndex(index);
+    settings.thread.self = ThreadIndex(index);
+    shares_.push_back(std::make_unique<IoShare>(
+        settings,
+        IoShare::Needs{.policy = files_.access.policy,
+                       .authentication = pool_,
+                       .shards = shards_ == nullptr ? nullptr : &shards_->port(ThreadIndex(index)),
+                       .clock = needs_.clock,
+                       .log = log_}));
+  }
+  if (shards_ != nullptr) {
+    shards_->connect(mailboxes(), shares_.front()->thread().waker());
+    for (const std::unique_ptr<IoShare>& share : shares_) {
+      shards_->introduce(share->front());
+    }
+  }
+  for (const std::unique_ptr<IoShare>& share : shares_) {
+    share->thread().connect(mailboxes());
+  }
+  build_distributor();
+}
+
+void Node::build_distributor() {
+  std::vector<net::IoReceiver> receivers;
+  for (const std::unique_ptr<IoShare>& share : shares_) {
+    receivers.push_back({&share->thread().mailbox(), &share->thread().probe()});
+  }
+  const net::PlacementSettings settings{.rule = config_.connection_placement,
+                                        .gather_connections_max = config_.gather_connections_max};
+  distributor_ =
+      std::make_unique<net::Distributor>(std::move(receivers), settings, needs_.clock.now());
+}
+
+std::vector<net::IoMailbox*> Node::mailboxes() const {
+  std::vector<net::IoMailbox*> all;
+  for (const std::unique_ptr<IoShare>& share : shares_) {
+    all.push_back(&share->thread().mailbox());
+  }
+  return all;
+}
+
+void Node::build_reload() {
+  reload_ = std::make_unique<Reload>(config_, files_, needs_.ticket_key,
+                                     Reload::Needs{.sources = needs_.sources,
+                                                   .ports = ports_,
+                                                   .clock = needs_.clock,
+                                                   .sink = needs_.sink,
+                                                   .log = log_,
+                                                   .pool = pool_,
+                                                   .logins = logins_,
+                                                   .mailboxes = mailboxes(),
+                                                   .listeners = listeners_,
+                                                   .shards = shards_.get(),
+                                                   .metrics = service_metrics_});
+  if (config_.tls.reload_check_seconds > 0 && first_expiry_seconds(files_.certificates) != 0) {
+    service_.every(std::chrono::seconds(config_.tls.reload_check_seconds),
+                   [this] { reload_->look_at_tls_files(); });
+  }
+}
+
+// Call this only after all parts that have metrics are built, so that the sheets are complete.
+std::vector<const MetricSheet*> Node::sheets() const {
+  std::vector<const MetricSheet*> all = {&service_metrics_, &pool_metrics_};
+  for (const std::unique_ptr<IoShare>& share : shares_) {
+    all.push_back(&share->metrics());
+  }
+  if (shards_ != nullptr) {
+    all.push_back(&store_->metrics());
+    for (const MetricSheet* sheet : shards_->sheets()) {
+      all.push_back(sheet);
+    }
+  }
+  return all;
+}
+
+NodeOperations::Health Node::health() const {
+  if (shards_ == nullptr) {
+    return {};
+  }
+  NodePeers* peers = shards_->peers();
+  return {.shards = shards_->readiness(),
+          .is_old_copy = peers != nullptr && peers->old_copies().is_old_copy(),
+          .lacks_space = store_->lacks_space(),
+          .others_have_space = shards_->cluster().others_have_space()};
+}
+
+void Node::keep_progress() {
+  if (shards_ != nullptr && shards_->peers() != nullptr) {
+    shards_->peers()->old_copies().keep();
+  }
+}
+
+void Node::build_service() {
+  service_metrics_
+      .add({MetricKind::kGauge, "godwit_memory_budget_bytes",
+            "The option limits.memory_budget_bytes."})
+      .set(static_cast<std::int64_t>(config_.limits.memory_budget_bytes));
+  operations_ = std::make_unique<NodeOperations>(
+      sheets(), [this] { return health(); },
+      [this] {
+        return shards_ == nullptr ? std::vector<admin::ClusterNode>() : shards_->cluster().nodes();
+      });
+  handlers_ = std::make_unique<admin::Handlers>(*operations_);
+  sys_topics_ = std::make_unique<SysTopics>(sheets(), built_at_,
+                                            config_.storage.enabled ? "quorum-fsync" : "memory");
+  service_.on_signals({SIGTERM, SIGINT, SIGHUP}, [this](int signal) { take_signal(signal); });
+  service_.every(std::chrono::seconds(1), [this] {
+    needs_.sink.report_suppressed();
+    distributor_->look(needs_.clock.now());
+    sys_topics_->sample();
+    if (store_ != nullptr) {
+      ClusterView& cluster = shards_->cluster();
+      store_->look(cluster.is_full());
+      cluster.set_lacks_space(store_->lacks_space());
+      cluster.set_client_count(connection_limit_.taken());
+      shards_->watch().report();
+    }
+    keep_progress();
+  });
+  if (shards_ != nullptr && shards_->peers() != nullptr) {
+    service_.every(shard_server::ShardTurn::kWatchInterval, [this] { shards_->announce_delay(); });
+  }
+  if (config_.sys_interval_seconds > 0) {
+    service_.every(std::chrono::seconds(config_.sys_interval_seconds),
+                   [this] { publish_sys_topics(); });
+  }
+  // This thread also serves /livez, so the watchdog is notified exactly as long as /livez answers.
+  if (const std::optional<Duration> period = needs_.manager.alive_period()) {
+    service_.every(*period, [this] { needs_.manager.alive(); });
+  }
+}
+
+void Node::build_http() {
+  if (config_.http.bind == kHttpOff) {
+    return;
+  }
+  net::HttpServerSettings settings;
+  settings.connections_max = config_.http.connections_max;
+  // The rooms net and admin do not know each other, so this converts requests and responses.
+  auto handle = [this](const net::HttpRequest& request) {
+    admin::Response response = handlers_->handle({.target = request.target});
+    return net::HttpResponse{.status = response.status,
+                             .content_type = std::move(response.content_type),
+                             .body = std::move(response.body)};
+  };
+  http_ =
+      std::make_unique<net::HttpServer>(settings, service_, std::move(handle), service_metrics_);
+}
+
+void Node::bind_http(Problems& problems) {
+  if (http_ == nullptr) {
+    return;
+  }
+  const auto addresses = parse_bind(config_.http.bind).value();
+  for (const BindAddress& address : addresses) {
+    auto bound = http_->listen(address.ip, address.port);
+    if (bound) {
+      bound_.push_back({"http", *bound});
+    } else if (!address.optional || !bound.error().no_such_address) {
+      problems.push_back(listen_problem(
+          bound.error(), {.section = "http", .flag = "--http-bind", .value = config_.http.bind}));
+      return;
+    }
+  }
+}
+
+void Node::publish_sys_topics() {
+  net::InternalPublishes publishes;
+  for (SysMessage& message : sys_topics_->collect(needs_.clock.now())) {
+    publishes.push_back({std::move(message.topic), std::move(message.payload)});
+  }
+  if (publishes.empty()) {
+    return;
+  }
+  net::IoMail mail(std::move(publishes));
+  if (!shares_.front()->thread().mailbox().post(mail)) {
+    sys_topics_->forget();  // The mailbox is full, so publish all topics next time.
+  }
+}
+
+void Node::take_signal(int signal) {
+  if (signal == SIGHUP && !needs_.hang_up_ends) {
+    needs_.manager.reloading();
+    reload_->everything();
+    needs_.manager.ready();
+    return;
+  }
+  const std::string_view name = signal_name(signal);
+  if (needs_.stop.request(name)) {
+    return;
+  }
+  log_.warn("stopped_at_once", {{"signal", name}});
+  std::_Exit(kExitFailure);
+}
+
+}  // namespace godwit::app

@@ -1,0 +1,121 @@
+// A Node is one running broker. Its parts are declared in the order in which they are built. The
+// order of start and stop is in node/shutdown.cc.
+//
+// `serve` owns it and calls it on its own thread. The service thread calls only private methods.
+#pragma once
+
+#include <atomic>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/telemetry/log.h"
+#include "base/telemetry/metrics.h"
+#include "base/time.h"
+#include "broker/access/crypto/password_hasher.h"
+#include "broker/access/crypto/sha256.h"
+#include "broker/admin/handlers.h"
+#include "broker/app/load/loaded.h"
+#include "broker/app/node/current_logins.h"
+#include "broker/app/node/io_share.h"
+#include "broker/app/node/listeners.h"
+#include "broker/app/node/process/log_sink.h"
+#include "broker/app/node/process/service_manager.h"
+#include "broker/app/node/process/stop_request.h"
+#include "broker/app/node/reload.h"
+#include "broker/app/node/shards/node_shards.h"
+#include "broker/app/node/status/operations.h"
+#include "broker/app/node/status/sys_topics.h"
+#include "broker/app/store/node_store.h"
+#include "broker/net/accept/distributor.h"
+#include "broker/net/accept/service_thread.h"
+#include "broker/net/authentication_pool.h"
+#include "broker/net/http_server.h"
+
+namespace godwit::app {
+
+class Node {
+ public:
+  struct Needs {
+    const Clock& clock;
+    LogfmtSink& sink;
+    StopRequest& stop;             // Signals request the stop through this.
+    const ConfigSources& sources;  // A reload (SIGHUP) reads them again.
+    const net::TlsTicketKey& ticket_key;
+    const ServiceManager& manager;
+    bool hang_up_ends = false;  // True: SIGHUP stops the node. False: SIGHUP reloads.
+  };
+
+  // Builds all parts and binds all addresses, so that every problem is known before a client is
+  // accepted.
+  [[nodiscard]] static Result<std::unique_ptr<Node>, Problems> build(Loaded loaded,
+                                                                     const Needs& needs);
+  // Stops the node if it was started.
+  ~Node();
+  Node(const Node&) = delete;
+  Node& operator=(const Node&) = delete;
+
+  void start();
+  // Disconnects the clients, drains their output, and returns when all threads have ended.
+  void stop();
+
+  [[nodiscard]] const std::vector<BoundAddress>& bound() const { return bound_; }
+  [[nodiscard]] std::uint32_t connections_max() const { return connections_max_; }
+
+ private:
+  Node(Loaded loaded, const Needs& needs, std::unique_ptr<NodeStore> store,
+       std::unique_ptr<NodeShards> shards);
+
+  void build_io_shares();
+  void build_distributor();
+  void build_service();
+  void build_http();
+  void build_reload();
+  // Returns the mailboxes of the I/O threads, by thread index.
+  [[nodiscard]] std::vector<net::IoMailbox*> mailboxes() const;
+  [[nodiscard]] std::vector<const MetricSheet*> sheets() const;
+  [[nodiscard]] NodeOperations::Health health() const;
+  // Writes the progress ledger of the other nodes to disk, if this node is part of a cluster.
+  void keep_progress();
+  void bind_http(Problems& problems);
+  void publish_sys_topics();
+  void take_signal(int signal);
+
+  const Config config_;
+  const LoadedFiles files_;  // The files as they were read at the start.
+  const Needs needs_;
+  const Log log_;
+  const Instant built_at_;
+  std::vector<BoundAddress> bound_;
+  bool started_ = false;
+
+  // Both are null if sessions are kept in memory only.
+  const std::unique_ptr<NodeStore> store_;
+  const std::unique_ptr<NodeShards> shards_;
+
+  crypto::Argon2PasswordHasher hasher_;
+  crypto::OpensslSha256 sha256_;
+  const AuthenticatorPorts ports_{hasher_, sha256_, crypto::fill_random, log_};
+  CurrentLogins logins_;
+  MetricSheet pool_metrics_;
+  net::AuthenticationPool pool_;
+  const std::uint32_t connections_max_;  // The configured limit, capped by the open-file limit.
+  net::ConnectionLimit connection_limit_;
+  std::vector<std::unique_ptr<IoShare>> shares_;
+
+  std::unique_ptr<net::Distributor> distributor_;
+  MetricSheet service_metrics_;
+  net::ListenerProbe listener_probe_;
+  std::unique_ptr<SysTopics> sys_topics_;
+  std::unique_ptr<NodeOperations> operations_;
+  std::unique_ptr<admin::Handlers> handlers_;
+  net::ServiceThread service_;
+  // These run on the service thread and are declared after it. They are destroyed after that thread
+  // has stopped, but before `service_` is destroyed.
+  Listeners listeners_;
+  std::unique_ptr<net::HttpServer> http_;
+  std::unique_ptr<Reload> reload_;
+};
+
+}  // namespace godwit::app

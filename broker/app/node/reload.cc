@@ -1,0 +1,210 @@
+#include "broker/app/node/reload.h"
+
+#include <string_view>
+#include <utility>
+
+#include "broker/access/crypto/kernel_random.h"
+#include "broker/app/config/changes.h"
+#include "broker/app/config/check.h"
+#include "broker/app/load/warnings.h"
+#include "broker/app/node/shards/node_shards.h"
+
+namespace godwit::app {
+namespace {
+
+std::array<Metric*, 2> outcome_rows(MetricSheet& sheet, std::string_view name,
+                                    std::string_view help) {
+  const auto row = [&](std::string_view outcome) {
+    return &sheet.add({MetricKind::kCounter, name, help, "outcome", outcome});
+  };
+  return {row("refused"), row("applied")};
+}
+
+struct UserChanges {
+  std::size_t added = 0;
+  std::size_t removed = 0;
+  std::size_t changed = 0;
+};
+
+UserChanges compare_users(const access::PasswordFile& before, const access::PasswordFile& now) {
+  UserChanges changes;
+  for (const auto& [name, hash] : now.hashes()) {
+    if (now.is_second_name(name)) {
+      continue;
+    }
+    const std::string* old_hash = before.is_second_name(name) ? nullptr : before.find(name);
+    changes.added += old_hash == nullptr ? 1U : 0U;
+    changes.changed += old_hash != nullptr && *old_hash != hash ? 1U : 0U;
+  }
+  changes.removed = before.size() + changes.added - now.size();
+  return changes;
+}
+
+}  // namespace
+
+ReloadProbe::ReloadProbe(MetricSheet& sheet)
+    : configuration_(outcome_rows(sheet, "godwit_config_reloads_total",
+                                  "Reloads of the configuration (SIGHUP), by what came of them.")),
+      tls_(outcome_rows(sheet, "godwit_tls_reloads_total",
+                        "Changed certificate files, by whether they were taken over.")),
+      failed_(&sheet.add({MetricKind::kGauge, "godwit_config_reload_failed",
+                          "1 while the last reload of configuration or certificates was refused; "
+                          "the state before it is in use."})),
+      expiry_(&sheet.add({MetricKind::kGauge, "godwit_tls_certificate_expiry_timestamp_seconds",
+                          "When the first of the server's certificates expires, seconds since "
+                          "1970; 0: there is none."})) {}
+
+void ReloadProbe::configuration(bool applied) {
+  configuration_[applied ? 1 : 0]->increment();
+  configuration_failed_ = !applied;
+  // A successful reload has also read the TLS files.
+  tls_failed_ = tls_failed_ && !applied;
+  set_failed();
+}
+
+void ReloadProbe::tls(bool applied) {
+  tls_[applied ? 1 : 0]->increment();
+  tls_failed_ = !applied;
+  set_failed();
+}
+
+void ReloadProbe::tls_is_as_before() {
+  tls_failed_ = false;
+  set_failed();
+}
+
+void ReloadProbe::set_failed() { failed_->set(configuration_failed_ || tls_failed_ ? 1 : 0); }
+
+Reload::Reload(Config running, const LoadedFiles& files, const net::TlsTicketKey& ticket_key,
+               const Needs& needs)
+    : needs_(needs),
+      running_(std::move(running)),
+      probe_(needs.metrics),
+      ticket_key_(ticket_key),
+      ticket_key_since_(needs.clock.now()),
+      users_(files.access.users),
+      rules_(files.access.rules),
+      stamp_(tls_files_stamp(running_)) {
+  probe_.first_expiry(first_expiry_seconds(files.certificates));
+}
+
+void Reload::everything() {
+  needs_.log.info("reloading");
+  const auto wanted = load_config_with_origins(needs_.sources);
+  if (!wanted) {
+    refuse(wanted.error());
+    return;
+  }
+  // Options that need a restart keep their values, and the reloaded options must be valid with
+  // them.
+  const Config next = with_reloadable(running_, wanted->config);
+  Problems problems;
+  check_combinations(next, wanted->origins, problems);
+  // The stamp is taken before the files are read, so that the next check sees a change in between.
+  const std::string stamp = tls_files_stamp(next);
+  const auto files = load_files(next, ticket_key_);
+  if (!files) {
+    add_problems(files.error(), problems);
+  }
+  if (!problems.empty()) {
+    refuse(problems);
+    return;
+  }
+  const ConfigChanges changes = compare_configs(running_, wanted->config);
+  const UserChanges users = compare_users(users_, files->access.users);
+  const bool has_new_rules = rules_ != files->access.rules;
+  const bool has_new_certificates = std::exchange(stamp_, stamp) != stamp;
+  const std::size_t changed = changes.reloadable.size() + users.added + users.removed +
+                              users.changed + (has_new_rules ? 1U : 0U) +
+                              (has_new_certificates ? 1U : 0U);
+  apply(next, *files);
+  for (const OptionChange& change : changes.reloadable) {
+    needs_.log.info("option_changed",
+                    {{"option", change.name}, {"before", change.before}, {"now", change.after}});
+  }
+  for (const OptionChange& change : changes.restart) {
+    needs_.log.warn(
+        "restart_needed",
+        {{"option", change.name}, {"running", change.before}, {"wanted", change.after}});
+  }
+  needs_.log.info("reloaded", {{"changed", std::to_string(changed)},
+                               {"need_restart", std::to_string(changes.restart.size())},
+                               {"users_added", std::to_string(users.added)},
+                               {"users_removed", std::to_string(users.removed)},
+                               {"users_changed", std::to_string(users.changed)},
+                               {"rules", has_new_rules ? "changed" : "same"},
+                               {"certificates", has_new_certificates ? "changed" : "same"}});
+}
+
+void Reload::refuse(const Problems& problems) {
+  for (const Error& problem : problems) {
+    needs_.log.error("reload_refused", {{"problem", problem.text}});
+  }
+  probe_.configuration(false);
+}
+
+void Reload::apply(const Config& wanted, const LoadedFiles& files) {
+  running_ = wanted;
+  needs_.sink.set_level(wanted.log.level);
+  needs_.logins.replace(make_authenticators(files.access, wanted.access, needs_.ports));
+  needs_.pool.replace(needs_.logins.authenticators());
+  users_ = files.access.users;
+  log_warnings(needs_.log, files.access);
+  // The policy is sent only if the rules have changed, because every subscription is checked again.
+  if (std::exchange(rules_, files.access.rules) != files.access.rules) {
+    if (needs_.shards != nullptr) {
+      needs_.shards->set_policy(*files.access.policy);
+    }
+    for (net::IoMailbox* mailbox : needs_.mailboxes) {
+      mailbox->post_always(net::PolicyChanged{*files.access.policy});
+    }
+  }
+  take(files.certificates);
+  probe_.configuration(true);
+}
+
+void Reload::take(const Certificates& certificates) {
+  needs_.listeners.set_tls(certificates.listeners);
+  if (needs_.shards != nullptr && certificates.cluster.judged != nullptr) {
+    needs_.shards->renew(certificates.cluster.texts);
+  }
+  probe_.first_expiry(first_expiry_seconds(certificates));
+  log_warnings(needs_.log, certificates);
+  refused_stamp_.clear();
+}
+
+void Reload::look_at_tls_files() {
+  const std::string stamp = tls_files_stamp(running_);
+  const bool key_is_old = needs_.clock.now() - ticket_key_since_ >= kTicketKeyAge;
+  if (stamp == stamp_ && !key_is_old) {
+    if (!refused_stamp_.empty()) {
+      refused_stamp_.clear();
+      probe_.tls_is_as_before();
+    }
+    return;
+  }
+  if (key_is_old) {
+    crypto::fill_random(ticket_key_);
+    ticket_key_since_ = needs_.clock.now();
+  }
+  // The files are read after the stamp is taken, so that the next check sees a change in between.
+  const auto certificates = load_certificates(running_, ticket_key_);
+  if (certificates) {
+    take(*certificates);
+    stamp_ = stamp;
+    probe_.tls(true);
+    needs_.log.info("certificates_reloaded");
+    return;
+  }
+  // A certificate and its key are not replaced atomically, so the next check may find a valid pair.
+  // A refusal is logged once, and again only after the files have changed.
+  if (std::exchange(refused_stamp_, stamp) == stamp) {
+    return;
+  }
+  probe_.tls(false);
+  for (const Error& problem : certificates.error()) {
+    needs_.log.error("certificates_refused", {{"problem", problem.text}});
+  }
+}
+
+}  // namespace godwit::app

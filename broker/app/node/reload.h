@@ -1,0 +1,97 @@
+// Applies changes of the configuration and its files while the broker runs.
+//
+// A reload is all or nothing: it reads and validates everything before it changes anything. If
+// there are problems, the running state stays as it is, each problem is logged, and a metric is
+// set. Connections stay open. New certificates and users apply to later connections; new rules
+// apply to all connections at once.
+//
+// The node owns it. After the constructor, only the service thread uses it.
+#pragma once
+
+#include <array>
+#include <string>
+#include <vector>
+
+#include "base/telemetry/log.h"
+#include "base/telemetry/metrics.h"
+#include "base/time.h"
+#include "broker/app/config/load.h"
+#include "broker/app/load/access_load.h"
+#include "broker/app/load/loaded.h"
+#include "broker/app/node/current_logins.h"
+#include "broker/app/node/listeners.h"
+#include "broker/app/node/process/log_sink.h"
+#include "broker/net/authentication_pool.h"
+#include "broker/net/io/io_mail.h"
+
+namespace godwit::app {
+
+class NodeShards;
+
+class ReloadProbe {
+ public:
+  explicit ReloadProbe(MetricSheet& sheet);
+
+  // These count a reload of the whole configuration, and a reload of the TLS files alone.
+  void configuration(bool applied);
+  void tls(bool applied);
+  // Notes that the TLS files on disk are again the files in use.
+  void tls_is_as_before();
+  void first_expiry(std::int64_t seconds_since_1970) { expiry_->set(seconds_since_1970); }
+
+ private:
+  std::array<Metric*, 2> configuration_{};  // Counters of refused and of applied reloads.
+  void set_failed();
+
+  std::array<Metric*, 2> tls_{};
+  bool configuration_failed_ = false;
+  bool tls_failed_ = false;
+  Metric* failed_;
+  Metric* expiry_;
+};
+
+class Reload {
+ public:
+  // These objects must outlive Reload.
+  struct Needs {
+    const ConfigSources& sources;
+    const AuthenticatorPorts& ports;
+    const Clock& clock;
+    LogfmtSink& sink;
+    const Log& log;
+    net::AuthenticationPool& pool;
+    CurrentLogins& logins;
+    std::vector<net::IoMailbox*> mailboxes;
+    Listeners& listeners;
+    NodeShards* shards;  // Null if the node has no store.
+    MetricSheet& metrics;
+  };
+  // `running` and `files` are what the broker was started with.
+  Reload(Config running, const LoadedFiles& files, const net::TlsTicketKey& ticket_key,
+         const Needs& needs);
+
+  // Reloads the configuration and all its files. Blocks while the files are read.
+  void everything();
+  // Reloads the certificates if a TLS file has changed or the ticket key is due for replacement.
+  void look_at_tls_files();
+
+ private:
+  // The ticket key is replaced at this age, so that earlier sessions can no longer be decrypted.
+  static constexpr Duration kTicketKeyAge = std::chrono::hours(24);
+
+  void refuse(const Problems& problems);
+  void apply(const Config& wanted, const LoadedFiles& files);
+  void take(const Certificates& certificates);
+
+  const Needs needs_;
+  Config running_;
+  ReloadProbe probe_;
+  net::TlsTicketKey ticket_key_;
+  Instant ticket_key_since_;
+  access::PasswordFile users_;        // The users in use; a reload logs how they change.
+  std::optional<std::string> rules_;  // The rules of the policy in use.
+  std::string stamp_;                 // The stamp of the TLS files in use.
+  std::string refused_stamp_;         // The stamp of the last refused files; logged once.
+};
+
+}  // namespace godwit::app

@@ -1,0 +1,96 @@
+#include "broker/app/node/serve.h"
+
+#include <unistd.h>
+
+#include <csignal>
+#include <string>
+#include <utility>
+
+#include "broker/access/crypto/kernel_random.h"
+#include "broker/app/config/print/report.h"
+#include "broker/app/load/loaded.h"
+#include "broker/app/load/warnings.h"
+#include "broker/app/node/node.h"
+#include "broker/app/node/process/log_output.h"
+#include "broker/app/node/process/log_sink.h"
+#include "broker/app/node/process/service_manager.h"
+#include "broker/app/node/process/stop_request.h"
+#include "broker/app/node/start_log.h"
+#include "broker/app/system/clocks.h"
+#include "broker/app/system/early_signals.h"
+#include "broker/app/system/exit_code.h"
+#include "broker/app/system/open_files.h"
+
+namespace godwit::app {
+namespace {
+
+int run(const ConfigSources& sources, Loaded loaded, const net::TlsTicketKey& ticket_key,
+        bool is_under_nohup) {
+  const Config config = loaded.config;
+  const BootClock clock;
+  const SystemWallClock wall_clock;
+  DescriptorOutput output(STDERR_FILENO);
+  LogfmtSink sink(output, clock, wall_clock, config.log.level);
+  const Log log(sink);
+  // A broker in development mode ends when its terminal closes.
+  const bool hang_up_ends = config.profile == Profile::kDevelopment && !is_under_nohup;
+  hear_early_signals(hang_up_ends);
+  log_start(log, config, loaded.files.access);
+  log_warnings(log, loaded);
+
+  const ServiceManager manager(sources.environment, log);
+  manager.opening_store();
+  StopRequest stop;
+  auto node = Node::build(std::move(loaded), {.clock = clock,
+                                              .sink = sink,
+                                              .stop = stop,
+                                              .sources = sources,
+                                              .ticket_key = ticket_key,
+                                              .manager = manager,
+                                              .hang_up_ends = hang_up_ends});
+  if (!node) {
+    return report(node.error());
+  }
+  (*node)->start();
+  log_ready(log, config, **node);
+  manager.ready();
+  pass_on_early_signals();
+
+  const std::string_view why = stop.wait();
+  log.info("stopping", {{"signal", why}});
+  manager.stopping(std::chrono::seconds(config.drain_seconds));
+  (*node)->stop();
+  log.info("stopped");
+  return kExitOk;
+}
+
+}  // namespace
+
+int run_serve(const ServeCommand& command) {
+  const bool is_under_nohup = hang_up_is_ignored();
+  hear_early_signals(/*hang_up_ends=*/false);
+  // A write to a closed connection or log pipe must return an error instead of ending the process.
+  std::signal(SIGPIPE, SIG_IGN);
+  // So must a write beyond the file size limit: the store then names the file before it exits.
+  std::signal(SIGXFSZ, SIG_IGN);
+  static_cast<void>(raise_open_files_limit());  // The store opens hundreds of files.
+  net::TlsTicketKey ticket_key;
+  crypto::fill_random(ticket_key);
+  auto loaded = load_all(command.sources, ticket_key);
+  if (!loaded) {
+    return report(loaded.error());
+  }
+  return run(command.sources, std::move(*loaded), ticket_key, is_under_nohup);
+}
+
+int run_config_check(const ConfigCheckCommand& command) {
+  const auto loaded = load_all(command.sources, net::TlsTicketKey{});
+  if (!loaded) {
+    return report(loaded.error());
+  }
+  print_warnings(*loaded);
+  const Result<void> usable = check_data_folder(loaded->config);
+  return usable ? kExitOk : report({usable.error()});
+}
+
+}  // namespace godwit::app

@@ -1,0 +1,124 @@
+#include "broker/app/node/shards/node_peers.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/app/config/address.h"
+#include "broker/app/system/exit_code.h"
+#include "broker/shard_server/replica/shard_replica.h"
+
+namespace godwit::app {
+namespace {
+
+// One peer batch may carry a batch for every shard.
+constexpr std::size_t kQueueBytesMax = std::size_t{128} << 20U;
+// An old copy of a store may go unnoticed if it is at most this much out of date.
+constexpr Duration kProgressInterval = std::chrono::milliseconds(200);
+// One send holds the largest entry of a log, or the largest chunk of a snapshot.
+constexpr std::size_t kPeerSendBytesMax = std::size_t{50} << 20U;
+constexpr std::size_t kClusterEntryBytesMax =
+    kClusterRecordBytesMax + (shard_server::kEntryBytesMax - records::kRecordBytesMax);
+static_assert(kClusterEntryBytesMax < replica::kChunkBytesMax &&
+              replica::kChunkBytesMax < kPeerSendBytesMax);
+
+std::string listen_address(const std::string& bind) {
+  const auto addresses = parse_bind(bind).value();
+  // "*" listens on IPv4 and IPv6; localhost listens on its first address only.
+  return bind.starts_with("*") ? address_text("::", addresses.front().port)
+                               : address_text(addresses.front().ip, addresses.front().port);
+}
+
+}  // namespace
+
+NodePeers::NodePeers(Companions companions, const Self& self, const Needs& needs)
+    : plan_(self.plan),
+      log_(needs.sink),
+      shard_count_(self.shard_count),
+      companions_(std::move(companions)),
+      old_copies_({.directory = self.directory,
+                   .members = self.plan.members,
+                   .process = self.process,
+                   .entries_at_start = self.entries_at_start},
+                  log_),
+      grpc_log_(needs.sink, log_metrics_, clock_),
+      transport_({needs.event, clock_, metrics_, needs.sink}, {.shard_count = self.shard_count}) {}
+
+Result<std::unique_ptr<NodePeers>, Problems> NodePeers::listen(
+    const ClusterConfig& config, const ClusterCertificate& certificate, const Self& self,
+    const Needs& needs) {
+  auto companions = Companions::load(self.directory, self.plan.members.size() - 1);
+  if (!companions) {
+    return fail(Problems{std::move(companions.error())});
+  }
+  peer::Settings settings;
+  settings.self = {.cluster = agreement_of(self.plan, self.shard_count),
+                   .node = self.plan.self,
+                   .disk = self.disk,
+                   .process = self.process,
+                   .features = {},
+                   .address = config.self};
+  settings.listen = listen_address(config.bind);
+  settings.disks = companions->disks();
+  settings.queue_bytes_max = kQueueBytesMax;
+  settings.batch_bytes_max = kPeerSendBytesMax;
+  if (certificate.judged != nullptr) {
+    settings.tls = certificate.texts;
+  }
+  std::unique_ptr<NodePeers> node(new NodePeers(*std::move(companions), self, needs));
+  auto peers = peer::Peers::start(
+      settings, {node->transport_, node->clock_, node->random_, needs.sink, node->metrics_});
+  if (!peers) {
+    return fail(Problems{std::move(peers.error())});
+  }
+  node->peers_ = std::move(*peers);
+  node->transport_.open(*node->peers_);
+  return node;
+}
+
+void NodePeers::connect() {
+  if (!has_met_all()) {
+    log_.info("cluster_forming",
+              {{"detail", "clients are let in when every node has met the others once"}});
+  }
+  peers_->connect(plan_.members);
+}
+
+void NodePeers::stop() {
+  if (peers_ != nullptr) {
+    peers_->stop();  // After this, nothing arrives from other nodes.
+  }
+  transport_.close();
+}
+
+void NodePeers::tell_progress(const shard_server::ShardServer& shard_server, Instant now) {
+  if (now < next_progress_) {
+    return;
+  }
+  next_progress_ = now + kProgressInterval;
+  std::uint64_t committed = 0;
+  for (std::uint16_t shard = 0; shard < shard_count_; ++shard) {
+    const raft::Raft& core = shard_server.core(ShardId(shard));
+    committed += std::min(core.commit(), core.log().durable()).value();
+    if (core.hard_state().amnesiac) {
+      old_copies_.was_cast_out();
+    }
+  }
+  old_copies_.tell(committed, [this](NodeId to, const transport::ProgressNote& note) {
+    return transport_.send_progress(to, note);
+  });
+}
+
+void NodePeers::meet(const transport::Met& met) {
+  const peer::Identity& peer = met.peer;
+  old_copies_.meet(peer.node, met.level);
+  const bool knew_all = has_met_all();
+  if (const auto kept = companions_.meet(peer.node, peer.disk); !kept) {
+    log_.error("companions_not_kept", {{"what", kept.error().text}});
+    std::_Exit(kExitDisk);
+  }
+  if (has_met_all() && !knew_all) {
+    log_.info("cluster_formed", {{"nodes", std::to_string(plan_.members.size())}});
+  }
+}
+
+}  // namespace godwit::app

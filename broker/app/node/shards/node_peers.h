@@ -1,0 +1,105 @@
+// NodePeers connects this node to the other nodes of its cluster. It holds the streams, the
+// transport that uses them, and the identities of the other nodes.
+//
+//   shard server ──► send ──► PeerTransport ──► Peers ══► another node
+//   shard server ◄── PeerEventReceiver ◄──────────────┘
+//
+// NodeShards owns it, and it is destroyed before the store. The owner's thread calls it, except
+// where a method says otherwise.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "base/telemetry/log.h"
+#include "broker/access/crypto/kernel_random.h"
+#include "broker/app/config/cluster_plan.h"
+#include "broker/app/config/sources/setting.h"
+#include "broker/app/load/tls_load.h"
+#include "broker/app/node/shards/old_copy_watch.h"
+#include "broker/app/store/companions.h"
+#include "broker/app/system/clocks.h"
+#include "broker/shard_server/server/shard_server.h"
+#include "broker/shard_server/transport/peer_transport.h"
+#include "cluster/peer/peers.h"
+#include "cluster/peer/support/grpc_log.h"
+
+namespace godwit::app {
+
+// A cluster replicates no larger message. A log entry is sent in one piece, and the heartbeats of
+// all shards wait behind it. This size reaches two followers at 200 Mbit/s before a lease expires.
+inline constexpr std::size_t kClusterMessageBytesMax = std::size_t{32} << 20U;
+// A record also has the topic and the destinations.
+inline constexpr std::size_t kClusterRecordBytesMax =
+    kClusterMessageBytesMax + (std::size_t{1} << 20U);
+
+class NodePeers {
+ public:
+  // These objects must outlive NodePeers.
+  struct Needs {
+    transport::PeerEventReceiver& event;
+    LogSink& sink;
+  };
+  struct Self {
+    ClusterPlan plan;
+    peer::Id disk;
+    peer::Id process;
+    std::string directory;  // The directory of the store.
+    std::uint16_t shard_count = 0;
+    std::uint64_t entries_at_start = 0;  // See NodeStore::entries_at_start.
+  };
+  // Starts to listen, but talks to no other node before `connect`. The error lists all problems.
+  [[nodiscard]] static Result<std::unique_ptr<NodePeers>, Problems> listen(
+      const ClusterConfig& config, const ClusterCertificate& certificate, const Self& self,
+      const Needs& needs);
+  ~NodePeers() { stop(); }
+  NodePeers(const NodePeers&) = delete;
+  NodePeers& operator=(const NodePeers&) = delete;
+
+  void connect();
+  void stop();
+  // Thread: any.
+  void renew(const peer::Tls& certificate) { peers_->renew(certificate); }
+
+  // Thread: any.
+  [[nodiscard]] bool announce_delay(bool is_late) { return transport_.announce_delay(is_late); }
+
+  // --- the shard server's thread
+  // -------------------------------------------------------------------------
+
+  void send(shard_server::ToPeers to_peers) { transport_.send(std::move(to_peers)); }
+  void refuse(const transport::ChunkFrom& chunk) { transport_.refuse(chunk); }
+  void meet(const transport::Met& met);
+  // Tells the other nodes a few times a second how many entries are committed here, if that number
+  // has changed.
+  void tell_progress(const shard_server::ShardServer& shard_server, Instant now);
+  // This node must not take part in anything before it has met all other nodes.
+  [[nodiscard]] bool has_met_all() const { return companions_.knows_all(); }
+
+  // Each method of OldCopyWatch says which thread may call it.
+  [[nodiscard]] OldCopyWatch& old_copies() { return old_copies_; }
+
+  [[nodiscard]] std::vector<const MetricSheet*> sheets() const {
+    return {&metrics_, &log_metrics_, &old_copies_.metrics()};
+  }
+
+ private:
+  NodePeers(Companions companions, const Self& self, const Needs& needs);
+
+  const ClusterPlan plan_;
+  const Log log_;
+  const std::uint16_t shard_count_;
+  Companions companions_;
+  OldCopyWatch old_copies_;
+  Instant next_progress_ = Instant::min();
+  BootClock clock_;
+  crypto::KernelRandom random_;
+  MetricSheet metrics_;  // The peer thread writes these metrics.
+  MetricSheet log_metrics_;
+  peer::GrpcLog grpc_log_;
+  transport::PeerTransport transport_;
+  std::unique_ptr<peer::Peers> peers_;
+};
+
+}  // namespace godwit::app

@@ -1,0 +1,262 @@
+#include "broker/app/node/shards/node_shards.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <atomic>
+#include <cstdlib>
+#include <functional>
+#include <string>
+#include <thread>
+#include <utility>
+
+#include "base/encoding/big_endian.h"
+#include "broker/app/system/exit_code.h"
+#include "broker/shard_server/driver_options.h"
+
+namespace godwit::app {
+namespace {
+
+// This limits the batches from other nodes that wait for the shard server. Each stream also has its
+// own flow control credit.
+constexpr std::size_t kPeerEventsWaitingMax = 1'000;
+
+// The fronts bound the waiting work: they stop reading from clients that are ahead of the disk.
+// These limits cover what the fronts do not count, and they refuse requests instead.
+shard_server::ServerLimits make_limits(const Config& config, const ClusterPlan& plan) {
+  return {.waiting_bytes_max = std::size_t{256} << 20U,
+          .record_bytes_max = plan.is_alone() ? records::kRecordBytesMax : kClusterRecordBytesMax,
+          .session_bytes_max = config.limits.memory_budget_bytes,
+          .session_expiry_seconds_max = config.limits.session.session_expiry_seconds_max};
+}
+
+shard_server::ServerIdentity make_identity(const NodeStore& store, std::uint16_t thread_count,
+                                           const Clock& clock) {
+  shard_server::ServerIdentity identity{
+      .node = store.plan().self,
+      .thread_count = thread_count,
+      .hash_key = crypto::make_hash_key(),
+      .is_clustered = !store.plan().is_alone(),
+      .shard_count = store.shard_count(),
+      .wall_at_start = records::from_milliseconds(store.time().now()),
+      .started = clock.now()};
+  crypto::fill_random(identity.process.bytes);
+  return identity;
+}
+
+// Calls `job` with every number below `count`, on as many threads as there are processors. Reading
+// a shard is slow (a million sessions take seconds), and shards are read independently.
+void on_all_processors(std::size_t count, const std::function<void(std::size_t)>& job) {
+  std::atomic<std::size_t> next = 0;
+  const auto work = [&] {
+    for (std::size_t i = next++; i < count; i = next++) {
+      job(i);
+    }
+  };
+  std::vector<std::thread> others;
+  while (others.size() + 1 < std::min<std::size_t>(std::thread::hardware_concurrency(), count)) {
+    others.emplace_back(work);
+  }
+  work();
+  for (std::thread& other : others) {
+    other.join();
+  }
+}
+
+}  // namespace
+
+// --- the shards ----------------------------------------------------------------------------------
+
+NodeShards::NodeShards(NodeStore& store, const Config& config, const Log& log)
+    : store_(store),
+      log_(log),
+      identity_(make_identity(store, config.io_threads, clock_)),
+      shard_server_({store.rows(), clock_, random_, raft_probe_, metrics_}, identity_,
+                    make_limits(config, store.plan()),
+                    shard_server::driver_options(!store.plan().is_alone())),
+      turn_(shard_server_, *this, config.io_threads),
+      watch_(shard_server_.probe(), log),
+      commit_thread_(
+          {.cycle = store.cycle(), .end_keeper = store, .receiver = *this, .clock = clock_}),
+      cluster_(store.plan()) {
+  for (std::uint16_t thread = 0; thread < config.io_threads; ++thread) {
+    ports_.push_back(make_port(ThreadIndex(thread)));
+  }
+}
+
+NodeShards::~NodeShards() = default;
+
+Result<std::unique_ptr<NodeShards>, Problems> NodeShards::load(NodeStore& store,
+                                                               const Config& config,
+                                                               const access::Policy& policy,
+                                                               const Log& log) {
+  std::unique_ptr<NodeShards> shards(new NodeShards(store, config, log));
+  if (auto added = shards->add_shards(); !added) {
+    return fail(std::move(added.error()));
+  }
+  shards->shard_server_.set_policy(policy);
+  if (store.plan().is_alone()) {
+    shards->settle();
+  } else if (config.limits.session.codec.maximum_packet_size > kClusterMessageBytesMax) {
+    log.warn("cluster_message_limit",
+             {{"bytes_max", std::to_string(kClusterMessageBytesMax)},
+              {"detail",
+               "limits.maximum_packet_size allows more than a cluster replicates; "
+               "larger messages are refused at QoS 1 and 2"}});
+  }
+  return shards;
+}
+
+Result<void, Problems> NodeShards::add_shards() {
+  std::vector<FoundShard> found = store_.take_shards();
+  using ShardReplica = Result<std::unique_ptr<shard_server::ShardReplica>, shard::ApplyError>;
+  std::vector<ShardReplica> replicas(found.size());
+  on_all_processors(found.size(), [&](std::size_t i) {
+    replicas[i] = shard_server_.read(found[i].shard, found[i].recovered, found[i].generation);
+  });
+  Problems problems;
+  for (std::size_t i = 0; i < found.size(); ++i) {
+    shards_.push_back(found[i].shard);
+    Result<void, shard::ApplyError> added;
+    if (replicas[i]) {
+      added = shard_server_.add(*std::move(replicas[i]), found[i].replica,
+                                std::move(found[i].recovered));
+    } else {
+      added = fail(std::move(replicas[i].error()));
+    }
+    if (!added) {
+      problems.push_back(
+          Error{fmt::format("shard {}: {}", found[i].shard.value(), added.error().text)});
+    }
+  }
+  if (!problems.empty()) {
+    return fail(std::move(problems));
+  }
+  return {};
+}
+
+void NodeShards::settle() {
+  while (!shard_server_.has_settled()) {
+    shard_server_.turn();
+    if (!shard_server_.failure().empty()) {
+      fail_with(shard_server_.failure());
+    }
+    const std::vector<replica::CommitWork> works = shard_server_.take_work();
+    store_.cycle().run(works);
+    for (const replica::CommitWork& work : works) {
+      shard_server_.finish(shard_server::finished(work));
+    }
+  }
+  // `introduce` gives every front all routes, so the route updates collected so far are not needed.
+  shard_server_.forget_routes_told();
+}
+
+front::ShardSettings NodeShards::settings() const {
+  const auto& cluster = store_.identity().cluster.bytes;
+  front::ShardSettings settings{.count = store_.shard_count(),
+                                .node = store_.plan().self,
+                                .is_clustered = !store_.plan().is_alone()};
+  BigEndianReader reader(cluster);
+  settings.placement_key = {reader.number(8), reader.number(8)};
+  if (settings.is_clustered) {
+    settings.record_bytes_max = kClusterMessageBytesMax;
+  }
+  settings.space_is_low = &store_.space_word();
+  settings.session_bytes = &shard_server_.probe().session_bytes();
+  return settings;
+}
+
+void NodeShards::connect(std::vector<net::IoMailbox*> mailboxes, Waker& waker) {
+  mailboxes_ = std::move(mailboxes);
+  inbox_ = std::make_unique<Inbox>(SIZE_MAX, waker);
+}
+
+void NodeShards::introduce(front::Front& front) {
+  shard_server_.for_each_route([&](const records::RouteTold& route) { front.know_route(route); });
+  shard_server_.for_each_group(
+      [&](TenantId tenant, records::GroupId group) { front.know_group(tenant, group); });
+  const Instant now = clock_.now();
+  for (const ShardId id : shards_) {
+    shard::Shard& shard = shard_server_.replica(id).shard();
+    const auto read = shard.for_each_retained([&](records::ShardTime time, ByteView record) {
+      front.know_retained(as_text(record), shard.time() - time, now);
+    });
+    if (!read) {
+      fail_with(read.error().text);
+    }
+  }
+}
+
+Result<void, Problems> NodeShards::listen(const ClusterConfig& config,
+                                          const ClusterCertificate& certificate, LogSink& sink) {
+  const NodePeers::Self self{.plan = store_.plan(),
+                             .disk = store_.identity().disk.bytes,
+                             .process = identity_.process.bytes,
+                             .directory = store_.directory(),
+                             .shard_count = store_.shard_count(),
+                             .entries_at_start = store_.entries_at_start()};
+  auto peers = NodePeers::listen(config, certificate, self, {*this, sink});
+  if (!peers) {
+    return fail(std::move(peers.error()));
+  }
+  peers_ = std::move(*peers);
+  readiness_ = admin::Readiness::kOtherNodes;
+  return {};
+}
+
+void NodeShards::start() {
+  commit_thread_.start();
+  if (peers_ != nullptr) {
+    peers_->connect();
+  }
+}
+
+std::vector<const MetricSheet*> NodeShards::sheets() const {
+  std::vector<const MetricSheet*> all{&metrics_, &watch_.metrics(), &commit_thread_.metrics()};
+  if (peers_ != nullptr) {
+    for (const MetricSheet* sheet : peers_->sheets()) {
+      all.push_back(sheet);
+    }
+  }
+  return all;
+}
+
+void NodeShards::stop() {
+  if (peers_ != nullptr) {
+    peers_->stop();
+  }
+  shard_server_.save_all();
+  commit_thread_.post(shard_server_.take_work());
+  commit_thread_.stop();
+}
+
+void NodeShards::announce_delay() {
+  const bool is_late = clock_.now() >= turn_.late_from();
+  if (!peers_->announce_delay(is_late)) {
+    return;
+  }
+  watch_.announced_delay(is_late);
+  std::vector<transport::PeerEvent> event;
+  event.emplace_back(transport::Delayed{identity_.node});
+  hear(std::move(event));
+}
+
+void NodeShards::finished(std::vector<shard_server::Finished> finished) {
+  inbox_->post_always(std::move(finished));
+}
+
+bool NodeShards::has_room() const {
+  return peer_events_waiting_.load(std::memory_order_relaxed) < kPeerEventsWaitingMax;
+}
+
+void NodeShards::hear(std::vector<transport::PeerEvent> event) {
+  peer_events_waiting_ += event.size();
+  inbox_->post_always(std::move(event));
+}
+
+void NodeShards::fail_with(const std::string& text) const {
+  log_.error("shards_stopped", {{"what", text}});
+  std::_Exit(kExitFailure);
+}
+
+}  // namespace godwit::app

@@ -1,0 +1,140 @@
+// NodeShards runs the shards of a node. It holds the shard server, which runs beside the front of
+// the first I/O thread, the commit thread, and the port of each front
+// (broker/front/shards/shard_port.h).
+//
+//   front 0 ── exchange ──► shard server ──► CommitThread ──┐
+//   front n ── inbox_ ─────►  ▲  ◄── inbox_ ────────┤
+//        ◄── IoMailbox n ─────┘ ───► NodePeers ─────┘
+//
+// The node owns it, and it is destroyed after the I/O threads. The owner's thread uses it before
+// the I/O threads start and after they have ended. In between, each port belongs to the thread of
+// its front, and the shard server belongs to the first I/O thread.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <memory>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "base/threads/mailbox.h"
+#include "broker/access/crypto/kernel_random.h"
+#include "broker/app/config/config.h"
+#include "broker/app/node/shards/cluster_view.h"
+#include "broker/app/node/shards/leader_watch.h"
+#include "broker/app/node/shards/node_peers.h"
+#include "broker/app/store/commit_thread.h"
+#include "broker/app/store/node_store.h"
+#include "broker/app/system/clocks.h"
+#include "broker/front/front.h"
+#include "broker/front/shards/shard_port.h"
+#include "broker/net/io/io_mail.h"
+#include "broker/shard_server/shard_turn.h"
+
+namespace godwit::app {
+
+class NodeShards final : private CommitReceiver,
+                         private transport::PeerEventReceiver,
+                         private shard_server::TurnOutput {
+ public:
+  // Loads all shards. The error says which cannot start, and why. `store` must outlive the result.
+  [[nodiscard]] static Result<std::unique_ptr<NodeShards>, Problems> load(
+      NodeStore& store, const Config& config, const access::Policy& policy, const Log& log);
+  ~NodeShards() override;
+
+  // Returns the part of a front's settings that describes the shards.
+  [[nodiscard]] front::ShardSettings settings() const;
+  [[nodiscard]] front::ShardPort& port(ThreadIndex thread) { return *ports_[thread.value()]; }
+  // `mailboxes` holds the mailboxes of all I/O threads; `waker` wakes the first I/O thread.
+  void connect(std::vector<net::IoMailbox*> mailboxes, Waker& waker);
+  // Call this before `start`. `logins` outlives the I/O threads.
+  void use(const access::Logins& logins) { shard_server_.use(&logins); }
+  // Replaces the access rules. Call this after `connect`. Thread: any.
+  void set_policy(const access::Policy& policy) { inbox_->post_always(policy); }
+  // Gives a front the subscriptions of persistent sessions and the retained messages. Call this
+  // before the front has clients.
+  void introduce(front::Front& front);
+
+  // Listens for the other nodes of a cluster, which are accepted from `start` on. The error lists
+  // all problems.
+  [[nodiscard]] Result<void, Problems> listen(const ClusterConfig& config,
+                                              const ClusterCertificate& certificate, LogSink& sink);
+  // Sets the certificate for new connections to and from other nodes. Thread: any.
+  void renew(const peer::Tls& certificate) {
+    if (peers_ != nullptr) {
+      peers_->renew(certificate);
+    }
+  }
+
+  void start();
+  // Writes the state that is only in memory, so that the next start has no log to replay. Call this
+  // after the I/O threads have ended.
+  void stop();
+
+  // Call this after `listen`.
+  [[nodiscard]] std::vector<const MetricSheet*> sheets() const;
+  // Tells whether clients have to wait for the shards, and why. Thread: any.
+  [[nodiscard]] admin::Readiness readiness() const {
+    return readiness_.load(std::memory_order_relaxed);
+  }
+  // Returns null for a node that is alone.
+  [[nodiscard]] NodePeers* peers() { return peers_.get(); }
+  [[nodiscard]] ClusterView& cluster() { return cluster_; }
+  // Only the service thread calls these two. `announce_delay` tells every node if this node is late
+  // with its heartbeats, so that no node considers it dead.
+  [[nodiscard]] LeaderWatch& watch() { return watch_; }
+  void announce_delay();
+
+ private:
+  // These are defined in node/shards/shard_ports.cc.
+  class Here;   // The port of the thread that has the shard server.
+  class There;  // The port of every other I/O thread.
+  [[nodiscard]] std::unique_ptr<front::ShardPort> make_port(ThreadIndex thread);
+
+  // A front sends this when it has no more requests.
+  struct Goodbye {};
+  using InboxItem = std::variant<records::ShardMail, std::vector<shard_server::Finished>,
+                                 std::vector<transport::PeerEvent>, access::Policy, Goodbye>;
+  using Inbox = Mailbox<InboxItem>;
+
+  NodeShards(NodeStore& store, const Config& config, const Log& log);
+  [[nodiscard]] Result<void, Problems> add_shards();
+  // Runs the shard server until every shard is led here, has attached this process, and has taken
+  // what other shards had for it. Before that, clients would be refused.
+  void settle();
+  void finished(std::vector<shard_server::Finished> finished) override;
+  // These implement PeerEventReceiver.
+  [[nodiscard]] bool has_room() const override;
+  void hear(std::vector<transport::PeerEvent> event) override;
+  // These implement TurnOutput, in node/shards/shard_ports.cc.
+  void write(std::vector<replica::CommitWork> work) override;
+  void send(shard_server::ToPeers to_peers) override;
+  void answer(ThreadIndex front, std::vector<records::Answer>& answers) override;
+  [[noreturn]] void fail_with(const std::string& text) const;
+
+  NodeStore& store_;
+  const Log log_;
+  BootClock clock_;
+  crypto::KernelRandom random_;
+  MetricSheet metrics_;
+  raft::Probe raft_probe_{metrics_};
+  const shard_server::ServerIdentity identity_;
+  shard_server::ShardServer shard_server_;
+  shard_server::ShardTurn turn_;
+  std::vector<records::Answer>* first_answers_ = nullptr;  // The first front's buffer, for a turn.
+  LeaderWatch watch_;
+  std::vector<ShardId> shards_;
+  CommitThread commit_thread_;
+  std::unique_ptr<Inbox> inbox_;  // Null before `connect`.
+  std::vector<net::IoMailbox*> mailboxes_;
+  std::vector<std::unique_ptr<front::ShardPort>> ports_;
+  std::atomic<std::size_t> peer_events_waiting_ = 0;
+  std::atomic<admin::Readiness> readiness_ = admin::Readiness::kReady;
+  std::atomic<bool> is_over_ =
+      false;  // True when the shard server has finished all work at a stop.
+  ClusterView cluster_;
+  std::unique_ptr<NodePeers> peers_;  // Null if this node is alone.
+};
+
+}  // namespace godwit::app

@@ -1,0 +1,73 @@
+// Detects that the store of this node, or of another node, was replaced by an older copy, and
+// reports it in the log and in a metric. It refuses no node and has no part in consensus.
+//
+// A copy looks complete to the node that starts with it, so only the other nodes can detect it.
+// Nodes send each other progress notes and keep a ledger of them. A node that detects an old copy
+// says so in its next note to the affected node.
+//
+// The ledger is the file `progress` of the node's directory, sealed with that name. The file is not
+// synced: an earlier version of it is still true, and a damaged one is ignored.
+//
+// NodePeers owns it. The shard server's thread uses it, except where a method says otherwise.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/telemetry/log.h"
+#include "base/telemetry/metrics.h"
+#include "broker/app/node/shards/progress_ledger.h"
+#include "storage/rocksdb/files/file.h"
+
+namespace godwit::app {
+
+class OldCopyWatch {
+ public:
+  struct Self {
+    std::string directory;
+    std::vector<std::string> members;  // The addresses of all nodes, in the order of their numbers.
+    peer::Id process{};
+    std::uint64_t entries_at_start = 0;
+  };
+  OldCopyWatch(Self self, Log log);
+
+  // Notes that the streams to `node` have opened, so that the progress note is sent to it again.
+  void meet(NodeId node, std::uint32_t level);
+  void hear(const transport::ProgressFrom& from);
+  // Calls `send` for each node whose note has changed. `send` returns false if it could not send.
+  using Send = std::function<bool(NodeId, const transport::ProgressNote&)>;
+  void tell(std::uint64_t committed, const Send& send);
+  // Reports that leaders have found this node to lack entries which it had acknowledged to them.
+  void was_cast_out();
+
+  // Any thread may call these two.
+  [[nodiscard]] bool is_old_copy() const { return old_copy_.read() != 0; }
+  [[nodiscard]] const MetricSheet& metrics() const { return metrics_; }
+  // Writes the ledger if it has changed. The service thread calls this, or the owner after that
+  // thread has ended.
+  void keep();
+
+ private:
+  const Self self_;
+  const Log log_;
+  MetricSheet metrics_;
+  Metric& old_copy_;
+  bool was_told_ = false;
+  bool was_cast_out_ = false;
+  // This holds the last note that was sent to each node that understands notes.
+  std::map<NodeId, std::optional<transport::ProgressNote>> told_;
+
+  std::mutex mutex_;       // The service thread locks it to read the ledger, not to write the file.
+  ProgressLedger ledger_;  // Only the shard server's thread changes it, under mutex_.
+
+  // Only the thread that calls `keep` uses these two.
+  storage::rocks::Descriptor file_;
+  Bytes kept_;
+};
+
+}  // namespace godwit::app

@@ -1,0 +1,61 @@
+// This file orders the start and the stop of a node. A part that feeds others stops before them.
+
+#include <memory>
+
+#include "broker/app/node/node.h"
+
+namespace godwit::app {
+
+void Node::start() {
+  started_ = true;
+  // Each part starts before the parts that send requests to it.
+  pool_.start();
+  if (shards_ != nullptr) {
+    shards_->start();
+  }
+  for (const std::unique_ptr<IoShare>& share : shares_) {
+    share->thread().start();
+  }
+  if (config_.sys_interval_seconds > 0) {
+    publish_sys_topics();
+  }
+  service_.start();
+  if (http_ != nullptr) {
+    http_->start();
+  }
+  listeners_.start();
+  operations_->set_phase(NodeOperations::Phase::kReady);
+}
+
+void Node::stop() {
+  if (!started_) {
+    return;
+  }
+  started_ = false;
+  // 1. /readyz returns 503 to turn load balancers away, and no new connection is accepted.
+  operations_->set_phase(NodeOperations::Phase::kStopping);
+  listeners_.close();
+  // 2. All fronts stop at once: they publish wills, send 0x8B to clients, and write pending output.
+  for (const std::unique_ptr<IoShare>& share : shares_) {
+    share->thread().begin_stop();
+  }
+  for (const std::unique_ptr<IoShare>& share : shares_) {
+    share->thread().join();
+  }
+  // 3. The shards write their in-memory state to disk, so that the next start is fast.
+  if (shards_ != nullptr) {
+    shards_->stop();
+  }
+  // 4. No more password checks are requested; late answers go to mailboxes that still exist.
+  pool_.stop();
+  // 5. The service thread stops last, so health requests and a second signal are served until here.
+  service_.stop();
+  keep_progress();
+}
+
+Node::~Node() {
+  stop();
+  service_.stop();  // This is also needed for a node that was never started.
+}
+
+}  // namespace godwit::app

@@ -1,0 +1,28 @@
+#include "broker/app/node/status/operations.h"
+
+#include <string>
+
+#include "broker/app/system/version.h"
+
+namespace godwit::app {
+
+admin::Readiness NodeOperations::readiness() const {
+  using admin::Readiness;
+  if (const Phase phase = phase_.load(std::memory_order_acquire); phase != Phase::kReady) {
+    return phase == Phase::kStarting ? Readiness::kStarting : Readiness::kStopping;
+  }
+  const Health health = health_();
+  if (health.shards != Readiness::kReady) {
+    return health.is_old_copy ? Readiness::kOldCopy : health.shards;
+  }
+  // If no node accepts publishes, all stay ready: subscribers must fetch what fills the disks.
+  return health.lacks_space && health.others_have_space ? Readiness::kDiskSpace : Readiness::kReady;
+}
+
+admin::Version NodeOperations::version() const {
+  return {.version = std::string(kVersion),
+          .revision = std::string(kRevision),
+          .build = std::string(kBuild)};
+}
+
+}  // namespace godwit::app

@@ -1,0 +1,173 @@
+#include "broker/app/pub_sub/json.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "base/encoding/base64.h"
+#include "broker/mqtt/text/utf8.h"
+
+namespace godwit::app {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+// Returns a property's name in snake_case: "Content Type" becomes content_type.
+std::string json_name(mqtt::PropertyId id) {
+  std::string name(mqtt::find_property_rule(static_cast<std::uint8_t>(id))->name);
+  for (char& letter : name) {
+    letter = letter == ' ' ? '_' : letter;
+    letter = letter >= 'A' && letter <= 'Z' ? static_cast<char>(letter - 'A' + 'a') : letter;
+  }
+  return name;
+}
+
+void add_property(Json& object, const mqtt::Property& property) {
+  const std::string name = json_name(property.id);
+  switch (property.id) {
+    case mqtt::PropertyId::kUserProperty:
+      // User properties are a list, because names may repeat and their order matters.
+      object["user_properties"].push_back({property.text, property.value});
+      return;
+    case mqtt::PropertyId::kSubscriptionIdentifier:
+      object["subscription_identifiers"].push_back(property.number);
+      return;
+    case mqtt::PropertyId::kCorrelationData:
+      object[name + "_base64"] = to_base64(as_bytes(property.text));
+      return;
+    case mqtt::PropertyId::kContentType:
+    case mqtt::PropertyId::kResponseTopic:
+      object[name] = property.text;
+      return;
+    default:
+      object[name] = property.number;
+      return;
+  }
+}
+
+// Deeper levels get no more tabs, so that the output stays proportional to the payload.
+constexpr std::size_t kJsonIndentMax = 32;
+
+// Bytes that are not UTF-8 become U+FFFD.
+std::string json_string(std::string_view text) {
+  return Json(text).dump(-1, ' ', false, Json::error_handler_t::replace);
+}
+
+void add_json_member(std::string& members, std::string_view name, std::string_view value) {
+  members += fmt::format("{}{}:{}", members.empty() ? "" : ",", json_string(name), value);
+}
+
+// Builds the text by hand: names of user properties may repeat, which the library's objects forbid.
+std::string mosquitto_properties(const mqtt::Publish& message) {
+  std::string members;
+  std::string pairs;
+  auto walk = message.properties.walk();
+  mqtt::Property property;
+  while (walk.next(property)) {
+    const mqtt::PropertyType type =
+        mqtt::find_property_rule(static_cast<std::uint8_t>(property.id))->type;
+    std::string name = json_name(property.id);
+    std::ranges::replace(name, '_', '-');
+    if (type == mqtt::PropertyType::kStringPair) {
+      add_json_member(pairs, property.text, json_string(property.value));
+    } else if (type == mqtt::PropertyType::kString || type == mqtt::PropertyType::kBinary) {
+      add_json_member(members, name, json_string(property.text));
+    } else {
+      add_json_member(members, name, std::to_string(property.number));
+    }
+  }
+  if (!pairs.empty()) {
+    add_json_member(members, "user-properties", '{' + pairs + '}');
+  }
+  return members;
+}
+
+// The library alone would accept a byte order mark, and would stop reading at a zero byte.
+bool is_json(std::string_view text) {
+  return !text.starts_with('\xEF') && text.find('\0') == std::string_view::npos &&
+         Json::accept(text);
+}
+
+}  // namespace
+
+std::string message_json(const mqtt::Publish& message) {
+  Json object;
+  object["topic"] = message.topic.text();
+  object["qos"] = static_cast<int>(message.qos);
+  object["retain"] = message.retain;
+  const std::string_view text = as_text(message.payload);
+  if (mqtt::find_invalid_utf8(text)) {
+    object["payload_base64"] = to_base64(message.payload);
+  } else {
+    object["payload"] = text;
+  }
+  auto walk = message.properties.walk();
+  mqtt::Property property;
+  while (walk.next(property)) {
+    add_property(object, property);
+  }
+  return object.dump();
+}
+
+std::optional<std::string> mosquitto_json(const mqtt::Publish& message, std::string_view time,
+                                          bool embeds_payload) {
+  const std::string_view payload = as_text(message.payload);
+  if (embeds_payload && !payload.empty() && !is_json(payload)) {
+    return std::nullopt;
+  }
+  std::string members;
+  add_json_member(members, "tst", json_string(time));
+  add_json_member(members, "topic", json_string(message.topic.text()));
+  add_json_member(members, "qos", std::to_string(static_cast<int>(message.qos)));
+  add_json_member(members, "retain", message.retain ? "1" : "0");
+  add_json_member(members, "payloadlen", std::to_string(payload.size()));
+  if (message.qos != mqtt::Qos::kAtMostOnce) {
+    add_json_member(members, "mid", std::to_string(message.packet_id.value()));
+  }
+  if (const std::string properties = mosquitto_properties(message); !properties.empty()) {
+    add_json_member(members, "properties", '{' + properties + '}');
+  }
+  if (payload.empty()) {
+    add_json_member(members, "payload", "null");
+  } else {
+    add_json_member(members, "payload", embeds_payload ? payload : json_string(payload));
+  }
+  return '{' + members + '}';
+}
+
+std::string lay_out_json(std::string_view json, bool pretty) {
+  std::string out;
+  std::size_t depth = 0;
+  const auto break_line = [&] {
+    if (pretty) {
+      out.append("\n").append(std::min(depth, kJsonIndentMax), '\t');
+    }
+  };
+  bool in_string = false;
+  for (std::size_t i = 0; i < json.size(); ++i) {
+    const char letter = json[i];
+    if (in_string || letter == '"') {
+      out += letter;
+      if (letter == '\\') {
+        out += json[++i];
+      }
+      in_string = in_string != (letter == '"');
+    } else if (letter == '}' || letter == ']') {
+      --depth;
+      break_line();
+      out += letter;
+    } else if (letter == '{' || letter == '[' || letter == ',') {
+      depth += letter == ',' ? 0 : 1;
+      out += letter;
+      break_line();
+    } else if (letter == ':') {
+      out += pretty ? ":\t" : ":";
+    } else if (std::string_view(" \t\r\n").find(letter) == std::string_view::npos) {
+      out += letter;
+    }
+  }
+  return out;
+}
+
+}  // namespace godwit::app

@@ -1,0 +1,19 @@
+#include "broker/app/store/disk_failure.h"
+
+#include <cstdlib>
+
+#include "broker/app/system/exit_code.h"
+
+namespace godwit::app {
+
+void DiskFailure::end(std::string_view what) {
+  log_.error("disk_failed",
+             {{"what", what},
+              {"detail",
+               "the node stops, so that nothing is acknowledged that may not be there; look at the "
+               "disk and its free space, then start again; if that does not help, `godwit recover` "
+               "tells what is damaged"}});
+  std::_Exit(kExitDisk);
+}
+
+}  // namespace godwit::app

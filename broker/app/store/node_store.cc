@@ -1,0 +1,309 @@
+#include "broker/app/store/node_store.h"
+
+#include <fmt/format.h>
+
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "broker/access/crypto/kernel_random.h"
+#include "broker/app/store/companions.h"
+#include "broker/app/store/stored_shards.h"
+#include "broker/shard_server/replica/shard_replica.h"
+#include "cluster/replica/disk/end_marker.h"
+
+namespace godwit::app {
+namespace {
+
+namespace rocks = storage::rocks;
+
+// One call of `look` in this many also reads statistics, tidies the store and restores the ballast.
+constexpr std::uint32_t kLooksPerStats = 10;
+
+tl::unexpected<Problems> refuse_store(std::string text) {
+  return fail(Problems{Error{std::move(text)}});
+}
+
+rocks::DirectoryOptions directory_options(const StorageConfig& config) {
+  rocks::DirectoryOptions options;
+  options.ballast.bytes = config.ballast_bytes;
+  options.watermark = {.percent = config.space_reserve_percent,
+                       .bytes_max = config.space_reserve_bytes_max};
+  return options;
+}
+
+rocks::Id make_id() {
+  rocks::Id id;
+  crypto::fill_random(id.bytes);
+  return id;
+}
+
+void log_opening(const Log& log, const rocks::NodeDirectory& directory,
+                 const rocks::OpenedStore& opened) {
+  if (directory.ballast_released()) {
+    log.warn("ballast_released",
+             {{"detail", "the disk was full; make room, or the next start may fail"}});
+  }
+  for (const std::string& line : opened.rows.recovery.lines) {
+    log.info("store_recovered", {{"detail", line}});
+  }
+  if (opened.markers.missing) {
+    log.warn("markers_missing", {{"detail", "the file of the end markers was made anew"}});
+  }
+  if (opened.markers.damaged_copies > 0) {
+    log.warn("markers_damaged",
+             {{"copies", std::to_string(opened.markers.damaged_copies)},
+              {"detail", "a loss of power tears one at most; each slot has two"}});
+  }
+}
+
+Error loss_text(const std::string& directory, bool is_alone) {
+  const std::string way_on =
+      is_alone ? "Restore a backup, or accept the loss and go on with what is there: godwit "
+                 "recover --accept-loss --directory " +
+                     directory
+               : "The others go on without it, and count on what it has acknowledged: restore the "
+                 "directory only as it was when the node last ran.";
+  return Error{fmt::format(
+      "{}: something that was acknowledged may be missing, so the node does not start. {}",
+      directory, way_on)};
+}
+
+// Returns the last sentence of a message about a store that does not fit the configuration.
+std::string_view advice_on_new_store(const std::string& directory) {
+  return Companions::are_in(directory)
+             ? "Do not empty or replace this directory: the other nodes refuse a member that comes "
+               "back without its data."
+             : "This store has never been part of a running cluster, so you may also name another "
+               "directory for a new store, which will have none of its sessions and messages.";
+}
+
+Error wrong_cluster_text(const std::string& directory, const rocks::Id& found,
+                         const rocks::Id& configured) {
+  return Error{fmt::format(
+      "{}: this store is of the cluster {}, but cluster.id is {}. {} {}", directory,
+      rocks::beginning_of(found), rocks::beginning_of(configured),
+      Companions::are_in(directory)
+          ? "Set cluster.id as on the other nodes; the line \"cluster\" of the file FORMAT in this "
+            "directory has the whole id. If cluster.id is right, a wrong volume is mounted here."
+          : "It was made by a node alone, or at a first start with another cluster.id; compare "
+            "cluster.id with that of the other nodes.",
+      advice_on_new_store(directory))};
+}
+
+}  // namespace
+
+NodeStore::NodeStore(std::unique_ptr<Ground> ground, rocks::NodeDirectory directory,
+                     rocks::OpenedStore opened, const std::string& path, ClusterPlan plan)
+    : plan_(std::move(plan)),
+      path_(path),
+      ground_(std::move(ground)),
+      directory_(std::move(directory)),
+      opened_(std::move(opened)),
+      cycle_(*opened_.rows.store, *opened_.markers.file),
+      time_(path, ground_->clock, ground_->wall_clock),
+      fingerprint_(fingerprint_of(plan_, identity().cluster)) {
+  metrics_
+      .add({MetricKind::kGauge, "godwit_cluster_nodes", "Nodes that this node's cluster has.",
+            "fingerprint", fingerprint_})
+      .set(static_cast<std::int64_t>(plan_.replicas().members().size()));
+}
+
+Result<std::unique_ptr<NodeStore>, Problems> NodeStore::open(const StorageConfig& config,
+                                                             const Log& log, ClusterPlan plan) {
+  auto ground = std::make_unique<Ground>(log);
+  auto directory = rocks::NodeDirectory::open(config.directory, directory_options(config));
+  if (!directory) {
+    return refuse_store(std::move(directory.error().text));
+  }
+  if (!directory->identity()) {
+    const rocks::Identity identity{
+        .cluster = plan.cluster.value_or(make_id()), .node = make_id(), .disk = make_id()};
+    if (auto founded = directory->found(identity, ground->disk_failure); !founded) {
+      return refuse_store(std::move(founded.error().text));
+    }
+  }
+  if (const rocks::Id& found = directory->identity()->cluster;
+      plan.cluster && *plan.cluster != found) {
+    return fail(Problems{wrong_cluster_text(config.directory, found, *plan.cluster)});
+  }
+  rocks::RowsOptions options;
+  options.memory_bytes = config.memory_bytes;
+  options.log = &ground->log;
+  auto opened = directory->open_store({.cluster = plan.cluster}, options, ground->disk_failure);
+  if (!opened) {
+    return refuse_store(std::move(opened.error().text));
+  }
+  log_opening(log, *directory, *opened);
+  std::unique_ptr<NodeStore> store(new NodeStore(std::move(ground), *std::move(directory),
+                                                 *std::move(opened), config.directory,
+                                                 std::move(plan)));
+  if (auto loaded = store->load_shards(config); !loaded) {
+    return fail(std::move(loaded.error()));
+  }
+  store->look(false);
+  return store;
+}
+
+// --- shards --------------------------------------------------------------------------------------
+
+Result<void, Problems> NodeStore::load_shards(const StorageConfig& config) {
+  const auto count = read_shard_count(rows(), *opened_.markers.file);
+  if (!count) {
+    return fail(Problems{Error{fmt::format("{}: {}", config.directory, count.error().text)},
+                         loss_text(config.directory, plan_.is_alone())});
+  }
+  if (!*count && !opened_.rows.recovery.dropped) {
+    create_shards(config.shards);
+    return {};
+  }
+  shard_count_ = count->value_or(0);
+  if (auto loaded = load_found_shards(config.directory); !loaded) {
+    return loaded;
+  }
+  if (shard_count_ != config.shards) {
+    return refuse_store(
+        fmt::format("{}: the store was made with {} shards, and their number cannot change. Set "
+                    "storage.shards = {} instead of {}. {}",
+                    config.directory, shard_count_, shard_count_, config.shards,
+                    advice_on_new_store(config.directory)));
+  }
+  return check_members(config.directory);
+}
+
+Result<void, Problems> NodeStore::check_members(const std::string& directory) const {
+  const FoundShard& found = shards_.front();
+  const std::size_t nodes = found.recovered.applied.configuration.members().size();
+  if (nodes != plan_.replicas().members().size()) {
+    return refuse_store(
+        fmt::format("{}: the store was made by {}. Name the members that it had. {}", directory,
+                    nodes == 1 ? "a node alone" : fmt::format("a cluster of {} nodes", nodes),
+                    advice_on_new_store(directory)));
+  }
+  if (found.replica.value() != plan_.self.value()) {
+    return refuse_store(fmt::format(
+        "{}: this is the directory of node {}, and cluster.self is node {}. Is a volume mounted in "
+        "the wrong place?",
+        directory, found.replica.value(), plan_.self.value()));
+  }
+  return {};
+}
+
+void NodeStore::create_shards(std::uint16_t count) {
+  const raft::Configuration members = plan_.replicas();
+  const raft::ReplicaId self(plan_.self.value());
+  std::vector<replica::NewReplica> replicas;
+  for (std::uint16_t number = 0; number < count; ++number) {
+    const ShardId shard(number);
+    replicas.push_back({shard_server::group_of(shard), self, members});
+    FoundShard& found = shards_.emplace_back(FoundShard{shard, self, {}, 0});
+    found.recovered.applied.configuration = members;
+  }
+  storage::Batch rows_beside;
+  put_shard_count(count, rows_beside);
+  cycle_.create(replicas, rows_beside);
+  sync_and_keep_end();
+  shard_count_ = count;
+  ground_->log.info("store_made", {{"shards", std::to_string(count)}});
+}
+
+Result<void, Problems> NodeStore::load_found_shards(const std::string& directory) {
+  Problems problems;
+  if (opened_.rows.recovery.dropped) {
+    for (const std::string& line : opened_.rows.recovery.lines) {
+      problems.push_back(Error{line});
+    }
+  }
+  for (StoredShard& stored : read_shards(rows(), *opened_.markers.file, shard_count_)) {
+    if (!stored.missing.empty()) {
+      problems.push_back(
+          Error{fmt::format("{}: shard {}: {}", directory, stored.shard.value(), stored.missing)});
+      continue;
+    }
+    entries_at_start_ += replica::end_of(stored.recovery->recovered).index.value();
+    cycle_.add(shard_server::group_of(stored.shard), *stored.recovery);
+    shards_.push_back({stored.shard, stored.recovery->replica,
+                       std::move(stored.recovery->recovered), stored.recovery->state.generation});
+  }
+  if (!problems.empty()) {
+    problems.push_back(loss_text(directory, plan_.is_alone()));
+    return fail(std::move(problems));
+  }
+  return {};
+}
+
+// --- the end -------------------------------------------------------------------------------------
+
+void NodeStore::keep_synced_end() { opened_.keep_synced_end(storage::Sync::kNo); }
+
+void NodeStore::sync_and_keep_end() {
+  opened_.rows.store->write({}, storage::Sync::kYes);
+  opened_.keep_synced_end(storage::Sync::kYes);
+}
+
+// --- how full the disk is ------------------------------------------------------------------------
+
+void NodeStore::look(bool cluster_is_full) {
+  time_.keep();
+  look_at_space();
+  if (std::exchange(cluster_is_full_, cluster_is_full) != cluster_is_full) {
+    tell_cluster_full(cluster_is_full);
+  }
+  space_is_low_.store(lacks_space_ || cluster_is_full_, std::memory_order_relaxed);
+  if (looks_++ % kLooksPerStats == 0) {
+    probe_.measured(opened_.rows.store->stats());
+    opened_.rows.store->tidy(lacks_space_);
+    // The start may have released the ballast, and the next full disk will need it again.
+    hold_ballast();
+  }
+}
+
+void NodeStore::tell_cluster_full(bool is_full) {
+  if (is_full) {
+    ground_->log.warn(
+        "cluster_space_low",
+        {{"detail",
+          "so many nodes lack space on their disks or are away that publishes at QoS 1 "
+          "and 2 are refused everywhere; the page /cluster says which"}});
+  } else {
+    ground_->log.info("cluster_space_enough");
+  }
+}
+
+void NodeStore::look_at_space() {
+  const auto space = directory_.space().measure();
+  if (!space) {
+    return;  // Keep the result of the last measurement.
+  }
+  const bool was_low = lacks_space_;
+  // Leaving the low state takes 10 % more free space, so that the state does not flip every second.
+  const bool low =
+      space->free_bytes < space->watermark_bytes + (was_low ? space->watermark_bytes / 10 : 0);
+  lacks_space_ = low;
+  probe_.measured(*space, low);
+  if (low == was_low) {
+    return;
+  }
+  const std::string free = std::to_string(space->free_bytes);
+  const std::string reserve = std::to_string(space->watermark_bytes);
+  if (low) {
+    ground_->log.warn("disk_space_low",
+                      {{"free_bytes", free},
+                       {"reserve_bytes", reserve},
+                       {"detail", "publishes at QoS 1 and 2 are refused until there is more"}});
+  } else {
+    ground_->log.info("disk_space_enough", {{"free_bytes", free}, {"reserve_bytes", reserve}});
+  }
+}
+
+void NodeStore::hold_ballast() {
+  const auto space = directory_.space().measure();
+  if (!space) {
+    return;
+  }
+  if (const auto held = directory_.ballast().restore(*space); !held) {
+    ground_->log.warn("ballast_failed", {{"what", held.error().text}});
+  }
+}
+
+}  // namespace godwit::app

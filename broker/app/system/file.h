@@ -1,0 +1,61 @@
+// Reads and replaces files. These calls block, so they are mainly for start-up and subcommands.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "base/result.h"
+#include "storage/rocksdb/files/file.h"
+
+namespace godwit::app {
+
+// Reads a text file of at most `bytes_max` as UTF-8 with line feeds, however it was saved
+// (system/text_decode.h). Errors begin with the file's name.
+[[nodiscard]] Result<std::string> read_text_file(const std::string& path, std::size_t bytes_max);
+// Reads a file that need not be text, such as a payload, and changes no byte.
+[[nodiscard]] Result<std::string> read_file_bytes(const std::string& path, std::size_t bytes_max);
+
+[[nodiscard]] bool file_exists(const std::string& path);
+// Returns whether other users or the file's group may read the file. The group does not count if it
+// is this process's group and another user owns the file.
+[[nodiscard]] bool readable_by_others(const std::string& path);
+
+// Says whether it is a regular file that this process may write. A file without its owner's write
+// permission counts as read-only for root too.
+[[nodiscard]] bool is_writable_file(const std::string& path);
+
+// Locks the folder of a file, so that only one process at a time changes files in that folder.
+class FolderLock {
+ public:
+  enum class Wait : std::uint8_t { kYes, kNo };
+  explicit FolderLock(const std::string& path_in_it, Wait wait = Wait::kYes);
+
+  // This can only be true with Wait::kNo.
+  [[nodiscard]] bool is_taken_by_another() const { return is_taken_by_another_; }
+
+ private:
+  storage::rocks::Descriptor folder_;
+  bool is_taken_by_another_ = false;
+};
+
+struct ReplaceOptions {
+  // The new file gets all permissions of the old one.
+  bool keep_mode = false;
+  // A file that is mounted by itself, as in a container, cannot be replaced. It is then written in
+  // place, and a crash or a reader may find it half written.
+  bool overwrite_if_mounted = false;
+  // The file is not replaced if its content differs from these bytes just before the rename.
+  std::optional<std::string_view> only_if_it_holds = {};
+};
+
+// Replaces or creates the file so that a crash leaves either the old or the new text, never a part.
+// The text is written to a file beside it with mode 0600, synced and renamed. The old file's owner
+// and group are kept if the caller may set them, and then also the group's read permission. A
+// symbolic link is followed.
+[[nodiscard]] Result<void> replace_file(const std::string& path, std::string_view text,
+                                        const ReplaceOptions& options = {});
+
+}  // namespace godwit::app

@@ -1,0 +1,105 @@
+#include "broker/app/tools/passwd.h"
+
+#include <fmt/format.h>
+
+#include <cstdio>
+
+#include "broker/access/crypto/password_hasher.h"
+#include "broker/access/crypto/scram_hasher.h"
+#include "broker/access/passwords/password_edit.h"
+#include "broker/app/config/print/report.h"
+#include "broker/app/config/sources/mosquitto_hint.h"
+#include "broker/app/system/exit_code.h"
+#include "broker/app/system/file.h"
+#include "broker/app/system/password_limits.h"
+#include "broker/app/tools/ask_password.h"
+
+namespace godwit::app {
+namespace {
+
+tl::unexpected<Problems> refuse_user(std::string text) {
+  return fail(Problems{Error{std::move(text)}});
+}
+
+// Returns the text of the file if it parses without errors.
+Result<std::string, Problems> read_password_file(const std::string& file) {
+  Result<std::string> text = read_text_file(file, kPasswordFileBytesMax);
+  if (!text) {
+    return refuse_user(text.error().text);
+  }
+  if (auto parsed = access::PasswordFile::parse(*text, file); !parsed) {
+    return fail(or_mosquitto_hint(std::move(parsed.error()), *text, file));
+  }
+  return std::move(*text);
+}
+
+Result<void, Problems> write_password_file(const std::string& file, std::string_view text) {
+  if (const auto written = replace_file(file, text, {.overwrite_if_mounted = true}); !written) {
+    return refuse_user(written.error().text);
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<void, Problems> set_user(const std::string& file, std::string_view user_name,
+                                std::string_view password, const access::PasswordHasher& hasher) {
+  if (!access::PasswordFile::valid_user_name(user_name)) {
+    return refuse_user("a user name is 1 to 256 bytes, without `:` and control characters");
+  }
+  if (!access::PasswordFile::can_be_added(user_name)) {
+    return refuse_user("a line with this user name would be a comment; leave the space at # out");
+  }
+  if (password.empty()) {
+    return refuse_user("the password is empty");
+  }
+  if (password.size() > kPasswordBytesMax) {
+    return refuse_user(fmt::format("the password is longer than {} bytes", kPasswordBytesMax));
+  }
+  const FolderLock lock(file);
+  std::string text;
+  if (file_exists(file)) {
+    auto read = read_password_file(file);
+    if (!read) {
+      return fail(std::move(read.error()));
+    }
+    text = std::move(*read);
+  }
+  const Result<std::string> hash = hasher.hash(password);
+  if (!hash) {
+    return refuse_user(hash.error().text);
+  }
+  return write_password_file(file, access::with_user(text, user_name, *hash));
+}
+
+Result<void, Problems> erase_user(const std::string& file, std::string_view user_name) {
+  const FolderLock lock(file);
+  auto text = read_password_file(file);
+  if (!text) {
+    return fail(std::move(text.error()));
+  }
+  if (access::PasswordFile::parse(*text, file)->find(user_name) == nullptr) {
+    return refuse_user(fmt::format("{}: there is no user `{}`", file, user_name));
+  }
+  return write_password_file(file, access::without_user(*text, user_name));
+}
+
+int run_passwd(const PasswdCommand& command) {
+  if (command.erase) {
+    const auto erased = erase_user(command.file, command.user_name);
+    return erased ? kExitOk : report(erased.error());
+  }
+  Result<access::SecretBytes> password =
+      command.from_standard_input ? read_password_line(0) : ask_password_twice();
+  if (!password) {
+    return report({password.error()});
+  }
+  const crypto::Argon2PasswordHasher argon2;
+  const crypto::ScramHasher scram(command.iterations);
+  const auto set =
+      set_user(command.file, command.user_name, as_text(password->view()),
+               command.scram ? static_cast<const access::PasswordHasher&>(scram) : argon2);
+  return set ? kExitOk : report(set.error());
+}
+
+}  // namespace godwit::app
