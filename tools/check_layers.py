@@ -12,6 +12,8 @@ import re
 import sys
 from dataclasses import dataclass
 
+import sub_rooms
+
 TOP = pathlib.Path(__file__).resolve().parent.parent
 SCANNED = ("base", "broker", "cluster", "storage")
 
@@ -43,15 +45,46 @@ ROOMS = {
     "raft": Room("cluster/raft"),
     "membership": Room("cluster/membership", ("raft",)),
     "replica": Room("cluster/replica", ("raft", "storage")),
-    "shard_server": Room("broker/shard_server", ("mqtt", "access", "session", "routing", "records", "storage", "shard", "raft", "replica")),
+    "shard_server": Room(
+        "broker/shard_server",
+        ("mqtt", "access", "session", "routing", "records", "storage", "shard", "raft", "replica"),
+    ),
     "peer": Room("cluster/peer", ("raft", "replica", "proto"), ("grpc", "protobuf"), pure=False),
     "transport": Room(
-        "broker/shard_server/transport", ("records", "storage", "raft", "replica", "shard_server", "peer"), pure=False
+        "broker/shard_server/transport",
+        ("records", "storage", "raft", "replica", "shard_server", "peer"),
+        pure=False,
     ),
     "rocksdb": Room("storage/rocksdb", ("storage",), ("rocksdb",), pure=False),
     "app": Room(
         "broker/app", ("*",), ("cli11", "toml++", "spdlog", "nlohmann"), pure=False
     ),
+}
+
+# The sub-rooms of each folder, from the bottom up: one may use only those before it.
+SUB_ROOMS = {
+    "base": "containers encoding threads telemetry",
+    "broker/access": "passwords rules authentication",
+    "broker/app": "system config pub_sub load store manual cli node tools",
+    "broker/app/cli": "subcommands",
+    "broker/app/config": "options sources print",
+    "broker/app/node": "process shards status",
+    "broker/app/tools": "import",
+    "broker/front": "common state delivery shards retained fanout connections packets",
+    "broker/front/connections": "admission",
+    "broker/front/fanout": "shared",
+    "broker/mqtt": "types text codec",
+    "broker/mqtt/codec": "decode encode",
+    "broker/net": "layers sockets client io accept",
+    "broker/net/layers": "tls websocket",
+    "broker/records": "protobuf commands peers rows",
+    "broker/routing": "prints retained tree",
+    "broker/shard": "store state delivery",
+    "broker/shard_server": "common replica peers server",
+    "cluster/peer": "support wire flow ports security",
+    "cluster/raft": "types state roles",
+    "cluster/replica": "ports disk snapshots",
+    "storage/rocksdb": "files engine",
 }
 
 # Third-party libraries: how their headers begin, and the targets PACKAGES names them by.
@@ -283,18 +316,20 @@ def check_table():
 
 def check_tree(top):
     problems = check_table()
-    count = 0
+    includes = {}
     for folder in SCANNED:
         for file in sorted((top / folder).rglob("*")):
             path = file.relative_to(top).as_posix()
             if file.suffix in (".h", ".cc"):
-                count += 1
-                problems += check_source(path, file.read_text(encoding="utf-8"), top)
+                text = file.read_text(encoding="utf-8")
+                includes[path] = [own for _, own in INCLUDE.findall(text) if own]
+                problems += check_source(path, text, top)
             elif file.name == "CMakeLists.txt":
                 problems += check_build_list(path, file.read_text(encoding="utf-8"))
             elif file.suffix in (".hpp", ".cpp", ".cxx", ".hh", ".c"):
                 problems.append(f"{path}:1: source files end in .h and .cc")
-    return count, problems
+    problems += sub_rooms.check(includes, SUB_ROOMS, {room.folder for room in ROOMS.values()})
+    return len(includes), problems
 
 
 def main():

@@ -36,6 +36,31 @@ class Layers(PlantedTree):
         self.write("storage/keys.cc", '#include "storage/rocksdb/store.h"\n')
         self.assert_found(self.problems(), "storage must not use rocksdb")
 
+    def test_finds_a_sub_room_that_uses_one_above_it(self):
+        self.write("broker/front/packets/flow.h")
+        self.write("broker/front/state/table.cc", '#include "broker/front/packets/flow.h"\n')
+        self.assert_found(self.problems(), "state/table.cc:1:", "state must not use packets")
+
+    def test_finds_a_circle_through_a_sub_room_and_a_file_beside_it(self):
+        self.write("broker/front/state/table.h", '#include "broker/front/front.h"\n')
+        self.write("broker/front/front.h")
+        self.assertEqual(self.problems(), [])
+        self.write("broker/front/front.cc", '#include "broker/front/state/table.h"\n')
+        self.assert_found(self.problems(), "circle: state/ -> front -> state/")
+
+    def test_finds_a_sub_room_that_is_not_in_the_table(self):
+        self.write("broker/front/attic/box.h")
+        self.assert_found(self.problems(), "broker/front/attic:", "SUB_ROOMS")
+
+    def test_finds_a_thirteenth_box(self):
+        self.write("broker/front/state/table.h")
+        for number in range(11):
+            self.write(f"broker/front/part_{number}.h")
+            self.write(f"broker/front/part_{number}.cc")
+        self.assertEqual(self.problems(), [])
+        self.write("broker/front/one_more.h")
+        self.assert_found(self.problems(), "broker/front: 13 boxes")
+
     def test_finds_an_include_without_the_full_path(self):
         self.write("broker/mqtt/text/topic.h")
         self.write("broker/mqtt/text/topic.cc", '#include "topic.h"\n')
