@@ -72,6 +72,14 @@ verb_check() {
   step "clang-tidy" "the checks and names are in .clang-tidy" tidy_changed "$@"
 }
 
+verb_tidy() {
+  STEPS=3
+  step "packages" "$PACKAGES_HINT" packages build test
+  step "configure tidy" "$CONFIGURE_HINT" configure_tidy
+  step "clang-tidy" "the checks and names are in .clang-tidy" \
+    tools/clang_tidy.py --record --jobs "$(jobs_max)"
+}
+
 verb_format() {
   if [ $# -gt 0 ]; then
     clang-format -i "$@"

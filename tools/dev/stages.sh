@@ -21,6 +21,11 @@ stage_layers() {
   run_unittest tests/tools
 }
 
+stage_tidy() {
+  needed "configure tidy" configure_tidy
+  checked "clang-tidy on new files" tools/clang_tidy.py --jobs "$(jobs_max)"
+}
+
 stage_headers() { checked "headers alone" "$PYTHON" tools/check_headers.py --jobs "$(jobs_max)"; }
 
 # These tests of CTest have no real clock, so they may wait for a processor as long as it takes.

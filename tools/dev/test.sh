@@ -4,7 +4,7 @@
 # These stages wait for real clients and timers most of the time.
 readonly WAITING_STAGES="layers release bench-smoke"
 # These know no real clock. They run meanwhile, on processor time that nothing else wants.
-readonly BACKGROUND_STAGES="model sim mutants headers bench-counts asan"
+readonly BACKGROUND_STAGES="model sim mutants headers tidy bench-counts asan"
 # These come last and have the machine to themselves, because they make load or judge times. The
 # background lane compiles them beforehand.
 readonly QUIET_STAGES="asan-io tsan faults conformance"

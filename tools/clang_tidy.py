@@ -1,0 +1,163 @@
+#!/usr/bin/env python3
+"""Runs clang-tidy on every C++ file that is not in the list of files that were found clean.
+
+The list holds a hash of each clean file together with the configuration of clang-tidy, so a clean
+clone checks only what is new. Files of one target are checked in batches, because reading the
+headers takes most of the time. The static analyzer does not look into the files of a batch; it runs
+in `./dev check` and `./dev deep`.
+"""
+
+import argparse
+import concurrent.futures
+import hashlib
+import json
+import os
+import pathlib
+import re
+import shlex
+import shutil
+import subprocess
+import sys
+import tempfile
+from dataclasses import dataclass
+
+import check_layers
+import tidy
+
+TOP = pathlib.Path(__file__).resolve().parent.parent
+CLEAN_LIST = "tools/clang_tidy_clean.txt"
+CONFIGURATIONS = (".clang-tidy", "tests/.clang-tidy")
+BATCH_FILES_MAX = 40
+# A batch consists of includes of source files.
+CHECKS_LEFT_OUT = "-clang-analyzer-*,-bugprone-suspicious-include"
+FINDING = re.compile(r"^(/[^:\n]+):\d+:\d+: error: .*$", re.MULTILINE)
+
+Flags = tuple[str, ...]
+
+
+@dataclass(frozen=True)
+class Batch:
+    flags: Flags
+    paths: tuple[str, ...]
+
+
+def code_of(text: str) -> str:
+    """Returns the text without its layout and without the comments that clang-tidy ignores."""
+
+    def kept(match: re.Match[str]) -> str:
+        found = match.group(0)
+        return "" if found.startswith("//") and "NOLINT" not in found else found
+
+    return " ".join(check_layers.NOISE.sub(kept, text).split())
+
+
+def hashes_of(top: pathlib.Path) -> dict[str, str]:
+    configuration = "".join((top / name).read_text() for name in CONFIGURATIONS)
+    return {
+        path: hashlib.sha256((configuration + code_of((top / path).read_text())).encode())
+        .hexdigest()[:16]
+        for path in tidy.files_of(top) if path.endswith((".h", ".cc"))
+    }
+
+
+def read_list(top: pathlib.Path) -> dict[str, str]:
+    file = top / CLEAN_LIST
+    lines = file.read_text().splitlines() if file.exists() else []
+    return dict(line.split() for line in lines if not line.startswith("#"))
+
+
+def write_list(top: pathlib.Path, clean: dict[str, str]) -> None:
+    lines = [f"{path} {clean[path]}\n" for path in sorted(clean)]
+    title = "# clang-tidy has found these files clean. `./dev tidy` writes this list.\n"
+    (top / CLEAN_LIST).write_text(title + "".join(lines))
+
+
+def read_commands(top: pathlib.Path, build: pathlib.Path) -> dict[str, tuple[str, Flags]]:
+    """Returns the target and the compiler flags of each source file."""
+    commands = {}
+    for entry in json.loads((build / "compile_commands.json").read_text()):
+        words = shlex.split(entry["command"])
+        output = words.index("-o")
+        target = words[output + 1].partition(".dir/")[0]
+        commands[os.path.relpath(entry["file"], top)] = (target, tuple(words[1:output]))
+    return commands
+
+
+def make_batches(paths: list[str], commands: dict[str, tuple[str, Flags]]) -> list[Batch]:
+    """A file without a command, such as a header, joins the source with the most similar path."""
+    groups: dict[tuple[str, Flags], list[str]] = {}
+    for path in paths:
+        source = path if path in commands else max(
+            commands, key=lambda other: len(os.path.commonprefix([path, other])))
+        groups.setdefault(commands[source], []).append(path)
+    batches = []
+    for (_, flags), members in groups.items():
+        count = -(-sum(path.endswith(".cc") for path in members) // BATCH_FILES_MAX) or 1
+        size = -(-len(members) // count)
+        batches += [Batch(flags, tuple(members[first:first + size]))
+                    for first in range(0, len(members), size)]
+    return sorted(batches, key=lambda batch: -len(batch.paths))
+
+
+def check(top: pathlib.Path, batch: Batch) -> tuple[set[str], dict[str, str]]:
+    """Returns the files of the batch that were checked, and the file of each finding."""
+    with tempfile.TemporaryDirectory() as folder:
+        # clang-tidy looks for its configuration beside the main file.
+        main = pathlib.Path(folder, "tests" if batch.paths[0].startswith("tests/") else "", "all.cc")
+        pathlib.Path(folder, "tests").mkdir()
+        for name in CONFIGURATIONS:
+            shutil.copy(top / name, pathlib.Path(folder, name))
+        main.write_text("".join(f'#include "{top / path}"\n' for path in batch.paths))
+        done = subprocess.run(
+            ["clang-tidy", "--quiet", f"--checks={CHECKS_LEFT_OUT}", str(main),
+             "--", *batch.flags, "-w"],  # The builds hold the warnings of the compiler.
+            capture_output=True, text=True, check=False)
+    found = {match.group(0).removeprefix(f"{top}/"): os.path.relpath(match.group(1), top)
+             for match in FINDING.finditer(done.stdout)}
+    if "[clang-diagnostic-error]" not in done.stdout and (found or done.returncode == 0):
+        return set(batch.paths), found
+    if len(batch.paths) == 1:
+        return set(), found or {f"{batch.paths[0]}:1: clang-tidy: {done.stderr}": batch.paths[0]}
+    # The files do not compile together, for example because two have the same private name.
+    half = len(batch.paths) // 2
+    first = check(top, Batch(batch.flags, batch.paths[:half]))
+    second = check(top, Batch(batch.flags, batch.paths[half:]))
+    return first[0] | second[0], first[1] | second[1]
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--top", type=pathlib.Path, default=TOP, help="the tree to check")
+    parser.add_argument("--build", default="build/tidy", help="has compile_commands.json")
+    parser.add_argument("--jobs", type=int, default=1)
+    parser.add_argument("--record", action="store_true", help=f"update {CLEAN_LIST}")
+    arguments = parser.parse_args()
+    top = arguments.top.resolve()
+
+    hashes = hashes_of(top)
+    clean = dict(hashes.items() & read_list(top).items())
+    new = [path for path in hashes if path not in clean]
+    batches = make_batches(new, read_commands(top, top / arguments.build))
+    findings: dict[str, str] = {}
+    with concurrent.futures.ThreadPoolExecutor(arguments.jobs) as pool:
+        results = pool.map(lambda batch: check(top, batch), batches)
+        for number, (checked, found) in enumerate(results, 1):
+            fresh = sorted(found.keys() - findings.keys())
+            print(*fresh, f"[{number}/{len(batches)}]", sep="\n", flush=True)
+            findings |= found
+            clean |= {path: hashes[path] for path in checked}
+            # A header can have a finding that shows only in a file of another batch.
+            for path in findings.values():
+                clean.pop(path, None)
+            if arguments.record:
+                write_list(top, clean)
+    if arguments.record:
+        write_list(top, clean)
+    elif new:
+        print("`./dev tidy` records the clean files, so that they are not checked again")
+    print(f"clang-tidy: {len(new)} of {len(hashes)} files checked, {len(findings)} findings")
+    return 1 if findings else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
