@@ -1,5 +1,5 @@
-// Kept sessions that come back all at once, or at a steady rate, and fetch what waits for them. A
-// client that is refused or cut off tries again a second later, at the next port.
+// Persistent sessions come back all at once, or at a steady rate, and fetch their queued messages.
+// A client that is refused or cut off tries again a second later, at the next port.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@ class Storm final : public FleetListener {
  public:
   explicit Storm(const Options& options);
 
-  // Prints one line. Returns true if every client has had all its messages.
+  // Prints one line. Returns true if every client has had all its messages and is connected.
   bool run();
 
  private:
@@ -23,6 +23,7 @@ class Storm final : public FleetListener {
     std::uint64_t received = 0;  // Repeats do not count.
     std::vector<bool> has;       // The index is the message's sequence number.
     bool is_served = false;
+    bool is_up = false;
   };
   struct Retry {
     std::uint64_t at_ns;
@@ -45,6 +46,7 @@ class Storm final : public FleetListener {
   std::deque<Retry> retries_;
   std::uint32_t started_ = 0;
   std::uint32_t served_ = 0;
+  std::uint32_t up_ = 0;
   std::uint32_t last_up_ = 0;  // This is the highest number among the clients that got in.
   std::uint32_t overtaken_max_ = 0;
   std::uint64_t repeats_ = 0;
