@@ -125,7 +125,8 @@ struct LimitsConfig {
   routing::RetainedLimits retained;
   std::size_t memory_budget_bytes = std::size_t{2} << 30U;
   std::uint32_t connections_max = 1'000'000;
-  std::uint32_t authentication_queue_max = 1'000'000;
+  std::uint32_t waiting_logins_max = 1'000'000;
+  std::uint32_t authentication_queue_max = 1'000;  // Deprecated: sets waiting_logins_max.
   Duration close_grace = std::chrono::seconds(5);
   Duration handshake_deadline = std::chrono::seconds(5);  // PROXY, TLS and WebSocket together.
   std::uint32_t handshakes_max = 4'096;                   // Unfinished handshakes per process.

@@ -51,6 +51,21 @@ void make_room_for_largest_packet(Config& config, const Origins& origins) {
   }
 }
 
+// A deprecated option sets its successor, unless that is given too.
+void apply_deprecated(LoadedConfig& loaded) {
+  constexpr std::string_view kOld = "limits.authentication_queue_max";
+  constexpr std::string_view kNew = "limits.waiting_logins_max";
+  if (loaded.origins.of(kOld) == kDefaultOrigin) {
+    return;
+  }
+  loaded.deprecated_options.push_back(loaded.origins.place(kOld) + " is deprecated; use " +
+                                      std::string(kNew));
+  if (loaded.origins.of(kNew) == kDefaultOrigin) {
+    loaded.config.limits.waiting_logins_max = loaded.config.limits.authentication_queue_max;
+    loaded.origins.note(kNew, 0, loaded.origins.of(kOld));
+  }
+}
+
 Profile choose_profile(const std::optional<std::string>& flag,
                        const std::optional<std::string>& variable, Problems& problems) {
   if (!flag.has_value() && !variable.has_value()) {
@@ -86,6 +101,7 @@ Result<LoadedConfig, Problems> load_config_with_origins(const ConfigSources& sou
   apply_settings(settings, config, loaded.origins, problems);
   config.profile = choose_profile(sources.profile, environment.profile, problems);
   apply_profile(config, loaded.origins);
+  apply_deprecated(loaded);
   make_room_for_largest_packet(config, loaded.origins);
   if (problems.empty()) {
     check_combinations(config, loaded.origins, problems);

@@ -25,7 +25,8 @@ struct ConfigSources {
 struct LoadedConfig {
   Config config;
   Origins origins;
-  std::vector<std::string> ignored_variables = {};  // One warning for each ignored variable.
+  std::vector<std::string> ignored_variables = {};   // One warning for each ignored variable.
+  std::vector<std::string> deprecated_options = {};  // One warning for each that is given.
 };
 
 [[nodiscard]] Result<LoadedConfig, Problems> load_config_with_origins(const ConfigSources& sources);

@@ -34,7 +34,8 @@ Result<Loaded, Problems> load_all(const ConfigSources& sources,
   if (!files) {
     return fail(std::move(files.error()));
   }
-  return Loaded{std::move(config->config), std::move(*files), std::move(config->ignored_variables)};
+  return Loaded{std::move(config->config), std::move(*files), std::move(config->ignored_variables),
+                std::move(config->deprecated_options)};
 }
 
 Result<void> check_data_folder(const Config& config) {

@@ -17,7 +17,8 @@ struct LoadedFiles {
 struct Loaded {
   Config config;
   LoadedFiles files;
-  std::vector<std::string> ignored_variables = {};  // One warning for each ignored variable.
+  std::vector<std::string> ignored_variables = {};   // One warning for each ignored variable.
+  std::vector<std::string> deprecated_options = {};  // One warning for each that is given.
 };
 
 // Loads all reloadable files. The error lists the problems of all of them.

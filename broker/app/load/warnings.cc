@@ -13,6 +13,9 @@ void log_warnings(const Log& log, const Loaded& loaded) {
   for (const std::string& warning : loaded.ignored_variables) {
     log.warn("variable_ignored", {{"detail", warning}});
   }
+  for (const std::string& warning : loaded.deprecated_options) {
+    log.warn("option_deprecated", {{"detail", warning}});
+  }
   log_warnings(log, loaded.files.access);
   log_warnings(log, loaded.files.certificates);
 }

@@ -50,6 +50,24 @@ TEST(Environment, every_option_has_a_variable) {
   }
 }
 
+TEST(Environment, a_deprecated_option_sets_its_successor_unless_that_is_given) {
+  const std::string old = "GODWIT_LIMITS__AUTHENTICATION_QUEUE_MAX=5";
+  const LoadedConfig neither = load_config_with_origins(sources_of({})).value();
+  EXPECT_EQ(neither.config.limits.waiting_logins_max, 1'000'000U);
+  EXPECT_THAT(neither.deprecated_options, IsEmpty());
+
+  const LoadedConfig alone = load_config_with_origins(sources_of({old})).value();
+  EXPECT_EQ(alone.config.limits.waiting_logins_max, 5U);
+  ASSERT_EQ(alone.deprecated_options.size(), 1U);
+  EXPECT_EQ(alone.deprecated_options[0],
+            "GODWIT_LIMITS__AUTHENTICATION_QUEUE_MAX: limits.authentication_queue_max is "
+            "deprecated; use limits.waiting_logins_max");
+
+  const LoadedConfig both =
+      load_config_with_origins(sources_of({old, "GODWIT_LIMITS__WAITING_LOGINS_MAX=7"})).value();
+  EXPECT_EQ(both.config.limits.waiting_logins_max, 7U);
+}
+
 TEST(Environment, sets_options_at_the_top_in_sections_and_of_instances) {
   const auto loaded = load_config_with_origins(
       sources_of({"PATH=/bin", "GODWIT_IO_THREADS=3", "GODWIT_LIMITS__QUEUE_BYTES_MAX=2 MiB",

@@ -229,11 +229,20 @@ constexpr std::array kLimitRows = {
         .field = OPTION_FIELD(config.limits.handshakes_max),
     },
     Option{
-        .name = "limits.authentication_queue_max",
+        .name = "limits.waiting_logins_max",
         .type = OptionType::kInteger,
         .min = 1,
         .max = 1'000'000,
         .help = "Logins that wait for a password check; more are refused as busy (0x89).",
+        .field = OPTION_FIELD(config.limits.waiting_logins_max),
+    },
+    Option{
+        .name = "limits.authentication_queue_max",
+        .type = OptionType::kInteger,
+        .min = 1,
+        .max = 1'000'000,
+        .help = "Deprecated: use limits.waiting_logins_max. It sets that limit if it is the only "
+                "one of the two that is given.",
         .field = OPTION_FIELD(config.limits.authentication_queue_max),
     },
 };
