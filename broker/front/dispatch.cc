@@ -76,7 +76,7 @@ void on_misplaced(Parts& parts, Connection& connection, const mqtt::Frame&, Inst
 }
 
 constexpr std::array<Handler, 16> kHandlers{
-    on_misplaced,    // 0, which no frame has
+    on_misplaced,    // Type 0 is reserved.
     on_connect,      // CONNECT
     on_misplaced,    // CONNACK
     on_publish,      // PUBLISH
@@ -208,7 +208,7 @@ void connection_due(Parts& parts, Connection& connection, Instant now) {
   }
   const session::SessionLimits& limits = parts.settings.limits;
   if (connection.is<Authenticating>() || parts.admission.waits(connection.id)) {
-    parts.timers.arm(connection, now + limits.connect_deadline);  // The delay is the broker's.
+    parts.timers.arm(connection, now + limits.connect_deadline);  // The broker causes this wait.
     return;
   }
   if (!connection.is<Open>()) {  // E-109

@@ -37,8 +37,8 @@ void change_route(Front::Parts& parts, const Change& change, routing::Destinatio
 
 // Handles a message from a shard to this front.
 void take_answer(Front::Parts& parts, const records::Answer& answer, Instant now);
-// Confirms the first message of Parts::for_node, which has reached all local subscribers, and
-// continues with the next messages.
+// Confirms the first message of Parts::for_node to its shard, now that all local subscribers have
+// it. Then delivers the messages that wait behind it.
 void handed_out(Front::Parts& parts, Instant now);
 
 }  // namespace godwit::front

@@ -8,9 +8,10 @@
 // The caller (broker/net, or a test) does this in each turn:
 //
 //   receive / written / lost / adopt / mail / authenticated / tick   any number of times
-//   for each of outgoing(): post its publishes to that thread; then for each, its control
-//   for each of take_dirty(): write outbox(c), report written(c, n)
-//   for each of effects():  carry it out
+//   for each of outgoing(): send its publishes to that thread
+//   for each of outgoing(): send its control messages to that thread
+//   for each of take_dirty(): send write_buffer(c) to the socket, report written(c, n)
+//   for each of effects(): carry it out
 //
 // Thread: the I/O thread it belongs to.
 #pragma once
@@ -59,8 +60,8 @@ class Front {
   // Returns nothing while the front stops; the caller then closes the socket.
   [[nodiscard]] std::optional<ConnectionIndex> accept(PeerInfo peer, Turn& turn);
 
-  // Adds to what is known about the peer and restarts its CONNECT deadline from `turn.now`. The
-  // call is optional and must come before the peer's first byte.
+  // Records the peer's identity from TLS or a load balancer, and restarts its CONNECT deadline from
+  // `turn.now`. The call is optional and must come before the peer's first byte.
   void identified(ConnectionIndex connection, PeerIdentity identity, Turn& turn);
   // Returns the address for logs. The view is valid as long as the connection exists.
   [[nodiscard]] std::string_view peer_address(ConnectionIndex connection) const;
@@ -69,19 +70,19 @@ class Front {
   // passes the rest again, followed by any new bytes.
   [[nodiscard]] std::size_t receive(ConnectionIndex connection, std::span<const std::byte> input,
                                     Turn& turn);
-  // Returns true if no publish waits for shards any more, not even from a client that has gone.
+  // Returns true if no publish waits for shards, including those of disconnected clients.
   [[nodiscard]] bool is_settled() const;
   // Returns false while a connection's input must wait: for authentication, for its session, for
   // the end of a fan-out over several turns, or because its peer does not read the replies. The
   // caller then stops reading until ResumeInput. Also returns false once the connection is closing.
   [[nodiscard]] bool wants_input(ConnectionIndex connection) const;
   // Returns true if the connection's input waits only because it has used up its share of this
-  // turn, or for its own long fan-out. It resumes by itself within a few turns, so the caller keeps
-  // the received bytes even if the peer has gone.
+  // turn, or for its own long fan-out. The input resumes by itself within a few turns, so the
+  // caller keeps the received bytes even if the peer has gone.
   [[nodiscard]] bool waits_for_turn(ConnectionIndex connection) const;
   // Reports input that cannot be read now, so that the peer does not count as idle.
   void note_unread(ConnectionIndex connection, const Turn& turn);
-  // `count` bytes of the write buffer have been written to the socket.
+  // Reports that `count` bytes of the write buffer have been written to the socket.
   void written(ConnectionIndex connection, std::size_t count, Turn& turn);
   // Reports that the peer has closed or the socket has failed. The call is not allowed after
   // CloseConnection or HandOver was carried out. Pending effects for the connection are cancelled.
@@ -100,7 +101,7 @@ class Front {
   [[nodiscard]] ConnectionId id_of(ConnectionIndex connection) const;
   // Answers an Authenticate effect. The call is ignored if the connection has gone.
   void authenticated(ConnectionId connection, access::AuthenticationResult result, Turn& turn);
-  // Takes a connection from another thread's HandOver; its CONNECT goes on here.
+  // Takes a connection from another thread's HandOver, and continues its CONNECT here.
   [[nodiscard]] ConnectionIndex adopt(PeerInfo peer, std::unique_ptr<PendingConnect> connect,
                                       Turn& turn);
   // Processes the answers of the node's shards to this front, in order.
@@ -112,8 +113,8 @@ class Front {
   void know_group(TenantId tenant, records::GroupId group);
   void know_retained(std::string_view record, std::chrono::milliseconds age, Instant now);
 
-  // Processes a batch from another front. Takes its contents and gives its memory back where
-  // possible. The call is allowed only while wants_mail() is true.
+  // Processes a batch from another front. The front empties the batch, and leaves its memory to the
+  // caller for reuse where possible. The call is allowed only while wants_mail() is true.
   void mail(MailBatch& batch, Turn& turn);
   // Returns false while the publishes of the last batch go out over several turns. The caller keeps
   // new batches until then.
@@ -139,7 +140,7 @@ class Front {
   void take_dirty(std::vector<ConnectionIndex>& out);
   [[nodiscard]] Effects& effects();
   [[nodiscard]] std::vector<MailBatch>& outgoing();  // Indexed by thread; its own stays empty.
-  // Returns the mail to the shards. The caller posts it after the mail to other fronts.
+  // Returns the mail to the shards. The caller sends it after the mail to other fronts.
   [[nodiscard]] records::ShardMail& shard_mail();
   [[nodiscard]] WriteBuffer& write_buffer(ConnectionIndex connection);
   // Returns the bytes in all write buffers, so that the caller can flush before it reads more.

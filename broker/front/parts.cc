@@ -135,8 +135,9 @@ void Front::Parts::give_up_lost_sessions(Instant now) {
     is_lost[shard] =
         !may_own || std::ranges::find(interrupted, ShardId(shard)) != interrupted.end();
     if (is_lost[shard]) {
-      // Give up the pending publishes too, even those of disconnected clients. Front 0 hears of a
-      // new lease first: while it has none, no front has one, so it acts for slower fronts too.
+      // Pending publishes are given up too, even those of disconnected clients. Front 0 is the
+      // first to learn of a new lease. So if it has no lease, no front has one, and it gives up the
+      // publishes of all fronts.
       const bool is_of_all = !may_own && settings.self == ThreadIndex(0);
       link.mail().given_up.push_back(
           {ShardId(shard), is_of_all ? std::nullopt : std::optional(settings.self)});

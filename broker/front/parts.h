@@ -25,7 +25,7 @@ struct Front::Parts {
         Random& random, MetricSheet& metrics, const Log& its_log, Instant now);
 
   Connection& add_connection(PeerInfo peer, Instant now);
-  // Processes the mail that this front has sent to itself. Runs at the end of each outside call.
+  // Processes the mail that this front has sent to itself. Front's methods call this last.
   void take_own_mail(Instant now);
   // Returns true if the packet must wait for a ResumeInput, because shards have to reply first.
   [[nodiscard]] bool holds(Connection& connection, const mqtt::Frame& frame, Instant now) {
@@ -112,8 +112,8 @@ struct Front::Parts {
   bool mail_waits = false;         // The batch waits for a long fan-out or the next turn.
   bool mail_had_its_turn = false;  // The batch waits for the next turn.
 
-  // A message from a shard for clean sessions. While the first message goes out over several turns,
-  // later messages wait in `for_node`, because they may be newer.
+  // A message from a shard or another node for this node's subscribers. While the first message of
+  // `for_node` goes out over several turns, the others wait behind it, because they may be newer.
   struct ForNode {
     records::ForNode message;
     Instant published;  // As in PublishSource.

@@ -198,18 +198,19 @@ void confirm(Parts& parts, const records::ForNode& message) {
 
 // Estimates when the message was published. Returns kNever if the message was not delayed.
 Instant publication(const records::ForNode& message, Instant now) {
-  // The clocks of two machines drift apart by less than this in a minute
-  // (broker/shard_server/peers/delay.h). With this margin, a client that has just connected may get
-  // a duplicate, which is better than a loss.
+  // The clocks of two machines drift apart by less than this margin in a minute
+  // (broker/shard_server/peers/delay.h). Because of the margin, a client that has just connected
+  // may get a duplicate, which is better than a loss.
   constexpr std::chrono::milliseconds kClocksPart(10);
   return message.age > kClocksPart && !planted(Mutant::kComesAgainElsewhere)
              ? now - (message.age - kClocksPart)
              : kNever;
 }
 
-// Delivers a message to clean sessions and to subscribers that get it at QoS 0. These receivers end
-// with this process, so the message is confirmed as soon as it is handed out. Returns false if the
-// fan-out takes several turns.
+// Delivers a message to the subscribers that do not get it from a shard's queue: sessions that live
+// only in a front, and subscribers at QoS 0. These deliveries need not survive this process, so the
+// message is confirmed to its shard as soon as the fan-out ends. Returns false if the fan-out takes
+// several turns.
 bool hand_out(Parts& parts, const records::ForNode& message, Instant published, Instant now) {
   if (message.is_old) {
     confirm(parts, message);

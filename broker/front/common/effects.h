@@ -34,7 +34,7 @@ struct HandOver {
   std::unique_ptr<PendingConnect> connect;
 };
 
-// A connection whose input was held back (Front::wants_input was false) may be parsed again.
+// Resumes the input of a connection that was held back (Front::wants_input was false).
 struct ResumeInput {
   ConnectionIndex connection;
 };

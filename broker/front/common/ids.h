@@ -11,8 +11,8 @@ namespace godwit::front {
 struct ConnectionIndexTag;
 using ConnectionIndex = StrongId<ConnectionIndexTag, std::uint32_t>;
 
-// A ConnectionId identifies one connection on its thread permanently: a late reply finds that the
-// slot now has another generation.
+// A ConnectionId identifies one connection on its thread, even after the slot is reused. The slot
+// then has another generation, so a late reply does not reach the wrong connection.
 struct ConnectionId {
   ConnectionIndex index;
   std::uint32_t generation = 0;

@@ -11,15 +11,15 @@ namespace godwit::front {
 enum class Mutant : std::uint32_t {
   kPubackBeforeCommit = 401,      // PUBACK does not wait for the shards.
   kPubrecBeforeCommit = 402,      // PUBREC does not wait for the session's shard.
-  kSubackBeforeCommit = 403,      // SUBACK of a durable session does not wait for its shard.
-  kSessionNeverPresent = 404,     // CONNACK says of every durable session that it is new.
+  kSubackBeforeCommit = 403,      // SUBACK does not wait for the session's shard.
+  kSessionNeverPresent = 404,     // CONNACK reports every persistent session as new.
   kSubscriptionsNotTaken = 405,   // A resumed session gets no messages at QoS 0.
   kRoutesUnknownAtStart = 406,    // Subscriptions from before the start get no route.
   kRetainedUnknownAtStart = 407,  // Retained messages from before the start are not loaded.
   kRetainedReadForgotten = 408,   // A SUBSCRIBE does not say that retained messages follow.
   kGivesLessThanPromised = 409,   // A shard's messages for clean sessions go out at QoS 0.
   kWillsMatchNobody = 410,        // A will is published without a lookup of its subscribers.
-  kLiveHidesRetained = 411,       // A retained read omits live messages due from a shard.
+  kLiveHidesRetained = 411,       // A retained read skips topics that a shard may deliver.
   // These bugs need several nodes. tests/cluster_sim finds each of them.
   kAnswersTwice = 412,         // PUBREC and PUBCOMP go out for each reply of a shard.
   kTrustsOldRoutes = 413,      // Routes whose lease has expired are used to skip shards.
@@ -35,8 +35,8 @@ enum class Mutant : std::uint32_t {
   kForgetsWhoPublished = 418,     // A No Local subscriber gets its own message through the log.
   kForgetsRetainFlag = 419,       // A message through the log to QoS 0 clients loses RETAIN.
   kEmptyReadHolds = 420,          // A read that finds nothing retained holds back the next one.
-  kOvertakesSubscribe = 422,      // A publish does not wait for the SUBSCRIBE in front of it.
-  kResumedAsClean = 423,          // A session resumed with expiry 0 is taken for a new one.
+  kOvertakesSubscribe = 422,      // A publish does not wait for an earlier SUBSCRIBE.
+  kResumedAsClean = 423,          // A session resumed with expiry 0 is treated as a new one.
 };
 
 }  // namespace godwit::front

@@ -15,8 +15,7 @@ struct Offers {
   bool retained_messages = true;
   // A PUBLISH or will with a higher QoS is refused (0x9B). Subscriptions get at most this QoS.
   mqtt::Qos maximum_qos = mqtt::Qos::kExactlyOnce;
-  // A client that asks is told this topic for its responses; %c stands for its id. Empty means
-  // none.
+  // The Response Information for clients that request it; %c is the client id. Empty means none.
   std::string response_information;
   // If this is not empty, every CONNECT is refused and the client is referred to this server.
   std::string server_reference;

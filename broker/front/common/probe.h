@@ -1,4 +1,5 @@
-// The metrics of a front, as events. They are described in docs/operations/metrics.md.
+// FrontProbe updates the metrics of a front; its functions are named after events. The metrics are
+// described in docs/operations/metrics.md.
 //
 // Thread: the front's.
 #pragma once
@@ -53,7 +54,7 @@ class FrontProbe {
 
   void publish_received(mqtt::Qos qos) { received_[static_cast<std::size_t>(qos)]->increment(); }
   void publish_sent(mqtt::Qos qos) { sent_[static_cast<std::size_t>(qos)]->increment(); }
-  // These two count every packet but PUBLISH.
+  // These two functions count every packet but PUBLISH.
   void other_packet_received() { other_received_->increment(); }
   void other_packet_sent() { other_sent_->increment(); }
   void publish_refused() { publish_refused_->increment(); }

@@ -24,8 +24,8 @@ struct TurnLimits {
   // of its input waits for the next turn.
   std::size_t packets_max = 4'096;
   std::size_t deliveries_max = 16'384;
-  // A turn serves this many receivers of one publish; with more, the publish takes several turns. A
-  // message that is sent alone costs about five microseconds, so this is ten milliseconds.
+  // A turn serves this many receivers of one publish; with more, the publish takes several turns.
+  // Sending a single message costs about five microseconds, so the default is ten milliseconds.
   std::size_t fanout_receivers_max = 2'048;
 };
 
@@ -38,7 +38,7 @@ struct PendingAckLimits {
 
 // The settings of this node's shards, which hold the persistent sessions.
 struct ShardSettings {
-  std::uint16_t count = 0;  // 0 means no shards: persistent sessions are kept in memory.
+  std::uint16_t count = 0;  // 0 means no shards: persistent sessions stay in memory.
   NodeId node;              // The id of this node.
   // True if other nodes lead some shards. The front then acts only under their leases
   // (shards/held_leases.h), and every session lives in a shard (ADR 0016, 0020).
@@ -46,7 +46,7 @@ struct ShardSettings {
   // The key of the hash that maps names to shards. It is equal on all nodes of a cluster and never
   // changes. It is secret, because clients choose the names.
   HashKey placement_key;
-  // The largest publish that a log takes.
+  // The size of the largest publish that a shard's log accepts.
   std::size_t record_bytes_max = records::kRecordBytesMax;
   // This flag is set while the disk is nearly full; QoS 1 and 2 publishes are then refused (P-6).
   // Null means that space is never low.

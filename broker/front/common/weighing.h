@@ -1,6 +1,7 @@
 // Keeps `godwit_subscription_bytes` correct. Code that changes the topic index or the routes holds
-// a Weighing during the change. So the bytes that a subscription added leave the sum with their
-// last user, in whatever order the subscriptions that share topic levels come and go.
+// a Weighing during the change. The Weighing adds the difference in size to the metric.
+// Subscriptions share topic levels, so the bytes of a level are subtracted when its last
+// subscription ends, whichever subscription added them.
 #pragma once
 
 #include <cstddef>

@@ -1,6 +1,7 @@
 // Handles AUTH packets (section 3.15): the exchange between CONNECT and CONNACK, and
-// re-authentication on an open connection (section 4.12). Only the authentication method, which is
-// reached through the Authenticate effect, interprets their data.
+// re-authentication on an open connection (section 4.12). This class does not interpret the
+// Authentication Data. It passes the data to the authentication method with the Authenticate
+// effect.
 //
 // Thread: the front's. Pure.
 #pragma once

@@ -231,7 +231,7 @@ void ConnectFlow::attach(Connection& connection, std::unique_ptr<PendingConnect>
                          std::uint64_t epoch, Instant now) {
   SessionSlot* slot = needs_.sessions.find(connect->key);
   if (slot != nullptr && !slot->belongs_to_shard()) {
-    // The epoch belongs to the session, whichever connection requested it.
+    // The session takes the new epoch, even if this connection is refused below.
     slot->session.epoch = epoch;
     if (slot->session.principal != connect->principal) {
       meet_other_user(connection, std::move(connect), *slot, now);

@@ -1,6 +1,8 @@
 // Handles CONNECT from decoding to the CONNACK (sections 3.1 and 3.2). The order of the steps keeps
 // refused clients from having any effect: parse, authenticate, authorize the will, look up the
-// owner of the client id, wait for admission, check the session's principal, take over.
+// owner of the client id, wait for admission, check the session's principal, take over. If the
+// existing session belongs to this front and not to a shard, the last two steps come before
+// admission.
 //
 // Most steps wait for a reply, and authentication may wait several times (connections/auth_flow.h).
 // The connection's state holds the pending data.
@@ -78,10 +80,12 @@ class ConnectFlow {
   void ask_owner(Connection& connection, std::unique_ptr<PendingConnect> connect, Instant now);
   void attach(Connection& connection, std::unique_ptr<PendingConnect> connect, std::uint64_t epoch,
               Instant now);
-  // P-17: the session of another user stays, unless that user can no longer log in.
+  // P-17: handles a CONNECT whose client id has a session of another user. The CONNECT is refused,
+  // unless that user can no longer log in; the old session then ends.
   void meet_other_user(Connection& connection, std::unique_ptr<PendingConnect> connect,
                        SessionSlot& slot, Instant now);
-  // P-12: every CONNECT asks the shard of its client id, even if its session stays in this front.
+  // Queues the CONNECT for admission. P-12: if there are shards, every CONNECT asks the shard of
+  // its client id, even if its session stays in this front.
   void await_shard(Connection& connection, std::unique_ptr<PendingConnect> connect,
                    std::uint64_t epoch, Instant now);
   void ask_shard(Connection& connection);

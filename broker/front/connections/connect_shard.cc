@@ -61,7 +61,7 @@ void ConnectFlow::ask_shard(Connection& connection) {
         connect->will->delay_seconds};
   }
   const ShardId shard = needs_.link.shard_of(open.tenant, open.client_id);
-  // The request expires: later the client may be connected elsewhere and would be disconnected.
+  // The request expires, because a late Open could fence the client's newer connection elsewhere.
   needs_.link.request(shard, std::move(open), {ShardWaiter::Kind::kOpen, number.value()},
                       add_saturating(connection.last_packet, limits.session_deadline));
 }

@@ -145,7 +145,7 @@ void Lifecycle::lost(Connection& connection, Instant now) {
 void Lifecycle::log_disconnect(const Connection& connection, ReasonCode reason,
                                std::string_view explanation) const {
   if (reason == ReasonCode::kServerShuttingDown) {
-    return;  // The event `stopping` says that once for all clients.
+    return;  // The event `stopping` is logged once instead, for all clients.
   }
   needs_.log.client_event(LogLevel::kInfo, "client_disconnected",
                           {{"peer", connection.address},
@@ -167,7 +167,7 @@ void Lifecycle::finish(Connection& connection, ReasonCode reason) {
 
 void Lifecycle::detach(Connection& connection, Instant now) {
   if (auto* waiting = std::get_if<AwaitShard>(&connection.state)) {
-    // The shard's reply will find no connection, and the opening is then undone.
+    // The shard's reply will find no connection, and the front then closes the session.
     forget_open(connection);
     stop_opening(waiting->connect->key);
     return;
@@ -193,7 +193,7 @@ void Lifecycle::settle_absent(SessionSlot& slot, Instant now) {
     return;
   }
   needs_.shared.disconnected(slot);
-  // E-006: the clock starts when the connection ends.
+  // E-006: the Session Expiry Interval starts when the connection ends.
   slot.expires = session.expiry_interval_seconds == session::kNeverExpires
                      ? kNever
                      : add_saturating(now, std::chrono::seconds(session.expiry_interval_seconds));
@@ -201,7 +201,7 @@ void Lifecycle::settle_absent(SessionSlot& slot, Instant now) {
     if (slot.will->delay_seconds == 0) {
       publish_will(slot, now);  // E-013
     } else {
-      // E-012: the will goes out at the latest when the session ends, which also publishes it.
+      // E-012: if the session expires before this time, `end_session` publishes the will.
       slot.will_due = add_saturating(now, std::chrono::seconds(slot.will->delay_seconds));
     }
   }
@@ -371,7 +371,7 @@ void Lifecycle::publish_all_wills(Instant now) {
     }
     // A session that outlives the process keeps its will delay (MQTT-3.1.3-9).
     if (its->will->delay_seconds == 0 || !slot.session.is_persistent()) {
-      // This reaches connected subscribers. The others get the will from the session's shard.
+      // Connected subscribers get the will now. The others get it from the session's shard.
       distribute_will(slot, *its->will->message, now, true);
     }
   });
@@ -393,7 +393,7 @@ void Lifecycle::distribute_will(SessionSlot& slot, const mqtt::Message& will, In
     needs_.probe.denied(DeniedAction::kWill);
     return;
   }
-  if (!is_in_shards) {  // Otherwise the will is counted when its shard has it published.
+  if (!is_in_shards) {  // Otherwise the will is counted when its shard sends WillToMatch.
     needs_.probe.will_published();
   }
   needs_.fanout.distribute(publish, {.tenant = slot.session.key.tenant,

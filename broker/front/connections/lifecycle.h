@@ -1,4 +1,5 @@
 // Lifecycle ends connections and sessions and handles their wills (sections 3.1.2.5, 3.14, 4.13).
+// It also runs session expiry and the will delay, except for sessions in shards (broker/shard).
 //
 // Every connection ends through this class, so that will, session, registry and metrics agree
 // whatever the cause is.
@@ -50,7 +51,7 @@ class Lifecycle {
   // closes the connection (MQTT-3.1.4-1, -2, MQTT-3.2.2-7). A 5.0 client gets `explanation` as the
   // Reason String, if it is not empty and fits.
   void refuse(Connection& connection, mqtt::ReasonCode reason, std::string_view explanation = {});
-  // A caller names the client itself if the connection's state does not hold the CONNECT.
+  // This overload takes the client id, for a connection whose state does not hold the CONNECT.
   void refuse(Connection& connection, std::string_view client_id, mqtt::ReasonCode reason,
               std::string_view explanation = {});
   // Ends a connection from the server's side: sends DISCONNECT where the protocol allows it, and
@@ -65,7 +66,7 @@ class Lifecycle {
   void close_silently(Connection& connection, mqtt::ReasonCode reason, Instant now);
   // Handles the client's DISCONNECT. `discard_will` means that its code was 0x00 (MQTT-3.14.4-3).
   void client_left(Connection& connection, mqtt::ReasonCode reason, bool discard_will, Instant now);
-  // The network connection has failed or was closed by the peer.
+  // Handles a network connection that has failed or was closed by the peer.
   void lost(Connection& connection, Instant now);
 
   // Handles a new connection with the same client id; the older one gets 0x8E (MQTT-3.1.4-3). With
@@ -80,7 +81,8 @@ class Lifecycle {
   void close_behind_publishes(ShardId shard, const records::Close& close, ShardWaiter waiter = {});
   // Handles the shard's confirmation that it knows of this connection's DISCONNECT.
   void farewell(records::ConnectionNumber number);
-  // Remembers a connection's DISCONNECT until each call has had its matching `forget_goodbye`.
+  // Remembers that a connection's DISCONNECT has discarded its will. The calls are counted, and
+  // each needs its own `forget_goodbye`.
   void remember_goodbye(records::ConnectionNumber number) { takes_will_back_.insert(number); }
   void forget_goodbye(records::ConnectionNumber number);
   // Returns true if the client's DISCONNECT has discarded the will and the shard may not know yet.
@@ -99,11 +101,12 @@ class Lifecycle {
   // Publishes the wills when the process stops, except delayed ones whose session lives on in a
   // shard.
   void publish_all_wills(Instant now);
-  // Handles an expired timer of the session.
+  // Handles the session's timer: ends an expired session, or publishes a will whose delay is over.
   void session_due(SessionSlot& slot, Instant now);
 
  private:
-  // Takes the connection off its session and settles will and session.
+  // Separates the connection from its session. Then ends the session, or starts its expiry and
+  // handles its will.
   void detach(Connection& connection, Instant now);
   void settle_absent(SessionSlot& slot, Instant now);
   // Sends 0x8E to a 5.0 client and closes the session's connection.

@@ -1,6 +1,7 @@
-// PendingOpens holds the client ids for which this front has asked a shard to open the session and
-// has no reply yet. Several connections may wait with one id. The front keeps the id until the last
-// of them has its reply, even if a session or connection ends meanwhile.
+// PendingOpens holds the client ids whose session this front is opening: a connection waits for
+// admission, or for the reply of its shard. Several connections may wait with one id. The front
+// keeps the id until the last of them has its reply, even if a session or connection ends
+// meanwhile.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -17,7 +18,8 @@ class PendingOpens {
  public:
   explicit PendingOpens(HashKey hash_key) : by_key_(0, session::SessionKeyHash(hash_key)) {}
 
-  // `epoch` belongs to this front's ownership of the id. It grows with each request.
+  // Records that one more connection waits. `epoch` numbers this front's ownership of the id
+  // (connections/registry.h), and grows with each request.
   void begin(const session::SessionKey& key, std::uint64_t epoch) {
     Opening& opening = by_key_[key];
     ++opening.count;

@@ -2,7 +2,8 @@
 // ids, by hash, and answers where an id's session lives. An id has one owner at a time, so two
 // connections with the same id meet on one thread, where takeover is an ordinary function call.
 //
-// In a cluster the same requests go to the leader of the id's shard.
+// In a cluster the owning front then also asks the leader of the id's shard, which decides between
+// nodes.
 //
 // Thread: the front's. Pure.
 #pragma once

@@ -23,8 +23,8 @@ void Takeovers::hear(ShardId shard, const records::Fence& fence) {
   heard_.push_back({shard, fence, remembers_goodbye(fence)});
 }
 
-// The goodbye is remembered longer: the client may reconnect elsewhere before the shard has the
-// reply, and the shard then fences the same connection again.
+// The DISCONNECT stays remembered until the shard has the reply to this fence. The client may
+// reconnect elsewhere before that, and the shard then fences the same connection again.
 bool Takeovers::remembers_goodbye(const records::Fence& fence) {
   const bool said_goodbye = needs_.lifecycle.takes_will_back(fence.former.connection);
   if (said_goodbye) {

@@ -48,8 +48,8 @@ class Takeovers {
   void carry_out(const Heard& heard, Instant now);
 
   Needs needs_;
-  std::vector<Heard> heard_;  // Takeovers received in this turn.
-  std::vector<Heard> due_;    // Takeovers received in the previous turn.
+  std::vector<Heard> heard_;  // Fences received in this turn.
+  std::vector<Heard> due_;    // Fences received in the previous turn.
 };
 
 }  // namespace godwit::front

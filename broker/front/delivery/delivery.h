@@ -38,13 +38,14 @@ struct Grant {
 enum class Outcome : std::uint8_t {
   kHeld,  // The message is in flight or queued at QoS 1 or 2.
   kDone,  // The message is sent at QoS 0, or dropped and counted.
-  // A member of a shared group cannot take a packet of this size (kRefused), may not see the topic
-  // (kForbidden), or has no room (kCrowded).
+  // The next three outcomes mean that a member of a shared group cannot take a packet of this size
+  // (kRefused), may not see the topic (kForbidden), or has no room (kCrowded).
   kRefused,
   kForbidden,
   kCrowded,
-  // A shard stores the group's message. The message must go from that shard to the member's shard
-  // (kForShard), or be removed from the group's shard before the member may have it (kToClaim).
+  // The next two outcomes are for a group's message that a shard stores. The message must go from
+  // that shard to the member's shard (kForShard), or be removed from the group's shard before the
+  // member may have it (kToClaim).
   kForShard,
   kToClaim,
 };
@@ -71,7 +72,7 @@ class Delivery {
   // Sends a message that the session's shard has put in flight, with the packet id, DUP and
   // identifiers of `flags`. Returns kHeld if it is sent. If the client cannot take it or may not
   // see it, counts the drop and returns kDone. Returns kForbidden instead if the client may not see
-  // it and another member of the shared group is to get it.
+  // it and another member of the shared group can still get it.
   [[nodiscard]] Outcome deliver_from_shard(SessionSlot& slot, const mqtt::Publish& publish,
                                            const DeliveryFlags& flags, bool is_of_group,
                                            Instant now);

@@ -1,11 +1,11 @@
 // The fronts of one process send each other these messages. A turn's mail to one thread is one
-// batch: first the publishes, as records in one run of bytes (no allocation per message), then the
+// batch: first the publishes, as records in one byte buffer (no allocation per message), then the
 // control messages, which are rare.
 //
-// The order matters: a turn's publishes to all threads are posted before its control messages to
-// any. A thread that confirms a route, asks for retained messages or gives up a client id must
-// first have handed over everything that it has routed, to all threads. Otherwise a publish that is
-// sent in reaction to the control message could overtake the earlier publishes.
+// The order matters: a turn's publishes to all threads are sent before any of its control messages.
+// A thread that confirms a route, asks for retained messages or gives up a client id must first
+// have handed over everything that it has routed, to all threads. Otherwise a publish that is sent
+// in reaction to the control message could overtake the earlier publishes.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +22,7 @@
 
 namespace godwit::front {
 
-// P-12: every CONNECT asks the home of its client id (hash of the key).
+// P-12: every CONNECT asks the home of its client id which thread owns that id.
 struct OpenRequest {
   session::SessionKey key;
   ConnectionId connection;
@@ -64,8 +64,8 @@ struct RetainedQuery {
   TenantId tenant;
   std::string filter;
   std::string after;
-  // Asks only whether a message exists, for a filter without wildcards. The reply is an empty slice
-  // whose `more` gives the answer.
+  // If true, the query asks only whether a message exists. The filter must have no wildcards. The
+  // reply is an empty slice whose `more` gives the answer.
   bool only_whether = false;
 };
 struct RetainedSlice {
@@ -118,10 +118,10 @@ struct ShareUpdate {
   TenantId tenant;
   std::string filter;
 };
-// Returns messages that were assigned to a member and that it has not delivered.
+// Gives a group's home the messages back that a member was assigned and has not delivered.
 struct ShareReturned {
   std::uint64_t group = 0;
-  // The member can take the messages once the group's shard has settled them
+  // If true, the member takes the messages, but the group's shard must remove them first
   // (GroupStorage::settle_first).
   bool is_claimed = false;
   Bytes records;  // In the format of MailBatch::publishes.
@@ -135,7 +135,8 @@ struct ShareSettled {
   std::string client_id;
 };
 
-// The home of a group sends this to all fronts; see GroupStorage.
+// Tells all fronts to start or stop naming a stored group in their publishes (see GroupStorage).
+// The group's home sends it, and the fronts confirm a start with GroupKnown.
 struct GroupNamed {
   std::uint64_t group = 0;
   std::uint64_t version = 0;

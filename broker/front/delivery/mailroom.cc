@@ -56,7 +56,8 @@ std::size_t skip_varint(ByteView packet, std::size_t at) {
   return at + 1;
 }
 
-// `packet` is the packet of `mailed`, whose views may point into another copy of it.
+// Builds the head for `packet`, the bytes of `mailed`. The views in `mailed` may point into another
+// copy of these bytes.
 RecordHead head_of(const MailedPublish& mailed, mqtt::ProtocolVersion version, ByteView packet) {
   const mqtt::Publish& publish = mailed.publish;
   const std::size_t topic_size = publish.topic.text().size();

@@ -26,9 +26,9 @@ namespace godwit::front {
 struct ShareTarget {
   std::uint64_t group = 0;
   routing::SharedMember member;
-  // `refusals` counts the members that have refused the message, among those that took messages at
-  // `version` (routing::SharedGroup::version). `is_forbidden` means that one of them may not see
-  // it.
+  // `refusals` counts the members that have refused the message. The count is valid only while the
+  // group has this `version` (routing::SharedGroup::version). `is_forbidden` means that one of
+  // these members may not see the message.
   std::uint32_t refusals = 0;
   std::uint32_t version = 0;
   bool is_forbidden = false;
@@ -37,7 +37,8 @@ struct ShareTarget {
   // finished with it (fanout/shared/group_storage.h). kNoPacketId means that no shard stores the
   // message.
   mqtt::PacketId kept = mqtt::kNoPacketId;
-  // This is the value of GroupStorage::opening. With 0, the message relies on the order of mail.
+  // The value of GroupStorage::opening when the message was offered; it reveals a stale message
+  // that comes back. 0 turns this check off, and the message relies on the order of mail.
   std::uint32_t opening = 0;
 };
 
@@ -60,15 +61,15 @@ struct MailedPublish {
   mqtt::ProtocolVersion version = mqtt::ProtocolVersion::k5_0;
 };
 
-// Appends a record to a run of records.
+// Appends a record to a buffer of records.
 void append_record(const MailedPublish& mailed, Bytes& records);
 
-// Walks a run of records; the views point into it.
+// Iterates over a buffer of records. The views in each MailedPublish point into that buffer.
 class RecordWalk {
  public:
   explicit RecordWalk(ByteView records) : rest_(records) {}
   bool next(MailedPublish& mailed);
-  // Returns the number of bytes that are not walked yet.
+  // Returns the number of bytes that `next` has not read yet.
   [[nodiscard]] std::size_t rest_size() const { return rest_.size(); }
 
  private:

@@ -1,4 +1,4 @@
-// One PUBLISH on its way to many receivers, encoded once for each layout that they need.
+// PublishLayouts encodes one PUBLISH for many receivers, once for each layout that they need.
 //
 // Four layouts exist: 3.x or 5.0, with or without a packet id. Copies of one layout differ only in
 // the first byte (DUP, QoS, RETAIN) and the two bytes of the packet id, so these bytes are patched

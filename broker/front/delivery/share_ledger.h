@@ -26,9 +26,11 @@ class ShareLedger {
   // this member cannot accept the message, and false if, for example, the member leaves.
   void returned(SessionSlot& slot, const session::OutgoingMessage& outgoing, bool refused);
 
-  // Records that the session's queue is full, or empty again. Its groups skip it in between.
+  // Records that the session's queue is full, or empty again. Its groups skip the session from the
+  // time when the queue is full until it is empty.
   void crowd(SessionSlot& slot, bool is_crowded);
-  // Tells the group's home whether this connected client accepts messages of the group.
+  // Tells the group's home whether this connected client accepts messages of the group. The name
+  // has nothing to do with the leases of shards.
   void tell_lease(SessionSlot& slot, std::uint16_t share);
   // Calls `tell_lease` for every group of the session.
   void tell_leases(SessionSlot& slot);

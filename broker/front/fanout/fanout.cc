@@ -132,8 +132,8 @@ void Fanout::add_node(NodeId node) {
   }
 }
 
-// Any shard may have subscribers that this front does not know, and any other shard may store the
-// shared group of such a subscriber.
+// Any shard may have subscribers that this front does not know. Such a subscriber may be in a
+// shared group that another shard stores, so the publish also names all matching groups.
 void Fanout::leave_it_to_all_shards() {
   shards_.clear();
   for (std::uint16_t shard = 0; shard < needs_.settings.shards.count; ++shard) {

@@ -41,7 +41,7 @@ struct PublishSource {
   Instant published = kNever;
   // The ticket identifies who waits for the end of the fan-out.
   FanoutTicket ticket = {};
-  // Shards and other nodes already have the message (P-3), or do not need it.
+  // If true, shards and other nodes already have the message (P-3), or do not need it.
   bool is_in_shards = false;
   // The shared groups that get the message in their shards. Null means that the message enters the
   // broker here, and this front names the groups that it knows to be stored in shards.
@@ -56,8 +56,7 @@ struct FanoutResult {
   // If false, the fan-out continues in later turns, and LongFanouts returns the source's ticket
   // when all receivers have the message.
   bool done = true;
-  // The publish has a pending acknowledgement (shards/pending_acks.h), so it is acknowledged when
-  // the message is safe.
+  // If true, PendingAcks acknowledges the publish when the message is safe, so the caller must not.
   bool has_pending_ack = false;
 };
 
@@ -98,18 +97,20 @@ class Fanout {
                       const PublishSource& source, const records::GroupList& named);
   // Fills `destinations_` with threads, and `nodes_`, `shards_` and `named_`.
   void find_destinations(const mqtt::Publish& publish, const PublishSource& source);
-  // P-1: addresses all shards, because the route lease of some shard has expired.
+  // P-1: makes all shards destinations of the publish, because the route lease of some shard has
+  // expired.
   void leave_it_to_all_shards();
   void name_group(std::uint64_t group);
-  // Sends the message to a member of each group that does not get it from a shard (P-21).
-  // `and_here` includes groups with members on this node, which otherwise get it from their home.
+  // Sends the message to a member of each group that does not get it from a shard (P-21). A group
+  // with a member on this node is served only if `and_here` is true; otherwise the local fan-out
+  // reaches that group's home.
   void give_to_loose_groups(const mqtt::Publish& publish, const PublishSource& source,
                             bool and_here);
   void add_shard(ShardId shard);
   void add_node(NodeId node);
   // Adds a destination that is not a thread to `nodes_`, `shards_`, `named_` or `loose_groups_`.
   void file(const routing::Destination& destination, mqtt::Qos published);
-  // Returns what the topic retains from now on: `publish`, or an empty message if there is no room.
+  // Returns the topic's new retained message: `publish`, or an empty message if there is no room.
   // Null means that nothing changes.
   [[nodiscard]] const mqtt::Publish* to_retain(const mqtt::Publish& publish,
                                                const PublishSource& source);

@@ -24,7 +24,8 @@ std::optional<FanoutTicket> LongFanouts::advance(Instant now) {
     return std::nullopt;
   }
   Waiting& oldest = waiting_.front();
-  // MQTT-3.3.2-5. A message with expiry interval 0 goes to all who can take it at once (E-076).
+  // MQTT-3.3.2-5: an expired message is dropped. E-076: a message with an expiry interval of 0
+  // still goes to every receiver that can take it at once.
   if (oldest.message->expired(now) && oldest.message->expiry_interval_seconds() != 0U) {
     probe_->message_dropped(DropReason::kExpired,
                             static_cast<std::int64_t>(oldest.receivers.left()));
@@ -61,7 +62,7 @@ void LongFanouts::deliver(const Receiver& receiver, PublishLayouts& layouts) {
   const mqtt::Publish& publish = layouts.publish();
   if (comes_from_shard(*slot, publish.qos, receiver.bits.granted_qos())) {
     // The session gets the message from its shard, unless the message was sent there before the
-    // session subscribed. It then arrives as a retained message, so a read must not leave it out.
+    // session subscribed. Then only a retained read brings it, so the read must not skip it.
     if (planted(Mutant::kLiveHidesRetained) && slot->retained_reads != nullptr) {
       retained_->saw_live(*slot, publish.topic);
     }

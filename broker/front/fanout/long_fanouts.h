@@ -49,7 +49,8 @@ class LongFanouts {
         probe_(&probe) {}
 
   // Returns true if this publish has to go out over several turns. A publish with few receivers
-  // also queues behind one of the same topic, because the publisher may have reconnected.
+  // waits too if an earlier publish on its topic waits: both may come from one client that has
+  // reconnected.
   [[nodiscard]] bool is_long(const Receivers& receivers, mqtt::TopicName topic) const {
     return waiting_.size() < waiting_max_ &&
            (receivers.size() > slice_ || (!waiting_.empty() && waits_for(topic)));

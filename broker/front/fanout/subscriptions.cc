@@ -46,7 +46,7 @@ bool Subscriptions::add(SessionSlot& slot, const mqtt::FilterRequest& request,
 }
 
 void Subscriptions::count(const SessionSlot& slot, std::int64_t change) {
-  if (!slot.is_durable()) {  // The shard counts the subscriptions of a persistent session.
+  if (!slot.is_durable()) {  // Otherwise the session's shard counts the subscriptions.
     probe_->subscriptions_changed(change);
   }
 }

@@ -45,8 +45,8 @@ class Subscriptions {
   void remove_all(SessionSlot& slot);
   // Checks the session's subscriptions against the access rules again, which may have changed.
   void authorize_again(SessionSlot& slot);
-  // Marks a shared subscription as barred because it was barred on an earlier connection. This
-  // happens only in a cluster.
+  // Marks a shared subscription as barred, because the access rules denied the group's messages to
+  // the client on an earlier connection. This happens only in a cluster.
   void was_barred(SessionSlot& slot, mqtt::TopicFilter filter);
 
  private:

@@ -25,7 +25,7 @@ void DurableExchange::receive(Connection& connection, const mqtt::Publish& publi
       slot.in_shard->by, publish.packet_id,
       to_record(publish, source.tenant, client_hash(slot.session.key, needs_.settings)),
       needs_.fanout.destinations(publish, source)};
-  if (publish.retain && !publish.dup) {  // A resend may be older than the pending message.
+  if (publish.retain && !publish.dup) {  // A resend may be older than the waiting QoS 0 message.
     needs_.shards.outdate(source.tenant, publish.topic);
   }
   ShardWaiter waiter = waiter_of(connection);
@@ -138,8 +138,9 @@ void DurableExchange::deliver(const records::Delivered& delivered, Instant now) 
   }
 }
 
-// Returns true, once, if the client still waits for the reply to its PUBLISH or PUBREL. The client
-// could mistake a second PUBCOMP for that of the next message with this id.
+// Returns true if the client still waits for the reply to its PUBLISH or PUBREL, and marks the
+// packet as answered. The client could mistake a second PUBCOMP for that of the next message with
+// this id.
 bool DurableExchange::is_awaited(const Connection& connection, mqtt::PacketId id, bool released) {
   const SessionSlot& slot = *connection.slot();
   if (planted(Mutant::kAnswersTwice)) {

@@ -1,6 +1,7 @@
-// Relays between a client and its session in a shard: outgoing messages, their acknowledgements,
-// and incoming QoS 2 publishes. The shard owns the packet ids and their states. The front tracks
-// only the open QoS 2 exchanges of this connection and what it has already sent (state/in_shard.h).
+// Relays packets between a client and its session in a shard: outgoing messages, their
+// acknowledgements, and incoming QoS 2 publishes with their PUBREL. The shard owns the packet ids
+// and their states. The front tracks only the open QoS 2 exchanges of this connection and what it
+// has already sent (state/in_shard.h).
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -36,8 +37,8 @@ class DurableExchange {
   // Sends a QoS 2 publish to the shard: packet id, message and destinations are one command (P-3).
   void receive(Connection& connection, const mqtt::Publish& publish, Instant now);
   // Refuses a QoS 2 publish. The client gets the refusal after the replies that it already waits
-  // for, and only when the shard has freed the id, which it may still hold if the publish is a
-  // resend.
+  // for, and only when the shard has freed the packet id. The shard may still hold that id if the
+  // publish is a resend.
   void refuse(Connection& connection, mqtt::PacketId id, mqtt::ReasonCode reason);
   // Returns true if a QoS 2 PUBLISH or a PUBREL of the client has no reply yet.
   [[nodiscard]] static bool has_unanswered(const Connection& connection);

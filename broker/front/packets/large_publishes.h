@@ -1,8 +1,8 @@
 // LargePublishes lets large publishes at QoS 1 and 2 into the shards a few at a time, in the order
 // of arrival.
 //
-// Lanes, streams, logs and the disk all serve in order, so a small publish waits for every large
-// one in front of it. Large ones therefore wait here, unread, where they hold up only their own
+// Lanes, streams, logs and the disk all serve in order, so a small publish waits for every earlier
+// large one. Large publishes therefore wait here, unread, where they delay only their own
 // connection.
 //
 // Thread: the front's. Pure.
@@ -52,9 +52,8 @@ class LargePublishes {
     ConnectionId connection;
     std::size_t bytes = 0;
     Instant since;
-    bool is_read = false;  // If false, the connection has only been told to resume.
-    std::uint64_t pending_ack =
-        0;  // Number of the publish's pending acknowledgement, if it needs one.
+    bool is_read = false;           // If false, the connection has only been told to resume.
+    std::uint64_t pending_ack = 0;  // The publish's number in PendingAcks, if it needs one.
     mqtt::PacketId packet_id = {};
   };
 

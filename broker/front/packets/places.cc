@@ -10,7 +10,8 @@ namespace {
 // A node gives out 1/kParts of the remaining places, shared among its fronts, before it catches up
 // again. Other nodes do the same.
 constexpr std::size_t kParts = 16;
-// A client that may proceed but reads no replies blocks the other clients for at most this long.
+// A client that has a place blocks the line for at most this long. Its publish may fail to proceed
+// because the client does not read its replies.
 constexpr Duration kPatience = std::chrono::seconds(1);
 
 // Returns true for a possible QoS 2 resend. Refusing it could reject an already accepted message.

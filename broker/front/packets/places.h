@@ -6,11 +6,11 @@
 //                                                                        └──────► no place
 //
 // The home of a topic knows which messages are stored, but not which ones other fronts have in
-// flight. So near a limit each front admits one publish at a time. In a cluster it first catches
-// up, each time, with the messages stored anywhere (broker/shard_server/peers/reads.h). A home
-// exceeds its limit by at most one message for each other front that admitted one at the same
-// moment, and all nodes store these messages. While more places are left, a front admits a fraction
-// of them at a time.
+// flight. So near a limit each front accepts one publish at a time. In a cluster the front catches
+// up before each decision: it waits until this node knows the messages stored on any node
+// (broker/shard_server/peers/reads.h). While many places are left, a front gives out a fraction of
+// them before it catches up again. Fronts that accept at the same moment can exceed a home's limit,
+// by at most one message for each other front. All nodes store these messages too.
 //
 // The front reads no more input from a client whose publish waits.
 //
@@ -89,7 +89,8 @@ class Places {
   };
 
   [[nodiscard]] bool holds_retained(Connection& connection, const mqtt::Frame& frame, Instant now);
-  // Returns nothing if the publish needs no place, or may have a place already.
+  // Returns the publish's request for a place, or nothing if it needs no place or may have one
+  // already.
   [[nodiscard]] std::optional<Client> client_of(const Connection& connection,
                                                 const mqtt::Frame& frame, Instant now) const;
   void ask_home(const PlaceQuery& query, Instant now);
@@ -107,7 +108,7 @@ class Places {
   ConnectionId first_;              // In kLetsGo, the client that may proceed.
   Instant lets_go_until_ = kNever;  // In kLetsGo, that client's deadline.
   std::size_t in_line_then_ = 0;    // Length of the line when this node last began to catch up.
-  std::size_t in_time_ = 0;         // Number of clients from that time that are still in line.
+  std::size_t in_time_ = 0;         // Number of those clients that are still in line.
   // The messages and bytes that these clients may add before this node catches up again.
   routing::RetainedLimits part_;
 };

@@ -52,8 +52,8 @@ void PublishFlow::receive(Connection& connection, const mqtt::Frame& frame, Inst
   const bool is_repeat =
       packet->qos == Qos::kExactlyOnce && slot.session.received_qos2.contains(packet->packet_id);
   if (is_repeat && !slot.is_durable()) {
-    // MQTT-4.3.3-10, E-066, E-067: a resend is acknowledged and not published again. While the
-    // original waits to be safe, its PUBREC serves both.
+    // MQTT-4.3.3-10, E-066, E-067: a resend is acknowledged and not published again. If the first
+    // PUBLISH still waits for its PUBREC, that one PUBREC answers both.
     if (!needs_.pending_acks.waits(connection, packet->packet_id)) {
       confirm(connection, packet->qos, packet->packet_id);
     }
@@ -211,7 +211,8 @@ bool PublishFlow::note_qos2(Connection& connection, mqtt::PacketId id, Instant n
     return true;  // A resend does not count again.
   }
   // MQTT-3.3.4-7: only 5.0 clients are told the limit; for 3.x the range of ids is the bound. The
-  // count restarts on each connection (4.9), so ids left open by an earlier connection are extra.
+  // count restarts on each connection (4.9), so ids left open by an earlier connection do not count
+  // against the limit.
   const std::size_t most =
       std::size_t{needs_.settings.limits.receive_maximum} + connection.qos2_ids_before;
   if (mqtt::is_v5(connection.version) && received.size() >= most) {
@@ -261,7 +262,7 @@ void PublishFlow::acknowledge(Connection& connection, const mqtt::Frame& frame, 
   if (outcome == AckOutcome::kSendPubrel) {
     needs_.wire.send_ack(connection, PacketType::kPubrel, packet->packet_id, ReasonCode::kSuccess);
   } else if (outcome == AckOutcome::kUnknown && packet->type == PacketType::kPubrec) {
-    // MQTT-2.2.1-5: the other end is told that there is no such exchange.
+    // MQTT-2.2.1-5: the PUBREL tells the client that this packet id is unknown.
     needs_.wire.send_ack(connection, PacketType::kPubrel, packet->packet_id,
                          ReasonCode::kPacketIdentifierNotFound);
   }

@@ -1,8 +1,8 @@
-// Pauses publishers while some shard has not confirmed its sessions' subscriptions for too long
-// (P-1). Every QoS 1 and 2 publish would have to go to every such shard, nearly always in vain.
-// After a node failure that is many times the usual load, and it would delay the election of new
-// leaders. So the front reads no more from a publisher until the routes are known again, or have
-// been missing for kPatience.
+// Pauses publishers while this front's lease on the routes of some shard has expired (P-1). Without
+// the lease, every QoS 1 and 2 publish has to go to all shards, and nearly always finds no
+// subscriber there. After a node failure that is many times the usual load, and it would delay the
+// election of new leaders. So the front reads no more from a publisher until the routes are known
+// again, or have been missing for kPatience.
 //
 // Thread: the front's. Pure.
 #pragma once

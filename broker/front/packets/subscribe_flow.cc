@@ -10,8 +10,8 @@ namespace {
 
 using mqtt::ReasonCode;
 
-// One SUBSCRIBE is evaluated up to this many filters, or up to a client's subscription limit if
-// that is higher. So one packet cannot cause a million authorization checks.
+// The front evaluates at most this many filters of one SUBSCRIBE, or as many as a client's
+// subscription limit if that is higher. So one packet cannot cause a million authorization checks.
 constexpr std::size_t kFiltersAsked = 1'000;
 
 // Returns the SUBACK code for this protocol version. MQTT 3.1.1 has one failure code. MQTT 3.1 has

@@ -2,8 +2,8 @@
 //
 // SUBACK is a barrier: a publish that is acknowledged after it reaches this subscriber from every
 // thread and node (P-1). So the other fronts are told of the new routes, and SUBACK and retained
-// messages wait until all fronts have confirmed. A persistent session's subscriptions are committed
-// in its shard first, so by the SUBACK all fronts know that publishes must go to that shard.
+// messages wait until all fronts have confirmed. If the session is in a shard, its subscriptions
+// are committed there first, so by the SUBACK all fronts know that publishes must go to that shard.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -43,7 +43,8 @@ class SubscribeFlow {
   void unsubscribe(Connection& connection, const mqtt::Frame& frame, Instant now);
   // Counts one confirmation that the routes of a SUBSCRIBE are known.
   void route_confirmed(std::uint64_t barrier);
-  // These handle the reply of a persistent session's shard: the request is committed, or refused.
+  // These two functions handle the reply of the session's shard: the request is committed, or
+  // refused.
   void committed(std::uint64_t barrier);
   void not_committed(std::uint64_t barrier, Instant now);
 
@@ -64,7 +65,7 @@ class SubscribeFlow {
   [[nodiscard]] mqtt::ReasonCode subscribe_one(SessionSlot& slot,
                                                const mqtt::FilterRequest& request,
                                                Waiting& waiting);
-  // Notes where a shared group's messages are stored when a persistent session joins the group.
+  // Notes where a shared group's messages are stored when a session in a shard joins the group.
   void note_group(const SessionSlot& slot, const mqtt::FilterRequest& request,
                   Waiting& waiting) const;
   // Calls `finish` when all other fronts know the routes.

@@ -1,7 +1,7 @@
-// Makes the packets of one connection take effect in order. The shard of a persistent session
-// receives subscriptions and publishes by different paths. So a QoS 1 or 2 publish waits for the
-// replies to earlier SUBSCRIBE and UNSUBSCRIBE packets, and those packets wait until earlier
-// publishes are committed. Meanwhile the front reads nothing more from that client.
+// Makes the packets of one connection take effect in order. A session in a shard receives
+// subscriptions and publishes by different paths. So a QoS 1 or 2 publish waits for the replies to
+// earlier SUBSCRIBE and UNSUBSCRIBE packets, and those packets wait until earlier publishes are
+// committed. Meanwhile the front reads nothing more from that client.
 //
 // Thread: the front's. Pure.
 #pragma once

@@ -18,8 +18,8 @@ constexpr int kSliceReads = 8;
 // Each change of the store checks this many entries for expiry.
 constexpr std::size_t kSweep = 4;
 
-// A store is near a limit when at most half of the limit is left; these bounds clamp that half. A
-// larger amount is hardly ever in flight, and thus unknown here, at one time.
+// A store is near a limit when at most half of the limit is left; these bounds clamp that half. The
+// store does not know the messages in flight, but they hardly ever exceed the upper bounds.
 constexpr std::size_t kNearMessagesMin = 100;
 constexpr std::size_t kNearMessagesMax = 10'000;
 constexpr std::size_t kNearBytesMin = std::size_t{1} << 20U;
@@ -120,7 +120,8 @@ Retained::Progress Retained::advance_here(std::uint64_t number, Read& read, Sess
   const bool more = read_store(read.tenant, read.filter, now, read.after);
   for (std::size_t i = 0; i < messages_.size(); ++i) {
     if (!has_room(slot) || is_slice_full()) {
-      // Long messages have used up the room, so the next slice begins here. The first always fits.
+      // Long messages have used up the room, so the next slice begins here. The first message
+      // always fits, so `i` is not 0.
       read.after = messages_[i - 1]->topic().text();
       read.read_to = read.after;
       return Progress::kWaiting;

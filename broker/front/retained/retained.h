@@ -1,5 +1,5 @@
-// One front's view of the retained messages of the process. The front is the home of some topics
-// (by hash) and asks the other fronts for their topics.
+// Retained stores this front's part of the retained messages, and reads all parts for new
+// subscriptions. The front is the home of some topics (by hash) and asks other fronts for the rest.
 //
 // A SUBSCRIBE starts a read. The read advances in slices as the subscriber's socket and window take
 // the messages, so a `#` over a million topics needs bounded memory and stalls no other client.
@@ -63,7 +63,7 @@ class Retained {
   // Stores, replaces or removes a retained message whose home is this front. Never refuses: the
   // limits were checked before the message was accepted (packets/places.h).
   void set(TenantId tenant, const mqtt::Publish& publish, Instant received);
-  // Works like `set`, but does not remove expired messages. Suits loading many messages in a row.
+  // Works like `set`, but does not remove expired messages, so it loads many messages faster.
   void load(TenantId tenant, const mqtt::Publish& publish, Instant received);
   // Records that a live publish with RETAIN goes to a subscriber that has reads in progress.
   void saw_live(SessionSlot& slot, mqtt::TopicName topic);
@@ -90,8 +90,9 @@ class Retained {
   // exists.
   std::optional<ReadPositions> go_on_as(const SessionSlot& slot, std::string_view filter,
                                         const Reader& reader);
-  // Starts a read, unless it was cancelled. The read waits for the long fan-outs up to `behind`:
-  // their messages are not newer than the stored ones, and may still go to its subscriber.
+  // Starts a read, unless it was cancelled. The read waits for the long fan-outs up to number
+  // `behind`. They may still deliver to its subscriber, and their messages may be older than the
+  // stored ones.
   void begin(std::uint64_t number, std::uint64_t behind);
   // Cancels all reads of a session that has ended.
   void cancel(SessionSlot& slot);
@@ -106,7 +107,7 @@ class Retained {
 
   // Called when this node knows all messages that were retained before the read's `begin`.
   void caught_up(std::uint64_t number);
-  // Called when a persistent session has taken a slice and its queue is empty again. `reader` is
+  // Called when a session in a shard has taken a slice and its queue is empty again. `reader` is
   // the number that the request to the shard carried.
   void taken_by_shard(std::uint64_t reader);
   // Returns the reader's session, or null if it has ended; another session may have its slot.
@@ -142,10 +143,10 @@ class Retained {
     bool ended = false;           // This home has no more messages.
     Bytes records;                // Messages from another home; unsent from `records_used` on.
     std::size_t records_used = 0;
-    // In a persistent session, all messages of `home` up to this topic are sent or in `for_shard_`.
+    // For a session in a shard: the messages of `home` up to this topic are sent or in for_shard_.
     std::string read_to;
-    // The positions last reported to the session's shard. Positions from processes with another
-    // number of threads tell which topics to skip.
+    // The positions last reported to the session's shard. A position from a process with another
+    // thread count tells which topics to skip (`was_read`).
     ReadPositions told;
   };
 
@@ -161,10 +162,10 @@ class Retained {
   Progress advance_there(std::uint64_t number, Read& read, SessionSlot& slot, Instant now);
   void send(std::uint64_t number, const Read& read, SessionSlot& slot, const mqtt::Message& message,
             Instant now);
-  // Sends the collected messages and the read's position to the shard of a persistent session. From
-  // the SUBSCRIBE until the last slice of all reads of this filter, the session records that more
-  // is to come. If the connection or this process ends meanwhile, the read continues from that
-  // position when the client reconnects.
+  // Sends the collected messages and the read's position to the session's shard. The shard marks
+  // the subscription's retained messages as pending, from the SUBSCRIBE until the last slice of all
+  // reads of this filter. If the connection or this process ends meanwhile, the read continues from
+  // that position when the client reconnects.
   void hand_to_shard(std::uint64_t number, Read& read, SessionSlot& slot, Progress progress);
   void request_batch(SessionSlot& slot, records::RetainedBatch batch);
   // Returns true if the read is the newest of its filter; only that read reports its position.
@@ -193,7 +194,7 @@ class Retained {
   void wake_session_of(const Read& read);
   // Removes the read from its session and from `reads_`.
   void end(std::uint64_t number, SessionSlot& slot);
-  // Ends a read that has no message to read.
+  // Ends a read whose topic has no retained message.
   void end_empty(std::uint64_t number, Read& read);
   void drop_records(Read& read);
   // Returns the memory that a read uses, apart from its records.

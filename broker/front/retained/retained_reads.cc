@@ -9,7 +9,7 @@
 namespace godwit::front {
 namespace {
 
-// A session's reads end early when more than this many topics have reached it live meanwhile.
+// A session's reads end early if it gets live messages with RETAIN on more topics than this.
 constexpr std::size_t kSeenLiveMax = 100'000;
 // An entry of `seen_live` costs this many bytes besides its topic.
 constexpr std::size_t kSeenLiveEntryBytes = 64;
@@ -124,7 +124,7 @@ void Retained::caught_up(std::uint64_t number) {
 
 // A filter without wildcards names one topic, which has one home and usually no retained message. A
 // client may subscribe to thousands of such filters at once. So the topic is looked up before the
-// read's turn comes, and only reads that have a message are kept.
+// read's turn comes, and a read that finds no message ends at once.
 bool Retained::look_ahead(std::uint64_t number, Read& read) {
   const auto filter = mqtt::TopicFilter::from_checked(read.filter);
   read.homes_end = settings_->thread_count;

@@ -1,4 +1,4 @@
-// Hands retained messages to the queue of a persistent session, and resumes interrupted reads.
+// Hands retained messages to the queue of a session in a shard, and resumes interrupted reads.
 #include <algorithm>
 #include <iterator>
 #include <utility>
@@ -12,8 +12,9 @@ namespace {
 
 // A slice is full when its message records reach this size.
 constexpr std::size_t kQueueSliceBytes = std::size_t{64} << 10U;
-// A read has one position for each I/O thread count among the processes that have read for the
-// session. Beyond this limit the oldest position is dropped, and its topics are read again.
+// The order of topics depends on the number of I/O threads. So a read has one position for each
+// thread count of the processes that have run it. Beyond this limit the oldest position is dropped,
+// and its topics are read again.
 constexpr std::size_t kPositionsMax = 4;
 
 }  // namespace

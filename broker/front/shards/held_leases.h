@@ -1,6 +1,6 @@
-// The leases that shards have granted to this front. One kind lets the front skip a shard when a
-// publish matches none of that shard's routes (P-1). The other lets it hold the connections of the
-// shard's sessions (P-7). A single node needs no lease.
+// The leases that shards have granted to this front. A lease on routes lets the front skip a shard
+// when a publish matches none of that shard's routes (P-1). A lease on sessions lets it hold the
+// connections of the shard's sessions (P-7). A single node needs no lease.
 //
 // Thread: the front's. Pure.
 #pragma once

@@ -94,15 +94,14 @@ void PendingAcks::advance(Connection& connection) {
     Entry& entry = at(line.first);
     tell(connection, entry.pending_ack);
     entry.told = true;
-    bytes_ -=
-        std::exchange(entry.pending_ack.bytes, 0);  // The entry may stay behind unfinished ones.
+    bytes_ -= std::exchange(entry.pending_ack.bytes, 0);  // The entry itself is erased later.
     --line.count;
     line.first = entry.next;
   }
 }
 
 void PendingAcks::drop_told() {
-  // Finished pending acknowledgements of disconnected clients are dropped too, without being sent.
+  // The finished entries of disconnected clients are dropped too, without being sent.
   while (!entries_.empty() && entries_.front().pending_ack.parts == 0 &&
          (entries_.front().told || connection_of(first_) == nullptr)) {
     bytes_ -= entries_.front().pending_ack.bytes;

@@ -1,5 +1,6 @@
-// Holds the acknowledgements of this front's publishes until the messages are safe. Each client
-// gets its acknowledgements in the order of its publishes (MQTT-4.6.0-2, -3).
+// Holds the acknowledgements of this front's publishes until the messages are safe, that is,
+// committed in their shards. Each client gets its acknowledgements in the order of its publishes
+// (MQTT-4.6.0-2, -3).
 //
 // While too many publishes or bytes wait, the front reads no more from the waiting clients. This
 // slows publishers down to the speed of the disk.
@@ -28,8 +29,7 @@ struct PendingAck {
   mqtt::PacketType type = mqtt::PacketType::kPuback;
   mqtt::PacketId packet_id;
   mqtt::ReasonCode reason = mqtt::ReasonCode::kSuccess;
-  std::uint32_t parts =
-      0;  // Number of replies that must arrive before the pending acknowledgement is sent.
+  std::uint32_t parts = 0;  // Number of replies that are still missing.
   std::size_t bytes = 0;
 };
 
@@ -38,21 +38,19 @@ class PendingAcks {
   PendingAcks(const PendingAckLimits& limits, ConnectionTable& connections, Wire& wire)
       : limits_(limits), connections_(&connections), wire_(&wire) {}
 
-  // Appends the pending acknowledgement to its client's line and returns its number. Returns 0 if
-  // the pending acknowledgement was sent at once, because the line was empty and the pending
-  // acknowledgement waits for nothing.
+  // Queues the acknowledgement behind the client's earlier ones and returns its number. If no
+  // earlier one waits and no reply is missing, sends the acknowledgement at once and returns 0.
   std::uint64_t add(Connection& connection, const PendingAck& pending_ack);
   [[nodiscard]] std::uint64_t next_number() const { return first_ + entries_.size(); }
-  // Returns true if the client has an unsent pending acknowledgement for this packet id.
+  // Returns true if the client has an unsent acknowledgement for this packet id.
   [[nodiscard]] bool waits(const Connection& connection, mqtt::PacketId packet_id);
-  // Records that one more part of the pending acknowledgement `number` is done.
+  // Counts one reply, or the end of a long fan-out, for the acknowledgement `number`.
   void part_done(std::uint64_t number);
   // Stops waiting for the long fan-out of a client that has disconnected.
   void forget_fanout(Connection& connection);
   // Calls `next` when every publish that waits now is done, or at once if none waits.
   void then(std::function<void()> next);
-  // Returns the connection that waits for the pending acknowledgement, or null if it is no longer
-  // open.
+  // Returns the connection that waits for the acknowledgement, or null if it is no longer open.
   [[nodiscard]] Connection* connection_of(std::uint64_t number);
 
   // Returns true if every publish of this front is safe or refused.
@@ -64,14 +62,13 @@ class PendingAcks {
   struct Entry {
     PendingAck pending_ack;
     ConnectionId connection;
-    std::uint64_t next =
-        0;  // Number of the same client's next pending acknowledgement; 0 means none.
+    std::uint64_t next = 0;  // Number of the same client's next entry; 0 means none.
     bool told = false;
   };
 
   [[nodiscard]] Entry& at(std::uint64_t number) { return entries_[number - first_]; }
   void tell(Connection& connection, const PendingAck& pending_ack);
-  // Sends the finished pending acknowledgements at the head of this client's line.
+  // Sends the client's acknowledgements in order, and stops at the first that still has to wait.
   void advance(Connection& connection);
   void drop_told();
   void resume();

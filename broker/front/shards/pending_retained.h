@@ -1,5 +1,6 @@
 // PendingRetained tracks retained messages that have left this front and that their shards have not
-// stored yet (P-10). In a cluster it tracks all of them, on a single node only those at QoS 2.
+// stored yet (P-10). In a cluster it tracks all of them. On a single node it tracks only the QoS 2
+// publishes and the wills of sessions in shards.
 //
 // A publish may be routed before a subscription is known here, and stored after the subscriber has
 // read the retained messages. The subscriber would then miss it on both paths. So this front

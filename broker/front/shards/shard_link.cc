@@ -32,7 +32,7 @@ void ShardLink::acknowledge(const InShard& session, records::Ack ack, ShardWaite
 
 void ShardLink::tell_nodes(TenantId tenant, std::string_view filter, mqtt::Qos granted, bool add) {
   if (settings_->shards.is_clustered) {
-    const bool takes_all = granted == mqtt::Qos::kAtMostOnce;  // QoS 1 and 2 come by shard.
+    const bool takes_all = granted == mqtt::Qos::kAtMostOnce;  // QoS 1 and 2 go via shards.
     mail_.node_routes.push_back({tenant, std::string(filter), takes_all, add});
   }
 }

@@ -23,19 +23,18 @@ struct ShardWaiter {
     kNobody,
     kPublish,         // A pending acknowledgement (shards/pending_acks.h).
     kOpen,            // A connection that opens its session, by connection number.
-    kSubscribe,       // A barrier of packets/subscribe_flow.h.
-    kRetained,        // A session that receives retained messages, by its number in the table.
+    kSubscribe,       // A SUBSCRIBE or UNSUBSCRIBE to commit (packets/subscribe_flow.h).
+    kRetained,        // A session that receives retained messages, by Retained::number_of.
     kNewestStored,    // A retained message published at QoS 0 (shards/shard_publisher.h).
     kRetainedStored,  // A retained message that PendingRetained tracks (shards/pending_retained.h).
     kRead,            // A read of retained messages (retained/retained.h).
     kFarewell,        // A connection whose client has sent DISCONNECT, by connection number.
     kSession,         // A connection that ends if the request is refused, by connection number.
-    kGroup,   // The home of a shared group, by connection number (fanout/shared/group_storage.h).
-    kClaim,   // A claimed message of a shared group (fanout/shared/shared_groups.h).
-    kRoutes,  // A barrier of packets/subscribe_flow.h that waits for other nodes.
-    kFenced,  // A connection that was fenced after its client had sent DISCONNECT
-              // (connections/takeovers.h).
-    kPlaces,  // Publishes that are to be retained (packets/places.h).
+    kGroup,           // The home of a shared group, by connection number (see GroupStorage).
+    kClaim,           // A claimed message of a shared group (fanout/shared/shared_groups.h).
+    kRoutes,          // A SUBSCRIBE that waits for other nodes (packets/subscribe_flow.h).
+    kFenced,          // A connection that was fenced after its DISCONNECT (see Takeovers).
+    kPlaces,          // Publishes that wait for a place to be retained (packets/places.h).
   };
   Kind kind = Kind::kNobody;
   std::uint64_t number = 0;  // At most 56 bits.
@@ -57,12 +56,12 @@ class ShardLink {
  public:
   explicit ShardLink(const FrontSettings& settings) : settings_(&settings) {}
 
-  // Returns false if there are no shards; sessions are then kept in this process.
+  // Returns false if there are no shards; sessions then live only in the fronts.
   [[nodiscard]] bool exists() const { return settings_->shards.count > 0; }
   [[nodiscard]] std::uint16_t shard_count() const { return settings_->shards.count; }
   // Returns true if the shards belong to a cluster of several nodes.
   [[nodiscard]] bool is_clustered() const { return settings_->shards.is_clustered; }
-  // Returns true if the memory budget allows a session in a shard one more subscription.
+  // Returns true if the memory budget has room for one more subscription of a session in a shard.
   [[nodiscard]] bool has_room() const {
     const Metric* bytes = settings_->shards.session_bytes;
     return bytes == nullptr ||
@@ -72,7 +71,7 @@ class ShardLink {
   // equal on all nodes and after every restart.
   [[nodiscard]] ShardId shard_of(TenantId tenant, std::string_view name) const;
 
-  // Queues a request. It must not be carried out if it has not been sent to a leader by `until`.
+  // Queues a request. The request expires if it has not been sent to a leader by `until`.
   void request(ShardId shard, records::Command command, ShardWaiter waiter = {},
                Instant until = kNever);
   // Queues a client's acknowledgement. Consecutive acknowledgements of a session share one request.
@@ -91,7 +90,7 @@ class ShardLink {
   }
 
   // Asks for a reply when all fronts of this node know the messages that were retained before this
-  // call, in the shard `of` or in all shards.
+  // call. `of` limits the request to one shard.
   void await_retained(std::optional<ShardId> of, ShardWaiter waiter) {
     mail_.retained_barriers.push_back({settings_->self, token_of(waiter), of});
   }

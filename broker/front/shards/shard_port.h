@@ -16,7 +16,7 @@ class ShardPort {
   virtual ~ShardPort() = default;
 
   // Takes the front's requests and appends the replies. It is called in each turn after the front's
-  // mail to other fronts is posted, and again as long as it returns replies.
+  // mail to other fronts is sent, and again as long as it returns replies.
   virtual void exchange(records::ShardMail& mail, std::vector<records::Answer>& answers,
                         Instant now) = 0;
   // Returns when the next turn is due if nothing else happens.

@@ -1,10 +1,10 @@
-// Sends a publish to the shards whose persistent sessions subscribe to it, and to the shard that
-// stores the retained message of its topic.
+// Sends a publish to the shards whose sessions subscribe to it, and to the shard that stores the
+// retained message of its topic.
 //
 // A QoS 0 publish with RETAIN is stored too, but no client waits for the commit. One message per
 // topic is in flight at a time, and the newest follows when that one is committed (P-10). So a
 // sensor that retains every value costs one log entry per commit, not one per value. While too many
-// bytes wait, the front stops reading from the clients that add to them.
+// bytes wait, the front stops reading from the clients that send such messages.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -44,9 +44,8 @@ class ShardPublisher {
   };
   // Drops the topic's waiting QoS 0 retained message, because a newer message replaces it.
   void outdate(TenantId tenant, const mqtt::TopicName& topic);
-  // Returns the waiter for a request that carries a retained message. The message counts as
-  // uncommitted (shards/pending_retained.h) until the reply comes, which is then passed on to
-  // `waiter`.
+  // Returns the waiter for a request that carries a retained message. PendingRetained tracks the
+  // message until the reply comes. The reply is then passed on to `waiter`.
   [[nodiscard]] ShardWaiter until_stored(ShardWaiter waiter, Instant routed);
   // Returns the shard that stores the retained message of a topic.
   [[nodiscard]] ShardId shard_of(TenantId tenant, mqtt::TopicName topic) const {

@@ -1,5 +1,5 @@
-// One network connection as the front sees it: the protocol state of section 4.2 and the bytes that
-// wait for its socket. No socket here.
+// A Connection is the front's state for one network connection: the protocol state of section 4.2
+// and the bytes that wait to be sent. The socket itself is in broker/net.
 //
 // Thread: the front's.
 #pragma once
@@ -57,7 +57,7 @@ using ConnectionState = std::variant<Vacant, AwaitConnect, Authenticating, Excha
 struct Reauthentication {
   enum class Phase : std::uint8_t {
     kNone,
-    kAsked,     // The method is working on its reply to the client.
+    kAsked,     // The authentication method is computing its reply.
     kAnswered,  // The client has to send the next step.
   };
   std::string method;
@@ -67,10 +67,10 @@ struct Reauthentication {
 
 // Publishes of one client that wait for their acknowledgement; see shards/pending_acks.h.
 struct PendingAckLine {
-  std::uint64_t first = 0;  // Next pending acknowledgement to send; 0 means none is waiting.
+  std::uint64_t first = 0;  // Number of the next acknowledgement to send; 0 means none.
   std::uint64_t last = 0;
   std::uint32_t count = 0;
-  std::uint64_t fanout = 0;  // PendingAck that waits for a fan-out over several turns.
+  std::uint64_t fanout = 0;  // Number of the acknowledgement that waits for a long fan-out.
   bool held_back = false;    // Nothing is read from this client.
 };
 
@@ -118,7 +118,7 @@ struct Connection {
   [[nodiscard]] bool waits_for_disk() const {
     return pending_acks != nullptr && pending_acks->held_back;
   }
-  // Returns true if the broker has paused the input, so that the client's silence is not its fault.
+  // Returns true if the broker has paused the input. The keep alive does not expire meanwhile.
   [[nodiscard]] bool is_held_back() const {
     return fanning_out || waits_for_shards || waits_for_retained || waits_for_disk();
   }
@@ -129,11 +129,12 @@ struct Connection {
   }
 };
 
-// An idle connection may cost 700 bytes (state/session_table.h has the sum). This struct takes: ids
-// 8, state 24, write buffer 24, small values 16, rarely used parts 32, times 16, address 32.
+// An idle connection may cost 700 bytes (see state/session_table.h). The bytes of this struct are:
+// ids 8, state 24, write buffer 24, small values 16, rarely used parts 32, times 16, address 32.
 static_assert(sizeof(Connection) <= 152);
 
-// The id is empty before the CONNECT has been read, and after the connection was closed.
+// Returns the client id. It is empty before the CONNECT has been read, and after the connection was
+// closed.
 [[nodiscard]] std::string_view client_id_of(const Connection& connection);
 
 // Returns the context for decoding the packets of this client.

@@ -21,32 +21,33 @@ struct InShard {
   // knows this client (P-12).
   records::Owned by;
   records::ConnectionNumber connection;
-  // Time of opening on this front. The client got earlier messages elsewhere, or not at all.
+  // The time at which the session was opened on this front. The client got earlier messages
+  // elsewhere, or not at all.
   Instant opened{};
   // The last queue sequence number that has arrived here; a leader may resend messages (P-8).
   records::QueueSequence taken;
-  // These QoS 2 publishes wait for the reply to their PUBLISH or PUBREL. A shard that gets a
-  // request twice replies twice.
+  // The packet ids whose QoS 2 PUBLISH or PUBREL has no reply yet. A shard that gets a request
+  // twice replies twice, and only the first reply goes to the client.
   session::PacketIdSet unanswered;
   // These resent QoS 2 publishes were refused. The PUBREC carries the reason code once the shard
   // has released its state for the packet id.
   std::map<mqtt::PacketId, mqtt::ReasonCode> refused;
-  // These messages to the client had their PUBREL sent on this connection, with no reply yet. A
-  // shard may ask for the PUBREL twice, but the client gets it once (MQTT-4.4.0-1).
+  // The packet ids for which this connection has sent PUBREL and has no reply yet. A shard may ask
+  // for the PUBREL twice, but the client gets it once (MQTT-4.4.0-1).
   session::PacketIdSet released;
   // If false, the shard holds only the will of a clean session, so that the will is published even
   // if this process fails (P-5). If true, it also holds subscriptions, queue, window and QoS 2 ids,
   // even for a session that ends with its connection.
   bool holds_session = false;
-  // If false, the client's DISCONNECT has discarded the will, which ends with the connection (P-5).
+  // If false, the client's DISCONNECT has discarded the will, so the shard drops it too (P-5).
   bool keeps_will = true;
-  // This copy of the will in the shard goes to connected subscribers when this process stops.
+  // A copy of the will that the shard holds. Connected subscribers get it when this process stops.
   std::optional<ArmedWill> will;
   // The front sends no more commands for the session: it is closed, or another connection owns it.
   bool is_over = false;
-  // The client has sent DISCONNECT on this connection. In a cluster the connection is closed only
-  // when the session's shard knows that. A client that waits for the close and then connects to
-  // another node finds the session as it left it.
+  // The connection's number, once the client has sent DISCONNECT. In a cluster the connection is
+  // closed only when the session's shard knows of the DISCONNECT. So a client that waits for the
+  // close and then connects to another node finds the session as it left it.
   std::optional<records::ConnectionNumber> farewell;
   // The connection has ended, and some of its publishes are not safe yet.
   bool is_publishing = false;
@@ -57,10 +58,10 @@ struct InShard {
   std::uint32_t open_subscribes = 0;
   // The client's next packet waits for those replies, or for earlier publishes.
   bool is_held_in_order = false;
-  // At most this many more messages of the session's backlog count as the cost of its admission.
+  // The number of queued messages that may still be counted as the cost of the session's admission.
   // The limit keeps one client with a very long queue from slowing the admission of all others.
   std::uint16_t backlog_uncounted = 2'000;
-  // Retained messages are going to the session's queue. The next slice waits until it is empty.
+  // Retained messages are going to the session's queue. The next slice waits for an empty queue.
   bool takes_retained = false;
   std::uint64_t retained_batches = 0;  // Number of retained batches sent to the shard.
 };

@@ -27,8 +27,8 @@ struct RetainedReads {
   // Indexes the reads by filter, because a client may have thousands. The Read owns the text.
   std::set<std::pair<std::string_view, std::uint64_t>> by_filter;
   bool ready = false;  // The session is in Retained's list of sessions that may continue.
-  // Topics that arrived live with RETAIN during the reads, each with the number of the first read
-  // that began later.
+  // The topics on which a live message with RETAIN has arrived during the reads. A read skips such
+  // a topic if the read's number is lower than the number stored here.
   std::map<std::string, std::uint64_t> seen_live;
   std::size_t seen_live_bytes = 0;
 };
@@ -37,12 +37,12 @@ struct SessionSlot {
   routing::Subscriber subscriber;  // The session's number in the topic index and in the table.
   routing::Subscriber next;        // Next slot in the hash bucket; managed by the table.
   std::uint32_t generation = 0;    // Tells this session from earlier ones in the slot, for timers.
-  Connection* connection = nullptr;  // Null while the client is away.
+  Connection* connection = nullptr;  // Null while the client is disconnected.
   session::Session session;
 
   std::optional<ArmedWill> will;
-  Instant will_due = kNever;  // Set when the connection ended and the delay runs.
-  Instant expires = kNever;   // Set while the client is away.
+  Instant will_due = kNever;  // End of the Will Delay Interval, while that interval runs.
+  Instant expires = kNever;   // Time of session expiry, while the client is disconnected.
 
   Instant timer_armed = kNever;  // The deadline in the timer wheel; kNever means none.
 
@@ -64,21 +64,21 @@ struct SessionSlot {
   std::uint32_t match_position = 0;
 };
 
-// Returns true if the shard delivers this message to a persistent session; the front only sees it.
+// Returns true if the session gets this message from its shard, so the front must not deliver it.
 [[nodiscard]] inline bool comes_from_shard(const SessionSlot& slot, mqtt::Qos published,
                                            mqtt::Qos granted) {
   return slot.is_durable() && mqtt::lower(published, granted) != mqtt::Qos::kAtMostOnce;
 }
 
 // An idle connection may cost 700 bytes of user memory in all. The budget is:
-//   socket (broker/net/sockets/socket_table.h)      72
-//   connection (state/connection.h)       152
-//   session                         256 + 16 for its allocation and 8 in the table
-//   client id                        32, if it has no more than 19 bytes
-//   its bucket and the free list      8
+//   socket (broker/net/sockets/socket_table.h)   72
+//   connection (state/connection.h)             152
+//   session                                     256 + 16 for its allocation and 8 in the table
+//   client id                                    32, if it has no more than 19 bytes
+//   its bucket and the free list                  8
 //   at its home (connections/registry.h)         40 + 32 for the text
-//   timers                           32, two entries of 16: keep alive, CONNECT deadline
-//   together                        648; the rest is slack of blocks and vectors.
+//   timers (keep alive, CONNECT deadline)        32, two entries of 16
+//   together                                    648; the rest is slack of blocks and vectors.
 static_assert(sizeof(SessionSlot) <= 256);
 
 class SessionTable {

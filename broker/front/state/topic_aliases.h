@@ -32,8 +32,8 @@ class InboundAliases {
   std::size_t bytes_ = 0;
 };
 
-// The aliases that the broker has set. The first topics get them: a full table stays as it is, and
-// other topics are sent in full (E-047).
+// The aliases that the broker has set. Topics get aliases in the order of first use. A full table
+// does not change, and further topics are sent without an alias (E-047).
 class OutboundAliases {
  public:
   // `maximum` is the lower of the client's Topic Alias Maximum and the broker's.

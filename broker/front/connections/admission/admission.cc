@@ -137,7 +137,7 @@ void Admission::hung_up(ConnectionId connection, Instant now) {
     patience_.hung_up(opening->waited + (now - opening->since), now);
   } else if (const auto place = places_.find(connection.index.value()); place != places_.end()) {
     report_.abandoned();
-    // A client that hangs up further back in the queue delays no other client, so it is ignored.
+    // A client that disconnects far from the head of the queue delays no other, so it is ignored.
     const Duration waited = now - place->second->since;
     if (waited >= (now - queue_.front().since) * 3 / 4) {
       patience_.hung_up(waited, now);

@@ -45,15 +45,15 @@ class Admission {
   [[nodiscard]] std::optional<Next> next(Instant now);
   [[nodiscard]] Instant next_deadline() const;
 
-  // The shard has opened the session, with or without an entry in its log.
+  // Records that the shard has opened the session, with or without an entry in its log.
   void opened(ConnectionId connection, Duration took, bool was_logged, Instant now);
-  // The shard has refused, or has opened a session for a connection that is gone.
+  // Records that the shard has refused, or has opened a session for a connection that is gone.
   void answered(records::ConnectionNumber connection);
   // Counts a queued message that is sent to a new connection.
   void count_message(std::size_t bytes) { window_.count_message(bytes); }
-  // The client has closed its connection, at any stage.
+  // Records that the client has closed its connection, in the queue or while its session opens.
   void hung_up(ConnectionId connection, Instant now);
-  // The connection has ended for any reason.
+  // Removes a connection that has ended, for any reason, from the queue.
   void forget(ConnectionId connection);
 
   [[nodiscard]] bool waits(ConnectionId connection) const {

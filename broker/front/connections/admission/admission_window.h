@@ -1,8 +1,9 @@
 // Decides how many sessions a front opens at a time, as a delay-based congestion window does.
 //
-// The window is counted in messages, because the cost of opening a session depends on the messages
-// that it is sent. The window grows while shards reply about as fast as when idle, and shrinks when
-// requests queue up. So it keeps both fast machines and slow disks busy without configuration.
+// The window is counted in messages, because the cost of opening a session depends on how many
+// queued messages the client gets. The window grows while shards reply about as fast as when idle,
+// and shrinks when requests queue up. So it keeps both fast machines and slow disks busy without
+// configuration.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -41,7 +42,7 @@ class AdmissionWindow {
  private:
   // Opening a session costs as much as this many messages.
   static constexpr double kOpeningCost = 8;
-  // A broker that is slow for other reasons still admits this many messages per round trip.
+  // The window holds at least this many messages, even if the broker is slow for other reasons.
   static constexpr double kMessagesMin = 1'000;
   static constexpr double kMessagesMax = 50'000;
   static constexpr double kFirstGuess = kMessagesMin / kFirstSessions - kOpeningCost;

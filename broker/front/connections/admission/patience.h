@@ -2,9 +2,9 @@
 // queue.
 //
 // A first-in, first-out queue whose wait exceeds its clients' timeout serves no client: each client
-// reaches the head just as it gives up. So when many clients disconnect at the head, the queue
-// rejects, for each of them, a few clients that have waited nearly as long. It then serves the
-// clients that still have time.
+// reaches the head just as it gives up. So when many clients disconnect at the head, each
+// disconnect makes the queue reject a few clients that have waited nearly as long. The queue then
+// serves the clients that still have time.
 //
 // Thread: the queue's. Pure.
 #pragma once
@@ -51,7 +51,7 @@ class Patience {
   static constexpr std::size_t kSentAwayForEach = 8;
 
   const Duration least_;
-  double hang_ups_ = 0;  // Share of disconnects among the last clients that left the head.
+  double hang_ups_ = 0;  // Fraction of the recent clients at the head that have disconnected.
   Duration limit_{};
   std::size_t to_send_away_ = 0;
   Instant learned_at_ = Instant::min();

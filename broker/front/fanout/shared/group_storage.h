@@ -1,15 +1,16 @@
 // GroupStorage tracks the shared groups whose messages are stored in shards (PROTOCOL P-11) because
 // a persistent session is a member. For such a group whose home is this front, it also handles the
-// exchange between the home and the group's shard.
+// exchange between the home and the group's shard. Only a single node does this; in a cluster the
+// group's shard knows the members itself.
 //
 //   publisher's front ── names the group ──► the group's session in its shard
 //                                              │ delivered        ▲ settled, assigned
 //                                              ▼                  │
 //                                            home ──► member ─────┘
 //
-// A publish at QoS 1 or 2 names the groups that its front knows to be stored. The named groups get
-// the message in their shard, and all other groups get it from their home. So a group can become
-// stored while clients publish, and each message takes exactly one path.
+// A publish at QoS 1 or 2 names (carries the ids of) the groups that its front knows to be stored.
+// The named groups get the message in their shard, and all other groups get it from their home. So
+// a group can become stored while clients publish, and each message takes exactly one path.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -53,16 +54,16 @@ class GroupStorage {
 
   // --- the home --------------------------------------------------------------------------------
 
-  // Starts to store the group's messages: opens a session in its shard and tells all fronts. With
-  // `is_start`, the fronts know already and the session probably exists; if so, `found` follows.
+  // Starts to store the group's messages: opens a session in its shard and tells all fronts.
+  // `is_start` is true while the process starts: the fronts then know the group already, and its
+  // session probably exists. If the session does exist, a call to `found` follows.
   void store(std::uint64_t group, TenantId tenant, const std::string& filter, bool is_start);
   void found(std::uint64_t group);
   [[nodiscard]] bool stores(std::uint64_t group) const { return stored_.contains(group); }
-  // Sets whether members are connected. The shard delivers the group's messages only while they
-  // are.
+  // Sets whether a member is connected. Without one, the shard delivers no messages of the group.
   void serve(std::uint64_t group, bool has_members);
-  // Returns a number for the current opening of the group's session, which marks the messages
-  // delivered under it. Returns 0 if the session is not open.
+  // Returns a number that changes each time the group's session is opened. Messages that are
+  // offered to members carry this number. Returns 0 if the session is not open.
   [[nodiscard]] std::uint32_t opening(std::uint64_t group) const;
   // Ends the session of a group that has ended.
   void end(std::uint64_t group);
@@ -94,7 +95,8 @@ class GroupStorage {
     say(group, {records::AckKind::kSetAside, packet_id});
   }
   void ask_again(std::uint64_t group);
-  // Settles a message before a member gets it, because it must not reach two (MQTT-4.8.2-5).
+  // Removes a QoS 2 message from the shard before a member gets it, because the message must not
+  // reach two members (MQTT-4.8.2-5).
   void settle_first(std::uint64_t group, mqtt::PacketId packet_id, std::uint64_t claim);
   // Assigns a message to a member that has a persistent session.
   void assign(std::uint64_t group, mqtt::PacketId packet_id, const std::string& client_id);

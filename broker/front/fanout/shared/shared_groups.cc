@@ -138,7 +138,7 @@ void SharedGroups::publish(routing::Subscriber number, std::uint32_t publisher,
   if (named.contains(records::GroupId(group.id))) {
     return;  // The group's shard delivers the message to this home.
   }
-  // Waiting messages go first. A kept group hands out only messages that its shard has stored.
+  // Waiting messages go first. A stored group delivers only messages that come from its shard.
   const bool waits = !group.queue.empty() || needs_.group_storage.is_named(group.id);
   if (waits || !offer(group, its, layouts)) {
     wait(group, its, layouts);

@@ -9,9 +9,10 @@
 //
 // While all members are clean sessions, waiting QoS 1 and 2 messages are in this front's memory. As
 // soon as a persistent session is a member, they are in the group's own session in a shard
-// (fanout/shared/group_storage.h), which gives the home one window of them. Such messages have a
-// packet id in that session, and stay there until a member has finished with them. The waiting
-// messages have the limits of a session's queue; beyond them the oldest is dropped and counted.
+// (fanout/shared/group_storage.h), which sends the home only one window of messages at a time. Such
+// messages have a packet id in that session, and stay there until a member has finished with them.
+// The waiting messages have the limits of a session's queue; beyond them the oldest is dropped and
+// counted.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -81,7 +82,7 @@ class SharedGroups {
   void opened(ShardId shard, const records::Opened& opened, Instant now);
   // Offers a message from a group's session to the members.
   void deliver(const records::Delivered& delivered, Instant now);
-  // Delivers a message to the member that claimed it, now that the shard has settled it.
+  // Delivers a message to the member that claimed it, now that the shard has removed it.
   void claim_done(std::uint64_t claim, Instant now);
   void claim_refused(std::uint64_t claim, Instant now);
 
@@ -118,7 +119,7 @@ class SharedGroups {
     bool is_forbidden = false;
     routing::SharedMember last = {};
   };
-  // A message that a member gets once it has left the group's shard.
+  // A message that a member gets as soon as the group's shard has removed it.
   struct Claim {
     ShareTarget target;
     mqtt::MessageRef message;

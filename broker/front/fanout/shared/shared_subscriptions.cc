@@ -27,7 +27,7 @@ std::uint16_t SharedSubscriptions::join(SessionSlot& slot, mqtt::TopicFilter fil
                                               .member = ledger_->member(slot, share),
                                               .tenant = session.key.tenant,
                                               .filter = std::string(filter.text())});
-  if (keeps) {  // The group must be kept before this member is offered a message.
+  if (keeps) {  // The group must be stored before this member is offered a message.
     keep(slot, share);
   }
   if (slot.connection != nullptr) {
@@ -127,7 +127,7 @@ std::optional<Outcome> SharedSubscriptions::deliver(const ShareTarget& target,
   const bool is_kept = target.kept != mqtt::kNoPacketId;
   const bool is_for_shard = comes_from_shard(*slot, publish.qos, membership.qos);
   if (is_for_shard && !is_kept) {
-    return Outcome::kRefused;  // The member's SUBACK waits until the group is kept.
+    return Outcome::kRefused;  // The member's SUBACK waits until the group is stored.
   }
   const Grant grant{.qos = mqtt::lower(publish.qos, membership.qos),
                     .retain = publish.retain && membership.retain_as_published,

@@ -37,11 +37,11 @@ class SharedSubscriptions {
   [[nodiscard]] ThreadIndex home(std::uint64_t group) const { return ledger_->home(group); }
 
   // Adds a shared subscription to the session and returns its number there. The session must have
-  // fewer than Shares::kMax of them. `keeps` has the effect of a call to `keep`.
+  // fewer than Shares::kMax of them. If `keeps` is true, `join` also calls `keep`.
   [[nodiscard]] std::uint16_t join(SessionSlot& slot, mqtt::TopicFilter filter, bool keeps);
   void leave(SessionSlot& slot, std::uint16_t share);
-  // These tell the session's groups that the client is connected and its window is set, or that it
-  // has disconnected.
+  // These two functions tell the session's groups that the client is connected and its window is
+  // set, or that it has disconnected.
   void connected(SessionSlot& slot);
   void disconnected(SessionSlot& slot);
   // Applies the current access rules for the client and the group's topics. If `is_barred` is true,
