@@ -1,4 +1,4 @@
-// Sessions to which nobody returns: their owner cannot log in, or the expiry limit was lowered.
+// These sessions are abandoned: their owner cannot log in, or the expiry limit was lowered.
 
 #include <gtest/gtest.h>
 
@@ -61,7 +61,7 @@ TEST_P(Abandoned, session_stays_while_its_owner_can_log_in) {
   EXPECT_EQ(metric("godwit_sessions_abandoned_total"), 0);
 }
 
-// Such a replica would keep the session, and differ from the others for good.
+// A replica of an earlier version would keep the session and differ from the others permanently.
 TEST_P(Abandoned, session_in_a_shard_stays_while_a_node_has_an_earlier_version) {
   const auto meet = [&](bool knows_verdicts) {
     for (std::size_t place = 0; place < node_count() && node(place).has_shards(); ++place) {
@@ -126,7 +126,7 @@ TEST_P(Abandoned, session_remembers_that_its_owner_has_a_certificate) {
   TestClient& device = open("old");
   EXPECT_EQ(answer_to(device, "device", of_user("old")).reason_code, ReasonCode::kSuccess);
   drop(device);
-  drop(connect("device", of_user("old")));  // This time it logs in by password.
+  drop(connect("device", of_user("old")));  // This time the device logs in by password.
   removed_.names = {"old"};
   EXPECT_EQ(answer_to_new_user(), ReasonCode::kClientIdentifierNotValid);
 }
@@ -158,7 +158,7 @@ TEST_P(AbandonedOnDisk, lower_expiry_limit_counts_from_when_the_client_left) {
   pass(std::chrono::seconds(12));
   drop(connect("just left", persistent_v5(UINT32_MAX)));
   drop(connect("left too", persistent_v5(UINT32_MAX)));
-  // Three nodes need 15 seconds to restart, and one needs none.
+  // Three nodes need 15 seconds to restart, and a single node needs no time.
   restart({.session_expiry_seconds_max = GetParam() == Deployment::kCluster ? 25U : 10U});
   pass();
   EXPECT_FALSE(is_present("for ever"));

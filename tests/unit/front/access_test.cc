@@ -1,4 +1,4 @@
-// Rules: asked at publish, subscribe, live delivery, retained, resume and will.
+// The access rules apply to publish, subscribe, live delivery, retained messages, resume and will.
 
 #include <gtest/gtest.h>
 
@@ -29,7 +29,7 @@ WorldOptions with_rules(std::string_view rules) {
   return options;
 }
 
-// Everybody may do everything but for what lies under secret/, which is alice's.
+// Everybody may do everything, except that only alice may use the topics under secret/.
 WorldOptions secret_world() {
   return with_rules(
       "allow user alice any #\n"
@@ -52,7 +52,7 @@ TEST(Access, is_denied_where_no_rule_speaks) {
   EXPECT_EQ(client.expect<mqtt::PublishAck>().reason_code, ReasonCode::kNotAuthorized);
 }
 
-// MQTT311-3.3.5-2: 3.x is acknowledged as if it had been taken; nobody receives it.
+// MQTT311-3.3.5-2: a 3.x publish is acknowledged as if it were accepted, and nobody receives it.
 TEST(Access, refuses_a_publish_in_the_words_of_the_version) {
   for (const auto version :
        {ProtocolVersion::k3_1, ProtocolVersion::k3_1_1, ProtocolVersion::k5_0}) {
@@ -92,8 +92,8 @@ TEST(Access, frees_the_id_of_a_qos_2_publish_that_it_refuses) {
   EXPECT_EQ(texts_of(alice.take_publishes()), std::vector<std::string>{"allowed"});
 }
 
-// E-067: the first content of an open id stands, so its repeat is not judged again. An error would
-// tell the client that the id is free, and its next message would be taken for a repeat.
+// E-067: the first message with an open id counts, so its repeat is not checked again. An error
+// would tell the client that the id is free, and its next message would be mistaken for a repeat.
 TEST(Access, is_not_asked_about_the_repeat_of_an_open_qos_2_id) {
   FrontWorld world(secret_world());
   TestClient& bob = world.connect("bob", as_user("bob"));
@@ -124,7 +124,7 @@ std::size_t retained_before_new_rules(Qos qos) {
   world.set_policy(*secret_world().policy);
   bob.go_on_reading();
   world.settle();
-  return bob.take_publishes().size();  // They were in the socket's buffers by then.
+  return bob.take_publishes().size();  // These were already in the socket's buffers.
 }
 
 TEST(Access, is_asked_again_for_retained_messages_that_are_still_read) {
@@ -135,8 +135,8 @@ TEST(Access, is_asked_again_for_retained_messages_that_are_still_read) {
   }
 }
 
-// The repeat of one that was taken before the rules changed is refused, so its client uses the id
-// for something else.
+// A message was accepted before the rules changed. Its repeat is refused, so the client reuses the
+// id for another message.
 TEST(Access, frees_the_id_of_a_repeat_that_it_refuses) {
   FrontWorld world;
   TestClient& alice = world.connect("alice", as_user("alice"));
@@ -151,7 +151,7 @@ TEST(Access, frees_the_id_of_a_repeat_that_it_refuses) {
   again.send(repeat);
   const bool is_refused =
       again.expect<mqtt::PublishAck>().reason_code == ReasonCode::kNotAuthorized;
-  EXPECT_EQ(is_refused, world.has_shards());  // In memory the id is known, and nobody is asked.
+  EXPECT_EQ(is_refused, world.has_shards());  // In memory, a known id skips the rules.
   if (!is_refused) {
     again.send(testkit::make_ack(PacketType::kPubrel, PacketId(9)));
     again.expect<mqtt::PublishAck>();
@@ -160,7 +160,7 @@ TEST(Access, frees_the_id_of_a_repeat_that_it_refuses) {
   EXPECT_EQ(texts_of(alice.take_publishes()), (std::vector<std::string>{"taken", "next"}));
 }
 
-// A queue outlasts the subscription that has filled it.
+// A queue outlasts the subscription that filled it.
 TEST(Access, is_asked_about_what_waits_when_its_subscription_has_ended) {
   FrontWorld world;
   TestClient& alice = world.connect("alice", as_user("alice"));
@@ -180,7 +180,7 @@ TEST(Access, is_asked_about_what_waits_when_its_subscription_has_ended) {
   EXPECT_EQ(texts_of(again.take_publishes()), std::vector<std::string>{"open/2"});
 }
 
-// A filter of which only some topics are allowed: asked for each message, however it comes.
+// If a filter has only some allowed topics, the rules check each message, however it arrives.
 TEST(Access, lets_through_what_of_a_wide_filter_may_be_seen) {
   for (const std::uint16_t threads : testkit::Numbers{1, 3}) {
     WorldOptions options = secret_world();
@@ -196,7 +196,7 @@ TEST(Access, lets_through_what_of_a_wide_filter_may_be_seen) {
     std::uint16_t id = 0;
     for (const char* topic : {"secret/live", "open/live"}) {
       for (const int qos : {0, 1, 2}) {
-        // Ids of their own, because no exchange is finished.
+        // Each message needs its own id, because no exchange is finished.
         alice.send(make_publish(topic, topic, Qos(qos), qos == 0 ? 0 : ++id));
       }
     }
@@ -213,7 +213,7 @@ TEST(Access, lets_through_what_of_a_wide_filter_may_be_seen) {
   }
 }
 
-// A narrow filter that is allowed as a whole opens its topics for the overlapping wide one too.
+// A fully allowed narrow filter also allows its topics for an overlapping wide filter.
 TEST(Access, of_overlapping_subscriptions_is_the_widest_for_the_topic) {
   FrontWorld world(
       with_rules("allow everyone any open/#\n"
@@ -260,7 +260,7 @@ TEST(Access, is_asked_when_a_will_is_given_and_names_its_topic_exactly) {
   EXPECT_EQ(world.metric("godwit_authorization_denied_total", "will"), 1);
 }
 
-// Tenants do not meet: neither topics, nor retained messages, nor client ids.
+// Tenants share no topics, retained messages or client ids.
 TEST(Access, keeps_tenants_apart) {
   for (const std::uint16_t threads : testkit::Numbers{1, 2}) {
     FrontWorld world({.thread_count = threads});

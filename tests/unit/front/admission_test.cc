@@ -1,4 +1,5 @@
-// The queue of clients and its window, without a front around them. tests/storm_sim has the whole.
+// These tests cover the admission queue and its window without a front. tests/storm_sim covers both
+// together with a front.
 #include "broker/front/connections/admission/admission.h"
 
 #include <gmock/gmock.h>
@@ -30,7 +31,7 @@ class AdmissionTest : public testing::Test {
       (next->is_too_late ? too_late_ : opening_).push_back(next->connection.index.value());
     }
   }
-  // The shards answer all that are being opened after this time, and the next ones go in.
+  // The shards answer all pending opens after this time, and the next clients are admitted.
   void round_trip(Duration time, std::size_t messages_each = 0) {
     now_ += time;
     const std::deque<std::uint32_t> answered = std::exchange(opening_, {});
@@ -124,7 +125,7 @@ TEST_F(AdmissionTest, refuses_at_once_a_client_that_would_wait_beyond_its_keep_a
   for (int round = 0; round < 120; ++round) {
     round_trip(milliseconds(90), 2'000);
   }
-  // About eleven get in each second, so the rest takes nearly three minutes.
+  // About eleven clients get in each second, so the rest need nearly three minutes.
   EXPECT_FALSE(admission_.has_room_for(60, now_));
   EXPECT_TRUE(admission_.has_room_for(300, now_));
   EXPECT_TRUE(admission_.has_room_for(0, now_));

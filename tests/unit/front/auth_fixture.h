@@ -1,5 +1,5 @@
-// A front that offers the method "two-step" (tests/testkit/two_step_method.h), and the AUTH packets
-// of its clients.
+// This fixture has a front that offers the method "two-step" (tests/testkit/two_step_method.h), and
+// the AUTH packets of its clients.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -34,7 +34,7 @@ inline ConnectSpec two_step_connect() {
   return spec;
 }
 
-// What the broker says of an exchange: method and data.
+// Checks the authentication method and data that the broker has sent.
 inline void expect_exchange(mqtt::PropertiesView properties, std::string_view data) {
   EXPECT_EQ(properties.text(mqtt::PropertyId::kAuthenticationMethod), "two-step");
   EXPECT_EQ(properties.text(mqtt::PropertyId::kAuthenticationData), data);
@@ -45,7 +45,7 @@ struct AuthWorld {
     world.methods = TwoStepMethod::alone();
   }
 
-  // Has sent its CONNECT and was asked for the word.
+  // Returns a client that has sent its CONNECT and received the challenge.
   TestClient& ask(std::string_view client_id, const ConnectSpec& spec = two_step_connect()) {
     TestClient& client = world.open();
     client.send_connect(client_id, spec);

@@ -1,4 +1,4 @@
-// The exchange between CONNECT and CONNACK (section 4.12).
+// These tests cover the exchange between CONNECT and CONNACK (section 4.12).
 #include <gtest/gtest.h>
 
 #include "tests/unit/front/auth_fixture.h"
@@ -83,7 +83,7 @@ TEST(Auth, nothing_but_auth_or_disconnect_comes_before_the_connack) {
     EXPECT_EQ(client.expect<mqtt::Connack>().reason_code, ReasonCode::kProtocolError);
     EXPECT_TRUE(client.closed);
   }
-  EXPECT_FALSE(watcher.has_packets());  // Neither a message nor a will.
+  EXPECT_FALSE(watcher.has_packets());  // The watcher gets neither a message nor a will.
 }
 
 TEST(Auth, a_client_may_leave_before_the_connack) {
@@ -114,7 +114,7 @@ TEST(Auth, another_reason_or_method_is_a_protocol_error) {
   }
 }
 
-// E-120: the deadline of the CONNECT holds for its exchange.
+// E-120: the deadline of the CONNECT also covers its exchange.
 TEST(Auth, an_exchange_that_stalls_ends_at_the_connect_deadline) {
   AuthWorld auth;
   TestClient& client = auth.ask("c");
@@ -134,7 +134,7 @@ TEST(Auth, the_session_belongs_to_whom_the_exchange_names) {
   AuthWorld auth;
   testkit::ConnectSpec spec = testkit::persistent_v5();
   spec.authentication_method = "two-step";
-  spec.user_name = "eve";  // Says nothing: the exchange does.
+  spec.user_name = "eve";  // The exchange decides, not this name.
   auth.let_in("c", spec).drop();
 
   TestClient& other = auth.world.open();
@@ -160,7 +160,7 @@ TEST(Auth, an_answer_that_comes_after_the_client_has_gone_is_forgotten) {
   EXPECT_EQ(auth.world.connection_count(), 0U);
 }
 
-// The connection moves to the thread of its session, and what the method said with it.
+// The connection moves to the thread of its session, together with the method's final data.
 TEST(Auth, the_last_word_comes_along_to_another_thread) {
   AuthWorld auth({.thread_count = 2});
   testkit::ConnectSpec spec = testkit::persistent_v5();
@@ -179,11 +179,11 @@ TEST(Auth, the_last_word_comes_along_to_another_thread) {
   EXPECT_EQ(second.expect<mqtt::Auth>().reason_code, ReasonCode::kContinueAuthentication);
 }
 
-// MQTT-3.1.2-24: no AUTH beyond what the client takes; then it cannot get in.
+// MQTT-3.1.2-24: no AUTH exceeds the client's Maximum Packet Size, so this client cannot connect.
 TEST(Auth, a_client_that_cannot_take_the_question_is_let_go) {
   AuthWorld auth;
   testkit::ConnectSpec spec = testkit::two_step_connect();
-  spec.maximum_packet_size = 22;  // One less than the question needs.
+  spec.maximum_packet_size = 22;  // One byte less than the challenge needs.
   TestClient& client = auth.world.open();
   client.send_connect("c", spec);
   EXPECT_TRUE(client.closed);

@@ -1,4 +1,4 @@
-// Clients that do not read or do not acknowledge, and a process that runs out of memory.
+// These tests cover clients that do not read or acknowledge, and a process that runs out of memory.
 
 #include <gtest/gtest.h>
 
@@ -54,7 +54,7 @@ TEST(Backpressure, drops_qos_0_for_a_client_that_does_not_read_and_counts) {
   expect_no_memory_held(world);
 }
 
-// Queued behind the write buffer, then the oldest of the queue go; order is kept.
+// Messages queue behind the write buffer. A full queue drops its oldest and keeps the order.
 TEST(Backpressure, queues_qos_1_and_2_for_a_client_that_does_not_read_then_drops_the_oldest) {
   for (const Qos qos : {Qos::kAtLeastOnce, Qos::kExactlyOnce}) {
     WorldOptions options;
@@ -89,7 +89,7 @@ TEST(Backpressure, queues_qos_1_and_2_for_a_client_that_does_not_read_then_drops
   }
 }
 
-// MQTT-4.9.0-3, MQTT-3.3.4-10: with the quota used up all other packets are served.
+// MQTT-4.9.0-3, MQTT-3.3.4-10: all other packets are served while the send quota is used up.
 TEST(Backpressure, of_a_full_window_holds_back_nothing_else) {
   FrontWorld world;
   ConnectSpec spec;
@@ -114,7 +114,7 @@ TEST(Backpressure, of_a_full_window_holds_back_nothing_else) {
   EXPECT_EQ(texts_of(client.take_publishes()), std::vector<std::string>{"2"});
 }
 
-// E-054: a 3.1.1 client has no Receive Maximum; the broker's own window bounds it.
+// E-054: a 3.1.1 client has no Receive Maximum; the broker's own window limits it.
 TEST(Backpressure, of_a_client_that_never_acknowledges_ends_in_its_queue) {
   WorldOptions options;
   options.limits.send_window_max = 5;
@@ -132,11 +132,11 @@ TEST(Backpressure, of_a_client_that_never_acknowledges_ends_in_its_queue) {
   expect_no_memory_held(world);
 }
 
-// E-054: what is in flight to a persistent session is held in memory too, so it counts.
+// E-054: messages in flight to a persistent session are held in memory too, so they count.
 TEST(Backpressure, counts_messages_in_flight_against_the_memory_budget) {
   WorldOptions options;
   options.memory_budget_bytes = 1'000'000;
-  options.has_shards = false;  // There they are on disk.
+  options.has_shards = false;  // With shards, the messages are on disk.
   FrontWorld world(options);
   TestClient& client = world.connect("c", persistent_v5());
   TestClient& publisher = world.connect("publisher", ConnectSpec{});
@@ -154,7 +154,7 @@ TEST(Backpressure, counts_messages_in_flight_against_the_memory_budget) {
   EXPECT_EQ(publisher.expect<mqtt::PublishAck>().reason_code, ReasonCode::kSuccess);
 }
 
-// E-054: and no more is in flight to it than may wait for it.
+// E-054: the limit on a session's queued bytes also applies to its bytes in flight.
 TEST(Backpressure, bounds_the_bytes_in_flight_to_a_kept_session) {
   WorldOptions options;
   options.limits.queue_bytes_max = 10'000;
@@ -167,7 +167,7 @@ TEST(Backpressure, bounds_the_bytes_in_flight_to_a_kept_session) {
   }
   EXPECT_LE(world.metric("godwit_in_flight_bytes"), 11'100);
   EXPECT_LE(world.metric("godwit_queue_bytes"), 10'000);
-  // Goes on as acks come, to the end.
+  // Delivery continues to the end as acknowledgements arrive.
   std::size_t seen = 0;
   for (auto got = client.take_publishes(); !got.empty(); got = client.take_publishes()) {
     seen += got.size();
@@ -180,8 +180,8 @@ TEST(Backpressure, bounds_the_bytes_in_flight_to_a_kept_session) {
   expect_no_memory_held(world);
 }
 
-// MQTT311-4.8.0-2. 0x97 to publishers, 0x89 to newcomers, QoS 0 dropped; all as before once there
-// is room.
+// MQTT311-4.8.0-2. Publishers get 0x97, new clients get 0x89, and QoS 0 messages are dropped.
+// Normal service resumes once there is room.
 TEST(Backpressure, of_the_whole_process_refuses_and_recovers) {
   WorldOptions options;
   options.memory_budget_bytes = 100'000;
@@ -204,7 +204,7 @@ TEST(Backpressure, of_the_whole_process_refuses_and_recovers) {
   late.send_connect("late", {});
   EXPECT_EQ(late.expect<mqtt::Connack>().reason_code, ReasonCode::kServerBusy);
   EXPECT_TRUE(late.closed);
-  // 3.x cannot be told, so it is closed rather than lied to.
+  // 3.x has no reason code, so the broker closes the connection instead of acknowledging.
   old.send(make_publish("t", "x", Qos::kAtLeastOnce, 1));
   EXPECT_TRUE(old.closed);
 
@@ -215,8 +215,8 @@ TEST(Backpressure, of_the_whole_process_refuses_and_recovers) {
   EXPECT_EQ(slow.take_publishes().size(), 2U);
 }
 
-// MQTT-4.3.3-10: a repeat of a message that was taken is not refused for want of memory. An error
-// would free the id for the client, and its next message would be taken for a repeat.
+// MQTT-4.3.3-10: a repeat of an accepted message is not refused for lack of memory. An error would
+// free the id for the client, and its next message would be mistaken for a repeat.
 TEST(Backpressure, does_not_refuse_the_repeat_of_a_qos_2_publish_it_has_taken) {
   WorldOptions options;
   options.memory_budget_bytes = 100'000;
@@ -235,7 +235,7 @@ TEST(Backpressure, does_not_refuse_the_repeat_of_a_qos_2_publish_it_has_taken) {
   }
 }
 
-// Answers count too: whoever asks without reading is not asked for more.
+// Replies count too: the broker stops reading from a client that sends without reading.
 TEST(Backpressure, stops_reading_from_a_client_that_does_not_read_the_answers) {
   WorldOptions options;
   options.limits.write_buffer_max = 10'000;
@@ -256,8 +256,8 @@ TEST(Backpressure, stops_reading_from_a_client_that_does_not_read_the_answers) {
   }
 }
 
-// A payload hung into a write buffer costs it two chunks; it has to be worth them, or the bound on
-// the bytes of a write buffer says nothing of its memory.
+// A shared payload costs a write buffer two chunks. The payload must be worth that cost, or the
+// byte limit of a write buffer would not limit its memory.
 TEST(Backpressure, counts_about_what_an_outbox_costs) {
   EXPECT_GE(front::PublishLayouts::kShareFrom, sizeof(front::ChunkSlab::Chunk));
 }
@@ -281,7 +281,7 @@ TEST(Backpressure, holds_nothing_of_a_client_that_has_gone) {
   testkit::expect_gauges_at_zero(world);
 }
 
-// Long filters are memory too. What a session has already it may change.
+// Long filters use memory too. A session may still change its existing subscriptions.
 TEST(Backpressure, refuses_new_subscriptions_over_the_memory_budget) {
   WorldOptions options;
   options.memory_budget_bytes = 100'000;

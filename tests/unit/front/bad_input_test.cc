@@ -1,5 +1,5 @@
-// Every packet in every state, and packets that are wrong in every way: the code the standard
-// names, and only the connection it came on.
+// These tests send every packet in every state, and malformed packets of every kind. The broker
+// answers with the code that the standard names, and only that connection is affected.
 
 #include <gtest/gtest.h>
 
@@ -24,8 +24,8 @@ using testkit::persistent_v5;
 using testkit::TestClient;
 using testkit::text_of;
 
-// A client that does wrong, and three that must not notice: one with the same subscription, one
-// that publishes to it, one in the middle of a QoS 2 exchange.
+// One client misbehaves, and three others must not notice: one has the same subscription, one
+// publishes to it, and one is in the middle of a QoS 2 exchange.
 struct Neighbourhood {
   FrontWorld world;
   TestClient& subscriber = world.connect("subscriber");
@@ -51,7 +51,7 @@ struct Neighbourhood {
     return client;
   }
 
-  // Everybody else goes on as if nothing had been.
+  // Checks that all other clients continue as if nothing had happened.
   void expect_undisturbed() {
     publisher.send(make_publish("t", "y"));
     EXPECT_EQ(text_of(subscriber.expect<mqtt::Publish>()), "y");
@@ -66,7 +66,7 @@ struct Neighbourhood {
   }
 };
 
-// A DISCONNECT without the explanation in it.
+// Removes the Reason String from a DISCONNECT.
 Bytes without_reason_string(Bytes packet) {
   constexpr std::size_t kFirstProperty = 4;
   if (packet.size() > kFirstProperty && packet[kFirstProperty] == std::byte{0x1F}) {
@@ -76,8 +76,8 @@ Bytes without_reason_string(Bytes packet) {
   return packet;
 }
 
-// 4.13, MQTT-4.13.1-1, MQTT311-4.8.0-1, E-116: the code to 5.0, a bare close to 3.x, the will, and
-// nothing to anybody else.
+// 4.13, MQTT-4.13.1-1, MQTT311-4.8.0-1, E-116: a 5.0 client gets the code, and a 3.x client is only
+// closed. The will is published, and other clients get nothing else.
 void expect_refused(const Bytes& input, ReasonCode reason, ProtocolVersion version) {
   Neighbourhood all;
   TestClient& client = all.wrongdoer(version);
@@ -96,7 +96,7 @@ struct BadInputRow {
   ReasonCode reason;
 };
 
-// Wrong for 5.0 only, or in another way than for 3.x.
+// These packets are wrong only in 5.0, or wrong in another way than in 3.x.
 std::vector<BadInputRow> rows_of_5_0() {
   return {
       {"PUBLISH with a subscription id", bytes({0x30, 6, 0, 1, 't', 2, 0x0B, 1}),
@@ -130,7 +130,7 @@ std::vector<BadInputRow> rows_of_5_0() {
   };
 }
 
-// Wrong for every version. `p`: the length of properties, where 5.0 has some.
+// These packets are wrong in every version. 5.0 also gets the length of its properties.
 std::vector<BadInputRow> rows_of_all(ProtocolVersion version) {
   const bool v5 = mqtt::is_v5(version);
   const auto with = [&](std::initializer_list<int> head, std::initializer_list<int> tail) {
@@ -198,7 +198,7 @@ TEST(BadInput, ends_its_own_connection_with_the_right_code) {
   }
 }
 
-// E-069: an ack that belongs to another QoS.
+// E-069: the acknowledgement belongs to another QoS.
 TEST(BadInput, includes_an_ack_of_the_wrong_kind) {
   struct WrongAck {
     Qos qos;
@@ -228,7 +228,7 @@ TEST(BadInput, includes_an_ack_of_the_wrong_kind) {
   }
 }
 
-// MQTT-2.2.1-5, E-068: these are no errors. MQTT311-2.3.1-6: PUBREL comes with the id of PUBREC.
+// MQTT-2.2.1-5, E-068: unknown ids are not errors. MQTT311-2.3.1-6: PUBREL has the id of PUBREC.
 TEST(BadInput, does_not_include_acks_of_unknown_ids) {
   FrontWorld world;
   for (const auto version : {ProtocolVersion::k3_1_1, ProtocolVersion::k5_0}) {
@@ -254,7 +254,7 @@ TEST(BadInput, does_not_include_acks_of_unknown_ids) {
   }
 }
 
-// MQTT-3.14.4-1, -2, MQTT311-3.14.4-2: what comes behind DISCONNECT is not looked at.
+// MQTT-3.14.4-1, -2, MQTT311-3.14.4-2: the broker ignores everything after DISCONNECT.
 TEST(BadInput, behind_a_disconnect_has_no_effect) {
   for (const auto version : {ProtocolVersion::k3_1_1, ProtocolVersion::k5_0}) {
     Neighbourhood all;
@@ -282,11 +282,11 @@ TEST(BadInput, does_not_include_a_thousand_pings_at_once) {
   EXPECT_EQ(client.packets.size(), 1'000U);
 }
 
-// E-114: any code that fits one of them.
+// E-114: any code that fits one of the errors is allowed.
 TEST(BadInput, of_several_kinds_is_answered_with_one_of_them) {
   FrontWorld world;
   TestClient& client = world.connect("c", ConnectSpec{});
-  // QoS 3, an id of 0, and a topic with a wildcard.
+  // The packet has QoS 3, an id of 0, and a topic with a wildcard.
   client.send_raw({0x36, 6, 0, 1, '#', 0, 0, 0});
   const ReasonCode code = client.expect<mqtt::Disconnect>().reason_code;
   EXPECT_TRUE(code == ReasonCode::kMalformedPacket || code == ReasonCode::kProtocolError ||

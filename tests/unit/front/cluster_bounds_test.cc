@@ -1,4 +1,4 @@
-// Clients who want more than their share of several nodes.
+// In these tests, clients ask a cluster for more than their share.
 
 #include <gtest/gtest.h>
 
@@ -21,7 +21,7 @@ using testkit::make_publish;
 using testkit::persistent_v5;
 using testkit::TestClient;
 
-// Each of its connections would add to what its shard has to look through.
+// Otherwise each new connection would add to the open exchanges that the shard has to search.
 TEST(ClusterBounds, give_no_more_to_who_never_completes) {
   BrokerCluster cluster;
   ConnectSpec few = persistent_v5();
@@ -44,7 +44,7 @@ TEST(ClusterBounds, give_no_more_to_who_never_completes) {
   EXPECT_EQ(count, 20U);
 }
 
-// P-3: what a shard has to bring to others that it does not reach.
+// P-3: a shard's outbox holds the messages for shards that it cannot reach.
 TEST(ClusterBounds, refuse_what_has_no_room_in_an_outbox) {
   constexpr std::uint16_t kMessages = 20;
   BrokerCluster cluster({}, {.outbox_bytes_max = 5'000});
@@ -71,7 +71,7 @@ TEST(ClusterBounds, refuse_what_has_no_room_in_an_outbox) {
   EXPECT_LT(refused, publishers.size()) << "also those whose shard reaches everybody";
 }
 
-// Its place is another client's by then.
+// Another client has the connection's slot by then.
 TEST(ClusterBounds, hold_nobody_back_for_who_was_there_before) {
   BrokerCluster cluster({}, {});
   TestClient& flood = cluster.connect(0, "flood", ConnectSpec{});
@@ -89,7 +89,7 @@ TEST(ClusterBounds, hold_nobody_back_for_who_was_there_before) {
   EXPECT_TRUE(next.has_packets());
 }
 
-// Each says little, and there is no end of them.
+// Each PUBREL is small, but their number has no limit.
 TEST(ClusterBounds, let_go_who_releases_what_was_never_published) {
   BrokerCluster cluster({}, {.waiting_requests_max = 100});
   TestClient& client = cluster.connect(0, "client", persistent_v5());
@@ -101,7 +101,7 @@ TEST(ClusterBounds, let_go_who_releases_what_was_never_published) {
   EXPECT_TRUE(client.closed);
 }
 
-// P-22: what comes behind something that was refused would come before it when that is said again.
+// P-22: a publish that follows a refused one must not overtake the resend of the refused one.
 TEST(ClusterBounds, keep_the_order_of_what_was_refused) {
   BrokerCluster cluster({}, {.waiting_bytes_max = 5'000});
   TestClient& subscriber = cluster.connect(1, "subscriber", persistent_v5());

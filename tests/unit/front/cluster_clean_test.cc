@@ -1,4 +1,4 @@
-// Clean clients that only publish: no log hears of them (P-12), and all else is as with everybody.
+// Clean clients that only publish need no log entry (P-12), and otherwise behave like all clients.
 
 #include <gtest/gtest.h>
 
@@ -22,7 +22,7 @@ using Texts = std::vector<std::string>;
 
 class ClusterClean : public Cluster {
  protected:
-  // Of all shards, as one node has them.
+  // Returns the number of entries of all shards on one node.
   std::uint64_t entries() {
     std::uint64_t all = 0;
     for (std::uint16_t shard = 0; shard < shard_server::kShards; ++shard) {
@@ -30,7 +30,7 @@ class ClusterClean : public Cluster {
     }
     return all;
   }
-  const Texts ids_{"0", "1", "2", "3", "4", "5"};  // In different shards.
+  const Texts ids_{"0", "1", "2", "3", "4", "5"};  // These ids are in different shards.
 };
 
 TEST_F(ClusterClean, clients_leave_nothing_in_the_log) {
@@ -48,7 +48,7 @@ TEST_F(ClusterClean, clients_leave_nothing_in_the_log) {
   EXPECT_EQ(cluster_.node(1).metric("godwit_sessions"), 0);
 }
 
-// In any order, and with what came in the same bytes.
+// This holds for any order, and for packets that arrive in the same read.
 TEST_F(ClusterClean, clients_get_a_session_when_they_need_one) {
   TestClient& publisher = cluster_.connect(0, "publisher", ConnectSpec{});
   for (const std::string& id : ids_) {
@@ -65,7 +65,7 @@ TEST_F(ClusterClean, clients_get_a_session_when_they_need_one) {
   }
 }
 
-// Whoever leads, and whatever the next one wants with the id.
+// This holds for any leader, and for a clean or a persistent next connection.
 TEST_F(ClusterClean, clients_are_taken_over_at_any_node) {
   for (const bool has_new_leaders : {false, true}) {
     for (const ConnectSpec& kind : {ConnectSpec{}, persistent_v5()}) {
@@ -89,7 +89,7 @@ TEST_F(ClusterClean, clients_are_taken_over_at_any_node) {
   }
 }
 
-// What it had said at the first node is not to come behind what it says at the second (P-22).
+// A client's messages at the first node must not arrive after those at the second node (P-22).
 TEST_F(ClusterClean, clients_keep_their_order_when_they_move) {
   TestClient& subscriber = cluster_.connect(2, "subscriber", persistent_v5());
   cluster_.subscribe(subscriber, "a", Qos::kAtLeastOnce);

@@ -1,4 +1,4 @@
-// Several nodes as one broker, for tests of what clients see of them.
+// This fixture runs several nodes as one broker, for tests of what their clients see.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -12,7 +12,7 @@ namespace godwit {
 
 class Cluster : public testing::Test {
  protected:
-  // One at each QoS, with its number for a payload.
+  // Publishes one message at each QoS, with the QoS number as its payload.
   void publish_three(testkit::TestClient& client, std::string_view topic) {
     using mqtt::PacketType;
     const auto answer = [&] { return client.find<mqtt::PublishAck>().type; };

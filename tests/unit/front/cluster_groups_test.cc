@@ -1,4 +1,4 @@
-// Shared groups of several nodes, while something between them is not as it should be (P-11).
+// These tests cover shared groups in a cluster while something between the nodes fails (P-11).
 
 #include <gtest/gtest.h>
 
@@ -23,7 +23,7 @@ using testkit::texts_of;
 
 using Texts = std::vector<std::string>;
 
-// Each has a group of its own, so that their shards are led by all nodes.
+// Each member has its own group, so that every node leads some of the groups' shards.
 TEST(ClusterGroups, have_room_again_after_what_expired_on_its_way) {
   BrokerCluster cluster;
   const Texts names{"0", "1", "2", "3", "4", "5", "6", "7", "8", "9", "10", "11"};
@@ -58,7 +58,7 @@ TEST(ClusterGroups, have_room_again_after_what_expired_on_its_way) {
   }
 }
 
-// A group's shard knows no rules: what it gives to a member that may not see it would be lost.
+// A group's shard knows no access rules. A message for a member that may not see it would be lost.
 TEST(ClusterGroups, have_no_member_that_may_see_only_a_part) {
   testkit::WorldOptions options;
   options.policy = *access::Policy::parse("allow everyone any devices/%c/#\n", "rules");

@@ -1,4 +1,4 @@
-// What clients see of several nodes when some of them are lost, or do not reach each other.
+// These tests check what clients see when nodes are lost or cannot reach each other.
 
 #include <gtest/gtest.h>
 
@@ -24,7 +24,7 @@ using testkit::texts_of;
 
 using Texts = std::vector<std::string>;
 
-// P-21: the node that a message was also for is gone; whoever was connected there is too.
+// P-21: one destination node of the message is gone, and so are its clients.
 TEST_F(Cluster, a_dead_node_keeps_no_publisher_waiting) {
   cluster_.subscribe(cluster_.connect(0, "subscriber", ConnectSpec{}), "a", Qos::kAtMostOnce);
   TestClient& publisher = cluster_.connect(2, "publisher", ConnectSpec{});
@@ -36,8 +36,8 @@ TEST_F(Cluster, a_dead_node_keeps_no_publisher_waiting) {
   EXPECT_EQ(publisher.find<mqtt::PublishAck>().type, PacketType::kPubcomp);
 }
 
-// A shard says what it has taken to whoever leads the other one. When the way is there again, that
-// is not known yet.
+// A shard acknowledges lane messages to the leader of the sending shard. Just after the link is
+// back, it does not know that leader yet.
 TEST_F(Cluster, a_short_cut_keeps_no_publisher_waiting) {
   std::vector<TestClient*> publishers;
   for (const std::string id : {"0", "1", "2", "3", "4", "5"}) {
@@ -65,8 +65,8 @@ TEST_F(Cluster, a_short_cut_keeps_no_publisher_waiting) {
   }
 }
 
-// A PUBREL that was repeated is asked of the shard again when the way to it was lost, and its
-// client may have used the packet id again.
+// A repeated PUBREL is resent to the shard after the link to it was lost. The client may have
+// reused the packet id by then.
 TEST_F(Cluster, a_repeated_pubrel_does_not_release_the_next_message) {
   struct One {
     TestClient* client;
@@ -108,7 +108,7 @@ TEST_F(Cluster, a_repeated_pubrel_does_not_release_the_next_message) {
       }
       if (one.has_gone_on) {
         EXPECT_EQ(one.texts, (Texts{"old", "new"})) << "round " << round;
-        // A repeat finds the exchange as it was.
+        // A repeat finds the exchange unchanged.
         one.client->packets.clear();
         cluster_.send(*one.client, make_ack(PacketType::kPubrel, PacketId(1)));
         EXPECT_EQ(one.client->find<mqtt::PublishAck>().reason_code, ReasonCode::kSuccess);
@@ -117,7 +117,7 @@ TEST_F(Cluster, a_repeated_pubrel_does_not_release_the_next_message) {
   }
 }
 
-// P-20: the third reaches both, and leads for them.
+// P-20: the third node reaches both, and leads the shards for them.
 TEST_F(Cluster, nodes_that_do_not_reach_each_other_serve_their_clients) {
   cluster_.cut(0, 1);
   cluster_.pass(std::chrono::seconds(12));
@@ -139,7 +139,7 @@ TEST_F(Cluster, nodes_that_do_not_reach_each_other_serve_their_clients) {
   EXPECT_GT(cluster_.node(1).metric("godwit_shards_led"), 0);
 }
 
-// Behind what was published there its publisher's session is closed, and let go to the next node.
+// The publisher's session is closed and released to the next node only after its publishes.
 TEST_F(Cluster, a_stop_waits_for_what_was_published) {
   cluster_.subscribe(cluster_.connect(1, "kept", persistent_v5()), "a", Qos::kAtLeastOnce);
   TestClient& publisher = cluster_.connect(0, "publisher", ConnectSpec{});
@@ -153,8 +153,8 @@ TEST_F(Cluster, a_stop_waits_for_what_was_published) {
   EXPECT_TRUE(server.is_idle());
 }
 
-// While its shards are handed over, nobody leads them for a moment: what they have to hear then is
-// not forgotten, or who comes elsewhere would wait until the lease of this node has ended.
+// Shards have no leader for a moment during a transfer. Requests to them must not be lost then, or
+// a client that connects elsewhere would wait until this node's lease has ended.
 TEST_F(Cluster, a_stopping_node_leaves_no_session_behind) {
   const std::vector<std::string> ids{"0", "1", "2", "3", "4", "5", "6", "7"};
   for (int round = 0; round < 20; ++round) {
@@ -188,7 +188,7 @@ TEST_F(Cluster, a_stopping_node_leaves_no_session_behind) {
   }
 }
 
-// Nobody is, if no two reach each other.
+// No shard has a leader if no two nodes reach each other.
 TEST_F(Cluster, the_number_of_shards_that_are_led_is_true) {
   for (const std::size_t node : {0, 1, 2}) {
     EXPECT_EQ(cluster_.node(node).metric("godwit_shards_led"), 1);
@@ -200,7 +200,7 @@ TEST_F(Cluster, the_number_of_shards_that_are_led_is_true) {
   }
 }
 
-// P-7: nobody knows whether the node still speaks for them, until its lease has ended.
+// P-7: until its lease has ended, nobody knows whether the node still serves its clients.
 TEST_F(Cluster, a_client_of_a_dead_node_waits_for_its_session) {
   cluster_.subscribe(cluster_.connect(0, "client", persistent_v5()), "a", Qos::kAtLeastOnce);
   cluster_.kill(0);
@@ -212,7 +212,7 @@ TEST_F(Cluster, a_client_of_a_dead_node_waits_for_its_session) {
   EXPECT_TRUE(connack.session_present);
 }
 
-// P-14: however often another node has led its shard meanwhile, and however little happened there.
+// P-14: this holds however often the shard's leader changes, and however idle the shard is.
 TEST_F(Cluster, a_session_ends_in_time_whoever_leads) {
   const std::vector<std::string> ids{"0", "1", "2", "3", "4", "5"};
   for (const std::string& id : ids) {
@@ -243,7 +243,7 @@ TEST_F(Cluster, without_a_leader_a_client_is_refused) {
   EXPECT_EQ(client.expect<mqtt::Connack>().reason_code, ReasonCode::kServerUnavailable);
 }
 
-// P-1: also if no entry follows for long.
+// P-1: this also holds if no entry follows for a long time.
 TEST_F(Cluster, routes_of_quiet_shards_stay_known) {
   TestClient& publisher = cluster_.connect(2, "publisher", ConnectSpec{});
   cluster_.pass(std::chrono::seconds(5));
@@ -251,7 +251,7 @@ TEST_F(Cluster, routes_of_quiet_shards_stay_known) {
   EXPECT_EQ(publisher.find<mqtt::PublishAck>().type, PacketType::kPuback);
 }
 
-// P-1: it would have to go to every shard that has been silent for too long.
+// P-1: otherwise the publish would have to go to every shard that has been silent for too long.
 TEST_F(Cluster, a_publish_waits_until_it_is_known_who_subscribes) {
   TestClient& publisher = cluster_.connect(2, "publisher", ConnectSpec{});
   const FrontWorld& node = cluster_.node(2);
@@ -267,8 +267,8 @@ TEST_F(Cluster, a_publish_waits_until_it_is_known_who_subscribes) {
   EXPECT_EQ(node.metric("godwit_publish_received_total", "1"), 1);
 }
 
-// P-22: what a node could not pass on is older than what its client says elsewhere, also if that
-// had left before the node gave its sessions up.
+// P-22: messages that a node could not forward are older than the client's messages at another
+// node. This also holds if the client left before the node gave up its sessions.
 TEST_F(Cluster, what_a_lost_node_kept_back_does_not_come_behind_what_is_new) {
   TestClient& subscriber = cluster_.connect(0, "subscriber", ConnectSpec{});
   cluster_.subscribe(subscriber, "a", Qos::kAtLeastOnce);
@@ -289,7 +289,7 @@ TEST_F(Cluster, what_a_lost_node_kept_back_does_not_come_behind_what_is_new) {
   }
 }
 
-// E-076: on its way through a log it is over.
+// E-076: the message expires on its way through a log.
 TEST_F(Cluster, a_message_without_a_lifetime_is_not_sent_empty) {
   TestClient& subscriber = cluster_.connect(0, "subscriber", ConnectSpec{});
   cluster_.subscribe(subscriber, "a", Qos::kAtMostOnce);
@@ -301,7 +301,7 @@ TEST_F(Cluster, a_message_without_a_lifetime_is_not_sent_empty) {
   EXPECT_EQ(texts_of(subscriber.take_publishes()), (Texts{"next"}));
 }
 
-// P-20, at QoS 0: the third node reaches both.
+// P-20, at QoS 0: the third node reaches both others.
 TEST_F(Cluster, two_nodes_that_do_not_reach_each_other_have_a_third) {
   TestClient& subscriber = cluster_.connect(0, "subscriber", ConnectSpec{});
   cluster_.subscribe(subscriber, "a", Qos::kAtMostOnce);
@@ -317,7 +317,7 @@ TEST_F(Cluster, two_nodes_that_do_not_reach_each_other_have_a_third) {
   EXPECT_EQ(cluster_.node(1).metric("godwit_messages_relayed_total"), 1);
 }
 
-// P-22, at QoS 0: what a client has said at another node before may still be on its way.
+// P-22, at QoS 0: a client's earlier message from another node may still be in flight.
 TEST_F(Cluster, what_comes_late_does_not_come_behind_what_is_new) {
   TestClient& subscriber = cluster_.connect(0, "subscriber", ConnectSpec{});
   cluster_.subscribe(subscriber, "a", Qos::kAtMostOnce);
@@ -333,7 +333,8 @@ TEST_F(Cluster, what_comes_late_does_not_come_behind_what_is_new) {
   EXPECT_EQ(texts_of(subscriber.take_publishes()), (Texts{"newer"}));
 }
 
-// At most once: it had the message at the first node, and comes to where that is still on its way.
+// The client gets the message at the first node, and moves to a node to which the message is still
+// in flight. It must get the message at most once.
 TEST_F(Cluster, what_a_client_had_at_one_node_does_not_come_again_at_the_next) {
   TestClient& neighbour = cluster_.connect(0, "neighbour", ConnectSpec{});
   TestClient& there = cluster_.connect(1, "traveller", persistent_v5());
@@ -351,7 +352,7 @@ TEST_F(Cluster, what_a_client_had_at_one_node_does_not_come_again_at_the_next) {
   EXPECT_EQ(texts_of(here.take_publishes()), (Texts{"new"}));
 }
 
-// A node does not hear for a moment who leads, and goes on hearing what the leader has for its
+// A node does not know the leader for a moment, and still accepts the leader's messages for its
 // clients.
 TEST_F(Cluster, a_leader_that_is_out_of_sight_is_believed_all_the_same) {
   std::vector<TestClient*> subscribers;

@@ -1,5 +1,5 @@
-// What several nodes retain when it comes to the limit: all of them the same, and whatever was
-// acknowledged (P-6).
+// At the limit on retained messages, all nodes retain the same messages, including every
+// acknowledged one (P-6).
 
 #include <gtest/gtest.h>
 
@@ -22,7 +22,7 @@ using testkit::TestClient;
 using Topics = std::set<std::string>;
 
 constexpr std::size_t kLimit = 20;
-// Of several nodes that let one in at the same moment each of the others is one too many.
+// If all nodes accept a message at the same moment, each node but one exceeds the limit by one.
 constexpr std::size_t kBeyondLimit = shard_server::kNodes - 1;
 constexpr std::size_t kPublishersEach = 10;
 constexpr auto kSoon = std::chrono::seconds(3);
@@ -41,7 +41,7 @@ class ClusterRetainedLimit : public testing::Test {
           &cluster_.connect(number % shard_server::kNodes, "p" + std::to_string(number), spec));
     }
   }
-  // Each of them has a topic of its own. Those that were taken.
+  // Each publisher publishes to its own topic. Returns the topics that were accepted.
   Topics publish_at_once(const std::string& prefix, Qos qos, std::string_view payload = "x") {
     ++packet_id_;
     for (std::size_t number = 0; number < publishers_.size(); ++number) {
@@ -112,7 +112,7 @@ TEST_F(ClusterRetainedLimit, holds_at_qos_2) {
   expect_everywhere(taken);
 }
 
-// Nobody is told, so the limit may show only in what is kept.
+// QoS 0 has no acknowledgement, so the limit shows only in the stored messages.
 TEST_F(ClusterRetainedLimit, holds_at_qos_0) {
   for (std::size_t number = 0; number < publishers_.size(); ++number) {
     publishers_[number]->push(
@@ -138,7 +138,7 @@ TEST_F(ClusterRetainedLimit, is_for_new_topics_only) {
   expect_everywhere(taken);
 }
 
-// It was lowered since, and not on all nodes yet.
+// The limit was lowered since, and not yet on all nodes.
 TEST_F(ClusterRetainedLimit, drops_nothing_that_was_kept_below_another_one) {
   const Topics taken = publish_at_once("t/", Qos::kAtLeastOnce);
   cluster_.options().retained.messages_max = 5;
@@ -155,7 +155,7 @@ TEST_F(ClusterRetainedLimit, drops_nothing_that_was_kept_below_another_one) {
   expect_everywhere(all);
 }
 
-// They cannot be told, and an acknowledgement would say that it is kept.
+// 3.x has no reason code, and an acknowledgement would claim that the message is stored.
 TEST_F(ClusterRetainedLimit, ends_the_connections_of_old_clients) {
   connect_publishers(testkit::ConnectSpec{.version = mqtt::ProtocolVersion::k3_1_1});
   for (std::size_t number = 0; number < publishers_.size(); ++number) {
@@ -175,7 +175,7 @@ TEST_F(ClusterRetainedLimit, ends_the_connections_of_old_clients) {
   expect_everywhere(taken);
 }
 
-// They wait in line, and then are not there any more.
+// The publishers disconnect while they wait for their turn.
 TEST_F(ClusterRetainedLimit, keeps_nobody_waiting_for_those_who_have_gone) {
   for (std::size_t number = 0; number < publishers_.size(); ++number) {
     publishers_[number]->push(
@@ -203,7 +203,7 @@ TEST_F(ClusterRetainedBytes, are_limited_alike) {
   EXPECT_GE(taken.size() * 1000, kBytesMax - 1000);
   EXPECT_LE(taken.size() * payload.size(), kBytesMax + kBeyondLimit * 1000);
   expect_everywhere(taken);
-  // What is no longer than before has its place.
+  // A replacement that is not longer than the old message is accepted.
   EXPECT_EQ(answer_to(0, *taken.begin(), payload), ReasonCode::kSuccess);
   EXPECT_EQ(answer_to(0, *taken.begin(), payload + payload + payload), ReasonCode::kQuotaExceeded);
 }

@@ -1,5 +1,5 @@
-// Who subscribes gets what was retained at any node before, whatever is under way between shards
-// (P-10).
+// A subscriber gets the messages that were retained earlier at any node, even while they are in
+// flight between shards (P-10).
 
 #include <gtest/gtest.h>
 
@@ -24,8 +24,8 @@ using Texts = std::vector<std::string>;
 
 class ClusterRetained : public Cluster {};
 
-// PUBREC says that it is in the log of its publisher's shard, which has to bring it to the one of
-// its topic. For some of these the two have leaders that do not reach each other.
+// PUBREC means that the message is in the log of the publisher's shard, which must forward it to
+// the topic's shard. For some of these clients, the two leaders do not reach each other.
 TEST_F(ClusterRetained, messages_are_found_that_their_shard_does_not_have_yet) {
   std::vector<TestClient*> subscribers;
   for (const std::string id : {"0", "1", "2", "3", "4"}) {
@@ -50,8 +50,8 @@ TEST_F(ClusterRetained, messages_are_found_that_their_shard_does_not_have_yet) {
   }
 }
 
-// It comes back at another node, and says that it is there again. Its will is older, and for some
-// of these has to go from one node to another that do not reach each other.
+// The client reconnects at another node and publishes that it is online. Its will is older. For
+// some of these clients, the will must pass between two nodes that do not reach each other.
 TEST_F(ClusterRetained, messages_of_a_client_replace_its_will) {
   const Texts ids{"0", "1", "2", "3", "4", "5", "6", "7"};
   for (const std::string& id : ids) {
@@ -75,7 +75,7 @@ TEST_F(ClusterRetained, messages_of_a_client_replace_its_will) {
   EXPECT_EQ(texts_of(reader.take_publishes()), Texts(ids.size(), "online"));
 }
 
-// At QoS 0 one message of a topic is on its way at a time, and the next one waits.
+// At QoS 0, only one message of a topic is in flight at a time, and the next one waits.
 TEST_F(ClusterRetained, messages_are_not_replaced_by_older_ones_of_qos_0) {
   TestClient& publisher = cluster_.connect(0, "publisher", persistent_v5());
   for (std::uint16_t number = 1; number <= 16; ++number) {
@@ -90,7 +90,7 @@ TEST_F(ClusterRetained, messages_are_not_replaced_by_older_ones_of_qos_0) {
   EXPECT_EQ(texts_of(reader.take_publishes()), Texts(16, "3"));
 }
 
-// At each moment another one is on its way from shard to shard.
+// At every moment, some message is in flight between two shards.
 TEST_F(ClusterRetained, messages_come_while_others_are_published) {
   std::vector<TestClient*> publishers;
   for (int number = 0; number < 20; ++number) {
@@ -114,7 +114,7 @@ TEST_F(ClusterRetained, messages_come_while_others_are_published) {
   EXPECT_EQ(texts_of(subscriber.take_publishes()), Texts{"x"});
 }
 
-// Else it would never get them: what is behind them says that all were read.
+// Otherwise the reader would never get the refused messages: a later batch marks the read as done.
 TEST(ClusterRetainedRefused, let_their_reader_go_and_come_again) {
   testkit::BrokerCluster cluster({}, {.record_bytes_max = 500});
   TestClient& publisher = cluster.connect(0, "publisher", persistent_v5());

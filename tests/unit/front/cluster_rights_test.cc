@@ -1,5 +1,5 @@
-// Members of a shared group of several nodes that may not see its messages any more: these are for
-// others, or wait (P-11).
+// In a cluster, members of a shared group lose the right to see its messages. These messages go to
+// other members or wait (P-11).
 
 #include <gtest/gtest.h>
 
@@ -45,7 +45,7 @@ class ClusterRights : public testing::Test {
     }
     cluster_.pass(std::chrono::milliseconds(200));
   }
-  // So many, to two topics in turn, each acknowledged.
+  // Publishes `count` messages to two topics in turn. Each message is acknowledged.
   void publish(int count, Qos qos = Qos::kAtLeastOnce) {
     if (publisher_ == nullptr) {
       publisher_ = &cluster_.connect(2, "publisher", ConnectSpec{});
@@ -63,7 +63,7 @@ class ClusterRights : public testing::Test {
       }
     }
   }
-  // What has come to it, in the order of publishing; it is acknowledged.
+  // Acknowledges the client's messages and returns their numbers in the order of publishing.
   std::vector<int> consume(TestClient& client) {
     std::vector<int> numbers;
     for (auto all = client.take_publishes(); !all.empty(); all = client.take_publishes()) {
@@ -147,12 +147,12 @@ TEST_F(ClusterRights, lost_while_a_member_is_away_leave_what_it_has_to_others) {
   TestClient& back = cluster_.connect(1, "bob", narrow);
   cluster_.pass(std::chrono::seconds(1));
   EXPECT_TRUE(consume(back).empty());
-  // MQTT-4.8.2-5: what he may have received at QoS 2 is for no other.
+  // MQTT-4.8.2-5: no other member gets the messages that Bob may have received at QoS 2.
   EXPECT_EQ(consume(alice), numbers(0, 2));
   EXPECT_EQ(cluster_.node(1).metric("godwit_messages_dropped_total", "not_authorized"), 2);
 }
 
-// The group's shard knows it, whoever leads.
+// The group's shard knows the rights, whichever node leads it.
 TEST_F(ClusterRights, are_known_to_the_next_leader) {
   TestClient& alice = join(0, "alice");
   TestClient& bob = join(0, "bob");

@@ -1,4 +1,4 @@
-// When a node of several says that it is ready.
+// These tests check when a node of a cluster reports that it is ready.
 
 #include <gtest/gtest.h>
 
@@ -12,9 +12,9 @@
 namespace godwit {
 namespace {
 
-// Then the next one may stop: with it and this one there has to be a majority that has everything.
+// The next node may stop then, so the remaining nodes must form a majority that has everything.
 TEST(ClusterStart, is_over_when_the_node_has_what_the_others_have) {
-  testkit::BrokerCluster cluster({}, {.snapshot_chunk_bytes = 64});  // A slow snapshot.
+  testkit::BrokerCluster cluster({}, {.snapshot_chunk_bytes = 64});  // The snapshot is slow.
   testkit::TestClient& publisher = cluster.connect(0, "publisher", testkit::ConnectSpec{});
   cluster.kill(2);
   cluster.pass(std::chrono::seconds(6));
@@ -44,8 +44,8 @@ TEST(ClusterStart, is_over_when_the_node_has_what_the_others_have) {
   }
 }
 
-// It was away for so long that it gets a snapshot: who has subscribed meanwhile stands there. What
-// it acknowledges before it has read that must have come to them all the same.
+// The node was away for so long that it gets a snapshot, which holds the new subscribers. Messages
+// that the node acknowledges before it has read the snapshot must still reach them.
 TEST(ClusterStart, leaves_out_nobody_who_subscribed_meanwhile) {
   for (int round = 0; round < 4; ++round) {
     testkit::BrokerCluster cluster(

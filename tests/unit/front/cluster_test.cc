@@ -1,4 +1,4 @@
-// What clients see of several nodes: whichever they connect to, it is one broker.
+// These tests check that clients see one broker, whichever node they connect to.
 
 #include <gtest/gtest.h>
 
@@ -26,7 +26,7 @@ using Texts = std::vector<std::string>;
 
 class Subscribed : public Cluster, public testing::WithParamInterface<Qos> {};
 
-// Whatever its QoS and its session, it gets what is published at other nodes, once.
+// A subscriber with any QoS and any kind of session gets each message from other nodes once.
 TEST_P(Subscribed, gets_messages_of_other_nodes) {
   TestClient& clean = cluster_.connect(0, "clean", ConnectSpec{});
   TestClient& kept = cluster_.connect(1, "kept", persistent_v5());
@@ -85,7 +85,7 @@ TEST_P(Subscribed, gets_what_is_retained_at_any_node) {
   }
 }
 
-// P-10: it comes with the state of a shard, from the log or from another node.
+// P-10: retained messages come with the state of a shard, from the log or from another node.
 TEST_F(Cluster, a_node_that_comes_back_knows_what_is_retained) {
   TestClient& publisher = cluster_.connect(0, "publisher", ConnectSpec{});
   const auto retain = [&](std::string_view topic, std::string_view payload) {
@@ -100,7 +100,7 @@ TEST_F(Cluster, a_node_that_comes_back_knows_what_is_retained) {
   cluster_.pass(std::chrono::seconds(6));
   retain("a/1", "new");
   retain("a/2", "");
-  for (int i = 0; i < 50; ++i) {  // More than logs keep.
+  for (int i = 0; i < 50; ++i) {  // More entries than the logs keep.
     retain("a/1", "new");
   }
   cluster_.start(2);
@@ -110,7 +110,7 @@ TEST_F(Cluster, a_node_that_comes_back_knows_what_is_retained) {
   EXPECT_EQ(texts_of(subscriber.take_publishes()), Texts{"new"});
 }
 
-// P-11: each message comes to one of them, whoever publishes where.
+// P-11: each message goes to one member, whoever publishes it at whichever node.
 TEST_P(Subscribed, shares_messages_with_members_at_other_nodes) {
   std::vector<TestClient*> members;
   for (const std::size_t node : {0, 1, 2}) {
@@ -145,7 +145,8 @@ TEST_P(Subscribed, shares_messages_from_afar) {
   }
 }
 
-// MQTT-3.8.4-8: one that has just asked for QoS 1 is no member yet for what nobody keeps.
+// MQTT-3.8.4-8: a member that has just asked for QoS 1 gets no message by the path that does not
+// store messages.
 TEST_F(Cluster, a_new_group_gets_nothing_at_a_lower_qos) {
   for (const std::size_t node : {0, 1, 2}) {
     const std::string topic = std::to_string(node);
@@ -163,7 +164,7 @@ TEST_F(Cluster, a_new_group_gets_nothing_at_a_lower_qos) {
   }
 }
 
-// P-1: a node that has just started does not know the groups of a shard that nobody leads.
+// P-1: a node that has just started does not know the groups of a shard without a leader.
 TEST_F(Cluster, groups_get_what_is_published_at_a_node_as_it_starts) {
   cluster_.kill(2);
   cluster_.pass(std::chrono::seconds(6));
@@ -190,7 +191,7 @@ TEST_F(Cluster, groups_get_what_is_published_at_a_node_as_it_starts) {
   for (TestClient* member : members) {
     const std::vector<mqtt::Publish> heard = member->take_publishes();
     EXPECT_EQ(heard.size(), 5U);
-    // Else it came by a way on which it can get lost.
+    // A lower QoS would mean that the message took a path on which it can be lost.
     EXPECT_TRUE(std::ranges::all_of(
         heard, [](const mqtt::Publish& one) { return one.qos == Qos::kAtLeastOnce; }));
   }
@@ -211,7 +212,7 @@ TEST_F(Cluster, members_of_a_dead_node_leave_their_share_to_others) {
   EXPECT_EQ(cluster_.node(1).metric("godwit_publish_sent_total", "1"), 4);
 }
 
-// P-12: also if no session outlives its connection.
+// P-12: this also holds if no session outlives its connection.
 TEST_F(Cluster, a_client_id_has_one_connection) {
   TestClient& first = cluster_.connect(0, "twin", ConnectSpec{});
   TestClient& second = cluster_.connect(1, "twin", ConnectSpec{});
@@ -220,8 +221,8 @@ TEST_F(Cluster, a_client_id_has_one_connection) {
   EXPECT_TRUE(second.open());
 }
 
-// P-9: the word that its former connection is silenced comes long after the question, and can be
-// lost by itself. Third node leads the shard of some of these clients.
+// P-9: the confirmation of the fence comes long after the request, and can be lost separately. The
+// third node leads the shard of some of these clients.
 TEST_F(Cluster, whoever_waits_for_a_former_connection_is_let_in_whatever_is_lost) {
   for (const std::string_view id : {"0", "1", "2", "3", "4", "5"}) {
     cluster_.connect(0, id, persistent_v5());
@@ -238,7 +239,7 @@ TEST_F(Cluster, whoever_waits_for_a_former_connection_is_let_in_whatever_is_lost
   }
 }
 
-// MQTT-3.14.4-1: it is the server that closes. The first connection of a thread is number 0.
+// MQTT-3.14.4-1: the server closes the connection. The first connection of a thread is number 0.
 TEST_F(Cluster, whoever_says_goodbye_is_let_go) {
   for (const char* name : {"first", "second"}) {
     TestClient& client = cluster_.connect(0, name, ConnectSpec{});
@@ -247,8 +248,8 @@ TEST_F(Cluster, whoever_says_goodbye_is_let_go) {
   }
 }
 
-// MQTT-3.1.2-10: whichever its shard hears of first, its DISCONNECT at one node or its next CONNECT
-// at another.
+// MQTT-3.1.2-10: the shard may first learn of the DISCONNECT at one node, or of the next CONNECT at
+// another node.
 TEST_F(Cluster, a_client_that_said_goodbye_and_is_back_at_once_has_no_will) {
   TestClient& watcher = cluster_.connect(2, "watcher", ConnectSpec{});
   cluster_.subscribe(watcher, "will", Qos::kAtLeastOnce);
@@ -267,7 +268,7 @@ TEST_F(Cluster, a_client_that_said_goodbye_and_is_back_at_once_has_no_will) {
   }
 }
 
-// The same if it does not wait for its next CONNACK either: its first node is asked twice.
+// The client does not wait for its next CONNACK either, so its first node is asked twice.
 TEST_F(Cluster, a_client_that_said_goodbye_and_moves_twice_has_no_will) {
   TestClient& watcher = cluster_.connect(2, "watcher", ConnectSpec{});
   cluster_.subscribe(watcher, "will", Qos::kAtLeastOnce);
@@ -287,7 +288,7 @@ TEST_F(Cluster, a_client_that_said_goodbye_and_moves_twice_has_no_will) {
   }
 }
 
-// MQTT-4.4.0-1: whatever its shard has to say again because it may have been lost.
+// MQTT-4.4.0-1: this holds even if the shard resends messages that may have been lost.
 TEST_F(Cluster, a_connection_that_lasts_hears_nothing_twice) {
   TestClient& publisher = cluster_.connect(0, "publisher", ConnectSpec{});
   std::uint16_t number = 0;
@@ -307,8 +308,8 @@ TEST_F(Cluster, a_connection_that_lasts_hears_nothing_twice) {
   }
 }
 
-// MQTT-4.3.1: once or not at all. The shard had not heard that it had come to everybody, and said
-// it again when the next clients were there.
+// MQTT-4.3.1: a message comes once or not at all. The shard does not know that the message has
+// reached everybody, and resends it when the next clients are connected.
 TEST_F(Cluster, what_a_crash_has_kept_back_is_for_nobody_at_qos_0) {
   TestClient& subscriber = cluster_.connect(0, "subscriber", ConnectSpec{});
   cluster_.subscribe(subscriber, "a", Qos::kAtMostOnce);

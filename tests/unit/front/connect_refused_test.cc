@@ -1,4 +1,4 @@
-// CONNECT that is refused: with which bytes, and that it has no effect on anybody.
+// These tests check the bytes that refuse a CONNECT, and that a refusal affects no other client.
 
 #include <gtest/gtest.h>
 
@@ -21,8 +21,7 @@ using testkit::make_publish;
 using testkit::TestClient;
 using testkit::WorldOptions;
 
-// What a fresh connection gets for these bytes; the broker must have closed it.
-// A CONNACK without the explanation in it.
+// Removes the Reason String from a CONNACK.
 Bytes without_explanation(Bytes packet) {
   constexpr std::size_t kFirstProperty = 5;
   if (packet.size() > kFirstProperty && packet[kFirstProperty] == std::byte{0x1F}) {
@@ -33,6 +32,7 @@ Bytes without_explanation(Bytes packet) {
   return packet;
 }
 
+// Returns the reply that a new connection gets for these bytes. The broker must have closed it.
 Bytes refusal_of(ByteView input, ProtocolVersion version, const WorldOptions& options = {}) {
   FrontWorld world(options);
   TestClient& client = world.open();
@@ -44,7 +44,7 @@ Bytes refusal_of(ByteView input, ProtocolVersion version, const WorldOptions& op
   return without_explanation(client.take_bytes());
 }
 
-// A CONNECT with nothing but a client id "c", as free as a wrong sender is.
+// Builds a CONNECT with only the client id "c". The other fields may be invalid.
 Bytes raw_connect(std::string_view name, int level, int flags = 0x02) {
   Bytes body = bytes({0, static_cast<int>(name.size())});
   append(body, as_bytes(name));
@@ -81,7 +81,7 @@ TEST(ConnectRefused, for_a_protocol_that_is_not_served) {
 }
 
 // MQTT-3.1.2-3, -11, -12, -13; MQTT311-3.1.2-3, -11, -13, -14, -15. MQTT311-3.1.4-1,
-// MQTT311-3.2.2-6: 3.x is closed without a word, because no return code says what is wrong.
+// MQTT311-3.2.2-6: 3.x is closed without a CONNACK, because no return code fits the error.
 TEST(ConnectRefused, for_wrong_flags) {
   for (const int flags : {0x03, 0x0A, 0x12, 0x22, 0x1E}) {
     EXPECT_EQ(refusal_of(raw_connect("MQTT", 5, flags), ProtocolVersion::k5_0),
@@ -102,13 +102,13 @@ ConnectSpec full(ProtocolVersion version) {
   return spec;
 }
 
-// MQTT-3.1.4-1: cut short at every byte, or with one too many, the length field being right.
+// MQTT-3.1.4-1: the packet is cut at every byte or has one extra byte; its length field is right.
 TEST(ConnectRefused, if_it_is_cut_short_or_too_long) {
   for (const auto version :
        {ProtocolVersion::k3_1, ProtocolVersion::k3_1_1, ProtocolVersion::k5_0}) {
     ConnectSpec spec = full(version);
     if (version == ProtocolVersion::k3_1) {
-      spec.user_name.reset();  // E-099: there the flags may be set and the data missing.
+      spec.user_name.reset();  // E-099: in 3.1 the flags may be set and the data missing.
       spec.password.reset();
     }
     const Bytes whole = connect_bytes("client", spec);
@@ -130,8 +130,8 @@ TEST(ConnectRefused, if_it_is_cut_short_or_too_long) {
   }
 }
 
-// MQTT-3.1.0-1, MQTT-3.14.0-1, MQTT311-3.1.0-1: nothing is sent to whoever does not begin with
-// CONNECT.
+// MQTT-3.1.0-1, MQTT-3.14.0-1, MQTT311-3.1.0-1: nothing is sent to a client that does not begin
+// with CONNECT.
 TEST(ConnectRefused, without_a_word_if_something_else_comes_first) {
   for (int type = 0; type < 16; ++type) {
     if (type == 1) {
@@ -139,7 +139,7 @@ TEST(ConnectRefused, without_a_word_if_something_else_comes_first) {
     }
     for (const Bytes& input :
          {bytes({type << 4, 0}), bytes({type << 4 | 2, 2, 0, 1}), bytes({type << 4, 3, 0, 1, 'x'}),
-          // Too large before CONNECT, and a length field that never ends.
+          // The first is too large before CONNECT; the second has an endless length field.
           bytes({type << 4, 0xFF, 0xFF, 0xFF, 0x7F}), bytes({type << 4, 0xFF, 0xFF, 0xFF, 0xFF})}) {
       EXPECT_EQ(refusal_of(input, ProtocolVersion::k5_0), kNothing) << "type " << type;
     }
@@ -151,7 +151,7 @@ TEST(ConnectRefused, without_a_word_if_something_else_comes_first) {
       kNothing);
 }
 
-// E-059: 64 KiB before authentication, told from the length field.
+// E-059: the limit before authentication is 64 KiB, and is checked at the length field.
 TEST(ConnectRefused, over_64_kib) {
   ConnectSpec spec;
   spec.user_name = std::string(60'000, 'u');
@@ -187,7 +187,7 @@ TEST(ConnectRefused, for_a_client_id_that_is_not_accepted) {
   EXPECT_EQ(refusal_of(connect_bytes("", spec), spec.version), return_code_2);
 }
 
-// MQTT-4.12.0-1; E-119: data without a method; E-049, E-055: zero is no maximum.
+// MQTT-4.12.0-1; E-119: data needs a method; E-049, E-055: zero is not a valid maximum.
 TEST(ConnectRefused, for_properties_that_cannot_be_served) {
   const auto with_property = [](std::initializer_list<int> property) {
     Bytes packet = raw_connect("MQTT", 5);
@@ -208,7 +208,7 @@ TEST(ConnectRefused, for_properties_that_cannot_be_served) {
             v5_refusal(ReasonCode::kProtocolError));
 }
 
-// E-058, MQTT-3.14.0-1: not even a DISCONNECT, which would fit.
+// E-058, MQTT-3.14.0-1: the client does not even get a DISCONNECT, which would fit.
 TEST(ConnectRefused, if_the_client_cannot_take_the_connack) {
   for (std::uint32_t size = 1; size <= 16; ++size) {
     FrontWorld world;
@@ -279,7 +279,7 @@ TEST(ConnectRefused, takes_what_was_sent_behind_it_with_it) {
   EXPECT_EQ(world.metric("godwit_retained_messages"), 0);
 }
 
-// P-17, E-022: neither the session, nor its connection, nor its will.
+// P-17, E-022: the refusal affects neither the session, nor its connection, nor its will.
 TEST(ConnectRefused, with_somebody_elses_client_id_leaves_that_session_alone) {
   FrontWorld world;
   TestClient& watcher = world.connect("watcher");
@@ -293,7 +293,7 @@ TEST(ConnectRefused, with_somebody_elses_client_id_leaves_that_session_alone) {
   for (const bool online : {true, false}) {
     if (!online) {
       alice.drop();
-      EXPECT_EQ(watcher.take_publishes().size(), 1U);  // Her will, by her own loss.
+      EXPECT_EQ(watcher.take_publishes().size(), 1U);  // Her own disconnection publishes her will.
     }
     for (const bool clean : {true, false}) {
       for (const char* user : {"mallory", ""}) {

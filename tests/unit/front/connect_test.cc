@@ -1,4 +1,4 @@
-// CONNECT that is accepted: versions, client ids, what CONNACK announces, and deadlines.
+// These tests cover an accepted CONNECT: versions, client ids, the CONNACK's content and deadlines.
 
 #include <gtest/gtest.h>
 
@@ -22,7 +22,7 @@ using testkit::of_version;
 using testkit::TestClient;
 using testkit::WorldOptions;
 
-// MQTT-3.1.4-5, MQTT-3.2.2-1, MQTT311-3.1.4-4, E-095: byte for byte.
+// MQTT-3.1.4-5, MQTT-3.2.2-1, MQTT311-3.1.4-4, E-095: the CONNACK is compared byte for byte.
 TEST(Connect, is_answered_in_the_words_of_its_version) {
   FrontWorld world;
   for (const auto version : {ProtocolVersion::k3_1, ProtocolVersion::k3_1_1}) {
@@ -37,7 +37,7 @@ TEST(Connect, is_answered_in_the_words_of_its_version) {
             bytes({0x20, 14, 0, 0, 11, 0x21, 0, 64, 0x27, 0, 0x40, 0, 0, 0x22, 0, 32}));
 }
 
-// E-118: defaults are left out, the rest is what is enforced.
+// E-118: the CONNACK omits defaults, and announces the other limits as they are enforced.
 TEST(Connect, announces_the_limits_that_are_set) {
   WorldOptions options;
   options.limits.receive_maximum = 65'535;
@@ -50,12 +50,12 @@ TEST(Connect, announces_the_limits_that_are_set) {
   spec.session_expiry_seconds = 3'600;
   client.send_connect("c", spec);
 
-  // MPS 70,000 and, E-003, a Session Expiry Interval of 60.
+  // The Maximum Packet Size is 70,000, and (E-003) the Session Expiry Interval is 60.
   EXPECT_EQ(client.take_bytes(),
             bytes({0x20, 16, 0, 0, 13, 0x11, 0, 0, 0, 60, 0x27, 0, 1, 0x11, 0x70, 0x22, 0, 32}));
 }
 
-// E-118, MQTT-3.2.2-15: exactly the limit is served, one more byte is not.
+// E-118, MQTT-3.2.2-15: a packet of exactly the limit is accepted, and one more byte is not.
 TEST(Connect, announces_a_packet_size_that_is_enforced_to_the_byte) {
   WorldOptions options;
   options.limits.codec.maximum_packet_size = 1'000;
@@ -69,7 +69,7 @@ TEST(Connect, announces_a_packet_size_that_is_enforced_to_the_byte) {
   EXPECT_TRUE(client.closed);
 }
 
-// E-059: decided before the body is there.
+// E-059: the broker decides before the body has arrived.
 TEST(Connect, announces_a_packet_size_that_is_enforced_at_the_length_field) {
   FrontWorld world;
   TestClient& client = world.connect("c", ConnectSpec{});
@@ -86,7 +86,7 @@ TEST(Connect, announces_a_receive_maximum_that_is_enforced_to_the_message) {
   client.send(make_publish("t", "1", Qos::kExactlyOnce, 1));
   client.send(make_publish("t", "2", Qos::kExactlyOnce, 2));
   client.send(make_publish("t", "2", Qos::kExactlyOnce, 2));  // A repeat counts once.
-  client.send(make_publish("t", "q", Qos::kAtLeastOnce, 9));  // Finished as it is answered.
+  client.send(make_publish("t", "q", Qos::kAtLeastOnce, 9));  // The PUBACK ends this exchange.
   for (int i = 0; i < 4; ++i) {
     (void)client.expect<mqtt::PublishAck>();
   }
@@ -135,7 +135,8 @@ TEST(Connect, resumes_a_session_by_the_id_that_was_assigned) {
   EXPECT_TRUE(second.expect<mqtt::Connack>().session_present);
 }
 
-// MQTT311-3.1.3-6: the client is not told. E-096: 3.1 has none of this, see connect_refused_test.
+// MQTT311-3.1.3-6: the client is not told its id. E-096: 3.1 does not allow an empty id; see
+// connect_refused_test.
 TEST(Connect, of_3_1_1_without_a_client_id_is_served_for_a_clean_session) {
   FrontWorld world;
   TestClient& one = world.open();
@@ -171,7 +172,7 @@ Bytes connect_subscribe_publish(ProtocolVersion version) {
   return input;
 }
 
-// E-115, E-110: the same packets, in one segment or cut at every byte.
+// E-115, E-110: the same packets arrive in one segment, or cut at every byte.
 TEST(Connect, may_have_more_packets_behind_it_in_pieces_of_any_size) {
   for (const auto version : {ProtocolVersion::k3_1_1, ProtocolVersion::k5_0}) {
     const Bytes input = connect_subscribe_publish(version);
@@ -194,7 +195,7 @@ TEST(Connect, may_have_more_packets_behind_it_in_pieces_of_any_size) {
   }
 }
 
-// With more threads SUBACK waits for the others; E-038: a PUBLISH may come before it.
+// With several threads, SUBACK waits for the other threads. E-038: a PUBLISH may come before it.
 TEST(Connect, may_have_more_packets_behind_it_on_several_threads) {
   for (std::size_t thread = 0; thread < 3; ++thread) {
     FrontWorld world({.thread_count = 3});
@@ -233,8 +234,8 @@ TEST(Connect, has_to_be_there_within_its_deadline) {
   EXPECT_EQ(world.connection_count(), 0U);
 }
 
-// When a thousand come at once, a password is looked at after twenty seconds. If they were closed
-// until then, they would come again, and nobody would ever get in.
+// When a thousand clients connect at once, a password may wait twenty seconds for its check. If the
+// broker closed the waiting connections, they would reconnect, and nobody would ever get in.
 TEST(Connect, waits_for_its_authentication_however_long_that_takes) {
   FrontWorld world;
   world.hold_authentications = true;
@@ -267,7 +268,7 @@ TEST(Connect, whose_connection_has_gone_gets_no_answer_of_the_authenticator) {
   TestClient& gone = world.open();
   gone.send_connect("welcome", {});
   gone.drop();
-  // Takes the slot of the one that has gone.
+  // This connection takes the slot of the closed one.
   TestClient& intruder = world.open();
   intruder.send_connect("intruder", {});
 
@@ -278,8 +279,8 @@ TEST(Connect, whose_connection_has_gone_gets_no_answer_of_the_authenticator) {
   testkit::expect_gauges_at_zero(world);
 }
 
-// MQTT-3.1.2-7, MQTT-3.1.3-2, MQTT-3.2.0-2: one CONNACK a connection; the session, and the will
-// with it, is found by the client id alone.
+// MQTT-3.1.2-7, MQTT-3.1.3-2, MQTT-3.2.0-2: each connection gets one CONNACK. The client id alone
+// finds the session and its will.
 TEST(Connect, finds_the_session_by_the_client_id) {
   FrontWorld world({.thread_count = 2});
   ConnectSpec spec = testkit::persistent_v5(100);

@@ -35,7 +35,7 @@ class Deployed : public testing::TestWithParam<Deployment> {
     }
   }
 
-  // Each node loses its power and starts with these limits. Their clients are gone.
+  // Each node loses its power and its clients, and starts with these limits.
   void restart(const shard_server::ServerLimits& limits = {}) {
     if (cluster_ == nullptr) {
       const Instant now = alone_->now();
@@ -55,7 +55,7 @@ class Deployed : public testing::TestWithParam<Deployment> {
     cluster_ != nullptr ? cluster_->pass(time) : alone_->advance(time);
   }
 
-  // Each connection comes to another node, or thread, than the one before.
+  // Each connection goes to another node or thread than the previous connection.
   testkit::TestClient& open(const std::string& certificate_name = {}) {
     ++opened_;
     testkit::FrontWorld& world = node(opened_ % node_count());

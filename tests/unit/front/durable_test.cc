@@ -1,4 +1,4 @@
-// What a client sees of a session that lives in a shard, beyond what is alike for all sessions.
+// These tests cover the behaviour that is special to a session that lives in a shard.
 
 #include <gtest/gtest.h>
 
@@ -36,16 +36,16 @@ class Durable : public testing::Test {
   TestClient& publisher_ = world_.connect("publisher", ConnectSpec{});
 };
 
-// The promise: PUBACK says that it is safe, so it waits for the disk.
+// PUBACK promises that the message is safe, so it waits for the disk.
 TEST_F(Durable, publish_is_acknowledged_after_its_commit) {
   publisher_.push(make_publish("t", "x", Qos::kAtLeastOnce, 1));
-  ASSERT_TRUE(world_.step());  // The front has it, and nobody else.
+  ASSERT_TRUE(world_.step());  // Only the front has the message.
   EXPECT_FALSE(publisher_.has_packets());
   world_.settle();
   EXPECT_EQ(publisher_.expect<mqtt::PublishAck>().type, PacketType::kPuback);
 }
 
-// MQTT-4.6.0-2: also if a later one had nothing to wait for.
+// MQTT-4.6.0-2: this also holds if a later publish has nothing to wait for.
 TEST_F(Durable, publishes_are_acknowledged_in_their_order) {
   publisher_.push(make_publish("t", "x", Qos::kAtLeastOnce, 1));
   publisher_.push(make_publish("nobody", "x", Qos::kAtLeastOnce, 2));
@@ -64,7 +64,8 @@ TEST_F(Durable, publishes_are_acknowledged_in_their_order) {
                                               ReasonCode::kNotAuthorized, ReasonCode::kSuccess}));
 }
 
-// MQTT-4.6.0-3: also if one is refused at once, and the one in front of it waits for its shard.
+// MQTT-4.6.0-3: this also holds if a publish is refused at once while the previous one waits for
+// its shard.
 TEST_F(Durable, session_is_answered_in_the_order_of_its_publishes) {
   TestClient& client = world_.connect("client", persistent_v5());
   client.push(make_publish("t", "x", Qos::kExactlyOnce, 1));
@@ -90,7 +91,7 @@ TEST_F(Durable, repeat_of_a_waiting_publish_is_answered_once) {
   EXPECT_EQ(world_.metric("godwit_queue_messages"), 1);
 }
 
-// MQTT-4.3.3-10: it has its place in the Receive Maximum already.
+// MQTT-4.3.3-10: the message already counts against the Receive Maximum.
 TEST(DurableReceiveMaximum, is_not_exceeded_by_a_repeat) {
   testkit::WorldOptions options{.has_shards = true};
   options.limits.receive_maximum = 1;
@@ -106,7 +107,7 @@ TEST(DurableReceiveMaximum, is_not_exceeded_by_a_repeat) {
   EXPECT_EQ(client.expect<mqtt::Disconnect>().reason_code, ReasonCode::kReceiveMaximumExceeded);
 }
 
-// What is sent at QoS 0 takes the short way, and is kept for nobody.
+// A QoS 0 message takes the short path and is not stored for any session.
 TEST_F(Durable, session_gets_qos_0_only_while_its_client_is_there) {
   publisher_.send(make_publish("t", "missed"));
   TestClient& back = world_.connect("subscriber", persistent_v5());
@@ -126,7 +127,7 @@ TEST_F(Durable, shard_keeps_the_will_of_a_clean_client_and_nothing_else) {
   EXPECT_EQ(texts_of(back.take_publishes()), std::vector<std::string>{"gone"});
 }
 
-// MQTT-3.3.1-9: they were asked for, and the SUBACK said so.
+// MQTT-3.3.1-9: the client has asked for the retained messages, and the SUBACK has confirmed that.
 TEST(DurableStart, brings_retained_messages_that_a_subscriber_had_not_got_at_a_crash) {
   shard_server::Disk disk;
   {
@@ -151,8 +152,8 @@ TEST(DurableStart, brings_retained_messages_that_a_subscriber_had_not_got_at_a_c
   EXPECT_EQ(texts_of(back.take_publishes()), std::vector<std::string>{"kept"});
 }
 
-// Else whoever may connect could fill the memory with sessions that never end, and they would be
-// there again after each start.
+// Otherwise any client that may connect could fill the memory with sessions that never end, and
+// they would come back after each start.
 TEST(DurableBounds, refuse_new_sessions_when_there_are_too_many) {
   shard_server::Disk disk;
   const testkit::WorldProcess process{
@@ -168,12 +169,12 @@ TEST(DurableBounds, refuse_new_sessions_when_there_are_too_many) {
     client.drop();
   }
   EXPECT_GT(refused, 50);
-  world.connect("c0", persistent_v5());  // Who is known is let in, and who keeps nothing.
+  world.connect("c0", persistent_v5());  // Existing sessions and clean clients are still admitted.
   world.connect("clean", ConnectSpec{});
 }
 
-// MQTT-3.1.2-4: a clean start ends what a shard has of this client id, also for one who would not
-// be there otherwise.
+// MQTT-3.1.2-4: a clean start ends the session that a shard has for this client id, even if the new
+// client would not otherwise need the shard.
 TEST_F(Durable, session_ends_when_its_id_comes_as_a_clean_client) {
   publisher_.send(make_publish("t", "old", Qos::kAtLeastOnce, 1));
   TestClient& clean = world_.connect("subscriber", ConnectSpec{});
@@ -185,7 +186,7 @@ TEST_F(Durable, session_ends_when_its_id_comes_as_a_clean_client) {
   EXPECT_FALSE(back.has_packets());
 }
 
-// E-069, by the shard's word.
+// E-069: here the shard detects the error.
 TEST_F(Durable, acknowledgement_by_the_wrong_packet_ends_the_connection) {
   TestClient& back = world_.connect("subscriber", persistent_v5());
   publisher_.send(make_publish("t", "x", Qos::kExactlyOnce, 1));

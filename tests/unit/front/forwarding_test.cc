@@ -1,4 +1,4 @@
-// What a subscriber gets of a message, and what the exchange around it looks like:
+// These tests cover the messages that a subscriber gets and the exchange of packets around them:
 // sections 3.3, 4.3 and 4.5.
 #include <gtest/gtest.h>
 
@@ -26,7 +26,7 @@ using testkit::subscribe;
 using testkit::TestClient;
 using testkit::text_of;
 
-// Between threads the packet goes over as it came, so each version meets the layout of each.
+// A packet passes between threads unchanged, so each version must handle every version's layout.
 TEST(Forwarding, reaches_other_threads_from_all_versions_in_all_versions) {
   using mqtt::ProtocolVersion;
   for (const ProtocolVersion from : {ProtocolVersion::k3_1_1, ProtocolVersion::k5_0}) {
@@ -56,8 +56,8 @@ TEST(Forwarding, reaches_other_threads_from_all_versions_in_all_versions) {
   }
 }
 
-// MQTT-3.3.2-4, -15, -16, -20, MQTT-3.3.2-17, -18: all that the publisher said about it, in its
-// order, live and retained, to this thread and to others.
+// MQTT-3.3.2-4, -15, -16, -20, MQTT-3.3.2-17, -18: all of the publisher's properties arrive in
+// their order, live and retained, on this thread and on others.
 TEST(Forwarding, passes_on_the_properties_of_a_message) {
   Bytes properties;
   mqtt::PropertiesWriter writer(properties);
@@ -88,7 +88,8 @@ TEST(Forwarding, passes_on_the_properties_of_a_message) {
   }
 }
 
-// MQTT-3.3.2-3, MQTT-4.5.0-1: to everybody whose filter matches, connected or not, and nobody else.
+// MQTT-3.3.2-3, MQTT-4.5.0-1: exactly the sessions with a matching filter get the message,
+// connected or not.
 TEST(Forwarding, reaches_every_session_that_matches_and_no_other) {
   FrontWorld world({.thread_count = 2});
   struct Row {
@@ -118,7 +119,7 @@ TEST(Forwarding, reaches_every_session_that_matches_and_no_other) {
   }
 }
 
-// MQTT-4.3.1-1, MQTT-4.3.2-2, MQTT-4.3.3-2: whatever DUP said on its way in.
+// MQTT-4.3.1-1, MQTT-4.3.2-2, MQTT-4.3.3-2: the DUP flag of the incoming packet does not matter.
 TEST(Forwarding, begins_without_dup) {
   for (const Qos qos : kEveryQos) {
     FrontWorld world;
@@ -150,7 +151,7 @@ TEST(Forwarding, takes_a_used_qos_1_id_for_a_new_message) {
   EXPECT_EQ(subscriber.take_publishes().size(), 3U);
 }
 
-// E-072, E-100, MQTT-4.3.3-10: at PUBLISH, and never twice.
+// E-072, E-100, MQTT-4.3.3-10: the message is forwarded at PUBLISH, and never twice.
 TEST(Forwarding, of_qos_2_happens_at_publish_and_once) {
   FrontWorld world;
   TestClient& subscriber = world.connect("s");
@@ -176,7 +177,7 @@ TEST(Forwarding, of_qos_2_happens_at_publish_and_once) {
   EXPECT_EQ(subscriber.take_publishes().size(), 1U);
 }
 
-// MQTT-4.3.3-4, -13: also when the message has expired meanwhile.
+// MQTT-4.3.3-4, -13: this also holds if the message has expired meanwhile.
 TEST(Forwarding, completes_a_qos_2_exchange) {
   FrontWorld world;
   ConnectSpec spec = persistent_v5();
@@ -202,7 +203,7 @@ TEST(Forwarding, completes_a_qos_2_exchange) {
   EXPECT_TRUE(second.open() && !second.has_packets());
 }
 
-// E-056, E-057: exactly the limit is sent; what is over it is dropped for this one only.
+// E-056, E-057: a packet of exactly the limit is sent; a larger one is dropped for this receiver.
 TEST(Forwarding, measures_the_whole_packet_of_each_receiver) {
   for (const Qos qos : kEveryQos) {
     FrontWorld world;
@@ -223,7 +224,7 @@ TEST(Forwarding, measures_the_whole_packet_of_each_receiver) {
     EXPECT_TRUE(narrow.open());
     EXPECT_EQ(world.metric("godwit_messages_dropped_total", "too_large"), 1);
     EXPECT_EQ(world.metric("godwit_queue_messages"), 0);
-    // Nothing of it is left in flight: only the first one is repeated.
+    // The dropped message is not left in flight, so only the first message is resent.
     narrow.drop();
     TestClient& back = world.open();
     back.send_connect("narrow", spec);
@@ -231,7 +232,7 @@ TEST(Forwarding, measures_the_whole_packet_of_each_receiver) {
   }
 }
 
-// E-065: one's own message through the subscription without No Local only.
+// E-065: a client gets its own message only through the subscription without No Local.
 TEST(Forwarding, of_ones_own_message_leaves_out_subscriptions_with_no_local) {
   FrontWorld world;
   TestClient& client = world.connect("c", ConnectSpec{});
@@ -256,7 +257,7 @@ TEST(Forwarding, of_ones_own_message_leaves_out_subscriptions_with_no_local) {
   EXPECT_TRUE(client.take_publishes().empty());
 }
 
-// E-085: nobody is there; 0x10 would be allowed too.
+// E-085: the topic has no subscriber; 0x10 would be allowed too.
 TEST(Forwarding, to_nobody_is_a_success) {
   FrontWorld world;
   TestClient& publisher = world.connect("p", ConnectSpec{});

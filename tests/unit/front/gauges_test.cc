@@ -1,4 +1,4 @@
-// Gauges are sums of ups and downs; whatever clients do, they are back at 0 when all have left.
+// Gauges are sums of increments and decrements. They must be back at 0 when all clients have left.
 
 #include <gtest/gtest.h>
 
@@ -41,8 +41,8 @@ TEST(Gauges, count_what_is_there) {
   }
 }
 
-// The memory budget counts what a filter costs, and it is not its length alone; other threads know
-// it by a number.
+// The memory budget counts the cost of a filter, which is more than its length. Other threads know
+// the filter by a number.
 TEST(Gauges, weigh_a_filter_by_its_levels_where_its_subscriber_is) {
   std::string deep = "0";
   for (int level = 1; level < 100; ++level) {
@@ -66,7 +66,7 @@ TEST(Gauges, weigh_a_filter_by_its_levels_where_its_subscriber_is) {
   }
 }
 
-// What several filters share goes with the last of them, a group's among them.
+// Levels that several filters share are freed with the last filter, which may be a group's filter.
 TEST(Gauges, let_go_of_shared_levels_with_their_last_user) {
   for (const std::uint16_t threads : testkit::Numbers{1, 2}) {
     for (const bool group_first : {false, true}) {
@@ -84,7 +84,7 @@ TEST(Gauges, let_go_of_shared_levels_with_their_last_user) {
   }
 }
 
-// Each way out, one after the other and through another thread.
+// Clients leave in every possible way, one after the other and through another thread.
 TEST(Gauges, are_back_at_zero_after_every_way_to_leave) {
   for (const std::uint16_t threads : testkit::Numbers{1, 2}) {
     FrontWorld world({.thread_count = threads});

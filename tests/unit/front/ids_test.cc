@@ -1,4 +1,4 @@
-// Numbers of slots.
+// These tests cover the numbers of slots.
 
 #include "broker/front/common/ids.h"
 
@@ -7,8 +7,8 @@
 namespace godwit::front {
 namespace {
 
-// A timer carries 31 bits of it. One more and its slot is not found again: a session would never
-// expire once 2^31 sessions have been.
+// A timer carries 31 bits of the generation. With one more bit the timer would not find its slot,
+// and no session would expire after 2^31 sessions.
 TEST(Generation, fits_beside_the_kind_of_a_timer) {
   EXPECT_EQ(next_generation(0), 1U);
   EXPECT_EQ(next_generation(0x7FFF'FFFFU), 0U);

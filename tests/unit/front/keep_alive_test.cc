@@ -1,4 +1,4 @@
-// Keep Alive, by hand-moved time.
+// These tests cover Keep Alive with a clock that the test advances.
 
 #include <gtest/gtest.h>
 
@@ -52,7 +52,7 @@ TEST(KeepAlive, of_zero_never_ends) {
   EXPECT_TRUE(client.open());
 }
 
-// E-080, MQTT-3.1.2-21, MQTT-3.2.2-21: what the server says counts.
+// E-080, MQTT-3.1.2-21, MQTT-3.2.2-21: the Server Keep Alive takes precedence.
 TEST(KeepAlive, of_the_server_replaces_a_longer_one_and_none) {
   testkit::WorldOptions options;
   options.limits.keep_alive_seconds_max = 10;
@@ -75,7 +75,7 @@ TEST(KeepAlive, of_the_server_replaces_a_longer_one_and_none) {
   }
 }
 
-// It cannot be told.
+// 3.1.1 has no Server Keep Alive.
 TEST(KeepAlive, of_a_3_1_1_client_is_its_own) {
   testkit::WorldOptions options;
   options.limits.keep_alive_seconds_max = 10;
@@ -94,7 +94,7 @@ TEST(KeepAlive, may_be_as_long_as_the_field_allows) {
   EXPECT_TRUE(client.closed);
 }
 
-// E-081: each complete packet, whatever it is.
+// E-081: every complete packet of any type restarts the timer.
 TEST(KeepAlive, begins_anew_with_each_packet) {
   FrontWorld world;
   TestClient& client = world.connect("c", keep_alive(2));
@@ -113,7 +113,7 @@ TEST(KeepAlive, begins_anew_with_each_packet) {
   EXPECT_TRUE(client.closed);
 }
 
-// E-081: neither output nor a packet that is not complete.
+// E-081: neither output nor an incomplete packet restarts the timer.
 TEST(KeepAlive, is_not_prolonged_by_output_or_by_half_a_packet) {
   FrontWorld world;
   TestClient& client = world.connect("c", keep_alive(2));
@@ -129,7 +129,7 @@ TEST(KeepAlive, is_not_prolonged_by_output_or_by_half_a_packet) {
   EXPECT_TRUE(client.closed);
 }
 
-// The deadline of CONNECT and the first of keep alive stand in one wheel; neither hides the other.
+// The CONNECT deadline and the first Keep Alive deadline share one wheel; neither hides the other.
 TEST(KeepAlive, of_any_length_is_kept_beside_the_connect_deadline) {
   for (std::uint16_t length = 1; length <= 8; ++length) {
     FrontWorld world;

@@ -1,4 +1,4 @@
-// What maximum_packet_size allows arrives at QoS 1 and 2.
+// Every message that maximum_packet_size allows arrives at QoS 1 and 2.
 
 #include <gtest/gtest.h>
 

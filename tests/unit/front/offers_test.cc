@@ -1,4 +1,5 @@
-// What the server offers of the optional parts of MQTT, and says so: sections 3.2.2.3 and 4.11.
+// These tests cover the optional parts of MQTT that the server offers and announces: sections
+// 3.2.2.3 and 4.11.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -119,11 +120,11 @@ TEST(Offers, of_another_server_refuse_everybody_with_its_address) {
     EXPECT_EQ(connack.reason_code,
               moved ? ReasonCode::kServerMoved : ReasonCode::kUseAnotherServer);
     EXPECT_EQ(connack.properties.text(PropertyId::kServerReference), "mqtt2.example.org:1883");
-    // Not at the price of its limit: the code goes alone.
+    // If the address would exceed the client's limit, only the reason code is sent.
     ConnectSpec small;
     small.maximum_packet_size = 10;
     EXPECT_TRUE(connack_of(world, small).properties.empty());
-    // MQTT-4.13.2-1: closed, said or not.
+    // MQTT-4.13.2-1: the connection is closed, with or without a CONNACK.
     small.maximum_packet_size = 4;
     TestClient& mute = world.open();
     mute.send_connect("c", small);
@@ -135,7 +136,7 @@ TEST(Offers, of_another_server_refuse_everybody_with_its_address) {
   }
 }
 
-// MQTT-3.14.2-3, MQTT-3.2.2-19: an explanation, as long as it fits.
+// MQTT-3.14.2-3, MQTT-3.2.2-19: a Reason String is sent if it fits.
 TEST(Offers, of_an_explanation_go_with_refusals_that_have_one) {
   FrontWorld world;
   TestClient& client = world.connect("c", ConnectSpec{});
@@ -161,7 +162,7 @@ TEST(Offers, of_an_explanation_go_with_refusals_that_have_one) {
 }
 
 // E-084, MQTT-3.1.2-29; MQTT-3.4.2-2, MQTT-3.5.2-2, MQTT-3.6.2-2, MQTT-3.7.2-2, MQTT-3.9.2-1,
-// MQTT-3.11.2-1: acknowledgements carry no property at all, so none that is too much.
+// MQTT-3.11.2-1: acknowledgements carry no properties at all, so no property can exceed a limit.
 TEST(Offers, of_an_explanation_do_not_go_with_acknowledgements) {
   FrontWorld world;
   ConnectSpec spec;

@@ -1,5 +1,5 @@
-// What is known of a client apart from its packets: its name by a certificate, its address by a
-// load balancer; and rules that change while it is connected.
+// These tests cover a client's name from a certificate, its address from a load balancer, and rules
+// that change while it is connected.
 #include <gtest/gtest.h>
 
 #include <string>

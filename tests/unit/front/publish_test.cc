@@ -1,4 +1,4 @@
-// PUBLISH from one client to others: QoS, packet ids, options, and order.
+// These tests cover PUBLISH from one client to others: QoS, packet ids, options and order.
 
 #include <gtest/gtest.h>
 
@@ -31,8 +31,8 @@ TEST(Publish, reaches_a_subscriber_at_qos_0) {
   EXPECT_FALSE(publisher.has_packets());  // MQTT-3.3.4-1
 }
 
-// MQTT-3.8.4-8, MQTT311-3.3.1-2, MQTT311-3.8.4-6, MQTT311-4.3.1-1: the lower of published and
-// granted, all nine combinations.
+// MQTT-3.8.4-8, MQTT311-3.3.1-2, MQTT311-3.8.4-6, MQTT311-4.3.1-1: the test tries all nine
+// combinations of published and granted QoS.
 TEST(Publish, is_delivered_at_the_lower_of_published_and_granted_qos) {
   for (const int published : {0, 1, 2}) {
     for (const int granted : {0, 1, 2}) {
@@ -67,8 +67,8 @@ TEST(Publish, is_acknowledged_by_its_qos) {
   EXPECT_EQ(pubcomp.packet_id, mqtt::PacketId(256));
 }
 
-// MQTT-4.3.3-10, MQTT-4.3.3-12, MQTT311-4.3.3-2, E-067. MQTT311-2.3.1-2: other content under a busy
-// id is no new message.
+// MQTT-4.3.3-10, MQTT-4.3.3-12, MQTT311-4.3.3-2, E-067. MQTT311-2.3.1-2: other content with an id
+// that is in use is not a new message.
 TEST(Publish, at_qos_2_is_delivered_once_however_often_it_is_repeated) {
   FrontWorld world;
   TestClient& subscriber = world.connect("subscriber");
@@ -91,7 +91,7 @@ TEST(Publish, at_qos_2_is_delivered_once_however_often_it_is_repeated) {
   EXPECT_EQ(text_of(subscriber.take_publishes().at(0)), "new");
 }
 
-// MQTT-3.3.4-2, MQTT311-3.3.5-1, E-064: one copy at the highest QoS.
+// MQTT-3.3.4-2, MQTT311-3.3.5-1, E-064: the client gets one copy at the highest QoS.
 TEST(Publish, to_overlapping_subscriptions_comes_once_at_the_highest_qos) {
   FrontWorld world;
   TestClient& client = world.connect("client");
@@ -120,7 +120,7 @@ TEST(Publish, with_no_local_does_not_come_back_to_its_publisher) {
   EXPECT_EQ(text_of(other.expect<mqtt::Publish>()), "x");
 }
 
-// MQTT-4.9.0-2, MQTT-3.3.4-9: three until an ack comes, then one for each.
+// MQTT-4.9.0-2, MQTT-3.3.4-9: three messages are sent, and then one more for each acknowledgement.
 TEST(Publish, stays_within_the_receive_maximum_of_its_receiver) {
   FrontWorld world;
   mqtt::Connect connect = FrontWorld::v5_connect();
@@ -148,7 +148,7 @@ TEST(Publish, stays_within_the_receive_maximum_of_its_receiver) {
   EXPECT_EQ(order, (std::vector<std::string>{"1", "2", "3", "4", "5", "6", "7", "8", "9", "10"}));
 }
 
-// MQTT-3.1.2-24, -25: too large for this receiver; nothing of it stays in flight.
+// MQTT-3.1.2-24, -25: the message is too large for this receiver, and does not stay in flight.
 TEST(Publish, over_the_maximum_packet_size_of_a_receiver_is_left_out_for_it_alone) {
   FrontWorld world;
   mqtt::Connect connect = FrontWorld::v5_connect();

@@ -1,4 +1,4 @@
-// Authentication again on an open connection (section 4.12.1).
+// These tests cover re-authentication on an open connection (section 4.12.1).
 #include <gtest/gtest.h>
 
 #include "tests/unit/front/auth_fixture.h"
@@ -85,9 +85,9 @@ TEST(Reauthentication, out_of_turn_or_by_another_method_is_a_protocol_error) {
   AuthWorld auth;
   for (const std::vector<testkit::AuthPacket>& packets :
        {std::vector<testkit::AuthPacket>{another},
-        {{}},                                          // Nothing has begun.
-        {kAuthenticateAgain, kAuthenticateAgain},      // Has begun already.
-        {kAuthenticateAgain, {.method = "three"}}}) {  // Goes on otherwise.
+        {{}},                                          // No exchange has begun.
+        {kAuthenticateAgain, kAuthenticateAgain},      // An exchange has already begun.
+        {kAuthenticateAgain, {.method = "three"}}}) {  // The method changes.
     TestClient& client = auth.let_in("c");
     for (const testkit::AuthPacket& packet : packets) {
       auth.send(client, packet);
@@ -97,7 +97,7 @@ TEST(Reauthentication, out_of_turn_or_by_another_method_is_a_protocol_error) {
   }
 }
 
-// The client has to wait for what the broker says.
+// The client has to wait for the broker's reply.
 TEST(Reauthentication, a_step_before_the_answer_is_a_protocol_error) {
   AuthWorld auth;
   TestClient& client = auth.let_in("c");
@@ -124,7 +124,7 @@ TEST(Reauthentication, is_bounded_like_a_connect) {
   EXPECT_EQ(client.expect<mqtt::Disconnect>().reason_code, ReasonCode::kPacketTooLarge);
 }
 
-// A later client on the same slot has nothing of the exchange before it.
+// A later client in the same slot inherits nothing from the earlier exchange.
 TEST(Reauthentication, ends_with_its_connection) {
   AuthWorld auth;
   TestClient& client = auth.let_in("c");

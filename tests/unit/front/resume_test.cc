@@ -1,5 +1,5 @@
-// Exchanges that a lost connection has cut in two: what is sent again, in which order, and what
-// the client may send again.
+// These tests interrupt exchanges by a lost connection. They check what the broker resends, in
+// which order, and what the client may resend.
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -24,7 +24,7 @@ using testkit::TestClient;
 using testkit::text_of;
 using testkit::WorldOptions;
 
-// What has come, as "publish 3 dup x", "pubrel 4", in order.
+// Returns the received packets in order, as "publish 3 dup x" or "pubrel 4".
 std::vector<std::string> take_all(TestClient& client) {
   std::vector<std::string> seen;
   while (client.has_packets()) {
@@ -68,7 +68,7 @@ TEST(Resume, repeats_what_was_not_acknowledged_with_its_id_and_dup) {
     EXPECT_EQ(take_all(*client),
               (Seen{"publish 1 1", "publish 2 2", "publish 3 3", "publish 4 4"}));
     client->send(make_ack(PacketType::kPuback, PacketId(1)));
-    // 60 s without an ack on a live connection repeat nothing.
+    // Nothing is resent on a live connection, even after 60 s without an acknowledgement.
     world.advance(std::chrono::seconds(60));
     EXPECT_FALSE(client->has_packets());
     for (int i = 0; i < 2; ++i) {
@@ -97,7 +97,7 @@ TEST(Resume, repeats_only_the_pubrel_once_that_was_sent) {
   EXPECT_EQ(take_all(*client), Seen{});
 }
 
-// E-070: 20 messages in mixed states, then what was queued meanwhile.
+// E-070: 20 messages in mixed states come first, and then the messages that were queued meanwhile.
 TEST(Resume, keeps_the_order_of_first_sending_and_puts_new_messages_last) {
   FrontWorld world;
   TestClient& publisher = world.connect("publisher");
@@ -106,7 +106,7 @@ TEST(Resume, keeps_the_order_of_first_sending_and_puts_new_messages_last) {
   for (int i = 1; i <= 20; ++i) {
     publish_numbers(publisher, i, i, i % 2 == 0 ? Qos::kExactlyOnce : Qos::kAtLeastOnce);
   }
-  // Acks out of order: finishes 5, and the messages of 8, 6 and 12 are received, in this order.
+  // The client acknowledges out of order: PUBACK for 5, then PUBREC for 8, 6 and 12.
   client->send(make_ack(PacketType::kPuback, PacketId(5)));
   for (const std::uint16_t id : testkit::Numbers{8, 6, 12}) {
     client->send(make_ack(PacketType::kPubrec, PacketId(id)));
@@ -116,8 +116,8 @@ TEST(Resume, keeps_the_order_of_first_sending_and_puts_new_messages_last) {
 
   client = &come_back(world, persistent_v5());
 
-  // MQTT-4.6.0-1, -4: each kind in its own order. Nothing is said of publishes against PUBRELs, but
-  // that what is new comes last.
+  // MQTT-4.6.0-1, -4: each kind of packet keeps its own order. The order between PUBLISH and PUBREL
+  // is open, except that new messages come last.
   Seen seen = take_all(*client);
   std::stable_partition(seen.begin(), seen.end(), [](const std::string& packet) {
     return packet.find("dup") != std::string::npos;
@@ -177,7 +177,7 @@ TEST(Resume, does_not_repeat_what_is_too_large_for_the_new_connection) {
   }
 }
 
-// MQTT-4.3.3-7, E-075: what was sent does not expire, and says so without wrapping round.
+// MQTT-4.3.3-7, E-075: a message that was sent does not expire, and its interval does not wrap.
 TEST(Resume, repeats_a_message_whose_lifetime_has_ended_since) {
   FrontWorld world;
   TestClient& publisher = world.connect("publisher", ConnectSpec{});
@@ -236,8 +236,8 @@ TEST(Resume, takes_a_repeated_qos_2_publish_of_the_client_for_the_same) {
   }
 }
 
-// The Receive Maximum counts anew on each connection: ids that wait for their PUBREL since the one
-// before are not held against the client (4.9).
+// The Receive Maximum applies to each connection separately: ids that have waited for their PUBREL
+// since an earlier connection do not count against the client (4.9).
 TEST(Resume, does_not_count_open_qos_2_ids_of_the_connection_before) {
   WorldOptions options;
   options.limits.receive_maximum = 2;
@@ -273,7 +273,7 @@ TEST(Resume, keeps_one_id_in_both_directions_apart) {
   EXPECT_THAT(take_all(*client), UnorderedElementsAre("publish 2 y", "ack 1"));
 }
 
-// MQTT-3.3.2-5, -6, E-077, E-079: the copy of an absent client loses its lifetime.
+// MQTT-3.3.2-5, -6, E-077, E-079: the lifetime of a message runs while its client is absent.
 TEST(Resume, leaves_out_what_has_expired_in_the_queue) {
   FrontWorld world;
   TestClient& publisher = world.connect("publisher", ConnectSpec{});

@@ -1,5 +1,5 @@
-// A durable session that its client takes up again in another way than it had begun: it is there
-// whole, and everything comes once.
+// A client resumes a persistent session with other settings than it began with. The session is
+// complete, and every message comes once.
 
 #include <gtest/gtest.h>
 
@@ -25,7 +25,7 @@ using Texts = std::vector<std::string>;
 
 class Resumed : public testing::Test {
  protected:
-  // Takes up its session, which is to end with this connection.
+  // Resumes the session, which is to end with this connection.
   TestClient& come_for_the_last_time() {
     TestClient& client = world_.open();
     client.send_connect("me", {.clean_start = false});

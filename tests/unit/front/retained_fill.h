@@ -1,4 +1,4 @@
-// A world with retained messages in it, for the tests of reads.
+// This helper fills a FrontWorld with retained messages, for the tests of reads.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -9,7 +9,7 @@
 
 namespace godwit::testkit {
 
-// Retains so many messages, a/0, a/1 and so on.
+// Retains `count` messages: a/0, a/1 and so on.
 inline void fill_retained(FrontWorld& world, int count, std::size_t payload_size,
                           mqtt::Qos qos = mqtt::Qos::kAtMostOnce) {
   TestClient& publisher = world.connect("publisher");

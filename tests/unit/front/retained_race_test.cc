@@ -14,9 +14,9 @@ namespace {
 struct SubscribeRace {
   mqtt::Qos qos = mqtt::Qos::kAtMostOnce;
   testkit::ConnectSpec publisher;
-  int reads_before = 0;  // A session reads for one subscription a turn.
+  int reads_before = 0;  // A session reads for one subscription in each turn.
   const char* filter = "";
-  int turns = 0;  // The SUBSCRIBE has had these when the PUBLISH comes.
+  int turns = 0;  // Number of turns between the SUBSCRIBE and the PUBLISH.
 };
 
 std::size_t copies_in(const SubscribeRace& race) {

@@ -1,4 +1,4 @@
-// A SUBSCRIBE to many retained messages: in slices, at the reader's pace, while they change.
+// A SUBSCRIBE reads many retained messages in slices, at the reader's pace, while they change.
 
 #include <gtest/gtest.h>
 
@@ -39,7 +39,7 @@ std::size_t read_and_acknowledge(TestClient& reader, bool may_repeat = false) {
   return topics.size();
 }
 
-// The queue may empty without a byte going out: what waited in it has expired.
+// The queue may become empty without any output, because its messages have expired.
 TEST(RetainedRead, goes_on_when_what_waited_before_it_has_expired) {
   FrontWorld world({.has_shards = false, .limits = {.send_window_max = 1}});
   fill_retained(world, 1, 10);
@@ -70,7 +70,7 @@ TEST(RetainedRead, of_many_messages_is_complete) {
   }
 }
 
-// A slice may be larger than the write buffer; nothing of it is lost to a reader that reads.
+// A slice may be larger than the write buffer. A client that reads loses nothing of it.
 TEST(RetainedRead, of_long_messages_is_complete) {
   for (const std::uint16_t threads : testkit::Numbers{1, 3}) {
     FrontWorld world({.thread_count = threads});
@@ -95,7 +95,7 @@ TEST(RetainedRead, at_qos_1_waits_for_the_window_and_is_complete) {
   }
 }
 
-// Bounded memory: the broker holds a little ahead of the socket, not the whole answer.
+// Memory is bounded: the broker holds only a little more than the socket takes, not all messages.
 TEST(RetainedRead, of_a_reader_that_stands_still_costs_little) {
   for (const std::uint16_t threads : testkit::Numbers{1, 3}) {
     FrontWorld world({.thread_count = threads});
@@ -107,13 +107,13 @@ TEST(RetainedRead, of_a_reader_that_stands_still_costs_little) {
     EXPECT_LT(world.metric("godwit_outbox_bytes"), 400'000);
     EXPECT_EQ(world.metric("godwit_queue_bytes"), 0);
 
-    reader.reads_bytes_max = 10'000;  // A slow one, from now on.
+    reader.reads_bytes_max = 10'000;  // The reader is slow from now on.
     world.settle();
     EXPECT_EQ(reader.take_publishes().size(), 1'000U);
   }
 }
 
-// Other output has filled the socket when the read wants to go on; then it drains in one go.
+// Other output has filled the socket when the read is due. Then the socket drains all at once.
 TEST(RetainedRead, goes_on_after_other_output_was_in_its_way) {
   FrontWorld world;
   fill_retained(world, 200, 10);
@@ -128,7 +128,7 @@ TEST(RetainedRead, goes_on_after_other_output_was_in_its_way) {
   EXPECT_EQ(reader.take_publishes().size(), 201U);
 }
 
-// The same in one turn: the socket takes all of it after the read was asked to wait.
+// The other output is in the same turn: the socket takes all of it after the read was paused.
 TEST(RetainedRead, goes_on_after_output_of_the_same_turn_was_in_its_way) {
   FrontWorld world;
   fill_retained(world, 200, 10);
@@ -164,7 +164,7 @@ TEST(RetainedRead, ends_with_its_subscription_and_with_its_session) {
   }
 }
 
-// MQTT-3.10.4-2: UNSUBSCRIBE right behind SUBSCRIBE, before the other threads have confirmed.
+// MQTT-3.10.4-2: UNSUBSCRIBE directly follows SUBSCRIBE, before the other threads have confirmed.
 TEST(RetainedRead, does_not_begin_for_a_subscription_that_has_gone_already) {
   for (const std::uint16_t threads : testkit::Numbers{1, 3}) {
     FrontWorld world({.thread_count = threads});
@@ -194,12 +194,12 @@ TEST(RetainedRead, of_a_kept_session_survives_its_connection) {
   first.send(testkit::make_subscribe(raw, "a/#", {.qos = Qos::kAtLeastOnce}));
   first.drop();
   TestClient& second = world.connect("reader", persistent_v5());
-  // A shard begins anew: what was in the queue already comes twice.
+  // A shard restarts the read, so the messages that were already queued come twice.
   EXPECT_EQ(read_and_acknowledge(second, world.has_shards()), 1'000U);
 }
 
-// What came live before a SUBSCRIBE is sent again, even while an older read of the same subscriber
-// stands still; what came live after it is not.
+// A message that came live before a SUBSCRIBE is sent again, even while an older read of the same
+// subscriber is paused. A message that came live after the SUBSCRIBE is not sent again.
 TEST(RetainedRead, of_a_second_filter_does_not_skip_what_the_first_has_seen_live) {
   for (const std::uint16_t threads : testkit::Numbers{1, 3}) {
     FrontWorld world({.thread_count = threads});
@@ -227,11 +227,11 @@ TEST(RetainedRead, of_a_second_filter_does_not_skip_what_the_first_has_seen_live
   }
 }
 
-// A filter that matches next to nothing does not keep another front busy for a whole store.
+// A filter that matches almost nothing does not keep another front busy with its whole store.
 TEST(RetainedRead, asks_other_fronts_for_bounded_slices_of_work) {
   FrontWorld world({.thread_count = 2});
   TestClient& publisher = world.connect("publisher");
-  for (int i = 0; i < 120'000; ++i) {  // A third of them at the other front.
+  for (int i = 0; i < 120'000; ++i) {  // A third of them are at the other front.
     publisher.push(make_publish(std::to_string(i) + "/a", "x", Qos::kAtMostOnce, 0, true));
   }
   world.settle();
@@ -239,11 +239,11 @@ TEST(RetainedRead, asks_other_fronts_for_bounded_slices_of_work) {
   const std::size_t before = world.mail_batches();
   subscribe(reader, "+/none");
   EXPECT_FALSE(reader.has_packets());
-  // The route and its barrier, and at least three questions with their answers.
+  // The mail is the route, its barrier, and at least three requests with their replies.
   EXPECT_GE(world.mail_batches() - before, 2U + 3U * 2U);
 }
 
-// E-040, P-10: a live update during the read is the last word on its topic.
+// E-040, P-10: a live update during the read is the last message on its topic.
 TEST(RetainedRead, never_goes_back_behind_a_live_update) {
   for (std::uint64_t seed = 1; seed <= 300; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));

@@ -1,5 +1,5 @@
-// Many SUBSCRIBEs whose retained messages are read at the same time: what each brings, and what all
-// of them may hold.
+// Many SUBSCRIBEs read retained messages at the same time. These tests check what each one
+// delivers, and how much memory all of them may hold.
 
 #include <gtest/gtest.h>
 
@@ -19,7 +19,7 @@ using testkit::make_publish;
 using testkit::persistent_v5;
 using testkit::TestClient;
 
-// MQTT-3.8.4-4: each SUBSCRIBE brings its copy, as the subscription is by then.
+// MQTT-3.8.4-4: each SUBSCRIBE brings its own copy, with the subscription's current options.
 TEST(RetainedReads, go_on_beside_that_of_the_same_filter) {
   FrontWorld world({.limits = {.send_window_max = 1}});
   fill_retained(world, 3, 10, Qos::kAtLeastOnce);
@@ -40,7 +40,7 @@ TEST(RetainedReads, go_on_beside_that_of_the_same_filter) {
   EXPECT_EQ(copies, (std::map<std::string, int>{{"a/0", 2}, {"a/1", 2}, {"a/2", 2}}));
 }
 
-// Whoever asks on and on without reading holds no more reads than it may hold subscriptions.
+// A client that keeps subscribing without reading holds no more reads than its subscription limit.
 TEST(RetainedReads, make_room_for_too_many_of_the_same_filter) {
   FrontWorld world({.limits = {.subscriptions_max = 3}});
   fill_retained(world, 1, 10);
@@ -65,7 +65,7 @@ TEST(RetainedReads, of_a_client_that_does_not_read_hold_one_slice) {
   for (const std::uint16_t threads : testkit::Numbers{1, 3}) {
     FrontWorld world({.thread_count = threads, .limits = {.write_buffer_max = 10'000}});
     fill_retained(world, 300, 1'000);
-    // Most of the topics are at home elsewhere, and are asked for there.
+    // Most topics have their home on another thread, and are requested from there.
     TestClient& reader = world.connect("reader", persistent_v5(), threads - 1U);
     reader.stop_reading();
     Bytes raw;
@@ -82,7 +82,7 @@ TEST(RetainedReads, of_a_client_that_does_not_read_hold_one_slice) {
   }
 }
 
-// Topics that come live meanwhile are remembered, and that counts.
+// The topics of live messages during a read are remembered, and their memory counts.
 TEST(RetainedReads, count_what_came_live_meanwhile) {
   FrontWorld world({.limits = {.write_buffer_max = 10'000}});
   fill_retained(world, 300, 1'000);
@@ -104,8 +104,8 @@ TEST(RetainedReads, count_what_came_live_meanwhile) {
   EXPECT_EQ(read_bytes(world), 0);
 }
 
-// A client that subscribes to thousands of topics by name holds no reads for those that have
-// nothing, also while it has no room for what others have.
+// A client that subscribes to thousands of topics by name holds no reads for topics without a
+// retained message, even while it has no room for the messages of the other topics.
 TEST(RetainedReads, of_one_topic_are_held_only_if_it_has_a_message) {
   for (const std::uint16_t threads : testkit::Numbers{1, 3}) {
     FrontWorld world({.thread_count = threads, .limits = {.write_buffer_max = 10'000}});

@@ -1,5 +1,6 @@
-// A durable session whose connections end while its retained messages are read: the next one goes
-// on where the last has stopped, and the broker's own copies push nothing out of the queue.
+// A persistent session loses its connections while it reads retained messages. Each connection
+// continues where the previous one stopped, and the broker's own copies push nothing out of the
+// queue.
 
 #include <gtest/gtest.h>
 
@@ -39,7 +40,7 @@ testkit::WorldOptions with_threads(std::uint16_t thread_count) {
   return options;
 }
 
-// Acknowledges so many at QoS 1, and notes topics or, of what is not retained, payloads.
+// Acknowledges `count` QoS 1 messages. Notes the topic of a retained one, or else the payload.
 void take(FrontWorld& world, TestClient& client, std::size_t count,
           std::multiset<std::string>& got) {
   while (count > 0) {
@@ -59,7 +60,7 @@ void take(FrontWorld& world, TestClient& client, std::size_t count,
 
 class RetainedResume : public testing::TestWithParam<std::uint16_t> {};
 
-// Those in flight when a connection ended come again, with DUP; no other does.
+// Only the messages in flight when a connection ends come again, with DUP.
 TEST_P(RetainedResume, read_goes_on_over_many_connections) {
   FrontWorld world(with_threads(GetParam()));
   testkit::fill_retained(world, kRetained, 10, Qos::kAtLeastOnce);
@@ -98,7 +99,7 @@ TEST_P(RetainedResume, read_pushes_nothing_out_of_the_queue) {
   EXPECT_EQ(world.metric("godwit_messages_dropped_total", "queue_full"), 0);
 }
 
-// What is read at QoS 0 is not repeated, and the rest of it still comes.
+// Messages that are read at QoS 0 are not resent, and the remaining messages still come.
 TEST_P(RetainedResume, read_at_qos_0_comes_to_its_end) {
   FrontWorld world(with_threads(GetParam()));
   testkit::fill_retained(world, kRetained, 1'000);
@@ -120,9 +121,9 @@ TEST_P(RetainedResume, read_at_qos_0_comes_to_its_end) {
       client->reads_bytes_max = 20'000;
     }
   }
-  // At most what was in the write buffer goes with a connection.
+  // At most the content of the write buffer is lost with a connection.
   EXPECT_GT(got.size(), 50);
-  EXPECT_TRUE(got.contains("a/99"));  // The last one.
+  EXPECT_TRUE(got.contains("a/99"));  // This is the last topic.
 }
 
 TEST_P(RetainedResume, slice_fits_into_a_small_queue) {
@@ -137,7 +138,7 @@ TEST_P(RetainedResume, slice_fits_into_a_small_queue) {
   EXPECT_EQ(got.size(), kRetained);
 }
 
-// MQTT-3.8.4-4: it asks for them anew, however far the last read had come.
+// MQTT-3.8.4-4: a new SUBSCRIBE reads all retained messages, however far the last read had come.
 TEST_P(RetainedResume, subscribe_begins_from_the_start) {
   FrontWorld world(with_threads(GetParam()));
   testkit::fill_retained(world, kRetained, 10, Qos::kAtLeastOnce);
@@ -156,7 +157,7 @@ TEST_P(RetainedResume, subscribe_begins_from_the_start) {
 
 INSTANTIATE_TEST_SUITE_P(threads, RetainedResume, testing::Values(1, 3));
 
-// Another node, or a restart with another configuration.
+// The number changes at another node, or after a restart with another configuration.
 TEST(RetainedResumeElsewhere, read_goes_on_with_another_number_of_threads) {
   shard_server::Disk disk;
   std::multiset<std::string> got;

@@ -1,4 +1,4 @@
-// Retained messages: what is kept, and what a subscriber gets of it.
+// These tests check which retained messages are stored, and which of them a subscriber gets.
 
 #include <gtest/gtest.h>
 
@@ -24,7 +24,7 @@ void retain(TestClient& publisher, std::string_view topic, std::string_view payl
   publisher.send(make_publish(topic, payload, qos, qos == Qos::kAtMostOnce ? 0 : 1, true));
 }
 
-// What somebody who subscribes now gets.
+// Returns the retained messages that a new subscriber gets.
 std::vector<std::string> kept(FrontWorld& world, std::string_view filter) {
   TestClient& reader = world.connect("reader");
   subscribe(reader, filter);
@@ -48,7 +48,7 @@ TEST(Retained, is_the_last_message_with_the_flag) {
   EXPECT_EQ(world.metric("godwit_retained_messages"), 1);
 }
 
-// E-041: what is acknowledged is kept.
+// E-041: every acknowledged message is stored.
 TEST(Retained, is_refused_when_there_are_too_many) {
   FrontWorld world({.retained = {.messages_max = 2}});
   TestClient& publisher = world.connect("publisher", ConnectSpec{});
@@ -82,7 +82,7 @@ TEST(Retained, topics_of_the_broker_take_no_room_from_clients) {
   EXPECT_EQ(publisher.expect<mqtt::PublishAck>().reason_code, mqtt::ReasonCode::kQuotaExceeded);
 }
 
-// A client of 3.x cannot be told, and an acknowledgement would say that it is kept.
+// 3.x has no reason code, and an acknowledgement would claim that the message is stored.
 TEST(Retained, is_not_acknowledged_to_old_clients_when_there_are_too_many) {
   FrontWorld world({.retained = {.messages_max = 1}});
   TestClient& publisher = world.connect("publisher");
@@ -119,7 +119,7 @@ TEST(Retained, counts_what_is_under_way) {
   EXPECT_EQ(kept(world, "#"), taken);
 }
 
-// Each thread answers for its share of the topics, whoever publishes them.
+// Each thread is responsible for its share of the topics, whoever publishes them.
 TEST(Retained, is_refused_by_the_home_of_its_topic) {
   FrontWorld world({.thread_count = 2, .retained = {.messages_max = 6}});
   std::vector<TestClient*> publishers;
@@ -141,12 +141,12 @@ TEST(Retained, is_refused_by_the_home_of_its_topic) {
     }
   }
   EXPECT_GE(taken.size(), 6U);
-  EXPECT_LE(taken.size(), 7U);  // Two may go on in the same moment.
+  EXPECT_LE(taken.size(), 7U);  // Two publishes may be accepted at the same moment.
   std::sort(taken.begin(), taken.end());
   EXPECT_EQ(kept(world, "#"), taken);
 }
 
-// Nobody is there to be told that it has none.
+// No client is left that could be told of a refusal.
 TEST(Retained, has_a_place_if_it_is_a_will) {
   FrontWorld world({.retained = {.messages_max = 1}});
   retain(world.connect("publisher"), "a", "1");
@@ -156,7 +156,7 @@ TEST(Retained, has_a_place_if_it_is_a_will) {
   EXPECT_EQ(kept(world, "#"), (Texts{"1", "2"}));
 }
 
-// Others have taken it, and of what has expired only some is looked at each time.
+// Other messages have taken its place, and each cleanup looks at only some expired messages.
 TEST(Retained, has_lost_its_place_when_it_has_expired) {
   constexpr int kLimit = 10;
   FrontWorld world({.retained = {.messages_max = kLimit}});
@@ -199,7 +199,7 @@ TEST(Retained, is_removed_by_an_empty_payload_which_is_delivered_like_any_other)
   EXPECT_EQ(world.metric("godwit_retained_bytes"), 0);
 }
 
-// MQTT-3.3.1-9, MQTT311-3.3.1-6, MQTT311-3.8.4-3: all that match, at every SUBSCRIBE.
+// MQTT-3.3.1-9, MQTT311-3.3.1-6, MQTT311-3.8.4-3: every SUBSCRIBE gets all matching messages.
 TEST(Retained, comes_with_every_subscribe_if_handling_is_0) {
   FrontWorld world;
   TestClient& publisher = world.connect("publisher");
@@ -236,7 +236,8 @@ TEST(Retained, comes_by_the_retain_handling_asked_for) {
   EXPECT_EQ(again.take_publishes().size(), 0U);
 }
 
-// MQTT-3.8.4-4, -5: each of them asks. E-037: to the second one the subscription is not new.
+// MQTT-3.8.4-4, -5: each filter counts as a request. E-037: for the second filter, the subscription
+// is not new.
 TEST(Retained, for_a_filter_that_is_twice_in_one_packet) {
   using Row = std::pair<RetainHandling, std::size_t>;
   for (const auto& [handling, count] :
@@ -271,7 +272,7 @@ TEST(Retained, flag_is_kept_on_live_messages_only_where_asked_for) {
   }
 }
 
-// E-036: RETAIN 1 whatever the options, the lower QoS, and the stored properties.
+// E-036: the message has RETAIN 1 whatever the options, the lower QoS, and the stored properties.
 TEST(Retained, comes_with_the_flag_the_lower_qos_and_its_properties) {
   for (const int stored : {0, 1, 2}) {
     for (const int granted : {0, 1, 2}) {
@@ -357,7 +358,7 @@ TEST(Retained, stays_within_the_limits_of_the_store) {
   EXPECT_EQ(kept(world, "#"), (Texts{"again", "c"}));
 }
 
-// Nobody could tell its publisher, and nothing else would stop the disk from filling up.
+// The publisher cannot be told at QoS 0, and nothing else would stop the disk from filling up.
 TEST(Retained, is_not_kept_at_qos_0_while_the_disk_is_nearly_full) {
   std::atomic<bool> space_is_low = false;
   WorldOptions options;
@@ -366,7 +367,7 @@ TEST(Retained, is_not_kept_at_qos_0_while_the_disk_is_nearly_full) {
   TestClient& publisher = world.connect("publisher");
   retain(publisher, "t", "old");
   space_is_low = true;
-  retain(publisher, "t", "new");  // MQTT311-3.3.1-7: what was there is not true any more.
+  retain(publisher, "t", "new");  // MQTT311-3.3.1-7: the old message is no longer valid.
   retain(publisher, "u", "new");
   EXPECT_EQ(kept(world, "#"), Texts{});
   EXPECT_EQ(world.metric("godwit_retained_refused_total"), 2);
@@ -395,12 +396,12 @@ TEST(Retained, that_has_expired_makes_room_though_nobody_reads_it) {
   EXPECT_EQ(kept(world, "new/#").size(), 100U);
 }
 
-// MQTT-3.3.2-6: the whole time of waiting counts, not each wait in whole seconds by itself.
+// MQTT-3.3.2-6: the total waiting time counts; single waits are not rounded to whole seconds.
 TEST(Retained, keeps_its_deadline_through_every_wait) {
   for (const std::uint16_t threads : testkit::Numbers{1, 3}) {
     FrontWorld world({.thread_count = threads});
     TestClient& publisher = world.connect("publisher", testkit::ConnectSpec{});
-    for (const char* topic : {"a/1", "a/2", "a/3", "a/4"}) {  // At home on different threads.
+    for (const char* topic : {"a/1", "a/2", "a/3", "a/4"}) {  // Their homes are different threads.
       mqtt::Publish publish = testkit::make_publish(topic, "x", Qos::kAtLeastOnce, 1, true);
       publish.message_expiry_interval = 5;
       publisher.send(publish);

@@ -1,4 +1,4 @@
-// What outlives a connection, for how long, and what waits in it.
+// These tests check which state outlives a connection, for how long, and which messages wait in it.
 
 #include <gtest/gtest.h>
 
@@ -23,7 +23,7 @@ using testkit::text_of;
 using testkit::texts_of;
 using testkit::WorldOptions;
 
-// Connects, and says whether a session was there.
+// Connects, and returns whether a session was present.
 bool comes_back(FrontWorld& world, std::string_view id, const ConnectSpec& spec,
                 TestClient** client = nullptr) {
   TestClient& connection = world.open();
@@ -34,7 +34,7 @@ bool comes_back(FrontWorld& world, std::string_view id, const ConnectSpec& spec,
   return connection.expect<mqtt::Connack>().session_present;
 }
 
-// Connects and is lost at once.
+// Connects, drops the connection at once, and returns whether a session was present.
 bool visits(FrontWorld& world, std::string_view id, const ConnectSpec& spec) {
   TestClient* client = nullptr;
   const bool present = comes_back(world, id, spec, &client);
@@ -118,7 +118,7 @@ TEST(Session, expires_by_a_clock_that_runs_while_the_client_is_away) {
   world.advance(seconds(2));
   TestClient* client = nullptr;
   EXPECT_TRUE(comes_back(world, "c", spec, &client));
-  world.advance(seconds(10));  // MQTT-4.1.0-1: not while it is connected.
+  world.advance(seconds(10));  // MQTT-4.1.0-1: a connected session does not expire.
   client->drop();
   world.advance(seconds(2));
   EXPECT_TRUE(visits(world, "c", spec));
@@ -196,7 +196,7 @@ TEST(Session, takes_the_expiry_interval_of_a_disconnect) {
   EXPECT_EQ(world.metric("godwit_sessions"), 0);
 }
 
-// E-005: it does not count as a DISCONNECT.
+// E-005: such a packet does not count as a DISCONNECT.
 TEST(Session, that_ends_with_its_connection_is_not_prolonged_by_a_disconnect) {
   FrontWorld world;
   TestClient& watcher = world.connect("watcher");
@@ -213,7 +213,7 @@ TEST(Session, that_ends_with_its_connection_is_not_prolonged_by_a_disconnect) {
   EXPECT_FALSE(visits(world, "c", persistent_v5()));
 }
 
-// MQTT311-3.1.2-5, MQTT311-4.5.0-1: QoS 0 is not kept.
+// MQTT311-3.1.2-5, MQTT311-4.5.0-1: QoS 0 messages are not queued.
 TEST(Session, keeps_qos_1_and_2_for_an_absent_client_and_not_qos_0) {
   FrontWorld world;
   TestClient* client = nullptr;
@@ -228,7 +228,7 @@ TEST(Session, keeps_qos_1_and_2_for_an_absent_client_and_not_qos_0) {
   EXPECT_EQ(texts_of(client->take_publishes()), (std::vector<std::string>{"1", "2"}));
 }
 
-// "drop oldest, counted".
+// A full queue drops its oldest message and counts the drop.
 TEST(Session, that_is_full_drops_the_oldest_and_counts) {
   WorldOptions options;
   options.limits.queue_messages_max = 3;
@@ -249,7 +249,7 @@ TEST(Session, that_is_full_drops_the_oldest_and_counts) {
   EXPECT_EQ(world.metric("godwit_queue_bytes"), 0);
 }
 
-// E-009, MQTT311-3.1.2-7: retained messages are no part of it.
+// E-009, MQTT311-3.1.2-7: retained messages are not part of the session.
 TEST(Session, takes_everything_but_retained_messages_with_it_when_it_ends) {
   FrontWorld world;
   TestClient& publisher = world.connect("publisher");
@@ -267,11 +267,11 @@ TEST(Session, takes_everything_but_retained_messages_with_it_when_it_ends) {
 
   EXPECT_EQ(world.metric("godwit_subscriptions"), 0);
   EXPECT_EQ(world.metric("godwit_queue_bytes"), 0);
-  EXPECT_EQ(world.metric("godwit_sessions"), 1);  // The publisher's.
+  EXPECT_EQ(world.metric("godwit_sessions"), 1);  // The publisher's session remains.
   EXPECT_EQ(world.metric("godwit_retained_messages"), 1);
   EXPECT_FALSE(comes_back(world, "c", persistent_v5(10), &client));
   EXPECT_FALSE(client->has_packets());
-  // E-071: its QoS 2 ids are free again.
+  // E-071: the session's QoS 2 ids are free again.
   client->send(testkit::make_ack(PacketType::kPubrel, mqtt::PacketId(3)));
   EXPECT_EQ(client->expect<mqtt::PublishAck>().reason_code, ReasonCode::kPacketIdentifierNotFound);
 }

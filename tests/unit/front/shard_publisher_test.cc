@@ -5,8 +5,7 @@
 namespace godwit::front {
 namespace {
 
-// Nobody answers a publish at QoS 0, so nothing else would slow its client down while the disk
-// does.
+// A QoS 0 publish has no acknowledgement, so nothing else would slow its client to the disk's pace.
 TEST(ShardPublisher, holds_back_who_publishes_more_than_can_be_kept) {
   FrontSettings settings;
   settings.shards.count = 1;
@@ -18,7 +17,7 @@ TEST(ShardPublisher, holds_back_who_publishes_more_than_can_be_kept) {
   publish.retain = true;
   const std::string payload(std::size_t{1} << 20U, 'x');
   publish.payload = as_bytes(payload);
-  std::uint64_t number = 0;  // Of the last that is on its way.
+  std::uint64_t number = 0;  // Number of the last message in flight.
   while (!connection.waits_for_keeps && number < 100) {
     ++number;
     const std::string topic = "t/" + std::to_string(number);

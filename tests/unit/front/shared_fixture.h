@@ -1,4 +1,5 @@
-// Shared subscriptions in one thread, and with members, publishers and the group's home on several.
+// This fixture runs shared subscriptions on one thread, and also with the members, the publishers
+// and the group's home on several threads.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -28,7 +29,7 @@ class SharedFixture : public testing::TestWithParam<std::uint16_t> {
       client.send(make_ack(mqtt::PacketType::kPubcomp, publish.packet_id));
     }
   }
-  // Takes and acknowledges until nothing comes any more.
+  // Takes and acknowledges messages until no more come.
   static Texts consume(TestClient& client) {
     Texts texts;
     while (client.has_packets()) {
@@ -59,7 +60,7 @@ class SharedFixture : public testing::TestWithParam<std::uint16_t> {
   std::size_t next_thread_ = 0;
 };
 
-// As texts.
+// Returns the numbers from `from` up to, but not including, `to` as texts.
 inline Texts numbers(int from, int to) {
   Texts texts;
   for (int i = from; i < to; ++i) {

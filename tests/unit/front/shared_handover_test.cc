@@ -1,5 +1,5 @@
-// What becomes of a shared group's messages when members are slow, away or gone: MQTT 5.0, 4.8.2;
-// PROTOCOL P-11.
+// These tests check what happens to a shared group's messages when members are slow, absent or
+// gone: MQTT 5.0, 4.8.2; PROTOCOL P-11.
 #include <gtest/gtest.h>
 
 #include <map>
@@ -31,7 +31,7 @@ class SharedHandOver : public testkit::SharedFixture {};
 
 INSTANTIATE_TEST_SUITE_P(Threads, SharedHandOver, testing::Values(1, 2, 3));
 
-// P-11: with no connected member they stay in the group.
+// P-11: the messages stay in the group while no member is connected.
 TEST_P(SharedHandOver, keeps_messages_while_no_member_is_connected) {
   FrontWorld world(options());
   for (const char* id : {"a", "b"}) {
@@ -64,7 +64,7 @@ TEST_P(SharedHandOver, ends_with_its_last_member_and_begins_empty) {
   EXPECT_EQ(consume(second), numbers(10, 11));
 }
 
-// The same if the last one is away and comes back without its session.
+// The group also ends if its last member is absent and comes back without its session.
 TEST_P(SharedHandOver, ends_with_the_session_of_its_last_member) {
   FrontWorld world(options());
   TestClient& first = connect(world, "a", persistent_v5());
@@ -76,7 +76,7 @@ TEST_P(SharedHandOver, ends_with_the_session_of_its_last_member) {
   EXPECT_EQ(world.metric("godwit_shared_groups"), 0);
 }
 
-// E-033, P-11: a member gets at most its free window; the other one gets the rest.
+// E-033, P-11: a member gets at most its free window; the other member gets the rest.
 TEST_P(SharedHandOver, passes_over_a_member_without_room) {
   FrontWorld world(options());
   ConnectSpec narrow;
@@ -93,7 +93,7 @@ TEST_P(SharedHandOver, passes_over_a_member_without_room) {
   EXPECT_EQ(world.metric("godwit_queue_messages"), 0);
 }
 
-// However many they are.
+// This holds for any number of members.
 TEST_P(SharedHandOver, ends_when_every_member_has_refused) {
   FrontWorld world(options());
   ConnectSpec small;
@@ -107,7 +107,7 @@ TEST_P(SharedHandOver, ends_when_every_member_has_refused) {
   EXPECT_EQ(world.metric("godwit_messages_dropped_total", "refused_by_share"), 1);
 }
 
-// And with nobody else they wait in the group, in order.
+// Without another member, the messages wait in the group, in order.
 TEST_P(SharedHandOver, waits_for_room) {
   FrontWorld world(options());
   ConnectSpec narrow;
@@ -119,7 +119,7 @@ TEST_P(SharedHandOver, waits_for_room) {
   EXPECT_EQ(consume(member), numbers(0, 50));
 }
 
-// E-031: what an ended session has not acknowledged goes to another member, as a first sending.
+// E-031: the unacknowledged messages of an ended session go to another member, as first attempts.
 TEST_P(SharedHandOver, hands_over_what_an_ended_session_has_not_acknowledged) {
   FrontWorld world(options());
   TestClient& first = connect(world, "first");
@@ -141,7 +141,7 @@ TEST_P(SharedHandOver, hands_over_what_an_ended_session_has_not_acknowledged) {
   EXPECT_EQ(seen, (std::set<std::string>(all.begin(), all.end())));
 }
 
-// Unsubscribing does not take what is in flight off the client, nor lose it with the client.
+// An UNSUBSCRIBE leaves the messages in flight with the client, but they are not lost with it.
 TEST_P(SharedHandOver, hands_over_what_was_in_flight_when_its_receiver_unsubscribed) {
   FrontWorld world(options());
   TestClient& first = connect(world, "first");
@@ -158,10 +158,10 @@ TEST_P(SharedHandOver, hands_over_what_was_in_flight_when_its_receiver_unsubscri
   EXPECT_EQ(consume(second), numbers(1, 2));
 }
 
-// What was not even sent goes on at once; what was sent stays with the session that may come back.
+// Unsent messages go to another member at once. Sent ones stay with the session, which may resume.
 TEST_P(SharedHandOver, hands_over_what_an_absent_client_was_not_sent) {
   WorldOptions by_topic = options();
-  by_topic.has_shards = false;  // There it is in its session's queue, and stays.
+  by_topic.has_shards = false;  // With shards, unsent messages stay in the session's queue.
   by_topic.share_strategy = ShareStrategy::kHashTopic;
   FrontWorld world(by_topic);
   ConnectSpec narrow = persistent_v5();
@@ -178,9 +178,8 @@ TEST_P(SharedHandOver, hands_over_what_an_absent_client_was_not_sent) {
   EXPECT_EQ(consume(back), numbers(0, 2));
 }
 
-// MQTT-4.8.2-4, -5.
-// Also what is handed over, whether it was in flight or waited, goes where its publisher's messages
-// go now.
+// MQTT-4.8.2-4, -5. A message that is handed over, whether it was in flight or waiting, also goes
+// to the member that now gets its publisher's messages.
 TEST_P(SharedHandOver, keeps_publishers_together_if_asked) {
   testkit::WorldOptions hashed = options();
   hashed.share_strategy = routing::ShareStrategy::kHashClient;
@@ -198,7 +197,7 @@ TEST_P(SharedHandOver, keeps_publishers_together_if_asked) {
       publishers.back()->send(testkit::make_publish("t", std::to_string(i), Qos::kAtLeastOnce, id));
     }
   }
-  members[0]->drop();  // Clean sessions: what they have goes back.
+  members[0]->drop();  // The sessions are clean, so their messages return to the group.
   members[1]->drop();
   for (std::size_t i = 0; i < publishers.size(); ++i) {
     publishers[i]->send(testkit::make_publish("t", std::to_string(i)));
@@ -259,7 +258,7 @@ TEST_P(SharedHandOver, gives_what_a_member_rejects_to_nobody_else) {
   EXPECT_FALSE(second.has_packets());
 }
 
-// E-033: too large for one, and then for all.
+// E-033: the message is too large for one member, and then for all members.
 TEST_P(SharedHandOver, offers_a_message_that_one_member_cannot_take_to_another) {
   FrontWorld world(options());
   ConnectSpec small;
@@ -280,7 +279,7 @@ TEST_P(SharedHandOver, offers_a_message_that_one_member_cannot_take_to_another) 
   EXPECT_EQ(world.metric("godwit_queue_messages"), 0);
 }
 
-// What waits is bounded as any queue.
+// A group's queue is bounded like any other queue.
 TEST_P(SharedHandOver, drops_the_oldest_of_what_waits) {
   WorldOptions bounded = options();
   bounded.limits.queue_messages_max = 3;
@@ -293,7 +292,7 @@ TEST_P(SharedHandOver, drops_the_oldest_of_what_waits) {
   EXPECT_EQ(consume(connect(world, "m", persistent_v5())), numbers(7, 10));
 }
 
-// MQTT-3.3.2-6: waiting in a group counts too.
+// MQTT-3.3.2-6: the time that a message waits in a group counts too.
 TEST_P(SharedHandOver, lets_what_waits_expire) {
   FrontWorld world(options());
   TestClient& member = connect(world, "m", persistent_v5());

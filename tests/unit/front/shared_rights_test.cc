@@ -1,5 +1,5 @@
-// Members of a shared group on a node alone that may not have its messages, or have no room for
-// them: these go to others, or wait (P-11).
+// On a single node, members of a shared group may not see its messages or have no room for them.
+// These messages go to other members or wait (P-11).
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -63,14 +63,14 @@ TEST_P(SharedRights, that_one_member_has_lost_leave_all_to_the_other) {
   }
 }
 
-// Whoever is away may see it.
+// The absent member may see the messages.
 TEST_P(SharedRights, of_those_who_are_there_do_not_cost_an_absent_member_its_messages) {
   FrontWorld world(options());
   TestClient& alice = join(world, "alice");
   TestClient& bob = join(world, "bob");
   alice.drop();
   set_rules(world, "deny client bob subscribe a/secret\n");
-  // More than the group's home has at a time.
+  // These are more messages than the group's home holds at a time.
   constexpr int kMany = 1'500;
   publish(world, "a/secret", 0, kMany);
   publish(world, "a/secret", kMany, kMany + 10, Qos::kExactlyOnce);
@@ -100,7 +100,7 @@ TEST_P(SharedRights, that_nobody_has_let_messages_wait) {
   }
 }
 
-// Each is asked once, though only one of them has room.
+// The rights of each member are checked once, though only one member has room.
 TEST_P(SharedRights, are_asked_of_members_without_room_too) {
   FrontWorld world(options());
   ConnectSpec narrow;
@@ -113,7 +113,7 @@ TEST_P(SharedRights, are_asked_of_members_without_room_too) {
   EXPECT_EQ(consume(alice), numbers(0, 10));
 }
 
-// What was sent at QoS 2 its client may have; the rest is for others.
+// The client may already have the messages sent at QoS 2. The rest go to other members.
 TEST_P(SharedRights, lost_while_a_member_is_away_leave_what_it_has_to_others) {
   FrontWorld world(options());
   TestClient& bob = join(world, "bob");
@@ -127,10 +127,10 @@ TEST_P(SharedRights, lost_while_a_member_is_away_leave_what_it_has_to_others) {
   EXPECT_EQ(consume(alice), numbers(0, 3));
   const Texts repeated = consume(back);
   EXPECT_EQ(repeated.size(),
-            world.has_shards() ? 0U : 3U);  // In memory QoS 2 is brought to an end.
+            world.has_shards() ? 0U : 3U);  // In memory, the QoS 2 exchanges are completed.
 }
 
-// What fills its queue is of no group.
+// The messages that fill the member's queue belong to no group.
 TEST_P(SharedRights, are_of_no_use_to_a_member_whose_queue_is_full) {
   for (const ConnectSpec& kind : {persistent_v5(), ConnectSpec{}}) {
     WorldOptions bounded = options();

@@ -1,6 +1,5 @@
-// Random members of a shared group against random turns of the fronts: nothing that was
-// acknowledged is lost, nothing goes to two of them (PROTOCOL P-11). Everything follows from one
-// seed:
+// Members of a shared group act at random, and the fronts take random turns. No acknowledged
+// message is lost or goes to two members (PROTOCOL P-11). One seed determines a run:
 //
 //   GODWIT_SIMULATION_SEEDS=1000-2000 unit_front --gtest_filter='SharedSimulation.*'
 
@@ -32,7 +31,7 @@ constexpr const char* kFilter = "$share/g/work/+";
 struct Message {
   Qos qos;
   bool taken = false;
-  std::set<std::size_t> receivers;  // Members that got it, each counted once.
+  std::set<std::size_t> receivers;  // Members that got the message, each counted once.
 };
 
 struct Run {
@@ -46,7 +45,7 @@ struct Run {
 class Member {
  public:
   Member(Run& run, std::size_t number) : run_(&run), number_(number) {
-    // Some sessions end with their connection and hand over what they had.
+    // Some sessions end with their connection and hand over their messages.
     is_kept_ = run.chance(3) != 0;
     spec_ = testkit::persistent_v5(is_kept_ ? UINT32_MAX : 0);
     spec_.receive_maximum = static_cast<std::uint16_t>(1 + run.chance(8));
@@ -84,7 +83,7 @@ class Member {
     }
   }
 
-  // Everything that has come is acknowledged.
+  // Reconnects if necessary, and acknowledges every message that has come.
   void come_home() {
     if (client_ == nullptr) {
       connect();
@@ -151,7 +150,7 @@ class Member {
     client_ = nullptr;
     acks_.clear();
     if (!is_kept_) {
-      // MQTT-4.8.2-5: what it had begun goes to nobody else. It may not have read that yet.
+      // MQTT-4.8.2-5: a begun delivery goes to no other member, even if the client has not read it.
       received_qos2_.clear();
       subscribed_ = false;
     }
@@ -186,8 +185,7 @@ void publish_some(Run& run, TestClient& publisher) {
   }
 }
 
-// For each topic at most one member loses its right, so that there is always somebody for a
-// message.
+// At most one member loses its right to each topic, so every message has a possible receiver.
 void change_rules(Run& run, std::size_t members) {
   std::string rules;
   for (int topic = 0; topic < 4; ++topic) {
@@ -210,7 +208,7 @@ testkit::WorldOptions options_by(std::uint64_t seed) {
 
 void run_groups(std::uint64_t seed) {
   Run run{.random = std::mt19937_64(seed), .world = FrontWorld(options_by(seed)), .messages = {}};
-  // One that never leaves, so that the group never ends with what waits in it.
+  // One member never leaves, so that the group never ends while messages wait in it.
   TestClient& anchor = run.world.connect("anchor", testkit::persistent_v5(UINT32_MAX));
   testkit::subscribe(anchor, kFilter, {.qos = Qos::kExactlyOnce});
   anchor.drop();
@@ -246,7 +244,7 @@ void run_groups(std::uint64_t seed) {
   EXPECT_EQ(run.world.metric("godwit_messages_dropped_total", "refused_by_share"), 0);
   for (std::size_t number = 0; number < run.messages.size(); ++number) {
     const Message& message = run.messages[number];
-    // QoS 2 in flight to a session that ended is the one thing that reaches nobody.
+    // Only a QoS 2 message in flight to a session that has ended may reach nobody.
     if (message.taken && message.qos == Qos::kAtLeastOnce) {
       EXPECT_FALSE(message.receivers.empty()) << "message " << number << " is lost";
     }

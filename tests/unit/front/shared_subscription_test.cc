@@ -1,4 +1,4 @@
-// Shared subscriptions: MQTT 5.0, 4.8.2; E-024 to E-035.
+// These tests cover shared subscriptions: MQTT 5.0, 4.8.2; E-024 to E-035.
 #include <gtest/gtest.h>
 
 #include <map>
@@ -28,7 +28,7 @@ class SharedSubscription : public testkit::SharedFixture {};
 
 INSTANTIATE_TEST_SUITE_P(Threads, SharedSubscription, testing::Values(1, 2, 3));
 
-// E-024, MQTT-4.8.2-3: and each at the QoS it was granted.
+// E-024, MQTT-4.8.2-3: each member gets its messages at the QoS that it was granted.
 TEST_P(SharedSubscription, gives_each_message_to_one_member) {
   for (const Qos qos : {Qos::kAtMostOnce, Qos::kAtLeastOnce, Qos::kExactlyOnce}) {
     FrontWorld world(options());

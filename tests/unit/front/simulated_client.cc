@@ -62,7 +62,7 @@ void SimulatedClient::act() {
   } else if (what < 77) {
     disconnect();
   } else if (what < 79) {
-    connect(chance(8) == 0);  // Takes over from itself.
+    connect(chance(8) == 0);  // The client takes over its own session.
   } else if (what < 85) {
     connection_->reads_bytes_max = chance(3) == 0 ? 0 : 10 + chance(1'000);
   }
@@ -72,9 +72,9 @@ void SimulatedClient::connect(bool clean_start) {
   if (stage_ == Stage::kOnline) {
     lose_connection();
   }
-  // MQTT-3.2.2-4: who has given up its own state must not take up the broker's.
+  // MQTT-3.2.2-4: a client that has discarded its own state must not resume the broker's.
   clean_start = clean_start || session_is_unsure_;
-  // The broker may have heard of the loss, or finds the old connection still there.
+  // The broker may have noticed the loss, or may still have the old connection.
   spec_.clean_start = clean_start_asked_ = clean_start;
   if (!mqtt::is_v5(spec_.version)) {
     spec_.session_expiry_seconds = clean_start ? 0 : UINT32_MAX;
@@ -87,13 +87,13 @@ void SimulatedClient::connect(bool clean_start) {
 
 void SimulatedClient::lose_connection() {
   const Instant now = run_->world.now();
-  // A CONNECT that was perhaps not heard starts no clock: if the broker has not noticed an earlier
-  // loss either, that connection still keeps the session.
+  // A CONNECT that may not have arrived starts no expiry: if the broker has not noticed an earlier
+  // loss either, the earlier connection still keeps the session.
   if (stage_ != Stage::kConnecting || away_until_ != kNever) {
     away_until_ = now;
   }
   if (stage_ == Stage::kConnecting) {
-    // Maybe it was heard: then a session that had to be replaced is gone.
+    // The CONNECT may have arrived. In that case, a session that had to be replaced is gone.
     const auto interval = *spec_.session_expiry_seconds;
     if (clean_start_asked_ || !session_exists_ ||
         (interval != UINT32_MAX && now >= away_from_ + seconds(interval))) {
@@ -101,14 +101,14 @@ void SimulatedClient::lose_connection() {
       session_is_unsure_ = true;
     }
     connection_->cut();
-    // Else its CONNECT might come behind the next one and end that connection.
+    // Otherwise this CONNECT might arrive after the next one and end the next connection.
     run_->world.settle();
   } else {
     away_from_ = now;
     if (chance(2) == 0) {
       connection_->cut();
     } else {
-      // The broker does not know; it still sends, and no clock runs.
+      // The broker does not notice the loss. It still sends, and the expiry does not start.
       away_until_ = kNever;
     }
   }
@@ -166,7 +166,7 @@ std::uint16_t SimulatedClient::free_id() {
 
 void SimulatedClient::publish() {
   const bool retain = chance(5) == 0;
-  // Retained ones at QoS 2, so that a repeat does not bring an old value back to life.
+  // Retained messages use QoS 2, so that a repeat does not restore an old value.
   const Qos qos = retain ? Qos::kExactlyOnce : Qos(chance(3));
   if (qos != Qos::kAtMostOnce && outgoing_.size() >= 20) {
     return;
@@ -226,7 +226,7 @@ void SimulatedClient::unsubscribe() {
       std::next(subscriptions_.begin(), static_cast<std::ptrdiff_t>(chance(subscriptions_.size())));
   Bytes raw;
   connection_->push(testkit::make_unsubscribe(raw, which->first, 7));
-  // SUBACKs still to come do not bring it back.
+  // SUBACKs that are still due do not restore the subscription.
   std::erase_if(subacks_due_, [&](const auto& due) { return due.second == which->first; });
   subscriptions_.erase(which);
   ++subscription_;

@@ -1,6 +1,6 @@
-// A well-behaved client with bad luck, for simulation_test: it keeps its own side of the protocol
-// and of its session, acknowledges late, loses its connection, comes back; and it knows what it may
-// expect of the broker.
+// SimulatedClient is a correct client on a bad network, for simulation_test. It keeps its side of
+// the protocol and of its session, acknowledges late, loses its connection and reconnects. It also
+// knows what it may expect of the broker.
 #pragma once
 
 #include <cstdint>
@@ -16,11 +16,11 @@
 
 namespace godwit::simulation {
 
-// Somebody who must get a message: it was subscribed, and knew it, before the message was sent.
+// This client must get a message: its subscription was confirmed before the message was sent.
 struct Expectation {
   std::size_t client;
-  int lineage;       // Of its session; another one owes nothing.
-  int subscription;  // Counts its unsubscribing; the same.
+  int lineage;       // Identifies the client's session; another session is owed nothing.
+  int subscription;  // Counts the client's unsubscribes; after another one it is owed nothing.
 };
 
 struct Message {
@@ -39,11 +39,11 @@ class SimulatedClient {
  public:
   SimulatedClient(Run& run, std::size_t number);
 
-  // One thing a client may do, by chance.
+  // Performs one random action.
   void act();
-  // Takes what has come; sends acks that are due, all of them if `eager`.
+  // Handles received packets and sends the acknowledgements that are due, or all if `eager`.
   void take(bool eager);
-  // Comes back for good: reads everything and acknowledges it.
+  // Reconnects for the last time, then reads and acknowledges everything.
   void come_home();
   void leave();
 
@@ -52,7 +52,7 @@ class SimulatedClient {
   [[nodiscard]] int lineage() const { return lineage_; }
   [[nodiscard]] int subscription() const { return subscription_; }
   [[nodiscard]] bool has_got(std::size_t message) const { return got_.contains(message); }
-  // A subscription of its session that was confirmed with QoS 1 or 2 takes this topic.
+  // Returns whether a confirmed QoS 1 or 2 subscription of the session matches this topic.
   [[nodiscard]] bool waits_for(mqtt::TopicName topic) const;
 
  private:
@@ -78,7 +78,7 @@ class SimulatedClient {
   void on(const mqtt::Suback& suback);
   void on(const mqtt::Disconnect& disconnect);
   template <class Packet>
-  void on(const Packet&) {}  // UNSUBACK, and what no server sends.
+  void on(const Packet&) {}  // Ignores UNSUBACK and packets that no server sends.
   void note_delivery(const mqtt::Publish& publish);
   [[nodiscard]] bool was_expected(const Message& message) const;
   [[nodiscard]] bool messages_were_dropped() const;
@@ -95,14 +95,14 @@ class SimulatedClient {
   Stage stage_ = Stage::kAway;
   testkit::TestClient* connection_ = nullptr;
 
-  // The session as the client knows it.
+  // These fields are the client's view of the session.
   int lineage_ = 0;
   int subscription_ = 0;
   bool clean_start_asked_ = false;
-  bool session_exists_ = false;     // As far as is known.
-  bool session_is_unsure_ = false;  // A CONNECT was lost, maybe not unheard.
-  Instant away_from_{};             // Not before that the expiry runs.
-  Instant away_until_ = kNever;     // Not after that it began.
+  bool session_exists_ = false;     // As far as the client knows.
+  bool session_is_unsure_ = false;  // A CONNECT had no reply, but may have arrived.
+  Instant away_from_{};             // Earliest possible start of the expiry.
+  Instant away_until_ = kNever;     // Latest possible start of the expiry.
   Instant connect_sent_{};
   std::map<std::string, Subscription> subscriptions_;
   std::map<std::uint16_t, std::string> subacks_due_;
@@ -111,24 +111,24 @@ class SimulatedClient {
   std::uint16_t last_id_ = 0;
   std::set<std::uint16_t> received_qos2_;
 
-  // Of this connection.
+  // These fields belong to the current connection.
   std::deque<mqtt::PublishAck> acks_due_;
   std::set<std::uint16_t> unacknowledged_;
 
-  // What it has got.
-  std::map<std::size_t, int> got_;                 // Messages, with how often; any session.
-  std::map<std::size_t, int> got_first_sendings_;  // The same without repeats.
-  std::map<std::size_t, std::size_t> last_of_;     // By publisher: its youngest QoS 1 or 2.
-  std::map<std::string, std::size_t> last_kept_;   // By retained topic.
+  // These fields record the received messages.
+  std::map<std::size_t, int> got_;                 // Copies of each message, in all sessions.
+  std::map<std::size_t, int> got_first_sendings_;  // As got_, without repeats.
+  std::map<std::size_t, std::size_t> last_of_;     // Newest QoS 1 or 2 message of each publisher.
+  std::map<std::string, std::size_t> last_kept_;   // Newest message of each retained topic.
 };
 
-// What all clients of one run share.
+// All clients of one run share this state.
 struct Run {
   Run(std::uint64_t seed, const testkit::WorldOptions& options);
 
   std::mt19937_64 random;
   testkit::FrontWorld world;
-  std::vector<Message> messages;  // Its index is a message's number and payload.
+  std::vector<Message> messages;  // The index is a message's number and payload.
   std::vector<SimulatedClient> clients;
 };
 

@@ -1,4 +1,4 @@
-// What a simulated client does with packets that come, and what it checks of them.
+// A simulated client handles and checks the packets that it receives here.
 
 #include <gtest/gtest.h>
 
@@ -39,7 +39,7 @@ void SimulatedClient::check_session_present(bool present) const {
   const Instant now = run_->world.now();
   const bool must_live =
       session_exists_ && (interval == UINT32_MAX || now < away_from_ + seconds(interval));
-  // The CONNECT was heard some time between its sending and now.
+  // The broker received the CONNECT at some time between its sending and now.
   const bool must_be_over =
       !session_exists_ || (interval != UINT32_MAX && away_until_ != kNever &&
                            connect_sent_ > away_until_ + seconds(interval + 1));
@@ -93,7 +93,7 @@ void SimulatedClient::on(const mqtt::PublishAck& ack) {
   }
   const auto found = outgoing_.find(id);
   if (found == outgoing_.end()) {
-    // Only the answer to a repeated PUBREL may come for something that is over.
+    // Only the reply to a repeated PUBREL may come for a finished exchange.
     EXPECT_EQ(ack.type, PacketType::kPubcomp);
     return;
   }
@@ -116,7 +116,7 @@ void SimulatedClient::on(const mqtt::Publish& publish) {
     note_delivery(publish);
     return;
   }
-  // MQTT-2.2.1-4, MQTT-4.4.0-1: no id is used twice, nothing is repeated, on one connection.
+  // MQTT-2.2.1-4, MQTT-4.4.0-1: on one connection, no id is used twice and nothing is resent.
   EXPECT_TRUE(unacknowledged_.insert(id).second) << "id " << id << " is busy";
   EXPECT_LE(unacknowledged_.size(), spec_.receive_maximum.value_or(65'535));
   if (publish.qos == Qos::kAtLeastOnce) {
@@ -140,7 +140,7 @@ void SimulatedClient::note_delivery(const mqtt::Publish& publish) {
   EXPECT_LE(publish.qos, message.qos);
   const bool first_time = ++got_[number] == 1;
   if (message.retain) {
-    // A stored value comes again with each SUBSCRIBE. E-040: an older one does not.
+    // The stored value comes again with each SUBSCRIBE. E-040: an older value does not.
     if (publish.qos == Qos::kAtMostOnce) {
       std::size_t& last = last_kept_[message.topic];
       EXPECT_GE(number, last) << "a retained topic went back";
@@ -157,13 +157,14 @@ void SimulatedClient::note_delivery(const mqtt::Publish& publish) {
   if (publish.qos == Qos::kAtMostOnce || !first_time) {
     return;
   }
-  // The repeat of a message that was sent before this client subscribed is a new one to it; so is
-  // that of one whose first copy a full queue has dropped.
+  // A repeat is a new message for this client if the first copy was sent before it subscribed, or
+  // if a full queue dropped the first copy.
   const bool repeated = message.attempts > 1;
   if (repeated && (!was_expected(message) || messages_were_dropped())) {
     return;
   }
-  // MQTT-4.6.0-5, and more: over all topics, and without shards over QoS 1 and 2 (P-22).
+  // MQTT-4.6.0-5, and more: the order holds across topics, and without shards also across QoS 1 and
+  // 2 (P-22).
   const std::size_t way = run_->world.has_shards() ? static_cast<std::size_t>(message.qos) : 0;
   const auto [last, is_first] = last_of_.try_emplace(message.publisher * 3 + way, number);
   EXPECT_TRUE(is_first || last->second < number) << "publisher " << message.publisher;

@@ -1,4 +1,4 @@
-// The seeds of a simulation: 1 to a usual number, or those that the environment names.
+// A simulation runs the seeds from 1 to its usual number, or those that the environment names.
 //
 //   GODWIT_SIMULATION_SEEDS=1000-2000 unit_front --gtest_filter='*Simulation.*'
 #pragma once
@@ -12,7 +12,7 @@
 
 namespace godwit::testkit {
 
-// Ends at the first seed that fails, and says which.
+// Stops at the first seed that fails, and reports it.
 template <class RunSeed>
 void for_each_seed(std::uint64_t usual_last, RunSeed run_seed) {
   std::uint64_t first = 1;

@@ -1,5 +1,5 @@
-// Random clients against random turns of the fronts, with an oracle that knows what acknowledged
-// messages are owed to whom. Everything follows from one seed:
+// Clients act at random, and the fronts take random turns. An oracle knows which client must get
+// which acknowledged message. One seed determines a run:
 //
 //   unit_front --gtest_filter='Simulation.*'                    the usual 200 seeds
 //   GODWIT_SIMULATION_SEEDS=1000-2000 unit_front --gtest_…      these
@@ -27,13 +27,13 @@ WorldOptions options_of(std::uint64_t seed) {
   if (random() % 2 == 0) {
     options.limits.write_buffer_max = 200 + random() % 1'000;
   }
-  // In every other run turns are short: fan-outs take several, and so does a client's input.
+  // In every other run the turns are short, so fan-outs and a client's input take several turns.
   if (random() % 2 == 0) {
     options.turn = {.packets_max = 1 + random() % 4,
                     .deliveries_max = 1 + random() % 8,
                     .fanout_receivers_max = 1 + random() % 3};
   }
-  // In every fourth run queues overflow; what is lost then is counted.
+  // In every fourth run the queues overflow, and the lost messages are counted.
   if (random() % 4 == 0) {
     options.limits.queue_messages_max = static_cast<std::uint32_t>(1 + random() % 20);
   }
@@ -67,7 +67,7 @@ void bring_all_home(Run& run) {
   ADD_FAILURE() << "some exchange does not end";
 }
 
-// Every message that the broker took reached everybody who was owed it, but for what it counted.
+// Checks that every accepted message reached all its receivers, except for the counted drops.
 void check_deliveries(const Run& run) {
   std::int64_t missing = 0;
   std::string which;
@@ -86,7 +86,7 @@ void check_deliveries(const Run& run) {
   EXPECT_LE(missing, run.world.metric("godwit_messages_dropped_total", "queue_full")) << which;
 }
 
-// The last retained value of each client that was taken, or one that was sent after it.
+// Checks that each client's last accepted retained value, or a later one, is stored.
 void check_retained(Run& run) {
   std::map<std::string, std::size_t> taken;
   for (std::size_t number = 0; number < run.messages.size(); ++number) {
@@ -133,8 +133,8 @@ void run_seed(std::uint64_t seed) {
 }
 
 // MQTT311-2.3.1-4, MQTT311-3.1.2-6, MQTT311-3.3.4-1, MQTT311-3.8.4-3, MQTT311-4.1.0-2,
-// MQTT311-4.6.0-5, -6: a third of the clients speak 3.1.1, with kept and with clean sessions.
-// MQTT311-3.1.2-12: nobody has a will, and nothing comes that nobody has published.
+// MQTT311-4.6.0-5, -6: a third of the clients use 3.1.1, with persistent and with clean sessions.
+// MQTT311-3.1.2-12: no client has a will, and only published messages arrive.
 TEST(Simulation, loses_doubles_and_reorders_nothing) { testkit::for_each_seed(200, run_seed); }
 
 }  // namespace

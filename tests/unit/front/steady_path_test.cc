@@ -1,5 +1,5 @@
-// On the steady path nothing is allocated for a message, at no QoS, to one or to many: a Front is
-// driven as broker/net drives it, and operator new is counted.
+// The steady path allocates nothing for a message, at any QoS and for any number of receivers.
+// These tests drive a Front as broker/net does, and count the calls of operator new.
 
 #include <gtest/gtest.h>
 
@@ -100,7 +100,7 @@ class SteadyPath : public testing::TestWithParam<int> {
   std::size_t written_ = 0;
 };
 
-// What a publisher says in a turn, then its PUBRELs; and what each subscriber answers.
+// Each round has a publisher's messages of one turn, its PUBRELs, and the subscribers' replies.
 TEST_P(SteadyPath, allocates_nothing) {
   const auto qos = static_cast<Qos>(GetParam());
   for (const int receivers : {1, 30}) {
@@ -134,7 +134,7 @@ TEST_P(SteadyPath, allocates_nothing) {
       next_id = static_cast<std::uint16_t>(next_id + kSteadyMessages);
     };
     for (int i = 0; i < 20; ++i) {
-      round();  // Buffers grow to what they need.
+      round();  // The buffers grow to their final size.
     }
     const std::size_t before = allocation_count();
     const std::size_t written_before = written_;

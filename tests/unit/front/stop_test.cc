@@ -1,4 +1,4 @@
-// The broker stops: wills, last words, and nothing new.
+// When the broker stops, it publishes wills, sends its last packets and accepts nothing new.
 
 #include <gtest/gtest.h>
 
@@ -16,7 +16,7 @@ using testkit::persistent_v5;
 using testkit::TestClient;
 using testkit::WillSpec;
 
-// E-116: 3.x is closed without a word.
+// E-116: 3.x is closed without a DISCONNECT.
 TEST(Stop, tells_5_0_clients_and_closes_all) {
   FrontWorld world;
   ConnectSpec spec;
@@ -44,7 +44,7 @@ TEST(Stop, tells_5_0_clients_and_closes_all) {
   EXPECT_FALSE(world.front(0).accept({"late", "tcp"}, turn).has_value());
 }
 
-// Wills first, so that those who watch hear of them before they are told to go, whoever came first.
+// Wills go first, so that their subscribers get them before DISCONNECT, whoever connected first.
 TEST(Stop, publishes_every_will_before_it_tells_anybody_to_go) {
   FrontWorld world;
   TestClient& early = world.connect("early", ConnectSpec{});
@@ -65,8 +65,8 @@ TEST(Stop, publishes_every_will_before_it_tells_anybody_to_go) {
   EXPECT_EQ(world.metric("godwit_wills_published_total"), 1);
 }
 
-// Wills of clients that are told to go are published by their shards: who watches durably hears of
-// them when it is back, whatever becomes of this process.
+// The shards publish the wills of the disconnected clients. A subscriber with a persistent session
+// gets them when it is back, whatever happens to this process.
 TEST(Stop, leaves_wills_to_those_who_watch_durably) {
   FrontWorld world({.has_shards = true});
   TestClient& watcher = world.connect("watcher", persistent_v5());
@@ -79,7 +79,7 @@ TEST(Stop, leaves_wills_to_those_who_watch_durably) {
   EXPECT_EQ(world.metric("godwit_queue_messages"), 1);
 }
 
-// MQTT-3.1.3-9: its client may be back before anybody hears of it.
+// MQTT-3.1.3-9: the client may be back before its will is due.
 TEST(Stop, leaves_a_delayed_will_to_the_session_that_goes_on) {
   FrontWorld world({.has_shards = true});
   TestClient& watcher = world.connect("watcher", ConnectSpec{});
@@ -114,7 +114,7 @@ TEST(Stop, publishes_delayed_wills_too_once) {
   EXPECT_EQ(world.metric("godwit_wills_published_total"), 2);
 }
 
-// A socket that was on its way between threads arrives at one that stops.
+// A socket that is moving between threads arrives at a thread that is stopping.
 TEST(Stop, closes_connections_that_change_threads_meanwhile) {
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));

@@ -1,4 +1,4 @@
-// What one connection says takes effect in its order, whether its client waits for answers or not.
+// The packets of one connection take effect in order, whether or not the client waits for replies.
 
 #include <gtest/gtest.h>
 
@@ -23,7 +23,7 @@ using testkit::texts_of;
 
 using Texts = std::vector<std::string>;
 
-// Everything lies in the socket at once.
+// Puts all packets into the socket at once.
 void push_subscribe_and_publish(TestClient& client) {
   Bytes raw;
   client.push(make_subscribe(raw, "t", {.qos = Qos::kExactlyOnce}));
@@ -51,7 +51,7 @@ TEST_F(SubscribeOrder, publish_comes_back_by_the_subscribe_in_front_of_it) {
   EXPECT_EQ(sorted_texts(client_), (Texts{"0", "1", "2"}));
 }
 
-// Many subscriptions are asked for at once, and share a commit.
+// Many subscriptions are requested at once and share a commit.
 TEST_F(SubscribeOrder, subscribes_do_not_wait_for_each_other) {
   for (std::uint16_t id = 1; id <= 50; ++id) {
     Bytes raw;
@@ -84,7 +84,7 @@ TEST_F(SubscribeOrder, publish_comes_back_in_front_of_an_unsubscribe) {
   EXPECT_EQ(texts_of(client_.take_publishes()), Texts{"x"});
 }
 
-// Its copy at QoS 0 comes another way than the one at QoS 1.
+// The copy at QoS 0 takes another path than the copy at QoS 1.
 TEST_F(SubscribeOrder, publish_of_qos_2_comes_once_in_front_of_an_unsubscribe) {
   subscribe(client_, "t");
   subscribe(client_, "#", {.qos = Qos::kAtLeastOnce});
@@ -95,7 +95,8 @@ TEST_F(SubscribeOrder, publish_of_qos_2_comes_once_in_front_of_an_unsubscribe) {
   EXPECT_EQ(texts_of(client_.take_publishes()), Texts{"x"});
 }
 
-// MQTT-3.8.3-3: neither live nor as a retained message, which is read when it is kept already.
+// MQTT-3.8.3-3: the message comes neither live nor from a retained read, although it is already
+// stored when the read runs.
 TEST_F(SubscribeOrder, own_retained_message_does_not_come_back_with_no_local) {
   Bytes raw;
   client_.push(make_subscribe(raw, "t/+", {.qos = Qos::kAtLeastOnce, .no_local = true}));
@@ -106,7 +107,7 @@ TEST_F(SubscribeOrder, own_retained_message_does_not_come_back_with_no_local) {
   EXPECT_TRUE(client_.take_publishes().empty());
 }
 
-// MQTT-3.3.1-9: the first asks for retained messages, and the second changes what it gets.
+// MQTT-3.3.1-9: the first SUBSCRIBE asks for retained messages, and the second changes the options.
 TEST_F(SubscribeOrder, retained_message_comes_by_a_subscription_that_is_changed_at_once) {
   client_.send(make_publish("t", "x", Qos::kAtLeastOnce, 1, true));
   Bytes first;
@@ -120,7 +121,7 @@ TEST_F(SubscribeOrder, retained_message_comes_by_a_subscription_that_is_changed_
 
 class ClusterOrder : public Cluster {
  protected:
-  // More of these live in shards that another node leads.
+  // Tries several client ids, so that some sessions are in shards that another node leads.
   void expect_own_messages(const ConnectSpec& spec) {
     for (const std::string id : {"a", "b", "c", "d", "e", "f", "g", "h"}) {
       TestClient& client = cluster_.connect(0, id, spec);

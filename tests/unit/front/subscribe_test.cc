@@ -1,4 +1,4 @@
-// SUBSCRIBE and UNSUBSCRIBE: codes, filters, options, quota.
+// These tests cover SUBSCRIBE and UNSUBSCRIBE: codes, filters, options and quota.
 
 #include <gtest/gtest.h>
 
@@ -46,7 +46,7 @@ TEST(Subscribe, is_answered_with_one_code_a_filter_in_the_words_of_the_version) 
   v311.send(packet);
   EXPECT_EQ(v311.take_bytes(), bytes({0x90, 5, 0x12, 0x34, 0, 0x80, 2}));
 
-  // 3.1 has no failure code; it is told a QoS and gets nothing.
+  // 3.1 has no failure code, so the client is granted a QoS and gets nothing.
   TestClient& v31 = world.connect("v31", of_version(ProtocolVersion::k3_1));
   (void)v31.take_bytes();
   v31.send(packet);
@@ -81,7 +81,7 @@ TEST(Subscribe, is_undone_by_unsubscribe_with_one_code_a_filter) {
   }
 }
 
-// MQTT-3.10.4-1: as it is written.
+// MQTT-3.10.4-1: filters are compared character by character.
 TEST(Subscribe, is_undone_by_the_same_text_only) {
   FrontWorld world;
   TestClient& client = world.connect("c", ConnectSpec{});
@@ -109,7 +109,7 @@ TEST(Subscribe, undone_lets_deliveries_that_have_begun_end) {
   EXPECT_EQ(again.expect<mqtt::PublishAck>().type, mqtt::PacketType::kPubrel);
 }
 
-// MQTT-3.8.4-3: options included.
+// MQTT-3.8.4-3: the options are replaced too.
 TEST(Subscribe, replaces_the_subscription_with_the_same_filter) {
   FrontWorld world;
   TestClient& client = world.connect("c", ConnectSpec{});
@@ -134,7 +134,7 @@ TEST(Subscribe, with_the_same_filter_twice_takes_the_later_options) {
   EXPECT_EQ(client.expect<mqtt::Publish>().qos, Qos::kAtMostOnce);
 }
 
-// MQTT-2.2.1-6: four pipelined requests.
+// MQTT-2.2.1-6: the client pipelines four requests.
 TEST(Subscribe, is_answered_under_its_own_packet_id) {
   for (const std::uint16_t threads : testkit::Numbers{1, 3}) {
     FrontWorld world({.thread_count = threads});
@@ -198,7 +198,7 @@ TEST(Subscribe, is_bounded_for_shared_subscriptions_and_others_together) {
   EXPECT_EQ(subscribe(client, "b"), ReasonCode::kSuccess);
 }
 
-// Of two sessions with the same filters each keeps its own.
+// Two sessions with the same filters each keep their own subscriptions.
 TEST(Subscribe, is_undone_for_one_session_only) {
   FrontWorld world;
   TestClient& one = world.connect("one", ConnectSpec{});
@@ -233,7 +233,7 @@ TEST(Subscribe, with_a_leading_wildcard_does_not_see_topics_that_begin_with_doll
   subscribe(late, "$SYS/+");
   EXPECT_EQ(text_of(late.expect<mqtt::Publish>()), "1");
 
-  // Nobody but the broker publishes there.
+  // Only the broker publishes under $SYS.
   TestClient& v5 = world.connect("v5", ConnectSpec{});
   for (const char* topic : {"$SYS", "$SYS/x"}) {
     v5.send(make_publish(topic, "forged", Qos::kAtLeastOnce, 1, true));
@@ -246,7 +246,7 @@ TEST(Subscribe, with_a_leading_wildcard_does_not_see_topics_that_begin_with_doll
   EXPECT_EQ(v5.expect<mqtt::PublishAck>().reason_code, ReasonCode::kSuccess);
 }
 
-// MQTT-3.8.4-4: no gap while a subscription is replaced again and again.
+// MQTT-3.8.4-4: no message is lost while a subscription is replaced again and again.
 TEST(Subscribe, again_loses_no_live_message) {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));

@@ -1,4 +1,4 @@
-// Subscription Identifiers: MQTT 5.0, 3.8.2.1.2 and 3.3.4.
+// These tests cover Subscription Identifiers: MQTT 5.0, 3.8.2.1.2 and 3.3.4.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -20,7 +20,7 @@ using testkit::TestClient;
 
 using Identifiers = std::vector<std::uint32_t>;
 
-// In rising order: the standard leaves the order open.
+// Returns the identifiers in ascending order, because the standard leaves their order open.
 Identifiers identifiers_of(const mqtt::Publish& publish) {
   Identifiers found;
   mqtt::Property property;
@@ -59,7 +59,7 @@ TEST(SubscriptionIdentifier, comes_with_each_message_of_its_subscription) {
   EXPECT_EQ(identifiers_of(plain.expect<mqtt::Publish>()), Identifiers{});
 }
 
-// MQTT-3.3.4-4, -5, E-060: one copy carries those of all subscriptions that match, and no others.
+// MQTT-3.3.4-4, -5, E-060: one copy carries the identifiers of exactly the matching subscriptions.
 TEST(SubscriptionIdentifier, of_each_overlapping_subscription_comes_with_the_one_copy) {
   FrontWorld world;
   TestClient& first = world.connect("first", ConnectSpec{});
@@ -79,7 +79,7 @@ TEST(SubscriptionIdentifier, of_each_overlapping_subscription_comes_with_the_one
   EXPECT_FALSE(second.has_packets());
 }
 
-// E-061, MQTT-3.8.4-3: the new subscription's identifier replaces the old one, also by none.
+// E-061, MQTT-3.8.4-3: the new subscription replaces the old identifier, even if it has none.
 TEST(SubscriptionIdentifier, is_replaced_with_its_subscription) {
   FrontWorld world;
   TestClient& client = world.connect("c", ConnectSpec{});
@@ -96,7 +96,7 @@ TEST(SubscriptionIdentifier, is_replaced_with_its_subscription) {
   EXPECT_EQ(identifiers_of(client.expect<mqtt::Publish>()), Identifiers{});
 }
 
-// Subscriptions change their places in the session's list when one of them goes.
+// Subscriptions change their places in the session's list when one of them is removed.
 TEST(SubscriptionIdentifier, stays_with_its_filter_while_others_come_and_go) {
   FrontWorld world;
   TestClient& client = world.connect("c", persistent_v5());
@@ -115,7 +115,7 @@ TEST(SubscriptionIdentifier, stays_with_its_filter_while_others_come_and_go) {
   EXPECT_EQ(identifiers_for("d"), Identifiers{4});
   subscribe(client, "e", 5);
   subscribe(client, "d", 6);
-  // The rules are read again: options may change, places not.
+  // The rules are read again. This may change options, but not places.
   world.set_policy(*access::Policy::allow_all());
   EXPECT_EQ(identifiers_for("c"), Identifiers{});
   EXPECT_EQ(identifiers_for("d"), Identifiers{6});
@@ -166,8 +166,7 @@ TEST(SubscriptionIdentifier, comes_with_retained_messages_of_every_thread) {
   }
 }
 
-// What the session had subscribed to when the message came, whether it is sent at once, later or
-// again.
+// A message keeps the identifiers from its arrival, whether it is sent at once, later or again.
 TEST(SubscriptionIdentifier, stays_with_messages_that_wait_or_are_repeated) {
   FrontWorld world;
   ConnectSpec spec = persistent_v5();
@@ -193,7 +192,7 @@ TEST(SubscriptionIdentifier, stays_with_messages_that_wait_or_are_repeated) {
   EXPECT_EQ(identifiers_of(publishes[2]), Identifiers{8});
 }
 
-// E-010: a session goes on under another version.
+// E-010: the session is resumed with another protocol version.
 TEST(SubscriptionIdentifier, is_left_out_for_a_3_1_1_client) {
   FrontWorld world;
   TestClient& v5 = world.connect("c", persistent_v5(UINT32_MAX));
@@ -214,7 +213,7 @@ TEST(SubscriptionIdentifier, is_left_out_for_a_3_1_1_client) {
   EXPECT_EQ(identifiers_of(publishes.back()), Identifiers{7});
 }
 
-// MQTT-3.1.2-24: they count.
+// MQTT-3.1.2-24: the identifiers count towards the packet size.
 TEST(SubscriptionIdentifier, counts_against_the_maximum_packet_size) {
   FrontWorld world;
   ConnectSpec spec;
@@ -230,7 +229,7 @@ TEST(SubscriptionIdentifier, counts_against_the_maximum_packet_size) {
   EXPECT_EQ(world.metric("godwit_messages_dropped_total", "too_large"), 1);
 }
 
-// Long payloads are shared between receivers; each has its own head.
+// Receivers share a long payload, but each has its own header.
 TEST(SubscriptionIdentifier, goes_with_long_payloads_too) {
   FrontWorld world;
   const std::string payload(100'000, 'x');

@@ -1,4 +1,4 @@
-// The same client id connects again while it is connected.
+// In these tests, a client id connects again while it is still connected.
 
 #include <gtest/gtest.h>
 
@@ -62,7 +62,7 @@ TEST(Takeover, goes_on_with_a_kept_session) {
   EXPECT_EQ(text_of(second.expect<mqtt::Publish>()), "y");
 }
 
-// E-008: the old one's interval decides, whatever the new one asks for.
+// E-008: the old connection's interval decides, whatever the new connection asks for.
 TEST(Takeover, ends_a_session_that_was_not_kept) {
   FrontWorld world;
   TestClient& first = world.connect("c", ConnectSpec{});
@@ -76,7 +76,7 @@ TEST(Takeover, ends_a_session_that_was_not_kept) {
   EXPECT_EQ(first.expect<mqtt::Disconnect>().reason_code, ReasonCode::kSessionTakenOver);
 }
 
-// E-016: will delay 0 or more, session going on or not.
+// E-016: the will delay is 0 or more, and the session continues or ends.
 TEST(Takeover, treats_the_will_by_its_delay_and_the_fate_of_the_session) {
   struct Row {
     std::uint32_t delay;
@@ -107,7 +107,7 @@ TEST(Takeover, treats_the_will_by_its_delay_and_the_fate_of_the_session) {
   }
 }
 
-// The old connection's last packets count up to where the new one came in, and no further.
+// The old connection's packets count only until the new connection arrives.
 TEST(Takeover, does_not_hear_the_older_connection_any_more) {
   FrontWorld world;
   TestClient& subscriber = world.connect("subscriber");
@@ -122,8 +122,8 @@ TEST(Takeover, does_not_hear_the_older_connection_any_more) {
   EXPECT_EQ(texts_of(subscriber.take_publishes()), std::vector<std::string>{"before"});
 }
 
-// The old socket fails in the very turn in which the new connection takes over: the front is told
-// of the loss when it has closed the connection already.
+// The old socket fails in the same turn in which the new connection takes over. The front learns of
+// the loss after it has closed the connection.
 TEST(Takeover, meets_a_loss_of_the_older_connection_in_the_same_turn) {
   for (const std::size_t thread : {0U, 1U}) {
     FrontWorld world({.thread_count = 2});
@@ -138,7 +138,7 @@ TEST(Takeover, meets_a_loss_of_the_older_connection_in_the_same_turn) {
   }
 }
 
-// MQTT-3.1.4-3: "also when both race, 100 times; exactly one survives".
+// MQTT-3.1.4-3: the connections race 100 times, and exactly one survives each time.
 TEST(Takeover, leaves_exactly_one_connection_of_many_that_race) {
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
@@ -168,11 +168,11 @@ TEST(Takeover, leaves_exactly_one_connection_of_many_that_race) {
       if (answer == ReasonCode::kSuccess) {
         EXPECT_EQ(client->expect<mqtt::Disconnect>().reason_code, ReasonCode::kSessionTakenOver);
       } else {
-        // Overtaken before its shard had opened the session for it.
+        // The connection was taken over before its shard had opened the session for it.
         EXPECT_EQ(answer, ReasonCode::kServerBusy);
       }
     }
-    // The survivor's session is whole.
+    // The survivor's session is intact.
     const auto survivor = std::find_if(clients.begin(), clients.end(),
                                        [](const TestClient* client) { return client->open(); });
     ASSERT_NE(survivor, clients.end());

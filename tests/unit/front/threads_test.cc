@@ -1,4 +1,4 @@
-// Several fronts: what they hand to each other, in any order of turns.
+// These tests check what several fronts hand to each other, in any order of turns.
 
 #include <gtest/gtest.h>
 
@@ -73,7 +73,7 @@ TEST(Threads, pass_on_everything_that_a_publish_carries) {
   EXPECT_EQ(text_of(got), payload);
 }
 
-// P-1 in small: whoever has seen the SUBACK may publish on any thread.
+// P-1 within one process: after a SUBACK, a publish on any thread reaches the subscriber.
 TEST(Threads, answer_subscribe_when_every_publish_from_then_on_will_arrive) {
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
@@ -85,7 +85,8 @@ TEST(Threads, answer_subscribe_when_every_publish_from_then_on_will_arrive) {
     for (std::size_t i = 0; i < threads; ++i) {
       publishers.push_back(&world.connect("p" + std::to_string(i), ConnectSpec{}, i));
     }
-    // The same filter several times, so that some are not new; sometimes on a new connection.
+    // The same filter is subscribed several times, sometimes on a new connection, so that some
+    // subscriptions are not new.
     for (std::uint16_t i = 1; i <= 3; ++i) {
       Bytes raw;
       subscriber->push(testkit::make_subscribe(raw, "t", {.qos = Qos::kAtLeastOnce}, i));
@@ -138,7 +139,7 @@ TEST(Threads, keep_retained_messages_together) {
       subscribe(reader, "t/+");
       EXPECT_EQ(reader.take_publishes().size(), 100U);
     }
-    // Removed from any thread.
+    // Any thread can remove a retained message.
     TestClient& publisher = world.connect("p", ConnectSpec{}, threads - 1U);
     for (int i = 0; i < 100; ++i) {
       const std::string topic = "t/" + std::to_string(i);
@@ -149,7 +150,7 @@ TEST(Threads, keep_retained_messages_together) {
   }
 }
 
-// The session stays where it is; sockets go to it, with what has been read of them already.
+// The session stays on its thread. Sockets move to it, with the bytes that were already read.
 TEST(Threads, hand_a_connection_over_to_where_its_session_lives) {
   FrontWorld world({.thread_count = 3});
   TestClient& publisher = world.connect("publisher", ConnectSpec{}, 0);
@@ -158,7 +159,7 @@ TEST(Threads, hand_a_connection_over_to_where_its_session_lives) {
   publisher.send(make_publish("t", "in flight", Qos::kExactlyOnce, 1));
   const auto in_flight = first.expect<mqtt::Publish>();
 
-  TestClient& second = world.open(1);  // Takes over.
+  TestClient& second = world.open(1);  // This connection takes over.
   second.push_connect("c", persistent_v5());
   second.push(mqtt::Pingreq{});
   world.settle();
@@ -172,7 +173,7 @@ TEST(Threads, hand_a_connection_over_to_where_its_session_lives) {
 
   second.drop();
   publisher.send(make_publish("t", "queued", Qos::kAtLeastOnce, 2));
-  TestClient& third = world.open(2);  // Resumes.
+  TestClient& third = world.open(2);  // This connection resumes the session.
   third.push_connect("c", persistent_v5());
   third.push(make_publish("t", "own", Qos::kExactlyOnce, 1));
   world.settle();
@@ -200,7 +201,8 @@ TEST(Threads, do_not_hand_over_the_session_of_somebody_else) {
   EXPECT_EQ(world.metric("godwit_connections"), 1);
 }
 
-// No thread keeps an id for a client that has gone: a newcomer's session is made where it came in.
+// No thread keeps the id of a client that has gone, so a new session is made on the thread where
+// its client arrives.
 TEST(Threads, forget_who_owned_an_id_once_nobody_does) {
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
@@ -214,7 +216,7 @@ TEST(Threads, forget_who_owned_an_id_once_nobody_does) {
       }
       if (random() % 2 == 0) {
         client.cut();
-      }  // Maybe in the middle of the questions who owns the id.
+      }  // The cut may come while the fronts ask who owns the id.
     }
     world.settle();
     for (const char* id : {"c0", "c1"}) {
@@ -233,7 +235,7 @@ TEST(Threads, forget_who_owned_an_id_once_nobody_does) {
   }
 }
 
-// Routes end with the last subscription of a thread: after that nothing is sent there.
+// A route ends with the last subscription of its thread, and then nothing is sent there.
 TEST(Threads, are_not_sent_what_nobody_there_wants) {
   FrontWorld world({.thread_count = 3});
   TestClient& publisher = world.connect("p", ConnectSpec{}, 0);
@@ -252,13 +254,13 @@ TEST(Threads, are_not_sent_what_nobody_there_wants) {
   unsubscribe(one, "a/+");
   EXPECT_EQ(batches(), 1U);
   two.drop();
-  // What a durable session misses at QoS 0 is not kept for it, so its thread need not know.
+  // QoS 0 messages are not queued for an absent persistent session, so its thread gets none.
   EXPECT_EQ(batches(), world.has_shards() ? 0U : 1U);
   world.advance(std::chrono::seconds(6));
   EXPECT_EQ(batches(), 0U);
 }
 
-// MQTT-3.8.3-3: also for a connection that came in on another thread.
+// MQTT-3.8.3-3: this also holds for a connection that arrived on another thread.
 TEST(Threads, keep_no_local) {
   FrontWorld world({.thread_count = 2});
   world.connect("c", persistent_v5(), 0).drop();
@@ -271,7 +273,7 @@ TEST(Threads, keep_no_local) {
   EXPECT_EQ(texts_of(client.take_publishes()), std::vector<std::string>{"other"});
 }
 
-// MQTT-4.6.0-5, MQTT-4.6.0-6: in any order of turns.
+// MQTT-4.6.0-5, MQTT-4.6.0-6: this holds for any order of turns.
 TEST(Threads, keep_the_order_of_each_publisher) {
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));

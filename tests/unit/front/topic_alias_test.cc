@@ -1,4 +1,4 @@
-// Topic Aliases: MQTT 5.0, 3.3.2.3.4; E-044 to E-048.
+// These tests cover Topic Aliases: MQTT 5.0, 3.3.2.3.4; E-044 to E-048.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -55,13 +55,13 @@ TEST(TopicAlias, of_a_client_is_set_used_and_replaced) {
   EXPECT_EQ(topic_of(subscriber), "last");
   EXPECT_EQ(topic_of(subscriber), "b");
   EXPECT_EQ(topic_of(subscriber), "last");
-  // Nobody else's: E-045.
+  // E-045: a client cannot use another client's alias.
   other.send(aliased("", 1));
   EXPECT_EQ(other.expect<mqtt::Disconnect>().reason_code, ReasonCode::kProtocolError);
   EXPECT_TRUE(publisher.open());
 }
 
-// MQTT-3.3.2-7: nor that of an earlier connection.
+// MQTT-3.3.2-7: a client cannot use the alias of an earlier connection.
 TEST(TopicAlias, of_a_client_ends_with_the_connection) {
   FrontWorld world;
   TestClient& first = world.connect("p", persistent_v5());
@@ -105,7 +105,7 @@ TEST(TopicAlias, of_a_client_is_bounded_in_bytes) {
   EXPECT_EQ(world.metric("godwit_topic_alias_bytes"), 0);
 }
 
-// E-048: the mapping has nothing to do with what becomes of the message.
+// E-048: the mapping holds whatever happens to the message.
 TEST(TopicAlias, of_a_refused_message_counts) {
   FrontWorld world;
   TestClient& client = world.connect("c", ConnectSpec{});
@@ -117,7 +117,7 @@ TEST(TopicAlias, of_a_refused_message_counts) {
   }
 }
 
-// E-046: queue and retained store, other threads and sessions.
+// E-046: the queue, the retained store, other threads and other sessions all get the topic.
 TEST(TopicAlias, of_a_client_is_resolved_before_anything_else) {
   FrontWorld world({.thread_count = 3});
   TestClient& away = world.connect("away", persistent_v5(), 2);
@@ -171,7 +171,7 @@ TEST(TopicAlias, is_not_given_to_a_client_that_takes_none) {
   }
 }
 
-// E-046: a repeat on a new connection begins with the topic.
+// E-046: a resend on a new connection carries the topic.
 TEST(TopicAlias, given_to_a_client_ends_with_the_connection) {
   FrontWorld world;
   ConnectSpec spec = persistent_v5();
@@ -194,7 +194,7 @@ TEST(TopicAlias, given_to_a_client_ends_with_the_connection) {
   EXPECT_EQ(publishes[1].topic_alias, 1);
 }
 
-// E-047: a packet that was not sent has named nothing; an alias never makes a packet too large.
+// E-047: a packet that was not sent sets no alias, and an alias never makes a packet too large.
 TEST(TopicAlias, given_to_a_client_counts_from_the_packet_that_was_sent) {
   FrontWorld world;
   ConnectSpec spec = taking_aliases(5);
@@ -213,7 +213,7 @@ TEST(TopicAlias, given_to_a_client_counts_from_the_packet_that_was_sent) {
   publish = client.expect<mqtt::Publish>();
   EXPECT_EQ(publish.topic.text(), "topic");
   EXPECT_EQ(publish.topic_alias, 1);
-  // And now it saves five bytes for three.
+  // Now the alias costs three bytes and saves five.
   publisher.send(make_publish("topic", std::string(92, 'x')));
   EXPECT_EQ(client.expect<mqtt::Publish>().topic.text(), "");
 }

@@ -1,4 +1,4 @@
-// Short turns: a fan-out to many takes several, and so does the input of a client that sends much.
+// Turns are short here, so a large fan-out and a client's large input each take several turns.
 
 #include <gtest/gtest.h>
 
@@ -226,7 +226,7 @@ TEST(Turn, a_receiver_that_goes_meanwhile_is_passed_over) {
   for (TestClient* subscriber : subscribers) {
     subscriber->cut();
   }
-  // New tenants of the slots.
+  // New clients take the slots.
   TestClient& fresh = world.connect("fresh", ConnectSpec{});
   world.settle();
   EXPECT_FALSE(fresh.has_packets());

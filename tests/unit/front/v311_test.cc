@@ -1,5 +1,5 @@
-// Statements of 3.1.1 whose counterparts in 5.0 have their tests elsewhere, and what 3.1 shares
-// with both.
+// These tests cover statements of 3.1.1 whose 5.0 counterparts are tested elsewhere, and the rules
+// that 3.1 shares with both.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -109,7 +109,7 @@ TEST(V311, keeps_a_retained_message_with_its_qos_and_says_that_it_is_one) {
   }
 }
 
-// MQTT311-3.10.4-3, -5: what was sent before is finished; UNSUBACK comes also for nothing.
+// MQTT311-3.10.4-3, -5: begun deliveries are finished, and UNSUBACK comes even if nothing matches.
 TEST(V311, unsubscribes_without_breaking_off_and_answers_in_any_case) {
   FrontWorld world;
   TestClient& client = world.connect("c", persistent_v311());
@@ -124,7 +124,7 @@ TEST(V311, unsubscribes_without_breaking_off_and_answers_in_any_case) {
   EXPECT_EQ(client.expect<mqtt::Unsuback>().packet_id, PacketId(77));
 }
 
-// MQTT311-4.6.0-2, -3, MQTT-4.6.0-2, -3: in the order of the PUBLISH packets.
+// MQTT311-4.6.0-2, -3, MQTT-4.6.0-2, -3: the replies follow the order of the PUBLISH packets.
 TEST(V311, answers_publishes_in_their_order) {
   for (const auto version :
        {ProtocolVersion::k3_1, ProtocolVersion::k3_1_1, ProtocolVersion::k5_0}) {
@@ -147,7 +147,7 @@ TEST(V311, answers_publishes_in_their_order) {
   }
 }
 
-// E-101: 3.1 where it says nothing of its own.
+// E-101: 3.1 follows 3.1.1 where it has no rule of its own.
 TEST(V311, is_the_rule_for_3_1_too) {
   FrontWorld world;
   ConnectSpec spec;
@@ -155,7 +155,7 @@ TEST(V311, is_the_rule_for_3_1_too) {
   TestClient& client = world.connect("c", spec);
   TestClient& publisher = world.connect("p", spec);
   publisher.send(make_publish("a/b", "kept", Qos::kAtLeastOnce, 1, true));
-  for (int time = 0; time < 2; ++time) {  // Retained ones come with each SUBSCRIBE.
+  for (int time = 0; time < 2; ++time) {  // Each SUBSCRIBE brings the retained message.
     EXPECT_EQ(subscribe(client, "+/b", {.qos = Qos::kExactlyOnce}), ReasonCode::kGrantedQos2);
     EXPECT_EQ(text_of(client.expect<mqtt::Publish>()), "kept");
   }

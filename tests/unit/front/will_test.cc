@@ -1,4 +1,4 @@
-// Wills: when they are published, when not, and what is in them.
+// These tests check when wills are published, and what they contain.
 
 #include <gtest/gtest.h>
 
@@ -26,7 +26,7 @@ ConnectSpec with_will(std::uint32_t session_expiry, std::uint32_t delay) {
   return spec;
 }
 
-// A world with somebody who watches the topic "will".
+// This world has a client that subscribes to the topic "will".
 struct WatchedWorld {
   FrontWorld world;
   TestClient& watcher = world.connect("watcher", ConnectSpec{});
@@ -38,7 +38,8 @@ struct WatchedWorld {
   TestClient& client(const ConnectSpec& spec) { return world.connect("c", spec); }
 };
 
-// MQTT-3.1.2-8, MQTT311-3.1.2-8, MQTT311-3.1.0-2: every way to go but one. MQTT311-3.1.2-10: once.
+// MQTT-3.1.2-8, MQTT311-3.1.2-8, MQTT311-3.1.0-2: every end of a connection but one publishes the
+// will. MQTT311-3.1.2-10: it is published once.
 TEST(Will, is_published_however_the_connection_ends) {
   for (const auto version : {ProtocolVersion::k3_1_1, ProtocolVersion::k5_0}) {
     ConnectSpec spec;
@@ -61,7 +62,8 @@ TEST(Will, is_published_however_the_connection_ends) {
   }
 }
 
-// MQTT-3.1.2-10, MQTT-3.14.4-3, MQTT311-3.1.2-10, MQTT311-3.14.4-3: also not later, with a delay.
+// MQTT-3.1.2-10, MQTT-3.14.4-3, MQTT311-3.1.2-10, MQTT311-3.14.4-3: a delayed will is not published
+// later either.
 TEST(Will, is_discarded_by_a_disconnect_with_0x00) {
   WatchedWorld watched;
   for (const ConnectSpec& spec : {with_will(60, 0), with_will(60, 5), with_will(0, 0)}) {
@@ -121,7 +123,7 @@ TEST(Will, is_dropped_if_the_session_is_resumed_in_time_and_published_if_it_is_r
   EXPECT_EQ(watched.wills(), 0U);
   back.drop();
   watched.world.advance(seconds(10));
-  EXPECT_EQ(watched.wills(), 0U);  // The new connection had none.
+  EXPECT_EQ(watched.wills(), 0U);  // The new connection had no will.
 
   watched.client(with_will(60, 3)).drop();
   watched.world.advance(seconds(1));
@@ -129,7 +131,7 @@ TEST(Will, is_dropped_if_the_session_is_resumed_in_time_and_published_if_it_is_r
   EXPECT_EQ(watched.wills(), 1U);  // E-015
 }
 
-// MQTT-3.1.2-10: once.
+// MQTT-3.1.2-10: a will is published once.
 TEST(Will, is_forgotten_once_it_was_published) {
   WatchedWorld watched;
   watched.client(with_will(60, 0)).drop();
@@ -139,7 +141,7 @@ TEST(Will, is_forgotten_once_it_was_published) {
   EXPECT_EQ(watched.wills(), 0U);
 }
 
-// The timers of one session: will and expiry, in any order, moved by each connection.
+// A session has timers for its will and its expiry. Each connection moves them, in any order.
 TEST(Will, keeps_its_time_over_many_comings_and_goings) {
   WatchedWorld watched;
   for (std::uint32_t delay = 20; delay > 1; --delay) {
@@ -213,7 +215,7 @@ TEST(Will, is_passed_on_with_its_properties_but_without_its_delay) {
   EXPECT_EQ(will.properties, mqtt::PropertiesView::from_checked(expected));
 }
 
-// E-021, E-116: a will that may not be is told at once.
+// E-021, E-116: a forbidden will is refused at once.
 TEST(Will, that_the_rules_do_not_allow_keeps_its_client_out) {
   const auto policy = *access::Policy::parse(
       "deny everyone publish forbidden/#\n"

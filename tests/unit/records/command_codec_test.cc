@@ -43,7 +43,7 @@ TEST(CommandCodec, knows_an_entry_that_only_moves_the_time) {
   EXPECT_EQ(decode_entry({}).value(), Entry{});
 }
 
-// Field 2 of the entry (a command) with field 100, which no version has written yet.
+// The bytes are field 2 of the entry (a command) with field 100, which no version writes yet.
 TEST(CommandCodec, stops_at_a_command_that_it_does_not_know) {
   const Bytes bytes = {std::byte{0x12}, std::byte{0x03}, std::byte{0xa2}, std::byte{0x06},
                        std::byte{0x00}};
@@ -55,7 +55,7 @@ TEST(CommandCodec, refuses_what_a_field_cannot_be) {
   EXPECT_EQ(decode_entry(encode({.commands = {Qos2Release{by, mqtt::kNoPacketId}}})).error(),
             RecordError::kMalformed);
   EXPECT_EQ(decode_entry(encode({.commands = {Open{.client_id = "a"}}})).error(),
-            RecordError::kMalformed);  // A Receive Maximum of 0.
+            RecordError::kMalformed);  // The Receive Maximum is 0.
   EXPECT_EQ(
       decode_entry(encode({.commands = {Acks{by, {{static_cast<AckKind>(9), mqtt::PacketId(1)}}}}}))
           .error(),

@@ -1,4 +1,4 @@
-// Records of earlier versions are read, and today's are written as they were:
+// Records of earlier versions stay readable, and the encoding matches
 // tests/data/golden/records-1.txt. A record that changes gets a new file beside the old one.
 #include <gtest/gtest.h>
 
@@ -23,7 +23,7 @@ std::map<std::string, std::string> golden() {
   return records;
 }
 
-// What reads them is seen by the codecs' own tests: the bytes are the same.
+// The bytes are unchanged, so the codecs' own tests cover reading them.
 TEST(Golden, records_are_written_as_ever) {
   std::map<std::string, std::string> today;
   for (const auto& [name, bytes] : all_samples()) {

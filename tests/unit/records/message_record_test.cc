@@ -93,7 +93,7 @@ TEST(MessageRecord, names_groups_beside_its_subscribers_or_alone) {
   EXPECT_EQ(its.groups.size(), 1);
 }
 
-// P-14: lanes carry what is left.
+// P-14: lanes carry the remaining lifetime.
 TEST(MessageRecord, has_less_of_its_lifetime_when_it_has_waited) {
   using std::chrono::milliseconds;
   const auto after = [](const std::string& record, int age) {
@@ -134,7 +134,7 @@ TEST(MessageRecord, refuses_flags_that_mean_nothing) {
   bytes.front() = std::byte{0x03};
   BigEndianReader reader(bytes);
   EXPECT_EQ(take_record(reader).error(), RecordError::kMalformed);
-  // Of the second byte three have a meaning.
+  // Only three bits of the second flag byte have a meaning.
   bytes = record({.topic = mqtt::TopicName::from_checked("a"), .target = Target()});
   bytes.at(11) = std::byte{0x08};
   BigEndianReader more(bytes);

@@ -19,7 +19,7 @@ RecordError error_of(PeerBatch peer_batch) {
   return read ? RecordError() : read.error();
 }
 
-// Every field of the sample has a value of its own: one that is lost or taken for another shows.
+// Every field of the sample has a distinct value, so a lost or swapped field is noticed.
 TEST(PeerBatchCodec, gives_back_every_peer_batch) {
   const Bytes bytes = encode(some_peer_batch());
   auto read = decode_peer_batch(bytes, kShards);
@@ -90,14 +90,14 @@ TEST(PeerBatchCodec, refuses_a_shard_that_is_not_there) {
   EXPECT_EQ(error_of({.attach_requests = {{ShardId(kShards)}}}), RecordError::kMalformed);
   EXPECT_EQ(error_of({.answers = {{{}, ForNode{ShardId(kShards), {}, one_message()}}}}),
             RecordError::kMalformed);
-  // In a log it would stop whoever leads, again and again.
+  // In a log, this command would stop every leader, again and again.
   const Destinations nowhere{.shards = {ShardId(1), ShardId(kShards)}};
   const Command receive =
       Qos2Receive{{SessionNumber(1), Epoch(1)}, mqtt::PacketId(1), one_message(), nowhere};
   EXPECT_EQ(error_of({.requests = {{{}, ShardId(1), {}, receive}}}), RecordError::kMalformed);
 }
 
-// What is in the log has to be readable for every replica, or all of them stop.
+// Every replica must be able to read the log; otherwise all replicas stop.
 TEST(PeerBatchCodec, refuses_messages_that_cannot_be_read) {
   const std::string cut = one_message().substr(0, 9);
   const Owned by{SessionNumber(1), Epoch(1)};

@@ -1,4 +1,4 @@
-// One of each command and each row, for the tests of their bytes.
+// These functions return a sample of each command and each row, for the tests of their encoding.
 #pragma once
 
 #include <string>
@@ -15,18 +15,18 @@ namespace godwit::records {
 [[nodiscard]] LaneId some_lane();
 [[nodiscard]] std::string some_message();  // Two records.
 [[nodiscard]] std::string one_message();
-// Every kind of command, with and without what is optional.
+// Returns every kind of command, with and without its optional fields.
 [[nodiscard]] std::vector<Command> some_commands();
-// With all that can be in it; a delivery is the last answer.
+// Returns a peer batch with every possible field. Its last answer is a delivery.
 [[nodiscard]] PeerBatch some_peer_batch();
 [[nodiscard]] SessionRow some_session();
-// Retained messages are on their way to it.
+// Returns a session that is still reading retained messages.
 [[nodiscard]] SessionRow some_session_that_reads();
 [[nodiscard]] SessionRow some_session_taken_over();
 [[nodiscard]] QueuePage some_page();
 [[nodiscard]] WindowRow some_window_row();
 
-// Everything above as bytes, by name; what tests/data/golden holds.
+// Returns all samples above as bytes, by name. tests/data/golden holds the same bytes.
 [[nodiscard]] std::vector<std::pair<std::string, Bytes>> all_samples();
 
 }  // namespace godwit::records

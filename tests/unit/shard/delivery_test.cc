@@ -1,4 +1,4 @@
-// What is in flight is decided by apply, and survives everything (P-4).
+// These tests check that apply decides what is in flight, and that this survives everything (P-4).
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -80,7 +80,7 @@ TEST_F(DeliveryTest, repeats_what_was_in_flight_with_its_ids_and_in_order) {
               ElementsAre("opened 1 epoch 2 present", "deliver 1 id 1 t:1 q1 dup",
                           "deliver 1 id 3 t:3 q1 dup"));
   const Owned again{records::SessionNumber(1), records::Epoch(2)};
-  // What is behind them waits until all are sent again.
+  // Later messages wait until all messages in flight are resent.
   EXPECT_THAT(ack(again, 1), ElementsAre("deliver 1 id 4 t:4 q1 dup"));
 }
 
@@ -106,7 +106,7 @@ TEST_F(DeliveryTest, at_qos_2_takes_four_packets) {
   const Owned by = subscriber("a", 1, mqtt::Qos::kExactlyOnce);
   EXPECT_THAT(kit_.publish({{"t", "1", mqtt::Qos::kExactlyOnce}, {"t", "2"}}),
               ElementsAre("deliver 1 id 1 t:1 q2"));
-  EXPECT_THAT(ack(by, 1), ElementsAre("wrong ack 1"));  // A PUBACK is none of it.
+  EXPECT_THAT(ack(by, 1), ElementsAre("wrong ack 1"));  // QoS 2 has no PUBACK.
   EXPECT_THAT(ack(by, 1, AckKind::kPubrec), ElementsAre("pubrel 1"));
   EXPECT_THAT(ack(by, 1, AckKind::kPubrec), ElementsAre("pubrel 1"));
   EXPECT_THAT(ack(by, 1, AckKind::kPubcomp), ElementsAre("deliver 1 id 2 t:2 q1"));
@@ -130,7 +130,7 @@ TEST_F(DeliveryTest, refused_by_pubrec_is_over) {
   EXPECT_THAT(ack(by, 1, AckKind::kPubrecRefused), ElementsAre("deliver 1 id 2 t:2 q1"));
 }
 
-// MQTT-4.6.0-4: PUBRELs in the order of the PUBRECs, whatever the order of the messages was.
+// MQTT-4.6.0-4: PUBRELs follow the order of the PUBRECs, not the order of the messages.
 TEST_F(DeliveryTest, repeats_pubrels_in_the_order_of_pubrecs) {
   const Owned by = subscriber("a", 5, mqtt::Qos::kExactlyOnce);
   const Said said{"t", "x", mqtt::Qos::kExactlyOnce};
@@ -159,7 +159,7 @@ TEST_F(DeliveryTest, is_not_acknowledged_by_packets_of_another_qos) {
                           "deliver 1 id 2 t:2 q2 dup"));
 }
 
-// What is in flight is bounded like the queue, by one message more.
+// The bytes in flight have the same limit as the queue, plus one message.
 TEST_F(DeliveryTest, waits_when_too_many_bytes_are_in_flight) {
   const Owned by = kit_.open("a", {.queue_bytes_max = 1000});
   kit_.apply(Subscribe{by, {{"t", {.qos = mqtt::Qos::kAtLeastOnce}}}});
@@ -175,7 +175,7 @@ TEST_F(DeliveryTest, answers_a_pubrec_for_nothing) {
   EXPECT_THAT(ack(by, 9, AckKind::kPubrec), ElementsAre("pubrel 9 unknown"));
 }
 
-// MQTT-2.2.1-4: an id that is in use is passed over when the numbers come round.
+// MQTT-2.2.1-4: an id that is in use is skipped when the numbers wrap around.
 TEST_F(DeliveryTest, passes_over_ids_that_are_in_use) {
   const Owned by = subscriber("a", 2);
   kit_.publish({{"t", "stays"}});
@@ -212,7 +212,7 @@ TEST_F(DeliveryTest, is_dropped_itself_if_it_is_larger_than_the_queue) {
               ElementsAre("opened 1 epoch 2 present", "deliver 1 id 1 t:small q1"));
 }
 
-// Found by a fuzzer: the first had no room, and the body was gone before the second came.
+// The message body must stay for the second session when the first session has no room for it.
 TEST_F(DeliveryTest, reaches_the_next_when_one_has_no_room) {
   const Owned first = kit_.open("a", {.queue_bytes_max = 1});
   kit_.apply(Subscribe{first, {{"t", {.qos = mqtt::Qos::kAtLeastOnce}}}});
@@ -238,7 +238,7 @@ TEST_F(DeliveryTest, expires_while_it_waits_and_never_in_flight) {
               ElementsAre("opened 1 epoch 2 present", "deliver 1 id 3 t:4 q1 dup"));
 }
 
-// MQTT-3.3.4-2: one copy, with the highest QoS and all identifiers.
+// MQTT-3.3.4-2: the session gets one copy, with the highest QoS and all identifiers.
 TEST_F(DeliveryTest, comes_once_where_several_subscriptions_match) {
   const Owned by = kit_.open("a");
   kit_.apply(Subscribe{by,

@@ -1,4 +1,4 @@
-// Messages of shared groups for durable members: one home at any time (P-11).
+// A shared group's message for persistent members is in exactly one place at any time (P-11).
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -36,19 +36,20 @@ class GroupTest : public testing::Test {
     kit.apply(Subscribe{by, {{"$share/g/t", options}}});
     return by;
   }
-  // As the front of a publisher does that knows the group.
+  // Publishes like a front that knows the group.
   std::vector<std::string> publish(const std::vector<Said>& all) {
     return kit_.publish_records(records_for(kGroup, all), all.size());
   }
   std::vector<std::string> assign(std::uint16_t id, const std::string& client, ShardId shard) {
     return kit_.apply(GroupAssign{group_, mqtt::PacketId(id), shard, client, "$share/g/t"});
   }
-  // What has gone to `other_` first, and what it says of it.
+  // sent() returns the first message for `other_`. arrive() applies it there and returns the
+  // effects.
   std::string sent() { return kit_.shard().outboxes().find(kOther, LaneSequence(1))->message; }
   std::vector<std::string> arrive(std::string record) {
     return other_.apply(PublishBatch{records::lane_of(kShard), LaneSequence(1), std::move(record)});
   }
-  // What has come back from there first.
+  // Applies the first message that `other_` has sent back.
   std::vector<std::string> come_back() {
     return kit_.apply(
         PublishBatch{records::lane_of(kOther), LaneSequence(1),
@@ -114,10 +115,10 @@ TEST_F(GroupTest, comes_back_if_the_member_or_its_subscription_is_gone) {
   const Owned by = member(kit_, "a", {.qos = mqtt::Qos::kAtLeastOnce});
   kit_.apply(records::Unsubscribe{by, {"$share/g/t"}});
   EXPECT_THAT(assign(2, "a", kShard), ElementsAre("deliver 1 id 3 t:1 q1"));
-  // What is sent at QoS 0 takes no way through a log.
+  // A message that is sent at QoS 0 does not go through a log.
   member(kit_, "b", {.qos = mqtt::Qos::kAtMostOnce});
   EXPECT_THAT(assign(3, "b", kShard), ElementsAre("deliver 1 id 4 t:1 q1"));
-  // And who is away gets nothing new.
+  // An absent member gets no new messages.
   kit_.apply(Close{.by = member(kit_, "c", {.qos = mqtt::Qos::kAtLeastOnce})});
   EXPECT_THAT(assign(4, "c", kShard), ElementsAre("deliver 1 id 5 t:1 q1"));
 }
@@ -127,7 +128,7 @@ TEST_F(GroupTest, comes_back_by_the_lane_to_the_shard_of_the_group) {
   assign(1, "far", kOther);
   EXPECT_THAT(arrive(sent()), ElementsAre("to shard 3 at 1", "taken 1"));
   EXPECT_THAT(come_back(), ElementsAre("taken 1", "deliver 1 id 2 t:1 q2 retain"));
-  // It is as it was, and can be given to another.
+  // The message is unchanged and can go to another member.
   member(kit_, "a", {.qos = mqtt::Qos::kExactlyOnce});
   EXPECT_THAT(assign(2, "a", kShard), ElementsAre("deliver 2 id 1 t:1 q2"));
 }
@@ -140,7 +141,7 @@ TEST_F(GroupTest, ends_with_its_group) {
   EXPECT_THAT(come_back(), ElementsAre("taken 1", "dropped 1 session ended"));
 }
 
-// MQTT-4.8.2-5: what was in flight at QoS 2 the client may have.
+// MQTT-4.8.2-5: the client may already have a message that was in flight at QoS 2.
 TEST_F(GroupTest, comes_back_when_the_session_of_its_member_ends) {
   const Owned by = member(kit_, "a", {.qos = mqtt::Qos::kExactlyOnce});
   publish({{"t", "1"}, {"t", "2", mqtt::Qos::kExactlyOnce}});
@@ -154,13 +155,13 @@ TEST_F(GroupTest, comes_back_when_the_session_of_its_member_ends) {
   EXPECT_THAT(words, Not(Contains(HasSubstr("t:2"))));
 }
 
-// P-11: "or it unsubscribes before the row was in the window".
+// P-11: a message also comes back if its member unsubscribes before the row is in the window.
 TEST_F(GroupTest, comes_back_from_the_queue_of_a_member_that_has_left) {
   const Owned by = kit_.open("a", {.receive_maximum = 1});
   kit_.apply(Subscribe{by, {{"$share/g/t", {.qos = mqtt::Qos::kAtLeastOnce}}}});
   publish({{"t", "1"}, {"t", "2"}});
   assign(1, "a", kShard);
-  assign(2, "a", kShard);  // It waits behind the first.
+  assign(2, "a", kShard);  // This message waits behind the first.
   kit_.apply(records::Unsubscribe{by, {"$share/g/t"}});
   EXPECT_THAT(kit_.apply(records::Acks{by, {{records::AckKind::kPuback, mqtt::PacketId(1)}}}),
               ElementsAre("deliver 1 id 3 t:2 q1"));
@@ -177,7 +178,7 @@ TEST_F(GroupTest, tells_when_a_member_has_room_though_it_got_nothing) {
               ElementsAre("freed 2 $share/g/t", "dropped 1 expired"));
 }
 
-// A member of a node alone whose queue is full, of whatever messages.
+// On a single node, a member's queue is full, no matter of which messages.
 TEST_F(GroupTest, comes_back_if_the_member_has_no_room) {
   const Owned by = kit_.open("a", {.receive_maximum = 1, .queue_messages_max = 1});
   kit_.apply(Subscribe{
@@ -197,8 +198,8 @@ TEST_F(GroupTest, comes_back_if_the_member_has_no_room) {
   EXPECT_THAT(acknowledge(2), ElementsAre("deliver 2 id 3 t:1 q1"));
 }
 
-// Nobody who is there may see it: it does not stand in the way of others, and is offered again when
-// that is asked for, once.
+// No connected member may see the message. It does not block other messages, and is offered once
+// more on request.
 TEST_F(GroupTest, keeps_aside_what_is_for_nobody_yet) {
   const auto say = [&](records::AckKind kind, std::uint16_t id) {
     return kit_.apply(records::Acks{group_, {{kind, mqtt::PacketId(id)}}});
@@ -213,7 +214,7 @@ TEST_F(GroupTest, keeps_aside_what_is_for_nobody_yet) {
   EXPECT_THAT(say(records::AckKind::kSetAside, 4), ElementsAre("deliver 1 id 5 t:2 q2"));
   EXPECT_THAT(say(records::AckKind::kSettled, 5), IsEmpty());
   kit_.apply(Close{.by = group_});
-  // Others are there by now.
+  // Other members are connected by now.
   EXPECT_THAT(kit_.apply(kit_.open_command(records::client_id_of(kGroup), {.receive_maximum = 2})),
               Contains("deliver 1 id 6 t:1 q1"));
   EXPECT_EQ(kit_.shard().sessions().size(), 0U) << "no client has such a session";
@@ -238,7 +239,7 @@ TEST_F(GroupTest, expires_while_it_moves) {
               ElementsAre("taken 1", "dropped 1 expired"));
 }
 
-// Its front has counted it as soon as it was assigned.
+// The group's front counts a message against the member as soon as it is assigned.
 TEST_F(GroupTest, frees_a_member_of_what_expired_before_it_was_assigned) {
   member(kit_, "a", {.qos = mqtt::Qos::kAtLeastOnce});
   publish({{.topic = "t", .payload = "1", .lifetime = std::chrono::milliseconds(5)}});

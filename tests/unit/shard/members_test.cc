@@ -1,5 +1,4 @@
-// Shared groups of several nodes: their shard knows the members, in whatever shards they are
-// (P-11).
+// In a cluster, the shard of a shared group knows its members in all shards (P-11).
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -23,10 +22,11 @@ using testing::StartsWith;
 using testing::UnorderedElementsAre;
 
 constexpr ShardId kMembersShard{9};
-constexpr records::GroupId kClusterGroup{0x0102030405060703};  // Of sixteen shards in kShard.
+// With sixteen shards, it is in kShard.
+constexpr records::GroupId kClusterGroup{0x0102030405060703};
 constexpr std::string_view kFilter = "$share/g/t";
 
-// The group's shard, and another one; what they send each other arrives at once.
+// The fixture has the group's shard and another shard. Messages between them arrive at once.
 class MembersTest : public testing::Test {
  protected:
   MembersTest() {
@@ -66,7 +66,7 @@ class MembersTest : public testing::Test {
     return say(at, records::Acks{by, {{AckKind::kPuback, mqtt::PacketId(id)}}});
   }
 
-  // Messages that clients get, in the order in which they come; the rest is of no interest here.
+  // Records the deliveries and drops in their order, and ignores all other effects.
   void hear(const std::vector<std::string>& words) {
     std::ranges::copy_if(words, std::back_inserter(heard_), [](const std::string& word) {
       return word.starts_with("deliver") || word.starts_with("dropped");
@@ -115,7 +115,7 @@ TEST_F(MembersTest, get_messages_in_turn_wherever_they_are) {
                                    "deliver 1 id 2 t:3 q1", "deliver 1 id 2 t:4 q1"));
 }
 
-// Its session is number 2 in the group's shard, and 1 in the other.
+// The member's session has number 2 in the group's shard and number 1 in the other shard.
 TEST_F(MembersTest, get_no_more_than_they_take) {
   const Owned far = join(other_, "far", 1);
   EXPECT_THAT(publish({{"t", "1"}, {"t", "2"}, {"t", "3"}}), ElementsAre("deliver 1 id 1 t:1 q1"));
@@ -134,7 +134,8 @@ TEST_F(MembersTest, leave_what_waits_to_whoever_is_there) {
   EXPECT_THAT(heard(), ElementsAre("deliver 2 id 1 t:1 q1"));
 }
 
-// What fills its queue may be anything. Nothing is lost while others have room, or it has again.
+// Any messages may fill the member's queue. Nothing is lost if other members have room, or this
+// member has room again.
 TEST_F(MembersTest, whose_queue_is_full_leave_messages_to_others) {
   const Owned near = group_.open("near", {.receive_maximum = 1, .queue_messages_max = 2});
   subscribe(group_, near, kFilter);
@@ -153,7 +154,7 @@ TEST_F(MembersTest, whose_queue_is_full_leave_messages_to_others) {
   EXPECT_THAT(acknowledge(group_, near, 3), ElementsAre("deliver 1 id 4 t:3 q1"));
 }
 
-// The connection may be closed before its SUBSCRIBE has come so far.
+// The connection may close before its SUBSCRIBE reaches the shard.
 TEST_F(MembersTest, who_are_away_already_get_nothing) {
   const Owned near = group_.open("near");
   say(group_, Close{.by = near});
@@ -166,7 +167,7 @@ TEST_F(MembersTest, who_are_away_already_get_nothing) {
   EXPECT_THAT(heard(), ElementsAre("deliver 1 id 1 t:1 q1"));
 }
 
-// P-1: from a node that does not know who subscribes it comes without the names of groups.
+// P-1: a node that does not know the subscribers sends the message without the names of groups.
 TEST_F(MembersTest, get_what_names_no_group) {
   const auto publish_to_all = [&](const std::string& payload) {
     say_in_lane(records_for(records::kMatchingGroups, {{"t", payload}, {"other", payload}}), 2);
@@ -182,7 +183,7 @@ TEST_F(MembersTest, get_what_names_no_group) {
   EXPECT_EQ(group_.shard().sessions().queued().messages, 0);
 }
 
-// What was on its way to one who has gone comes back, and costs him nothing.
+// A message in flight to a member that has gone comes back and does not count against that member.
 TEST_F(MembersTest, who_may_not_see_it_are_passed_over_until_they_may) {
   const Owned far = join(other_, "far");
   const auto bar = [&](bool is_barred) {
@@ -194,7 +195,7 @@ TEST_F(MembersTest, who_may_not_see_it_are_passed_over_until_they_may) {
   bar(true);
   EXPECT_THAT(publish({{"t", "1"}}), IsEmpty());
   restart();
-  // Nor does another connection change that.
+  // A new connection does not change that.
   say(other_, Close{.by = far});
   hear(other_.apply(other_.open_command("far")));
   EXPECT_THAT(heard(), IsEmpty());
@@ -204,7 +205,7 @@ TEST_F(MembersTest, who_may_not_see_it_are_passed_over_until_they_may) {
   EXPECT_TRUE(other_.shard().sessions().subscription(*session, kFilter)->is_barred);
 }
 
-// What was on its way to its client when that lost the right, and what waited behind it.
+// The member returns the messages in flight when its client lost the right, and those behind them.
 TEST_F(MembersTest, who_may_not_see_it_any_more_give_it_back) {
   const Owned far = join(other_, "far", 2);
   publish({{"t", "1"}, {"t", "2", mqtt::Qos::kExactlyOnce}});
@@ -237,13 +238,13 @@ TEST_F(MembersTest, whose_session_ends_leave_their_messages_to_others) {
   EXPECT_THAT(publish({{"t", "1"}, {"t", "2", mqtt::Qos::kExactlyOnce}}),
               ElementsAre("deliver 1 id 1 t:1 q1", "deliver 1 id 2 t:2 q2"));
   join(group_, "near");
-  // MQTT-4.8.2-5: what was in flight at QoS 2 the client may have.
+  // MQTT-4.8.2-5: the client may already have a message that was in flight at QoS 2.
   say(other_, Close{.by = far, .expiry_interval_seconds = 0});
   EXPECT_THAT(say(other_, records::OutboxDone{kMembersShard, LaneSequence(0)}),
               testing::Not(testing::Contains(testing::HasSubstr("t:2"))));
 }
 
-// E-032: with the last of them goes what waits, in the store too.
+// E-032: the waiting messages are removed with the last member, in the store too.
 TEST_F(MembersTest, end_their_group_when_the_last_one_leaves) {
   const Owned far = join(other_, "far", 1);
   publish({{"t", "1"}, {"t", "2"}});
@@ -255,7 +256,7 @@ TEST_F(MembersTest, end_their_group_when_the_last_one_leaves) {
   EXPECT_EQ(group_.rows(storage::Table::kQueue), 0);
 }
 
-// The news of the first member and a message take different ways.
+// The report of the first member and a message take different paths.
 TEST_F(MembersTest, get_what_was_there_before_them) {
   EXPECT_THAT(publish({{"t", "1"}}), IsEmpty());
   join(other_, "far");
@@ -271,7 +272,7 @@ TEST_F(MembersTest, who_never_come_leave_nothing_behind) {
   EXPECT_EQ(group_.rows(storage::Table::kQueue), 0);
 }
 
-// The shard of each group that matches has the message, and all of them name all groups.
+// The shard of each matching group gets the message, and every copy names all groups.
 TEST_F(MembersTest, get_nothing_from_shards_of_other_groups) {
   hear(other_.apply(records::PublishBatch{ShardKit::lane(), LaneSequence(1),
                                           records_for(kClusterGroup, {{"t", "1"}})}));
@@ -280,8 +281,8 @@ TEST_F(MembersTest, get_nothing_from_shards_of_other_groups) {
             nullptr);
 }
 
-// A member has no room and loses what its group gives it, which gives it more, in the same shard:
-// how much room it has then is not known in memory only.
+// A full member drops the group's messages, and the group, in the same shard, then assigns it more.
+// The member's remaining room must be stored, not only held in memory.
 TEST(Members, have_the_same_room_after_a_restart) {
   std::vector<std::vector<std::string>> next;
   for (const bool restarts : {false, true}) {

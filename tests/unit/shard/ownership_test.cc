@@ -1,4 +1,4 @@
-// Who may act for a session (P-7, P-8, P-9, P-17).
+// These tests check who may act for a session (P-7, P-8, P-9, P-17).
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -56,7 +56,7 @@ TEST_F(OwnershipTest, is_taken_over_twice_before_anybody_confirmed) {
   EXPECT_THAT(kit_.apply(Fenced{third, Epoch(1)}), ElementsAre("opened 1 epoch 3 present"));
 }
 
-// Also a new session waits: the former owner may still act for the client id.
+// A new session waits too, because the former owner may still act for the client id.
 TEST_F(OwnershipTest, of_a_clean_start_waits_for_the_former_owner_too) {
   const Owned first = kit_.open("a");
   subscribe(first);
@@ -67,7 +67,7 @@ TEST_F(OwnershipTest, of_a_clean_start_waits_for_the_former_owner_too) {
   EXPECT_THAT(kit_.publish({{"t", "x"}}), IsEmpty());
 }
 
-// Its client has come back, and gone again, before the first of its connections could confirm.
+// The client reconnects and leaves again before the fence of its first connection is confirmed.
 TEST_F(OwnershipTest, of_a_clean_session_waits_for_all_who_were_connected) {
   kit_.open("a");
   kit_.apply(kit_.open_command("a"));
@@ -121,7 +121,7 @@ TEST_F(OwnershipTest, of_another_tenant_is_another_session) {
 TEST_F(OwnershipTest, ends_with_the_process) {
   const Owned by = kit_.open("a");
   subscribe(by);
-  // The same node, started again.
+  // The same node starts again.
   EXPECT_THAT(kit_.apply(records::Attach{NodeId(1), ShardKit::lane(2)}),
               ElementsAre("attached 4 last 0"));
   EXPECT_THAT(kit_.apply(Close{.by = by}), IsEmpty());

@@ -1,4 +1,4 @@
-// Lanes (P-2), and who a publish is for.
+// These tests cover lanes (P-2) and the receivers of a publish.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -90,7 +90,7 @@ TEST_F(LaneTest, outlives_its_attachment_until_the_node_has_a_newer_process) {
   EXPECT_THAT(send(1, {"1"}), ElementsAre("lane unknown"));
 }
 
-// Its process counts on: begun anew, the lane would take nothing of it any more.
+// The process continues its numbering, so a lane that was reset would accept nothing more from it.
 TEST_F(LaneTest, outlives_any_silence) {
   send(1, {"1"});
   kit_.pass(std::chrono::hours(30));

@@ -1,4 +1,4 @@
-// QoS 2 from a client: packet id, message and destinations are one command (P-3).
+// A client's QoS 2 publish is one command with packet id, message and destinations (P-3).
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -60,7 +60,7 @@ TEST_F(Qos2Test, is_complete_when_it_is_released_and_everybody_has_it) {
   EXPECT_THAT(kit_.apply(OutboxDone{ShardId(7), LaneSequence(2)}), ElementsAre("pubcomp 5"));
 }
 
-// P-21: nobody is connected there any more.
+// P-21: no client is connected to the lost node any more.
 TEST_F(Qos2Test, waits_for_no_node_that_is_lost) {
   kit_.apply(records::Attach{NodeId(2), ShardKit::lane(2)});
   const records::Attachment lost(kit_.index());
@@ -77,7 +77,7 @@ TEST_F(Qos2Test, waits_for_the_release_if_everybody_has_it_before) {
   EXPECT_THAT(release(5), ElementsAre("pubcomp 5"));
 }
 
-// Any new leader sends the same again (P-3).
+// Any new leader resends the same messages (P-3).
 TEST_F(Qos2Test, leaves_the_same_in_the_outbox_after_a_restart) {
   receive(5, {{ShardId(7)}, {}, {}});
   receive(6, {{ShardId(7)}, {}, {}});

@@ -1,5 +1,5 @@
-// Replicas that apply the same entries say the same, whenever each of them is written, restarted,
-// or left alone; and what they say is what a model with nothing but lists says.
+// Replicas that apply the same entries produce the same effects, whenever each of them is written
+// or restarted. The effects also match a model that uses only lists.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -14,7 +14,7 @@ namespace {
 using records::AckKind;
 using records::Owned;
 
-// Draws commands about few clients and topics, some of them out of place.
+// Draws random commands for a few clients and topics. Some commands do not fit the state.
 class Draw {
  public:
   explicit Draw(std::uint64_t seed) : random_(seed) {}
@@ -31,7 +31,7 @@ class Draw {
   mqtt::PacketId packet_id(std::size_t most) {
     return mqtt::PacketId(static_cast<std::uint16_t>(1 + below(most)));
   }
-  // Of a session that is there; sometimes an ownership that is over.
+  // Returns the ownership of an existing session, or sometimes an ownership that has ended.
   Owned owned(Shard& shard) {
     const DurableSession* session = shard.sessions().find(TenantId(0), client());
     if (session == nullptr) {
@@ -131,8 +131,8 @@ std::vector<Said> draw_messages(Draw& draw) {
   return messages;
 }
 
-// Wills that are due and not fired are told again after a restart, and which session gets a message
-// first is nobody's affair.
+// Removes the allowed differences: wills that are due and not fired are reported again after a
+// restart, and sessions may get a message in any order.
 std::vector<std::string> comparable(std::vector<std::string> words) {
   std::erase_if(words, [](const std::string& word) {
     return word.starts_with("will ") && word.ends_with(" due");
@@ -143,7 +143,7 @@ std::vector<std::string> comparable(std::vector<std::string> words) {
   return words;
 }
 
-// What a store holds after everything was written, without how it is cut into pages.
+// Returns the size of the stored bodies after a flush, regardless of their division into pages.
 std::size_t bytes_of_bodies(ShardKit& kit) {
   kit.flush();
   std::size_t bytes = 0;
@@ -202,7 +202,7 @@ struct ModelMessage {
   std::uint16_t packet_id = 0;
 };
 
-// Queue and window of one QoS 1 subscriber as lists.
+// Models the queue and the window of one QoS 1 subscriber as lists.
 class Model {
  public:
   Model(std::size_t receive_maximum, std::size_t queue_max)

@@ -1,4 +1,4 @@
-// A topic's retained message, and how a durable session gets it (P-10).
+// These tests cover a topic's retained message and how a persistent session gets it (P-10).
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -42,7 +42,7 @@ TEST_F(RetainedTest, is_the_newest_of_its_topic_and_for_no_subscriber) {
   EXPECT_THAT(kit_.retained(), ElementsAre("t/1:new", "t/2:x"));
 }
 
-// P-10: the fronts of other nodes do not see it otherwise.
+// P-10: otherwise the fronts of other nodes do not see the retained message.
 TEST_F(RetainedTest, is_told_if_there_are_several_nodes) {
   ShardKit one_of_several(std::size_t{4} << 20U, kShard, true);
   one_of_several.attach();
@@ -52,7 +52,7 @@ TEST_F(RetainedTest, is_told_if_there_are_several_nodes) {
               ElementsAre("kept t/1:x", "kept t/1:", "taken 2"));
 }
 
-// Whoever sends each message to a topic of its own would fill the disk.
+// Otherwise a client that sends each message to a new topic would fill the disk.
 TEST_F(RetainedTest, goes_from_the_disk_when_it_has_expired_and_others_come) {
   for (int round = 0; round < 20; ++round) {
     for (int number = 0; number < 10; ++number) {
@@ -101,7 +101,7 @@ TEST_F(RetainedTest, survives_a_restart_whether_it_was_written_or_not) {
   EXPECT_THAT(kit_.retained(), ElementsAre("t/1:new", "t/2:x"));
 }
 
-// P-3: the flag is set for the shard that keeps it alone.
+// P-3: the flag `to_retain` is set only for the shard that stores the message.
 TEST_F(RetainedTest, of_a_qos_2_publish_goes_to_the_shard_of_its_topic) {
   const std::string message = record({"t/1", "x", mqtt::Qos::kExactlyOnce, true});
   EXPECT_THAT(
@@ -121,7 +121,7 @@ TEST_F(RetainedTest, of_a_qos_2_publish_goes_to_the_shard_of_its_topic) {
   EXPECT_THAT(kit_.retained(), ElementsAre("t/1:x"));
 }
 
-// MQTT-3.3.1-8, and what is sent at QoS 0 takes no way through a log.
+// MQTT-3.3.1-8. A message that is sent at QoS 0 does not go through a log.
 TEST_F(RetainedTest, comes_to_a_session_as_its_subscription_says) {
   EXPECT_THAT(give("t/#"), ElementsAre("deliver 1 id 1 t/1:x q1 retain #5"));
 }
@@ -144,13 +144,13 @@ TEST_F(RetainedTest, does_not_follow_a_newer_one_of_its_topic) {
   EXPECT_THAT(kit_.apply(RetainedBatch{by_, "t/#", record(kept("t/1", "old")), false}), IsEmpty());
   EXPECT_THAT(kit_.apply(RetainedBatch{by_, "t/#", record(kept("t/2", "x")), true}),
               ElementsAre("deliver 1 id 2 t/2:x q1 retain"));
-  // Nothing is read any more, and what is read next begins later.
+  // The read is over, and the next read begins after the live message.
   kit_.apply(Subscribe{by_, {{"t/#", {.qos = mqtt::Qos::kAtLeastOnce, .retained_pending = true}}}});
   EXPECT_THAT(kit_.apply(RetainedBatch{by_, "t/#", record(kept("t/1", "new")), true}),
               ElementsAre("deliver 1 id 3 t/1:new q1 retain"));
 }
 
-// What was known of live topics goes with the read, also for who has restarted since.
+// The list of live topics ends with its read, also on a replica that has restarted since.
 TEST_F(RetainedTest, is_not_outdated_by_what_came_before_another_subscribe) {
   kit_.apply(Subscribe{by_, {{"t/#", {.qos = mqtt::Qos::kAtLeastOnce, .retained_pending = true}}}});
   kit_.publish({{.topic = "t/1", .payload = "new", .retain = true}});
@@ -162,7 +162,7 @@ TEST_F(RetainedTest, is_not_outdated_by_what_came_before_another_subscribe) {
               ElementsAre("deliver 1 id 2 t/1:x q1 retain"));
 }
 
-// The front says it again if it has no answer.
+// The front resends a batch that has no answer.
 TEST_F(RetainedTest, is_taken_once_whoever_has_restarted) {
   const Subscribe reads{by_, {{"t/#", {.qos = mqtt::Qos::kAtLeastOnce, .retained_pending = true}}}};
   kit_.flush();
@@ -177,7 +177,7 @@ TEST_F(RetainedTest, is_taken_once_whoever_has_restarted) {
               IsEmpty());
 }
 
-// Each SUBSCRIBE brings its copy (MQTT-3.8.4-4), whatever another one has seen before it.
+// Each SUBSCRIBE brings its own copy (MQTT-3.8.4-4), whatever an earlier subscription has seen.
 TEST_F(RetainedTest, is_outdated_only_by_what_came_since_its_subscribe) {
   kit_.apply(Subscribe{by_, {{"t/#", {.qos = mqtt::Qos::kAtLeastOnce, .retained_pending = true}}}});
   kit_.publish({{.topic = "t/1", .payload = "x", .retain = true}});

@@ -13,7 +13,7 @@ namespace {
 
 using records::Command;
 
-// One word or two for each event.
+// Describes each event in a word or two.
 struct Words {
   std::string operator()(const Attached& attached) const {
     return fmt::format("attached {} last {}", attached.attachment.value(), attached.last.value());
@@ -139,7 +139,7 @@ ShardKit::ShardKit(std::size_t cache_bytes, ShardId shard, bool is_clustered)
 
 void ShardKit::start() {
   overlay_ = std::make_unique<storage::Overlay>(store_);
-  // Another hash key after each start: nothing may depend on it.
+  // Each start uses another hash key, because nothing may depend on it.
   shard_ = std::make_unique<Shard>(
       ShardSetup{.shard = id_,
                  .hash_key = {index_, 7},
@@ -261,7 +261,7 @@ std::vector<std::string> ShardKit::retained() {
     BigEndianReader reader(bytes);
     const records::MessageRecord message = records::take_record(reader).value();
     if (message.lifetime && time + *message.lifetime <= shard_->time()) {
-      return;  // A replica may have it still.
+      return;  // A replica may still have the expired message.
     }
     all.push_back(fmt::format("{}:{}", message.topic.text(), as_text(message.payload)));
   });

@@ -1,4 +1,4 @@
-// A shard on a store in memory, its log, and words for what goes in and comes out.
+// ShardKit is a shard with a store in memory, its log, and short texts for its input and output.
 #pragma once
 
 #include <memory>
@@ -14,7 +14,7 @@ namespace godwit::shard {
 
 inline constexpr ShardId kShard{3};
 
-// "topic:payload" as a message record, with QoS 1 and nothing else unless told.
+// Describes a message for record(). The default is QoS 1 without any flag.
 struct Said {
   std::string topic;
   std::string payload;
@@ -25,10 +25,10 @@ struct Said {
   std::optional<std::chrono::milliseconds> lifetime;
 };
 [[nodiscard]] std::string record(const Said& said);
-// All of them, as the front of a publisher says them that knows the group.
+// Returns the records of all messages, as a front that knows the group writes them.
 [[nodiscard]] std::string records_for(records::GroupId group, const std::vector<Said>& all);
 
-// What came of an entry, a word or two each: "opened 1/1", "deliver 1 id 1 t:a q1" …
+// Describes each effect of an entry briefly: "opened 1 epoch 1", "deliver 1 id 1 t:a q1" …
 [[nodiscard]] std::vector<std::string> words_of(const Effects& effects);
 
 class ShardKit {
@@ -36,27 +36,27 @@ class ShardKit {
   explicit ShardKit(std::size_t cache_bytes = std::size_t{4} << 20U, ShardId shard = kShard,
                     bool is_clustered = false);
 
-  // An entry of these commands, a millisecond after the last.
+  // Applies an entry with these commands, a millisecond after the previous entry.
   std::vector<std::string> apply(std::vector<records::Command> commands);
   std::vector<std::string> apply(records::Command command) {
     return apply(std::vector<records::Command>{std::move(command)});
   }
-  // Bytes that were made elsewhere.
+  // Applies an entry that is already encoded.
   std::vector<std::string> apply_bytes(const Bytes& entry);
-  // An entry for its time alone.
+  // Applies an entry that only advances the time.
   std::vector<std::string> pass(std::chrono::milliseconds time);
 
-  // The state is written (and has arrived in the store).
+  // Writes the state to the store.
   void flush();
-  // The same, but the store does not have it yet: it is read from the overlay.
+  // Writes the state to the overlay only; the store does not have it yet.
   void flush_late();
-  // The process starts anew from what is in the store, and reads the log from there.
+  // Restarts the shard from the state in the store and replays the log from there.
   void restart();
 
-  // A process is attached, whose lane is `lane()`.
+  // Attaches a process whose lane is `lane()`.
   records::Attachment attach(std::uint64_t node = 1, std::uint8_t process = 1);
   [[nodiscard]] static records::LaneId lane(std::uint8_t process = 1);
-  // Opens a session and returns by what it is owned; expects that it works.
+  // Opens a session, expects success and returns the ownership.
   records::Owned open(const std::string& client, records::Open options = {});
   std::vector<std::string> publish(const std::vector<Said>& messages);
   std::vector<std::string> publish_records(std::string messages, std::size_t count);
@@ -67,9 +67,9 @@ class ShardKit {
   [[nodiscard]] std::uint64_t index() const { return index_; }
   [[nodiscard]] records::ShardTime time() const { return time_; }
   [[nodiscard]] const std::string& error() const { return error_; }
-  // Retained messages that live, "topic:payload" each, in the order of topics.
+  // Returns the unexpired retained messages as "topic:payload", in the order of their topics.
   [[nodiscard]] std::vector<std::string> retained();
-  // Rows of the store in a table, as it is.
+  // Returns the number of rows that the store has in a table now.
   [[nodiscard]] std::size_t rows(storage::Table table) const;
   storage::MemoryStore& damage() { return store_; }
 
@@ -82,9 +82,9 @@ class ShardKit {
   storage::MemoryStore store_;
   std::unique_ptr<storage::Overlay> overlay_;
   std::unique_ptr<Shard> shard_;
-  std::vector<Bytes> log_;  // Since the state in the store.
+  std::vector<Bytes> log_;  // The entries after the state in the store.
   std::uint64_t index_ = 0;
-  std::uint64_t written_ = 0;  // The index of that state.
+  std::uint64_t written_ = 0;  // The index of the state in the store.
   records::ShardTime time_{std::chrono::milliseconds(1'000'000)};
   records::Attachment attachment_;
   records::ConnectionNumber connections_;

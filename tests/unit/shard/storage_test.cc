@@ -1,4 +1,4 @@
-// What becomes rows, what does not, and what is left when all is over.
+// These tests check which state becomes rows, and which rows are left at the end.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -29,7 +29,7 @@ std::vector<Said> many(int count) {
   return messages;
 }
 
-// P-15: a row put and deleted meanwhile is never written.
+// P-15: a row that is put and deleted between two writes is never written.
 TEST(Rows, are_not_made_of_what_is_over_before_the_state_is_written) {
   ShardKit kit;
   kit.attach();
@@ -51,7 +51,7 @@ TEST(Rows, share_a_body_among_all_who_wait_for_it) {
   }
   kit.publish({{"t", "x"}, {"t", "y"}});
   kit.flush();
-  EXPECT_EQ(kit.rows(Table::kMessage), 2);  // One block, and its counts.
+  EXPECT_EQ(kit.rows(Table::kMessage), 2);  // The rows are one block and its counts.
   EXPECT_EQ(kit.rows(Table::kQueue), 10);
 }
 
@@ -90,7 +90,7 @@ TEST(Rows, are_gone_when_the_session_is) {
   kit.apply(kit.open_command("a", {.clean_start = true}));
   kit.apply(
       Close{.by = {records::SessionNumber(2), records::Epoch(2)}, .expiry_interval_seconds = 0});
-  // A few messages with each entry.
+  // Each entry releases a few messages.
   int entries = 0;
   for (; kit.shard().next_deadline(); ++entries) {
     kit.pass(std::chrono::milliseconds(0));
@@ -117,7 +117,7 @@ TEST(Rows, are_read_from_what_is_not_written_yet) {
                           "deliver 1 id 2 t:1 q1", "deliver 1 id 3 t:2 q1"));
 }
 
-// What a replica says that finds its rows of a table as `spoil` has left them.
+// Returns the error that a replica reports after `spoil` has damaged its rows of a table.
 std::string error_with(Table table, void (*spoil)(storage::Batch&, Table, const storage::Row&)) {
   ShardKit kit(0);
   kit.attach();

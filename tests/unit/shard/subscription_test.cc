@@ -1,4 +1,4 @@
-// What a session subscribes to, and what others hear of it.
+// These tests cover the subscriptions of a session and the routes that the shard announces.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -51,7 +51,7 @@ TEST_F(SubscriptionTest, ends_one_filter_and_leaves_the_others) {
               ElementsAre("deliver 1 id 3 b:x q1 #2", "deliver 1 id 4 c:x q1 #3"));
 }
 
-// P-1: nodes leave a shard out of a publish that it does not match.
+// P-1: nodes do not send a publish to a shard that has no matching route.
 TEST_F(SubscriptionTest, is_told_as_a_route_while_it_brings_messages) {
   EXPECT_THAT(subscribe("t/#"), ElementsAre("route +t/#"));
   EXPECT_THAT(subscribe("t/#", mqtt::Qos::kExactlyOnce), IsEmpty());
@@ -69,7 +69,7 @@ TEST_F(SubscriptionTest, is_no_route_any_more_when_the_session_ends) {
               ElementsAre("ended 1", "route -t", "route -u"));
 }
 
-// The home of the group has to know its members; it brings the messages.
+// The group's home delivers the messages, so it has to know the members.
 TEST_F(SubscriptionTest, to_a_group_is_kept_and_matches_nothing_by_itself) {
   EXPECT_THAT(subscribe("$share/g/t"), ElementsAre("route +$share/g/t"));
   subscribe("b");

@@ -1,4 +1,4 @@
-// Wills (P-5): once, in time, never before.
+// A will is published once, on time and never early (P-5).
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -56,7 +56,7 @@ TEST_F(WillTest, waits_for_its_delay) {
   EXPECT_THAT(fire(1), ElementsAre("to shard 9 at 1"));
 }
 
-// A process that died before it proposed: whoever leads next is told again.
+// The process died before it proposed the will, so the next leader is told again.
 TEST_F(WillTest, that_was_due_at_a_restart_is_due_again) {
   kit_.apply(Close{.by = open(0), .keeps_will = true});
   kit_.flush();
@@ -84,7 +84,7 @@ TEST_F(WillTest, is_due_at_a_clean_start) {
               ElementsAre("ended 1", "will 1 due"));
 }
 
-// A retained "online" is not to give way to the "offline" of before (P-22).
+// The earlier will "offline" must not replace a retained "online" (P-22).
 TEST_F(WillTest, arrives_before_its_client_is_let_in) {
   kit_.apply(Close{.by = open(0), .keeps_will = true});
   EXPECT_THAT(kit_.apply(kit_.open_command("a")), IsEmpty());
@@ -97,7 +97,7 @@ TEST_F(WillTest, arrives_before_its_client_is_let_in) {
   EXPECT_EQ(kit_.shard().wills().bytes(), 0U);
 }
 
-// Its session is another one by then.
+// The client has another session by then.
 TEST_F(WillTest, arrives_before_its_client_is_let_in_by_a_clean_start) {
   kit_.apply(Close{.by = open(60), .keeps_will = true});
   kit_.apply(kit_.open_command("a", {.clean_start = true}));
@@ -108,7 +108,7 @@ TEST_F(WillTest, arrives_before_its_client_is_let_in_by_a_clean_start) {
   EXPECT_THAT(kit_.apply(OutboxDone{ShardId(9), LaneSequence(1)}), ElementsAre("opened 3 epoch 3"));
 }
 
-// Nobody may hear it, or its client may not publish it.
+// The will has no receiver, or its client may not publish it.
 TEST_F(WillTest, that_is_for_nobody_holds_nobody_up) {
   kit_.apply(Close{.by = open(0), .keeps_will = true});
   kit_.apply(kit_.open_command("a"));
@@ -116,7 +116,7 @@ TEST_F(WillTest, that_is_for_nobody_holds_nobody_up) {
               ElementsAre("opened 1 epoch 2 present"));
 }
 
-// Its client may have said DISCONNECT there, just before it came back elsewhere (MQTT-3.1.2-10).
+// The client may have sent DISCONNECT just before it reconnected elsewhere (MQTT-3.1.2-10).
 TEST_F(WillTest, of_a_connection_that_is_taken_over_waits_for_its_owner) {
   open(0);
   EXPECT_THAT(kit_.apply(kit_.open_command("a")), ElementsAre("fence epoch 1"));
@@ -136,7 +136,7 @@ TEST_F(WillTest, goes_if_the_client_said_goodbye_before_it_was_taken_over) {
               ElementsAre("opened 1 epoch 2 present"));
 }
 
-// Nobody is left who could say what its client had said.
+// No process is left that could say whether the client had sent DISCONNECT.
 TEST_F(WillTest, of_a_former_owner_is_due_when_that_is_lost) {
   open(0);
   kit_.attach(2, 2);
@@ -144,7 +144,7 @@ TEST_F(WillTest, of_a_former_owner_is_due_when_that_is_lost) {
   EXPECT_THAT(kit_.apply(records::OwnerLost{records::Attachment(1)}), ElementsAre("will 1 due"));
 }
 
-// The next connection is over, and the session with it, before the former owner has answered.
+// The next connection and the session both end before the former owner has answered.
 TEST_F(WillTest, of_a_former_owner_waits_for_it_when_the_session_has_ended) {
   const Close close{.by = {SessionNumber(1), Epoch(2)}, .expiry_interval_seconds = 0};
   for (const bool said_goodbye : {false, true}) {
@@ -163,7 +163,7 @@ TEST_F(WillTest, of_a_former_owner_waits_for_it_when_the_session_has_ended) {
   }
 }
 
-// It knows whether its client had said goodbye, however many have come and gone since.
+// Only the former owner knows whether its client sent DISCONNECT, however many connections follow.
 TEST_F(WillTest, of_a_former_owner_is_not_hastened_by_the_next_client) {
   open(0);
   kit_.apply(kit_.open_command("a"));

@@ -27,7 +27,7 @@ TEST(AttachedProcesses, are_one_a_node) {
   EXPECT_EQ(attached_processes.all().size(), 1U);
 }
 
-// By which a shard replica knows what was asked before, and is asked again.
+// The registration lets a shard replica tell earlier requests from those that are sent again.
 TEST(AttachedProcesses, begin_another_visit_with_each_attach_request) {
   AttachedProcesses attached_processes;
   EXPECT_EQ(attached_processes.registration_of(kNode), 0U);
@@ -38,7 +38,7 @@ TEST(AttachedProcesses, begin_another_visit_with_each_attach_request) {
   EXPECT_GT(attached_processes.registration_of(kNode), first);
 }
 
-// A leader gives up a process whose lease has ended (P-7), of whom an attach request has just come.
+// A leader drops a process whose lease has ended (P-7) just after its new attach request.
 TEST(AttachedProcesses, are_not_sent_away_with_their_former_selves) {
   AttachedProcesses attached_processes;
   attached_processes.add(kNode, process(1), {});

@@ -27,7 +27,7 @@ TEST(BatchPieces, leave_a_short_peer_batch_as_it_is) {
   EXPECT_EQ(weight_of(pieces[0]), 80U);
 }
 
-// Answers are read before batches, and what is short before both.
+// The receiver reads the small fields first, then the answers, then the lane batches.
 TEST(BatchPieces, say_the_same_in_the_same_order) {
   std::deque<PeerBatch> pieces;
   cut({.lease_request = 7,

@@ -1,6 +1,6 @@
-// Peer batches whose bytes somebody has changed on the way, or written so. Whatever can be read of
-// them is done or ignored: no replica stops. A leader that lies about a lane can bring that to a
-// halt, but not beyond the next start of its process.
+// These tests corrupt the bytes of peer batches. A node performs or ignores the parts that it can
+// read, and no replica stops. A leader that lies about a lane can halt that lane, but only until
+// the next start of its process.
 #include <gtest/gtest.h>
 
 #include <random>
@@ -14,7 +14,7 @@ namespace {
 constexpr ThreadIndex kThread{0};
 constexpr std::uint32_t kClients = 4;
 
-// Clients of every node, who ask for anything in any order.
+// These clients connect to every node and send any request in any order.
 class Clients {
  public:
   Clients(ServerCluster& cluster, std::uint64_t seed) : cluster_(cluster), random_(seed) {}
@@ -55,7 +55,7 @@ class Clients {
             {kThread, shard, Token(++tokens_), make_record("t", "x", mqtt::Qos::kAtLeastOnce)});
     }
   }
-  // Each node asks each shard, and all have their answers.
+  // Returns true if every shard answers a request from every node.
   bool are_served() {
     std::set<std::uint64_t> asked;
     for (std::size_t node = 0; node < kNodes; ++node) {

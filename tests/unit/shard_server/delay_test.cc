@@ -1,4 +1,4 @@
-// How late a peer batch is, though nobody knows the clock that it was written by.
+// These tests estimate the delay of a peer batch without knowing the sender's clock.
 #include "broker/shard_server/peers/delay.h"
 
 #include <gtest/gtest.h>
@@ -25,7 +25,7 @@ TEST(Delay, is_known_however_long_nothing_came) {
   EXPECT_EQ(delay.hear(milliseconds(9'000), late), std::chrono::minutes(5) - milliseconds(2'000));
 }
 
-// A machine that stood still has a clock that is behind for good.
+// The clock of a machine that was paused stays behind permanently.
 TEST(Delay, forgets_a_way_that_is_no_more) {
   Delay delay;
   delay.hear(milliseconds(0), kStart);

@@ -57,7 +57,7 @@ TEST_F(GossipTest, goes_on_where_the_last_process_of_this_node_ended) {
 }
 
 TEST_F(GossipTest, passes_on_what_it_has_heard) {
-  EXPECT_EQ(gossip_.told().size(), 2U);  // This node has not said anything.
+  EXPECT_EQ(gossip_.told().size(), 2U);  // This node has no status yet.
   gossip_.say({});
   EXPECT_EQ(gossip_.told().size(), 3U);
 }
@@ -82,7 +82,7 @@ TEST_F(GossipTest, misses_a_node_of_which_others_bring_news) {
   EXPECT_FALSE(gossip_.misses_somebody(kStart + seconds(9)));
 }
 
-// The others pass on for a second what it said last.
+// The other nodes pass on the dead node's last status for one more second.
 TEST_F(GossipTest, does_not_miss_a_dead_node) {
   gossip_.see(kOtherNode, false, kStart);
   hear(kOtherNode, 2, {kSelf, kThird}, seconds(1));
@@ -101,7 +101,7 @@ TEST_F(GossipTest, forgets_in_seconds_a_missed_node_that_dies) {
   EXPECT_FALSE(gossip_.misses_somebody(kStart + seconds(13)));
 }
 
-// P-6: one disk of three does not matter, as long as the other two are there.
+// P-6: one full disk of three does not matter while the other two nodes are up.
 TEST_F(GossipTest, is_full_if_no_majority_has_space) {
   const auto lack_space = [&](NodeId node, std::uint64_t version, bool lacks) {
     gossip_.hear({.node = node, .version = version, .lacks_space = lacks}, kStart);
@@ -118,7 +118,7 @@ TEST_F(GossipTest, is_full_if_no_majority_has_space) {
   EXPECT_FALSE(gossip_.is_full(kStart + seconds(4)));
 }
 
-// Seen by the node in the middle: neither of the two may have its shards back.
+// This node reaches both others, and neither of them may get its shards back.
 TEST_F(GossipTest, is_not_complete_where_one_of_the_others_is_missed) {
   hear(kOtherNode, 2, {kSelf});
   hear(kThird, 2, {kSelf});

@@ -57,7 +57,7 @@ TEST_F(LaneTest, numbers_messages_in_order) {
   EXPECT_EQ(lane_.bytes(), 0);
 }
 
-// P-22: their clients have been let go, and may have said it again elsewhere.
+// P-22: the publishers were disconnected and may have resent these messages elsewhere.
 TEST_F(LaneTest, fills_the_places_of_what_is_given_up) {
   const auto record = [](std::string_view payload, std::uint64_t publisher) {
     Bytes bytes;
@@ -86,7 +86,7 @@ TEST_F(LaneTest, fills_the_places_of_what_is_given_up) {
   EXPECT_EQ(lane_.bytes(), 0U);
 }
 
-// A late word says so once, a shard that was recovered with a loss always.
+// A late reply reports the gap only once. A shard that was recovered with a loss always reports it.
 TEST_F(LaneTest, is_given_up_when_the_shard_lacks_what_it_had_taken) {
   for (std::uint64_t token = 1; token <= 3; ++token) {
     add(token, "a");
@@ -134,7 +134,7 @@ TEST_F(LaneTest, minds_no_expectation_of_what_is_answered) {
   EXPECT_EQ(next_batch(100)->first, LaneSequence(2));
 }
 
-// P-14: a message that waits for a slow disk has less to live.
+// P-14: the wait for a slow disk shortens the lifetime of a message.
 TEST_F(LaneTest, takes_from_lifetimes_what_has_passed) {
   Bytes record;
   records::append_record(
@@ -147,7 +147,7 @@ TEST_F(LaneTest, takes_from_lifetimes_what_has_passed) {
     return *records::take_record(reader)->lifetime;
   };
   EXPECT_EQ(lifetime(), std::chrono::seconds(7));
-  // And when it is sent again, not twice.
+  // A resend does not subtract the same time twice.
   now_ += std::chrono::seconds(1);
   lane_.rewind();
   EXPECT_EQ(lifetime(), std::chrono::seconds(6));

@@ -1,4 +1,4 @@
-// Who leads which shard.
+// These tests check which node leads which shard.
 #include <gtest/gtest.h>
 
 #include <set>
@@ -11,7 +11,7 @@ namespace {
 
 class LeadersTest : public testing::Test {
  protected:
-  // The nodes that lead one.
+  // Returns the nodes that lead at least one shard.
   std::set<std::size_t> leaders() {
     std::set<std::size_t> all;
     for (std::uint16_t shard = 0; shard < kShards; ++shard) {
@@ -48,7 +48,7 @@ TEST_F(LeadersTest, go_elsewhere_before_a_node_stops) {
   EXPECT_FALSE(leaders().contains(0));
 }
 
-// Not to each other.
+// The two stopping nodes do not transfer leadership to each other.
 TEST_F(LeadersTest, go_to_the_third_if_two_stop_at_once) {
   cluster_.rounds(kRoundsOfTenSeconds);
   cluster_.server(0).leave();
@@ -58,8 +58,8 @@ TEST_F(LeadersTest, go_to_the_third_if_two_stop_at_once) {
   EXPECT_EQ(leaders(), std::set<std::size_t>{2});
 }
 
-// A leader cannot answer before it has written, and its heartbeats need no disk: nobody else would
-// stand for election.
+// A leader cannot answer before it has written, but its heartbeats need no disk. So no other node
+// would start an election.
 TEST_F(LeadersTest, go_elsewhere_while_a_disk_hangs) {
   cluster_.rounds(kRoundsOfTenSeconds);
   ASSERT_TRUE(leaders().contains(0));
@@ -75,7 +75,7 @@ TEST_F(LeadersTest, go_elsewhere_while_a_disk_hangs) {
   EXPECT_EQ(leaders().size(), kNodes);
 }
 
-// What everybody else is told at once, followers hear with the next message.
+// Followers learn of a commit only with the next message, while all others are told at once.
 TEST_F(LeadersTest, tell_others_soon_what_was_committed) {
   cluster_.rounds(kRoundsOfTenSeconds);
   EXPECT_TRUE(cluster_.until([&] { return cluster_.agree(); }));

@@ -30,7 +30,7 @@ TEST_F(LeasesTest, are_asked_for_once_a_second) {
   EXPECT_EQ(leases_.ask(kLeader, kStart + seconds(1)), first_ + 1);
 }
 
-// A busy leader is no lost one.
+// A busy leader does not count as lost.
 TEST_F(LeasesTest, count_from_the_question_however_late_the_answer) {
   for (int second = 1; second < 5; ++second) {
     static_cast<void>(leases_.ask(kLeader, kStart + seconds(second)));

@@ -12,7 +12,7 @@ namespace {
 constexpr NodeId kFirst{1};
 constexpr NodeId kSecond{2};
 
-// A node's side: what it writes is read by the other one.
+// A Side is one node of a pair. The other node reads what it writes.
 struct Side {
   Side(NodeId its_node, NodeId its_partner, std::uint8_t number)
       : node(its_node), partner(its_partner), peer_batches(process(number)) {
@@ -37,7 +37,7 @@ struct Side {
     }
     routes.known(partner, peer_batch.knows_version);
   }
-  // Its fronts say back what they were told, and know then what they have read.
+  // The node's fronts confirm the routes that they were told, and count them.
   void read_answers() {
     for (const Answers::One& one : std::exchange(answers.all, {})) {
       if (const auto* told = std::get_if<records::RoutesTold>(&one.answer)) {
@@ -56,8 +56,8 @@ struct Side {
   PeerSessions peer_batches;
   NodeRoutes routes{process(static_cast<std::uint8_t>(node.value())), 2, peer_batches};
   Answers answers;
-  int known = 0;  // Routes, by all fronts together.
-  int done = 0;   // Barriers.
+  int known = 0;  // Number of routes, summed over all fronts.
+  int done = 0;   // Number of completed barriers.
 };
 
 class NodeRoutesTest : public testing::Test {
@@ -78,7 +78,7 @@ class NodeRoutesTest : public testing::Test {
 TEST_F(NodeRoutesTest, tells_others_what_is_subscribed_to_first_and_no_more) {
   here_.change({.filter = "a"});
   exchange();
-  EXPECT_EQ(there_.known, 2);  // By two fronts.
+  EXPECT_EQ(there_.known, 2);  // Two fronts know the route.
   here_.change({.filter = "a"});
   here_.change({.filter = "b", .takes_all = true});
   exchange();
@@ -99,7 +99,7 @@ TEST_F(NodeRoutesTest, are_done_when_every_front_over_there_knows_them) {
   there_.write_to(here_);
   here_.write_to(there_);
   here_.read_answers();
-  EXPECT_EQ(here_.done, 0);  // Its fronts have been told, and have not said so.
+  EXPECT_EQ(here_.done, 0);  // The remote fronts have not confirmed the route yet.
   exchange();
   EXPECT_EQ(here_.done, 1);
 }
@@ -113,7 +113,7 @@ TEST_F(NodeRoutesTest, wait_for_nobody_who_does_not_answer) {
   here_.read_answers();
   EXPECT_EQ(here_.done, 1);
   exchange();
-  EXPECT_EQ(there_.known, 2);  // It hears everything when it is there again.
+  EXPECT_EQ(there_.known, 2);  // The node gets all routes when it is back.
 }
 
 TEST_F(NodeRoutesTest, begin_anew_after_a_loss) {
@@ -152,7 +152,7 @@ class ManyNodeRoutes : public NodeRoutesTest {
 TEST_F(ManyNodeRoutes, are_told_in_slices) {
   exchange(2);
   EXPECT_GT(there_.known, 0);
-  EXPECT_LE(there_.known, kMany);  // Two fronts.
+  EXPECT_LE(there_.known, kMany);  // The node has two fronts.
   here_.routes.wait({});
   exchange(2);
   EXPECT_EQ(here_.done, 0);
@@ -162,7 +162,7 @@ TEST_F(ManyNodeRoutes, are_told_in_slices) {
   expect_equal();
 }
 
-// What a front says of routes from before the two met anew counts for nothing.
+// A front's confirmation of routes from an earlier peer session is ignored.
 TEST_F(ManyNodeRoutes, are_told_on_though_a_front_answers_late) {
   exchange(3 * kSlices);
   change(kMany, true);
@@ -228,17 +228,17 @@ TEST_F(NodeRoutesTest, are_compared_with_what_their_node_says) {
   };
   tell(status.routes_version, "a");
   EXPECT_TRUE(there_.routes.differ(status));
-  tell(status.routes_version - 1, "a");  // The news is on its way.
+  tell(status.routes_version - 1, "a");  // The change is still in flight.
   EXPECT_FALSE(there_.routes.differ(status));
   tell(status.routes_version, "b");
   EXPECT_FALSE(there_.routes.differ(status));
 }
 
-// --- how much is on its way ----------------------------------------------------------------------
+// --- the limit on bytes in flight ----------------------------------------------------------------
 
 TEST_F(NodeRoutesTest, messages_go_while_there_is_room) {
   const std::string message(std::size_t{1} << 20U, 'x');
-  EXPECT_FALSE(here_.peer_batches.bring(kSecond, message));  // Nobody reads.
+  EXPECT_FALSE(here_.peer_batches.bring(kSecond, message));  // The peer does not read.
   exchange();
   std::size_t brought = 0;
   while (here_.peer_batches.bring(kSecond, message)) {
@@ -247,11 +247,11 @@ TEST_F(NodeRoutesTest, messages_go_while_there_is_room) {
   EXPECT_EQ(brought, PeerSessions::kUnreadBytesMax / message.size());
   std::vector<BatchTo> written;
   here_.peer_batches.take(here_.now, written);
-  EXPECT_FALSE(here_.peer_batches.bring(kSecond, message));  // It is on its way.
+  EXPECT_FALSE(here_.peer_batches.bring(kSecond, message));  // The peer batch is in flight.
   for (BatchTo& one : written) {
     there_.read(std::move(one.peer_batch));
   }
-  there_.write_to(here_);  // That it was read is news enough for a peer batch.
+  there_.write_to(here_);  // The acknowledgement alone is reason enough for a peer batch.
   EXPECT_TRUE(here_.peer_batches.bring(kSecond, message));
 }
 

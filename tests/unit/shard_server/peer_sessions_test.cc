@@ -24,14 +24,14 @@ class PeerSessionsTest : public testing::Test {
     writer.take(now_ += PeerSessions::kRetryInterval, peer_batches);
     return peer_batches;
   }
-  // A peer batch from here with one question in it.
+  // Returns a peer batch from this node with one read query in it.
   records::PeerBatch written(std::uint64_t question) {
     here_.to(kThere).read_queries.push_back({ShardId(0), question});
     std::vector<BatchTo> peer_batches = take(here_);
     EXPECT_EQ(peer_batches.size(), 1U);
     return std::move(peer_batches.at(0).peer_batch);
   }
-  // Until both have read each other's.
+  // Exchanges peer batches until each node has read the other's.
   void exchange() {
     for (int round = 0; round < 4; ++round) {
       for (const BatchTo& one : take(here_)) {
@@ -58,8 +58,8 @@ TEST_F(PeerSessionsTest, peer_batches_are_read_in_order_and_once) {
   EXPECT_TRUE(there_.hear(kHere, second, now_).in_order);
 }
 
-// What was in the lost one is said again when everything begins anew; until then what follows from
-// it must not be read.
+// The content of a lost peer batch is resent in the next peer session. Until then, the later peer
+// batches must not be read.
 TEST_F(PeerSessionsTest, behind_a_lost_peer_batch_nothing_is_read_until_all_begins_anew) {
   written(1);
   EXPECT_FALSE(there_.hear(kHere, written(2), now_).in_order);
@@ -78,7 +78,7 @@ TEST_F(PeerSessionsTest, another_process_of_the_node_begins_anew) {
   EXPECT_FALSE(there_.hear(kHere, written(1), now_).in_order);
 }
 
-// P-20: what comes over another node is older than what is said directly afterwards.
+// P-20: a message that another node relays is older than a later direct peer batch.
 TEST_F(PeerSessionsTest, what_is_relayed_does_not_come_behind_what_is_newer) {
   const records::PeerBatch old = written(1);
   here_.lost(kThere);
@@ -87,12 +87,12 @@ TEST_F(PeerSessionsTest, what_is_relayed_does_not_come_behind_what_is_newer) {
   EXPECT_FALSE(there_.hear(kHere, old, now_).in_order);
   EXPECT_TRUE(there_.hear(relayed));
   exchange();
-  EXPECT_TRUE(there_.hear(relayed));  // Nothing was said directly yet.
+  EXPECT_TRUE(there_.hear(relayed));  // No direct peer batch has arrived yet.
   EXPECT_TRUE(there_.hear(kHere, written(2), now_).in_order);
   EXPECT_FALSE(there_.hear(relayed));
 }
 
-// A stream between two nodes holds only so much: what was written at once would never arrive.
+// A stream between two nodes has a limited buffer, so data written all at once would never arrive.
 TEST_F(PeerSessionsTest, much_goes_out_bit_by_bit) {
   constexpr std::size_t kSize = std::size_t{1} << 20U;
   constexpr std::uint64_t kCount = 40;
@@ -135,7 +135,7 @@ TEST_F(PeerSessionsTest, leases_go_ahead_of_what_waits_for_room) {
   EXPECT_TRUE(peer_batches[0].peer_batch.batches.empty());
   EXPECT_TRUE(there_.hear(kHere, peer_batches[0].peer_batch, now_).in_order);
 
-  // An owner that was dismissed has to read first what it was told before.
+  // A dismissed owner must first read the messages that were sent before the dismissal.
   here_.to(kThere).leases.push_back({ShardId(0), 4, 0, records::Attachment()});
   EXPECT_TRUE(take(here_).empty());
 }

@@ -1,4 +1,4 @@
-// What a client said before it went to another node, and comes late (P-22).
+// These tests cover late messages that a client sent before it moved to another node (P-22).
 #include "broker/shard_server/peers/publisher_epochs.h"
 
 #include <gtest/gtest.h>

@@ -21,7 +21,7 @@ class ReadsTest : public testing::Test {
   void answer(ShardId shard, std::uint64_t index) {
     reads_.answered({shard, reads_.number(), index});
   }
-  // Tokens of whoever is done when so much is applied.
+  // Returns the tokens of the readers that are done at this applied index.
   std::vector<std::uint64_t> done(std::uint64_t applied) {
     std::vector<std::uint64_t> tokens;
     for (const Reads::Reader& reader :
@@ -46,7 +46,7 @@ TEST_F(ReadsTest, end_when_what_every_leader_says_is_applied_here) {
   EXPECT_EQ(reads_.next_deadline(), kNever);
 }
 
-// What is said of one topic is in one shard, but may still be on its way there from any other.
+// A topic's retained message is in one shard, but may still be in flight from any other shard.
 TEST_F(ReadsTest, ask_no_more_shards_than_they_have_to) {
   wait(1, kSecondShard, false);
   EXPECT_THAT(to_ask(), ElementsAre(kFirstShard, kSecondShard));
@@ -59,7 +59,7 @@ TEST_F(ReadsTest, ask_no_more_shards_than_they_have_to) {
   EXPECT_THAT(done(1), ElementsAre(1));
 }
 
-// An answer to the first says nothing of what came behind its question.
+// The answer to the first query does not cover changes that came after that query.
 TEST_F(ReadsTest, go_one_round_after_the_other) {
   wait(1, kFirstShard);
   EXPECT_THAT(to_ask(), ElementsAre(kFirstShard));

@@ -36,8 +36,8 @@ TEST_F(ShardClientTest, asks_whoever_has_attached_it) {
   EXPECT_EQ(written().requests.size(), 0U);
 }
 
-// Two attach requests were under way, and the second attachment has ended the first: what was asked
-// under that one is refused, and nobody hears of it.
+// Two attach requests were in flight, and the second attachment has ended the first. Requests under
+// the first attachment are refused without a reply.
 TEST_F(ShardClientTest, asks_again_under_another_attachment) {
   static_cast<void>(written());
   attach_reply(5);
@@ -48,8 +48,8 @@ TEST_F(ShardClientTest, asks_again_under_another_attachment) {
   EXPECT_EQ(written().requests.size(), 1U);
 }
 
-// P-22: the next leader does not know what the last one had refused, and must not take what is
-// behind it before its client says it again.
+// P-22: the next leader does not know what the previous leader refused. It must not accept the
+// later publishes before the client resends the refused one.
 TEST_F(ShardClientTest, asks_nobody_for_what_is_behind_a_refusal) {
   const records::Owned by{records::SessionNumber(1), records::Epoch(1)};
   const records::Owned next{records::SessionNumber(1), records::Epoch(2)};
@@ -74,7 +74,7 @@ TEST_F(ShardClientTest, asks_nobody_for_what_is_behind_a_refusal) {
   EXPECT_EQ(std::get<records::Qos2Receive>(again.requests[2].command).by, next);
 }
 
-// Their clients had repeated something, and went on when they heard that it was done before.
+// The clients had repeated a step, and went on when they heard that it was already done.
 TEST_F(ShardClientTest, asks_for_no_repeat_in_front_of_the_next_step_at_qos_2) {
   const records::Owned by{records::SessionNumber(1), records::Epoch(1)};
   const auto release = [&](std::uint16_t id) {
@@ -100,12 +100,12 @@ TEST_F(ShardClientTest, asks_for_no_repeat_in_front_of_the_next_step_at_qos_2) {
   EXPECT_EQ(std::get<records::Qos2Release>(again.requests[1].command).packet_id, mqtt::PacketId(6));
   EXPECT_EQ(std::get<records::Qos2Receive>(again.requests[2].command).packet_id, mqtt::PacketId(5));
   EXPECT_EQ(std::get<records::Qos2Release>(again.requests[3].command).packet_id, mqtt::PacketId(7));
-  // Whoever waits for the others is not forgotten.
+  // The two requests that are not resent still get their answers.
   EXPECT_EQ(answers_.all.size(), 2U);
 }
 
-// A client was refused, and may be connected elsewhere: nobody is to throw it out for that. But
-// what a leader may have done already is asked again, so that it can be undone.
+// A refused client may be connected elsewhere, and its old request must not take over that
+// connection. But a request that a leader may have performed is resent, so that it can be undone.
 TEST_F(ShardClientTest, asks_for_no_session_for_which_nobody_waits) {
   const auto open = [&](std::uint64_t token) {
     shard_client_.ask(
@@ -122,15 +122,15 @@ TEST_F(ShardClientTest, asks_for_no_session_for_which_nobody_waits) {
   EXPECT_EQ(written(std::chrono::seconds(15)).requests.size(), 2U);
   ASSERT_EQ(answers_.all.size(), 1U);
   EXPECT_EQ(std::get<Refused>(answers_.all[0].answer).token, Token(3));
-  // What was done under the last attachment has ended with it.
+  // The sessions opened under the previous attachment lost their owner when it ended.
   shard_client_.serve(NodeId(1), answers_);
   attach_reply(6);
   EXPECT_EQ(written(std::chrono::seconds(15)).requests.size(), 1U);
   EXPECT_EQ(answers_.all.size(), 2U);
 }
 
-// It says who subscribes, and that may have changed: its client says it again, whether a leader has
-// done it or not, and all that it has said behind it.
+// The request names the subscribers' destinations, which may have changed. The client resends this
+// publish and all later ones, whether a leader has performed it or not.
 TEST_F(ShardClientTest, asks_for_no_publish_whose_destinations_are_old) {
   const records::Owned by{records::SessionNumber(1), records::Epoch(1)};
   const auto receive = [&](std::uint16_t id, Instant until) {
@@ -150,7 +150,7 @@ TEST_F(ShardClientTest, asks_for_no_publish_whose_destinations_are_old) {
   EXPECT_EQ(answers_.all.size(), 3U);
 }
 
-// Nobody would ask for it again.
+// Nobody would resend such a request if it were refused.
 TEST_F(ShardClientTest, takes_the_end_of_something_however_much_waits) {
   const ServerLimits none{.waiting_requests_max = 0};
   ShardClient shard_client(kShard, none);

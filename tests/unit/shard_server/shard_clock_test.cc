@@ -25,7 +25,7 @@ TEST_F(ShardClockTest, goes_on_by_itself) {
   EXPECT_EQ(clock_.when(wall(900)), kClockStart);
 }
 
-// Whose wall clock is right is not asked.
+// The clock does not try to find out whose wall clock is right.
 TEST_F(ShardClockTest, believes_the_first_leader_that_it_hears) {
   clock_.hear(wall(10), kClockStart + seconds(1));
   EXPECT_EQ(clock_.at(kClockStart + seconds(2)), wall(11));

@@ -49,7 +49,7 @@ class ShardServerTest : public testing::Test {
     node_.turn();
     return node_.server().replica(kHostedShard).saved_index();
   }
-  // "thread +filter", for each that was told.
+  // Returns "thread +filter" or "thread -filter" for each route in the answers.
   static std::vector<std::string> routes_in(const std::vector<Answers::One>& answers) {
     std::vector<std::string> routes;
     for (const Answers::One& one : answers) {
@@ -67,7 +67,7 @@ class ShardServerTest : public testing::Test {
     node_.server().submit(
         {kClientThread, kHostedShard, Token(token), make_record("t", payload, qos)});
   }
-  // Opens the session and returns by what it is owned.
+  // Opens the session and returns its ownership.
   Owned opened(records::Open command) {
     request(std::move(command));
     const auto answers = node_.round();
@@ -105,7 +105,7 @@ TEST_F(ShardServerTest, answers_when_the_disk_has_it_and_not_before) {
   EXPECT_EQ(std::get<Done>(answers[1].answer).token, Token(7));
 }
 
-// The front has nothing of a session from before a restart but what it is told here.
+// After a restart, this answer is all that the front knows of the session.
 TEST_F(ShardServerTest, tells_what_a_session_that_goes_on_subscribes_to) {
   const Owned by = subscriber();
   request(records::Subscribe{by, {{"$share/g/s", {.identifier = 9}}}});
@@ -120,7 +120,7 @@ TEST_F(ShardServerTest, tells_what_a_session_that_goes_on_subscribes_to) {
                                                   {"t", {.qos = mqtt::Qos::kExactlyOnce}}}));
 }
 
-// The first front comes last, so that its clients cannot overtake the routes of the others.
+// The first front is told last, so that its clients cannot overtake the other fronts' routes.
 TEST_F(ShardServerTest, tells_every_thread_which_publishes_have_to_come) {
   const Owned by = opened(open("a"));
   request(records::Subscribe{by, {{"t", {.qos = mqtt::Qos::kExactlyOnce}}, {"zero", {}}}});
@@ -129,7 +129,7 @@ TEST_F(ShardServerTest, tells_every_thread_which_publishes_have_to_come) {
   EXPECT_THAT(routes_in(node_.round()), ElementsAre("1 -t", "0 -t"));
 }
 
-// What was in the saved state is asked for, what the log says more is told.
+// The routes in the saved state must be requested. The routes from later log entries are announced.
 TEST_F(ShardServerTest, knows_its_routes_after_a_start) {
   const Owned by = subscriber();
   node_.server().save_all();
@@ -150,7 +150,7 @@ TEST_F(ShardServerTest, knows_its_routes_after_a_start) {
   EXPECT_THAT(routes_in(again.answers()), ElementsAre("1 +later", "0 +later"));
 }
 
-// P-12: clean clients stay free of the log.
+// P-12: clean clients need no log entry.
 TEST_F(ShardServerTest, answers_a_clean_client_without_an_entry) {
   const raft::LogIndex before = applied();
   request(clean_open("a"), 7);
@@ -165,10 +165,10 @@ TEST_F(ShardServerTest, answers_a_clean_client_without_an_entry) {
   EXPECT_EQ(applied(), before);
 }
 
-// Because a session has to end first, a will to be kept, or the order among CONNECTs.
+// The log is needed to end a session first, to store a will, or to order several CONNECTs.
 TEST_F(ShardServerTest, takes_a_clean_client_through_the_log_if_there_is_something_to_decide) {
   request(open("a"));
-  request(clean_open("a"));  // The one before it is not decided yet.
+  request(clean_open("a"));  // The previous request is not decided yet.
   EXPECT_THAT(node_.answers(), IsEmpty());
   static_cast<void>(node_.round());
   request(clean_open("a"));
@@ -193,7 +193,7 @@ TEST_F(ShardServerTest, gathers_what_comes_while_the_disk_writes) {
   }
   node_.cycle();
   node_.turn();
-  // Two entries were on their way; the rest gathered behind them.
+  // Two entries were in flight, and the other requests gathered behind them.
   EXPECT_THAT(node_.answers(), SizeIs(2 + 2));
   node_.cycle();
   node_.turn();
@@ -245,7 +245,7 @@ TEST_F(ShardServerTest, refuses_what_no_entry_can_hold) {
   }
 }
 
-// Requests of several entries at once: in order, and none is left behind.
+// Requests that need several entries stay in order, and none is left behind.
 TEST_F(ShardServerTest, makes_as_many_entries_as_requests_need) {
   Disk disk;
   NodeKit small(disk, 1, Instant(std::chrono::hours(1)), {.entry_bytes_max = 200});
@@ -266,7 +266,7 @@ TEST_F(ShardServerTest, makes_as_many_entries_as_requests_need) {
   EXPECT_EQ(done, expected);
 }
 
-// An orderly end while the last save is on its way.
+// The node stops cleanly while the last save is still in progress.
 TEST_F(ShardServerTest, saves_all_at_any_time) {
   subscriber();
   node_.server().save_all();
@@ -310,7 +310,7 @@ TEST_F(ShardServerTest, passes_on_qos_2_to_other_shards_and_completes_when_they_
   EXPECT_FALSE(left);
 }
 
-// Else each of many that came too early would bring all of them again.
+// Otherwise each of many early lane batches would cause a resend of all of them.
 TEST_F(ShardServerTest, closes_a_gap_between_shards_once) {
   const Owned by = opened(open("a"));
   for (std::uint64_t early = 10; early < 30; ++early) {
@@ -325,7 +325,7 @@ TEST_F(ShardServerTest, closes_a_gap_between_shards_once) {
                                {{ShardId(2)}, {}, {}}});
   static_cast<void>(node_.round());
   static_cast<void>(node_.round());
-  // The message, and the same again.
+  // The events are the message and one resend.
   EXPECT_THAT(node_.server().replica(ShardId(2)).effects().events, SizeIs(2));
 }
 
@@ -363,7 +363,7 @@ TEST_F(ShardServerTest, writes_an_entry_when_a_session_expires) {
   EXPECT_EQ(node_.server().replica(kHostedShard).shard().sessions().size(), 0);
 }
 
-// A process that starts again on the disk of the last one, whose connections had the same numbers.
+// A new process starts on the disk of the previous one, whose connections had the same numbers.
 TEST_F(ShardServerTest, tells_nobody_what_it_reads_back_from_the_log) {
   subscriber();
   publish("hello", 3, mqtt::Qos::kAtLeastOnce);
@@ -377,7 +377,7 @@ TEST_F(ShardServerTest, tells_nobody_what_it_reads_back_from_the_log) {
   EXPECT_EQ(again.server().replica(kHostedShard).shard().sessions().size(), 1);
 }
 
-// What is in the saved state, so that no entry is read back that would send it.
+// The message is in the saved state, so no replayed entry would send it.
 TEST_F(ShardServerTest, sends_on_after_a_start_what_other_shards_do_not_have) {
   const Owned by = opened(open("a"));
   request(records::Qos2Receive{by,
@@ -395,7 +395,7 @@ TEST_F(ShardServerTest, sends_on_after_a_start_what_other_shards_do_not_have) {
   EXPECT_EQ(again.server().replica(kHostedShard).shard().outboxes().bytes(), 0);
 }
 
-// P-10: else who subscribes then would read what is older than what was acknowledged.
+// P-10: otherwise a new subscriber could read an older value than the acknowledged one.
 TEST_F(ShardServerTest, has_settled_when_every_shard_has_what_is_retained) {
   request(records::Qos2Receive{opened(open("a")),
                                mqtt::PacketId(9),
@@ -407,7 +407,7 @@ TEST_F(ShardServerTest, has_settled_when_every_shard_has_what_is_retained) {
   EXPECT_TRUE(node_.server().has_settled());
 }
 
-// P-15: state lags by a second, and rides along or is written without a sync.
+// P-15: the state lags by a second, and is written with other data or without a sync.
 TEST_F(ShardServerTest, writes_state_a_second_later) {
   subscriber();
   static_cast<void>(node_.round());

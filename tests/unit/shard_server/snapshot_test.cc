@@ -1,4 +1,4 @@
-// A follower that was away for longer than the log is kept comes back by a snapshot (P-15).
+// A follower that needs entries that the log no longer has catches up by a snapshot (P-15).
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -30,7 +30,7 @@ class SnapshotTest : public testing::Test {
   bool agree() {
     return cluster_.until([this] { return cluster_.agree(); });
   }
-  // Sessions come, subscribe and go, and messages are kept.
+  // Opens, subscribes and ends sessions, and publishes messages that are stored.
   void be_busy(int rounds) {
     for (int round = 0; round < rounds; ++round) {
       const auto client = static_cast<std::size_t>(round % 3);
@@ -47,7 +47,7 @@ class SnapshotTest : public testing::Test {
     return state_rows(cluster_.disk(*cluster_.leader(kCopiedShard)), kCopiedShard);
   }
   std::size_t a_follower() { return (cluster_.leader(kCopiedShard).value() + 1) % kNodes; }
-  // It lacks more than the log of the others still has.
+  // Cuts off a follower until it lacks entries that the other logs no longer have.
   std::size_t lose_a_follower() {
     be_busy(30);
     const std::size_t away = a_follower();
@@ -74,14 +74,14 @@ TEST_F(SnapshotTest, brings_back_who_was_away_for_longer_than_the_log) {
   EXPECT_GT(installed(away), 0);
   EXPECT_EQ(cluster_.compare_all(), "");
   EXPECT_GE(state_rows(cluster_.disk(away), kCopiedShard).size(), 90u);
-  // And it goes on.
+  // The follower also keeps up afterwards.
   be_busy(10);
   ASSERT_TRUE(agree());
   EXPECT_EQ(cluster_.compare_all(), "");
   EXPECT_EQ(traffic_.missing(cluster_.server(away)), "");
 }
 
-// Else the others would have dropped what comes behind a snapshot before it is there, again and
+// Otherwise the other nodes would drop the entries after a snapshot before it arrives, again and
 // again.
 TEST_F(SnapshotTest, needs_no_second_one_while_others_publish_on) {
   const std::size_t away = lose_a_follower();
@@ -92,8 +92,8 @@ TEST_F(SnapshotTest, needs_no_second_one_while_others_publish_on) {
   EXPECT_EQ(installed(away), 1);
 }
 
-// Power fails after each of the rounds in which the snapshot comes and is installed, with all of
-// the unsynced writes there, some, or none.
+// The power fails after each round of the snapshot's transfer and installation. All, some or none
+// of the unsynced writes survive.
 TEST_F(SnapshotTest, leaves_the_old_state_or_the_new_one_whenever_power_fails) {
   const std::size_t away = lose_a_follower();
   const StateRows before = state_rows(cluster_.disk(away), kCopiedShard);
@@ -102,7 +102,7 @@ TEST_F(SnapshotTest, leaves_the_old_state_or_the_new_one_whenever_power_fails) {
   for (int crash = 0; crash < 90; ++crash) {
     cluster_.disk(away).store.write({}, storage::Sync::kYes);
     const StateRows last = state_rows(cluster_.disk(away), kCopiedShard);
-    // Its own process attaches meanwhile, which changes the state of the others too.
+    // The follower's process attaches meanwhile, which also changes the other replicas' state.
     std::vector<StateRows> afters{leaders_state()};
     cluster_.cut_off(away, false);
     for (int round = 0; round < 1 + crash / 3; ++round) {
@@ -129,7 +129,7 @@ TEST_F(SnapshotTest, leaves_the_old_state_or_the_new_one_whenever_power_fails) {
   EXPECT_EQ(cluster_.compare_all(), "");
 }
 
-// --- what is refused -----------------------------------------------------------------------------
+// --- refused snapshots ---------------------------------------------------------------------------
 
 class ArrivalTest : public SnapshotTest {
  protected:
@@ -148,14 +148,14 @@ class ArrivalTest : public SnapshotTest {
     replica::seal_chunk(chunk);
     return chunk;
   }
-  // Of the shard's leader, about a state that is newer than the follower's.
+  // Returns a message from the shard's leader about a state that is newer than the follower's.
   raft::Message message() {
     const std::size_t leader = cluster_.leader(kCopiedShard).value();
     const raft::Raft& core = cluster_.server(leader).core(kCopiedShard);
     return {group_of(kCopiedShard), raft::ReplicaId(leader + 1), raft::ReplicaId(away_ + 1),
             core.term(), raft::InstallSnapshot{.meta = {core.log().last(), core.configuration()}}};
   }
-  // "" if it was taken.
+  // Returns the name of the error, or "" if the chunk was accepted.
   std::string receive(const Bytes& chunk, std::uint64_t from = 9) {
     const auto taken = cluster_.server(away_).receive_chunk(NodeId(from), chunk);
     return taken ? "" : std::string(replica::name_of(taken.error()));
@@ -193,7 +193,7 @@ TEST_F(ArrivalTest, refuses_chunks_of_nobodys_snapshot) {
   EXPECT_EQ(receive(end()), "out_of_order");
 }
 
-// All of a snapshot is there, and its sender leads no more.
+// The whole snapshot has arrived, but its sender is no longer the leader.
 TEST_F(ArrivalTest, removes_what_the_core_does_not_need) {
   const StateRows before = state_rows(cluster_.disk(away_), kCopiedShard);
   raft::Message message = this->message();

@@ -1,4 +1,4 @@
-// When a session hears that what it subscribes is known everywhere.
+// These tests check when a session is told that its subscription is known everywhere.
 #include <gtest/gtest.h>
 
 #include <optional>
@@ -34,8 +34,8 @@ class SubscriptionsTest : public testing::Test {
   ServerCluster cluster_{1, {}, [this](const records::Answer& answer) { hear(answer); }};
 };
 
-// What has no answer is asked again of the next leader: a SUBSCRIBE alone would undo the
-// UNSUBSCRIBE that came behind it.
+// Unanswered requests are resent to the next leader. A SUBSCRIBE that was resent alone would undo
+// the UNSUBSCRIBE after it.
 TEST_F(SubscriptionsTest, are_known_in_their_order) {
   cluster_.rounds(kRoundsOfTenSeconds);
   ask(1, records::Open{.client_id = "a",
@@ -43,7 +43,7 @@ TEST_F(SubscriptionsTest, are_known_in_their_order) {
                        .expiry_interval_seconds = 60,
                        .receive_maximum = 1});
   ASSERT_TRUE(cluster_.until([&] { return owned_.has_value(); }));
-  // The group's shard does not hear of its member.
+  // The group's shard does not learn of the new member.
   const auto leader = cluster_.leader(kOfGroup);
   ASSERT_TRUE(leader);
   ASSERT_NE(leader, cluster_.leader(kOfSession));

@@ -61,7 +61,7 @@ TEST(BatchParts, end_with_the_first_that_is_not_taken) {
   EXPECT_EQ(offered, 2);
 }
 
-// The rest of a peer batch whose stream was lost never comes, and the next peer batch does.
+// A stream is lost, so the rest of its peer batch never arrives. The next peer batch does arrive.
 TEST(BatchParts, begin_anew_with_the_next_peer_batch) {
   BatchParts reader;
   const auto lost = cut(peer_batch_of(2 * BatchParts::kPartBytes));
@@ -70,7 +70,7 @@ TEST(BatchParts, begin_anew_with_the_next_peer_batch) {
   EXPECT_EQ(join(reader, lost.back()).error(), BatchParts::Fault::kOutOfOrder);
 }
 
-// A stream that has no room for a moment loses one part and takes the next.
+// A stream that is full for a moment drops one part and accepts the next.
 TEST(BatchParts, notice_that_one_is_missing) {
   BatchParts reader;
   const auto parts = cut(peer_batch_of(3 * BatchParts::kPartBytes));

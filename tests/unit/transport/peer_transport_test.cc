@@ -1,4 +1,4 @@
-// Two post offices with real streams between them.
+// These tests connect two peer transports by real streams.
 #include "broker/shard_server/transport/peer_transport.h"
 
 #include <fmt/format.h>
@@ -42,7 +42,7 @@ peer::Settings settings_of(std::uint8_t number) {
   return settings;
 }
 
-// The real one, but for what a test lets pass.
+// This is the real clock plus the time that a test skips.
 class MovedClock final : public Clock {
  public:
   [[nodiscard]] Instant now() const override {
@@ -54,7 +54,7 @@ class MovedClock final : public Clock {
   std::atomic<Duration> moved_{Duration::zero()};
 };
 
-// A node without a shard server: the test says what that would, and hears what it would.
+// This node has no shard server. The test sends and receives in its place.
 class Node final : PeerEventReceiver, Clock, Random, LogSink {
  public:
   explicit Node(std::uint8_t number)
@@ -80,7 +80,7 @@ class Node final : PeerEventReceiver, Clock, Random, LogSink {
   void stop_reading() { has_room_ = false; }
   void let_pass(Duration time) { transport_clock_.move(time); }
 
-  // The next news of this kind; others before it are passed over.
+  // Returns the next peer event of this kind and skips the others before it.
   template <class One>
   One wait_for() {
     std::unique_lock lock(mutex_);
@@ -100,7 +100,7 @@ class Node final : PeerEventReceiver, Clock, Random, LogSink {
     }
     return *std::move(found);
   }
-  // Until the other one can be sent to.
+  // Waits until this node can send to `other`.
   void wait_for_way_to(Node& other) {
     for (;;) {
       shard_server::ToPeers attach_request;
@@ -190,7 +190,7 @@ TEST_F(PeerTransportTest, brings_peer_batches_in_order_however_long_they_are) {
   }
 }
 
-// More than a batch takes goes in several.
+// Messages that do not fit into one batch are sent in several.
 TEST_F(PeerTransportTest, brings_messages_of_groups) {
   constexpr std::uint32_t kGroups = 5;
   shard_server::ToPeers said;
@@ -286,7 +286,7 @@ TEST_F(SnapshotTransportTest, ends_a_snapshot_that_is_refused) {
   EXPECT_EQ(one_.wait_for<SnapshotSent>().sent, std::nullopt);
 }
 
-// Its word may be lost, and the way there not.
+// The receiver's reply may be lost while the connection stays up.
 TEST_F(SnapshotTransportTest, ends_a_snapshot_of_which_nobody_says_a_word) {
   send_state();
   static_cast<void>(other_.wait_for<ChunkFrom>());
