@@ -1,7 +1,8 @@
 // A hash table of numbered items that grows and shrinks by one bucket at a time (W. Litwin, "Linear
 // hashing", 1980). It never pauses to rehash a million items, and takes about eight bytes per item.
 //
-// Chains run through `Item::next`. Pure; owned by one index and used on its thread.
+// Chains run through `Item::next`. The class is pure; one index owns the table and uses it on its
+// thread.
 #pragma once
 
 #include <bit>

@@ -1,5 +1,5 @@
-// Maps filters to the other destinations that want matching messages: other I/O threads, and in a
-// cluster also nodes (for clean sessions) and shards (for persistent sessions).
+// RouteTable maps filters to the other destinations that want matching messages: other I/O threads,
+// and in a cluster also nodes (for clean sessions) and shards (for persistent sessions).
 //
 // The table stores fingerprints of filters (prints/level_prints.h). A topic costs one lookup per
 // shape in use, and a filter costs 20 to 25 bytes, whatever its text. Only the first 64 shapes use
@@ -10,7 +10,7 @@
 // never causes a wrong delivery. A missing destination would lose messages and must not occur
 // (P-1).
 //
-// Pure and single-threaded: readers never lock, because each reader has its own table.
+// The class is pure and single-threaded. Each reader has its own table and needs no lock.
 #pragma once
 
 #include <cstddef>

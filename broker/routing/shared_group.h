@@ -8,7 +8,7 @@
 //
 // Choosing a member takes constant time, or with a hash strategy one step per connected member.
 //
-// Thread: that of the group's home. Pure.
+// The class is pure, and is used on the thread of the group's home.
 #pragma once
 
 #include <cstddef>
@@ -66,7 +66,7 @@ class SharedGroup {
   // mail about a member that has left may still arrive.
   void connected(const SharedMember& member, std::uint16_t window, std::uint16_t held);
   void disconnected(const SharedMember& member);
-  // Skips a member whose client is still present, until `connected` is called for it again.
+  // Skips a member whose client is still connected, until connected() is called for it again.
   void pass_over(const SharedMember& member);
   // Records that the access rights of some members may have changed.
   void rights_changed() { ++version_; }

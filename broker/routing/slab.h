@@ -2,7 +2,8 @@
 // item, no item needs its own allocation, and a reference takes four bytes instead of a pointer.
 //
 // Number 0 is never assigned and means "none". Blocks stay until the slab is destroyed, so its
-// memory use stays at its peak. Pure; owned by one tree and used on its thread.
+// memory use stays at its peak. The class is pure; one tree owns the slab and uses it on its
+// thread.
 #pragma once
 
 #include <array>

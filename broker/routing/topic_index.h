@@ -1,9 +1,9 @@
 // The exact index of topic filters finds the subscribers that match a topic name (section 4.7).
 //
-// Pure and single-threaded: each I/O thread has its own index, with the subscriptions of its
-// sessions. Matching allocates nothing beyond the vector that the caller reuses. Its cost depends
-// on the number of matching filters, not on the total. Levels are interned with a keyed hash,
-// because clients choose them.
+// The class is pure and single-threaded: each I/O thread has its own index, with the subscriptions
+// of its sessions. Matching allocates nothing beyond the vector that the caller reuses. Its cost
+// depends on the number of matching filters, not on the total. Levels are interned with a keyed
+// hash, because clients choose them.
 //
 // The index uses only the pattern of a filter; the caller handles share names.
 #pragma once

@@ -16,8 +16,8 @@ struct SessionLimits {
   // Time allowed from the end of the handshake to a complete CONNECT (E-109). Password checks do
   // not count.
   Duration connect_deadline = std::chrono::seconds(5);
-  // Time allowed, from its login on, for a client that waits only for its session. A lost node may
-  // own that session until its lease has expired (P-7).
+  // Time that a client may wait for its session after its login. The session's owner may be a
+  // failed node, whose lease has to expire first (P-7).
   Duration session_deadline = std::chrono::seconds(15);
   // Maximum size of a CONNECT. The broker reads no more than this before authentication.
   std::uint32_t connect_packet_size_max = 64U << 10U;
@@ -44,8 +44,8 @@ struct SessionLimits {
   // Maximum number of messages queued for one session. One more message drops the oldest, and the
   // drop is counted.
   std::uint32_t queue_messages_max = 10'000;
-  // Maximum bytes queued for one session. As many bytes again may be in flight to a persistent
-  // session; further messages are queued.
+  // Maximum bytes queued for one session. The same number of bytes may also be in flight to a
+  // persistent session; further messages are queued.
   std::size_t queue_bytes_max = std::size_t{64} << 20U;
   // Maximum bytes that wait for one socket. Above the limit, QoS 0 messages are dropped and
   // counted, and QoS 1 and 2 messages are queued. If replies add another maximum_packet_size, the

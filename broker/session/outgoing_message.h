@@ -17,11 +17,11 @@ struct OutgoingMessage {
   // The session's number of the shared subscription that the message comes from; 0 means none.
   std::uint16_t share = 0;
   std::uint32_t publisher = 0;  // Hash of the publisher, for the shared group.
-  // The message's packet id in the store of the group's messages; kNoPacketId if it is not stored.
+  // The message's packet id in the session of its stored group; kNoPacketId if it is not stored.
   mqtt::PacketId kept = mqtt::kNoPacketId;
   SubscriptionIdentifiers identifiers;
 
-  // Returns the size as if no other session shared the message. Must not be called in flight.
+  // Returns the size as if no other session shared the message. `message` must not be empty.
   [[nodiscard]] std::size_t size_bytes() const {
     return message->size_bytes() + identifiers.view().size_bytes();
   }

@@ -2,10 +2,10 @@
 // requests that.
 //
 // The expiry interval alone decides the kind of a session. A *clean* session (interval 0) ends with
-// its connection, so it stores nothing that only a resume would need. A *kept* (persistent) session
-// waits for its client. This struct lives only in memory.
+// its connection, so it stores nothing that only a resume would need. A *persistent* session waits
+// for its client. This struct lives only in memory.
 //
-// Owner: the session table of one front. Thread: its I/O thread. Pure.
+// The session table of one front owns the session and uses it on its I/O thread. It is pure.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // The memberships of one session in shared groups, by number, and its shared subscriptions, by
 // filter. Most sessions have none, and then the object takes eight bytes.
 //
-// Thread: the session's. Pure.
+// The class is pure, and is used on the session's thread.
 #pragma once
 
 #include <cstddef>

@@ -1,7 +1,7 @@
 // The Subscription Identifiers (MQTT 5.0, 3.8.2.1.2) that a message carries while it waits for a
 // session. They come from the subscriptions that the message matched.
 //
-// Thread: the session's. Pure.
+// The class is pure, and is used on the session's thread.
 #pragma once
 
 #include <algorithm>

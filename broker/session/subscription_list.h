@@ -4,7 +4,7 @@
 // place, so a lookup by filter text reaches the list entry in one step, however long the list is.
 // The FilterId in the list leads back to the options and the text, which only the index stores.
 //
-// Thread: the session's. Pure.
+// The class is pure, and is used on the session's thread.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,4 @@
-// Effects are the results of an entry. The leader's node carries them out; other replicas drop
-// them.
+// Effects are the results of an entry. The leader's node executes them; other replicas drop them.
 //
 // Events come first, in order, and then deliveries, in order. Effects are values, but their views
 // are valid only until the next entry.
@@ -61,8 +60,7 @@ struct RetainedStored {
   std::string record;
 };
 
-// A message must be sent to a destination by this shard's lane. `sequence` is its place in the
-// lane.
+// A message must be sent on this shard's lane to a destination. `sequence` is its position there.
 struct OutboxAdded {
   records::Destination destination;
   records::LaneSequence sequence;
@@ -80,7 +78,7 @@ using Event = std::variant<Attached, Opened, OpenRefused, Fence, LaneTaken, Lane
                            RouteChanged, RetainedStored, Qos2Received, Qos2Completed, SendPubrel,
                            WrongAck, ShareFreed, OutboxAdded, WillDue, SessionEnded>;
 
-// Counts the messages that were dropped for a session, by reason.
+// Dropped counts the messages that were dropped for sessions, by reason.
 struct Dropped {
   std::uint64_t queue_full = 0;
   std::uint64_t expired = 0;

@@ -1,5 +1,5 @@
 // These are the planted bugs of this room (base/mutant.h). The session simulator
-// (tests/session_sim) finds each of them; `./dev mutants` prints the seed that does.
+// (tests/session_sim) finds each of them; `./dev mutants` prints the seed that finds it.
 #pragma once
 
 #include <cstdint>
@@ -37,19 +37,19 @@ enum class Mutant : std::uint32_t {
   kWillNotWritten = 326,          // A will that waits is forgotten at a restart.
   kFormerOwnersCount = 327,       // A connection that was taken over can still act.
   kOpensBeforeFenced = 328,       // A session is handed over before its former owner confirms.
-  kOutboxStartsAnew = 329,        // Sequences of an outbox begin at 1 again after a restart.
+  kOutboxStartsAnew = 329,        // The sequences of an outbox restart at 1 after a restart.
   kAssignedStays = 330,           // A message stays with its group when a member gets it.
   kReturnIsLost = 331,            // A message that a member cannot take is not returned.
   kRetainedAfterNewer = 332,      // A retained message follows a newer one of its topic.
   kMemberNeverAway = 334,         // A member of a shared group gets messages while away.
-  kFinishedNotTold = 335,         // A group is not told that a member has finished messages.
-  kExpiredKeepsRoom = 336,        // A message that expires in transit keeps its member's room.
+  kFinishedNotTold = 335,         // A group is not informed that a member has finished messages.
+  kExpiredKeepsRoom = 336,        // A message that expires in transit still counts for its member.
   kForbiddenIsLost = 337,         // A message that a member may not see goes to no other member.
   kAsideForever = 338,            // Messages that a group has set aside are not offered again.
   kOpensAgain = 340,              // A repeated Open opens the session again.
-  kForgetsFormers = 341,          // Only the last connection of a clean session is waited for.
+  kForgetsFormers = 341,          // An Open waits only for a clean session's last connection.
   kServesStrangers = 342,         // Any user who knows the client id gets the session.
-  kReadsFromTheStart = 343,       // A read of retained messages begins anew with each connection.
+  kReadsFromTheStart = 343,       // A read of retained messages restarts with each connection.
 };
 
 }  // namespace godwit::shard

@@ -33,12 +33,13 @@ struct ShardSetup {
   ShardId shard;
   std::uint32_t generation = 0;  // Generation of the state (P-15).
   HashKey hash_key;              // Hash key of this process.
-  // In a cluster the shard reports retained messages (Kept), and groups know their members.
+  // In a cluster the shard reports RetainedStored events, and groups know their members.
   bool is_clustered = false;
   std::uint16_t shard_count = 1;  // Number of shards in the cluster.
   BodyLimits bodies;
-  // These limit the work of one entry beside its commands: the messages of ended sessions that it
-  // releases, and the sessions that it expires. The next entry continues the work.
+  // These limits bound the work that one entry does in addition to its commands: the number of
+  // messages of ended sessions that it releases, and the number of sessions that it expires. The
+  // next entry continues the work.
   std::size_t take_back_max = 4096;
   std::size_t expire_max = 256;
 };
@@ -86,8 +87,8 @@ class Shard {
   [[nodiscard]] records::Epoch last_epoch() const { return counters_.last_epoch; }
   [[nodiscard]] const Outboxes& outboxes() const { return outboxes_; }
   [[nodiscard]] const Wills& wills() const { return wills_; }
-  // Returns the approximate memory of sessions and wills, without queues. Clients occupy it even
-  // while they are not connected.
+  // Returns the approximate memory of sessions and wills, without queues. This memory stays in use
+  // while the clients are not connected.
   [[nodiscard]] std::size_t session_bytes() const { return sessions_.bytes() + wills_.bytes(); }
   [[nodiscard]] Sessions& sessions() { return sessions_; }
 
@@ -111,7 +112,7 @@ class Shard {
   void operator()(const records::GroupAssign& assign);
 
   void begin_entry(records::ShardTime time, std::size_t entry_bytes);
-  // Gives a session to a connection.
+  // Makes the connection of `open` the owner of the session.
   void connect(DurableSession& session, const records::Open& open);
   // Returns the session that `open` opens: the existing session, or a new one.
   DurableSession& session_for(const records::Open& open);
@@ -138,18 +139,18 @@ class Shard {
   // Gives the session a new epoch, because its ownership changes (P-8).
   void raise_epoch(DurableSession& session);
   // Removes the former owners for which `has_ended` is true, and returns their number. With
-  // `keeps_will`, their wills are due now.
+  // `keeps_will`, their wills become due now.
   template <class Predicate>
   std::size_t end_formers(DurableSession& session, const Predicate& has_ended,
                           bool keeps_will = true);
   void stop_expiry(DurableSession& session);
-  // Shortens the expiry interval of absent sessions, counted from when their clients left.
+  // Shortens the expiry interval of disconnected sessions, counted from the disconnection.
   void limit_expiry(std::uint32_t seconds_max);
   void end_attachment(records::Attachment attachment);
   // `message` is the decoded `record`.
   void apply_publish(ByteView record, const records::MessageRecord& message);
-  // Notes a live message while retained messages are read for the session, so that the older
-  // retained message of its topic is left out.
+  // Records a live message that arrives while retained messages are read for the session. The older
+  // retained message of its topic is then skipped.
   static void note_live(const records::MessageRecord& message, DurableSession& session);
   // Gives a message to this session only. `copy` holds the options of the subscription.
   void give(DurableSession& session, ByteView record, records::QueuedMessage copy);
@@ -166,16 +167,16 @@ class Shard {
     std::optional<records::BodyRef> body;
   };
   void give_copy(Published& published, DurableSession& session, records::QueuedMessage copy);
-  // Says whether the entry that is applied denies this topic to the session.
+  // Says whether the entry that is being applied denies this topic to the session.
   [[nodiscard]] bool is_denied(std::string_view topic, records::SessionNumber session) const;
   void give_to_subscribers(const records::MessageRecord& message, Published& published);
-  // Gives the message to the sessions of the groups that it names, if they are in this shard.
+  // Gives the message to each group that it names, if the group's session is in this shard.
   void give_to_groups(const records::MessageRecord& message, Published& published);
-  // Gives a group's message to the member that it names, or back to the group if that member cannot
-  // take it.
+  // Gives a group's message to its target member, or back to the group if that member cannot take
+  // it.
   void give_to_member(ByteView record, const records::MessageRecord& message);
-  // Tells the group that the target member does not get this message and has room for another.
-  // Returns the member's session, or null if it is no longer a member.
+  // Tells the group that the target member does not get this message and can take another. Returns
+  // the member's session, or null if that session is no longer a member.
   const DurableSession* free_member(const records::MessageRecord& message);
   void give_back(const Bodies::View& body, bool later = false);
   // Returns the message without its groups, and with its lifetime reduced by the time that it has
@@ -186,7 +187,7 @@ class Shard {
   [[nodiscard]] std::optional<records::MessageRecord> take_waited(const Bodies::View& body);
   // Passes the message to the shard `to`, which may be this shard.
   void pass_on(const records::MessageRecord& message, ShardId to, bool later = false);
-  // The next methods, in shard_members.cc, serve the shared groups of a cluster.
+  // The following methods (shard_members.cc) implement the shared groups of a cluster.
   [[nodiscard]] static records::MemberReport::Kind standing_of(const DurableSession& session);
   void tell_groups(const DurableSession& session, records::MemberReport::Kind kind);
   // Informs the groups of each session whose queue has become full or is empty again.
@@ -197,7 +198,7 @@ class Shard {
   void tell_group(const DurableSession& session, std::string_view filter,
                   const records::SubscriptionRecord& options, records::MemberReport news,
                   bool later = false);
-  // With `later`, a group gets the news in the next entry at the earliest, even in this shard.
+  // With `later`, a group gets the report in the next entry at the earliest, even in this shard.
   void tell_finished(bool later);
   void hear_of_member(const records::MessageRecord& message);
   [[nodiscard]] DurableSession& group_session(TenantId tenant, records::GroupId id);

@@ -16,7 +16,7 @@ namespace {
 
 struct Member {
   DurableSession* session = nullptr;
-  std::optional<records::SubscriptionRecord> options;  // Empty if it has gone or left the group.
+  std::optional<records::SubscriptionRecord> options;  // Empty if the member has left the group.
 };
 
 // Finds the member that is the target of the message.
@@ -33,7 +33,7 @@ void Shard::operator()(const records::GroupAssign& assign) {
   const auto group = session == nullptr ? std::nullopt : records::group_of(session->row.client_id);
   const auto body = group ? delivery_.take_out(*session, assign.packet_id) : std::nullopt;
   auto message = body ? age(*body) : std::nullopt;
-  if (message) {  // Even an expired message is sent: its member keeps room for it (free_member).
+  if (message) {  // An expired message is sent too: it counts for its member until free_member().
     message->target = records::Target{.client_id = assign.client_id,
                                       .filter = assign.filter,
                                       .group = *group,
@@ -77,7 +77,7 @@ void Shard::pass_on(const MessageRecord& message, ShardId to, bool later) {
 
 void Shard::give_to_member(ByteView record, const MessageRecord& message) {
   const auto [session, options] = find_member(sessions_, message);
-  // A member gets no new message if it is away, has left the group, or may not see the message.
+  // A member gets no new message if it is not deliverable(), has left, or may not see the message.
   if (options && options->qos != mqtt::Qos::kAtMostOnce && session->deliverable() &&
       !options->is_barred) {
     records::QueuedMessage copy = copy_by(*options, message);

@@ -1,11 +1,11 @@
 // This file implements shared groups in a cluster (P-11). The shard of a group knows the members,
 // wherever their sessions are, and gives each message to a member that has room:
 //
-//   member's shard ── news ──────────────► group's shard: members, queue
-//                  ◄── message, a target ──┘
+//   member's shard ── MemberReport ──────► group's shard: members, queue
+//                  ◄── targeted message ───┘
 //
-// Both directions use lanes between shards, so news and messages arrive once and in order under any
-// leader. Only the news that a member in the same shard has finished messages may come an entry
+// Both directions use lanes between shards, so reports and messages arrive once and in order under
+// any leader. Only a report of finished messages from a member in the same shard may come one entry
 // later.
 #include <algorithm>
 #include <utility>
@@ -21,7 +21,8 @@ using records::MessageRecord;
 
 namespace {
 
-// A message may come before the news of the first member, or after the last has left.
+// A message may come before the first member's report, or after the last member has left. These
+// limits apply to a group without members.
 constexpr auto kUnclaimedMax = std::chrono::minutes(1);
 constexpr std::uint32_t kUnclaimedMessagesMax = 10'000;
 // A member has at most this many messages at a time, because one log entry carries them.
@@ -42,7 +43,7 @@ void Shard::tell_groups(const DurableSession& session, MemberReport::Kind kind) 
   }
 }
 
-// A group in this shard may at once give its messages to another member, whose queue is full too.
+// The loop repeats: a group in this shard may at once fill the queue of another member.
 void Shard::tell_crowding() {
   std::vector<records::SessionNumber> changed = delivery_.take_crowding();
   for (; !changed.empty(); changed = delivery_.take_crowding()) {

@@ -57,7 +57,7 @@ void Shard::apply_publish(ByteView record, const MessageRecord& message) {
     return;
   }
   if (message.qos == mqtt::Qos::kAtMostOnce) {
-    ++effects_->dropped.expired;  // The message expired in transit; it only fills a lane slot.
+    ++effects_->dropped.expired;  // The message expired in transit; it only uses up a sequence.
     if (message.target && !planted(Mutant::kExpiredKeepsRoom)) {
       const DurableSession* session = free_member(message);
       if (session != nullptr && session->connected()) {
@@ -108,7 +108,7 @@ void Shard::give_to_subscribers(const MessageRecord& message, Published& publish
     const mqtt::Qos qos = mqtt::lower(message.qos, receiver.bits.granted_qos());
     if (qos != mqtt::Qos::kAtMostOnce) {  // QoS 0 does not go through a log.
       note_live(message, *receiver.session);
-      // The client's own node checks a message that is sent at once; its rules may be newer.
+      // A message that is sent at once is checked by the client's node, whose rules may be newer.
       if (!denials_.empty() && !delivery_.sends_at_once(*receiver.session) &&
           is_denied(message.topic.text(), receiver.session->number)) {
         ++effects_->dropped.not_authorized;
@@ -249,7 +249,7 @@ void Shard::operator()(const records::OutboxDone& done) {
   }
 }
 
-// --- the rest ------------------------------------------------------------------------------------
+// --- acknowledgements and wills ------------------------------------------------------------------
 
 void Shard::operator()(const records::Acks& acks) {
   if (DurableSession* session = sessions_.find(acks.by)) {

@@ -15,15 +15,15 @@ Fence fence_of(const DurableSession& session, const records::Former& former) {
   return {{former.attachment, former.connection, session.number, former.epoch}, session.owner()};
 }
 
-// A will that the takeover publishes waits for the former owner's reply, because the client may
-// have sent DISCONNECT just before. A will with a delay is dropped if the session continues
+// If the takeover publishes a will, the will waits for the former owner's reply, because the client
+// may have sent DISCONNECT just before. A will with a delay is dropped if the session continues
 // (MQTT-3.1.3-9).
 records::Former former_of(const DurableSession& there, const records::Open& next) {
   const records::SessionRow& row = there.row;
   records::Former former{row.epoch, row.attachment, row.connection, row.will};
   const bool goes_on = !next.clean_start && row.expiry_interval_seconds != 0;
   const bool is_too_soon = goes_on && row.will && row.will->will.delay_seconds != 0;
-  // A connection without a CONNACK leaves no will: other clients cannot have seen it as online.
+  // A connection without a CONNACK leaves no will: no other client has seen its client online.
   if (is_too_soon || !there.deliverable()) {
     former.will.reset();
   }
@@ -51,8 +51,8 @@ void Shard::operator()(const records::Attach& attach) {
   tell(*lanes_.find(attach.process));
 }
 
-// A connected session keeps what its CONNACK has granted. Sessions that are overdue now end with
-// the next entries, a bounded number with each.
+// A connected session keeps the interval that its CONNACK has granted. Sessions that are now
+// overdue end in the next entries, a bounded number in each.
 void Shard::limit_expiry(std::uint32_t seconds_max) {
   sessions_.for_each([&](DurableSession& session) {
     records::SessionRow& row = session.row;
@@ -200,7 +200,7 @@ void Shard::connect(DurableSession& session, const records::Open& open) {
   session.row.session_present = session.row.epoch != Epoch();  // A new session has no epoch.
   raise_epoch(session);
   session.row.user_name = open.user_name;
-  // "Yes" outranks "no", and both outrank "unknown".
+  // The values are ordered: "yes" replaces "no", and both replace "unknown".
   session.row.by_certificate = std::max(session.row.by_certificate, open.by_certificate);
   session.row.client_hash = open.client_hash;
   sessions_.attach(session, open.attachment);
@@ -249,7 +249,7 @@ std::size_t Shard::end_formers(DurableSession& session, const Predicate& has_end
 }
 
 void Shard::operator()(const records::Fenced& fenced) {
-  // The former owner's reply is valid even if the connection that asked has lost the session.
+  // A former owner's reply counts even if the connection that awaited it has lost the session.
   DurableSession* session = sessions_.find(fenced.by.session);
   if (session == nullptr || session->row.ended) {
     return;
@@ -321,7 +321,7 @@ void Shard::stop_expiry(DurableSession& session) {
 
 void Shard::end_session(DurableSession& session) {
   stop_expiry(session);
-  // MQTT-3.1.2-8: the will goes out when the session ends, if not before.
+  // MQTT-3.1.2-8: the will is published at the latest when the session ends.
   wills_.hasten(session.number, counters_.time);
   tell(SessionEnded{session.number});
   for (const records::Subscribe::One& one : sessions_.subscriptions(session)) {

@@ -7,7 +7,7 @@
 //   topic    site/7/machine/x   the same shape                   the same print
 //
 // Two filters may have the same print by chance, but a client cannot force that, because the levels
-// go through a keyed hash. Pure; scratch space of one table.
+// go through a keyed hash. The class is pure; one table uses it as scratch space.
 #pragma once
 
 #include <cstdint>

@@ -8,7 +8,7 @@
 namespace godwit::routing {
 namespace {
 
-// The table grows by a line above kFull wishes per ten lines, and shrinks by a line below kSparse.
+// The table grows by a line above kFull entries per ten lines, and shrinks by a line below kSparse.
 // Fuller lines would need more overflow lines.
 constexpr std::size_t kFull = 38;
 constexpr std::size_t kSparse = 15;
@@ -92,7 +92,7 @@ void PrintTable::put(std::uint64_t print, std::uint32_t wish) {
   at->wishes[static_cast<std::size_t>(place - at->prints.begin())] = wish;
 }
 
-// Removes the wish at `from` and moves the last wish of the chain there.
+// Removes the entry at `from` and moves the last entry of the chain there.
 void PrintTable::take_out(std::uint64_t print, Place from) {
   Line* last = &lines_[line_of(print)];
   Line* before = nullptr;

@@ -1,8 +1,9 @@
-// Maps fingerprints of filters to destinations. A *wish* is one destination's interest in one
-// filter. Five wishes fit in a cache line, so a lookup costs one line whether it hits or misses.
+// PrintTable maps fingerprints of filters to destinations. An entry (`wishes`) holds one
+// destination's interest in one filter. Five entries fit in a cache line, so a lookup costs one
+// line whether it hits or misses.
 //
 // The table grows and shrinks by one line at a time (linear_hash.h), so it never pauses to rehash
-// ten million filters. Pure; owned by one route table and used on its thread.
+// ten million filters. The class is pure; one route table owns it and uses it on its thread.
 #pragma once
 
 #include <array>
@@ -24,12 +25,12 @@ class PrintTable {
   using Number = std::uint32_t;
   static constexpr Number kDestinationsMax = 1U << 24U;
 
-  // Increments the count of this destination's wish for `print`. Returns true if the wish is new.
+  // Increments the count of this destination's entry for `print`. Returns true if the entry is new.
   bool add(std::uint64_t print, Number destination);
   enum class Removed : std::uint8_t { kNothing, kOneOfSeveral, kLast };
   Removed remove(std::uint64_t print, Number destination);
 
-  // Call this some time before for_each.
+  // Loads the line of `print` into the CPU cache. Call it some time before for_each().
   void prefetch(std::uint64_t print) const {
     if (lines_.size() > 0) {
       __builtin_prefetch(&lines_[line_of(print)]);
@@ -79,7 +80,7 @@ class PrintTable {
   [[nodiscard]] Place find(std::uint64_t print, Number destination);
   void put(std::uint64_t print, std::uint32_t wish);
   void take_out(std::uint64_t print, Place from);
-  // Moves the wishes of a line and of its overflow lines into dealt_, for the caller to reinsert.
+  // Moves the entries of a line and of its overflow lines into dealt_, for the caller to reinsert.
   void deal(std::size_t number);
   void grow();
   void shrink();

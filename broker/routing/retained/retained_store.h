@@ -1,8 +1,9 @@
-// Retained messages (section 3.3.1.3), ordered by topic. A wildcard subscription therefore reads
-// only the ranges that can match, and a long result can be returned in slices.
+// RetainedStore holds retained messages (section 3.3.1.3), ordered by topic. A wildcard
+// subscription therefore reads only the ranges that can match, and a long result can be returned in
+// slices.
 //
-// Pure and single-threaded. Each topic has one home, an I/O thread chosen by the hash of tenant and
-// topic, so two publishers cannot leave two different last values.
+// The class is pure and single-threaded. Each topic has one home, an I/O thread chosen by the hash
+// of tenant and topic, so two publishers cannot leave two different last values.
 #pragma once
 
 #include <cstddef>

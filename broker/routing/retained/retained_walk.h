@@ -1,7 +1,7 @@
-// Finds where the next topic that a filter can match is, starting from a topic in topic_order.
+// walk_step() finds the position of the next topic that a filter can match (topic_order.h).
 //
-// With it, `a/+/c` over a million retained messages reads a few entries per child of `a` instead of
-// all entries. Pure functions; only the target text is allocated.
+// So `a/+/c` over a million retained messages reads a few entries per child of `a` instead of all
+// entries. The function is pure and allocates only the target text.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // This order of topics makes each subtree one range. It is byte order, except that '/' sorts first.
 //
 // So `a` is followed by everything under `a/`, and only then by `a!` or `ab`. The children of one
-// parent are in the byte order of their level. Pure functions.
+// parent are in the byte order of their level. The functions are pure.
 #pragma once
 
 #include <algorithm>

@@ -6,7 +6,7 @@
 // removing take constant time while a fan-out still walks an array. The last entry replaces a
 // removed entry, so the set has no order.
 //
-// Pure; owned by one FilterTree and used on its thread.
+// The classes are pure; one FilterTree owns the objects and uses them on its thread.
 #pragma once
 
 #include <cstdint>

@@ -8,8 +8,8 @@
 // Matching walks the topic once and tracks the set of nodes that match so far. It does not recurse,
 // so the depth of a filter costs no stack (E-093). It stops as soon as no filter can match.
 //
-// Pure; owned by one index and used on its thread. `match` uses scratch space of the tree, so two
-// threads must not call it at the same time.
+// The class is pure; one index owns the tree and uses it on its thread. `match` uses scratch space
+// of the tree, so two threads must not call it at the same time.
 #pragma once
 
 #include <cstdint>
@@ -82,7 +82,7 @@ class FilterTree {
     EntrySet entries;
   };
   static_assert(sizeof(Node) == 32);  // Six numbers of four bytes, and eight for the entries.
-  // Includes the bucket.
+  // The size of a node, including its bucket.
   static constexpr std::size_t kNodeBytes = sizeof(Node) + sizeof(NodeIndex);
   // This is the memory budget of a subscription whose filter is unique but whose levels are shared.
   // With two threads it needs a node and a bucket in the index of one thread and in the routes of

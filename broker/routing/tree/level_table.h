@@ -1,8 +1,8 @@
 // The texts of filter levels. Each text is stored once and identified by a number (interning).
 //
 // Topics repeat a few words in many places. "temperature" is stored once, and a node of the tree
-// compares numbers. Clients choose the words, so the hash is keyed. Pure; owned by one FilterTree
-// and used on its thread.
+// compares numbers. Clients choose the words, so the hash is keyed. The class is pure; one
+// FilterTree owns the table and uses it on its thread.
 #pragma once
 
 #include <cstdint>

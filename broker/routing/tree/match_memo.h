@@ -6,8 +6,8 @@
 // and cost a normal walk. The hash has no secret on purpose: a forced collision causes only a walk,
 // which any new topic causes too.
 //
-// Pure; owned by one tree and used on its thread. The cache allocates nothing before the first
-// result, and then 104 KiB, or a little more with a larger kNodes.
+// The class is pure; one tree owns it and uses it on its thread. The cache allocates nothing before
+// the first result, and then 104 KiB, or a little more with a larger kNodes.
 #pragma once
 
 #include <algorithm>

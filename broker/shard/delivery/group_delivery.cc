@@ -1,5 +1,5 @@
-// This part of the session delivery handles messages of shared groups (P-11). Such a message comes
-// to a session from its group and may return there. A group also has a session of its own.
+// This part of SessionDelivery handles messages of shared groups (P-11). Such a message comes to a
+// session from its group and may return there. A group also has a session of its own.
 #include <utility>
 
 #include "broker/records/group_list.h"
@@ -39,7 +39,7 @@ bool SessionDelivery::give_back(DurableSession& session, const QueuedMessage& me
     return false;
   }
   const auto options = sessions_.subscription(session, *share);
-  if (options && !options->group && session.connected()) {  // The group's home keeps count.
+  if (options && !options->group && session.connected()) {  // The group's home counts credit.
     effects_->events.emplace_back(ShareFreed{session.owner(), *share});
   }
   leave_to_others(session, message);  // This applies even if the session has left the group.

@@ -93,9 +93,9 @@ std::optional<QueueRow> SessionDelivery::pop(DurableSession& session) {
 
 // --- sending -------------------------------------------------------------------------------------
 
-// A new connection gets its full Receive Maximum even if the last one left messages without
-// PUBCOMP, because a PUBREL does not count. A client that never sends PUBCOMP gets this extra room
-// only once; otherwise the window would grow with each connection.
+// A new connection gets its full Receive Maximum even if the previous connection left messages
+// without PUBCOMP, because a PUBREL does not count. A client that never sends PUBCOMP gets this
+// extra capacity only once; otherwise the window would grow with each connection.
 std::size_t SessionDelivery::window_max(const DurableSession& session) {
   return std::min<std::size_t>(kPacketIdsMax, 2 * std::size_t{session.row.receive_maximum});
 }

@@ -1,8 +1,7 @@
-// The session delivery delivers messages to sessions. A message goes into the session's window if
-// there is room, and otherwise into its queue. It leaves the window when the client acknowledges it
-// (P-4).
+// SessionDelivery sends messages to sessions. A message goes into the session's window if there is
+// room, and otherwise into its queue. It leaves the window when the client acknowledges it (P-4).
 //
-// The shard owns the session delivery and uses it on the shard's thread.
+// The shard owns this object and uses it on the shard's thread.
 #pragma once
 
 #include <map>
@@ -17,7 +16,7 @@
 
 namespace godwit::shard {
 
-// Returns the bytes that a message counts for in a queue: its record and the data stored beside it.
+// Returns the size that a queue charges for a message: its record and the data stored beside it.
 [[nodiscard]] inline std::uint32_t cost_of(ByteView record, const records::QueuedMessage& copy) {
   constexpr std::size_t kRowBytes = 32;
   return static_cast<std::uint32_t>(record.size() + kRowBytes +
@@ -99,7 +98,7 @@ class SessionDelivery {
   bool give_back(DurableSession& session, const records::QueuedMessage& message);
   // Gives the message back to its shared group, which may then give this member another.
   void leave_to_others(const DurableSession& session, records::QueuedMessage message);
-  // Applies an acknowledgement whose kind is AckKind::kNotAllowed or a later one.
+  // Applies an acknowledgement whose kind is AckKind::kNotAllowed or a later enumerator.
   void hand_on(DurableSession& session, Place entry, records::AckKind kind);
   // Marks the messages that the group has set aside to be offered once more. `group.aside` is set.
   void ask_again(DurableSession& group);

@@ -20,11 +20,11 @@
 namespace godwit::shard {
 
 struct BodyLimits {
-  // A block takes no message beyond these limits, unless that message is its first. So one
-  // referenced body keeps only few bytes of its neighbours in the store.
+  // A block exceeds these limits only with its first message. The limits bound the bytes of other
+  // bodies that one referenced body keeps in the store.
   std::size_t block_items_max = 64;
   std::size_t block_bytes_max = std::size_t{16} << 10U;
-  // This limits the blocks that are in the store and also in memory.
+  // Maximum size of the stored blocks that are also cached in memory.
   std::size_t cache_bytes_max = std::size_t{4} << 20U;
 };
 

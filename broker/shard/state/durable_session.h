@@ -1,6 +1,6 @@
-// A DurableSession is a session as its shard keeps it, including where its client is connected.
+// A DurableSession is a persistent session in its shard, including where its client is connected.
 //
-// The shard's Sessions owns it and uses it on the shard's thread.
+// The shard's Sessions object owns it and uses it on the shard's thread.
 #pragma once
 
 #include <functional>
@@ -38,7 +38,7 @@ struct DurableSession {
   session::SubscriptionList subscriptions;
   Fifo<InFlight> window;      // Messages in flight, ordered by sequence.
   std::uint32_t used = 0;     // Part of the Receive Maximum that this connection uses.
-  std::size_t to_resend = 0;  // Messages in the window that this connection has not been sent.
+  std::size_t to_resend = 0;  // Messages in the window not yet sent on this connection.
   std::uint64_t issued = 0;   // Number of packet ids assigned since the state was loaded.
   Queue queue;
   std::uint64_t window_bytes = 0;  // Total size of the messages in the window.
@@ -50,7 +50,7 @@ struct DurableSession {
   // A group on a single node has this second session for messages that no present member may see.
   // It is null until there is such a message.
   DurableSession* aside = nullptr;
-  // Shared subscriptions bring no messages to this session by themselves.
+  // Shared subscriptions, by filter. Their messages come through the groups, not by a match here.
   std::map<std::string, records::SubscriptionRecord, std::less<>> shared;
   // True while wills of the connected client are due or in transit (state/wills.h).
   bool awaits_wills = false;
@@ -59,7 +59,7 @@ struct DurableSession {
 
   [[nodiscard]] bool connected() const { return row.attachment != records::Attachment(); }
   // Says whether the client is connected, no former owner can still act for the session (P-9), and
-  // no will that the client has left behind is still to arrive (P-22).
+  // no earlier will of the client is still due or in transit (P-22).
   [[nodiscard]] bool deliverable() const {
     return connected() && (row.formers.empty() || planted(Mutant::kOpensBeforeFenced)) &&
            !awaits_wills;

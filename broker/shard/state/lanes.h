@@ -34,7 +34,7 @@ class Lanes {
   }
   // Says whether a process of this node is attached.
   [[nodiscard]] bool is_attached(NodeId node) const;
-  // Returns false if the process has sent this Open before; that connection may have ended since.
+  // Returns false if the process has sent this Open before; its connection may have ended since.
   [[nodiscard]] bool may_open(records::Attachment attachment, std::uint64_t number) const;
   void opened(records::Attachment attachment, std::uint64_t number);
   // Returns the attachment and lane position of a process, or nothing if it is not attached.

@@ -2,7 +2,7 @@
 //
 // With round robin, a connected member has room while it has fewer unfinished messages than its
 // window. Among the members with room, the one that got a message least recently is next. With a
-// choice by topic or publisher, the connected member with the highest hash is next, whatever its
+// hash of topic or publisher, the connected member with the highest hash is next, regardless of its
 // window. All this state is in rows, so every replica makes the same choice.
 //
 // This object is part of the group's session, which the shard owns. The class is pure.
@@ -25,7 +25,7 @@ class Members {
   using Row = records::MemberRow;
 
   void load(std::string_view client_id, records::MemberRow row);
-  // Applies news from a member's shard. `target` names the member.
+  // Applies a report from a member's shard. `target` names the member.
   void hear(const records::MemberReport& news, const records::Target& target);
 
   // next() returns the client id and row of the member that gets the next message, or null if no
@@ -34,7 +34,7 @@ class Members {
   [[nodiscard]] const One* next(std::string_view topic, std::uint64_t publisher) const;
   // Says whether any member can take a message.
   [[nodiscard]] bool has_room() const { return !ready_.empty(); }
-  // Records that the member gets the message at the place `turn` of the group's queue.
+  // Records that the member gets the message at position `turn` of the group's queue.
   void give(const One& member, records::QueueSequence turn);
 
   [[nodiscard]] bool empty() const { return all_.empty(); }
@@ -55,7 +55,7 @@ class Members {
   [[nodiscard]] static Turn turn_of(const One& member) {
     return {member.second.turn, member.first};
   }
-  // `change` changes the row of a member.
+  // Calls `change` with the member's row, and updates `ready_` and `changed_`.
   template <class Change>
   void update(One& member, Change change);
 

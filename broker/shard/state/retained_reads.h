@@ -28,9 +28,9 @@ class RetainedReads {
 
   using Positions = std::vector<records::RetainedPosition>;
 
-  // Notes that a subscription waits for retained messages from the place `since` in the session's
-  // queue. If it waits already, the earlier place stays, because messages of the earlier read may
-  // still come. `read` says how far the retained messages have come.
+  // Notes that a subscription waits for retained messages from position `since` in the session's
+  // queue. If it waits already, the earlier position stays, because messages of the earlier read
+  // may still come. `read` says how far the read has progressed.
   void begin(std::string_view filter, records::QueueSequence since, Positions read);
   void end(std::string_view filter);
   // Returns 0 if the subscription does not wait for retained messages.
@@ -38,7 +38,7 @@ class RetainedReads {
   [[nodiscard]] Positions read(std::string_view filter) const;
   [[nodiscard]] bool empty() const { return reads_.empty(); }
 
-  // Notes that a message with RETAIN was queued at the place `at`.
+  // Notes that a message with RETAIN was queued at position `at`.
   void saw(std::uint64_t topic_hash, records::QueueSequence at);
   [[nodiscard]] bool is_outdated(std::string_view filter, std::uint64_t topic_hash) const;
 

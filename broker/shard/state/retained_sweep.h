@@ -1,8 +1,8 @@
 // RetainedSweep removes expired retained messages from the disk.
 //
-// No client gets such messages, so each replica removes them by itself when its state is written,
-// without a log entry. For each message that is stored with a lifetime, the sweep checks a few
-// others. So the store never holds many more messages than are alive.
+// No client gets expired messages, so each replica removes them by itself when its state is
+// written, without a log entry. For each message that is stored with a lifetime, the sweep checks a
+// few others. So the store never holds many more messages than are unexpired.
 //
 // The shard owns this object and uses it on the shard's thread.
 #pragma once
@@ -20,12 +20,12 @@ class RetainedSweep {
 
   // Notes that a retained message with a lifetime was stored.
   void kept() { looks_ += kLooksEach; }
-  // Checks as many rows as the calls of kept() have added up. The next call continues after them.
+  // Checks kLooksEach rows for each call of kept(). The next call continues after these rows.
   void advance(records::ShardTime now);
 
  private:
   static constexpr std::size_t kLooksEach = 4;
-  static constexpr std::size_t kLooksMax = 1024;  // Most rows that one call checks.
+  static constexpr std::size_t kLooksMax = 1024;  // Maximum number of rows that one call checks.
 
   const records::Keys& keys_;
   StateReader& reader_;

@@ -26,7 +26,7 @@ struct Receiver {
 };
 
 // Says whether matching publishes must come to this shard or, for a shared subscription, to the
-// shard of its group. Messages that are sent at QoS 0 do not go through a log.
+// shard of its group. Messages at QoS 0 do not go through a log.
 [[nodiscard]] bool brings_messages(const records::Subscribe::One& subscription);
 
 // The totals of the queues of all sessions, for metrics.
@@ -50,7 +50,7 @@ class Sessions {
   // Returns the session that a command refers to, or null if that ownership has ended (P-8).
   [[nodiscard]] DurableSession* find(const records::Owned& by);
   [[nodiscard]] DurableSession& create(TenantId tenant, std::string_view client_id);
-  // Records where the session's client is connected. An empty attachment means nowhere.
+  // Records where the session's client is connected. An empty attachment means disconnected.
   void attach(DurableSession& session, records::Attachment attachment);
   // Ends a session, so that no client id or topic finds it. `take_back` releases its messages.
   void end(DurableSession& session);
@@ -64,8 +64,8 @@ class Sessions {
       const DurableSession& session) const;
   void unsubscribe(DurableSession& session, std::string_view filter);
 
-  // Returns each session that matches the topic once. A subscription with No Local does not match
-  // if its client is `publisher`. The result is valid until the next call.
+  // Returns the sessions that match the topic, each once. A subscription with No Local does not
+  // match if its client is `publisher`. The result is valid until the next call.
   [[nodiscard]] std::vector<Receiver>& match(TenantId tenant, mqtt::TopicName topic,
                                              std::uint64_t publisher);
 

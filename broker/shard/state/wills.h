@@ -1,6 +1,6 @@
 // Wills holds the wills of connections that have ended. A will waits until it is due, and then
-// until it is published (P-5). It is remembered until it has arrived everywhere, so that the next
-// messages of its client follow it.
+// until it is published (P-5). It is remembered until it has arrived at all destinations, so that
+// the next messages of its client cannot overtake it.
 //
 // The shard owns this object and uses it on the shard's thread.
 #pragma once

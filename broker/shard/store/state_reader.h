@@ -67,7 +67,7 @@ class StateReader {
   // Notes the error that a required row is missing.
   void note_missing(ByteView key);
 
-  // Returns the first error, or an empty text. It tells a person which row has which fault.
+  // Returns the first error, or an empty text. The text names the row and its fault.
   [[nodiscard]] const std::string& error() const { return error_; }
 
  private:

@@ -33,7 +33,7 @@ class StateWriter {
     return changes_.at(place(table)).contains(key);
   }
 
-  // Moves all changes to the batch, sealed. From now on the rows count as stored.
+  // Seals all changes (storage/seal.h) and moves them to the batch. They then count as stored.
   void flush(storage::Batch& to);
   // Returns the approximate size of the changes.
   [[nodiscard]] std::size_t size_bytes() const { return bytes_; }
