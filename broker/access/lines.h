@@ -1,5 +1,5 @@
-// Splits a file into lines and formats errors with their position, for the two parsers of this
-// room. Private to the room; pure.
+// These helpers split a file into lines and format errors with their position, for the two parsers
+// of this room. They are pure and private to the room.
 #pragma once
 
 #include <cstddef>
@@ -44,7 +44,7 @@ class Lines {
   return {std::move(text)};
 }
 
-// Adds the likely cause to the sentence about a line that was refused.
+// Appends the likely cause to the error text for a refused line, if it has an unusual character.
 [[nodiscard]] inline std::string with_odd_character(std::string sentence, std::string_view line) {
   if (const std::string_view odd = odd_character_in(line); !odd.empty()) {
     sentence.append("; ").append(odd);

@@ -8,8 +8,8 @@
 
 namespace godwit::access {
 
-// Anonymous is a principal too: a session opened anonymously is not resumed by a user, nor the
-// other way round.
+// Anonymous is a principal too: a user cannot resume an anonymous session, and an anonymous client
+// cannot resume a user's session.
 struct Principal {
   TenantId tenant;
   CompactText user_name;  // Empty exactly if anonymous.

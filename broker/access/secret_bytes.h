@@ -1,6 +1,6 @@
 // SecretBytes holds a password in transit and overwrites it before the memory is freed.
 //
-// Thread: the owner's. It can be moved, and copied if the owner asks; each copy is wiped too.
+// The owner's thread uses it. It can be moved or copied; each copy is wiped too.
 #pragma once
 
 #include <utility>

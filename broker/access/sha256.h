@@ -1,6 +1,6 @@
 // This is the port for SHA-256, HMAC and PBKDF2. broker/access/crypto implements it.
 //
-// Thread: any. All but pbkdf2 take about a microsecond.
+// Any thread may call it. Each method except pbkdf2() takes about a microsecond.
 #pragma once
 
 #include <array>

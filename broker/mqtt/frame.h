@@ -1,4 +1,5 @@
-// Splits a byte stream into packets. It reads only the fixed header with the remaining length.
+// These functions split a byte stream into packets. They read only the fixed header with the
+// remaining length.
 #pragma once
 
 #include <cstddef>

@@ -35,7 +35,7 @@ class Message {
   [[nodiscard]] Instant received() const { return received_; }
   [[nodiscard]] bool expired(Instant now) const { return now >= deadline(); }
   [[nodiscard]] Instant deadline() const;
-  // Returns the size of this allocation, which is what the message counts for in a queue.
+  // Returns the size of this allocation. A queue charges this size for the message.
   [[nodiscard]] std::size_t size_bytes() const;
 
  private:
@@ -57,7 +57,7 @@ class Message {
   bool has_expiry_ = false;
 };
 
-// A counted reference. Thread: the one that made the message.
+// A counted reference to a Message. Only the thread that created the message may use it.
 class MessageRef {
  public:
   MessageRef() = default;
@@ -91,8 +91,8 @@ class MessageRef {
 // field, which is written in front of the properties.
 [[nodiscard]] Publish to_publish(const Message& message, Instant now);
 
-// Returns the arrival time to use when the packet from to_publish() becomes a message again, so
-// that the deadline stays the same. A packet counts whole seconds, but the time waited has a
+// Returns the arrival time for a message that is made again from the packet of to_publish(), so
+// that its deadline stays the same. A packet counts whole seconds, but the time waited has a
 // fraction.
 [[nodiscard]] Instant arrival_of_rest(const Message& message, Instant now);
 

@@ -1,7 +1,7 @@
 // Defines authentication requests and results. These values travel between an I/O thread and the
 // code that authenticates.
 //
-// Thread: the thread that holds the value.
+// A value belongs to the thread that holds it.
 #pragma once
 
 #include <cstdint>

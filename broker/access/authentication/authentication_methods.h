@@ -1,9 +1,9 @@
-// Holds the methods of enhanced authentication (section 4.12) that a node offers, by name. One of
-// them is SCRAM-SHA-256 (authentication/scram_sha256.h). A new method implements
+// AuthenticationMethods holds the methods of enhanced authentication (section 4.12) that a node
+// offers, by name. One of them is SCRAM-SHA-256 (scram_sha256.h). A new method implements
 // AuthenticationMethod and AuthenticationExchange, and is added to the list where the node is
 // built.
 //
-// Thread: immutable once made and shared by all threads.
+// The object is immutable, and all threads share it.
 #pragma once
 
 #include <memory>

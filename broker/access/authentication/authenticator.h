@@ -14,7 +14,7 @@
 
 namespace godwit::access {
 
-// Says which clients are let in without proving who they are.
+// Says which clients are accepted without proof of their identity.
 enum class Anonymous : std::uint8_t {
   kNobody,
   kWithoutName,  // A client that sends a user name has to prove it.
@@ -40,8 +40,8 @@ class PasswordAuthenticator {
   [[nodiscard]] AuthenticationResult authenticate(const Credentials& credentials) const;
   // Says whether `authenticate` needs a password hash, which takes milliseconds.
   [[nodiscard]] bool is_slow(const Credentials& credentials) const;
-  // Returns a keyed hash of slow credentials and of the user's line in the file, for a LoginCache.
-  // It is the same only as long as neither changes.
+  // Returns a keyed hash of the credentials and of the user's line in the file, for a LoginCache.
+  // The credentials are those of a slow login (is_slow). The hash changes if either input changes.
   [[nodiscard]] Digest256 fingerprint(const Credentials& credentials, const Digest256& key) const;
   // Says whether this user can log in by password or SCRAM. The empty name stands for anonymous.
   [[nodiscard]] bool knows(std::string_view user_name) const;

@@ -1,10 +1,10 @@
-// Remembers the password with which each user last logged in, so that a client that comes back
-// costs a keyed hash of a microsecond instead of a password hash.
+// LoginCache recognises the password with which each user last logged in, so that a returning
+// client costs a keyed hash of a microsecond instead of a password hash.
 //
 // It holds fingerprints (PasswordAuthenticator::fingerprint) and no passwords. Only users of the
 // password file get an entry, which bounds its size.
 //
-// Thread: one at a time. Pure.
+// The class is pure, and one thread at a time may use it.
 #pragma once
 
 #include <functional>
@@ -18,8 +18,8 @@ namespace godwit::access {
 
 class LoginCache {
  public:
-  // This is for a login that has just arrived. The speed of the answer would let an attacker try
-  // passwords without paying for hashes, so after one miss the user's logins queue again.
+  // Checks a login that has just arrived. Fast replies would let an attacker try passwords without
+  // the cost of a hash, so after one miss the user's logins have to queue again.
   [[nodiscard]] bool admits_at_once(std::string_view user_name, const Digest256& fingerprint) {
     const auto found = by_user_.find(user_name);
     if (found == by_user_.end()) {
@@ -29,7 +29,7 @@ class LoginCache {
     entry.skips_queue = equal_in_constant_time(entry.fingerprint, fingerprint) && entry.skips_queue;
     return entry.skips_queue;
   }
-  // This is for a login at the head of the queue, where a miss is followed by the password hash.
+  // Checks a login at the head of the queue. After a miss, the caller computes the password hash.
   [[nodiscard]] bool knows(std::string_view user_name, const Digest256& fingerprint) const {
     const auto found = by_user_.find(user_name);
     return found != by_user_.end() &&

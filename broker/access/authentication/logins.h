@@ -1,7 +1,7 @@
-// Says whether the owner of a session can still log in. If not, the session is given up for the
-// next user who connects with its client id (P-17).
+// Logins says whether the owner of a session can still log in. If not, the session ends when
+// another user connects with its client id (P-17).
 //
-// Thread: any. It is asked only when two different users use the same client id.
+// Any thread may call it. It is called only when two different users use the same client id.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@ class PasswordAuthenticator;
 
 struct SessionOwner {
   std::string_view user_name;  // It is empty for an anonymous owner.
-  // Says whether a client certificate has ever proven the name. Old stores do not know that.
+  // True if a client certificate has ever proven the name; empty if an old store does not say.
   std::optional<bool> by_certificate;
 };
 
@@ -32,8 +32,8 @@ enum class CertificateNames : std::uint8_t {
   kHere,
 };
 
-// The broker does not know which certificates were issued. So an owner who may have one keeps the
-// session for as long as a listener may accept it.
+// The broker does not know which certificates were issued. So an owner who may have a certificate
+// keeps the session for as long as a listener may accept that certificate.
 [[nodiscard]] bool can_log_in(const SessionOwner& owner, const PasswordAuthenticator& passwords,
                               CertificateNames certificates);
 

@@ -6,7 +6,7 @@
 // (in CONNACK, or in AUTH 0x00). There is no channel binding. User names are compared byte for
 // byte; `godwit passwd` takes only printable ASCII for SCRAM, which SASLprep leaves as it is.
 //
-// Thread: any; pure apart from its ports.
+// Any thread may use the class. It is pure apart from its ports.
 #pragma once
 
 #include <functional>

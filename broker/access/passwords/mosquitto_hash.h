@@ -3,7 +3,8 @@
 //   $6$<salt>$<digest>                SHA-512 of the password followed by the salt
 //   $7$<iterations>$<salt>$<digest>   PBKDF2 with HMAC-SHA-512
 //
-// Godwit verifies them (broker/access/crypto) and never writes them. Thread: any; values. Pure.
+// Godwit verifies them (broker/access/crypto) and never writes them. The code is pure, and any
+// thread may use it.
 #pragma once
 
 #include <cstddef>

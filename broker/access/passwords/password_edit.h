@@ -1,5 +1,6 @@
-// Changes single lines in the text of a password file. Comments and all other lines stay as they
-// are. The text has to be one that PasswordFile::parse accepts. Thread: any. Pure.
+// These functions change single lines in the text of a password file. Comments and all other lines
+// stay as they are. PasswordFile::parse must accept the text. The functions are pure, and any
+// thread may call them.
 #pragma once
 
 #include <functional>
@@ -9,7 +10,7 @@
 
 namespace godwit::access {
 
-// Replaces the user's hash, or adds a line. A file without comments stays sorted by name; in one
+// Replaces the user's hash, or adds a line. A file without comments stays sorted by name; in a file
 // with comments the new line comes last, so that it separates no comment from its user.
 [[nodiscard]] std::string with_user(std::string_view text, std::string_view user_name,
                                     std::string_view hash);

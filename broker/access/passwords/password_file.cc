@@ -46,7 +46,7 @@ std::optional<std::string> find_fault(const PasswordLine& line) {
          "; remove the line and set it with godwit passwd";
 }
 
-// Says why the name may not be what its writer meant.
+// Returns a warning if the name may be a mistake.
 std::optional<std::string> find_doubt(std::string_view user_name) {
   const std::string name = "\"" + std::string(user_name) + "\"";
   if (user_name.starts_with('#')) {
@@ -78,7 +78,7 @@ Result<PasswordFile, std::vector<Error>> PasswordFile::parse(std::string_view te
     }
     const auto [first, is_new] = first_line.try_emplace(user->name, lines.number());
     if (!is_new && user->name.starts_with('#')) {
-      continue;  // Somebody has commented out two lines of one user.
+      continue;  // Two lines of one user are commented out.
     }
     if (!is_new) {
       errors.push_back(error_at(file_name, lines.number(),

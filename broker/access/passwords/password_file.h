@@ -1,9 +1,9 @@
-// Holds user names and password hashes. The file has one user per line:
+// PasswordFile holds user names and password hashes. The file has one user per line:
 // `name:$argon2id$v=19$m=…,t=…,p=…$salt$hash`, or `name:SCRAM-SHA-256$…` for a user who may prove
-// the password without sending it (passwords/scram_verifier.h). Mosquitto's hashes are read too
-// (passwords/mosquitto_hash.h). Comments and blank lines are skipped. A name with spaces around it
-// counts as it is written, and also without the spaces unless that is another user's name. `godwit
-// passwd` writes the file. Pure: text in, text out; hashing is behind the port below.
+// the password without sending it (scram_verifier.h). Mosquitto's hashes are read too
+// (mosquitto_hash.h). Comments and blank lines are skipped. A name with spaces around it is valid
+// as written, and also without the spaces unless another user has that name. `godwit passwd` writes
+// the file. The class is pure; it hashes through the port below.
 #pragma once
 
 #include <map>
@@ -33,8 +33,7 @@ class PasswordFile {
   [[nodiscard]] static Result<PasswordFile, std::vector<Error>> parse(std::string_view text,
                                                                       std::string_view file_name);
 
-  // Returns the user's hash, or null for an unknown user. passwords/stand_ins.h supplies a hash for
-  // that case.
+  // Returns the user's hash, or null for an unknown user (see stand_ins.h for that case).
   [[nodiscard]] const std::string* find(std::string_view user_name) const;
   // Returns a hash that belongs to no user and has the current default cost.
   [[nodiscard]] static std::string_view dummy_hash();
@@ -50,7 +49,7 @@ class PasswordFile {
   [[nodiscard]] bool is_second_name(const std::string& user_name) const {
     return second_names_.contains(user_name);
   }
-  // Names lines that were accepted but may not mean what their writer meant, with file and line.
+  // Returns warnings, with file and line, about accepted lines that may be mistakes.
   [[nodiscard]] const std::vector<std::string>& warnings() const { return warnings_; }
 
   // Says whether the file can hold this name: it is not empty, has no `:` and no control character,
@@ -61,7 +60,7 @@ class PasswordFile {
 
  private:
   Hashes hashes_;
-  std::set<std::string> second_names_;  // These are in `hashes_` with spaces around them too.
+  std::set<std::string> second_names_;  // Names that `hashes_` also has with spaces around them.
   std::vector<std::string> warnings_;
 };
 

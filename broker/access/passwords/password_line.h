@@ -1,4 +1,4 @@
-// Cuts one line of a password file into its parts. Private to the room; pure.
+// Splits one line of a password file into its parts. The code is pure and private to the room.
 #pragma once
 
 #include <optional>

@@ -1,5 +1,5 @@
 // Parses the two messages that a SCRAM client sends (RFC 5802, section 7). The views point into the
-// message. Private to the room; pure.
+// message. The code is pure and private to the room.
 //
 // The parser is stricter than the grammar where that does no harm: it limits the message size, and
 // refuses optional extensions (none is registered) as it refuses mandatory ones.

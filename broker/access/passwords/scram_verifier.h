@@ -4,7 +4,7 @@
 //
 //   SCRAM-SHA-256$<iterations>:<salt>$<stored key>:<server key>      (base64)
 //
-// Thread: any; values. Pure.
+// The code is pure, and any thread may use it.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// A stand-in replaces the hash of a user that does not exist, so that neither the timing nor the
+// A stand-in is a dummy hash for a user that does not exist, so that neither the timing nor the
 // content of a reply reveals which users exist.
 //
 // A name keeps its stand-in as long as the file is unchanged. Stand-ins take their costs from the
@@ -7,7 +7,7 @@
 // node with that file gives the same replies. A change of the file changes the salts of stand-ins,
 // but not the salts of users.
 //
-// Thread: any, once made. Pure.
+// The class is pure. After construction, any thread may use it.
 #pragma once
 
 #include <cstddef>

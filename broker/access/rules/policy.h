@@ -1,4 +1,4 @@
-// Decides whether a subject may perform an action on a topic. All authorization goes through here.
+// Policy decides whether a subject may perform an action on a topic. All authorization uses it.
 //
 // A Policy is immutable once parsed, cheap to copy, and shared by all threads. It is consulted at
 // subscribe, publish, live delivery, retained delivery, session resume, QoS 2 release, will and
@@ -45,7 +45,7 @@ class Policy {
       std::string_view text, std::string_view file_name);
   // Returns a policy that allows everything, for development mode and tests.
   [[nodiscard]] static std::shared_ptr<const Policy> allow_all();
-  // Says whether this is the policy without a file of rules.
+  // Says whether this is the allow_all() policy, which applies without a rule file.
   [[nodiscard]] bool allows_all() const;
   [[nodiscard]] bool authorize(const Subject& subject, Action action, mqtt::TopicName topic) const;
   [[nodiscard]] FilterAccess authorize_filter(const Subject& subject,

@@ -1,6 +1,6 @@
-// Holds one parsed line of a rule file and matches it against topics. Private to the room.
+// A Rule is one parsed line of a rule file, matched against topics. It is private to the room.
 //
-// Pure values: immutable once parsed, read by all threads.
+// Rules are pure values. They are immutable once parsed, and all threads read them.
 #pragma once
 
 #include <cstdint>

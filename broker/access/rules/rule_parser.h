@@ -1,4 +1,4 @@
-// Reads the text of a rule file (rules/policy.h shows the form). Private to the room; pure.
+// Parses a rule file (policy.h shows the format). The code is pure and private to the room.
 #pragma once
 
 #include <string_view>

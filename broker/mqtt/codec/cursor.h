@@ -1,5 +1,5 @@
-// Private to the room: the only reader of bytes from a peer. Every decoder reads through it, and no
-// read goes past the end of the packet.
+// The cursor is the only reader of bytes from a peer, and is private to the room. Every decoder
+// reads through it, and no read goes past the end of the packet.
 //
 // The cursor keeps its first error, moves to the end, and returns zero for later reads. So a
 // decoder reads all fields and checks for an error once. A truncated field is reported at its first

@@ -1,5 +1,5 @@
-// Decodes frames into packets. The decoder is pure, allocates nothing, reads every byte at most
-// twice, and trusts no input.
+// These functions decode frames into packets. The decoder is pure, allocates nothing, reads every
+// byte at most twice, and trusts no input.
 //
 // Offsets in errors count from the first byte of the packet. A truncated field is reported at its
 // first byte, and any other error at the offending byte. The decoder refuses anything that the

@@ -1,4 +1,4 @@
-// Encodes packets and appends the bytes to a buffer that the caller owns and reuses.
+// These functions encode packets and append the bytes to a buffer that the caller owns and reuses.
 //
 // The encoder trusts its caller: a wrong field is our bug and fails a CHECK. It writes nothing that
 // a version lacks. Properties and reason codes are omitted for 3.x (E-116), and failures in a
@@ -33,8 +33,8 @@ void encode(const Disconnect& packet, ProtocolVersion version, Bytes& out);
 void encode(const Auth& packet, ProtocolVersion version, Bytes& out);
 void encode(const Packet& packet, ProtocolVersion version, Bytes& out);
 
-// Returns the size that `encode` would append, including the fixed header. It serves the check
-// against a receiver's Maximum Packet Size (MQTT-3.1.2-24).
+// Returns the size that `encode` would append, including the fixed header. Callers compare it with
+// a receiver's Maximum Packet Size (MQTT-3.1.2-24).
 [[nodiscard]] std::size_t encoded_size(const Publish& packet, ProtocolVersion version);
 
 // Returns the number of bytes of a Variable Byte Integer, 1 to 4 (section 1.5.5).

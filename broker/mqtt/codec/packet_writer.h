@@ -1,4 +1,4 @@
-// Private to the room: writes the parts that several packets share.
+// PacketWriter writes the parts that several packets share. It is private to the room.
 #pragma once
 
 #include <cstddef>

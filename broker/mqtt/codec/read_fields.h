@@ -1,5 +1,5 @@
-// Private to the room: fields that several packets share, read through a cursor that keeps the
-// first error.
+// These functions read the fields that several packets share, through a cursor that keeps the first
+// error. They are private to the room.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Private to the room: the byte of subscription options (MQTT 5.0, 3.8.3.1).
+// This file defines the subscription options byte (MQTT 5.0, 3.8.3.1). It is private to the room.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Private to the room: appends a known number of bytes to a buffer, which grows only once.
+// Writer appends a known number of bytes to a buffer, which grows once. It is private to the room.
 #pragma once
 
 #include <cstddef>

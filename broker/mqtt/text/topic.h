@@ -68,8 +68,8 @@ class TopicName {
   std::string_view text_;
 };
 
-// A topic filter, with its share name taken apart: "$share/group/a/+" has the share name "group"
-// and the filter "a/+" (section 4.8.2).
+// A topic filter, split into its parts: "$share/group/a/+" has the share name "group" and the
+// filter "a/+" (section 4.8.2).
 class TopicFilter {
  public:
   TopicFilter() = default;

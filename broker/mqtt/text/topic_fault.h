@@ -1,4 +1,4 @@
-// Private to the room: finds where a topic breaks the rules, for decoders that report an offset.
+// These private functions find where a topic breaks the rules, so decoders can report an offset.
 #pragma once
 
 #include <cstddef>

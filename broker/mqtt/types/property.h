@@ -1,4 +1,4 @@
-// The properties of MQTT 5.0 (table 2-4) as one table: identifier, type, where each may stand,
+// The properties of MQTT 5.0 (table 2-4) as one table: identifier, type, where each may appear,
 // whether it may repeat, and its range. Decoder, encoder checks, tests and documentation read this
 // table; a rule about a property belongs here and nowhere else.
 #pragma once

@@ -1,4 +1,4 @@
-// PUBACK, PUBREC, PUBREL, PUBCOMP, SUBACK and UNSUBACK.
+// Decodes PUBACK, PUBREC, PUBREL, PUBCOMP, SUBACK and UNSUBACK.
 #include "base/check.h"
 #include "broker/mqtt/codec/decoder.h"
 #include "broker/mqtt/codec/read_fields.h"

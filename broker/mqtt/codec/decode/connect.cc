@@ -1,4 +1,4 @@
-// CONNECT and CONNACK.
+// Decodes CONNECT and CONNACK.
 #include "base/check.h"
 #include "broker/mqtt/codec/decoder.h"
 #include "broker/mqtt/codec/read_fields.h"
@@ -72,7 +72,7 @@ Will read_will(Cursor& cursor, const ConnectFlags& flags, const DecodeContext& c
   return will;
 }
 
-// E-099: a 3.1 client may set the flag and send nothing.
+// E-099: a 3.1 client may set the user name or password flag and omit the field.
 bool is_left_out(const Cursor& cursor, ProtocolVersion version) {
   return version == ProtocolVersion::k3_1 && cursor.empty();
 }

@@ -1,4 +1,4 @@
-// PINGREQ, PINGRESP, DISCONNECT and AUTH.
+// Decodes PINGREQ, PINGRESP, DISCONNECT and AUTH.
 #include "base/check.h"
 #include "broker/mqtt/codec/decoder.h"
 #include "broker/mqtt/codec/read_fields.h"

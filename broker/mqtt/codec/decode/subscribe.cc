@@ -1,4 +1,4 @@
-// SUBSCRIBE and UNSUBSCRIBE.
+// Decodes SUBSCRIBE and UNSUBSCRIBE.
 #include "base/check.h"
 #include "broker/mqtt/codec/decoder.h"
 #include "broker/mqtt/codec/read_fields.h"

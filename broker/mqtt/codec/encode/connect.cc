@@ -1,4 +1,4 @@
-// CONNECT and CONNACK.
+// Encodes CONNECT and CONNACK.
 #include "broker/mqtt/codec/encoder.h"
 #include "broker/mqtt/codec/packet_writer.h"
 
