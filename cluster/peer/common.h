@@ -1,4 +1,5 @@
-// The state that all streams of a node share. Private to the room. Thread: the peer thread.
+// Common is the state that all streams of a node share. It is private to the room, and only the
+// peer thread uses it.
 #pragma once
 
 #include <grpcpp/completion_queue.h>

@@ -119,7 +119,7 @@ std::optional<std::vector<std::string>> IncomingStream::certified_names() const 
   }
   auto found = context_.auth_context()->FindPropertyValues("x509_subject_alternative_name");
   if (found.empty()) {
-    // gRPC falls back to the common name too when this node dials.
+    // Use the common name instead, as gRPC does when this node dials.
     found = context_.auth_context()->FindPropertyValues("x509_common_name");
   }
   std::vector<std::string> names;

@@ -1,11 +1,12 @@
-// One stream that another node opened to this one, and sends on. Private to the room.
+// An IncomingStream is a stream that another node has opened to this node and sends on. It is
+// private to the room. In the state `greeting` it waits for the Hello.
 //
 //   waiting ──► greeting ──► open ──► closing ──► over
 //      └───────────┴────────────────────▲
 //
 // The stream holds at most one batch, and reads the next when the Receiver has taken it.
 //
-// Owner: the peer thread, which keeps it until it is over. Thread: the peer thread.
+// The peer thread owns and uses the stream, and destroys it when it is over.
 #pragma once
 
 #include <grpcpp/generic/async_generic_service.h>
@@ -33,7 +34,7 @@ class IncomingStream {
   IncomingStream(Common& common, Owner& owner, grpc::AsyncGenericService& service);
 
   void look(Instant now);
-  // Sends a pulse if the stream is open, is not writing, and the other side knows pulses.
+  // Sends a pulse if the stream is open, is not writing, and the other node supports pulses.
   void pulse();
   void close();
 
@@ -89,8 +90,8 @@ class IncomingStream {
   Identity peer_;
   ReceiveWindow window_;
   std::optional<Received> held_;  // A batch for which the Receiver had no room.
-  // The time at which look() acts. While greeting, it refuses a late Hello. While open, it sends a
-  // receipt and offers `held_` again. While closing, it cancels the call.
+  // The time at which look() acts. While the Hello is awaited, look() refuses the stream as late.
+  // While open, it sends a receipt and offers `held_` again. While closing, it cancels the call.
   Instant deadline_ = kNever;
 };
 

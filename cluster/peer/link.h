@@ -1,10 +1,10 @@
-// The link from this node to one other node. It dials the address, opens one stream of each kind,
-// and starts again when any of them ends. Private to the room.
+// A Link connects this node to one other node. It dials the address, opens one stream of each kind,
+// and starts again when any of them ends. It is private to the room.
 //
 //   resting ──► dialing ──► up ──► closing ──► resting, for a while
 //                  └────────────────▲
 //
-// Owner: the peer thread, which keeps it until it is resting. Thread: the peer thread.
+// The peer thread owns and uses the link, and destroys it only when it is resting.
 #pragma once
 
 #include <array>

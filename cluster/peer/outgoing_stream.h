@@ -1,9 +1,10 @@
-// One stream that this node opened to another, and sends on. Private to the room.
+// An OutgoingStream is a stream that this node has opened to another node and sends on. It is
+// private to the room. In the state `greeting` it waits for the other node's Hello.
 //
 //   calling ──► greeting ──► open ──► closing ──► over
 //      └────────────┴───────────────────▲  gRPC still holds operations of a stream that is closing
 //
-// Owner: its Link, which keeps it until it is over. Thread: the peer thread.
+// A Link owns the stream until it is over. Only the peer thread uses it.
 #pragma once
 
 #include <grpcpp/channel.h>
@@ -36,7 +37,7 @@ class OutgoingStream {
 
   // The stream must be open.
   void send(NodeId to, SendToken token, Bytes frames);
-  // Sends a pulse if the stream is open, is not writing, and the other side knows pulses.
+  // Sends a pulse if the stream is open, is not writing, and the other node supports pulses.
   void pulse();
   void close();
 

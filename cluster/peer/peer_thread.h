@@ -1,11 +1,11 @@
-// The thread that runs all streams between nodes. It waits for gRPC's events and for mail. Private
+// PeerThread runs all streams between nodes. It waits for gRPC's events and for mail. It is private
 // to the room; other rooms use Peers.
 //
 // The thread waits inside gRPC, so mail wakes it with `bell_`, a gRPC alarm that is due at once.
 // The mailbox is drained only when the alarm has fired, because it must not be set again earlier.
 //
-// Owner: Peers. Thread: the owner's for start, post and stop, unless a comment says otherwise; the
-// peer thread for the rest.
+// Peers owns this object. The owner's thread calls start() and stop(); any thread may call post(),
+// connect() and renew(). The private methods, except wake(), run on the peer thread.
 #pragma once
 
 #include <grpcpp/alarm.h>
@@ -44,10 +44,10 @@ class PeerThread final : public Waker, public IncomingStream::Owner {
   struct Stop {};
   using Mail = std::variant<Send, Connect, Stop>;
 
-  // Listens before it returns.
+  // Starts the thread. The node is listening when this function returns.
   static Result<std::unique_ptr<PeerThread>> start(Settings settings, const Ports& ports);
 
-  // Thread: any. If it returns false, `send` is unchanged.
+  // Any thread may call this. If it returns false, `send` is unchanged.
   [[nodiscard]] bool post(Send& send);
   void connect(std::vector<std::string> addresses) {
     static_cast<void>(mailbox_.post_always(Connect{std::move(addresses)}));

@@ -1,4 +1,4 @@
-// The streams between this node and the others: start here.
+// Peers runs the streams between this node and the others. Start reading here.
 //
 //   auto peers = Peers::start(settings, {receiver, clock, random, log_sink, metrics});
 //   (*peers)->connect({"godwit-1.godwit:7000", "godwit-2.godwit:7000"});
@@ -7,7 +7,8 @@
 // Every node dials every other node. It sends on the streams that it opened, and receives on the
 // streams that others opened to it. One thread serves all streams (ADR 0013).
 //
-// Owner: the application. Thread: any for `connect`, `renew` and `send`; the owner's for the rest.
+// The application owns this object. Any thread may call connect(), renew() and send(); only the
+// owner's thread calls the rest.
 #pragma once
 
 #include <memory>

@@ -52,11 +52,11 @@ enum class Mutant : std::uint32_t {
   kPersistedAfterTruncation = 141,    // Entries truncated during their write count as durable.
   kCountsOldTermAnswers = 142,        // An acknowledgement from an earlier term counts.
   kTransferInHaste = 143,             // Leadership is handed to a replica that lags.
-  kForgetsOutcast = 144,              // The leader does not notice that a follower forgot.
-  kPreVoteRaisesTerm = 145,           // A pre-vote starts a new term.
-  kInFlightUnbounded = 146,           // The window of a follower has no limit.
-  kLeavesTooSoon = 147,               // A voter stops campaigning before its removal commits.
-  kStandsDespiteLease = 148,          // A restarted sole voter ignores another leader's lease.
+  kForgetsOutcast = 144,      // The leader does not notice that a follower has lost entries.
+  kPreVoteRaisesTerm = 145,   // A pre-vote starts a new term.
+  kInFlightUnbounded = 146,   // The window of a follower has no limit.
+  kLeavesTooSoon = 147,       // A voter stops campaigning before its removal commits.
+  kStandsDespiteLease = 148,  // A restarted sole voter ignores another leader's lease.
 };
 
 }  // namespace godwit::raft

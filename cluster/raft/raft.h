@@ -1,4 +1,5 @@
-// One replica of one Raft group, as a step function: events go in, `ready()` says what to do.
+// Raft is one replica of one Raft group, as a step function: events go in, `ready()` says what to
+// do.
 //
 //   driver:  raft.tick(now);  raft.step(message, now);  raft.propose(batch);  raft.read(token);
 //            while (raft.has_ready()) { Ready ready = raft.ready(); ... }
@@ -8,8 +9,8 @@
 // The core never blocks and never throws. An invalid message from a peer is refused with a reason
 // and changes nothing. A failed CHECK is our bug and ends the process.
 //
-// Thread: the shard thread of its group. Owner: the driver of the group (cluster/replica).
-// docs/internals/raft.md explains the core; types/ids.h names the papers.
+// The driver of the group (cluster/replica) owns the object and uses it on the group's shard
+// thread. docs/internals/raft.md explains the core; types/ids.h names the papers.
 #pragma once
 
 #include <span>
@@ -53,9 +54,10 @@ class Raft {
   void persisted(PersistNumber number);
   // Delivers the answer to a Fetch.
   void fetched(Fetched fetched);
-  // The storage has dropped its log up to and including `index`, which is applied and durable.
+  // Reports that the storage has dropped its log up to and including `index`, which is applied and
+  // durable.
   void compacted(LogIndex index);
-  // A snapshot that `ready()` asked for has been handed to the peer, or could not be.
+  // Reports that a snapshot that ready() asked for was sent to the peer, or could not be sent.
   void snapshot_sent(ReplicaId to, std::optional<LogPosition> sent);
   // Reports that messages to `replica` did not arrive. A leader then sends it one append at a time
   // until it answers.
@@ -69,8 +71,8 @@ class Raft {
 
   // Appends commands to the leader's log, in order, all or none.
   Result<Proposed, ProposeError> propose(std::span<const Payload> batch);
-  // Makes `target` (not joint) the configuration, through a joint one if voters change. One change
-  // at a time; the leader leaves the joint configuration by itself.
+  // Makes `target` (not joint) the configuration, through a joint one if voters change. Only one
+  // change may be pending; the leader leaves the joint configuration by itself.
   Result<Proposed, ProposeError> change_configuration(const Configuration& target);
   // Returns why commands would be refused now, or nothing if they would be accepted.
   [[nodiscard]] std::optional<ProposeError> refuses_proposals() const;

@@ -1,4 +1,4 @@
-// Handling of a message: first its term, then its content according to the role.
+// This file handles a message: first its term, then its content according to the role.
 #include <algorithm>
 
 #include "cluster/raft/mutant.h"

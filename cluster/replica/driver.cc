@@ -10,7 +10,7 @@
 namespace godwit::replica {
 namespace {
 
-// Without writes there is nothing to mark, and compaction behind the state machine is not urgent.
+// Housekeeping is rare without writes: no marker changes, and log compaction is not urgent.
 constexpr Duration kIdleHouseKeepingInterval = std::chrono::seconds(1);
 
 }  // namespace
@@ -194,7 +194,7 @@ void Driver::turn() {
 
 void Driver::continue_turn() {
   Gathered gathered = std::exchange(waiting_messages_, {});
-  // Groups that are touched from here on, or have work left over, wait for the next turn.
+  // Groups that are touched from now on, or have work left over, wait for the next turn.
   std::vector<Group*> had_their_time;
   for (const raft::GroupId id : std::exchange(dirty_, {})) {
     Group& one = *groups_.at(id);

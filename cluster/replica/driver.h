@@ -6,7 +6,7 @@
 // one frame per node, and calls of the state machine. Acknowledgements and other messages that
 // depend on the disk are sent in the turn after their write is done.
 //
-// Thread: the shard thread. The driver owns its groups; the ports outlive it.
+// The driver runs on the shard thread and owns its groups. The ports outlive it.
 #pragma once
 
 #include <deque>
@@ -47,7 +47,8 @@ struct DriverOptions {
   // Maximum number of additional entries that stay for a follower that receives a snapshot, so that
   // it does not need a second snapshot after the first.
   std::uint64_t log_entries_held_max = 10'000'000;
-  // Limit per group and turn, so that a restarted or busy group leaves time for the others.
+  // Limit on the ready() calls per group and turn, so that a restarted or busy group leaves time
+  // for the others.
   std::size_t readies_per_turn_max = 16;
   // A turn applies entries for `apply_time`, and then only sends and writes. The time doubles from
   // turn to turn while entries are left over, up to `apply_time_max`.

@@ -15,7 +15,8 @@
 //   8 TimeoutNow       nothing
 //   9 Outcast          acknowledged u64
 //
-// Format and type numbers are never reused for another meaning. Pure; thread: any.
+// Format and type numbers are never reused for another meaning. The functions are pure, and any
+// thread may call them.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,6 @@
 // The wait before the next dial doubles after each failure, up to a limit. Half of the wait is
-// random, so that nodes do not dial at the same time. Pure. Thread: the owner's.
+// random, so that nodes do not dial at the same time. The class is pure, and its owner's thread
+// uses it.
 #pragma once
 
 #include <algorithm>

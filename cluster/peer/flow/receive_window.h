@@ -2,7 +2,7 @@
 // and when to send a receipt.
 //
 // A receipt costs as much as a batch and is not urgent, so it waits until a quarter of the credit
-// is used up, or for kReceiptDelay. Pure. Thread: the owner's.
+// is used up, or for kReceiptDelay. The class is pure, and its owner's thread uses it.
 #pragma once
 
 #include <cstddef>

@@ -1,7 +1,7 @@
 // The unsent and the unconfirmed sends of one stream, which share one size limit.
 //
-// Every pushed token is returned exactly once: confirmed by a receipt, or lost with the stream.
-// Pure. Thread: the owner's.
+// Every pushed token is returned exactly once: confirmed by a receipt, or lost with the stream. The
+// class is pure, and its owner's thread uses it.
 #pragma once
 
 #include <deque>

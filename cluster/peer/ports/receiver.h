@@ -45,7 +45,8 @@ struct Sent {
   Outcome outcome = Outcome::kLost;
 };
 
-// Thread: the peer thread. It serves all peers, so each method only posts to a mailbox and returns.
+// The peer thread calls these methods. It serves all peers, so each method only posts to a mailbox
+// and returns.
 class Receiver {
  public:
   virtual ~Receiver() = default;

@@ -6,7 +6,7 @@
 
 namespace godwit::peer {
 
-// Thread: any. Implemented by Peers and in tests.
+// Any thread may call a Sender. Peers and the tests implement it.
 class Sender {
  public:
   virtual ~Sender() = default;

@@ -1,5 +1,5 @@
-// Creates the connections between nodes. security/credentials.cc has all gRPC settings, with their
-// reasons. Private to the room.
+// These functions create the connections between nodes. credentials.cc has all gRPC settings, with
+// their reasons. They are private to the room.
 #pragma once
 
 #include <grpcpp/channel.h>

@@ -3,7 +3,7 @@
 // A node is identified by its disk. A node that comes back with another disk has lost what it
 // acknowledged, so it must not act as the former node (P-13).
 //
-// Pure. Thread: the owner's.
+// The class is pure, and its owner's thread uses it.
 #pragma once
 
 #include <map>

@@ -3,8 +3,9 @@
 // gRPC reports a failed TLS handshake only in its log, so this class also counts the connections
 // that have no certificate of the cluster.
 //
-// Owner: the application; the object outlives all Peers. A process has only one, because gRPC's log
-// is global. Thread: gRPC calls it on any; a lock guards its state and is taken only for errors.
+// The application owns this object, which outlives all Peers. A process has only one, because
+// gRPC's log is global. gRPC calls it on any thread; a lock guards its state and is taken only for
+// errors.
 #pragma once
 
 #include <mutex>

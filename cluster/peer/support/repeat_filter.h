@@ -1,9 +1,9 @@
-// Decides which occurrences of a lasting problem get a line in the log. Nodes dial about once a
-// second, so one neighbour that is away or refused would otherwise fill it.
+// RepeatFilter decides which occurrences of a lasting problem get a line in the log. Nodes dial
+// about once a second, so one node that is down or refused would otherwise fill the log.
 //
 // The first occurrence of a problem is logged at once. While the problem lasts, the wait for its
-// next line doubles from kFirstWait to kLongestWait. A problem that stays away for kFirstWait is
-// over, and is logged at once when it returns.
+// next line doubles from kFirstWait to kLongestWait. A problem that does not occur for kFirstWait
+// is over, and is logged at once when it returns.
 //
 // The class is pure, and its owner's thread uses it.
 #pragma once

@@ -9,7 +9,7 @@
 //   pulse    u8 = 0
 //
 // Batches of a stream are numbered from 1. A receipt says that the receiver has taken all batches
-// up to that number. Pure; thread: any.
+// up to that number. The code is pure, and any thread may use it.
 #pragma once
 
 #include <cstddef>

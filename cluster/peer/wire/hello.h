@@ -1,7 +1,7 @@
 // A node identifies itself with a Hello, the first message of every stream in both directions.
 //
 // An address only locates a node; its identity is stored on its disk. `process` distinguishes a
-// restarted node from its previous run. Pure; thread: any.
+// restarted node from its previous run. The code is pure, and any thread may use it.
 #pragma once
 
 #include <array>
@@ -20,14 +20,14 @@ namespace godwit::peer {
 // 128 random bits.
 using Id = std::array<std::byte, 16>;
 
-// The feature levels from which streams carry pulses (wire/frame.h) and nodes send progress notes
+// The feature levels from which streams carry pulses (frame.h) and nodes send progress notes
 // (broker/shard_server/transport). A node of level 1 would refuse both.
 inline constexpr std::uint32_t kPulseLevel = 2;
 inline constexpr std::uint32_t kProgressLevel = 2;
 // From this level on, replicas apply the leader's verdicts in an entry
 // (broker/shard_server/replica/shard_replica.h).
 inline constexpr std::uint32_t kVerdictLevel = 3;
-// From this level on, a node that is late says so on the status stream
+// From this level on, a node whose heartbeats are late sends delay notes on the status stream
 // (broker/shard_server/transport).
 inline constexpr std::uint32_t kDelayLevel = 3;
 

@@ -1,5 +1,6 @@
 // Encodes Raft messages as frames of the raft stream. Each message is one frame of kind 1, whose
-// body is defined by cluster/replica/message_codec.h. Pure; thread: any.
+// body is defined by cluster/replica/message_codec.h. The functions are pure, and any thread may
+// call them.
 #pragma once
 
 #include <cstdint>

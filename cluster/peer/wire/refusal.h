@@ -9,7 +9,7 @@
 namespace godwit::peer {
 
 enum class Refusal : std::uint8_t {
-  // These refuse a stream at its start.
+  // These reasons refuse a stream at its start.
   kMalformedHello,
   kWrongCluster,
   kWrongVersion,      // The nodes have no feature level in common.
@@ -21,7 +21,7 @@ enum class Refusal : std::uint8_t {
   kLate,     // The first message did not arrive in time.
   kTooMany,  // Too many streams wait for their first message.
   kStopping,
-  // These refuse a later message, and end the stream.
+  // These reasons refuse a later message, and end the stream.
   kMalformedBatch,
   kOversizeBatch,
   kReplayedBatch,  // The batch number is not the next in sequence.

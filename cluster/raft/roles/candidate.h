@@ -1,6 +1,6 @@
 // The candidate role: it asks whether it could win an election (pre-vote), then holds the election.
 //
-// Thread: the group's. The object exists while its replica is a candidate.
+// The object exists while its replica is a candidate, and is used on the group's thread.
 #pragma once
 
 #include <vector>

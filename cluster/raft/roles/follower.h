@@ -1,6 +1,6 @@
 // The follower role: it accepts the leader's messages, and starts an election if they stop.
 //
-// Thread: the group's. The object exists while its replica is a follower.
+// The object exists while its replica is a follower, and is used on the group's thread.
 #pragma once
 
 #include "base/time.h"
@@ -28,7 +28,7 @@ class Follower {
   void append(Self& self, AppendRequest request);
   void heartbeat(Self& self, const Heartbeat& heartbeat);
   void install(Self& self, InstallSnapshot snapshot);
-  // The leader asks for an election.
+  // Handles the leader's request to start an election.
   [[nodiscard]] Transition timeout_now(const Self& self, ReplicaId from) const;
   void outcast(Self& self, ReplicaId from, const Outcast& outcast) const;
 

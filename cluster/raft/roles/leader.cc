@@ -1,5 +1,4 @@
-// The leader's state and requests. roles/leader_replies.cc handles replies, and
-// roles/leader_sending.cc sends.
+// This file has the leader's state and requests; see also leader_replies.cc and leader_sending.cc.
 #include "cluster/raft/roles/leader.h"
 
 #include <algorithm>

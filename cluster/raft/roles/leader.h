@@ -1,7 +1,7 @@
 // The leader role: it appends, replicates and commits entries (paper, section 5.3).
 //
-// Thread: the group's. The object exists while its replica leads. Events update its state; `flush`
-// sends the entries once a turn, so that all entries of a turn travel together.
+// The object exists while its replica leads, and is used on the group's thread. Events update its
+// state; `flush` sends the entries once a turn, so that all entries of a turn travel together.
 #pragma once
 
 #include <optional>

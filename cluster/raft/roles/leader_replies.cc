@@ -1,4 +1,4 @@
-// The leader's handling of replies, and the commits that follow from them.
+// This file has the leader's handling of replies, and the commits that follow from them.
 #include <algorithm>
 
 #include "base/check.h"

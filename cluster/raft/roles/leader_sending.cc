@@ -1,5 +1,6 @@
-// The leader's sending: rounds of heartbeats, entries as far as each peer's window allows, and the
-// last messages of a leadership transfer or of the leader's own removal.
+// This file has the code with which the leader sends: rounds of heartbeats, entries as far as each
+// peer's window allows, and the last messages of a leadership transfer or of the leader's own
+// removal.
 #include <algorithm>
 #include <array>
 #include <utility>

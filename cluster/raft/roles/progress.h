@@ -14,7 +14,7 @@
 //                             │ snapshot │ until it was sent and answered, or failed
 //                             └──────────┘
 //
-// Owned by the leader, used on its thread.
+// The leader owns this object and uses it on its thread.
 #pragma once
 
 #include <cstddef>

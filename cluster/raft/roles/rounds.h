@@ -2,7 +2,7 @@
 // round began. Reads (ReadIndex, thesis section 6.4), check-quorum (section 6.2) and the lease
 // (section 6.4.1) all rely on this proof.
 //
-// Owned by the leader, used on its thread.
+// The leader owns this object and uses it on its thread.
 #pragma once
 
 #include <deque>
@@ -31,7 +31,7 @@ class Rounds {
   // Returns confirmed_at(), or the time of the election if no round is confirmed.
   [[nodiscard]] Instant alive_at() const { return confirmed_at_.value_or(elected_at_); }
 
-  // A read waits for a round that has not begun yet.
+  // Adds a read, which waits for a round that has not begun yet.
   void add_read(ReadToken token);
   [[nodiscard]] std::size_t reads() const { return reads_.size(); }
   [[nodiscard]] bool wants_round() const { return wants_round_; }

@@ -1,4 +1,4 @@
-// Handling of vote requests, in every role (paper, sections 5.2 and 5.4.1).
+// These functions handle vote requests, in every role (paper, sections 5.2 and 5.4.1).
 #pragma once
 
 #include "cluster/raft/state/self.h"

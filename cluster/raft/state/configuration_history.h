@@ -1,7 +1,7 @@
 // The configurations of a log: a replica uses the latest one in its log, committed or not, and goes
 // back to the one before when the entry is truncated (thesis, section 4.1).
 //
-// Owned by the replica it belongs to, used on its thread.
+// The replica owns this object and uses it on its thread.
 #pragma once
 
 #include <vector>

@@ -8,7 +8,7 @@
 // Applied entries are dropped from memory when the cache is full. The log tracks each persist
 // request until it is durable, so that entries truncated in the meantime do not count as durable.
 //
-// Owned by the replica, used on its thread.
+// The replica owns this object and uses it on its thread.
 #pragma once
 
 #include <cstddef>

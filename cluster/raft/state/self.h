@@ -1,7 +1,7 @@
 // The state that a replica has in every role: its identity, term and vote, its log and
 // configurations, and its outgoing messages. The roles change it; `Raft` owns it.
 //
-// Thread: the group's.
+// Only the group's thread uses it.
 #pragma once
 
 #include <optional>

@@ -38,7 +38,7 @@ enum class ConfigurationError : std::uint8_t {
 
 class Configuration {
  public:
-  // Has no members. A replica that was just created to join a group starts with this configuration.
+  // Creates a configuration without members. A new replica that is to join a group starts with it.
   Configuration() = default;
 
   // `outgoing` is empty unless the configuration is joint. A learner may be an outgoing voter.

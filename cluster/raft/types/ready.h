@@ -1,5 +1,5 @@
-// The output of the core. `Raft::ready()` returns each item once. The driver carries out all items,
-// in any order unless a comment here says otherwise.
+// The output of the core. `Raft::ready()` returns each item once. The driver executes all items, in
+// any order unless a comment here says otherwise.
 #pragma once
 
 #include <cstdint>
@@ -22,9 +22,9 @@ struct HardState {
   friend bool operator==(const HardState&, const HardState&) = default;
 };
 
-// One request to the storage. Requests become durable in the order of their numbers; when one is,
-// `messages` are sent and the number is handed to `Raft::persisted`. A request without state,
-// entries and snapshot only waits for those before it and needs no write.
+// One request to the storage. Requests become durable in the order of their numbers; when a request
+// is durable, its `messages` are sent and its number is passed to `Raft::persisted`. A request
+// without state, entries and snapshot only waits for the earlier requests and needs no write.
 struct Persist {
   PersistNumber number;
   std::optional<HardState> hard_state;
@@ -79,7 +79,7 @@ struct Ready {
   std::vector<ReadState> reads;
   std::vector<ReadToken> lost_reads;  // Reads pending when leadership ended: ask the new leader.
   std::vector<Fetch> fetches;
-  // Replicas to send a snapshot to; then call `Raft::snapshot_sent`.
+  // Replicas that need a snapshot. Send it, then call `Raft::snapshot_sent`.
   std::vector<ReplicaId> snapshots;
 };
 

@@ -12,7 +12,7 @@
 // read. The write that carries its InstallSnapshot makes these rows the current state, in one
 // synced batch with the new start of the log.
 //
-// Pure: the application owns the thread that runs the cycle and the queue that feeds it.
+// The class is pure: the application owns the thread that runs the cycle and its input queue.
 #pragma once
 
 #include <map>
@@ -31,7 +31,7 @@ struct StateWrite {
   raft::GroupId group;
   std::uint32_t generation = 0;  // State generation; `applied` is ignored if it was replaced.
   raft::SnapshotMeta applied;
-  const storage::Batch* rows = nullptr;  // The overlay owns them until it is told they are written.
+  const storage::Batch* rows = nullptr;  // The overlay owns the rows until they are written.
 };
 
 // Changes to rows that are not read: their state is still arriving or has been discarded.
@@ -88,7 +88,7 @@ struct CycleReport {
   std::size_t bytes = 0;
 };
 
-// Thread: the commit thread. The stores outlive it.
+// The commit thread uses this object. The stores outlive it.
 class CommitCycle {
  public:
   CommitCycle(storage::Store& store, storage::MarkerStore& markers);
@@ -100,8 +100,8 @@ class CommitCycle {
   void create(std::span<const NewReplica> replicas, const storage::Batch& beside = {});
   void create(raft::GroupId group, raft::ReplicaId replica, const raft::Configuration& members);
 
-  // Writes `works`. The data is durable on return, except the kinds that a cycle does not sync for.
-  // A disk error ends the process.
+  // Writes `works`. On return, log records, hard state and snapshots are durable; other data may be
+  // unsynced. A disk error ends the process.
   CycleReport run(std::span<const CommitWork> works);
 
  private:

@@ -4,7 +4,7 @@
 // log records how far this replica has acknowledged, and its term and vote. The marker may lag
 // behind the log, but is never ahead of it.
 //
-// Values; pure.
+// The types are values, and the functions are pure.
 #pragma once
 
 #include <optional>

@@ -1,7 +1,7 @@
 // LogSize tracks the size of a log in bytes. A count of entries does not bound the disk space,
 // because their sizes differ by a factor of a million.
 //
-// It is part of a Group and is used on that group's thread. Pure.
+// The class is pure. A Group owns the object and uses it on the group's thread.
 #pragma once
 
 #include <cstddef>

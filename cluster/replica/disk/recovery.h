@@ -1,6 +1,6 @@
 // These functions recover a replica from the store at startup and read old entries back.
 //
-// Thread: any that may read the store.
+// Any thread that may read the store may call them.
 #pragma once
 
 #include <optional>

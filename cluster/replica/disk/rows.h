@@ -1,7 +1,7 @@
 // The byte layout of the consensus data in the store and in the end marker.
 //
-// Numbers are big-endian. The value of every row is sealed (storage/seal.h). Format numbers and key
-// peer batches are never reused for another meaning.
+// Numbers are big-endian. The value of every row is sealed (storage/seal.h). Format numbers and the
+// letters in keys are never reused for another meaning.
 //
 //   table node   'R' group u32 → format u8 = 1, replica u64
 //                'H' group u32 → format u8 = 1, term u64, vote u64, flags u8 (1: amnesiac)
@@ -11,7 +11,7 @@
 //   marker       slot = group: format u8 = 1, term u64, vote u64, flags u8 (1: amnesiac),
 //                acknowledged term u64, index u64
 //
-// Pure; thread: any.
+// The functions are pure, and any thread may call them.
 #pragma once
 
 #include "base/result.h"

@@ -9,7 +9,7 @@
 
 namespace godwit::replica {
 
-// Serves all groups of a thread. Thread: the shard thread.
+// One StateMachine serves all groups of a shard thread, and is called on that thread.
 class StateMachine {
  public:
   virtual ~StateMachine() = default;

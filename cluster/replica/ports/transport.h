@@ -14,8 +14,8 @@ struct Frame {
   std::vector<raft::Message> messages;
 };
 
-// Thread: the shard thread. ShardServer (broker/shard_server) and the simulator implement this
-// port.
+// The shard thread calls this port. ShardServer (broker/shard_server) and the simulator implement
+// it.
 class Transport {
  public:
   virtual ~Transport() = default;

@@ -10,8 +10,8 @@
 //   every chunk ends with u32, the CRC-32C of everything before it
 //
 // Keys are sent without the prefix of their state, and values without their seal: the receiver adds
-// both again (P-15). The numbers of kinds and tables are never reused for another meaning.
-// Pure; thread: any.
+// both again (P-15). The numbers of kinds and tables are never reused for another meaning. The
+// functions are pure, and any thread may call them.
 #pragma once
 
 #include <array>

@@ -16,7 +16,7 @@ inline constexpr std::uint64_t kSnapshotBytesMax = std::uint64_t{256} << 30U;
 // Returns the message in the first chunk, which is addressed to the replica's core.
 [[nodiscard]] Result<raft::Message, SnapshotRefusal> read_beginning(const Chunk& chunk);
 
-// Thread: the shard thread. Pure.
+// The class is pure, and the shard thread uses it.
 class SnapshotIntake {
  public:
   // `prefix` is the key prefix of the new state.

@@ -25,7 +25,7 @@ struct StoredState {
 [[nodiscard]] Result<std::optional<StoredState>, storage::StorageError> open_state(
     const storage::Store& store, raft::GroupId group);
 
-// Thread: any one thread, not necessarily the shard thread. The store outlives the source.
+// Any one thread may use a source; it need not be the shard thread. The store outlives the source.
 class SnapshotSource {
  public:
   // `message` is for the peer's core and holds an InstallSnapshot of this state.
