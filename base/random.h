@@ -5,8 +5,8 @@
 
 namespace godwit {
 
-// Thread: the owner's. broker/access/crypto implements it with the kernel's generator; tests use a
-// seeded generator.
+// Only the owner's thread uses a Random. broker/access/crypto implements it with the kernel's
+// generator; tests use a seeded generator.
 class Random {
  public:
   virtual ~Random() = default;

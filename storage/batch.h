@@ -20,8 +20,8 @@ struct Change {
 };
 
 // Stores all changes in one buffer, so that a change needs no allocation of its own. The last
-// change of a key wins. The code that fills a batch owns it and moves it to the store. Thread: its
-// owner's.
+// change of a key wins. The code that fills a batch owns it and moves it to the store. Only the
+// owner's thread uses it.
 class Batch {
  public:
   void put(Table table, ByteView key, ByteView value);

@@ -7,7 +7,7 @@
 
 namespace godwit::storage {
 
-// Thread: one.
+// Only one thread may use it.
 class MemoryMarkerStore final : public MarkerStore {
  public:
   [[nodiscard]] std::optional<Bytes> read(std::uint32_t slot) const override;

@@ -10,7 +10,7 @@
 
 namespace godwit::storage {
 
-// Thread: one.
+// Only one thread may use it.
 class MemoryStore final : public Store {
  public:
   using Rows = std::map<Bytes, Bytes, KeyLess>;

@@ -51,7 +51,7 @@ class Layer {
   std::array<Changes, kTables> tables_;
 };
 
-// Thread: the shard's. The base must outlive the overlay.
+// The shard's thread uses the overlay. The base must outlive it.
 class Overlay final : public Reader {
  public:
   explicit Overlay(const Reader& base) : base_(base) {}

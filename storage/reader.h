@@ -19,7 +19,8 @@ struct Row {
   ByteView value;
 };
 
-// Iterates over a range once. It does not see later writes. Thread: its user's.
+// Iterates over a range once. It does not see later writes. Only the thread that holds the cursor
+// uses it.
 class Cursor {
  public:
   virtual ~Cursor() = default;
@@ -28,7 +29,7 @@ class Cursor {
   [[nodiscard]] virtual Result<std::optional<Row>, StorageError> next() = 0;
 };
 
-// Thread: defined by the implementation.
+// Each implementation says which threads may use it.
 class Reader {
  public:
   virtual ~Reader() = default;

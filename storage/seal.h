@@ -1,7 +1,7 @@
 // A seal is a checksum of a row's key and value, appended to the value. It detects a row that is
 // damaged, truncated, or found under another key. The store's own checksums cover only its blocks.
 //
-// Pure; thread: any.
+// The functions are pure, and any thread may call them.
 #pragma once
 
 #include <optional>

@@ -1,7 +1,7 @@
 // CompactText is an immutable string of eight bytes, for names that are stored once per session. An
 // empty text allocates nothing; any other allocates exactly its bytes plus four for the length.
 //
-// Pure; owned like any value.
+// The class is a pure value type.
 #pragma once
 
 #include <concepts>

@@ -6,7 +6,7 @@
 // Adding thus moves an element once or twice in total, and references stay valid until the next
 // element is added.
 //
-// Pure; owned like any value, and used on its owner's thread.
+// The class is a pure value type, used on its owner's thread.
 #pragma once
 
 #include <algorithm>

@@ -3,7 +3,7 @@
 // the kernel has any, because a lookup in hundreds of megabytes spends more time in the page tables
 // than in the memory itself.
 //
-// Pure, apart from allocating memory. Thread: its owner's.
+// The class is pure apart from allocating memory, and is used on its owner's thread.
 #pragma once
 
 #include <bit>

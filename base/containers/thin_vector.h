@@ -5,7 +5,7 @@
 // The capacity grows by half, so a large vector wastes at most a third. Elements are relocated by
 // their move constructor, which must not throw. The limit is 2^32 - 1 elements.
 //
-// Pure; owned like any value, and used on its owner's thread.
+// The class is a pure value type, used on its owner's thread.
 #pragma once
 
 #include <algorithm>

@@ -1,10 +1,10 @@
 // TimerWheel is a hierarchical timer wheel, one per thread. A timer is an entry of 16 bytes and
 // needs no object of its own.
 //
-// Pure: time is passed in. Entries are never cancelled. When an entry fires, its owner checks
-// whether it is still needed, and arms it again if the deadline has moved (a keep-alive deadline
-// moves with every packet, and changing a number is cheaper than moving an entry). So each owner
-// keeps at most one entry of each kind in the wheel.
+// The class is pure: the caller passes in the time. Entries are never cancelled. When an entry
+// fires, its owner checks whether it is still needed, and arms it again if the deadline has moved
+// (a keep-alive deadline moves with every packet, and changing a number is cheaper than moving an
+// entry). So each owner keeps at most one entry of each kind in the wheel.
 //
 // G. Varghese, T. Lauck: "Hashed and hierarchical timing wheels" (1987).
 #pragma once

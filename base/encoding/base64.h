@@ -1,6 +1,6 @@
 // Encodes and decodes Base64 with padding (RFC 4648, section 4), for texts that carry bytes.
 //
-// Thread: any. Pure.
+// The functions are pure, and any thread may call them.
 #pragma once
 
 #include <optional>

@@ -1,6 +1,6 @@
-// Helps with text that people have typed: reads its words, and displays it safely.
+// These functions normalize text that people have typed, and make it safe to display.
 //
-// Thread: any. Pure.
+// They are pure, and any thread may call them.
 #pragma once
 
 #include <cstddef>
@@ -9,19 +9,20 @@
 
 namespace godwit {
 
-// Takes spaces and tabs off both ends.
+// Removes spaces and tabs from both ends.
 [[nodiscard]] std::string_view without_blanks(std::string_view text);
 // Changes ASCII letters only.
 [[nodiscard]] std::string in_lower_case(std::string_view text);
 
-// Returns the length of the first character, or 0 if a terminal must not get it: a control
-// character (C0, DEL, C1), one that is invisible or reorders the line, or a byte that is not UTF-8.
+// Returns the length of the first character, or 0 if it is unsafe for a terminal: a control
+// character (C0, DEL, C1), a character that is invisible or reorders the line, or a byte that is
+// not UTF-8.
 [[nodiscard]] std::size_t printable_length(std::string_view text);
-// Writes such characters as \u001B and such bytes as \xFF.
+// Returns the text with unsafe characters written as \u001B, and invalid bytes as \xFF.
 [[nodiscard]] std::string printable(std::string_view text);
 
-// Names a character that an editor or a web page has put into the line and that its writer can
-// hardly see. It explains why a line was refused. Empty if there is none.
+// Names a barely visible character that an editor or a web page may have put into the line, to
+// explain why the line was refused. Returns an empty text if there is no such character.
 [[nodiscard]] std::string_view odd_character_in(std::string_view line);
 
 }  // namespace godwit

@@ -1,7 +1,7 @@
 // Metric handles are plain counters that one thread writes and any thread reads.
 //
 // A `MetricSheet` belongs to one thread (or to one object used under one thread). Its counters are
-// bumped with a load and a store, never with a locked instruction, so a metric on the publish path
+// updated with a load and a store, never with a locked instruction, so a metric on the publish path
 // costs about a nanosecond. broker/admin reads all sheets and adds up the metrics with the same
 // name and labels. Client ids, topics and addresses must not be labels.
 //

@@ -5,7 +5,7 @@
 // harder to bound. The receiver is woken only if it may be asleep: at most once between two drains,
 // however many threads post.
 //
-// Thread: post from any, drain from the owner.
+// Any thread may post; only the owner's thread drains.
 #pragma once
 
 #include <cstddef>

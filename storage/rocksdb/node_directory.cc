@@ -91,7 +91,7 @@ Result<std::optional<Identity>> identity_in(const std::string& folder) {
   return std::nullopt;
 }
 
-// Leaves the reason in errno.
+// Returns whether this process may read, write and enter the folder. If not, errno says why.
 bool may_use(const std::string& folder) {
   return ::faccessat(AT_FDCWD, folder.c_str(), R_OK | W_OK | X_OK, AT_EACCESS) == 0;
 }

@@ -33,13 +33,13 @@ struct OpenedStore {
   OpenedMarkers markers;
 
   // Stores the end of the last synced write in the markers. Call it right after that write, before
-  // any other. Thread: the one that writes.
+  // any other. Only the writing thread may call it.
   void keep_synced_end(Sync sync) const;
 };
 
-// Holds the directory's lock while it exists. Thread: one; `space` and the opened store have their
-// own thread rules. An error means that the start cannot continue; it says what was found and what
-// to do.
+// NodeDirectory holds the directory's lock while it exists. Only one thread may use it; `space` and
+// the opened store have their own thread rules. An error means that the start cannot continue; it
+// says what was found and what to do.
 class NodeDirectory {
  public:
   // Creates the folder with mode 0700 if it is missing (its parent must exist), takes the lock,

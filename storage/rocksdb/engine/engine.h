@@ -42,8 +42,8 @@ struct Engine {
   rocksdb::WriteBatch batch;                      // Reused by the writer to keep its memory.
 };
 
-// These functions build RocksDB's options; engine/engine_options.cc gives the reasons. The first
-// also creates the shared objects in `engine`.
+// These functions build RocksDB's options; engine_options.cc gives the reasons. The first also
+// creates the shared objects in `engine`.
 [[nodiscard]] rocksdb::DBOptions database_options(const RowsOptions& options, Engine& engine);
 [[nodiscard]] rocksdb::ColumnFamilyOptions family_options(const RowsOptions& options,
                                                           const Engine& engine);

@@ -1,7 +1,7 @@
 // Reads RocksDB so that no error can be missed. On a damaged file a RocksDB iterator just ends, and
 // only its status says why.
 //
-// Private to this room.
+// This header is private to this room.
 #pragma once
 
 #include <memory>

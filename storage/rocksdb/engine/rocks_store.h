@@ -74,8 +74,8 @@ class RocksStore final : public Store {
   [[nodiscard]] std::unique_ptr<Reader> snapshot() const override;
 
   // Returns where the last write ended; call it right after a synced write. The store's owner
-  // writes it to kSyncedEndSlot at most 100 ms later, with the markers of the groups (P-13).
-  // Thread: the one that writes.
+  // writes it to kSyncedEndSlot at most 100 ms later, with the markers of the groups (P-13). Only
+  // the writing thread may call this.
   [[nodiscard]] SyncedEnd synced_end() const;
 
   // Reads every table file and checks its checksums. This can take long, so it needs a thread that
@@ -86,7 +86,7 @@ class RocksStore final : public Store {
   // Frees the space of removed rows. Only a compaction frees it, and an idle store runs none. Call
   // this periodically: if much was written earlier and nothing since the last call, it starts a
   // flush, and at the next such call a compaction, in the background. With `is_urgent` (space is
-  // low), it does not wait for the store to be idle. Thread: always the same one.
+  // low), it does not wait for the store to be idle. Always call it from the same thread.
   void tidy(bool is_urgent = false);
 
  private:

@@ -16,7 +16,7 @@ struct BallastOptions {
   std::uint64_t release_below_bytes = std::uint64_t{64} << 20U;  // Checked only at startup.
 };
 
-// Thread: one.
+// Only one thread may use it.
 class Ballast {
  public:
   Ballast(std::string path, BallastOptions options);

@@ -20,7 +20,8 @@ struct Id {
 
 // Returns 32 lowercase hexadecimal digits.
 [[nodiscard]] std::string to_text(const Id& id);
-// Returns enough to tell two ids apart in a message. The whole id of a cluster is a secret.
+// Returns the first digits of an id, enough to tell two ids apart in a message. The whole id of a
+// cluster is a secret.
 [[nodiscard]] std::string beginning_of(const Id& id);
 [[nodiscard]] std::optional<Id> id_from_text(std::string_view text);
 
