@@ -11,8 +11,8 @@
 namespace godwit::shard_server {
 namespace {
 
-// This epoch marks an Open whose client left before the answer. Work that was done for the client
-// must be undone, and whichever connection has the session by now must keep it.
+// This epoch marks an Open whose client disconnected before the answer. Work that was done for the
+// client must be undone, and any other connection that has the session by now must keep it.
 constexpr records::Epoch kGone{1};
 
 }  // namespace
@@ -73,9 +73,10 @@ void ShardClient::attach_again(Answers& answers) {
   sent_ = planted(Mutant::kAsksOnlyOnce) && !asked_.empty() ? asked_.rbegin()->first : Token();
 }
 
-// At QoS 2 a client continues once a step is acknowledged (section 4.3.3), even if it had repeated
-// that step. Resending such a repeat before the next step is harmful: a PUBREL would end the next
-// message with its packet id, and a PUBLISH before its PUBREL would be published again.
+// At QoS 2 a client continues once a step is acknowledged (section 4.3.3), even if it has sent that
+// step twice. Such a repeat is not resent if the client's next step already waits here: a repeated
+// PUBREL would end the next message with its packet id, and a repeated PUBLISH would be published
+// again.
 void ShardClient::forget_repeats(Answers& answers) {
   using Exchange = std::tuple<records::SessionNumber, records::Epoch, mqtt::PacketId>;
   std::set<Exchange> begun;
@@ -114,8 +115,7 @@ ShardClient::AllAsked::iterator ShardClient::end(AllAsked::iterator one,
 
 void ShardClient::take_attach_reply(const records::AttachReply& attach_reply, Answers& answers) {
   believed_ = leader_;
-  // Two attach requests get two welcomes. If the attachment differs, requests under the first one
-  // fail.
+  // Two attach requests get two replies. If the attachments differ, requests under the first fail.
   const bool is_first = attachment_ == records::Attachment();
   set_attachment(attach_reply.attachment, answers);
   if (is_first) {
@@ -150,7 +150,7 @@ void ShardClient::answered(const Answer& answer, Answers& answers) {
   }
 }
 
-// The next leader does not know of the refusal, and might get the client's later publishes.
+// The next leader does not know of the refusal, and might accept the client's later publishes.
 void ShardClient::turn_away(AllAsked::iterator refused, Answers& answers) {
   refused_publishers_.refused(refused->second.request.command);
   for (auto one = asked_.begin(); one != asked_.end();) {
@@ -252,8 +252,9 @@ void ShardClient::write(records::PeerBatch& peer_batch, Lane& lane, Instant now,
   write_requests(peer_batch.requests, now, may_own, answers);
 }
 
-// An applied Open is undone only when its attachment ends, so it is resent until then. An applied
-// publish is recognised by its packet id when the client resends it.
+// An expired Open is still resent while its attachment lasts, because only the end of the
+// attachment undoes an applied Open. An expired QoS 2 publish is not resent: if it was applied, the
+// shard recognises its packet id when the client resends it.
 bool ShardClient::is_too_late(const Asked& asked, Instant now) const {
   return now >= asked.request.until &&
          (asked.sent_under != attachment_ ||

@@ -1,5 +1,5 @@
-// An ShardClient is this process's client of a replicated shard, whichever node leads it. Requests
-// of the fronts wait here until a leader is known and has welcomed this process, and are then sent
+// A ShardClient is this process's client of a replicated shard, whichever node leads it. Requests
+// of the fronts wait here until a leader is known and has sent its attach reply. Then they are sent
 // in order. Unanswered requests are resent when the connection is lost or the leader changes.
 //
 // A shard can therefore get a request twice, always in order, and the second copy changes nothing.
@@ -30,13 +30,13 @@ class ShardClient {
   // Sets the current leader, which may be this node. Empty means that no leader is known.
   void serve(std::optional<NodeId> leader, Answers& answers);
   [[nodiscard]] std::optional<NodeId> leader() const { return leader_; }
-  // Returns whether `node` is the last known leader and its messages since its welcome have arrived
-  // without a gap. Messages of a former leader are stale: the next leader resends everything.
+  // Returns whether `node` is the last known leader and its messages since its attach reply have
+  // arrived without a gap. Messages of a former leader are stale: the next one resends everything.
   [[nodiscard]] bool believes(NodeId node) const { return believed_ == node; }
   // Restarts with an attach request, because messages to or from the leader may be lost.
   void attach_again(Answers& answers);
-  // Greets again, unless the last attach request is recent. Call it when the lease to own sessions
-  // has expired: the leader may have forgotten this process.
+  // Asks to attach again, unless the last attach request is recent. Call it when the lease to own
+  // sessions has expired: the leader may have forgotten this process.
   void attach_again_if_late(Instant now, Answers& answers);
   void take_attach_reply(const records::AttachReply& attach_reply, Answers& answers);
   // Takes the attachment that the leader reports for this process; 0 means that it has ended.
@@ -47,7 +47,7 @@ class ShardClient {
   void answered(const Answer& answer, Answers& answers);
   // Takes the leader's event about a client.
   void hear(const records::SessionEvent& event);
-  // Notes that a client has left that is registered or has a pending Open.
+  // Notes the disconnect of a client that is registered or has a pending Open.
   void leave(records::ConnectionNumber connection);
   // Returns the clients of this process that only the leader knows (P-12).
   [[nodiscard]] std::vector<records::Open> registered() const;
@@ -66,8 +66,8 @@ class ShardClient {
   // `may_own` says whether this process has the lease to keep the sessions that it opens.
   void write(records::PeerBatch& peer_batch, Lane& lane, Instant now, bool may_own,
              Answers& answers);
-  // Appends only the requests, as a leader in this process needs. An expired request is refused
-  // instead, unless a leader may have applied it.
+  // Appends only the requests, which is all that a leader in this process needs. An expired request
+  // is refused instead (is_too_late).
   void write_requests(std::vector<Request>& requests, Instant now, bool may_own, Answers& answers);
 
   [[nodiscard]] bool is_idle() const { return asked_.empty() && left_.empty(); }
@@ -99,7 +99,7 @@ class ShardClient {
   std::optional<NodeId> believed_;  // Stays set while no leader is known.
   bool has_sent_attach_ = false;
   Instant attach_sent_at_ = Instant::min();
-  records::Attachment attachment_;  // 0 until the leader's welcome arrives.
+  records::Attachment attachment_;  // 0 until the leader's attach reply arrives.
   RefusedPublishers refused_publishers_;
   AllAsked asked_;  // Keyed by this shard client's tokens, which increase.
   Token sent_;      // Token of the last request sent to the leader.

@@ -1,4 +1,4 @@
-// The turn of the thread that has a node's shards. A node and the simulators run this same class.
+// Runs the turns of the thread that has a node's shards. A node and the simulators use this class.
 //
 // The caller hands the shard server what has arrived and calls `run`. The results leave in the
 // order of their urgency: the disk and the other nodes get theirs first, because a commit and a
@@ -46,7 +46,7 @@ class ShardTurn {
   void run();
 
   // If no turn has ended by this instant, the thread is so busy that its heartbeats or replies are
-  // overdue. The thread that notices tells every node, this one too (ShardServer::delayed). Thread:
+  // overdue. Another thread then tells every node, this one too (ShardServer::delayed). Thread:
   // any.
   [[nodiscard]] Instant late_from() const { return late_from_.load(std::memory_order_relaxed); }
 
@@ -58,7 +58,7 @@ class ShardTurn {
   TurnOutput* output_;
   Instant due_ = Instant::min();
   std::atomic<Instant> late_from_ = kNever;
-  std::vector<std::vector<Answer>> answers_;  // Answers to post, indexed by front.
+  std::vector<std::vector<Answer>> answers_;  // Answers to send, indexed by front.
 };
 
 }  // namespace godwit::shard_server

@@ -13,8 +13,9 @@ namespace godwit::shard_server {
 // that: each acknowledgement makes room for a message, and an opened session gets a full window.
 [[nodiscard]] std::size_t work_of(const records::Command& command);
 
-// Returns whether the sender learns of a refusal and can start again. A command that ends something
-// is always accepted: it would never be resent, and the things it ends limit its number.
+// Returns whether the command may be refused, because its sender learns of that and can try again.
+// A command that ends something is always accepted: it would never be resent, and there are never
+// more of these commands than things to end.
 [[nodiscard]] bool can_be_refused(const records::Command& command);
 
 }  // namespace godwit::shard_server

@@ -1,5 +1,5 @@
-// Metrics of what the shards of a thread hold and drop. broker/front uses the same names for clean
-// sessions, and the code that shows the metrics adds up both.
+// Counts what the shards of a thread hold and drop. broker/front uses the same metric names for
+// clean sessions, and the code that shows the metrics adds up both.
 //
 // Thread: the shard server's.
 #pragma once

@@ -12,11 +12,10 @@
 
 namespace godwit::shard_server {
 
-// Returns the size in bytes of the parts of a peer batch that can be long, such as messages and
-// filters.
+// Returns a peer batch's weight: the bytes of its long items, such as messages and filters.
 [[nodiscard]] std::size_t weight_of(const records::PeerBatch& peer_batch);
 
-// Splits `peer_batch` and appends the parts to `pieces`. Read in sequence, they have the same
+// Splits `peer_batch` and appends the pieces to `pieces`. Read in sequence, they have the same
 // content in the same order. No piece weighs more than `bytes_max`, unless a single item in it
 // does. The node routes count as one item: they all stay in the first piece.
 void cut(records::PeerBatch peer_batch, std::size_t bytes_max,

@@ -1,7 +1,8 @@
-// Measures how much longer than usual a peer batch from another process took. The two clocks share
-// only their rate, so the baseline is the fastest transit of at least the last half minute.
+// Measures how much longer than usual a peer batch from another process took to arrive. The two
+// clocks have the same rate but not the same origin, so the baseline is the fastest transit of at
+// least the last half minute.
 //
-// Owned by the correspondence. Pure.
+// Owned by PeerSessions. Pure.
 #pragma once
 
 #include <algorithm>

@@ -8,7 +8,7 @@
 namespace godwit::shard_server {
 namespace {
 
-// Wait this long, because a short interruption ends before the shards could move.
+// A node acts on a lost link only after this time: a shorter outage ends before leaders could move.
 constexpr Duration kPatience = std::chrono::seconds(3);
 // A node counts as dead when no new status of it arrives for this long.
 constexpr Duration kSilence = std::chrono::seconds(3);

@@ -1,8 +1,9 @@
 // Node routes are the subscriptions whose messages no shard delivers to the client's node. This
 // class sends the filters of this node to all other nodes, and keeps their filters (P-21).
 //
-//   front ── NodeRoute ──► change ──► peer batches ──► hear ──► every front over there
-//   front ── NodeBarrier ► wait ◄──── known ◄──── peer batches ◄── heard ◄──┘
+//   this node                                                    another node
+//   front ── NodeRoute ────► change ───────────── peer batch ──► hear ──► every front
+//   front ── NodeBarrier ──► wait ◄── known ◄──── peer batch ─── heard ◄───────┘
 //
 // Owned by the shard server, used on its thread. Pure.
 #pragma once
@@ -23,8 +24,8 @@ namespace godwit::shard_server {
 
 class NodeRoutes {
  public:
-  // A node gets the full set of routes in slices of at most this size, one in a peer batch. The
-  // next slice is sent when the fronts of that node know the previous one.
+  // A node gets the full set of routes in slices of at most this size, one slice per peer batch.
+  // The next slice is sent when the fronts of that node know the previous one.
   static constexpr std::size_t kSliceRoutesMax = 5'000;
 
   // `process` is the id of this process. Versions begin with a part of it, so that versions of
@@ -34,7 +35,7 @@ class NodeRoutes {
 
   // --- routes of this node ---------------------------------------------------------------------
 
-  // Counts a subscription more or less. Local fronts are also told about routes of shared groups.
+  // Adds or removes one subscription. Local fronts are also told about routes of shared groups.
   void change(const records::NodeRoute& change, NodeId self, Answers& answers);
   // Starts sending all routes to `node` again; what the two nodes exchanged before is void.
   void meet(NodeId node);

@@ -12,9 +12,9 @@ using records::PeerBatch;
 
 namespace {
 
-// Leases do not wait for room with the rest of a draft, because clients depend on them. But only a
-// lease that extends an attachment may overtake. A stale Opened may follow the end of an
-// attachment, and the reader refuses that Opened only while it has no lease (P-7).
+// Takes the leases out of a draft. They do not wait with the rest of it, because clients depend on
+// them. But only a lease that extends an attachment may overtake: a stale Opened may follow the end
+// of an attachment, and the reader refuses that Opened only while it has no lease (P-7).
 PeerBatch take_leases(PeerBatch& draft) {
   PeerBatch urgent{.lease_request = std::exchange(draft.lease_request, 0),
                    .statuses = std::exchange(draft.statuses, {})};
@@ -130,13 +130,13 @@ PeerSessions::Heard PeerSessions::hear(NodeId from, const PeerBatch& peer_batch,
     return {};
   }
   if (partner.is_over) {
-    partner.owes_answer = true;  // The answer shows the peer that its peer batches are not read.
+    partner.owes_answer = true;  // The answer tells the peer that its batches are ignored.
     return {};
   }
   const bool is_first_again = peer_batch.number == 1 && partner.read == 1;
   if (!is_first_again && peer_batch.number != partner.read + 1) {
     if (peer_batch.number > partner.read && !planted(Mutant::kReadsBehindGap)) {
-      partner.theirs = 0;  // The answer shows the peer that its peer batches are not read.
+      partner.theirs = 0;  // The answer tells the peer that its batches are ignored.
       partner.owes_answer = true;
     }
     if (!planted(Mutant::kReadsBehindGap)) {

@@ -1,17 +1,17 @@
-// Exchanges peer batches between this process and the processes of other nodes. The draft for each
-// node grows during a turn and is sent at the end of the turn.
+// Exchanges peer batches between this process and the processes of other nodes. The next batch for
+// a node is its draft, which grows during a turn and is sent at the end of the turn.
 //
-// The peer batches of a peer session are read in order and without gaps. When a peer batch may be
-// lost, the writer begins a new peer session. It opens when the peer has read its first peer batch,
-// and then both sides restart their exchange. Until then, the writer sends only that first peer
-// batch.
+// A peer session is a sequence of batches that are read in order and without gaps. Its number is
+// the peer epoch. When a batch may be lost, the writer begins a new peer session, and sends only an
+// empty first batch until the peer confirms it. The peer session is then open, and both sides
+// resend whatever is pending.
 //
-//   writer: begin anew ──► peer batch 1, empty ──► reader: "hears" in its next peer batch ──►
-//   writer: open
+//   writer: new peer epoch ── batch 1, empty ─────────────────────► reader
+//   writer: open ◄─────────── next batch, `hears` = that epoch ──── reader
 //
-// Each peer batch acknowledges the peer's peer batches. While too many bytes are unacknowledged,
-// the draft waits and grows. Messages that may be lost are then left out, and leases overtake the
-// draft.
+// Each batch acknowledges the batches that its writer has read. While too many bytes are
+// unacknowledged, the draft waits and grows. QoS 0 messages for the peer's clients are then
+// dropped, and leases overtake the draft.
 //
 // Owned by the shard server, used on its thread. Pure.
 #pragma once
@@ -52,7 +52,7 @@ class PeerSessions {
   // Returns the draft for that node. It is sent at the end of the turn if the peer session is open.
   [[nodiscard]] records::PeerBatch& to(NodeId node) { return partners_.at(node).draft; }
   [[nodiscard]] bool is_open(NodeId node) const;
-  // Returns whether the peers have acknowledged all peer batches that carry messages and the like.
+  // Returns whether the peers have acknowledged all batches that have a weight (batch_pieces.h).
   [[nodiscard]] bool is_all_read() const {
     return std::ranges::all_of(partners_,
                                [](const auto& one) { return one.second.unread.empty(); });
@@ -60,12 +60,13 @@ class PeerSessions {
   // Adds a message for the clients of that node. Returns false and drops the message if too many
   // bytes are in flight or the peer session is not open.
   [[nodiscard]] bool bring(NodeId node, const std::string& record);
-  // Like the above, but `by` relays the message to a node that this process cannot reach (P-20).
+  // Adds a message that node `by` relays to a node which this process cannot reach (P-20). Returns
+  // false in the same cases.
   [[nodiscard]] bool bring(NodeId by, records::Relayed message);
-  // Returns the peer session number that a relayed message to that node carries.
+  // Returns the peer epoch that a relayed message to that node carries.
   [[nodiscard]] std::uint64_t peer_epoch_with(NodeId node) const;
   // Checks a relayed message. Returns false if it must be dropped, because something newer from its
-  // writer may have been read. From now on, the writer's older direct peer batches are ignored.
+  // writer may have been read. Once it is accepted, the writer's older direct batches are ignored.
   [[nodiscard]] bool hear(const records::Relayed& message);
   // Begins a new peer session, because a peer batch to that node may be lost.
   void lost(NodeId node) { partners_[node].begin_anew(); }
@@ -85,15 +86,15 @@ class PeerSessions {
  private:
   struct Partner {
     records::PeerBatch draft;
-    std::uint64_t ours = 1;     // The peer session that this side writes.
+    std::uint64_t ours = 1;     // The peer epoch in which this side writes.
     std::uint64_t written = 0;  // Number of peer batches written in `ours`.
     bool is_heard = false;      // The peer has read the first peer batch of `ours`.
     records::LaneId process;    // The peer's process.
-    std::uint64_t theirs = 0;   // The peer session that the peer writes; 0 after a lost peer batch.
+    std::uint64_t theirs = 0;   // The peer epoch in which the peer writes; 0 after a gap.
     std::uint64_t read = 0;     // Number of peer batches read in `theirs`.
     Delay delay;
     bool is_over = false;      // A relayed message is newer than all peer batches of `theirs`.
-    bool owes_answer = false;  // The peer waits to learn whether its peer batches are read.
+    bool owes_answer = false;  // The peer waits to learn whether its batches are read.
     Instant next_try = Instant::min();
 
     struct Written {

@@ -1,6 +1,7 @@
-// The clients that have published lately, each with the newest epoch of its session (P-8). QoS 0
-// messages go directly from node to node. If that link stalls, a message may arrive after one that
-// its client has since published at another node. The late message is then dropped (P-22).
+// Remembers the clients that have published lately, each with the newest epoch of its session
+// (P-8). QoS 0 messages go directly from node to node. If that link stalls, a message may arrive
+// after one that its client has since published at another node. The late message is then dropped
+// (P-22).
 //
 // Owned by the shard server, used on its thread. Pure.
 #pragma once

@@ -1,9 +1,9 @@
-// Reads that need no log entry. A read is done when this process has applied every retained message
-// that the shards had stored before the read began (P-10; D. Ongaro: "Consensus: Bridging Theory
-// and Practice" (2014), 6.4).
+// Tracks reads of retained messages, which need no log entry. A read is done when this process has
+// applied every retained message that the shards had stored before the read began (P-10; D. Ongaro:
+// "Consensus: Bridging Theory and Practice" (2014), 6.4).
 //
-//   front ── barrier ──► a round: queries ──► leaders, each confirmed by a quorum since
-//   front ◄── Done ◄──── applied here ◄────── their indexes
+//   front ── barrier ──► a round begins ───── ReadQuery ──► each leader waits for a quorum
+//   front ◄── Done ───── applied up to it ◄── ReadIndex ─── and replies with its index
 //
 // One round runs at a time; a reader that arrives meanwhile joins the next round.
 //

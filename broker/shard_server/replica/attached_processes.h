@@ -1,5 +1,6 @@
-// AttachedProcesses are the processes that own sessions of a shard, as its leader knows them. Each
-// one greets, is attached by a log entry unless it is attached already (P-7), and is then welcomed.
+// AttachedProcesses are the processes that own sessions of a shard, as its leader knows them. A
+// process sends an attach request. A log entry attaches it, unless it is attached already (P-7).
+// Then the leader sends the attach reply.
 //
 // Owned by a shard replica, used on its thread.
 #pragma once
@@ -14,12 +15,13 @@
 
 namespace godwit::shard_server {
 
-// A registration lasts from one attach request to the next, after which the attached process
-// resends unanswered requests.
+// A registration lasts from one attach request of a process to the next. After each attach request,
+// the process resends its unanswered requests.
 using Registration = std::uint64_t;
 
-// An attached process's Open is not done until its client may begin or another connection has taken
-// over (P-9). The notice of that can be lost, and then the attached process resends the Open.
+// An applied Open that is not answered with Done yet. Done waits until the client may get its
+// CONNACK or another connection has taken over (P-9). The event that reports this can be lost, and
+// the process must then still have the Open to resend it.
 struct Opening {
   ThreadIndex thread;
   Token token;
@@ -31,17 +33,16 @@ struct AttachedProcess {
   Registration registration = 0;
   // This is the first message for this process in the shard's lane to its node.
   records::LaneSequence first_message;
-  records::Attachment attachment;  // 0 until the attached process is welcomed.
+  records::Attachment attachment;  // 0 until the attach reply is sent.
   bool is_attaching = false;       // A pending log entry will assign the attachment.
   std::map<records::ConnectionNumber, Opening> pending_opens;
-  // Holds the attached process's clients that the previous leader had registered, until the
-  // attached process is welcomed.
+  // Holds the process's clients that the previous leader had registered, until the attach reply.
   std::optional<std::vector<records::Open>> registered = {};
 };
 
 class AttachedProcesses {
  public:
-  // Adds an attached process and replaces any earlier attached process of the same node.
+  // Adds a process that asks to attach, and replaces any earlier process of the same node.
   void add(NodeId node, const records::LaneId& process, std::vector<records::Open> registered) {
     leave(node);
     all_.push_back({.node = node,
@@ -54,8 +55,7 @@ class AttachedProcesses {
       return attached_process.node == node;
     });
   }
-  // Removes the attached process with this attachment. An attached process that has greeted again
-  // since then stays.
+  // Removes the process with this attachment. A process that has since asked to attach again stays.
   void leave(records::Attachment attachment) {
     std::erase_if(all_, [&](const AttachedProcess& attached_process) {
       return attached_process.attachment == attachment;
@@ -63,7 +63,7 @@ class AttachedProcesses {
   }
   void clear() { all_.clear(); }
 
-  // Each `find` returns null if there is no such attached process.
+  // Each `find` returns null if there is no such process.
   [[nodiscard]] AttachedProcess* find(const records::LaneId& process) {
     return find_if([&](const AttachedProcess& attached_process) {
       return attached_process.process == process;
@@ -78,17 +78,17 @@ class AttachedProcesses {
     return find_if(
         [&](const AttachedProcess& attached_process) { return attached_process.node == node; });
   }
-  // Returns 0 if the node has no attached process here.
+  // Returns 0 if no process of the node has asked to attach.
   [[nodiscard]] Registration registration_of(NodeId node) {
     const AttachedProcess* attached_process = find(node);
     return attached_process == nullptr ? 0 : attached_process->registration;
   }
-  // Returns 0 if the node has no attached process that has been welcomed.
+  // Returns 0 if no process of the node has been sent its attach reply.
   [[nodiscard]] records::Attachment attachment_of(NodeId node) {
     const AttachedProcess* attached_process = find(node);
     return attached_process == nullptr ? records::Attachment() : attached_process->attachment;
   }
-  // Returns an attached process whose attach request has not been handled yet, or null.
+  // Returns a process whose attach request has not been handled yet, or null.
   [[nodiscard]] AttachedProcess* next_new() {
     return find_if([](const AttachedProcess& attached_process) {
       return attached_process.attachment == records::Attachment() && !attached_process.is_attaching;

@@ -32,7 +32,7 @@ class Lane {
   [[nodiscard]] std::optional<records::PublishBatch> next_batch(std::size_t bytes_max, Instant now);
   // Answers and removes the messages up to `last`, which the shard has taken.
   void taken(records::LaneSequence last, Answers& answers);
-  // Resumes after a leader's welcome: the shard has taken everything up to `last` and nothing more.
+  // Resumes after an attach reply: the shard has taken everything up to `last` and nothing more.
   void take_attach_reply(records::LaneSequence last, Answers& answers);
   // Refuses the waiting messages that `is_given_up` selects by front and record. Empty records
   // replace them, because a lane has no gaps. Messages that the shard has already taken stay there.
@@ -59,13 +59,15 @@ class Lane {
   [[nodiscard]] const records::LaneId& id() const { return id_; }
 
  private:
-  // A refusal that is merely late, and does not mean data loss, comes only once.
+  // The lane is lost after this many reports of missing messages. A report that is merely late, and
+  // does not mean data loss, comes only once.
   static constexpr int kDenialsMax = 3;
 
   // A batch of up to this many messages is not worth the cost of counting its receivers.
   static constexpr std::size_t kBatchMessagesUnchecked = 8;
 
-  // Estimates from the first message alone, because a burst mostly goes to the same sessions.
+  // Returns how many messages the next batch may hold. It counts the receivers of the first message
+  // only, because a burst mostly goes to the same sessions.
   [[nodiscard]] std::size_t batch_messages_max() const;
 
   records::LaneId id_;

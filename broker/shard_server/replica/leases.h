@@ -6,9 +6,11 @@
 // of its request. The leader counts a tenth longer, from the time of its reply. Each side uses its
 // own clock.
 //
-//   owner ──ask 7──► leader ──(a quorum confirms it)──► "go on, 7" ──► owner: until ask 7 + 5 s
+//   process ── request 7 ──► leader: waits until a quorum confirms its leadership
+//   process ◄── lease 7 ──── leader; the lease on sessions ends 5 s after request 7 was sent
 //
-// Owned by the shard server, used on its thread. Pure.
+// The shard server owns `Leases`, and each shard replica owns a `GrantedLeases` and a
+// `FrontRoutes`. All are used on the shard server's thread. Pure.
 #pragma once
 
 #include <deque>
@@ -26,7 +28,7 @@ namespace godwit::shard_server {
 inline constexpr Duration kLeaseInterval = std::chrono::seconds(1);
 inline constexpr Duration kOwnerLease = std::chrono::seconds(5);
 inline constexpr Duration kRoutesValidity = std::chrono::seconds(3);
-// Only this many requests are remembered; a reply to an older one grants an expired lease.
+// Only this many requests are remembered; the lease for an older request would have expired.
 inline constexpr std::size_t kLeaseRequestsMax = kOwnerLease / kLeaseInterval;
 // Adds a tenth, because the clocks of two nodes may differ in speed by that much.
 [[nodiscard]] constexpr Duration with_margin(Duration duration) { return duration + duration / 10; }
@@ -50,7 +52,7 @@ class Leases {
   // Returns true while the lease on the shard's routes lasts. The local replica then has all that
   // the leader had applied when the lease was requested.
   [[nodiscard]] bool knows_routes(ShardId shard, Instant now) const;
-  // Returns the held leases that have changed since the last call, for the fronts.
+  // Returns the leases that have changed since the last call, for the fronts.
   [[nodiscard]] std::vector<records::LeaseState> take_news();
 
  private:
@@ -73,7 +75,7 @@ class Leases {
   bool has_news_ = false;  // Some element of `held_` has `is_news` set.
 };
 
-// The leases that a shard's leader has granted, and whose expiry it therefore has to wait for.
+// The leases that a shard's leader has granted. The leader has to wait until they expire.
 class GrantedLeases {
  public:
   // Starts a leadership. The former leader may have granted any lease until `now`.

@@ -101,7 +101,7 @@ void QueueGuard::judge_messages(std::string_view messages, shard::Sessions& sess
   while (reader.left() > 0) {
     const auto message = records::take_record(reader);
     if (!message) {
-      return;  // The shard reports that when it applies the entry.
+      return;  // The shard reports the unreadable record when it applies the entry.
     }
     const std::string_view topic = message->topic.text();
     const bool is_for_subscribers = message->qos != mqtt::Qos::kAtMostOnce && !message->to_retain &&

@@ -1,6 +1,6 @@
 // Keeps messages out of the queues of sessions that may not see them, where they would push out
-// other messages. Replicas do not know the access rules. So the leader of a shard checks the rules
-// of its own node, and writes the denials into the entry that carries the messages.
+// other messages. The state machine does not know the access rules. So the leader of a shard checks
+// the rules of its own node, and writes the denials into the entry that carries the messages.
 //
 // The guard has no cost per message while all subscriptions of the shard are fully allowed.
 //

@@ -1,5 +1,6 @@
-// The connections of which a QoS 2 publish was refused. Their later QoS 2 publishes are refused too
-// until the connection ends, because those would overtake the one that the client resends (P-22).
+// Remembers the connections that had a QoS 2 publish refused. Their later QoS 2 publishes are
+// refused too until the connection ends, because they would overtake the publish that the client
+// resends (P-22).
 //
 // Part of a shard replica or a shard client; used on its thread. Pure.
 #pragma once

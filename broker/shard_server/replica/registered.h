@@ -1,11 +1,12 @@
-// Clean clients that the leader of a shard keeps only in memory (P-12). They are connected to some
-// node and have no session in the shard. Most connect, publish and leave without any log entry.
+// Holds the registered clients: clean clients that the leader of a shard knows only in memory
+// (P-12). They are connected to some node and have no session in the shard. Most connect, publish
+// and disconnect without any log entry.
 //
 //   CONNECT ──► registered ──► gone
 //                    └──► SUBSCRIBE, QoS 2, or another CONNECT with its client id: a session
 //
-// A client takes about 250 bytes. Its node keeps a copy (shard_client.h) and sends it to the next
-// leader.
+// A registered client takes about 250 bytes. The client's node keeps a copy of this data
+// (shard_client.h) and sends it to the next leader.
 //
 // Owned by a shard replica, used on its thread. Pure.
 #pragma once

@@ -1,5 +1,5 @@
-// The leader's part of a shard replica: which processes may own sessions, and which routes other
-// nodes know.
+// The leader's part of a shard replica. It decides which processes may own sessions, and tracks
+// which routes other nodes know.
 #include <algorithm>
 #include <set>
 #include <utility>
@@ -110,7 +110,7 @@ std::vector<shard::OutboxAdded> ShardReplica::news_for(const std::vector<ShardId
 }
 
 // P-11: if the sender of a message does not know the group, the group's shard picks among the
-// members that it knows. So that shard must know the new member too.
+// members that it knows. So that shard must know a new member before the SUBACK.
 bool ShardReplica::all_know(const Subscribed& one, Instant now) const {
   return all_know(one.routes, now) &&
          std::ranges::none_of(one.news, [&](const shard::OutboxAdded& news) {

@@ -32,8 +32,8 @@ class ShardClock {
     }
     is_told_ = true;
   }
-  // This node sets the time from now on. The clock never goes back behind `last`, the time of the
-  // last entry. After a restart it continues from the wall clock.
+  // Makes this node the source of the time. The clock never goes back before `last`, the time of
+  // the last entry. After a restart it continues from the wall clock.
   void lead(records::ShardTime last, Instant now) { set(std::max(last, at(now)), now); }
 
  private:

@@ -101,15 +101,15 @@ void ShardReplica::take(Request request, bool is_asked_again, Answers& answers, 
   }
   waiting_bytes_ += bytes;
   const Goal goal = goal_of(request.command, asker);
-  // A retained batch may hold a message that is still in the lane. The shard leaves it out only if
-  // the live copy comes first (P-10).
+  // A retained batch may hold a message that is also still in the lane. The shard drops the
+  // retained copy only if the lane's copy enters the log first (P-10).
   const records::LaneSequence lane_end = goal.fills ? lane_.end() : records::LaneSequence();
   waiting_.push_back({Asker{asker, request.from, processes_.registration_of(asker)}, request.token,
                       std::move(request.command), opens, goal, lane_end});
 }
 
-// The front may not know that the session is open, and could not close it after a refusal. So a
-// resent Open is not refused for a full queue.
+// A resent Open that is already applied is not refused for a full queue. The front may not know
+// that the session is open, and could not close it after a refusal.
 bool ShardReplica::is_open(const records::Open& open, const shard::DurableSession& there) {
   return there.connected() && there.row.attachment == open.attachment &&
          there.row.connection == open.connection;
@@ -149,7 +149,7 @@ void ShardReplica::answer(std::vector<Waiting>& told, Answers& answers, bool don
       continue;
     }
     if (done && one.goal.opens) {
-      // A process that has greeted again since then resends its request.
+      // A process that has since asked to attach again resends its request.
       if (AttachedProcess* attached_process = processes_.find(one.from->node);
           attached_process != nullptr && attached_process->registration == one.from->registration) {
         attached_process->pending_opens[*one.goal.opens] = {one.from->thread, one.token};
@@ -172,9 +172,9 @@ void ShardReplica::answer_done(const Waiting& one, Answers& answers) {
   }
 }
 
-// A process that greets again has missed the effects of earlier entries, and resends its requests.
-// It must resend all subscription changes of a session, because their order matters: if a SUBSCRIBE
-// were done and the UNSUBSCRIBE before it were resent, the SUBSCRIBE would be undone.
+// A process that asks to attach again has missed the effects of earlier entries, and resends its
+// requests. It must resend all subscription changes of a session, because their order matters: if a
+// SUBSCRIBE were done and the UNSUBSCRIBE before it were resent, the SUBSCRIBE would be undone.
 bool ShardReplica::is_heard(const Waiting& one) {
   const NodeId node = one.from->node;
   if (planted(Mutant::kAnswersNewcomers)) {

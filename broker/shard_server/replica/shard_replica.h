@@ -1,11 +1,10 @@
-// A shard replica is a shard's replica in this process: its state machine, the requests that wait
-// for the log, and the changes of state that are not on disk yet.
+// A ShardReplica is this process's copy of one shard: its state machine, the requests that wait for
+// the log, and the changes of state that are not on disk yet.
 //
 //   requests, publishes ──► waiting ──► one entry ──► (raft, disk) ──► apply ──► answers
 //                                                                        └──► save, now and then
 //
-// A snapshot from another node replaces the state; the requests that wait in the shard replica
-// stay.
+// A snapshot from another node replaces the state, but the waiting requests stay.
 //
 // Owned by the shard server, used on its thread. Pure.
 #pragma once
@@ -49,8 +48,8 @@ struct ServerLimits {
   // While the unapplied entries of all shards have this many bytes, a shard with a full entry
   // waits. This bounds the data in front of a heartbeat, and the size of one write to the disk.
   std::size_t bytes_in_flight_max = std::size_t{8} << 20U;
-  // Limit on the bytes that wait for the log, for the lane and for requests separately. More is
-  // refused (kBusy).
+  // Limit on the bytes that wait for the log, counted separately for the lane and for requests.
+  // Anything beyond it is refused (kBusy).
   std::size_t waiting_bytes_max = std::size_t{8} << 20U;
   // A larger message or command is refused (kTooLarge).
   std::size_t record_bytes_max = records::kRecordBytesMax;
@@ -85,14 +84,13 @@ struct ServerIdentity {
 };
 
 [[nodiscard]] constexpr raft::GroupId group_of(ShardId shard) {
-  return raft::GroupId(shard.value() + 1U);  // 0 is the meta group's.
+  return raft::GroupId(shard.value() + 1U);  // Group 0 is the meta group.
 }
 [[nodiscard]] constexpr ShardId shard_of(raft::GroupId group) {
   return ShardId(static_cast<std::uint16_t>(group.value() - 1U));
 }
 
-// Processes report their registered clients to a new leader, which waits at most this long for
-// them.
+// A new leader waits at most this long for the processes to report their registered clients.
 inline constexpr Duration kClientsToldMax = std::chrono::seconds(2);
 
 class ShardReplica {
@@ -113,15 +111,16 @@ class ShardReplica {
   void set_has_room(bool has_room) { has_room_ = has_room; }
   // Sets whether the Raft lease holds, so that no other node can lead. Call it before each Open.
   void set_has_lease(bool has_lease) { has_lease_ = has_lease; }
-  // `logins` must outlive the shard replica's work. Without it, every owner of a session can log
-  // in.
+  // `logins` must outlive the replica's work. If it is null, every session's user can log in.
   void use(const access::Logins* logins) { logins_ = logins; }
   void set_policy(const access::Policy& policy) { guard_.set_policy(policy); }
-  // Verdicts are denials, gone users and a lower expiry. A replica of an earlier version would
-  // ignore them and end up with another state, so no entry gets one while there is such a replica.
+  // Verdicts are decisions that the leader writes into entries: denials, users who can no longer
+  // log in, and a lower session expiry. A replica of an earlier version would ignore them and end
+  // up with another state, so no entry gets a verdict while there is such a replica.
   void write_verdicts(bool writes) { writes_verdicts_ = writes; }
-  // A replica of an earlier version would also ignore Acks::count_until_fenced. Any client can make
-  // that matter, so the flag also stays off until every other node has reported its version.
+  // A replica of an earlier version would also ignore Acks::count_until_fenced. Any client can
+  // cause the case in which the flag matters, so it stays off until every other node has reported
+  // its version.
   void count_late_acks(bool counts) { counts_late_acks_ = counts; }
   // Adds a publish to the lane of this process, whichever node leads.
   void append_to_lane(Publish publish, Answers& answers);
@@ -132,14 +131,13 @@ class ShardReplica {
 
   // --- the log ---------------------------------------------------------------------------------
 
-  // Makes this shard replica the leader. `last` is the last index of the log at that moment.
+  // Makes this replica the leader. `last` is the last index of the log at that moment.
   void lead(Answers& answers, raft::LogIndex last, Instant now);
-  // Makes this shard replica a follower: another node leads, or may. Uncommitted proposals may be
-  // lost.
+  // Makes this replica a follower: another node leads, or may. Uncommitted proposals may be lost.
   void follow(Answers& answers);
   [[nodiscard]] bool leads() const { return leads_; }
-  // Returns true if the shard replica leads and has applied all earlier entries, so that its view
-  // of every session is current.
+  // Returns true if this replica leads and has applied all earlier entries, so that its view of
+  // every session is current.
   [[nodiscard]] bool knows_all() const {
     return leads_ &&
            (applied_.last.index >= leads_from_ || planted(Mutant::kRepliesToAttachTooEarly));
@@ -155,8 +153,7 @@ class ShardReplica {
   [[nodiscard]] bool has_much_waiting() const {
     return waiting_bytes_ + (lane_.has_unsent() ? lane_.bytes() : 0) >= limits_.entry_bytes_max;
   }
-  // Applies an entry. effects() then has the results, which the shard server performs if this node
-  // leads.
+  // Applies an entry. The shard server then performs effects() if this node leads.
   Result<void, shard::ApplyError> apply(const raft::Entry& entry,
                                         const raft::Configuration& configuration, Instant now,
                                         Answers& answers);
@@ -172,17 +169,15 @@ class ShardReplica {
     return front_routes_.known(applied_.last.index);
   }
   // Replaces the state with the one that the store has under `generation`. After an error the old
-  // state stays. The shard replica must not be leading.
+  // state stays. This replica must not be the leader.
   Result<void, shard::ApplyError> install(const raft::SnapshotMeta& applied,
                                           std::uint32_t generation);
-  // Returns the processes that own sessions of this shard while the shard replica leads, this one
-  // included.
+  // Returns the processes that own sessions of this shard, this one included. Empty on a follower.
   [[nodiscard]] AttachedProcesses& attached_processes() { return processes_; }
-  // Records an attached process's attachment and returns the attached process, or null if the
-  // process is not an attached process.
+  // Records a process's attachment and returns the process, or null if it has not asked to attach.
   AttachedProcess* attach_reply(const shard::Attached& attached, Answers& answers);
-  // Takes the clients that the former leader had registered for the welcomed process of `node`.
-  // That process is told about each client that has a session or another connection by now.
+  // Takes the clients that the former leader had registered for the newly attached process of
+  // `node`. That process is told about each client that has a session or another connection by now.
   void hear_registered(NodeId node, std::vector<records::Open> clients, Answers& answers);
   // Removes a registered client that has disconnected.
   void unregister(const records::Unregistered& client) {
@@ -190,10 +185,10 @@ class ShardReplica {
   }
   // Returns true once this leader has stopped waiting for reports of registered clients.
   [[nodiscard]] bool knows_clients() const { return knows_clients_; }
-  // P-12: handles the Opens that have arrived since this node leads, as soon as it knows which
-  // clients are connected already. `is_reached` says whether a node can report its clients.
+  // P-12: handles the Opens that have waited since this node became leader, as soon as it knows
+  // which clients are connected already. `is_reached` says whether a node can report its clients.
   void admit(const std::function<bool(NodeId)>& is_reached, Instant now, Answers& answers);
-  // Returns the leases that this shard replica has granted to other nodes as leader.
+  // Returns the leases that this replica has granted to other nodes as leader.
   [[nodiscard]] GrantedLeases& granted_leases() { return granted_leases_; }
   // Ends the attachment of each process whose lease has expired (P-7).
   void dismiss_lost_owners(Instant now);
@@ -222,7 +217,7 @@ class ShardReplica {
   // Returns true if no command is pending, and no will or outgoing message waits.
   [[nodiscard]] bool is_idle() const;
   // Returns when work is next due without new input. `is_held` means that the shard server takes no
-  // entry from this shard replica at present.
+  // entry from this replica at present.
   [[nodiscard]] Instant next_deadline(bool is_held) const;
   [[nodiscard]] shard::Shard& shard() const { return state_->shard; }
   // Returns the generation of the state's rows in the store (P-15).
@@ -250,8 +245,8 @@ class ShardReplica {
     // A PUBREL from a shard client is done when its exchange is complete, because a shard client
     // resends only requests that are not done.
     std::optional<records::Qos2Release> releases;
-    // Likewise, an Open is done when this connection has been told the result
-    // (AttachedProcess::pending_opens).
+    // An Open from a shard client is done when this connection has been told the result, for the
+    // same reason (AttachedProcess::pending_opens).
     std::optional<records::ConnectionNumber> opens;
     // A SUBSCRIBE or UNSUBSCRIBE of this session is done when every node knows the change and the
     // session's earlier ones are done.
@@ -265,8 +260,8 @@ class ShardReplica {
     records::Command command;
     std::optional<std::uint64_t> opens;  // The client's hash, if it is an Open.
     Goal goal;
-    records::LaneSequence lane_end =
-        {};  // The lane's messages before this one enter the log first.
+    // The lane's messages before this sequence number enter the log before the command.
+    records::LaneSequence lane_end = {};
   };
   struct InFlight {
     raft::LogPosition at;
@@ -300,7 +295,7 @@ class ShardReplica {
                                                                NodeId asker);
   // Registers the client and returns its epoch, or 0 if it cannot be registered.
   [[nodiscard]] records::Epoch register_client(const records::Open& open, NodeId node);
-  // Returns the user who has this client id, if that is another one who can no longer log in.
+  // Returns the user who has this client id, if that is another user who can no longer log in.
   [[nodiscard]] std::optional<std::string> gone_user_of(const records::Open& open,
                                                         const shard::DurableSession* there) const;
   // Proposes a session for any other connection that is registered under the same client id.
@@ -309,7 +304,7 @@ class ShardReplica {
   // was taken over.
   void displace(NodeId node, const records::Open& open, Answers& answers) const;
   [[nodiscard]] bool something_waits(Instant now) const;
-  // Adds what only the leader knows.
+  // Fills in the fields that only the leader knows.
   void complete(records::Command& command) const;
   // Returns how many sessions of this shard get a copy of the message.
   [[nodiscard]] std::size_t receivers_of(std::string_view record) const;
@@ -362,7 +357,7 @@ class ShardReplica {
   FrontRoutes front_routes_;
   std::set<records::Attachment> lost_;  // Attachments for which OwnerLost is proposed.
   raft::LogIndex routes_;               // The last entry that may have changed routes.
-  records::Attachment attachment_;      // Attachment of this process as an attached process.
+  records::Attachment attachment_;      // This process's attachment while this node leads.
   Lane lane_;
   RefusedPublishers refused_publishers_;
   QueueGuard guard_;
@@ -371,8 +366,9 @@ class ShardReplica {
   std::vector<Waiting> entry_;  // Requests of the entry that is being proposed.
   std::deque<InFlight> in_flight_;
   std::size_t bytes_in_flight_ = 0;
-  std::vector<Waiting> under_way_;                     // Applied requests short of their goal.
-  std::vector<Subscribed> subscribed_;                 // Applied requests whose routes must spread.
+  std::vector<Waiting> under_way_;  // Applied requests that wait for their Goal.
+  // Applied requests that wait for other nodes.
+  std::vector<Subscribed> subscribed_;
   std::multiset<records::SessionNumber> subscribing_;  // Sessions of the requests in `subscribed_`.
   std::unordered_multiset<std::uint64_t> opening_;     // Hashes of clients whose Open is under way.
   shard::Effects effects_;

@@ -1,4 +1,4 @@
-// The terms in which this node leads shards, kept to say why each one ended.
+// Remembers the Raft terms in which this node leads shards, to report why each leadership ended.
 //
 // Owned by the shard server, used on its thread. Pure.
 #pragma once

@@ -63,7 +63,7 @@ void ShardServer::meet(NodeId node) {
   leases_.ask_again(node);
   node_routes_.meet(node);
   for (auto& [shard, shard_client] : shard_clients_) {
-    replica(shard).attached_processes().leave(node);  // The node will greet again.
+    replica(shard).attached_processes().leave(node);  // The node will ask to attach again.
     if (shard_client.leader() == node) {
       shard_client.attach_again(answers_);
       resend_outboxes(shard);
@@ -91,7 +91,7 @@ void ShardServer::read(NodeId from, PeerBatch& peer_batch) {
   read_as_leader(from, peer_batch);
 }
 
-// Reads what leaders send about their shards to this process, which has clients there.
+// Reads what the leaders of shards send to this process as an owner of their sessions.
 void ShardServer::read_as_owner(NodeId from, records::PeerBatch& peer_batch) {
   for (const records::Lease& lease : peer_batch.leases) {
     leases_.renewed(from, lease);
@@ -99,7 +99,8 @@ void ShardServer::read_as_owner(NodeId from, records::PeerBatch& peer_batch) {
     if (shard_client == shard_clients_.end()) {
       continue;
     }
-    leases_.knows(lease.shard, replica(lease.shard).applied());  // The next entry may be far off.
+    // The next entry may not come soon, so check now whether the lease on routes is valid.
+    leases_.knows(lease.shard, replica(lease.shard).applied());
     if (shard_client->second.leader() == from) {
       shard_client->second.set_attachment(lease.attachment, answers_);
     }
@@ -120,7 +121,7 @@ void ShardServer::read_as_owner(NodeId from, records::PeerBatch& peer_batch) {
   for (Answers::One& one : peer_batch.answers) {
     const auto shard = said_by_leader_of(one.answer);
     const auto shard_client = shard ? shard_clients_.find(*shard) : shard_clients_.end();
-    // Ignore a former leader: the next one gets all requests again, and a packet id may be reused.
+    // Ignore a former leader: the new leader gets all requests again, and packet ids may be reused.
     const bool is_late = shard_client != shard_clients_.end() &&
                          !shard_client->second.believes(from) &&
                          !planted(Mutant::kHearsFormerLeaders);
@@ -141,14 +142,14 @@ void ShardServer::read_as_leader(NodeId from, records::PeerBatch& peer_batch) {
     if (ShardReplica* replica = leading_replica(attach_request.shard)) {
       replica->attached_processes().add(from, peer_batch.from, std::move(attach_request.clients));
       if (replica->knows_all()) {
-        receive_processes(attach_request.shard,
-                          *replica);  // Its clients must come before later requests.
+        // The process's registered clients must be known before its later requests are read.
+        receive_processes(attach_request.shard, *replica);
       }
     }
   }
-  // Ignore a process that has not greeted since this node became leader, or that was dismissed. It
-  // does not know that yet, and some of its messages may have been skipped. It will greet and
-  // resend everything in order.
+  // Ignore a process that has not asked to attach since this node became leader, or whose
+  // attachment has ended. The process does not know that yet, and some of its messages may have
+  // been skipped. It will ask to attach and resend everything in order.
   const auto has_sent_attach = [&](ShardReplica& replica) {
     return replica.attached_processes().registration_of(from) != 0 ||
            planted(Mutant::kHearsTheUnwelcome);
@@ -259,7 +260,7 @@ void ShardServer::write_peer_batches() {
   for (auto& [shard, shard_client] : shard_clients_) {
     const auto leader = shard_client.leader();
     if (leader && shard_client.has_news(replica(shard).lane()) &&
-        peer_sessions_.is_open(*leader)) {  // Never open with this node itself.
+        peer_sessions_.is_open(*leader)) {  // A node has no peer session with itself.
       shard_client.write(peer_sessions_.to(*leader), replica(shard).lane(), now,
                          leases_.may_own(shard, now), answers_);
     }
@@ -449,8 +450,8 @@ void ShardServer::attach_reply(ShardId shard, ShardReplica& replica,
   const records::AttachReply attach_reply{shard, attached.attachment, attached.last};
   auto registered = std::exchange(attached_process->registered, std::nullopt);
   if (attached_process->node == identity_.node) {
-    // Reset the shard client first if the attachment has changed. Otherwise it would ignore the
-    // welcome and wait for the answer to a new attach request, which a node never sends to itself.
+    // Reset the shard client first if the attachment has changed. Otherwise it would ignore this
+    // reply and wait for the reply to a new attach request, which a node never sends to itself.
     shard_clients_.at(shard).set_attachment(attach_reply.attachment, answers_);
     shard_clients_.at(shard).take_attach_reply(attach_reply, answers_);
     registered = shard_clients_.at(shard).registered();

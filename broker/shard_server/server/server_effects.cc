@@ -27,7 +27,7 @@ struct ShardServer::Performer {
   void tell(const shard::Owner& owner, records::SessionEvent event) const {
     answer(owner, Told{shard, std::move(event)});
   }
-  // A process that is not welcomed yet gets the answer after its welcome.
+  // A process that still waits for its attach reply gets the answer after that reply.
   void answer(const shard::Owner& owner, Answer answer) const {
     if (is_here(owner)) {
       server.hear({thread_of(owner.connection), std::move(answer)});
@@ -115,7 +115,7 @@ struct ShardServer::Performer {
 void ShardServer::role_changed(raft::GroupId group, const raft::RoleChange& change) {
   ShardReplica& of = replica(shard_of(group));
   const ShardId shard = shard_of(group);
-  has_applied_ = true;  // Count again, because only its leader counts a shard's holdings.
+  has_applied_ = true;  // The metrics change, because only its leader counts a shard's sessions.
   ShardClient& shard_client = shard_clients_.at(shard);
   if (const auto loss = terms_.end(shard, change.term, ports_.clock.now())) {
     probe_.leader_lost(*loss);
@@ -196,7 +196,7 @@ void ShardServer::tell_routes(ShardId shard, const shard::Effects& effects) {
 }
 
 // The client may reuse the packet id once it learns of this event. So its node must learn in the
-// same peer batch that the request is done, or it could resend it to the next leader
+// same peer batch that the request is done, or the node could resend the request to the next leader
 // (peers/batch_pieces.h).
 static bool ends_exchange(const shard::Event& event) {
   return std::holds_alternative<shard::Qos2Received>(event) ||

@@ -11,7 +11,7 @@ namespace {
 constexpr Duration kCalm = std::chrono::seconds(3);
 // Transfers are this far apart, because each one briefly pauses the clients of its shard.
 constexpr Duration kHandOverInterval = std::chrono::milliseconds(100);
-// This is longer than a write takes on a disk that is merely busy.
+// A disk counts as stalled after this time, which is more than a write to a busy disk takes.
 constexpr Duration kDiskPatience = std::chrono::seconds(3);
 // A successor may lag by this many entries: sending so few causes no noticeable delay.
 constexpr std::uint64_t kLagMax = 1'000;
@@ -52,8 +52,8 @@ std::optional<raft::ReplicaId> ShardServer::successor(ShardId shard, ShardReplic
     });
   }
   if (!leaving_) {
-    // Rebalance only while all nodes are up: a new leader would restart the wait for the lease of a
-    // lost owner.
+    // Rebalance only while all nodes are up: a new leader would have to wait all over again for the
+    // lease of a dead node to expire.
     const raft::Member& home = members[shard.value() % members.size()];
     const bool is_whole = std::ranges::all_of(members, [&](const raft::Member& member) {
       return member.node == identity_.node || is_fit(member);

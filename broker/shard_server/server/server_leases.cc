@@ -9,7 +9,7 @@
 namespace godwit::shard_server {
 namespace {
 
-// This interval is short enough, because leases last for seconds.
+// Leases are checked for expiry at this interval. That is enough, because they last for seconds.
 constexpr Duration kLookInterval = std::chrono::milliseconds(100);
 
 }  // namespace
@@ -33,7 +33,8 @@ void ShardServer::keep_leases(Instant now) {
   hand_on(done);
   if (looks) {
     next_look_ = now + kLookInterval;
-    // After its start, this node must catch up with the others once. Then one of them may stop.
+    // After a start, this node is not ready until it has caught up with the other nodes once. Only
+    // then may another node be stopped.
     has_caught_up_ = has_caught_up_ || std::ranges::all_of(replicas_, [&](const auto& one) {
                        return leases_.knows_routes(one.first, now);
                      });
@@ -77,7 +78,7 @@ void ShardServer::answer_lease_requests(Instant now) {
 void ShardServer::answer_lease_request(NodeId node, LeaseRequest& request, Instant now) {
   for (auto& [shard, replica] : replicas_) {
     if (!replica->leads()) {
-      request.answered.insert(shard);  // Left to another node, or to the next request.
+      request.answered.insert(shard);  // Another node replies, or the next request gets the lease.
       continue;
     }
     const auto confirmed = core(shard).quorum_confirmed_at();
@@ -115,7 +116,7 @@ void ShardServer::know_routes(ShardId shard, ShardReplica& replica, raft::LogInd
   } else if (!replica.leads()) {
     leases_.knows(shard, index);
   }
-  tell_leases();  // A front needs the lease to keep the clients that it lets in.
+  tell_leases();  // A front needs the lease, or it would close the clients that it accepts.
 }
 
 void ShardServer::heard(const records::RoutesTold& routes) {
@@ -129,7 +130,7 @@ void ShardServer::heard(const records::RoutesTold& routes) {
 void ShardServer::heard(ShardId shard, const records::RoutesTold& routes) {
   ShardReplica& of = replica(shard);
   const auto leader = leader_of(shard);
-  // A shard that is led here needs no message: it checks the known routes in each turn.
+  // A leader on this node needs no message: it checks the known routes in each turn.
   if (of.front_routes().heard(routes) && leader) {
     peer_sessions_.to(*leader).routes_known.push_back({shard, of.known_routes().value()});
   }

@@ -1,5 +1,4 @@
-// Implements the ports of the Raft driver towards other nodes, and takes the input from those
-// nodes.
+// Implements the Raft driver's ports for messages and snapshots, and takes input from other nodes.
 #include <map>
 #include <utility>
 

@@ -1,6 +1,6 @@
 // Handles retained messages in a cluster (P-10). Each node has a replica of every shard and tells
-// its fronts what the replicas retain. Before a client reads on a node, every acknowledged message
-// must have arrived there.
+// its fronts which retained messages the replicas store. Before a client reads retained messages on
+// a node, every acknowledged retained message must have arrived there.
 #include <algorithm>
 #include <set>
 #include <string>
@@ -112,7 +112,7 @@ void ShardServer::read_ready(raft::GroupId group, raft::ReadToken token) {
   }
 }
 
-// The node that asked repeats its query.
+// A lost read needs no reply, because the node that asked repeats its query.
 void ShardServer::read_lost(raft::GroupId /*group*/, raft::ReadToken token) {
   readers_.erase(token);
 }

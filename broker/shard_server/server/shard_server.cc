@@ -16,8 +16,8 @@ namespace godwit::shard_server {
 
 namespace {
 
-// Raft must take every entry that a shard replica makes, and a second one while the first is
-// uncommitted.
+// Raft must accept the largest entry that a shard replica makes, and a second one while the first
+// is uncommitted.
 replica::DriverOptions with_room_for_entries(replica::DriverOptions options) {
   options.raft.entry_bytes_max = kEntryBytesMax;
   options.raft.uncommitted_bytes_max = 2 * kEntryBytesMax;
@@ -282,9 +282,8 @@ bool ShardServer::propose(ShardId shard, ShardReplica& replica, std::size_t& byt
     const std::size_t bytes = (*entry)->size();
     const auto proposed = driver_.propose(group_of(shard), std::array{*std::move(entry)});
     if (!proposed) {
-      // Leadership has just ended: the outcome of the requests is unknown, and their senders may
-      // resend them. A shard replica's limits are within those of Raft, so no other error is
-      // possible.
+      // Leadership has just ended. The outcome of the requests is unknown, and their senders may
+      // resend them. No other error is possible: the replica's limits are within those of Raft.
       CHECK(proposed.error() == raft::ProposeError::kNotLeader);
       replica.proposed({}, 0);
       replica.follow(answers_);
@@ -363,8 +362,8 @@ void ShardServer::forget_routes_told() {
 
 bool ShardServer::is_idle() const {
   if (peer_sessions_.has_partners()) {
-    // Without a majority no shard gets a leader, so waiting is useless. The sessions of publishers
-    // are closed after their messages.
+    // Without a majority no shard gets a leader, so waiting is useless. Otherwise both lanes and
+    // requests must finish: the sessions of publishers are closed after their messages.
     const std::vector<NodeId> partners = peer_sessions_.partners();
     const auto reached = static_cast<std::size_t>(
         std::ranges::count_if(partners, [&](NodeId node) { return peer_sessions_.is_open(node); }));

@@ -63,8 +63,8 @@ class ShardServer final : private replica::Transport,
   // Starts a shard of this node from its recovered or new state. The error says why that failed.
   Result<void, shard::ApplyError> add(ShardId shard, raft::ReplicaId id, raft::Recovered recovered,
                                       std::uint32_t generation);
-  // These two functions do the same in two steps. `read` is the slow step, and several threads may
-  // each read a shard.
+  // The next two functions split the `add` above into two steps. `read` is the slow step, and
+  // several threads may each read a shard.
   [[nodiscard]] Result<std::unique_ptr<ShardReplica>, shard::ApplyError> read(
       ShardId shard, const raft::Recovered& recovered, std::uint32_t generation) const;
   Result<void, shard::ApplyError> add(std::unique_ptr<ShardReplica> replica, raft::ReplicaId id,
@@ -75,8 +75,8 @@ class ShardServer final : private replica::Transport,
   // Sets the rules that decide which messages the shards led here queue. The first call comes after
   // all shards are added; until then, every message is queued.
   void set_policy(const access::Policy& policy);
-  // Notes that a node has connected, and whether its version knows verdicts
-  // (ShardReplica::write_verdicts).
+  // Notes that a node has connected, and whether its version understands the leader's verdicts in
+  // log entries (ShardReplica::write_verdicts).
   void met(NodeId node, bool knows_verdicts);
 
   // --- input -------------------------------------------------------------------------------------
@@ -85,15 +85,14 @@ class ShardServer final : private replica::Transport,
   void take(records::ShardMail& mail);
   void request(Request request);
   void submit(Publish publish);
-  // Notes that a front knows these routes.
+  // Takes a front's acknowledgement of the routes that it was sent.
   void heard(const records::RoutesTold& routes);
   void finish(const Finished& finished);
 
-  // --- from other nodes (server/server_peers.cc)
-  // --------------------------------------------------------
+  // --- from other nodes (server_peers.cc, server_batches.cc) -----------------------------------
 
   void receive(NodeId from, replica::Frame frame);
-  // Peer batches must be handed in in the order in which they were sent.
+  // Peer batches must arrive here in the order in which they were sent.
   void receive(NodeId from, records::PeerBatch peer_batch);
   // Notes that a frame or peer batch to `node` was lost, or that `node` is unreachable.
   void unreachable(NodeId node);
@@ -127,9 +126,9 @@ class ShardServer final : private replica::Transport,
   // Visits the shared groups that have a session, in all shards.
   void for_each_group(const std::function<void(TenantId, records::GroupId)>& visit);
 
-  // Returns, on a single node, whether every shard has attached this process and has taken what
-  // other shards had for it at the start. Then no client reads a retained message while a newer one
-  // is on its way to replace it.
+  // On a single node, returns whether every shard has attached this process and has taken the
+  // messages that other shards had for it at the start. From then on, no client reads a retained
+  // message while a newer one is on its way to replace it.
   [[nodiscard]] bool has_settled() const;
   // Removes the routes from the pending answers: the caller gets them from for_each_route.
   void forget_routes_told();
@@ -140,8 +139,8 @@ class ShardServer final : private replica::Transport,
   void leave();
   // Any thread may read the metrics in the probe.
   [[nodiscard]] const Probe& probe() const { return probe_; }
-  // These two set what other nodes learn by gossip: the number of clients of this process, and
-  // whether its disk is nearly full.
+  // These two functions set what other nodes learn by gossip: the number of clients of this
+  // process, and whether its disk is nearly full.
   void set_client_count(std::uint64_t count) { clients_ = count; }
   void set_lacks_space(bool lacks) { lacks_space_ = lacks; }
   // Returns the status of all nodes, as far as it is known here.
@@ -180,7 +179,7 @@ class ShardServer final : private replica::Transport,
   void ask(ShardReplica& replica, Request request, NodeId asker);
   void admit(ShardReplica& replica);
   [[nodiscard]] bool has_lease(ShardId shard) const;
-  // Restarts the exchange with that node, because a new peer session has opened.
+  // Attaches again and resends everything pending to `node`, because a new peer session has opened.
   void meet(NodeId node);
   void read(NodeId from, records::PeerBatch& peer_batch);
   void read_as_owner(NodeId from, records::PeerBatch& peer_batch);
@@ -201,7 +200,7 @@ class ShardServer final : private replica::Transport,
   void hear(NodeId from, records::Relayed message);
   // Passes a QoS 0 message of another node to the fronts, unless it comes too late (P-22).
   void hear(records::ForNode message);
-  // Tells the source of a lane which number shard `by` has taken or expects.
+  // Tells the source of a lane which sequence number shard `by` has taken or expects next.
   void tell_lane(ShardId by, const records::LaneId& lane, LaneSequence sequence, bool is_taken);
   // Tells the leader of `source` how much of its lanes the shards led here have taken.
   void tell_taken(ShardId source);
@@ -232,13 +231,14 @@ class ShardServer final : private replica::Transport,
   void answer_lease_request(NodeId node, LeaseRequest& request, Instant now);
   void ask_for_leases(NodeId node, records::PeerBatch& peer_batch, Instant now);
   void tell_leases();
-  // Tells followers at once of this turn's commits that change routes, because a client waits until
-  // every node knows them.
+  // Tells followers at once of this turn's commits that change routes, because a SUBACK waits until
+  // every node knows the new route.
   void hurry_routes();
-  // Asks the fronts to confirm the routes of this entry, which they have already been sent.
+  // Asks the fronts to acknowledge the routes up to this entry, which they have already been sent.
   void know_routes(ShardId shard, ShardReplica& replica, raft::LogIndex index);
   void heard(ShardId shard, const records::RoutesTold& routes);
-  // Renews this process's lease for a shard that is led here, as far as a quorum has confirmed.
+  // Renews this process's lease for a shard led here, from the time of a quorum's last
+  // confirmation.
   void confirm(ShardId shard);
 
   // Retained messages (server/server_retained.cc).
@@ -255,7 +255,8 @@ class ShardServer final : private replica::Transport,
   // Starts a Raft read (ReadIndex) on a shard that is led here.
   void read_index(const records::ReadQuery& query, NodeId asker);
   void answer_readers();
-  // Identifies a message in transit from one shard to another, which will retain it.
+  // Identifies a message in transit from one shard to another, which stores it as a retained
+  // message.
   struct Promised {
     ShardId from;
     ShardId to;
@@ -274,7 +275,8 @@ class ShardServer final : private replica::Transport,
   bool propose(ShardId shard, ShardReplica& replica, std::size_t& bytes_in_flight, Instant now);
   // Returns whether a leadership transfer is in progress. Requests then wait for the next leader.
   [[nodiscard]] bool is_handed_over(ShardId shard) const;
-  // Saves at most one shard a turn: often all are due at once, and clients would wait for them all.
+  // Saves at most one shard in a turn. Often all shards are due at once, and clients would have to
+  // wait until all of them are saved.
   void save_due();
   void give_fetched();
   void count_holdings();

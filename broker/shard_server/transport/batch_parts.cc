@@ -8,7 +8,7 @@ Result<std::optional<ByteView>, BatchParts::Fault> BatchParts::join(std::uint16_
                                                                     ByteView part) {
   const auto is = [&](PartKind one) { return kind == static_cast<std::uint16_t>(one); };
   joined_ = {};
-  // The start of a new peer batch means that the sender has abandoned any incomplete peer batch.
+  // The start of a new peer batch means that the sender has abandoned any incomplete one.
   if (is(PartKind::kOnly) || is(PartKind::kFirst)) {
     begun_.emplace();
   }

@@ -1,5 +1,6 @@
-// Splits long peer batches into parts, so that no peer batch fills a stream alone. The sender cuts,
-// and the receiver joins with one object for each node's stream. Pure; thread: the owner's.
+// Splits the bytes of a long peer batch into parts, so that one batch cannot fill a stream. The
+// sender calls `cut`. The receiver calls `join`, on one object for each node's stream. Pure;
+// thread: the owner's.
 #pragma once
 
 #include <cstddef>
@@ -25,8 +26,7 @@ class BatchParts {
       : peer_batch_bytes_max_(peer_batch_bytes_max) {}
 
   // Calls `send(kind, part)` for each part in order, and stops when a part is refused. The last
-  // part also carries the length of the peer batch, because a stream can lose a part that it
-  // accepted.
+  // part also carries the total length, because a stream can lose a part that it accepted.
   template <class Send>
   static bool cut(ByteView peer_batch, Send send) {
     if (peer_batch.size() <= kPartBytes) {
@@ -45,9 +45,9 @@ class BatchParts {
   }
 
   enum class Fault : std::uint8_t { kOutOfOrder, kTooLong };
-  // Returns the peer batch if `part` completes it. The view is valid until the next call; for a
-  // peer batch of one part it is `part` itself and valid only as long. After a fault the next peer
-  // batch starts afresh.
+  // Returns the peer batch if `part` completes it. The view is valid until the next call. If the
+  // batch has only one part, the view is `part` itself and is valid only as long as `part`. After a
+  // fault, the next batch starts afresh.
   [[nodiscard]] Result<std::optional<ByteView>, Fault> join(std::uint16_t kind, ByteView part);
 
  private:

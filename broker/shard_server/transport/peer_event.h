@@ -24,15 +24,15 @@ struct BatchFrom {  // receive
   NodeId node;
   records::PeerBatch peer_batch;
 };
-struct ChunkFrom {  // receive_chunk; on refusal PeerTransport::refuse
+struct ChunkFrom {  // receive_chunk; after a refusal, call PeerTransport::refuse
   NodeId node;
   Bytes chunk;
 };
-struct Met {  // Goes to the code that tracks the nodes: the streams to this node are up.
+struct Met {  // The streams to this node are up. broker/app handles this event.
   peer::Identity peer;
   std::uint32_t level = 0;  // The feature level that both nodes speak.
 };
-struct ProgressFrom {  // Also goes to the code that tracks the nodes.
+struct ProgressFrom {  // broker/app handles this event too.
   NodeId node;
   peer::Id process{};
   ProgressNote note;
@@ -52,15 +52,15 @@ struct SnapshotSent {  // snapshot_sent
 using PeerEvent = std::variant<FrameFrom, BatchFrom, ChunkFrom, Met, ProgressFrom, Unreachable,
                                Delayed, SnapshotSent>;
 
-// Thread: the peer thread, the snapshot sender's thread and the shard server's thread call it. It
-// must not block.
+// This port takes the events for the shard server's thread. Its functions must not block. Thread:
+// the peer thread, the snapshot sender's thread and the shard server's thread call them.
 class PeerEventReceiver {
  public:
   virtual ~PeerEventReceiver() = default;
   // While this returns false, incoming data waits at its sender. Events that must not be lost are
   // still reported.
   [[nodiscard]] virtual bool has_room() const = 0;
-  // Takes the news in order.
+  // Takes the events in order.
   virtual void hear(std::vector<PeerEvent> event) = 0;
 };
 

@@ -22,7 +22,8 @@ constexpr std::uint16_t kChunkWord = 1;
 constexpr std::uint16_t kProgressNote = 2;
 constexpr std::uint16_t kDelayNote = 3;  // It has no body.
 
-// Outcomes name the node and the stream. On the raft stream the token is the size of the send.
+// Most sends need no token, because an outcome names the node and the stream. Only on the raft
+// stream is there a token: the size of the send.
 constexpr peer::SendToken kNoToken;
 
 void tell_unreachable(const std::set<NodeId>& nodes, PeerEventReceiver& receiver) {

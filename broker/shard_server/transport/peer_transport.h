@@ -1,11 +1,10 @@
-// Sends a shard server's output to other nodes and decodes their input. Start reading the room
-// here.
+// Sends a shard server's output to other nodes, and decodes what they send to this node.
 //
-//   PeerTransport post({news, clock, metrics}, {});        // The receiver of the node's Peers.
-//   post.open(*peers);                                  // Before they connect to anybody.
-//   post.send(host.take_to_peers());                    // Each turn.
+//   PeerTransport transport({events, clock, metrics, log}, settings);  // The Peers' receiver.
+//   transport.open(*peers);                        // Before the Peers connect to any node.
+//   transport.send(shard_server.take_to_peers());  // In each turn.
 //
-// Owner: the application; it is destroyed after the Peers. Threads: README.md.
+// Owner: the application, which destroys the transport after the Peers. Threads: see README.md.
 #pragma once
 
 #include <map>
@@ -52,14 +51,14 @@ class PeerTransport final : public peer::Receiver, private SnapshotSender::Way {
 
   // A failed send is reported as Unreachable.
   void send(shard_server::ToPeers to_peers);
-  // Tells the sender that the shard server has refused this chunk, which ends the snapshot
-  // transfer.
+  // Tells the sending node that the shard server has refused this chunk, which ends the transfer.
   void refuse(const ChunkFrom& chunk);
-  // The receiver has to speak peer::kProgressLevel. Returns false if the note does not go out.
+  // Sends a progress note. `to` must support peer::kProgressLevel. Returns false if the note is not
+  // sent.
   [[nodiscard]] bool send_progress(NodeId to, const ProgressNote& note);
-  // Tells the other nodes that this one runs although its heartbeats are late: all of them if
-  // `is_late`, and otherwise those to which many entries are on their way. Returns whether it has
-  // told any. Thread: any.
+  // Sends a delay note, which says that this node runs although its heartbeats are late. The note
+  // goes to all nodes if `is_late`, and otherwise only to nodes with a long backlog of entries.
+  // Returns whether any note was sent. Thread: any.
   [[nodiscard]] bool announce_delay(bool is_late);
 
  private:

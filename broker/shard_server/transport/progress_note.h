@@ -16,9 +16,10 @@ namespace godwit::transport {
 
 struct ProgressNote {
   std::uint64_t at_start = 0;   // The sender's logs had this many entries when its process started.
-  std::uint64_t committed = 0;  // This many are committed and synced there now.
-  // The sender has found that this process of the receiver started with fewer entries than the
-  // `old_had` that an earlier process had reported. `old_had` is 0 if it has found nothing.
+  std::uint64_t committed = 0;  // This many entries are committed and synced at the sender now.
+  // These two fields report an old copy: the receiver's process `old_process` started with fewer
+  // entries than the `old_had` that an earlier process had reported. `old_had` is 0 if the sender
+  // has found no such case.
   peer::Id old_process{};
   std::uint64_t old_had = 0;
   friend bool operator==(const ProgressNote&, const ProgressNote&) = default;

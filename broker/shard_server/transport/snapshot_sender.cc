@@ -42,7 +42,7 @@ void SnapshotSender::post(Event event) {
   wake_.notify_one();
 }
 
-// --- its thread ----------------------------------------------------------------------------------
+// --- the snapshot sender's thread ----------------------------------------------------------------
 
 void SnapshotSender::run() {
   std::vector<Event> events;
@@ -119,7 +119,7 @@ void SnapshotSender::renew_deadlines(NodeId to) {
   }
 }
 
-// An error of this node's disk ends the transfer only.
+// A read error of this node's disk ends only the transfer.
 void SnapshotSender::send_next(Transfers::iterator transfer) {
   const auto chunk = transfer->snapshot.chunks->next();
   transfer->chunk_bytes = chunk && *chunk ? (*chunk)->size() : 0;

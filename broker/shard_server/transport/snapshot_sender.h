@@ -2,9 +2,12 @@
 // waits until the other node has written it. A snapshot of gigabytes is thus never in memory as a
 // whole, and the shard thread does not wait for the disk.
 //
-//   shard server ──► begin ──► reads chunk 0 ──► Way::send_chunk ──► …
-//                      reads chunk 1 ◄── heard: next ◄────── the other node
-//   shard server ◄── Way::ended ◄── heard: complete, or refused; its node is lost, or says nothing
+//   shard server ──► begin ──► read a chunk ──► Way::send_chunk ──► the other node
+//                                   ▲                                     │
+//                                   └──────────── heard: next ◄───────────┤
+//   shard server ◄── Way::ended ◄── heard: complete or refused ◄──────────┘
+//
+// A transfer also ends when the other node is unreachable or does not reply in time.
 //
 // Owner: the PeerTransport. Thread: any for `begin`, `heard` and `lost`; chunks are read on the
 // snapshot sender's own thread.
@@ -78,7 +81,7 @@ class SnapshotSender {
 
   void post(Event event);
   void run();
-  // Waits for events, but only briefly while a transfer runs. Returns false if the thread must
+  // Waits for events, but only briefly while a transfer runs. Returns false when it is time to
   // stop.
   [[nodiscard]] bool take(std::vector<Event>& events);
 
