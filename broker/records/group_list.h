@@ -60,7 +60,7 @@ class GroupList {
       }
     }
     const bool is_named = first < size() && at(first) == group;
-    return is_named || (!empty() && at(0) == kMatchingGroups);  // That id sorts first.
+    return is_named || (!empty() && at(0) == kMatchingGroups);  // kMatchingGroups sorts first.
   }
   friend bool operator==(const GroupList& a, const GroupList& b) {
     return as_text(a.ids_) == as_text(b.ids_);

@@ -5,7 +5,7 @@
 //                  tenant; 6: for the topic's retained message; 7: more flags follow
 //   topic size u16, properties size u32, payload size u32
 //   [more flags u8   bit 0: has a target; 1: names groups; 2: is only for groups;
-//                  3: is news of its target; 4: has an epoch; others 0]
+//                  3: is a report about its target; 4: has an epoch; others 0]
 //   [tenant u32] [publisher u64] [lifetime u64, milliseconds] [epoch u64]
 //   [target          group u64, its shard u16; sizes of client id and filter, u32 each; both texts]
 //   [groups          count u16, ids u64]

@@ -16,9 +16,9 @@
 
 namespace godwit::records {
 
-// No message or command is larger than this. It holds the largest packet that
-// limits.maximum_packet_size can allow. It does not follow that option, because stored messages
-// outlive a lower setting.
+// No message or command is larger than this limit, which holds the largest packet that
+// limits.maximum_packet_size can allow. The limit does not follow that option, because stored
+// messages must stay valid when the option is lowered.
 inline constexpr std::size_t kRecordBytesMax = std::size_t{244} << 20U;
 
 // The sender of a request chooses a token to recognise the answer. 0 means that no answer is
@@ -26,8 +26,8 @@ inline constexpr std::size_t kRecordBytesMax = std::size_t{244} << 20U;
 struct TokenTag;
 using Token = StrongId<TokenTag, std::uint64_t>;
 
-// Carries a command of a session, which is never a PublishBatch. The shard's shard replica fills in
-// attachments.
+// Carries a command of a session, which is never a PublishBatch. The front leaves the attachment of
+// an Open empty, and the shard client or the shard replica fills it in.
 struct Request {
   ThreadIndex from;
   ShardId shard;
@@ -82,9 +82,9 @@ struct RetainedBarrier {
   std::optional<ShardId> of;  // If not set, the barrier covers all shards.
 };
 
-// The lease to own the sessions of a shard has expired, so their clients may have moved to another
-// node. Their publishes that still wait here must not arrive after those that they send there
-// (P-22).
+// Reports that the lease to own the sessions of a shard has expired, so their clients may have
+// moved to another node. Their publishes that still wait here must not arrive after the publishes
+// that they send at the new node (P-22).
 struct GivenUp {
   ShardId sessions;
   // If set, only this front's publishes are given up: the lease may have been renewed since, and
@@ -174,7 +174,7 @@ struct RetainedTold {
   std::string record;
   std::chrono::milliseconds age{};  // Time that has passed since the lifetime began.
 };
-// Like RouteTold, but for a subscription of another node's clients.
+// Reports a route change like RouteTold, but for a subscription of another node's clients.
 struct NodeRouteTold {
   NodeId node;
   NodeRoute route;
@@ -196,8 +196,8 @@ struct ForNode {
   // 0 means that a front of another node sent the message and expects no acknowledgement.
   LaneSequence sequence;
   std::string record;
-  // The message was in transit before this process attached. Of the subscribers of that time only
-  // persistent sessions are left, and they already have the message.
+  // The message was in transit before this process attached. The clean sessions of that time are
+  // gone, and the persistent sessions already have the message.
   bool is_old = false;
   // Time for which the message has been delayed since it was published.
   std::chrono::milliseconds age{};

@@ -98,7 +98,7 @@ struct SubscriptionRecord {
   std::uint32_t identifier = 0;  // 0: none.
   // Some retained messages that this subscription asked for have not reached the session yet.
   bool retained_pending = false;
-  // Position in the session's queue since which they are pending. The shard sets it.
+  // Position in the session's queue since which those messages are pending. The shard sets it.
   QueueSequence retained_since;
   std::optional<GroupPlace> group;  // Set for a shared subscription, but not on a single node.
   std::vector<RetainedPosition> retained_read;  // Progress so far, if retained_pending.
@@ -239,7 +239,7 @@ using Command = std::variant<Attach, Open, Fenced, Close, Subscribe, Unsubscribe
 // The leader's access rules do not let these sessions see this topic.
 struct Denial {
   std::string topic;
-  std::vector<SessionNumber> sessions;  // They are sorted.
+  std::vector<SessionNumber> sessions;  // In ascending order.
   friend bool operator==(const Denial&, const Denial&) = default;
 };
 
@@ -247,7 +247,7 @@ struct Denial {
 struct Entry {
   ShardTime time;
   std::vector<Command> commands;
-  std::vector<Denial> denials = {};  // They are sorted by topic, and hold for this entry only.
+  std::vector<Denial> denials = {};  // Sorted by topic; valid for this entry only.
   friend bool operator==(const Entry&, const Entry&) = default;
 };
 

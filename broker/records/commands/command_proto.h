@@ -1,5 +1,5 @@
-// Converts commands to and from their protobuf classes. The codecs of log entries and of peer
-// batches between processes use it. Private to the room.
+// Converts commands to and from their protobuf classes, for the codecs of log entries and of peer
+// batches. Private to the room.
 #pragma once
 
 #include <optional>

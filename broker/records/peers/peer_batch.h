@@ -2,8 +2,7 @@
 // shard's leader on another node, the leader's replies, and messages from shard to shard. One
 // peer batch holds everything that a turn has for one node.
 //
-// These types are plain values. broker/shard_server/peers/peer_sessions.h explains how peer batches
-// keep their order.
+// These types are plain values. broker/shard_server/peers/peer_sessions.h explains their order.
 #pragma once
 
 #include <chrono>
@@ -23,7 +22,7 @@ struct AttachRequest {
   // The process's clients that the previous leader had registered, each as an Open (P-12).
   std::vector<Open> clients = {};
 };
-// A registered client has disconnected since.
+// Tells the leader that a registered client has disconnected.
 struct Unregistered {
   ShardId shard;
   std::uint64_t client_hash = 0;
@@ -59,7 +58,7 @@ struct Lease {
   std::uint64_t routes = 0;
   Attachment attachment;  // Attachment of the requesting process; 0 if it has none (yet).
 };
-// A process has told its fronts of all routes up to this entry.
+// Tells the leader that all fronts of a process know the shard's routes up to this entry.
 struct RoutesKnown {
   ShardId shard;
   std::uint64_t index = 0;
@@ -79,13 +78,13 @@ struct ReadIndex {
 };
 
 // Carries a QoS 0 message to a node that its writer cannot reach, through exactly one node that
-// reaches both (P-20). Later direct peer batches belong to `peer_epoch` or a higher one, so the
-// receiver knows which is older (broker/shard_server/peers/peer_sessions.h).
+// reaches both (P-20). The writer's later direct batches have `peer_epoch` or a higher epoch, so
+// the receiver can tell which came first (broker/shard_server/peers/peer_sessions.h).
 struct Relayed {
   NodeId from;
   NodeId to;
   LaneId process;                // The process of `from`.
-  std::uint64_t peer_epoch = 0;  // The peer session that `from` tries to begin with `to`.
+  std::uint64_t peer_epoch = 0;  // Epoch of the peer session that `from` tries to open with `to`.
   std::string record;
   std::chrono::milliseconds age{};  // As ForNode::age.
 };
@@ -93,9 +92,9 @@ struct Relayed {
 // The routes for which clients of the writer's node want messages from other nodes.
 struct NodeRoutes {
   // The full set of routes is sent in slices, sorted by tenant, filter and takes_all, because a
-  // million routes in one peer batch would block the reader for seconds. A slice replaces the
-  // writer's routes that the reader has after the previous slice's last route, up to its own last
-  // route.
+  // million routes in one peer batch would block the reader for seconds. A slice covers the range
+  // after the previous slice's last route, up to its own last route. In that range it replaces the
+  // routes that the reader has from the writer.
   struct Slice {
     bool is_first = false;
     bool is_last = false;
@@ -112,8 +111,8 @@ struct PeerBatch {
   std::uint64_t peer_epoch = 0;  // If it is higher than before, earlier peer batches may be lost.
   std::uint64_t number = 0;      // Position in the peer session, from 1.
   LaneId to;                     // The process that the writer has last heard from.
-  std::uint64_t hears = 0;       // The peer session of `to` that the writer reads.
-  std::uint64_t has_read = 0;    // The last peer batch that the writer has read in `hears`.
+  std::uint64_t hears = 0;       // The peer epoch of `to` in which the writer reads.
+  std::uint64_t has_read = 0;    // Number of the last batch that the writer has read in `hears`.
   // Time of writing by the writer's clock, whose origin is arbitrary. A piece of a long peer batch
   // may have waited since then.
   std::chrono::milliseconds written{};

@@ -20,13 +20,13 @@ void put_destination(Bytes& to, const Destination& destination) {
   }
 }
 
-// Returns a reader that starts `skipped` bytes after the key's prefix and peer batch.
+// Returns a reader that starts `skipped` bytes after the key's prefix and type byte, such as 's'.
 BigEndianReader behind_peer_batch(ByteView key, std::size_t skipped = 0) {
   CHECK(key.size() > kPrefixBytes + skipped);
   return BigEndianReader(key.subspan(kPrefixBytes + 1 + skipped));
 }
 
-// Returns the 8-byte number with index `place` after the key's peer batch.
+// Returns the 8-byte number with index `place` after the key's type byte.
 std::uint64_t number_of(ByteView key, std::size_t place) {
   BigEndianReader reader = behind_peer_batch(key, place * 8);
   const std::uint64_t number = reader.number(8);

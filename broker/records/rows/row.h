@@ -79,7 +79,8 @@ struct Former {
   friend bool operator==(const Former&, const Former&) = default;
 };
 
-// A topic whose message was queued with RETAIN while retained messages are read for the session.
+// A topic on which a message with RETAIN was published while retained messages are being read for
+// the session. The topic's older retained message is then not sent.
 struct LiveTopic {
   std::uint64_t hash = 0;
   QueueSequence sequence;
@@ -119,7 +120,7 @@ struct SessionRow {
   // Messages that a shared group has set aside before this sequence are to be offered again.
   QueueSequence asked_before;
   std::optional<bool> by_certificate = {};
-  std::optional<ShardTime> absent_since = {};  // It is set instead of `expires`.
+  std::optional<ShardTime> absent_since = {};  // Set if the session never expires.
   friend bool operator==(const SessionRow&, const SessionRow&) = default;
 };
 
