@@ -1,4 +1,4 @@
-# The schemas of what is stored and sent, and the code that protoc makes of them. Only rooms that
+# Builds the code that protoc generates from the schemas of stored and sent data. Only rooms that
 # turn bytes into values link it, in their .cc files.
 set(schemas proto/peer/v1/hello.proto proto/shard/v1/commands.proto
     proto/shard/v1/peer_batch.proto proto/shard/v1/rows.proto)
@@ -19,7 +19,7 @@ add_custom_command(
 )
 add_library(room_proto STATIC ${sources})
 set_target_properties(room_proto PROPERTIES UNITY_BUILD ${GODWIT_UNITY})
-# Generated code keeps no rule of ours.
+# Our compiler warnings do not apply to generated code.
 target_compile_options(room_proto PRIVATE -w)
 target_include_directories(room_proto SYSTEM PUBLIC "${PROJECT_BINARY_DIR}")
 target_link_libraries(room_proto PUBLIC protobuf::libprotobuf-lite)
