@@ -18,7 +18,7 @@ using enum AuthenticationVerdict;
 using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 
-// The hash of a password is the password behind "hash-of-".
+// The hash of a password is "hash-of-" followed by the password.
 class FakeHasher final : public PasswordHasher {
  public:
   Result<std::string> hash(std::string_view password) const override {
@@ -91,7 +91,7 @@ TEST_F(PasswordAuthenticatorTest, an_unknown_user_costs_a_verification_too) {
   EXPECT_THAT(hasher_.verified(), ElementsAre("hash-of-lovelace"));
 }
 
-// Even somebody who finds the password of the stand-in gains nothing.
+// The password of the dummy hash must not let anybody in.
 TEST_F(PasswordAuthenticatorTest, an_unknown_user_is_refused_whatever_the_hasher_says) {
   class YesHasher final : public PasswordHasher {
    public:
@@ -139,7 +139,8 @@ TEST(SecretBytes, moves_leave_nothing_behind_and_copies_are_apart) {
   SecretBytes secret = bytes("lovelace");
   SecretBytes copy = secret;
   SecretBytes moved = std::move(secret);
-  // That is the test. NOLINTNEXTLINE(bugprone-use-after-move,clang-analyzer-cplusplus.Move)
+  // The test checks the moved-from value.
+  // NOLINTNEXTLINE(bugprone-use-after-move,clang-analyzer-cplusplus.Move)
   EXPECT_TRUE(secret.view().empty());
   EXPECT_EQ(as_text(moved.view()), "lovelace");
   moved = SecretBytes(bytes("ada"));

@@ -74,7 +74,7 @@ TEST(PasswordFile, all_mistakes_are_listed_with_file_and_line) {
                   "users:6: a line is name:hash, and nothing else"));
 }
 
-// What was meant as a password must not end up in a log.
+// Text that was meant as a password must not end up in a log.
 TEST(PasswordFile, mistakes_do_not_repeat_the_hash) {
   for (const std::string& text : mistakes("ada:hunter2\nbob\x01:hunter2\n")) {
     EXPECT_EQ(text.find("hunter2"), std::string::npos) << text;

@@ -1,7 +1,8 @@
-// What a policy says of topics and filters, against a reading of its lines that is slow and plain.
+// These tests compare a policy's answers for topics and filters with a slow, simple reading of its
+// lines.
 //
-// Topics and filters are all small ones. One word stands in no rule and no name, so that what holds
-// for any other word is seen too; with topics a level longer than every rule that is all there is.
+// The tests use all small topics and filters. One word is in no rule and no name, and represents
+// every other word. The topics are one level longer than any rule, so all cases are covered.
 
 #include <gtest/gtest.h>
 
@@ -51,7 +52,7 @@ std::vector<std::string> joins(const std::vector<std::string>& words, int levels
   return all;
 }
 
-// The line's topics for this subject, as text; empty if they can match nothing.
+// Returns the line's topics for this subject as text, or an empty text if they match nothing.
 std::string for_subject(const std::string& topics, const Subject& subject) {
   std::string result;
   mqtt::TopicLevels levels(topics);
@@ -106,7 +107,7 @@ class PolicyOracle : public ::testing::TestWithParam<std::uint64_t> {
     static const std::vector<std::string> kWhat = {"any", "subscribe", "subscribe", "publish"};
     static const std::vector<std::string> kTopics =
         joins({"a", "b", "", "$x", "%c", "%u", "+", "+", "#", "#"}, kRuleLevels);
-    // Short ones often: they overlap more.
+    // Short filters are drawn often, because they overlap more.
     static const std::vector<std::string> kShort = joins({"a", "%c", "+", "#"}, 2);
     std::vector<Line> lines(random_() % 7);
     for (Line& line : lines) {

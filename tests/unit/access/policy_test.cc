@@ -72,7 +72,7 @@ TEST(Policy, the_first_rule_that_applies_decides) {
   EXPECT_FALSE(may_publish(rules, {kAda, "c"}, "b"));
 }
 
-// Rules of a user, of a client and of all are kept apart; their order is still that of the file.
+// Rules for a user, for a client and for everyone are stored apart, but keep the file's order.
 TEST(Policy, the_order_of_the_file_holds_across_kinds_of_subjects) {
   const Subject subject{kAda, "probe"};
   EXPECT_FALSE(may_publish("deny client probe any x\nallow user ada any x\nallow everyone any x\n",
@@ -146,7 +146,7 @@ TEST(Policy, leading_wildcards_do_not_take_topics_that_begin_with_dollar) {
   EXPECT_EQ(access("allow everyone any #", {kAda, "c"}, "$SYS/#"), FilterAccess::kNone);
   EXPECT_EQ(access("allow everyone any #\nallow everyone any $SYS/info", {kAda, "c"}, "$SYS/+"),
             FilterAccess::kSome);
-  // And need not be allowed for a filter that does not take them either.
+  // Such topics need not be allowed for a filter that does not match them either.
   EXPECT_EQ(access("deny everyone any $SYS/#\nallow everyone any #", {kAda, "c"}, "#"),
             FilterAccess::kAll);
 }
@@ -170,7 +170,7 @@ TEST(Policy, what_it_says_of_a_filter) {
       {"allow everyone any a/+", "a/#", FilterAccess::kSome},
       {"allow everyone any a/+", "a/b", FilterAccess::kAll},
       {"allow everyone any a/+", "a/b/c", FilterAccess::kNone},
-      // What is denied first.
+      // In these rows, the deny rule comes first.
       {"deny everyone any a/x\nallow everyone any a/#", "a/#", FilterAccess::kSome},
       {"deny everyone any a/x\nallow everyone any a/#", "a/y", FilterAccess::kAll},
       {"deny everyone any a/x\nallow everyone any a/#", "a/x", FilterAccess::kNone},
@@ -181,18 +181,18 @@ TEST(Policy, what_it_says_of_a_filter) {
       {"deny everyone any a/x\nallow everyone any a/x\n", "a/+", FilterAccess::kNone},
       {"allow everyone any +/x\ndeny everyone any a/x\nallow everyone any +/+", "+/+",
        FilterAccess::kAll},
-      // Several rules that cover the filter only together.
+      // These rules cover the filter only together.
       {"allow everyone any a\nallow everyone any a/+/#", "a/#", FilterAccess::kAll},
       {"allow everyone any a\nallow everyone any a/+\nallow everyone any a/+/+/#", "a/#",
        FilterAccess::kAll},
       {"allow everyone any a\nallow everyone any a/+/+/#", "a/#", FilterAccess::kSome},
-      // `/#` takes no topic of one level, because that would be empty.
+      // `/#` matches no topic of one level, because that topic would be empty.
       {"allow everyone any /+/#", "/#", FilterAccess::kAll},
-      // Names.
+      // These rules contain the client's name.
       {"allow everyone any d/%c/#", "d/probe/#", FilterAccess::kAll},
       {"allow everyone any d/%c/#", "d/+/x", FilterAccess::kSome},
       {"allow everyone any d/%c/#", "d/other/#", FilterAccess::kNone},
-      // A share counts as its topics.
+      // A shared filter counts as its topics.
       {"allow everyone any a/#", "$share/g/a/+", FilterAccess::kAll},
       {"allow everyone any a/#", "$share/a/b/+", FilterAccess::kNone},
   };

@@ -21,7 +21,7 @@ std::string attribute(std::string_view message, std::string_view name) {
   return std::string(message.substr(at + name.size(), message.find(',', at) - at - name.size()));
 }
 
-// The client's side of RFC 5802, section 3.
+// ScramClient is the client's side of RFC 5802, section 3.
 struct ScramClient {
   std::string password;
   std::string gs2_header = "n,,";
@@ -102,7 +102,7 @@ TEST_F(ScramSha256Test, refuses_a_wrong_password_and_says_no_more) {
   EXPECT_TRUE(answer.data.empty());
 }
 
-// Nobody learns who exists, or who has a hash of another kind.
+// The challenge does not reveal which users exist or have another kind of hash.
 TEST_F(ScramSha256Test, challenges_users_without_a_verifier_alike_and_refuses_them_at_the_end) {
   for (const std::string_view user : {"eve", "bob"}) {
     exchange_ = method_.begin();
@@ -125,7 +125,7 @@ TEST_F(ScramSha256Test, refuses_another_nonce_or_another_header) {
 
   exchange_ = method_.begin();
   const std::string again = challenge(client.first());
-  client.gs2_header = "y,,";  // Somebody on the way has changed it.
+  client.gs2_header = "y,,";  // An attacker has changed the header in transit.
   EXPECT_EQ(exchange_->step(as_bytes(client.last(again))).verdict, kBadCredentials);
 }
 

@@ -11,7 +11,7 @@
 namespace godwit::access {
 namespace {
 
-// The password, salt and iterations of RFC 7677, section 3.
+// This verifier has the password, salt and iterations of RFC 7677, section 3.
 constexpr std::string_view kPencil =
     "SCRAM-SHA-256$4096:W22ZaJ0SNY7soEsUEjb6gQ==$"
     "WG5d8oPm3OtcPnkdi4Uo7BkeZkBFzpcXkuLmtbsT4qY=:wfPLwcE6nTWhTAmQ7tl2KeoiWGPlZqQxSrmfPwDl2dU=";
@@ -25,7 +25,7 @@ TEST(ScramVerifier, is_made_from_a_password_and_read_back) {
   EXPECT_EQ(read->text(), kPencil);
 }
 
-// The signature of the server in RFC 7677, section 3.
+// The test reproduces the server's signature in RFC 7677, section 3.
 TEST(ScramVerifier, has_the_server_key_of_the_published_exchange) {
   const auto verifier = ScramVerifier::parse(kPencil);
   ASSERT_TRUE(verifier);

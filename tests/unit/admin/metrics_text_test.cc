@@ -46,7 +46,7 @@ TEST(MetricsText, adds_up_what_has_the_same_name_and_labels) {
   const std::string text = text_of({&first, &second});
   EXPECT_TRUE(has_line(text, "test_received_total{qos=\"0\"} 4"));
   EXPECT_TRUE(has_line(text, "test_received_total{qos=\"1\"} 10"));
-  // One family, one help line.
+  // Each family has one help line.
   EXPECT_EQ(text.find("# HELP test_received_total"), text.rfind("# HELP test_received_total"));
 }
 

@@ -1,4 +1,4 @@
-// The flags of `godwit pub` and `godwit sub`, as values.
+// These tests parse the flags of `godwit pub` and `godwit sub` into values.
 #include <gtest/gtest.h>
 #include <unistd.h>
 

@@ -14,7 +14,7 @@ namespace {
 
 using ::testing::HasSubstr;
 
-// The configuration that `serve` would use.
+// Returns the configuration that `serve` would use.
 Config served(std::initializer_list<const char*> arguments) {
   const Command command = parse(arguments);
   if (const auto* print = std::get_if<PrintCommand>(&command)) {

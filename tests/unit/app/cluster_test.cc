@@ -1,4 +1,4 @@
-// What the section `cluster` takes, who a store belongs to, and whom a node remembers.
+// These tests check the section `cluster`, the owner of a store, and which nodes a node remembers.
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -28,7 +28,7 @@ ClusterConfig local_cluster(int self = 1) {
           .id = std::string(kId)};
 }
 
-// All sentences about it.
+// Returns all problems that are reported for this section.
 std::string mistakes(const ClusterConfig& cluster, bool has_store = true) {
   Config config;
   config.access.allow_anonymous = true;
@@ -79,7 +79,7 @@ TEST(ClusterConfig, asks_for_certificates_on_a_network) {
 
 class ClusterStore : public StoreTest {
  protected:
-  // Empty: it starts.
+  // Returns the first problem, or an empty text if the node starts.
   std::string start(const ClusterConfig& cluster) {
     const auto store = NodeStore::open(config_, log_, plan_of(cluster));
     return store ? "" : store.error().front().text;
@@ -105,7 +105,7 @@ TEST_F(ClusterStore, of_a_member_is_never_told_to_begin_anew) {
   EXPECT_EQ(start(local_cluster()), "");
   ClusterConfig mistyped = local_cluster();
   mistyped.id.front() = 'f';
-  // Before it has met anybody, the id in the store may be the wrong one.
+  // Before the node has met any other node, the id in the store may be the wrong one.
   EXPECT_THAT(start(mistyped), HasSubstr("name another directory"));
 
   ASSERT_TRUE(Companions::load(config_.directory, 2)->meet(NodeId(2), {}));
@@ -142,8 +142,7 @@ TEST(Companions, are_known_for_ever) {
   ASSERT_TRUE(companions.meet(NodeId(2), disk(7)));
   EXPECT_FALSE(companions.knows_all());
   ASSERT_TRUE(companions.meet(NodeId(3), disk(8)));
-  ASSERT_TRUE(
-      companions.meet(NodeId(3), disk(9)));  // Nobody lets it in, and it counts for nothing.
+  ASSERT_TRUE(companions.meet(NodeId(3), disk(9)));  // A second disk is refused and not recorded.
   const auto again = Companions::load(folder.path(""), 2).value();
   EXPECT_TRUE(again.knows_all());
   EXPECT_EQ(again.disks().at(NodeId(2)), disk(7));
@@ -173,7 +172,7 @@ TEST(Companions, that_are_damaged_are_not_believed) {
   EXPECT_THAT(companions.error().text, HasSubstr("is damaged"));
 }
 
-// Whoever joined with another list would be taken for somebody else, and remembered.
+// A node that joined with another list would be mistaken for another node, and remembered.
 TEST(ClusterPlanTest, agrees_only_with_the_same) {
   const ClusterPlan plan{.members = {"a:1", "b:1", "c:1"}, .cluster = storage::rocks::Id{}};
   ClusterPlan other = plan;

@@ -1,4 +1,4 @@
-// What the administrator's side learns from the gossip between nodes.
+// These tests check what the admin interface learns from the gossip between nodes.
 #include "broker/app/node/shards/cluster_view.h"
 
 #include <gtest/gtest.h>

@@ -20,7 +20,7 @@ using ::testing::ElementsAre;
 constexpr raft::GroupId kGroup{1};
 constexpr raft::ReplicaId kReplica{1};
 
-// What the threads did, in order; a test waits for it instead of sleeping.
+// Records the actions of the threads in order. A test waits for them instead of sleeping.
 class Events {
  public:
   void add(std::string event) {
@@ -43,7 +43,7 @@ class Events {
   std::vector<std::string> all_;
 };
 
-// A disk that can be made to take its time.
+// A test can make the writes of this store wait.
 class SlowStore final : public storage::Store {
  public:
   explicit SlowStore(Events& events) : events_(events) {}
@@ -88,7 +88,7 @@ class CommitThreadTest : public ::testing::Test, public CommitReceiver, public E
   }
 
   void post(std::vector<CommitWork> work) { thread_.post(std::move(work)); }
-  // The state of the group, which nothing has to wait for.
+  // Returns a write of the group's state, which nothing has to wait for.
   [[nodiscard]] CommitWork state() const {
     return {.states = {{.group = kGroup, .applied = {}, .rows = &rows_}}};
   }
@@ -125,7 +125,7 @@ TEST_F(CommitThreadTest, writes_what_gathers_during_a_write_with_one_sync) {
   store_.go_on();
   thread_.stop();
   const std::vector<std::string> events = events_.all();
-  // The first one is of the replica itself. What came before the disk took its time is one more.
+  // The first sync creates the replica. Work that came before the disk was held adds one more.
   EXPECT_LE(std::ranges::count(events, "synced write"), 3);
   std::vector<std::string> told;
   std::ranges::copy_if(events, std::back_inserter(told),

@@ -1,4 +1,4 @@
-// What a reload may take over, and what it says needs a restart.
+// These tests check which changes a reload applies, and which need a restart.
 
 #include "broker/app/config/changes.h"
 
@@ -14,7 +14,7 @@ using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 using ::testing::UnorderedElementsAre;
 
-// "name: before -> after" of each.
+// Returns "name: before -> after" for each change.
 std::vector<std::string> lines(const std::vector<OptionChange>& changes) {
   std::vector<std::string> all;
   for (const OptionChange& change : changes) {

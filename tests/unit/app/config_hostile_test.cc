@@ -1,4 +1,4 @@
-// Files that want to harm: every one ends with a short sentence and its line.
+// Every hostile file ends with a short error sentence and its line number.
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
-// Listeners of every kind: which ones stand, what their options take, and what must not be
-// combined. Sentences name the place.
+// These tests cover listeners of every kind: which ones exist, which values their options take, and
+// which combinations are forbidden. Each error names its place.
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -20,7 +20,7 @@ using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 using ::testing::StartsWith;
 
-// A file named g.toml whose combinations are checked too; whoever is anonymous may connect.
+// Reads a file named g.toml and also checks its combinations. Anonymous clients may connect.
 struct Checked {
   explicit Checked(std::string_view text, Profile profile = Profile::kDefault) {
     config.profile = profile;
@@ -52,7 +52,7 @@ TEST(Listeners, the_plain_one_is_gone_when_another_kind_is_configured) {
   ASSERT_EQ(tls.config.listeners.tls.size(), 1U);
   EXPECT_EQ(tls.config.listeners.tls[0].bind, "localhost:8883");
 
-  // A section without a line in it stands too.
+  // An empty section also makes a listener.
   const Checked websocket("[listener.ws]\n");
   EXPECT_THAT(websocket.config.listeners.tcp, IsEmpty());
   ASSERT_EQ(websocket.config.listeners.ws.size(), 1U);

@@ -1,4 +1,4 @@
-// The sample file is the table again: what it says can be taken as it stands.
+// The sample file repeats the table of options, and each of its settings is valid as written.
 
 #include "broker/app/config/print/sample.h"
 
@@ -28,7 +28,7 @@ LoadedConfig read(const std::string& toml) {
   return loaded;
 }
 
-// The sample without the marks before options and sections; help stays a comment.
+// Returns the sample with its options and sections uncommented. The help texts stay comments.
 std::string uncommented() {
   std::istringstream lines(config_sample());
   std::string all;

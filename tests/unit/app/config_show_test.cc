@@ -1,4 +1,4 @@
-// What `godwit config show` prints: values, where they come from, and never a secret.
+// `godwit config show` prints the values and their sources, but never a secret.
 
 #include "broker/app/config/print/show.h"
 
@@ -65,7 +65,7 @@ class ConfigShow : public ::testing::Test {
   LoadedConfig loaded_;
 };
 
-// What a file with that text makes of the defaults.
+// Returns the defaults after a file with this text is applied.
 LoadedConfig read_back(const std::string& toml) {
   std::vector<Setting> settings;
   Problems problems;

@@ -1,4 +1,4 @@
-// Options: from a file and the command line to a Config, and every mistake told at once.
+// These tests turn a file and the command line into a Config. All mistakes are reported at once.
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -19,7 +19,7 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 
-// What a file alone makes of the defaults.
+// Holds the defaults after only a file is applied.
 struct FromToml {
   explicit FromToml(std::string_view text) {
     std::vector<Setting> settings;

@@ -1,4 +1,5 @@
-// The environment as a source of settings: names, precedence, mistakes, and what others put there.
+// These tests cover settings from the environment: names, precedence, mistakes, and the variables
+// of other programs.
 
 #include "broker/app/config/sources/environment.h"
 
@@ -18,7 +19,7 @@ using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 using ::testing::StartsWith;
 
-// A configuration that may start, from these variables and perhaps more.
+// Returns the sources of a configuration that may start, with these variables and one more.
 ConfigSources sources_of(Environment environment) {
   environment.emplace_back("GODWIT_ACCESS__ALLOW_ANONYMOUS=true");
   ConfigSources sources;

@@ -23,7 +23,7 @@ TEST(ReplaceFile, writes_a_private_file_and_leaves_nothing_beside_it) {
   EXPECT_FALSE(readable_by_others(folder.path("users")));
 }
 
-// Else a broker in that group could not read its users any more.
+// Otherwise a broker in that group could no longer read its users.
 TEST(ReplaceFile, keeps_what_its_group_may_do) {
   const TemporaryFolder folder;
   const std::string file = folder.write("users", "one\n");

@@ -1,4 +1,4 @@
-// The man page and the completion know what the parser knows.
+// The man page and the completion list everything that the parser knows.
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -32,7 +32,7 @@ std::string output_of(std::initializer_list<const char*> arguments) {
   return print->text;
 }
 
-// As roff has it.
+// Escapes dashes for roff.
 std::string with_escaped_dashes(std::string_view text) {
   std::string escaped;
   for (const char c : text) {

@@ -1,5 +1,5 @@
-// Rules that were translated from an ACL file. tests/clients/test_import.py compares them with the
-// real Mosquitto; these are the cases that it cannot show.
+// These tests cover rules that are translated from an ACL file. tests/clients/test_import.py
+// compares them with the real Mosquitto; these are the cases that it cannot show.
 #include "broker/app/tools/import/acl.h"
 
 #include <gmock/gmock.h>

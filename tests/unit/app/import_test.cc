@@ -1,4 +1,4 @@
-// `godwit import mosquitto`, from files to files.
+// These tests run `godwit import mosquitto` from input files to output files.
 #include "broker/app/tools/import/import.h"
 
 #include <gmock/gmock.h>

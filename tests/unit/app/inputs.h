@@ -1,4 +1,4 @@
-// Tests parse command lines and read the problems of a configuration with these.
+// Tests use these helpers to parse command lines and read the problems of a configuration.
 #pragma once
 
 #include <string>

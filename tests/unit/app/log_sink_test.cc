@@ -83,7 +83,7 @@ TEST_F(LogSinkTest, bounds_lines_of_clients_by_event_and_tells_what_it_left_out)
     log.client_event(LogLevel::kInfo, "protocol_error");
   }
   EXPECT_EQ(output.lines.size(), 50U);
-  // Another event has its own bound; the broker's own lines have none.
+  // Another event has its own limit; the broker's own lines have none.
   log.client_event(LogLevel::kInfo, "connect_refused");
   for (int i = 0; i < 100; ++i) {
     log.info("listener_ready");
@@ -126,7 +126,7 @@ TEST(DescriptorOutput, does_not_wait_for_a_reader_that_hangs) {
   const std::string line = std::string(1023, 'x') + "\n";
   ssize_t written = 0;
   while (output.write_line(line)) {
-    ++written;  // Ends, though nobody reads.
+    ++written;  // The loop ends, though nobody reads.
   }
   EXPECT_GT(written, 0);
   EXPECT_FALSE(output.write_line("again\n"));

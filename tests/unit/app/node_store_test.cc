@@ -80,7 +80,7 @@ TEST_F(NodeStoreTest, refuses_new_messages_when_the_disk_is_nearly_full) {
   EXPECT_THAT(lines_.text(), HasSubstr("event=disk_space_low"));
 }
 
-// P-6: elsewhere there is too little room for what would be accepted here.
+// P-6: other nodes have too little space for the messages that this node would accept.
 TEST_F(NodeStoreTest, refuses_new_messages_while_the_cluster_is_full) {
   config_.space_reserve_percent = 0;
   const auto store = open();

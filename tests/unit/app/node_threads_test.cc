@@ -1,5 +1,5 @@
-// Fronts on several threads, their shards and the commit thread as in a node, for the thread
-// sanitizer above all: clients with sessions on the disk, each on a thread of its own.
+// These tests run fronts on several threads, their shards and the commit thread as a node does,
+// mainly for the thread sanitizer. Each client has a session on disk and its own thread.
 #include <gtest/gtest.h>
 
 #include <array>
@@ -18,7 +18,7 @@ namespace godwit::app {
 namespace {
 
 constexpr std::uint16_t kThreads = 3;
-constexpr std::size_t kMessages = 300;  // Of each client.
+constexpr std::size_t kMessages = 300;  // Messages that each client publishes.
 
 class EverybodyIsLetIn final : public net::AuthenticationService {
  public:
@@ -88,7 +88,7 @@ class RunningNode {
   std::vector<std::unique_ptr<IoShare>> shares_;
 };
 
-// Says its part, and stays until it has heard everybody.
+// A Talker publishes its messages, and stays until it has received those of all clients.
 class Talker final : private client::ClientEvents {
  public:
   Talker(RunningNode& node, std::size_t thread)
@@ -106,7 +106,7 @@ class Talker final : private client::ClientEvents {
       exchange();
     }
   }
-  // When all have subscribed.
+  // Call this after all clients have subscribed.
   void talk() {
     while (client_.open() && (heard_ < kThreads * kMessages || client_.in_flight() > 0)) {
       say();

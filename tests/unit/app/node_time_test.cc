@@ -26,7 +26,7 @@ class HandMovedWall final : public WallClock {
 class NodeTimeTest : public ::testing::Test {
  protected:
   [[nodiscard]] NodeTime open() const { return {folder_.path(""), clock_, wall_}; }
-  // Both clocks go on.
+  // Advances both clocks.
   void pass(hours time) {
     clock_.time += time;
     wall_.time += time;
@@ -46,7 +46,7 @@ TEST_F(NodeTimeTest, goes_on_while_nobody_runs) {
   EXPECT_EQ(open().now(), milliseconds(1005));
 }
 
-// A machine without a battery for its clock: the right time comes after the start.
+// A machine without a clock battery gets the right time only after the start.
 TEST_F(NodeTimeTest, does_not_follow_a_wall_clock_that_is_set_meanwhile) {
   {
     NodeTime time = open();
@@ -59,7 +59,7 @@ TEST_F(NodeTimeTest, does_not_follow_a_wall_clock_that_is_set_meanwhile) {
   EXPECT_EQ(open().now(), milliseconds(1003));
 }
 
-// The same, if nobody has set it yet when the process ends.
+// Here the wall clock is still wrong when the process ends.
 TEST_F(NodeTimeTest, does_not_count_what_a_wall_clock_makes_up_for) {
   EXPECT_EQ(open().now(), milliseconds(1000));
   wall_.time -= hours(900);

@@ -13,7 +13,7 @@ namespace {
 
 class OldCopyWatchTest : public testing::Test {
  protected:
-  // One process of a node.
+  // Represents one process of a node.
   struct Process {
     Process(NodeId its_node, const peer::Id& its_id, const std::string& directory,
             std::uint64_t entries)
@@ -31,12 +31,12 @@ class OldCopyWatchTest : public testing::Test {
   void start_witness() {
     witness_.emplace(NodeId(2), peer::Id{std::byte{++starts_}}, witness_folder_.path(""), 0);
   }
-  // Node 1 starts with `entries`, reports `committed`, and hears the answer.
+  // Node 1 starts with `entries`, reports `committed`, and receives the reply.
   void run(std::uint64_t entries, std::uint64_t committed) {
     node_.emplace(NodeId(1), peer::Id{std::byte{++starts_}}, folder_.path(""), entries);
     node_->watch.meet(NodeId(2), peer::kProgressLevel);
     witness_->watch.meet(NodeId(1), peer::kProgressLevel);
-    tell(*witness_, *node_, 0);  // The witness still speaks of the process before.
+    tell(*witness_, *node_, 0);  // The witness still reports on the previous process.
     tell(*node_, *witness_, committed);
     tell(*witness_, *node_, 0);
   }
@@ -59,7 +59,7 @@ class OldCopyWatchTest : public testing::Test {
 
 TEST_F(OldCopyWatchTest, says_nothing_of_a_node_that_comes_back_with_all_it_had_committed) {
   run(0, 100);
-  run(100, 40);  // After a crash it does not know yet how much is committed.
+  run(100, 40);  // After a crash the node does not know yet how much is committed.
   run(130, 120);
   run(120, 120);  // A leader has replaced entries that were not committed.
   tell(*node_, *witness_, 500);
@@ -70,7 +70,7 @@ TEST_F(OldCopyWatchTest, says_nothing_of_a_node_that_comes_back_with_all_it_had_
 TEST_F(OldCopyWatchTest, says_on_both_nodes_and_once_that_entries_are_missing) {
   run(0, 100);
   run(100, 40);
-  run(99, 500);  // It has caught up with a third node before the witness hears of it.
+  run(99, 500);  // The node has caught up from a third node before the witness learns of it.
   tell(*node_, *witness_, 501);
   tell(*witness_, *node_, 1);
   EXPECT_TRUE(node_->watch.is_old_copy());

@@ -10,7 +10,7 @@ TEST(ConnectionsThatFit, are_what_is_wanted_while_the_limit_allows) {
   EXPECT_EQ(connections_that_fit(1'000'000, UINT64_MAX, 0), 1'000'000U);
 }
 
-// Without a table that it needs, the store fails, and the node ends.
+// If the store cannot open a table that it needs, it fails and the node ends.
 TEST(ConnectionsThatFit, leave_files_for_the_process_itself_and_its_store) {
   EXPECT_EQ(connections_that_fit(1'000'000, 20'000, 0), 19'744U);
   EXPECT_EQ(connections_that_fit(1'000'000, 20'000, 612), 19'132U);

@@ -18,7 +18,7 @@ using ::testing::HasSubstr;
 struct PasswdTest : ::testing::Test {
   TemporaryFolder folder;
   std::string file = folder.path("users");
-  // As cheap as it goes.
+  // This is the lowest possible cost.
   crypto::Argon2PasswordHasher hasher{{.memory_kib = 8, .passes = 1, .lanes = 1}};
 };
 

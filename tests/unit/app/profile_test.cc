@@ -1,4 +1,5 @@
-// Profiles: what they set below every other source, and what they forbid whatever was set.
+// These tests check the values that profiles set below every other source, and the settings that
+// profiles forbid.
 
 #include "broker/app/config/sources/profile.h"
 
@@ -28,7 +29,7 @@ std::vector<std::string> profile_problems(const ConfigSources& sources) {
   return all;
 }
 
-// A configuration that the profile hardened lets start.
+// The profile hardened accepts this configuration.
 constexpr std::string_view kHardenedFile =
     "[access]\npassword_file = \"users\"\nrules_file = \"rules\"\n"
     "[[listener.tls]]\ncertificate_file = \"c\"\nkey_file = \"k\"\nbind = \"*:8883\"\n"

@@ -17,7 +17,8 @@ using ::testing::Not;
 
 class RecoverTest : public StoreTest {
  protected:
-  // What it says; the last line is whether the node would start, or the error.
+  // Returns the command's output. The last line says whether the node would start, or has the
+  // error.
   [[nodiscard]] std::string recover(bool accept_loss) {
     std::string said;
     const auto outcome =
@@ -33,7 +34,7 @@ class RecoverTest : public StoreTest {
     write_entries(*store, 1);
     write_entries(*store, 2);
   }
-  // The write-ahead log that was written last.
+  // Returns the newest write-ahead log.
   [[nodiscard]] std::string log_file() const {
     std::string last;
     for (const auto& file : std::filesystem::directory_iterator(folder_.path("node/rows"))) {
@@ -42,7 +43,7 @@ class RecoverTest : public StoreTest {
     }
     return last;
   }
-  // What was accepted holds, and the node goes on from there.
+  // Checks that the accepted loss stays accepted, and that the node continues from there.
   void expect_starts_with_entries(std::size_t count) {
     const auto store = open();
     ASSERT_TRUE(store);
@@ -75,7 +76,7 @@ TEST_F(RecoverTest, shows_what_is_missing_and_gives_it_up_when_told_to) {
 
 TEST_F(RecoverTest, goes_on_before_the_damage_of_a_log) {
   make_store();
-  // The last write is that of the second entries; a bit of it changes.
+  // The last write holds the second entries. The test flips one bit of it.
   const std::string log = log_file();
   std::string content = folder_.read("node/rows/" + std::filesystem::path(log).filename().string());
   content[content.size() - 20] ^= 1;
@@ -103,11 +104,11 @@ TEST_F(RecoverTest, says_when_only_a_backup_helps) {
   EXPECT_THAT(recover(true), HasSubstr("Restore a backup, or begin with an empty directory."));
 }
 
-// Each shard whose log lies there looked as if its newest entries were missing: the loss was
-// accepted, and the node did not start all the same.
+// Each shard whose log is in the damaged table seems to lack its newest entries. Accepting that as
+// a loss would not let the node start.
 TEST_F(RecoverTest, takes_a_damaged_table_for_no_loss) {
   make_store();
-  ASSERT_TRUE(open());  // Writes what is in the log to tables.
+  ASSERT_TRUE(open());  // Writes the content of the log to tables.
   std::vector<std::string> tables;
   for (const auto& file : std::filesystem::directory_iterator(folder_.path("node/rows"))) {
     if (file.path().extension() == ".sst") {
@@ -128,8 +129,8 @@ TEST_F(RecoverTest, takes_a_damaged_table_for_no_loss) {
   EXPECT_THAT(recover(true), HasSubstr("Nothing is missing"));
 }
 
-// It went on with less than it had acknowledged, and with another node that had never had it was a
-// majority: what a client had been promised was gone.
+// Otherwise the node would continue with less than it has acknowledged. It could form a majority
+// with a node that never had those entries, and acknowledged messages would be lost.
 TEST_F(RecoverTest, accepts_no_loss_that_others_count_on) {
   make_store();
   ASSERT_TRUE(Companions::load(config_.directory, 2)->meet(NodeId(2), {}));

@@ -1,4 +1,4 @@
-// The store of a node in a folder of the test's own, opened again and again.
+// This fixture opens the store of a node again and again, in a folder of the test.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -44,7 +44,7 @@ class StoreTest : public ::testing::Test {
     }
     return std::move(*store);
   }
-  // All sentences of a start that was refused.
+  // Returns all problems of a start that is refused.
   [[nodiscard]] std::string problems() {
     const auto store = NodeStore::open(config_, log_);
     std::string all;
@@ -53,7 +53,7 @@ class StoreTest : public ::testing::Test {
     }
     return all;
   }
-  // An entry of every shard.
+  // Writes one entry for every shard.
   static void write_entries(NodeStore& store, std::uint64_t index) {
     replica::CommitWork work{.number = replica::WriteNumber(1)};
     for (std::uint16_t shard = 0; shard < store.shard_count(); ++shard) {

@@ -1,4 +1,4 @@
-// A folder of one test, gone afterwards.
+// A TemporaryFolder belongs to one test and is removed afterwards.
 #pragma once
 
 #include <filesystem>
@@ -38,7 +38,7 @@ class TemporaryFolder {
     return text.str();
   }
 
-  // Names of all files in it.
+  // Returns the number of files in the folder.
   [[nodiscard]] std::size_t file_count() const {
     return static_cast<std::size_t>(
         std::distance(std::filesystem::directory_iterator(folder_), {}));

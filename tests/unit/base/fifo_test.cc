@@ -22,7 +22,7 @@ TEST(Fifo, does_what_a_deque_does) {
   Fifo<std::unique_ptr<int>> queue;
   std::deque<int> expected;
   for (int i = 0; i < 100'000; ++i) {
-    // Grows for a while, then shrinks until it is empty.
+    // The queue grows for a while, then shrinks until it is empty.
     const bool grows = i / 1'000 % 2 == 0;
     if (expected.empty() || random() % 8 < (grows ? 5U : 3U)) {
       queue.push_back(std::make_unique<int>(i));

@@ -17,7 +17,7 @@ class CountingWaker final : public Waker {
   int rings = 0;
 };
 
-// A bell that a thread can sleep on, as an eventfd is.
+// A thread can sleep on this bell, as on an eventfd.
 class SleepingBell final : public Waker {
  public:
   void wake() override {
@@ -159,7 +159,7 @@ TEST(Mailbox, many_writers_lose_nothing_and_keep_their_order) {
     });
   }
 
-  // The reader sleeps on the bell alone: a ring that is left out would hang here.
+  // The reader sleeps only on the bell, so a missing ring would hang the test here.
   std::vector<int> next(kWriters, 0);
   std::vector<Item> drained;
   for (int received = 0; received < kWriters * kItems;) {

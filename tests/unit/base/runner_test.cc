@@ -19,7 +19,7 @@ TEST(ThreadRunner, runs_the_body_on_a_thread_of_that_name) {
     named.acquire();
     pthread_getname_np(pthread_self(), name.data(), name.size());
   });
-  // The name is given from outside, after the thread has begun.
+  // Another thread sets the name after the thread has begun.
   named.release();
   runner.join();
   EXPECT_STREQ(name.data(), "io-0");

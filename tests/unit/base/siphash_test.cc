@@ -9,7 +9,8 @@
 namespace godwit {
 namespace {
 
-// The authors' test vectors for SipHash-2-4: key 00 01 … 0f, input 00 01 … of the length.
+// The authors' test vectors for SipHash-2-4 use the key 00 01 … 0f and the input 00 01 … of each
+// length.
 constexpr HashKey kPaperKey{0x0706050403020100U, 0x0f0e0d0c0b0a0908U};
 
 struct Vector {

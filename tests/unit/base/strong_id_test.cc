@@ -10,7 +10,7 @@
 namespace godwit {
 namespace {
 
-// What the compiler has to refuse: one id for another, and a bare number for an id.
+// The compiler must refuse one id in place of another, and a bare number in place of an id.
 static_assert(!std::is_convertible_v<NodeId, ShardId>);
 static_assert(!std::is_convertible_v<std::uint16_t, ThreadIndex>);
 static_assert(!std::is_convertible_v<ThreadIndex, std::uint16_t>);

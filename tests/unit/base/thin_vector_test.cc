@@ -65,7 +65,7 @@ TEST(ThinVector, a_resized_one_has_default_elements) {
   EXPECT_EQ(texts.capacity(), 0U);
 }
 
-// Against std::vector, by chance.
+// The test compares random operations with std::vector.
 TEST(ThinVector, does_what_a_vector_does) {
   std::mt19937 random(1);
   const auto below = [&](std::size_t bound) { return random() % bound; };

@@ -16,7 +16,7 @@ TEST(AddSaturating, adds) {
 }
 
 TEST(AddSaturating, never_wraps) {
-  // The longest interval a client can ask for, 2^32 - 1 seconds, repeated.
+  // The test repeats the longest interval that a client can ask for, 2^32 - 1 seconds.
   const Duration longest = seconds(4'294'967'295);
   Instant later = at(hours(1));
   for (int i = 0; i < 4; ++i) {

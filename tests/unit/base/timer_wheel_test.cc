@@ -65,13 +65,13 @@ TEST(TimerWheel, hands_back_the_whole_token) {
 }
 
 TEST(TimerWheel, far_deadlines_do_not_fire_early) {
-  // Around the end of each level, and beyond the span of the wheel.
+  // The deadlines lie around the end of each level, and beyond the span of the wheel.
   const Duration deadlines[] = {
       kTick * 63,    kTick * 64,      kTick * 65,      kTick * 4'095,   kTick * 4'096,
       kTick * 4'097, kTick * 262'143, kTick * 262'144, kTick * 262'145, kTick * 16'777'217};
   for (const Duration after : deadlines) {
     TimerWheel wheel(kStart);
-    // Not at a level's beginning: the wheel has turned a bit.
+    // The wheel turns a little first, so that it is not at the beginning of a level.
     EXPECT_EQ(advance(wheel, kStart + kTick * 5), Indexes{});
     wheel.arm(kStart + after, {1, 0});
     EXPECT_EQ(advance(wheel, kStart + after - kTick), Indexes{}) << after.count();
@@ -110,11 +110,11 @@ TEST(TimerWheel, sleeping_until_next_deadline_fires_each_in_its_tick) {
   }
   EXPECT_GE(now, deadline);
   EXPECT_LT(now, deadline + kTick);
-  // It wakes at most once for each level of the wheel.
+  // The caller wakes at most once for each level of the wheel.
   EXPECT_LE(waits, 4);
 }
 
-// The work goes with what is armed, not with the time that has passed.
+// The work depends on the armed timers, not on the time that has passed.
 TEST(TimerWheel, sleeps_through_years_with_one_far_timer) {
   TimerWheel wheel(kStart);
   Instant now = kStart;
@@ -128,7 +128,7 @@ TEST(TimerWheel, sleeps_through_years_with_one_far_timer) {
   EXPECT_GT(now, kStart + hours(24 * 365));
 }
 
-// The same, kept as a plain list.
+// NaiveTimers keeps the same timers in a plain list.
 class NaiveTimers {
  public:
   void arm(Instant deadline, std::uint32_t index) {
@@ -170,7 +170,7 @@ TEST(TimerWheel, agrees_with_a_plain_list_on_random_scripts) {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     SCOPED_TRACE(testing::Message() << "seed " << seed);
     std::mt19937_64 random(seed);
-    // Mostly near, some on every level.
+    // Most deadlines are near, and every level gets some.
     const auto draw = [&random] {
       const std::int64_t scale = std::int64_t{1} << (random() % 33);
       return Duration(milliseconds(static_cast<std::int64_t>(random()) % scale));

@@ -1,4 +1,4 @@
-// What a server must not send: the client says so, ends the connection, and stands.
+// If a server sends an invalid packet, the client reports it, ends the connection and survives.
 #include <gtest/gtest.h>
 
 #include "tests/unit/client/fixture.h"
@@ -11,8 +11,8 @@ using mqtt::ReasonCode;
 
 constexpr std::byte kCode{0};
 
-// A good packet of each kind, for a client that has published (1: QoS 1, 2 and 3: QoS 2, PUBREC
-// came for 3), and asked for one filter (4) and one filter less (5).
+// Returns a valid packet of each kind for a client with these packet ids in use: 1 is a QoS 1
+// publish; 2 and 3 are QoS 2 publishes, and 3 has its PUBREC; 4 subscribes; 5 unsubscribes.
 std::vector<mqtt::Packet> good_packets() {
   const ByteView code(&kCode, 1);
   return {from_server(kQos0, 0),
@@ -51,8 +51,8 @@ TEST(BadInput, good_packets_are_good) {
   EXPECT_EQ(session.events.take().back(), "disconnected by server: server_busy ");
 }
 
-// Every good packet, cut at every byte and its length set to what is left: an error or a shorter
-// good packet, and never a look beyond its end.
+// Every valid packet is cut at every byte, with its length set to match. The result is an error or
+// a shorter valid packet, and never a read beyond the end.
 TEST(BadInput, every_truncation_is_an_answer_or_an_end) {
   for (const mqtt::Packet& packet : good_packets()) {
     Bytes whole;
@@ -138,7 +138,7 @@ TEST(BadInput, the_first_packet_is_connack) {
   Session session;
   session.begin();
   session.sent();
-  // The beginning of "HTTP/1.1 400", which would be a long PUBACK.
+  // This is the beginning of "HTTP/1.1 400", which would be a long PUBACK.
   session.receive_raw(as_bytes("H"));
   EXPECT_EQ(session.events.take(), Lines{"disconnected by bad packet: protocol_error the first "
                                          "packet is not CONNACK"});

@@ -1,4 +1,4 @@
-// The beginning of a connection: what CONNECT says, and what the client makes of CONNACK.
+// These tests check the content of CONNECT, and how the client handles CONNACK.
 #include <gtest/gtest.h>
 
 #include "tests/unit/client/fixture.h"
@@ -45,7 +45,7 @@ TEST(Connect, says_all_of_the_settings) {
   EXPECT_EQ(connect.will->properties.number(PropertyId::kWillDelayInterval), 5U);
 }
 
-// MQTT-3.1.2-11, -13, -16, -18: no flag without its field.
+// MQTT-3.1.2-11, -13, -16, -18: no flag is set without its field.
 TEST(Connect, leaves_out_what_is_not_set) {
   for (const ClientSettings& settings : {ClientSettings{}, v311()}) {
     Session session(settings);

@@ -1,5 +1,5 @@
-// Clients against real fronts: random publishing, losses and returns, and nothing is lost or, at
-// QoS 2, doubled.
+// Clients publish at random to real fronts, lose their connections and reconnect. No message is
+// lost, and no QoS 2 message is duplicated.
 #include <gtest/gtest.h>
 
 #include <map>
@@ -14,7 +14,7 @@
 namespace godwit::client::test {
 namespace {
 
-// One client, its connection in the world, and what it was told.
+// A Peer is one client with its connection in the world and the events that it has received.
 class Peer : public ClientEvents {
  public:
   Peer(testkit::FrontWorld& world, const ClientSettings& settings)
@@ -28,14 +28,14 @@ class Peer : public ClientEvents {
     move_bytes();
   }
 
-  // The network fails with whatever is on its way.
+  // The network fails and loses all bytes in flight.
   void drop() {
     connection_->take_bytes();
     connection_->drop();
     client.lost(*this);
   }
 
-  // Until nobody says anything any more.
+  // Moves bytes until neither side sends any more.
   void move_bytes() {
     for (bool moved = true; moved;) {
       moved = false;

@@ -1,4 +1,4 @@
-// A client whose server is the test: packets in, packets out, and the events as a list of texts.
+// The test acts as this client's server. It exchanges packets and reads the events as texts.
 #pragma once
 
 #include <chrono>
@@ -20,7 +20,7 @@ namespace godwit::client::test {
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-// What has happened, a line each: "message t hello qos=1", "published 3 success".
+// Records each event as one line: "message t hello qos=1", "published 3 success".
 class RecordedEvents : public ClientEvents {
  public:
   void connected(const Connected& connected) override;
@@ -32,16 +32,16 @@ class RecordedEvents : public ClientEvents {
   void unsubscribed(mqtt::PacketId id, ByteView reason_codes) override;
   void disconnected(const Ending& ending) override;
 
-  // All lines since the last call.
+  // Returns all lines since the last call.
   std::vector<std::string> take() { return std::exchange(lines_, {}); }
 
-  std::function<void(const mqtt::Publish&)> on_message;  // After it is noted.
+  std::function<void(const mqtt::Publish&)> on_message;  // Runs after the line is recorded.
 
  private:
   std::vector<std::string> lines_;
 };
 
-// A packet of the client, with the bytes behind its views.
+// Holds a packet of the client, and the bytes that its views point to.
 struct SentPacket {
   std::shared_ptr<const Bytes> bytes;
   mqtt::Packet packet;
@@ -51,10 +51,10 @@ class Session {
  public:
   explicit Session(const ClientSettings& settings = {});
 
-  // CONNECT, and a CONNACK of success with these properties.
+  // Sends CONNECT and receives a successful CONNACK with these properties.
   void connect(const Bytes& connack_properties = {}, bool session_present = false);
   void begin() { client.connect(now); }
-  // Bytes or a packet from the server; whatever is left of earlier bytes goes before it.
+  // Receives bytes or a packet from the server, after any bytes that are left from earlier.
   void receive_raw(ByteView bytes);
   template <class Packet>
   void receive(const Packet& packet) {
@@ -65,9 +65,9 @@ class Session {
   void advance(Duration duration);  // Ticks at each deadline on the way.
   void drop();                      // The network fails.
 
-  // The client's packets since the last call, taken by the socket.
+  // Returns the client's packets since the last call, as if the socket had taken them.
   std::vector<mqtt::Packet> sent();
-  // The only one, which must be of this kind.
+  // Returns the only packet that was sent, which must be of this kind.
   template <class Packet>
   Packet only_sent() {
     const std::vector<mqtt::Packet> packets = sent();
@@ -95,7 +95,7 @@ class Session {
 using Lines = std::vector<std::string>;
 
 [[nodiscard]] ClientSettings v311();
-// A session that outlives its connection.
+// Returns the settings of a persistent session.
 [[nodiscard]] ClientSettings kept();
 [[nodiscard]] Bytes properties(
     std::initializer_list<std::pair<mqtt::PropertyId, std::uint32_t>> numbers);

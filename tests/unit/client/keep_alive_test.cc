@@ -68,7 +68,7 @@ TEST(KeepAlive, waits_while_the_socket_takes_bytes) {
   session.connect();
   session.publish(kQos0, std::string(1'000, 'x')).value();
   session.advance(seconds(30));
-  // The PINGREQ stands behind a message that a slow network takes byte by byte.
+  // The PINGREQ waits behind a message that a slow network takes byte by byte.
   for (int i = 0; i < 10; ++i) {
     session.advance(seconds(15));
     session.client.sent(1, session.now);
@@ -83,7 +83,7 @@ TEST(KeepAlive, waits_while_the_server_sends) {
   session.connect();
   session.advance(seconds(30));
   session.sent();
-  // The PINGRESP stands behind a message that comes byte by byte.
+  // The PINGRESP waits behind a message that comes byte by byte.
   Bytes bytes;
   mqtt::encode(from_server(kQos0, 0), session.version, bytes);
   for (const std::byte& byte : bytes) {

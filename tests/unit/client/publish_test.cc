@@ -1,4 +1,4 @@
-// Messages from us to the server.
+// These tests cover messages from the client to the server.
 #include <gtest/gtest.h>
 
 #include <set>

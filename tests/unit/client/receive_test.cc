@@ -1,4 +1,4 @@
-// Messages from the server to us.
+// These tests cover messages from the server to the client.
 #include <gtest/gtest.h>
 
 #include "tests/unit/client/fixture.h"
@@ -112,7 +112,7 @@ TEST(Receive, handler_may_answer_and_end_the_connection) {
   session.receive_raw(bytes);
   EXPECT_EQ(session.events.take(),
             (Lines{"connected", "message t first qos=1", "message t last qos=2"}));
-  // Acknowledged before what the handler does, so that nothing comes again.
+  // The acknowledgement precedes the handler's actions, so that no message comes again.
   const auto packets = session.sent();
   ASSERT_EQ(packets.size(), 4U);
   EXPECT_EQ(sent_ack(packets[0]).type, PacketType::kPuback);

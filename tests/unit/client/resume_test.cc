@@ -1,4 +1,4 @@
-// Sessions that outlive their connection.
+// These tests cover sessions that outlive their connection.
 #include <gtest/gtest.h>
 
 #include "tests/unit/client/fixture.h"
@@ -12,7 +12,7 @@ using mqtt::ReasonCode;
 
 mqtt::Publish publish_of(const mqtt::Packet& packet) { return std::get<mqtt::Publish>(packet); }
 
-// A session with ids 1 (QoS 1), 2 (QoS 2, PUBREC came), 3 (QoS 2) in flight, and no connection.
+// Disconnects a session with ids 1 (QoS 1), 2 (QoS 2, PUBREC received) and 3 (QoS 2) in flight.
 void leave_three_in_flight(Session& session) {
   session.connect();
   session.publish(kQos1, "one").value();
@@ -106,7 +106,7 @@ TEST(Resume, begins_each_connection_with_nothing_unsent_or_unanswered) {
   session.connect();
   session.subscribe("a").value();
   session.publish(kQos0).value();
-  session.client.disconnect();  // And the socket breaks before it takes anything.
+  session.client.disconnect();  // The socket then breaks before it takes anything.
   session.connect({}, true);
   EXPECT_TRUE(session.subscribe("a"));
   EXPECT_EQ(session.sent().size(), 1U);
@@ -135,7 +135,7 @@ TEST(Resume, keeps_a_session_of_3_1_1) {
   EXPECT_TRUE(session.only_sent<mqtt::Publish>().dup);
 }
 
-// MQTT-4.3.3-10, over a connection that breaks.
+// MQTT-4.3.3-10: here the connection breaks during the exchange.
 TEST(Resume, tells_a_message_at_qos_2_once) {
   Session session(kept());
   session.connect();
@@ -157,7 +157,7 @@ TEST(Resume, keeps_within_a_smaller_receive_maximum) {
   EXPECT_EQ(session.sent().size(), 1U);
   EXPECT_EQ(session.publish(kQos1).error(), RequestError::kWindowFull);
   session.receive(ack(PacketType::kPuback, 1));
-  // The next message, and PUBREL, which needs no quota.
+  // The client sends the next message, and a PUBREL, which needs no quota.
   EXPECT_EQ(session.sent().size(), 2U);
   session.receive(ack(PacketType::kPubrec, 3));
   session.receive(ack(PacketType::kPubcomp, 3));

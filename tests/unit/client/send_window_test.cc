@@ -1,4 +1,4 @@
-// Against a naive twin, by chance.
+// These tests compare the send window with a naive model, by random operations.
 #include "broker/client/send_window.h"
 
 #include <gtest/gtest.h>
@@ -12,7 +12,7 @@
 namespace godwit::client::test {
 namespace {
 
-// MQTT-4.6.0-1: nothing new overtakes what is to be sent again.
+// MQTT-4.6.0-1: no new message overtakes the messages that must be resent.
 TEST(SendWindow, has_no_room_while_older_ones_wait) {
   SendWindow window;
   window.begin_connection(10);

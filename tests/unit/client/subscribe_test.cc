@@ -111,7 +111,7 @@ TEST(Subscribe, ends_the_connection_for_an_answer_that_does_not_fit) {
   const Bytes granted = codes({0});
   const mqtt::Packet answers[] = {
       mqtt::Suback{mqtt::PacketId(2), {}, granted},    // No such request.
-      mqtt::Unsuback{mqtt::PacketId(1), {}, granted},  // It was SUBSCRIBE.
+      mqtt::Unsuback{mqtt::PacketId(1), {}, granted},  // The request was a SUBSCRIBE.
   };
   for (const mqtt::Packet& answer : answers) {
     Session session;

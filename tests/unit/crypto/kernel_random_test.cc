@@ -41,7 +41,7 @@ TEST(KernelRandom, hash_keys_differ) {
   EXPECT_NE(a.k0, a.k1);
 }
 
-// More than the kernel gives in one call without being asked again.
+// The test asks for more bytes than the kernel returns in one call.
 TEST(KernelRandom, long_runs_are_filled_to_the_end) {
   std::vector<std::byte> bytes(100'000);
   fill_random(bytes);

@@ -14,7 +14,7 @@ namespace {
 
 using ::testing::StartsWith;
 
-// Cheap, for tests that are not about the cost.
+// This low cost is for tests that are not about the cost.
 constexpr Argon2Cost kCheap{.memory_kib = 64, .passes = 1, .lanes = 1};
 
 TEST(Argon2PasswordHasher, a_hash_fits_its_password_only) {
@@ -48,8 +48,8 @@ TEST(Argon2PasswordHasher, the_default_cost_is_19_mib_and_two_passes) {
   EXPECT_TRUE(access::PasswordFile::parse("ada:" + hash, "users").has_value());
 }
 
-// From RFC 9106's reference implementation (phc-winner-argon2, src/test.c): Argon2id version 19,
-// t=2, m=2^16 KiB, p=1, "password" and "somesalt".
+// The hash is from RFC 9106's reference implementation (phc-winner-argon2, src/test.c): Argon2id
+// version 19, t=2, m=2^16 KiB, p=1, "password" and "somesalt".
 TEST(Argon2PasswordHasher, reads_the_reference_hash) {
   constexpr std::string_view kReference =
       "$argon2id$v=19$m=65536,t=2,p=1$c29tZXNhbHQ$"
@@ -69,11 +69,11 @@ TEST(Argon2PasswordHasher, a_hash_that_cannot_be_read_fits_nothing) {
   }
 }
 
-// An unknown user must cost what a known one costs, so the dummy has to be readable.
+// An unknown user must cost as much as a known user, so the dummy hash has to be readable.
 TEST(Argon2PasswordHasher, the_dummy_hash_is_worked_on_and_fits_nothing) {
   const std::string dummy(access::PasswordFile::dummy_hash());
   EXPECT_FALSE(Argon2PasswordHasher().verify(dummy, "password"));
-  // A mismatch is found at the end of the work, a hash that cannot be read at its beginning.
+  // A mismatch is found only after all the work; an unreadable hash would be found before it.
   EXPECT_EQ(argon2id_verify(dummy.c_str(), "password", 8), ARGON2_VERIFY_MISMATCH);
 }
 

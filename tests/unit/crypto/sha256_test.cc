@@ -9,7 +9,7 @@ namespace {
 
 const OpensslSha256 kSha256;
 
-// FIPS 180-4's example, RFC 4231 case 2, and PBKDF2 with the values of RFC 7914, section 11.
+// The vectors are FIPS 180-4's example, RFC 4231 case 2, and PBKDF2 of RFC 7914, section 11.
 TEST(Sha256, agrees_with_the_published_vectors) {
   EXPECT_EQ(to_base64(kSha256.hash(as_bytes("abc"))),
             "ungWv48Bz+pBQUDeXa4iI7ADYaOWF3qctBD/YfIAFa0=");

@@ -67,7 +67,7 @@ const Place kPlaces[] = {
     {"AUTH ", PropertyPlace::kAuth, true, true, "F0", "18", ""},
 };
 
-// "PUBLISH " is no part of "UNSUBACK PUBACK ", but "SUBSCRIBE " is one of "UNSUBSCRIBE ".
+// Matches whole words only, because "SUBSCRIBE " is a part of "UNSUBSCRIBE ".
 bool names(std::string_view column, std::string_view place) {
   for (std::size_t at = column.find(place); at != std::string_view::npos;
        at = column.find(place, at + 1)) {

@@ -85,7 +85,7 @@ TEST(DecodeConnack, reads_every_field) {
   }
 }
 
-// MQTT-3.2.2-1, E-095: bits 7 to 1 are 0; in 3.1 all of them.
+// MQTT-3.2.2-1, E-095: bits 7 to 1 must be 0; in 3.1 all bits must be 0.
 TEST(DecodeConnack, refuses_reserved_acknowledge_flags) {
   expect_refused({"3.1", "20 02 01 00", kMalformed, 2}, server_of(k3_1));
   expect_refused({"3.1.1", "20 02 02 00", kMalformed, 2}, server_of(k3_1_1));
@@ -106,7 +106,7 @@ TEST(DecodeConnack, refuses_unknown_codes) {
   expect_refused({"5.0 from another packet", "20 03 00 92 00", kProtocol, 3}, server_of(k5_0));
 }
 
-// A 3.1.1 server that does not know 5.0 answers so.
+// A 3.1.1 server that does not know 5.0 sends this reply.
 TEST(DecodeConnack, refuses_the_short_packet_of_3_1_1_as_5) {
   expect_refused({"no properties", "20 02 00 80", kMalformed, 4}, server_of(k5_0));
 }

@@ -153,15 +153,15 @@ void expect_connects_refused(std::span<const BadRow> rows) {
 
 std::span<const GoodRow> connect_rows() { return kGoodConnectRows; }
 
-// MQTT-3.1.3-1: in this order.
-// MQTT311-3.1.3-1, -3: the fields of the payload in their order, each with a text of its own.
+// MQTT-3.1.3-1, MQTT311-3.1.3-1, -3: the fields of the payload come in a fixed order. Each field
+// has a distinct text here.
 TEST(DecodeConnect, reads_every_field) {
   for (const GoodRow& row : kGoodConnectRows) {
     expect_decoded(row);
   }
 }
 
-// MQTT-3.1.2-1: any other protocol name is not ours to serve.
+// MQTT-3.1.2-1: the broker serves no other protocol name.
 TEST(DecodeConnect, refuses_unknown_protocol_names) {
   constexpr ReasonCode kVersion = ReasonCode::kUnsupportedProtocolVersion;
   const BadRow rows[] = {
@@ -262,7 +262,7 @@ TEST(DecodeConnect, refuses_fields_that_were_not_announced) {
   expect_connects_refused(rows);
 }
 
-// MQTT-3.1.2-9, MQTT311-3.1.2-9: will properties, topic and payload are all there.
+// MQTT-3.1.2-9, MQTT311-3.1.2-9: the will's properties, topic and payload must all be present.
 TEST(DecodeConnect, refuses_a_will_with_a_part_left_out) {
   const BadRow rows[] = {
       {"3.1.1 both", "10 0C 00 04 'MQTT' 04 06 00 00 00 00", kMalformed, 14},
@@ -287,13 +287,13 @@ TEST(DecodeConnect, refuses_a_will_topic_that_is_no_topic_name) {
   expect_connects_refused(rows);
 }
 
-// MQTT-3.1.3-3, MQTT311-3.1.3-3: the client identifier is there and comes first.
+// MQTT-3.1.3-3, MQTT311-3.1.3-3: the client identifier must be present and come first.
 TEST(DecodeConnect, refuses_an_empty_payload) {
   expect_connect_refused({"3.1.1", "10 0A 00 04 'MQTT' 04 02 00 00", kMalformed, 12});
   expect_connect_refused({"5.0", "10 0B 00 04 'MQTT' 05 02 00 00 00", kMalformed, 13});
 }
 
-// MQTT-2.2.2-1: no properties are a length of 0, not nothing.
+// MQTT-2.2.2-1: a packet without properties still has a property length of 0.
 TEST(DecodeConnect, refuses_a_missing_property_length) {
   expect_connect_refused({"nothing behind", "10 0A 00 04 'MQTT' 05 02 00 00", kMalformed, 12});
   expect_connect_refused(

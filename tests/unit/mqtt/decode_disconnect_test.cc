@@ -102,7 +102,7 @@ TEST(DecodeDisconnect, is_refused_from_a_server_before_5) {
   expect_refused({"3.1.1", "E0 00", kProtocol, 0}, server_of(k3_1_1));
 }
 
-// MQTT-3.14.2-1. All codes: reason_code_test.cc.
+// MQTT-3.14.2-1. reason_code_test.cc covers all codes.
 TEST(DecodeDisconnect, refuses_reason_codes_of_the_server_from_a_client) {
   expect_refused({"unlisted", "E0 01 01", kProtocol, 2}, client_of(k5_0));
   expect_refused({"server shutting down", "E0 01 8B", kProtocol, 2}, client_of(k5_0));
@@ -110,7 +110,7 @@ TEST(DecodeDisconnect, refuses_reason_codes_of_the_server_from_a_client) {
   expect_refused({"a client's, from a server", "E0 01 04", kProtocol, 2}, server_of(k5_0));
 }
 
-// MQTT-3.14.2-2: the expiry of a session is the client's to change.
+// MQTT-3.14.2-2: only the client may change the expiry of a session.
 TEST(DecodeDisconnect, refuses_session_expiry_from_a_server) {
   expect_refused({"expiry", "E0 07 00 05 11 00 00 00 05", kProtocol, 4}, server_of(k5_0));
 }
@@ -133,7 +133,7 @@ TEST(DecodeAuth, refuses_a_missing_method) {
   expect_refused({"reason only", "F0 06 00 04 1F 00 01 'r'", kProtocol, 3}, server_of(k5_0));
 }
 
-// E-111: the type was reserved.
+// E-111: this packet type is reserved before 5.0.
 TEST(DecodeAuth, is_malformed_before_5) {
   expect_refused({"3.1", "F0 06 18 04 15 00 01 'm'", kMalformed, 0}, client_of(k3_1));
   expect_refused({"3.1.1", "F0 00", kMalformed, 0}, client_of(k3_1_1));

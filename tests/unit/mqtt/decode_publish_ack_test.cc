@@ -79,7 +79,7 @@ TEST(DecodePublishAck, refuses_any_length_but_2_before_5) {
   }
 }
 
-// MQTT-2.2.1-5: an identifier belongs to a PUBLISH, and none has 0.
+// MQTT-2.2.1-5: the identifier is that of a PUBLISH, and no PUBLISH has identifier 0.
 TEST(DecodePublishAck, refuses_packet_identifier_0) {
   const BadRow rows[] = {
       {"PUBACK", "40 02 00 00", kProtocol, 2},
@@ -93,7 +93,7 @@ TEST(DecodePublishAck, refuses_packet_identifier_0) {
   }
 }
 
-// MQTT-3.4.2-1, MQTT-3.5.2-1, MQTT-3.6.2-1, MQTT-3.7.2-1. All codes: reason_code_test.cc.
+// MQTT-3.4.2-1, MQTT-3.5.2-1, MQTT-3.6.2-1, MQTT-3.7.2-1. reason_code_test.cc covers all codes.
 TEST(DecodePublishAck, refuses_reason_codes_of_other_packets) {
   const BadRow rows[] = {
       {"PUBACK, unknown", "40 03 00 01 FF", kProtocol, 4},
@@ -108,7 +108,7 @@ TEST(DecodePublishAck, refuses_reason_codes_of_other_packets) {
   }
 }
 
-// MQTT-3.6.1-1, E-098: DUP on PUBREL means a repeat in 3.1 and nothing later.
+// MQTT-3.6.1-1, E-098: DUP on PUBREL means a repeat in 3.1, and is invalid in later versions.
 TEST(DecodePublishAck, refuses_dup_on_pubrel_from_3_1_1_on) {
   expect_refused({"3.1.1", "6A 02 00 01", kMalformed, 0}, client_of(k3_1_1));
   expect_refused({"5.0", "6A 02 00 01", kMalformed, 0}, client_of(k5_0));

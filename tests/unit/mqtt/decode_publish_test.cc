@@ -101,7 +101,7 @@ const GoodRow kGoodPublishRows[] = {
      "PUBLISH qos=0 dup=0 retain=0 topic='\\xEF\\xBB\\xBF$/\\xC3\\xA9/x' payload=''"},
 };
 
-// PUBLISH at QoS 0 of 3.1.1 with this topic and no payload.
+// Returns a 3.1.1 PUBLISH at QoS 0 with this topic and no payload.
 Bytes publish_bytes(const std::string& topic) {
   Bytes body{static_cast<std::byte>(topic.size() >> 8U),
              static_cast<std::byte>(topic.size() & 0xFFU)};
@@ -115,7 +115,7 @@ std::string levels(std::size_t count) { return std::string(count - 1, '/'); }
 
 std::span<const GoodRow> publish_rows() { return kGoodPublishRows; }
 
-// MQTT311-2.3.1-5: at QoS 0 the payload begins behind the topic name.
+// MQTT311-2.3.1-5: at QoS 0 the payload directly follows the topic name.
 TEST(DecodePublish, reads_every_field) {
   for (const GoodRow& row : kGoodPublishRows) {
     expect_decoded(row);
@@ -130,7 +130,7 @@ TEST(DecodePublish, refuses_qos_3) {
                  client_of(k5_0));
 }
 
-// MQTT-3.3.1-2, MQTT311-3.3.1-2: what is not repeated is no repeat.
+// MQTT-3.3.1-2, MQTT311-3.3.1-2: a QoS 0 message is never resent, so DUP must be 0.
 TEST(DecodePublish, refuses_dup_at_qos_0) {
   expect_refused({"3.1.1", "38 03 00 01 'a'", kMalformed, 0}, client_of(k3_1_1));
   expect_refused({"5.0", "39 04 00 01 'a' 00", kMalformed, 0}, client_of(k5_0));

@@ -73,7 +73,7 @@ const GoodRow kGoodSubscribeRows[] = {
      "properties={Reason String='r'}"},
 };
 
-// SUBSCRIBE of 5.0 with one filter at QoS 0.
+// Returns a 5.0 SUBSCRIBE with one filter at QoS 0.
 Bytes subscribe_to(const std::string& filter) {
   Bytes body = wire("00 01 00");
   append_filter_request(filter, {}, body);

@@ -5,7 +5,7 @@
 namespace godwit::mqtt::test {
 namespace {
 
-// Printable text as it is, the rest as \xNN.
+// Quotes a text. Bytes that are not printable become \xNN.
 std::string quoted(std::string_view text) {
   constexpr std::string_view kDigits = "0123456789ABCDEF";
   std::string out = "'";
@@ -48,7 +48,7 @@ bool is_field_of_publish(PropertyId id) {
   return id == PropertyId::kTopicAlias || id == PropertyId::kMessageExpiryInterval;
 }
 
-// Nothing for an empty list. `skip` is told each property's identifier.
+// Returns an empty text for an empty list. `skip` gets each property's identifier.
 template <class Skip>
 std::string describe_properties_but(PropertiesView properties, Skip skip) {
   std::string out;
@@ -97,7 +97,7 @@ std::string describe_version(ProtocolVersion version) {
   return " ?";
 }
 
-// "'a/b' qos=1 nl=0 rap=0 rh=0", with the parts of a shared filter.
+// Returns a text like "'a/b' qos=1 nl=0 rap=0 rh=0", with the parts of a shared filter.
 std::string describe_request(const FilterRequest& request, bool with_options) {
   std::string out = quoted(request.filter.text());
   if (request.filter.is_shared()) {

@@ -1,9 +1,9 @@
-// A packet as one line of text with every field in it: tests compare it with what they expect,
-// fuzzers with what comes back from the encoder.
+// These functions describe a packet as one line with every field. Tests compare the line with the
+// expected text, and fuzzers compare it with the result of a round trip through the encoder.
 //
 //   PUBLISH qos=1 dup=0 retain=0 topic='a/b' id=7 payload='x' alias=3 properties={Content Type='t'}
 //
-// Of a PUBLISH, topic alias and message expiry stand for themselves and not among the properties.
+// The topic alias and message expiry of a PUBLISH are separate fields, not among the properties.
 #pragma once
 
 #include <string>

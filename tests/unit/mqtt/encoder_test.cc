@@ -127,7 +127,7 @@ TEST(EncodePublish, has_the_size_that_was_announced) {
     ASSERT_TRUE(packet.has_value()) << row.name;
     const auto& publish = std::get<Publish>(*packet);
     if (publish.topic.empty()) {
-      continue;  // Only 5.0 can say it.
+      continue;  // Only 5.0 allows an empty topic.
     }
     for (const ProtocolVersion version : {k3_1, k3_1_1, k5_0}) {
       Bytes out;
@@ -137,7 +137,7 @@ TEST(EncodePublish, has_the_size_that_was_announced) {
   }
 }
 
-// MQTT-1.5.5-1: remaining lengths at the borders of their own length.
+// MQTT-1.5.5-1: the rows lie at the borders where the length field grows.
 TEST(EncodePublish, writes_the_shortest_remaining_length) {
   const struct {
     std::size_t remaining_length;
@@ -171,7 +171,7 @@ TEST(EncodePublish, writes_long_lists_of_properties) {
   EXPECT_TRUE(decode(out, client_of(k5_0)).has_value());
 }
 
-// A wrong field is our bug.
+// A wrong field is a bug of the caller.
 TEST(EncodeDeathTest, refuses_what_no_decoder_would_take) {
   Bytes out;
   Publish publish = publish_to("a");

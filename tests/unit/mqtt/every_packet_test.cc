@@ -1,4 +1,4 @@
-// What holds for every good packet of every table, whatever its type.
+// These tests check rules that hold for every valid packet of every table, whatever its type.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -29,25 +29,25 @@ Frame frame_of(ByteView bytes) {
 
 bool is_publish(PacketType type) { return type == PacketType::kPublish; }
 
-// Types whose fields may be left out from behind in 5.0 (E-086).
+// Returns whether 5.0 may omit the last fields of this type (E-086).
 bool has_short_form(PacketType type) {
   return (type >= PacketType::kPuback && type <= PacketType::kPubcomp) ||
          type == PacketType::kDisconnect || type == PacketType::kAuth;
 }
 
-// Types that end in a list of one or more.
+// Returns whether this type ends in a list of one or more items.
 bool ends_in_list(PacketType type) {
   return type >= PacketType::kSubscribe && type <= PacketType::kUnsuback;
 }
 
-// Whether a shorter body may be a packet too.
+// Returns whether a shorter body may be a valid packet too.
 bool may_be_shorter(const GoodRow& row, PacketType type) {
   const bool is_lenient_connect = type == PacketType::kConnect && row.version == k3_1;  // E-099
   return is_publish(type) || ends_in_list(type) || is_lenient_connect ||
          (has_short_form(type) && is_v5(row.version));
 }
 
-// Whether one zero byte more may be a packet too.
+// Returns whether the packet may still be valid with one more zero byte.
 bool may_be_longer(const GoodRow& row, const Frame& frame) {
   const std::size_t short_form_max = frame.type < PacketType::kSubscribe ? 3 : 1;
   const bool is_short =
@@ -57,14 +57,14 @@ bool may_be_longer(const GoodRow& row, const Frame& frame) {
   return is_publish(frame.type) || ends_in_codes || is_short;
 }
 
-// A server has to say the reason, in its CONNACK or its DISCONNECT.
+// A server must be able to send the reason in its CONNACK or its DISCONNECT.
 bool can_be_answered(const DecodeError& error, PacketType type) {
   const PacketType answer =
       type == PacketType::kConnect ? PacketType::kConnack : PacketType::kDisconnect;
   return reason_code_allowed(error.reason, answer, Sender::kServer);
 }
 
-// What decodes goes to bytes and comes back the same.
+// Checks that a decoded packet is unchanged after it is encoded and decoded again.
 void expect_way_back(const Packet& decoded, const DecodeContext& context) {
   ProtocolVersion version = context.version;
   if (const auto* connect = std::get_if<Connect>(&decoded)) {
@@ -80,7 +80,7 @@ void expect_way_back(const Packet& decoded, const DecodeContext& context) {
   EXPECT_EQ(to_hex(bytes_again), to_hex(bytes));
 }
 
-// Calls `visit` with each row and its frame, the bytes exactly as long as the packet.
+// Calls `visit` with each row and its frame. The buffer is exactly as long as the packet.
 template <class Visit>
 void for_each_row(Visit visit) {
   for (const GoodRow& row : all_good_rows()) {
@@ -156,7 +156,7 @@ TEST(EveryPacket, is_refused_with_a_surplus_byte) {
 
 // MQTT-2.1.3-1, MQTT-3.6.1-1, MQTT-3.8.1-1, MQTT-3.10.1-1, MQTT-3.14.1-1, MQTT-3.15.1-1,
 // MQTT311-2.2.2-1, -2, MQTT311-3.6.1-1, MQTT311-3.8.1-1, MQTT311-3.10.1-1, MQTT311-3.14.1-1, E-098.
-// PUBLISH uses all four: decode_publish_test.cc.
+// PUBLISH uses all four flags: see decode_publish_test.cc.
 TEST(EveryPacket, is_refused_with_wrong_flags) {
   for_each_row([](const GoodRow& row, const Frame& frame) {
     if (is_publish(frame.type)) {
@@ -182,7 +182,7 @@ TEST(EveryPacket, is_refused_with_wrong_flags) {
   });
 }
 
-// E-111: each end has its packets, and both have PUBLISH, its acks, DISCONNECT and AUTH.
+// E-111: each end has its own packets. Both send PUBLISH, its acks, DISCONNECT and AUTH.
 TEST(EveryPacket, is_refused_from_the_other_end) {
   for_each_row([](const GoodRow& row, const Frame& frame) {
     if (is_publish(frame.type) || has_short_form(frame.type)) {
@@ -197,14 +197,14 @@ TEST(EveryPacket, is_refused_from_the_other_end) {
   });
 }
 
-// E-111: next_frame hands out no such packet, and nothing depends on that.
+// E-111: next_frame never returns such a packet, but the decoder does not rely on that.
 TEST(EveryPacket, is_refused_with_type_0) {
   const auto result = decode_packet(Frame{}, client_of(k5_0));
   ASSERT_FALSE(result.has_value());
   EXPECT_EQ(result.error().reason, ReasonCode::kMalformedPacket);
 }
 
-// MQTT311-2.3.1-5: among them a PUBLISH at QoS 0, without an identifier.
+// MQTT311-2.3.1-5: the rows include a PUBLISH at QoS 0, which has no identifier.
 TEST(EveryPacket, encodes_to_the_bytes_it_came_from) {
   for_each_row([](const GoodRow& row, const Frame& frame) {
     const auto decoded = decode(frame.bytes, context_of(row));

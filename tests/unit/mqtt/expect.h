@@ -1,4 +1,4 @@
-// Decoding as tests ask for it.
+// These helpers decode packets for tests.
 #pragma once
 
 #include <cstdint>
@@ -10,13 +10,13 @@
 
 namespace godwit::mqtt::test {
 
-// The one packet in `bytes`, by way of next_frame.
+// Decodes the only packet in `bytes`, through next_frame.
 [[nodiscard]] DecodeResult<Packet> decode(ByteView bytes, const DecodeContext& context);
 
-// The row decodes to its text.
+// Checks that the row decodes to its text.
 void expect_decoded(const GoodRow& row);
 
-// A packet (text as in wire.h) that must be refused, for this reason and at this byte.
+// This packet (written as in wire.h) must be refused for this reason and at this byte.
 struct BadRow {
   const char* name;
   const char* wire;
@@ -26,7 +26,7 @@ struct BadRow {
 
 void expect_refused(const BadRow& row, const DecodeContext& context);
 
-// From a client of this version, within the default limits.
+// These functions return the context for packets from that end, with the default limits.
 [[nodiscard]] DecodeContext client_of(ProtocolVersion version);
 [[nodiscard]] DecodeContext server_of(ProtocolVersion version);
 

@@ -59,7 +59,7 @@ TEST(Frame, needs_more_bytes_for_an_unfinished_header) {
   }
 }
 
-// MQTT-1.5.5-1: at each border of the length field's own length.
+// MQTT-1.5.5-1: the rows lie at the borders where the length field grows.
 TEST(Frame, tells_the_size_before_the_body_is_there) {
   const struct {
     const char* wire;
@@ -95,20 +95,20 @@ TEST(Frame, refuses_padded_lengths) {
   }
 }
 
-// E-059: known when the fourth says that there is a fifth.
+// E-059: the error is known as soon as the fourth byte announces a fifth.
 TEST(Frame, refuses_five_length_bytes) {
   expect_refused({"four", "30 80 80 80 80", ReasonCode::kMalformedPacket, 4}, kPacketSizeCeiling);
   expect_refused({"five", "30 FF FF FF FF 7F", ReasonCode::kMalformedPacket, 4},
                  kPacketSizeCeiling);
 }
 
-// E-111: refused at once, whatever follows.
+// E-111: the packet is refused at once, whatever follows.
 TEST(Frame, refuses_packet_type_0) {
   expect_refused({"alone", "00", ReasonCode::kMalformedPacket, 0}, kPacketSizeCeiling);
   expect_refused({"with flags", "0F 00", ReasonCode::kMalformedPacket, 0}, kPacketSizeCeiling);
 }
 
-// MQTT-3.2.2-15, E-059: decided from the length alone. The header counts.
+// MQTT-3.2.2-15, E-059: the length alone decides. The header counts towards the size.
 TEST(Frame, refuses_packets_over_the_maximum_before_their_body) {
   constexpr std::uint32_t kMaximum = 130;
   const HeapCopy fits(wire("30 7F"));

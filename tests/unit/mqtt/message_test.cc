@@ -59,7 +59,8 @@ TEST(Message, lives_as_long_as_one_of_its_references) {
   EXPECT_EQ(second->topic().text(), "a");
 }
 
-// E-020, E-046: what belongs to one connection stays there. MQTT-3.3.2-17, -18: the rest goes on.
+// E-020, E-046: properties that belong to one connection are dropped. MQTT-3.3.2-17, -18: the
+// others are forwarded.
 TEST(Message, keeps_the_properties_that_are_passed_on) {
   const Bytes list = wire(
       "23 00 07"                // topic alias 7
@@ -90,7 +91,7 @@ TEST(Message, expires_when_its_interval_is_over) {
   EXPECT_TRUE(message->expired(kStart + seconds(10)));
 }
 
-// MQTT-3.3.2-6, E-075: whole seconds, never below 0.
+// MQTT-3.3.2-6, E-075: the interval is in whole seconds and never below 0.
 TEST(Message, is_sent_with_what_is_left_of_its_interval) {
   const MessageRef message = message_expiring_after(10);
   const auto left = [&](Duration waited) {
@@ -128,7 +129,7 @@ TEST(Message, is_sent_as_it_was_published) {
   EXPECT_EQ(sent.qos, Qos::kAtLeastOnce);
   EXPECT_TRUE(sent.retain);
   EXPECT_FALSE(sent.dup);                  // MQTT-3.3.1-3
-  EXPECT_EQ(sent.packet_id, kNoPacketId);  // The receiver's session gives it one.
+  EXPECT_EQ(sent.packet_id, kNoPacketId);  // The receiver's session assigns the id.
   EXPECT_EQ(sent.topic_alias, 0U);
 }
 

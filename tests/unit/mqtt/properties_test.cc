@@ -52,7 +52,7 @@ TEST(PropertiesView, walks_in_order) {
   ASSERT_TRUE(walk.next(property));
   EXPECT_EQ(property.id, PropertyId::kTopicAlias);
   EXPECT_EQ(property.number, 7U);
-  EXPECT_EQ(property.text, "");  // Nothing is left of the one before.
+  EXPECT_EQ(property.text, "");  // Nothing is left of the previous property.
   ASSERT_TRUE(walk.next(property));
   EXPECT_EQ(property.id, PropertyId::kContentType);
   EXPECT_EQ(property.text, "t");

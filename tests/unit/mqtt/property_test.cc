@@ -14,7 +14,7 @@
 namespace godwit::mqtt::test {
 namespace {
 
-// What became of a list, as in describe.h, and where it began.
+// Holds the decoded packet, as in describe.h, and the offset of its list.
 struct Outcome {
   DecodeResult<std::string> packet;
   std::size_t list_at;
@@ -86,8 +86,8 @@ TEST(PropertyRules, are_found_by_identifier_only) {
   }
 }
 
-// E-112: not allowed is malformed; what belongs to the other end is a protocol error
-// (MQTT-3.3.4-6, MQTT-3.14.2-2).
+// E-112: a property that is not allowed makes the packet malformed. A property of the other end is
+// a protocol error (MQTT-3.3.4-6, MQTT-3.14.2-2).
 TEST(EveryProperty, is_taken_exactly_where_the_annex_allows_it) {
   for_each_case([](const AnnexRow& row, const Place& place, Sender sender) {
     Bytes list = company(row, place);
@@ -196,7 +196,7 @@ TEST(EveryPlace, refuses_unknown_and_padded_identifiers) {
   }
 }
 
-// Our bound on what one packet may carry.
+// This limit on the user properties of one packet is Godwit's own.
 TEST(EveryPlace, bounds_its_user_properties) {
   for (const Place& place : places()) {
     SCOPED_TRACE(place.name);
@@ -212,7 +212,7 @@ TEST(EveryPlace, bounds_its_user_properties) {
   }
 }
 
-// E-112: a length that ends behind the packet.
+// E-112: the list's length reaches beyond the end of the packet.
 TEST(EveryPlace, refuses_a_list_longer_than_the_packet) {
   for (const Place& place : places()) {
     SCOPED_TRACE(place.name);

@@ -12,13 +12,13 @@
 namespace godwit::mqtt::test {
 namespace {
 
-// Annex B of the conformance list, written down once more; and a packet for each row.
+// The rows are a second copy of Annex B of the conformance list, with a packet for each row.
 struct ReasonRow {
   PacketType type;
   Sender sender;
   const char* codes;
-  const char* before;  // The packet of 5.0 up to its reason code, as in wire.h.
-  const char* after;   // And behind it.
+  const char* before;  // The 5.0 packet up to its reason code, as in wire.h.
+  const char* after;   // The rest of the packet.
 };
 
 using enum PacketType;
@@ -75,7 +75,7 @@ TEST(ReasonCode, is_allowed_exactly_as_the_annex_says) {
   }
 }
 
-// The same statements, as the decoders hold them.
+// The decoders enforce the same statements as the table above.
 TEST(ReasonCode, is_refused_by_decoders_when_not_allowed) {
   for (const ReasonRow& row : kAnnexB) {
     SCOPED_TRACE(packet_type_name(row.type));

@@ -1,6 +1,6 @@
-// Good packets as tables of commented bytes, a table a family. Each row is decoded and compared
-// field by field where it stands; every_packet_test.cc does the rest with all of them: cuts,
-// surplus bytes, wrong flags, splits, the way back to bytes.
+// Valid packets are tables of commented bytes, one table for each family. Each row is decoded and
+// compared field by field in its own file. every_packet_test.cc runs the other checks on all rows:
+// cuts, surplus bytes, wrong flags, splits and encoding.
 #pragma once
 
 #include <span>
@@ -18,7 +18,7 @@ struct GoodRow {
   Sender sender;
   const char* wire;     // As in wire.h.
   const char* decoded;  // As in describe.h.
-  // Whether the encoder writes the same bytes: not where the standard has a shorter form.
+  // True if the encoder writes the same bytes; false where the standard has a shorter form.
   bool canonical = true;
 };
 
@@ -36,7 +36,7 @@ inline constexpr Sender kServer = Sender::kServer;
 [[nodiscard]] std::span<const GoodRow> publish_ack_rows();
 [[nodiscard]] std::span<const GoodRow> subscribe_rows();
 [[nodiscard]] std::span<const GoodRow> unsubscribe_rows();
-[[nodiscard]] std::span<const GoodRow> disconnect_rows();  // And PINGREQ, PINGRESP, AUTH.
+[[nodiscard]] std::span<const GoodRow> disconnect_rows();  // Includes PINGREQ, PINGRESP and AUTH.
 
 [[nodiscard]] std::vector<GoodRow> all_good_rows();
 

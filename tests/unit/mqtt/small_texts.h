@@ -1,4 +1,4 @@
-// All short texts over a small alphabet, for tests that leave nothing out.
+// These helpers list all short texts over a small alphabet, for exhaustive tests.
 #pragma once
 
 #include <string>
@@ -7,7 +7,7 @@
 
 namespace godwit::mqtt::test {
 
-// From the empty text to those of `size_max` characters.
+// Returns all texts of 0 to `size_max` characters.
 [[nodiscard]] inline std::vector<std::string> small_texts(std::string_view alphabet,
                                                           std::size_t size_max) {
   std::vector<std::string> texts = {""};
@@ -19,7 +19,7 @@ namespace godwit::mqtt::test {
   return texts;
 }
 
-// At each '/': "a//b" gives "a", "", "b".
+// Splits at each '/': "a//b" gives "a", "", "b".
 [[nodiscard]] inline std::vector<std::string> split(const std::string& text) {
   std::vector<std::string> levels(1);
   for (const char c : text) {

@@ -1,4 +1,4 @@
-// Every field that holds text, against every kind of text that is none.
+// These tests try every kind of invalid text in every field that holds text.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -9,14 +9,14 @@
 namespace godwit::mqtt::test {
 namespace {
 
-// A packet with a gap for one string.
+// A Field is a packet with a gap for one string.
 struct Field {
   const char* name;
   ProtocolVersion version;
   Sender sender;
   const char* first;   // The first byte of the packet.
-  const char* before;  // What stands in front of the string.
-  const char* after;   // What stands behind it.
+  const char* before;  // The bytes before the string.
+  const char* after;   // The bytes after the string.
 };
 
 const Field kFields[] = {
@@ -42,8 +42,8 @@ struct BadText {
   std::size_t offset;
 };
 
-// MQTT-1.5.4-1, MQTT-1.5.4-2. Eight bytes in front, so that the fast way is left as well as never
-// taken.
+// MQTT-1.5.4-1, MQTT-1.5.4-2. Eight valid bytes in front make the check leave its fast path;
+// without them it never enters that path.
 const BadText kBadTexts[] = {
     {"surrogate", "ED A0 80", 0},
     {"overlong", "C0 AF", 0},
@@ -63,15 +63,15 @@ Bytes with_text(const Field& field, ByteView text) {
   return packet(wire(field.first)[0], body);
 }
 
-// A list of one property with a string in it.
+// A PropertyField is a list of one property that holds a string.
 struct PropertyField {
   const char* name;
   Sender sender;
   const char* first;
   const char* before;  // The packet up to its property length.
   const char* list;    // The list up to the string.
-  const char* behind;  // The list behind the string.
-  const char* after;   // The packet behind its list.
+  const char* behind;  // The list after the string.
+  const char* after;   // The packet after its list.
 };
 
 const PropertyField kPropertyFields[] = {
@@ -102,7 +102,7 @@ const PropertyField kPropertyFields[] = {
     {"authentication method of AUTH", kClient, "F0", "18", "15", "", ""},
 };
 
-// `text_at`: where the text begins in the packet.
+// Sets `text_at` to the offset of the text in the packet.
 Bytes with_text(const PropertyField& field, ByteView text, std::size_t& text_at) {
   Bytes list = wire(field.list);
   list.push_back(std::byte{0});
@@ -160,7 +160,7 @@ TEST(EveryStringProperty, is_refused_when_it_is_not_utf8) {
   }
 }
 
-// MQTT311-1.5.3-2 binds strings only.
+// MQTT311-1.5.3-2 applies only to strings.
 TEST(EveryBinaryField, may_hold_any_bytes) {
   const Field fields[] = {
       {"3.1.1 password", k3_1_1, kClient, "10", "00 04 'MQTT' 04 C2 00 00 00 00 00 00", ""},

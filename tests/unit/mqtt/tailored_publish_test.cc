@@ -38,7 +38,7 @@ Bytes tailored(const Publish& publish, const PublishTailoring& tailoring, Packet
   return bytes;
 }
 
-// What the encoder makes of the same, given as a list of properties.
+// Returns the encoder's bytes for the same publish, with the tailoring as a list of properties.
 Bytes expected(Publish publish, const PublishTailoring& tailoring, PacketId id) {
   Bytes properties;
   PropertiesWriter writer(properties);
@@ -57,7 +57,7 @@ Bytes expected(Publish publish, const PublishTailoring& tailoring, PacketId id) 
 
 }  // namespace
 
-// Lengths around those at which a length field grows: of properties, and of the packet.
+// The lengths lie around the borders where the property length or the remaining length grows.
 TEST(TailoredPublish, is_what_the_encoder_would_write) {
   Bytes own_properties;
   PropertiesWriter(own_properties).text(PropertyId::kContentType, std::string(100, 'c'));

@@ -16,7 +16,7 @@ bool is_match(std::string_view filter, std::string_view name) {
 
 using Levels = std::span<const std::string>;
 
-// Section 4.7 as a definition.
+// This function is the definition of section 4.7.
 bool levels_match(Levels filter, Levels name) {
   if (filter.empty()) {
     return name.empty();
@@ -117,7 +117,7 @@ TEST(Matches, agrees_with_the_definition_on_all_small_texts) {
   EXPECT_GT(pairs, 100'000U);
 }
 
-// E-093: no recursion and no quadratic time.
+// E-093: matching uses no recursion and no quadratic time.
 TEST(Matches, walks_many_levels) {
   const std::string slashes(65'535, '/');
   EXPECT_TRUE(is_match(slashes, slashes));

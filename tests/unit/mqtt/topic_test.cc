@@ -18,7 +18,7 @@ std::optional<TopicError> filter_error(std::string_view text) {
   return TopicFilter::check(text, CodecLimits{});
 }
 
-// Section 4.7.1, a level at a time.
+// Applies section 4.7.1 to one level at a time.
 bool is_filter(const std::string& text) {
   const std::vector<std::string> levels = split(text);
   for (std::size_t i = 0; i < levels.size(); ++i) {
@@ -54,7 +54,7 @@ TEST(TopicName, may_be_any_other_text) {
   EXPECT_EQ(name_error(std::string(127, '/')), std::nullopt);
 }
 
-// Eight bytes are looked at together: nothing may hide at any place of texts of any size.
+// The check reads eight bytes at a time, so the test tries every position in texts of every size.
 TEST(TopicName, shows_what_is_wrong_at_every_place) {
   for (std::size_t size = 1; size <= 33; ++size) {
     for (std::size_t at = 0; at < size; ++at) {
@@ -71,7 +71,7 @@ TEST(TopicName, shows_what_is_wrong_at_every_place) {
   }
 }
 
-// Every character of ASCII next to every other: the fast way and the slow one agree.
+// The fast path and the slow path agree for every pair of adjacent ASCII characters.
 TEST(TopicName, is_refused_for_no_other_character_of_ascii) {
   for (char first = 1; first < 0x7F; ++first) {
     for (char second = 1; second < 0x7F; ++second) {
@@ -110,7 +110,8 @@ TEST(TopicLevels, are_what_stands_between_slashes) {
   }
 }
 
-// MQTT-4.7.1-1, MQTT-4.7.1-2, MQTT311-4.7.1-2, -3: against the definition, for all small texts.
+// MQTT-4.7.1-1, MQTT-4.7.1-2, MQTT311-4.7.1-2, -3: all small texts are compared with the
+// definition.
 TEST(TopicFilter, has_wildcards_only_where_they_may_stand) {
   for (const std::string& text : small_texts("a/+#", 6)) {
     ASSERT_EQ(!filter_error(text).has_value(), is_filter(text)) << text;

@@ -15,7 +15,7 @@ std::optional<std::size_t> find_in(const std::string& text) {
   return find_invalid_utf8(as_text(copy.view()));
 }
 
-// The well-formed encoding of a code point, straight from RFC 3629.
+// Returns the well-formed encoding of a code point, directly by RFC 3629.
 std::string utf8_of(std::uint32_t point) {
   const auto byte = [](std::uint32_t value) { return static_cast<char>(value); };
   if (point < 0x80) {
@@ -119,7 +119,7 @@ TEST(Utf8, accepts_exactly_the_well_formed_sequences_of_four_bytes) {
   }
 }
 
-// Eight bytes are looked at together: a bad one must be found at each place of texts of each size.
+// The check reads eight bytes at a time, so the test tries every position in texts of every size.
 TEST(Utf8, finds_a_bad_byte_at_every_place) {
   for (std::size_t size = 1; size <= 33; ++size) {
     EXPECT_EQ(find_in(std::string(size, '\x7F')), std::nullopt);

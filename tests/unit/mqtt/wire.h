@@ -1,5 +1,5 @@
-// Bytes as tests write them: pairs of hex digits and 'quoted text', a field a line, each with its
-// comment.
+// Tests write bytes as pairs of hex digits and 'quoted text', with one field and its comment on
+// each line.
 //
 //   wire("30 06"         // PUBLISH, remaining length 6
 //        "00 03 'a/b'"   // topic name
@@ -17,13 +17,13 @@ namespace godwit::mqtt::test {
 
 [[nodiscard]] Bytes wire(std::string_view text);
 
-// "30 06 00 03 61 2F 62 78": for messages of failing tests.
+// Returns a text like "30 06 00 03 61 2F 62 78", for the messages of failing tests.
 [[nodiscard]] std::string to_hex(ByteView bytes);
 
-// One whole packet: the first byte, the remaining length, the body.
+// Returns a whole packet: the first byte, the remaining length and the body.
 [[nodiscard]] Bytes packet(std::byte first, ByteView body);
 
-// A copy of exactly the size on the heap, so that the address sanitizer sees a read past its end.
+// This heap copy has the exact size, so that the address sanitizer sees a read past its end.
 class HeapCopy {
  public:
   explicit HeapCopy(ByteView bytes);

@@ -17,7 +17,7 @@ namespace {
 
 using access::AuthenticationVerdict;
 
-// A hash that takes as long as the test wants.
+// This hasher takes as long as the test wants.
 class HeldHasher final : public access::PasswordHasher {
  public:
   [[nodiscard]] Result<std::string> hash(std::string_view password) const override {
@@ -181,7 +181,7 @@ TEST_F(AuthenticationPoolTest, says_busy_when_too_many_wait) {
   AuthenticationPool pool({.threads = 1, .queue_max = 2}, {authenticators(), metrics_});
   pool.start();
   EXPECT_FALSE(pool.request(question(0, "ann", "secret"), reply_));
-  hasher_.begun.acquire();  // In work, no longer in the queue.
+  hasher_.begun.acquire();  // The request is running and has left the queue.
   EXPECT_FALSE(pool.request(question(1, "ann", "secret"), reply_));
   EXPECT_FALSE(pool.request(question(2, "ann", "secret"), reply_));
   EXPECT_EQ(metric_of(metrics_, "godwit_authentication_waiting"), 2);

@@ -14,7 +14,7 @@
 namespace godwit::net::test {
 namespace {
 
-// A turn waits so long if nothing happens; so many turns are patience enough.
+// An idle turn waits for kMoment. A test gives up after kTurnsMax turns.
 constexpr Duration kMoment = std::chrono::milliseconds(1);
 constexpr int kTurnsMax = 20'000;
 

@@ -1,5 +1,5 @@
-// I/O threads for tests: real sockets and a real front, turned by the test itself, so that it can
-// stop one of them between two turns. Time stands still unless the test moves it.
+// BrokerLoop runs I/O threads with real sockets and a real front. The test runs their turns itself,
+// so it can stop a thread between two turns. Time stands still unless the test advances it.
 #pragma once
 
 #include <atomic>
@@ -33,7 +33,7 @@ class ManualClock final : public Clock {
     return Instant(Duration(now_.fetch_add(by_each_look_.load())));
   }
   void advance(Duration by) { now_ += by.count(); }
-  // From now on everything takes time.
+  // From now on, every reading of the clock advances it.
   void advance_by_each_look(Duration by) { by_each_look_ = by.count(); }
 
  private:
@@ -41,7 +41,7 @@ class ManualClock final : public Clock {
   std::atomic<Duration::rep> by_each_look_{0};
 };
 
-// Lets everybody in; at once, or when the test says so.
+// Accepts every client, either at once or when the test says so.
 class ScriptedAuthentication final : public AuthenticationService {
  public:
   [[nodiscard]] std::optional<access::AuthenticationResult> request(
@@ -56,7 +56,7 @@ class ScriptedAuthentication final : public AuthenticationService {
   std::vector<std::pair<front::ConnectionId, AuthenticationReply*>> held_;
 };
 
-// The sum over rows of that name, with one label value or all.
+// Returns the sum of the rows with that name, for one label value or for all.
 [[nodiscard]] std::int64_t metric_of(const MetricSheet& sheet, std::string_view name,
                                      std::string_view label_value = {});
 
@@ -76,13 +76,13 @@ class BrokerLoop {
 
   explicit BrokerLoop(const LoopOptions& options = {});
 
-  // `buffer_bytes`: small socket buffers, if not 0.
+  // A `buffer_bytes` other than 0 sets small socket buffers.
   [[nodiscard]] Peer connect(std::size_t thread = 0, std::unique_ptr<Stream> stream = nullptr,
                              int buffer_bytes = 0);
-  // One turn of each thread that has not ended, in order; of one only.
+  // Runs one turn of each thread that has not ended, in order, or of one thread only.
   void turn();
   void turn(std::size_t thread);
-  // Turns until it is true; false if that does not come about.
+  // Runs turns until the condition is true. Returns false if it never becomes true.
   [[nodiscard]] bool run_until(const std::function<bool()>& condition);
 
   [[nodiscard]] IoThread& thread(std::size_t index) { return *threads_[index].io; }
@@ -108,27 +108,27 @@ class BrokerLoop {
   std::vector<Thread> threads_;
 };
 
-// An MQTT client on one of the loop's connections; waiting turns the loop.
+// A LoopClient is an MQTT client on one of the loop's connections. It runs turns while it waits.
 class LoopClient {
  public:
   LoopClient(BrokerLoop& loop, Peer peer) : loop_(&loop), peer_(std::move(peer)) {}
-  // Connects and takes in the CONNACK.
+  // Connects and reads the CONNACK.
   LoopClient(BrokerLoop& loop, std::string_view client_id, std::size_t thread = 0,
              const testkit::ConnectSpec& spec = {});
 
-  // All of it, turning the loop while the socket is full.
+  // Sends all bytes, and runs turns while the socket is full.
   void send(ByteView bytes);
   void subscribe(std::string_view filter, mqtt::Qos qos = mqtt::Qos::kAtMostOnce);
   void publish(std::string_view topic, std::string_view payload);
-  // The next packet, whole; waits for it. Empty if the connection has ended.
+  // Waits for the next whole packet. Returns no bytes if the connection has ended.
   [[nodiscard]] Bytes next_packet();
   // The next packet has to be of this type.
   Bytes expect(mqtt::PacketType type);
   // The next packet has to be a PUBLISH (of MQTT 5 without properties); returns its payload.
   [[nodiscard]] std::string expect_publish();
-  // True if the connection was closed in order, and not by a reset.
+  // Returns true if the connection was closed cleanly, and not by a reset.
   [[nodiscard]] bool closed_by_broker();
-  // Whether anything has come that was not looked at.
+  // Returns whether any received bytes are still unread.
   [[nodiscard]] bool has_received();
 
   [[nodiscard]] Peer& peer() { return peer_; }
@@ -137,10 +137,10 @@ class LoopClient {
   BrokerLoop* loop_;
   Peer peer_;
   Bytes received_;
-  std::size_t seen_ = 0;  // Of them, in packets that were looked at.
+  std::size_t seen_ = 0;  // Bytes of `received_` that were read as packets.
 };
 
-// Packets of MQTT 5.
+// These functions build MQTT 5 packets.
 [[nodiscard]] Bytes subscribe_bytes(std::string_view filter,
                                     mqtt::Qos qos = mqtt::Qos::kAtMostOnce);
 [[nodiscard]] Bytes publish_bytes(std::string_view topic, std::string_view payload,

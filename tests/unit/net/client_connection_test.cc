@@ -1,4 +1,4 @@
-// A client's connection on the loopback, with the test as the server.
+// These tests run a client's connection on the loopback, with the test as the server.
 #include "broker/net/client/client_connection.h"
 
 #include <arpa/inet.h>
@@ -93,7 +93,7 @@ class ClientConnectionTest : public testing::Test {
 
   [[nodiscard]] Instant soon() const { return clock_.now() + seconds(10); }
 
-  // The TCP connection; CONNECT has been taken by the server.
+  // Opens the TCP connection, and lets the server read the CONNECT.
   void open(std::unique_ptr<Stream> stream = nullptr, std::size_t connect_bytes = kConnectBytes) {
     ASSERT_EQ(listen(listener_.descriptor(), 1), 0);
     connection_.emplace(client_, events_, clock_, std::move(stream));
@@ -116,7 +116,7 @@ class ClientConnectionTest : public testing::Test {
     }
   }
 
-  // Until the connection is over.
+  // Runs turns until the connection has ended.
   void finish() {
     const Instant deadline = soon();
     while (connection_->turn(clock_.now() + milliseconds(100))) {
@@ -124,7 +124,7 @@ class ClientConnectionTest : public testing::Test {
     }
   }
 
-  // The CONNECT of these settings.
+  // This is the size of the CONNECT with these settings.
   static constexpr std::size_t kConnectBytes = 19;
 
   BootClock clock_;
@@ -186,7 +186,8 @@ TEST_F(ClientConnectionTest, moves_long_packets_through_short_buffers) {
 TEST_F(ClientConnectionTest, goodbye_arrives_though_input_is_unread) {
   open_online();
   events_.on_message = [&] { client_.disconnect(); };
-  // More than one read takes: closing with unread bytes would reset the connection.
+  // The server sends more than one read takes. Closing with unread bytes would reset the
+  // connection.
   Bytes flood;
   for (int i = 0; i < 20'000; ++i) {
     append(flood, encoded(publish_of("enough")));
@@ -210,11 +211,11 @@ TEST_F(ClientConnectionTest, goodbye_arrives_though_input_is_unread) {
 TEST_F(ClientConnectionTest, closes_its_side_without_waiting_for_the_server) {
   open_online();
   client_.disconnect();
-  // Not even this turn waits: there is no deadline but that of the goodbye.
+  // Even this turn does not wait: the only deadline is that of the goodbye.
   EXPECT_TRUE(connection_->turn(clock_.now()));
   EXPECT_EQ(server_.receive(2), encoded(mqtt::Disconnect{}));
   EXPECT_TRUE(server_.at_end());
-  // The server never closes, and is not waited for for ever.
+  // The server never closes, and the client does not wait for it for ever.
   const Instant begin = clock_.now();
   while (connection_->turn(kNever)) {
   }
@@ -284,7 +285,7 @@ TEST_F(ClientConnectionTest, speaks_through_a_stream) {
   Bytes expected = packet;
   append(expected, encoded(mqtt::Disconnect{}));
   const Bytes doubled = test::DoublingTransform::doubled(expected);
-  // Behind it comes the layer's own goodbye.
+  // The layer's own goodbye follows these bytes.
   ASSERT_GT(received.size(), doubled.size());
   received.resize(doubled.size());
   EXPECT_TRUE(received == doubled);

@@ -1,4 +1,4 @@
-// How connections end: closer.h.
+// These tests check how connections end: closer.h.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -22,7 +22,7 @@ testkit::ConnectSpec with_will() {
   return spec;
 }
 
-// A client that does not read, and more for it than its socket takes.
+// Returns a client that does not read, and has more output waiting than its socket takes.
 LoopClient stuck_client(BrokerLoop& loop, LoopClient& publisher,
                         const testkit::ConnectSpec& spec = {}) {
   LoopClient stuck(loop, loop.connect(0, nullptr, 4'096));
@@ -68,7 +68,7 @@ TEST(Closing, a_reset_is_a_loss_too) {
   EXPECT_EQ(loop.sockets(), 1);
 }
 
-// Its goodbye is there to be read, though nothing more can be said to it.
+// The client's DISCONNECT can still be read, although nothing more can be sent to the client.
 TEST(Closing, a_goodbye_is_heard_though_its_client_takes_nothing_more) {
   BrokerLoop loop;
   LoopClient watcher(loop, "w");
@@ -76,7 +76,7 @@ TEST(Closing, a_goodbye_is_heard_though_its_client_takes_nothing_more) {
   LoopClient publisher(loop, "p");
   LoopClient stuck = stuck_client(loop, publisher, with_will());
   stuck.send(disconnect());
-  stuck.peer().close();  // With unread input: that is a reset.
+  stuck.peer().close();  // Closing with unread input causes a reset.
   ASSERT_TRUE(loop.run_until([&] { return loop.sockets() == 2; }));
   for (int turn = 0; turn < 3; ++turn) {
     loop.turn();
@@ -95,7 +95,7 @@ TEST(Closing, a_reset_while_input_is_held_back_is_noticed) {
   }
   client.peer().reset();
   EXPECT_TRUE(loop.run_until([&] { return loop.sockets() == 0; }));
-  // The answer finds nobody.
+  // The answer finds no connection.
   loop.authentication.answer_all();
   loop.turn();
   EXPECT_EQ(loop.front(0).connection_count(), 0U);
@@ -138,7 +138,8 @@ TEST(Closing, a_half_close_during_authentication_does_not_spin_and_input_is_kept
 TEST(Closing, a_refused_client_gets_to_read_why_though_it_goes_on_sending) {
   BrokerLoop loop;
   LoopClient client(loop, "c");
-  // 0x95 after the header of a packet that is too large, whose body is on its way.
+  // The broker sends 0x95 after the header of a packet that is too large, while its body is still
+  // in flight.
   Bytes oversized = testkit::bytes({0x30, 0xFF, 0xFF, 0xFF, 0x7F});
   oversized.resize(std::size_t{2} << 20U);
   client.send(oversized);
@@ -156,7 +157,7 @@ TEST(Closing, a_client_that_never_closes_its_side_is_cut_after_the_grace_time) {
   client.send(testkit::bytes({0x00, 0x00}));  // Packet type 0.
   client.expect(PacketType::kDisconnect);
   EXPECT_TRUE(client.closed_by_broker());
-  // It got everything, but its side stays open.
+  // The client has received everything, but keeps its side open.
   for (int i = 0; i < 3; ++i) {
     loop.turn();
   }
@@ -170,7 +171,7 @@ TEST(Closing, output_that_is_not_taken_is_dropped_after_the_grace_time_and_count
   BrokerLoop loop;
   LoopClient publisher(loop, "p");
   LoopClient stuck = stuck_client(loop, publisher);
-  LoopClient successor(loop, "stuck");  // Takes over: 0x8E for the one that does not read.
+  LoopClient successor(loop, "stuck");  // The takeover queues 0x8E for the stuck client.
   for (int i = 0; i < 3; ++i) {
     loop.turn();
   }

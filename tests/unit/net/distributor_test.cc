@@ -1,4 +1,4 @@
-// What the distributor makes of what the threads say of their load.
+// These tests check how the distributor uses the load that the threads report.
 #include "broker/net/accept/distributor.h"
 
 #include <gtest/gtest.h>
@@ -23,7 +23,7 @@ class DistributorTest : public testing::Test {
   [[nodiscard]] Distributor distributor(const PlacementSettings& settings) {
     return {{{&first_, &first_probe_}, {&second_, &second_probe_}}, settings, start_};
   }
-  // How many sockets `mailbox` has been given; takes them out.
+  // Drains `mailbox` and returns how many sockets it held.
   [[nodiscard]] static std::size_t take(IoMailbox& mailbox) {
     std::vector<IoMail> mail;
     mailbox.drain(mail);
@@ -75,7 +75,7 @@ TEST_F(DistributorTest, a_socket_counts_once_until_it_is_closed) {
 
 TEST_F(DistributorTest, a_connection_that_moved_counts_where_it_is) {
   Distributor spread = distributor({.rule = PlacementRule::kSpread});
-  // Two began on the first thread and were handed over to the second.
+  // Two connections began on the first thread and were handed over to the second.
   for (int i = 0; i < 2; ++i) {
     NewSocket fresh;
     ASSERT_TRUE(spread.place(fresh));

@@ -1,4 +1,5 @@
-// Bounds of handshakes on a real I/O thread: time each, number, time a turn; and what they tell.
+// These tests cover the limits of handshakes on a real I/O thread (time for each, number, time in
+// one turn), and what handshakes report.
 #include "broker/net/io/handshakes.h"
 
 #include <gtest/gtest.h>
@@ -19,7 +20,7 @@ constexpr std::string_view kHeader = "PROXY TCP4 192.0.2.7 198.51.100.1 40320 18
 
 std::unique_ptr<Stream> proxied() { return make_server_stream({.proxy_protocol = true}); }
 
-// Needs two bytes, and so much time for each.
+// This handshake needs two bytes, and each byte takes the given time.
 class SlowTransform final : public Transform {
  public:
   SlowTransform(ManualClock& clock, Duration takes) : clock_(clock), takes_(takes) {}
@@ -52,7 +53,7 @@ class HandshakesTest : public testing::Test {
     return loop.metric("godwit_network_handshakes_total", how);
   }
 
-  // They begin together, and each step of one takes so long.
+  // Begins `count` handshakes together. Each step of a handshake takes `step`.
   std::vector<Peer> storm(std::int64_t count, Duration step) {
     std::vector<Peer> peers;
     for (std::int64_t i = 0; i < count; ++i) {
@@ -136,10 +137,10 @@ TEST_F(HandshakesTest, one_too_many_cuts_the_oldest_and_not_those_that_said_noth
   EXPECT_TRUE(loop.run_until([&] { return ended("done") == 1; }));
 }
 
-// A turn that signed for a second would hold up every message for a second.
+// A turn that spent a second on signatures would delay every message by a second.
 TEST_F(HandshakesTest, a_storm_is_spread_over_turns_in_the_order_of_its_coming) {
   std::vector<Peer> peers = storm(3, std::chrono::microseconds(700));
-  // Two of 700 µs are over the millisecond of a turn.
+  // Two steps of 700 µs exceed the millisecond of a turn.
   const std::int64_t before = loop.metric("godwit_network_received_bytes_total");
   EXPECT_TRUE(
       loop.run_until([&] { return loop.metric("godwit_network_received_bytes_total") > before; }));
@@ -152,7 +153,8 @@ TEST_F(HandshakesTest, a_storm_is_spread_over_turns_in_the_order_of_its_coming) 
   EXPECT_TRUE(loop.run_until([&] { return ended("done") == 3; }));
 }
 
-// Else each would wait behind all who come, until it is too late, and nobody would ever be done.
+// Otherwise each handshake would wait behind all new ones until its deadline, and none would
+// finish.
 TEST_F(HandshakesTest, those_that_have_begun_are_served_before_those_that_come) {
   std::vector<Peer> peers = storm(6, std::chrono::milliseconds(2));
   const std::int64_t before = loop.metric("godwit_network_received_bytes_total");
@@ -163,7 +165,7 @@ TEST_F(HandshakesTest, those_that_have_begun_are_served_before_those_that_come) 
   EXPECT_LT(loop.metric("godwit_network_received_bytes_total"), before + 7);
 }
 
-// Twelve turns of a second each are far beyond the deadline of five.
+// Twelve turns of one second each are far beyond the deadline of five seconds.
 TEST_F(HandshakesTest, the_deadline_of_one_that_had_to_wait_counts_from_its_turn) {
   std::vector<Peer> peers = storm(12, std::chrono::seconds(1));
   for (std::size_t number = 0; number < peers.size(); ++number) {

@@ -119,7 +119,7 @@ TEST(HttpHead, is_bounded) {
   const std::string fits = start + std::string(kMax - start.size() - end.size(), 'x') + end;
   ASSERT_EQ(fits.size(), kMax);
   EXPECT_TRUE(parse_http_head(fits, kMax));
-  // Also if its end came just behind the bound.
+  // The head is also refused if it ends just beyond the limit.
   for (const std::string& large : {fits + "x", start + std::string(kMax, 'x') + end}) {
     const auto head = parse_http_head(large.substr(0, kMax + 100), kMax);
     if (large == fits + "x") {

@@ -34,7 +34,7 @@ class HttpServerTest : public testing::Test {
   void TearDown() override { service_.stop(); }
 
   [[nodiscard]] Peer connect() const { return connect_to("127.0.0.1", port_); }
-  // What one request on a connection of its own is answered.
+  // Returns the response to one request on a connection of its own.
   [[nodiscard]] std::string answer_to(std::string_view request) const {
     Peer client = connect();
     client.send(request);
@@ -98,7 +98,8 @@ TEST_F(HttpServerTest, refusals_are_answered_and_close_the_connection) {
 
 TEST_F(HttpServerTest, an_endless_header_is_refused_and_the_answer_arrives) {
   start();
-  // More than the server reads before it refuses: the answer must not be lost in a reset.
+  // The client sends more than the server reads before it refuses. A reset must not lose the
+  // response.
   const std::string answer =
       answer_to("GET / HTTP/1.1\r\nX: " + std::string(std::size_t{20} << 10U, 'x'));
   EXPECT_TRUE(answer.starts_with("HTTP/1.1 431 ")) << answer;

@@ -1,4 +1,4 @@
-// The way of bytes through an I/O thread: reading, parsing, gathering, sending.
+// These tests follow bytes through an I/O thread: reading, parsing, gathering and sending.
 #include "broker/net/io/io_thread.h"
 
 #include <gtest/gtest.h>
@@ -18,7 +18,7 @@ using mqtt::PacketType;
 
 constexpr std::size_t kMiB = std::size_t{1} << 20U;
 
-// A payload that tells when bytes are lost, swapped or repeated.
+// Returns a payload that reveals lost, swapped or repeated bytes.
 std::string patterned_text(std::size_t size) {
   const Bytes bytes = patterned_bytes(size);
   return std::string(as_text(bytes));
@@ -57,7 +57,8 @@ TEST(IoThread, time_outside_the_wait_is_counted_as_busy) {
   EXPECT_EQ(loop.metric("godwit_io_busy_seconds_total", "0"), before + work.count());
 }
 
-// In so many turns, however long each client takes, and however much the others want.
+// Checks that every client is served within `turns` turns, however long each client takes and
+// however much the others send.
 void expect_turns_for_all(std::size_t client_count, std::size_t turns) {
   BrokerLoop loop;
   std::deque<LoopClient> clients;
@@ -77,13 +78,13 @@ void expect_turns_for_all(std::size_t client_count, std::size_t turns) {
   }
 }
 
-// A turn serves eight of them.
+// A turn serves eight clients.
 TEST(IoThread, every_client_has_its_turn) { expect_turns_for_all(50, 7); }
 
-// Also when more are ready than one wait tells.
+// This also holds when more sockets are ready than one wait reports.
 TEST(IoThread, every_one_of_very_many_clients_has_its_turn) { expect_turns_for_all(384, 96); }
 
-// A machine that was paused: what they have said since lies in their sockets.
+// The machine was paused, and the packets that the clients have sent since lie in their sockets.
 TEST(IoThread, nobody_is_late_because_the_process_stood_still) {
   BrokerLoop loop;
   std::deque<LoopClient> clients;
@@ -98,7 +99,7 @@ TEST(IoThread, nobody_is_late_because_the_process_stood_still) {
   for (LoopClient& client : clients) {
     client.expect(PacketType::kPingresp);
   }
-  // And who says nothing is.
+  // A client that sends nothing does time out.
   loop.clock.advance(std::chrono::seconds(15));
   loop.turn();
   loop.clock.advance(std::chrono::milliseconds(1'100));
@@ -107,7 +108,8 @@ TEST(IoThread, nobody_is_late_because_the_process_stood_still) {
   }
 }
 
-// Its question is answered behind that of its successor, if many wait (AuthenticationPool).
+// If many requests wait, the old client's request is answered after its successor's
+// (AuthenticationPool).
 TEST(IoThread, a_client_that_has_given_up_waiting_takes_nothing_from_the_next) {
   BrokerLoop loop;
   loop.authentication.hold = true;
@@ -226,7 +228,7 @@ TEST(IoThread, packets_longer_than_the_read_buffer_arrive_whole) {
   for (const std::size_t size : {4'000UL, 4'096UL, 5'000UL, 100'000UL, 4 * kMiB, 10UL}) {
     const std::string payload = patterned_text(size);
     Bytes packets = publish_bytes("t", payload);
-    // Something behind it in the same stream.
+    // Another packet follows in the same stream.
     append(packets, publish_bytes("t", "next"));
     publisher.send(packets);
     EXPECT_EQ(subscriber.expect_publish(), payload) << size;
@@ -234,7 +236,7 @@ TEST(IoThread, packets_longer_than_the_read_buffer_arrive_whole) {
   }
 }
 
-// CPU time of taking in one packet of `size` bytes in pieces of 1 KiB.
+// Returns the CPU time needed to receive one packet of `size` bytes in pieces of 1 KiB.
 double seconds_to_take_in(std::size_t size) {
   LoopOptions options;
   options.limits.codec.maximum_packet_size = 32U << 20U;
@@ -261,7 +263,7 @@ TEST(IoThread, a_long_packet_in_small_pieces_costs_linear_work) {
   static_cast<void>(seconds_to_take_in(kMiB / 4));
   const double quarter = seconds_to_take_in(kMiB);
   const double whole = seconds_to_take_in(4 * kMiB);
-  // Linear is 4 times, quadratic 16.
+  // Linear work gives a factor of 4, quadratic work a factor of 16.
   EXPECT_LT(whole, 9 * quarter);
 }
 
@@ -296,7 +298,7 @@ TEST(IoThread, much_output_is_flushed_before_more_input_is_read) {
     publishers.emplace_back(loop, "p" + std::to_string(i));
   }
   const std::int64_t flushes = loop.metric("godwit_network_flushes_total");
-  // Three reads of one turn, each worth a flush.
+  // One turn has three reads, and each is large enough for a flush.
   const Bytes packet = publish_bytes("t", std::string(400'000, 'x'));
   for (LoopClient& publisher : publishers) {
     static_cast<void>(publisher.peer().send_some(packet));
@@ -319,7 +321,7 @@ TEST(IoThread, input_waits_for_authentication_and_is_not_lost) {
   for (int i = 0; i < 5; ++i) {
     loop.turn();
   }
-  // More of it, which is not even read.
+  // This further input is not even read.
   client.send(publish_bytes("t", "late"));
   for (int i = 0; i < 5; ++i) {
     loop.turn();
@@ -347,7 +349,7 @@ TEST(IoThread, deadlines_fire_without_any_input) {
   BrokerLoop loop;
   LoopClient silent(loop, loop.connect());
   EXPECT_TRUE(loop.run_until([&] { return loop.sockets() == 1; }));
-  // Late by less than a second: else the process counts as one that stood still.
+  // The turn is late by less than a second; otherwise the process would count as paused.
   loop.clock.advance(std::chrono::milliseconds(5'500));
   EXPECT_TRUE(silent.closed_by_broker());
 }

@@ -53,7 +53,7 @@ class ListenerTest : public testing::Test {
 
   void TearDown() override { service_.stop(); }
 
-  // The next socket that a listener hands over.
+  // Returns the next socket that a listener hands over.
   [[nodiscard]] NewSocket next() {
     std::vector<IoMail> mail;
     while (taken_.empty()) {
@@ -202,7 +202,7 @@ TEST_F(ListenerTest, out_of_descriptors_it_pauses_and_goes_on) {
   rlimit before{};
   ASSERT_EQ(getrlimit(RLIMIT_NOFILE, &before), 0);
   rlimit none = before;
-  // The next free number, which a fresh descriptor would get.
+  // This finds the next free number, which a new descriptor would get.
   const int next_free = dup(0);
   ASSERT_GE(next_free, 0);
   ::close(next_free);
@@ -215,7 +215,7 @@ TEST_F(ListenerTest, out_of_descriptors_it_pauses_and_goes_on) {
   ASSERT_EQ(setrlimit(RLIMIT_NOFILE, &before), 0);
 
   EXPECT_TRUE(next().socket);
-  // Paused, not spinning.
+  // The listener pauses and does not spin.
   EXPECT_LE(metric("godwit_network_accept_errors_total"), 3);
 }
 

@@ -1,4 +1,4 @@
-// Real sockets on the loopback for tests: the client's end, and ways to get one.
+// These helpers give tests the client's end of real sockets on the loopback.
 #pragma once
 
 #include <cstddef>
@@ -11,7 +11,7 @@
 
 namespace godwit::net::test {
 
-// The client's end of a connection. Blocking calls give up after 10 s and fail the test.
+// A Peer is the client's end of a connection. Blocking calls give up after 10 s and fail the test.
 class Peer {
  public:
   Peer() = default;
@@ -19,16 +19,16 @@ class Peer {
 
   void send(ByteView bytes);
   void send(std::string_view text) { send(as_bytes(text)); }
-  // As much as goes in without waiting.
+  // Sends as much as the socket takes without waiting.
   std::size_t send_some(ByteView bytes);
-  // At least one byte, unless the connection has ended.
+  // Returns at least one byte, unless the connection has ended.
   Bytes receive_some();
   Bytes receive(std::size_t count);
   std::string receive_text_until_end();
-  // What is there already; notes the end, and whether it was a reset.
+  // Reads the bytes that have arrived. Notes the end of the connection, and whether it was a reset.
   void poll_into(Bytes& received);
 
-  // Whether the peer has closed, waiting for it; a reset does not count.
+  // Waits for the other side to close, and returns whether it did. A reset does not count.
   [[nodiscard]] bool at_end();
   [[nodiscard]] bool ended() const { return ended_; }
   [[nodiscard]] bool was_reset() const { return reset_; }
@@ -49,11 +49,11 @@ struct Pair {
   Peer client;
   OwnedSocket server;  // Non-blocking, as from a listener.
 };
-// `buffer_bytes`: of the server's send and the client's receive buffer, if not 0.
+// A `buffer_bytes` other than 0 sets the server's send buffer and the client's receive buffer.
 [[nodiscard]] Pair connected_pair(int buffer_bytes = 0);
 
 [[nodiscard]] Peer connect_to(const std::string& ip, std::uint16_t port);
-// The socket first, the connection later: for tests that run out of descriptors.
+// These create the socket first and connect it later, for tests that run out of descriptors.
 [[nodiscard]] Peer unconnected_socket();
 void connect(Peer& peer, std::uint16_t port);
 

@@ -33,7 +33,7 @@ TEST(Placement, spread_gives_equal_threads_their_turn) {
   for (const std::size_t expected : {0U, 1U, 2U, 0U, 1U}) {
     EXPECT_EQ(placement.next(equal), expected);
   }
-  // The turn goes on behind the thread that was chosen.
+  // The rotation continues after the thread that was chosen.
   EXPECT_EQ(placement.next(Loads{{}, {.connections = 1}, {.connections = 1}}), 0U);
   EXPECT_EQ(placement.next(equal), 1U);
 }

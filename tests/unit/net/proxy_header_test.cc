@@ -1,4 +1,4 @@
-// PROXY headers: tables of good and bad ones, and every way to cut the good ones.
+// These tests use tables of valid and invalid PROXY headers, and cut the valid ones in every way.
 #include "broker/net/layers/proxy_header.h"
 
 #include <gtest/gtest.h>
@@ -15,7 +15,7 @@ using std::string_literals::operator""s;
 
 const std::string kSignature2("\r\n\r\n\0\r\nQUIT\n", 12);
 
-// `what`: version and command, family and protocol; `block`: addresses and further fields.
+// `what` has the version, command, family and protocol. `block` has the addresses and other fields.
 std::string version2(const std::string& what, const std::string& block) {
   std::string header = kSignature2 + what;
   header += static_cast<char>(block.size() >> 8U);

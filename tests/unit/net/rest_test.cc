@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::size_t kPacket = std::size_t{4} << 20U;
 
-// Bytes that were moved when the rest's memory changed, beyond what was written once.
+// Counts the bytes that were copied again because the rest's buffer was reallocated.
 class MoveCounter {
  public:
   void look(const Rest& rest) {
@@ -75,7 +75,7 @@ TEST(Rest, receiving_straight_into_it_is_linear_too) {
     rest.filled(piece);
   }
   EXPECT_TRUE(std::equal(packet.begin(), packet.end(), rest.view().begin(), rest.view().end()));
-  // Each growth moves what is there, and comes after a third more has arrived.
+  // Each growth moves the existing bytes, and happens after a third more has arrived.
   EXPECT_LE(counter.moved, 4 * kPacket);
 }
 

@@ -43,7 +43,8 @@ TEST(ServiceThread, repeats_until_it_is_stopped) {
   service.stop();
 }
 
-// A timer that had just fired when it was cancelled was armed again, and the stop waited for ever.
+// A timer that is cancelled just after it has fired must not be armed again, or the stop would
+// hang.
 TEST(ServiceThread, stops_in_whatever_moment_a_timer_is) {
   for (int i = 0; i < 500; ++i) {
     ServiceThread service;
@@ -66,7 +67,7 @@ TEST(ServiceThread, hands_on_signals) {
     calls.release();
   });
   service.start();
-  // Not before the thread waits for signals: until then they would end this process.
+  // Wait until the thread handles signals, because an earlier signal would end this process.
   std::binary_semaphore ready(0);
   service.post([&] { ready.release(); });
   ready.acquire();

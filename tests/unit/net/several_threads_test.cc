@@ -1,4 +1,4 @@
-// Several I/O threads: hand-over, back-pressure between them, and the real thing under TSan.
+// These tests cover several I/O threads: hand-over, back-pressure, and real threads under TSan.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -41,7 +41,7 @@ TEST(SeveralThreads, a_client_that_comes_back_elsewhere_is_moved_to_its_session)
     LoopClient first(loop, id, 0, kept);
     first.subscribe("t");
 
-    // With a publish behind the CONNECT, which has to move with the socket.
+    // A publish follows the CONNECT and has to move with the socket.
     LoopClient second(loop, loop.connect(1));
     Bytes bytes = testkit::connect_bytes(id, kept);
     append(bytes, publish_bytes("from/" + id, "moved"));
@@ -107,8 +107,8 @@ TEST(SeveralThreads, no_acknowledgement_overtakes_mail_that_waits) {
   EXPECT_EQ(subscriber.expect_publish(), "x");
 }
 
-// Mail that has waited for the end of a fan-out over several turns rings no bell again: a thread
-// that forgot it would sleep for ever, and this test with it.
+// Mail that has waited for the end of a long fan-out does not ring the bell again. A thread that
+// forgot the mail would sleep for ever, and so would this test.
 TEST(SeveralThreads, mail_behind_a_long_fan_out_is_taken_without_another_ring) {
   LoopOptions options = two_threads();
   options.turn.fanout_receivers_max = 1;
@@ -124,7 +124,7 @@ TEST(SeveralThreads, mail_behind_a_long_fan_out_is_taken_without_another_ring) {
     publisher.send(publish_bytes("t", text));
     ++published;
     while (loop.metric("godwit_publish_received_total") < published) {
-      loop.turn(0);  // A batch of its own for each.
+      loop.turn(0);  // Each message gets its own batch.
     }
   }
   while (loop.metric("godwit_publish_sent_total") < 9) {
@@ -160,10 +160,10 @@ TEST(SeveralThreads, a_stalled_thread_still_serves_what_needs_no_input) {
     loop.turn(0);
   }
   ASSERT_GE(loop.metric("godwit_mailbox_full_total"), 1);
-  // A deadline on the stalled thread: a connection that says nothing.
+  // A silent connection gives the stalled thread a deadline.
   LoopClient silent(loop, loop.connect(0));
   loop.turn(0);
-  // Late by less than a second: else the process counts as one that stood still.
+  // The turn is late by less than a second; otherwise the process would count as paused.
   loop.clock.advance(std::chrono::milliseconds(5'500));
   bool closed = false;
   for (int i = 0; i < 1'000 && !closed; ++i) {
@@ -189,7 +189,7 @@ TEST(SeveralThreads, a_stalled_thread_keeps_clients_that_are_not_silent) {
   }
   ASSERT_GE(loop.metric("godwit_mailbox_full_total"), 1);
   static_cast<void>(client.peer().send_some(testkit::bytes({0xC0, 0x00})));  // PINGREQ.
-  // In two steps: else the process counts as one that stood still.
+  // The time passes in two steps; otherwise the process would count as paused.
   for (const auto step : {std::chrono::milliseconds(5'500), std::chrono::milliseconds(700)}) {
     loop.clock.advance(step);
     loop.turn(0);
@@ -208,7 +208,7 @@ TEST(SeveralThreads, two_full_mailboxes_do_not_wait_for_each_other) {
     const std::string number = std::to_string(i);
     left.publish("to/right", number);
     right.publish("to/left", number);
-    // Each thread fills the other's mailbox twice before that one takes it in.
+    // Each thread fills the other's mailbox twice before the other thread drains it.
     loop.turn(0);
     loop.turn(0);
     loop.turn(1);
@@ -237,7 +237,7 @@ class RunningBroker : public testing::Test {
     service_.start();
   }
 
-  // Blocking, since the test does not turn the loop.
+  // Connects with blocking calls, because the test does not run the loop's turns.
   [[nodiscard]] Peer connect_client(const std::string& id) {
     Peer client = connect_to("127.0.0.1", listener_->port());
     client.send(testkit::connect_bytes(id, {.version = mqtt::ProtocolVersion::k3_1_1}));

@@ -1,4 +1,4 @@
-// A chain of transforms on a real connection of a real I/O thread.
+// These tests run a chain of transforms on a real connection of a real I/O thread.
 #include <gtest/gtest.h>
 
 #include <memory>
@@ -19,7 +19,7 @@ std::unique_ptr<Stream> chain() {
   return std::make_unique<Stream>(std::move(layers));
 }
 
-// The client's side of the same chain.
+// ChainedClient is the client's side of the same chain.
 class ChainedClient : public DecodedSink {
  public:
   explicit ChainedClient(BrokerLoop& loop, int buffer_bytes = 0)
@@ -33,7 +33,7 @@ class ChainedClient : public DecodedSink {
       return left.empty();
     }));
   }
-  // With the end of the stream behind it, so that both come in one read.
+  // Sends the bytes and the end of the stream together, so that both come in one read.
   void send_and_end(ByteView bytes) {
     const ByteView encoded = stream_->encode({&bytes, 1}, buffers_);
     Bytes all(encoded.begin(), encoded.end());
@@ -42,7 +42,7 @@ class ChainedClient : public DecodedSink {
   }
   void send_raw(ByteView bytes) { EXPECT_EQ(peer_.send_some(bytes), bytes.size()); }
 
-  // Waits until so much has come out of the chain.
+  // Waits until `count` bytes have come out of the chain.
   Bytes receive(std::size_t count) {
     EXPECT_TRUE(loop_.run_until([&] {
       poll();
@@ -110,7 +110,7 @@ TEST(StreamIo, much_output_survives_short_sends_in_order) {
     const std::string payload = std::to_string(i) + std::string(20'000, 'x');
     publisher.publish("t", payload);
     Bytes packet = testkit::bytes({0x30});
-    // Remaining length in three bytes, topic, payload: as 3.1.1 has it.
+    // A 3.1.1 PUBLISH has the remaining length (three bytes here), the topic and the payload.
     const std::size_t length = 3 + payload.size();
     for (const std::size_t part :
          {(length & 0x7FU) | 0x80U, ((length >> 7U) & 0x7FU) | 0x80U, length >> 14U}) {
@@ -166,7 +166,7 @@ TEST(StreamIo, an_end_said_during_the_login_withdraws_it) {
   }
 }
 
-// Everything in one read: more than a turn's share, and the stream's end behind it.
+// One read brings more than a turn's share of packets, followed by the end of the stream.
 TEST(StreamIo, what_came_in_front_of_the_end_is_not_thrown_away) {
   LoopOptions options;
   options.turn.packets_max = 2;
@@ -190,7 +190,7 @@ TEST(StreamIo, what_came_in_front_of_the_end_is_not_thrown_away) {
   EXPECT_EQ(loop.metric("godwit_connections_closed_total", "success"), 1);
 }
 
-// A sensor says all it has to say at once, and leaves.
+// A sensor sends all its packets at once and disconnects.
 TEST(StreamIo, an_end_during_authentication_keeps_what_came_before) {
   BrokerLoop loop;
   LoopClient watcher(loop, "w");
@@ -228,7 +228,7 @@ TEST(StreamIo, a_peer_that_asks_without_reading_is_not_read_for_ever) {
   BrokerLoop loop;
   ChainedClient client(loop, 4'096);
   loop.turn();
-  // 3 MiB of questions, whose answers nobody takes.
+  // The peer sends 3 MiB of questions and reads no answer.
   Bytes questions;
   for (int i = 0; i < 8'192; ++i) {
     append(questions, FrameTransform::frame("?" + std::string(200, 'x')));
@@ -239,7 +239,7 @@ TEST(StreamIo, a_peer_that_asks_without_reading_is_not_read_for_ever) {
     sent += client.peer().send_some(ByteView(wire).subspan(sent));
     loop.turn();
   }
-  // What was read, and its answers, stay within a few buffers.
+  // The input that was read and its answers stay within a few buffers.
   EXPECT_LT(loop.metric("godwit_network_received_bytes_total"), std::int64_t{2} << 20U);
 }
 

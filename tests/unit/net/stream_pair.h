@@ -1,4 +1,4 @@
-// A client's stream and a server's, and the bytes between them, carried by hand.
+// These helpers pair a client's stream with a server's. The test carries the bytes between them.
 #pragma once
 
 #include <memory>
@@ -9,7 +9,7 @@
 
 namespace godwit::net::test {
 
-// One end: what comes out of it is kept.
+// A StreamEnd is one end of the pair. It keeps the bytes that its stream decodes.
 class StreamEnd final : public DecodedSink {
  public:
   explicit StreamEnd(std::unique_ptr<Stream> stream,
@@ -24,12 +24,12 @@ class StreamEnd final : public DecodedSink {
 
   [[nodiscard]] Stream& stream() { return *stream_; }
   void start() { stream_->start(buffers); }
-  // Encodes and keeps it to be carried.
+  // Encodes the bytes and keeps them until they are carried.
   void send(ByteView bytes) { stream_->keep_unsent(stream_->encode({&bytes, 1}, buffers)); }
   void finish() { stream_->finish(buffers); }
-  // What it has to send, at most `count` bytes.
+  // Takes at most `count` of the bytes that wait to be sent.
   [[nodiscard]] Bytes take_unsent(std::size_t count = SIZE_MAX);
-  // Feeds bytes of the wire, which are changed.
+  // Feeds bytes from the wire into the stream, which changes them in place.
   void feed(std::span<std::byte> bytes);
 
   Bytes received;

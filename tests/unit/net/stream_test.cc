@@ -36,7 +36,7 @@ Stream frames_in_pairs() {
   return make_stream(std::make_unique<DoublingTransform>(), std::make_unique<FrameTransform>());
 }
 
-// As the peer of `frames_in_pairs` sends it.
+// Returns the text as the peer of `frames_in_pairs` sends it.
 Bytes on_the_wire(std::string_view text) {
   return DoublingTransform::doubled(FrameTransform::frame(text));
 }
@@ -69,7 +69,7 @@ TEST(Stream, decodes_the_same_from_any_split_of_the_bytes) {
 
 TEST(Stream, a_layer_may_give_its_output_in_several_goes) {
   Stream stream = frames_in_pairs();
-  StreamBuffers buffers(4);  // Four bytes at a time out of the first layer.
+  StreamBuffers buffers(4);  // The first layer gives out four bytes at a time.
   CollectingSink sink;
   Bytes input = on_the_wire("a text longer than the second buffer");
   EXPECT_EQ(stream.receive(input, buffers, sink), StreamState::kOpen);
@@ -139,7 +139,7 @@ TEST(Stream, says_goodbye_in_every_layer_once) {
   Stream stream = frames_in_pairs();
   StreamBuffers buffers(1024);
   stream.finish(buffers);
-  // The inner layer's goodbye is still encoded by the outer one, whose own comes last and bare.
+  // The outer layer still encodes the inner layer's goodbye. Its own goodbye comes last, unencoded.
   const Bytes inner = {std::byte{0}};
   EXPECT_EQ(as_text(stream.unsent()),
             std::string(as_text(DoublingTransform::doubled(inner))) + "bye");

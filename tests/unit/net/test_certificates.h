@@ -1,4 +1,4 @@
-// Certificates for tests, made on the spot: P-256 keys, a CA, and what it signs.
+// These helpers make certificates while a test runs: P-256 keys, a CA, and what the CA signs.
 #pragma once
 
 #include <memory>
@@ -15,7 +15,7 @@ namespace godwit::net::test {
 struct CertificateSpec {
   std::string common_name = "client";
   std::string alternative_names = {};  // "DNS:localhost,IP:127.0.0.1"; empty: none.
-  long valid_from_seconds = -3'600;    // From now.
+  long valid_from_seconds = -3'600;    // Relative to now.
   long valid_to_seconds = 86'400;
   std::string extended_key_usage = {};  // "clientAuth"; empty: any.
 };
@@ -29,7 +29,7 @@ class TestCa {
 
   [[nodiscard]] TlsText certificate() const;
   [[nodiscard]] TlsCertificate issue(const CertificateSpec& spec);
-  // A revocation list of this CA with those of its certificates.
+  // Returns a revocation list of this CA that names these certificates.
   [[nodiscard]] TlsText crl(const std::vector<TlsCertificate>& revoked) const;
 
  private:
@@ -42,7 +42,7 @@ class TestCa {
   long serial_ = 1;
 };
 
-// For "localhost" and the loopback addresses.
+// Issues a certificate for "localhost" and the loopback addresses.
 [[nodiscard]] TlsCertificate issue_for_server(TestCa& ca);
 
 }  // namespace godwit::net::test

@@ -4,7 +4,7 @@ namespace godwit::net::test {
 
 Transform::Inbound FrameTransform::inbound(std::span<std::byte> input,
                                            std::span<std::byte> /*scratch*/, Bytes& reply) {
-  // Simple rather than fast: all input goes through what is kept.
+  // This is simple rather than fast: all input goes through `kept_`.
   append(kept_, input);
   unmasked_.clear();
   Inbound result;

@@ -1,4 +1,4 @@
-// Layers for tests, shaped like the real ones to come.
+// These layers for tests are shaped like the real ones.
 #pragma once
 
 #include <cstddef>
@@ -9,8 +9,9 @@
 
 namespace godwit::net::test {
 
-// Like WebSocket: frames of a length byte and masked bytes, decoded in place; a frame that begins
-// with `?` is a question that it answers itself, an empty frame the end. Keeps half a frame.
+// This layer resembles WebSocket. A frame is a length byte and masked bytes, decoded in place. The
+// layer itself answers a frame that begins with `?`, and an empty frame ends the stream. It keeps
+// an incomplete frame.
 class FrameTransform final : public Transform {
  public:
   static constexpr std::byte kMask{0x5A};
@@ -23,7 +24,7 @@ class FrameTransform final : public Transform {
   void outbound(std::span<const ByteView> input, Bytes& output) override;
   void finish(Bytes& output) override { output.push_back(std::byte{0}); }
 
-  // As a peer would write it.
+  // Returns a frame as a peer would write it.
   [[nodiscard]] static Bytes frame(std::string_view text);
 
  private:
@@ -31,8 +32,8 @@ class FrameTransform final : public Transform {
   Bytes unmasked_;  // Frames that began in an earlier input.
 };
 
-// Like TLS: pairs of bytes that differ by one, decoded into scratch, in more than one go if scratch
-// is small; a broken pair is a failure that it tells the peer about.
+// This layer resembles TLS. It decodes pairs of bytes that differ by one into scratch, in several
+// steps if scratch is small. It reports a broken pair to the peer as a failure.
 class DoublingTransform final : public Transform {
  public:
   [[nodiscard]] Layer layer() const override { return Layer::kTls; }

@@ -1,4 +1,4 @@
-// TLS as a layer: who is let in, what comes out, and what a change of files does.
+// These tests cover TLS as a layer: which peers are accepted, the output, and changed files.
 #include <gtest/gtest.h>
 
 #include <openssl/ssl.h>
@@ -48,8 +48,8 @@ class Tls : public testing::Test {
     server_settings.client_certificates = wanted;
     server_settings.client_ca = ca.certificate();
   }
-  // A handshake, and in TLS 1.3 the client's first word, after which it hears what the server
-  // thinks of its certificate.
+  // Performs a handshake. In TLS 1.3 the client also sends its first bytes, after which it learns
+  // whether the server accepts its certificate.
   StreamPair connected() {
     StreamPair pair = make_pair();
     pair.connect();
@@ -148,7 +148,7 @@ TEST_F(Tls, a_client_does_not_believe_another_host) {
   StreamPair pair = connected();
   EXPECT_EQ(pair.client.state, StreamState::kFailed);
   EXPECT_NE(pair.client.stream().failure().what.find("hostname mismatch"), std::string::npos);
-  EXPECT_NE(failure_of_server(pair), "");  // It hears of it by an alert.
+  EXPECT_NE(failure_of_server(pair), "");  // The server learns of it by an alert.
 }
 
 TEST_F(Tls, a_client_believes_an_address_that_the_certificate_names) {
@@ -166,7 +166,7 @@ TEST_F(Tls, chooses_a_certificate_by_server_name) {
     client_settings.host = host;
     EXPECT_TRUE(connected().client.stream().ready()) << host;
   }
-  // One level only, as certificates have it; unknown names get the first certificate.
+  // A wildcard in a certificate covers one level only. Unknown names get the first certificate.
   client_settings.host = "x.y.b.example";
   EXPECT_EQ(connected().client.state, StreamState::kFailed);
 }

@@ -1,4 +1,4 @@
-// WebSocket on a real connection of a real I/O thread: how MQTT's own endings look in frames.
+// These tests check the WebSocket frames that end an MQTT connection on a real I/O thread.
 #include <gtest/gtest.h>
 
 #include <memory>
@@ -53,7 +53,7 @@ class WebSocketPeer {
 
 constexpr mqtt::ProtocolVersion kV5 = mqtt::ProtocolVersion::k5_0;
 
-// E-108: DISCONNECT in a binary frame, then a close frame, then the end of the connection.
+// E-108: DISCONNECT goes out in a binary frame, a close frame follows, and the connection ends.
 TEST(WebSocketIo, an_error_of_mqtt_is_said_before_the_close_frame) {
   BrokerLoop loop;
   WebSocketPeer client(loop);
@@ -68,7 +68,7 @@ TEST(WebSocketIo, an_error_of_mqtt_is_said_before_the_close_frame) {
   EXPECT_EQ(std::to_integer<int>(client.received()[connack + 2]), 0x81);
 }
 
-// E-104: a close frame without a DISCONNECT is a connection that was lost.
+// E-104: a close frame without a DISCONNECT counts as a lost connection.
 TEST(WebSocketIo, a_close_frame_without_a_disconnect_fires_the_will) {
   BrokerLoop loop;
   LoopClient watcher(loop, "w");

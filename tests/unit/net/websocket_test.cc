@@ -1,4 +1,4 @@
-// WebSocket as a layer: frames of every shape, alone and above TLS.
+// These tests cover WebSocket as a layer, with frames of every shape, alone and above TLS.
 #include "broker/net/layers/websocket/websocket.h"
 
 #include <gtest/gtest.h>
@@ -22,7 +22,7 @@ constexpr WebSocketMask kMask = {std::byte{0x12}, std::byte{0x34}, std::byte{0x5
 
 Bytes to_bytes(std::string_view text) { return {as_bytes(text).begin(), as_bytes(text).end()}; }
 
-// As a client sends it.
+// Returns a frame as a client sends it.
 Bytes frame(WebSocketOpcode opcode, std::string_view payload, bool last = true) {
   Bytes bytes;
   append_websocket_header(
@@ -43,7 +43,7 @@ std::string replaced(std::string_view from, std::string_view to) {
 class WebSocketServerTest : public testing::Test {
  protected:
   StreamEnd make_end() { return StreamEnd(stream_of(std::make_unique<WebSocketServer>(settings))); }
-  // Past the handshake.
+  // Returns an end that has finished the handshake.
   StreamEnd upgraded() {
     StreamEnd end = make_end();
     Bytes request = to_bytes(kRequest);
@@ -77,7 +77,7 @@ TEST_F(WebSocketServerTest, answers_the_handshake_of_the_standard) {
   EXPECT_TRUE(end.stream().ready());
 }
 
-// MQTT-6.0.0-3, MQTT311-6.0.0-3, E-102: a client that offers neither name is not spoken to.
+// MQTT-6.0.0-3, MQTT311-6.0.0-3, E-102: a client that offers neither name is refused.
 TEST_F(WebSocketServerTest, takes_the_subprotocols_of_mqtt_from_any_list) {
   for (const char* const offered : {"Sec-WebSocket-Protocol: chat, mqtt",
                                     "Sec-WebSocket-Protocol: chat\r\nsec-websocket-protocol: mqtt",
@@ -144,8 +144,8 @@ TEST_F(WebSocketServerTest, pages_of_other_origins_are_refused_and_programs_are_
   }
 }
 
-// E-103: pieces with control frames between them. E-106: lengths of 7 and 64 bits, and none at all.
-// MQTT-6.0.0-2, MQTT311-6.0.0-2: frames and packets need not begin together.
+// E-103: control frames may come between fragments. E-106: lengths may have 7 or 64 bits, or be
+// zero. MQTT-6.0.0-2, MQTT311-6.0.0-2: frames and packets need not begin together.
 TEST_F(WebSocketServerTest, frames_may_be_cut_anywhere_and_be_in_pieces) {
   Bytes wire = to_bytes(kRequest);
   append(wire, frame(WebSocketOpcode::kBinary, "one "));
@@ -167,7 +167,7 @@ TEST_F(WebSocketServerTest, frames_may_be_cut_anywhere_and_be_in_pieces) {
   }
 }
 
-// E-104: a ping is answered with its bytes. E-106: a length of 16 bits.
+// E-104: a ping is answered with its bytes. E-106: a length may have 16 bits.
 TEST_F(WebSocketServerTest, bytes_may_come_one_at_a_time) {
   StreamEnd end = upgraded();
   Bytes wire = frame(WebSocketOpcode::kBinary, std::string(200, 'x'));
@@ -180,8 +180,8 @@ TEST_F(WebSocketServerTest, bytes_may_come_one_at_a_time) {
   EXPECT_EQ(as_text(end.take_unsent()), "\x8A\x01p");
 }
 
-// E-105. E-106: a payload is never held, so none is too large for us; a packet may be, which is
-// MQTT's to say. MQTT-6.0.0-1, MQTT311-6.0.0-1: other data frames end the connection.
+// E-105. E-106: the layer never buffers a payload, so no payload is too large for it; MQTT limits
+// the packet size. MQTT-6.0.0-1, MQTT311-6.0.0-1: other data frames end the connection.
 TEST_F(WebSocketServerTest, what_the_standard_forbids_ends_with_its_close_code) {
   const auto raw = [](std::string_view text) { return to_bytes(text); };
   Bytes begun_twice = frame(WebSocketOpcode::kBinary, "a", false);
@@ -236,7 +236,7 @@ TEST_F(WebSocketServerTest, answers_a_close_and_says_no_more) {
   }
 }
 
-// Sizes of the payloads of the frames in these bytes.
+// Returns the payload sizes of the frames in these bytes.
 std::vector<std::size_t> frame_sizes(ByteView bytes) {
   std::vector<std::size_t> sizes;
   while (!bytes.empty()) {

@@ -1,4 +1,4 @@
-// Both ends of a stream's credit, and the pause between dials.
+// These tests cover both ends of a stream's credit, and the pause between dials.
 #include <gtest/gtest.h>
 
 #include <deque>
@@ -97,12 +97,12 @@ TEST(ReceiveWindow, confirms_only_what_was_taken) {
   EXPECT_EQ(window.receipt(), BatchNumber(1));
 }
 
-// Whatever the sizes and whenever receipts arrive, who keeps to his credit is never refused.
+// A sender that stays within its credit is never refused, for any sizes and any timing of receipts.
 TEST(Credit, is_the_same_on_both_sides) {
   constexpr std::size_t kCredit = 1000;
   SendQueue queue(100'000);
   ReceiveWindow window(kCredit);
-  std::deque<BatchNumber> receipts;  // On their way.
+  std::deque<BatchNumber> receipts;  // Receipts in flight.
   Tokens delivered;
   std::uint64_t chance = 1;
   for (std::uint64_t i = 0; i < 10'000; ++i) {

@@ -58,7 +58,7 @@ TEST(Batch, is_refused_in_another_format) {
   EXPECT_EQ(decode_batch(bytes).error(), Refusal::kMalformedBatch);
 }
 
-// Whoever believed it could never lead again.
+// A replica that accepted such a term could never lead again.
 TEST(Batch, is_refused_with_a_term_that_nobody_reaches) {
   Frames frames;
   frames.add({.term = raft::Term(raft::kTermMax.value() + 1)}, {});

@@ -23,7 +23,7 @@ Hello hello() {
           .credit_bytes = 5};
 }
 
-// What a node says is what earlier versions of it said.
+// A node sends the same bytes as its earlier versions did.
 TEST(Hello, has_these_bytes) {
   EXPECT_EQ(to_hex(encode(hello())),
             "0a1000000000000000000000000000000001"

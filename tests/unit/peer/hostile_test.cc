@@ -1,4 +1,4 @@
-// What a node hears from somebody who is no node of its cluster, or a broken one.
+// In these tests, a node gets input from a broken node or from a caller outside its cluster.
 #include <arpa/inet.h>
 #include <gtest/gtest.h>
 #include <netinet/in.h>
@@ -40,7 +40,7 @@ class Hostile : public testing::Test {
   [[nodiscard]] RawStream call(const std::string& method = "/godwit.peer.v1/data") {
     return {other_, node_.address(), method};
   }
-  // From then on it passes for a node.
+  // Exchanges Hellos. From then on the stream counts as a node.
   void greet(RawStream& stream) {
     ASSERT_TRUE(stream.write(encode({.identity = other_.self})));
     ASSERT_TRUE(stream.read().has_value());
@@ -123,7 +123,7 @@ TEST_F(Hostile, bytes_that_are_not_grpc_do_not_disturb_a_node) {
   const std::string garbage(5'000, '\xff');
   EXPECT_EQ(::send(socket, garbage.data(), garbage.size(), MSG_NOSIGNAL),
             static_cast<ssize_t>(garbage.size()));
-  // gRPC says goodbye and closes.
+  // gRPC sends its goodbye and closes the connection.
   std::array<char, 1'000> answer{};
   while (::recv(socket, answer.data(), answer.size(), 0) > 0) {
   }

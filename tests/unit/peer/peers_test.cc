@@ -1,4 +1,4 @@
-// Nodes in one process that speak with each other over loopback.
+// These tests run several nodes in one process, connected over loopback.
 #include "cluster/peer/peers.h"
 
 #include <gtest/gtest.h>
@@ -71,7 +71,7 @@ TEST(Peers, a_reader_that_stands_still_costs_a_bounded_amount) {
   for (int i = 0; i < 20; ++i) {
     tokens.push_back(one.send(two.id(), StreamKind::kData, body));
   }
-  // What had no room is told at once, while the rest waits.
+  // A send that has no room is reported at once, while the other sends wait.
   EXPECT_EQ(one.wait_for_outcome(tokens.back()), Outcome::kNoRoom);
   EXPECT_LE(one.metric("godwit_peer_sent_bytes_total", "data"), 20'000);
   EXPECT_EQ(two.messages().size(), 0U);
@@ -143,7 +143,7 @@ TEST(Peers, a_cut_wire_is_noticed_and_mended) {
   one.wait_for_peer(two.id());
 }
 
-// Node `number` speaks all that this version can, and gives a silent connection up after 1.8 s.
+// Node `number` has all features of this version, and closes a silent connection after 1.8 s.
 Settings with_pulses(std::uint64_t number) {
   Settings settings = settings_of(number);
   settings.self.features = {};
@@ -163,7 +163,7 @@ TEST(Peers, a_batch_may_take_longer_than_a_ping_is_waited_for) {
 
   relay.narrow();
   const std::string chunk(std::size_t{1} << 20U, 'x');  // It takes 2.5 s or more.
-  // A machine that stands still may cost an attempt. Without pulses every attempt is lost.
+  // A paused machine may cost one attempt. Without pulses, every attempt is lost.
   Outcome outcome = Outcome::kLost;
   for (int attempt = 0; attempt < 10 && outcome != Outcome::kDelivered; ++attempt) {
     one.wait_for_peer(two.id());
@@ -202,9 +202,9 @@ TEST(Peers, a_node_that_stays_away_is_logged_once_for_each_cause) {
   EXPECT_EQ(one.metric("godwit_peers_refusing"), 0);
 }
 
-// --- who is refused ------------------------------------------------------------------------------
+// --- refused nodes -------------------------------------------------------------------------------
 
-// Both nodes see it: who dials reads what the other says of itself.
+// Both nodes see the refusal, because the dialling node reads the other node's Hello.
 void expect_refused(const Settings& settings, Refusal why) {
   TestNode one(settings_of(1));
   TestNode other(settings);

@@ -1,4 +1,4 @@
-// One call of gRPC on which a test says what it likes, in the way of a node or not.
+// A RawStream is one gRPC call on which a test sends any bytes, valid or not.
 #pragma once
 
 #include <grpcpp/client_context.h>
@@ -18,10 +18,10 @@ class RawStream {
   RawStream(const Settings& settings, const std::string& address, const std::string& method);
   ~RawStream();
 
-  // False: the stream has ended.
+  // Returns false if the stream has ended.
   bool write(Bytes message);
   [[nodiscard]] std::optional<Bytes> read();
-  // How the other side ended it: the name of a refusal, or what gRPC says.
+  // Returns how the other side ended the call: the name of a refusal, or gRPC's text.
   [[nodiscard]] std::string end();
 
  private:

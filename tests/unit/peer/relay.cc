@@ -69,7 +69,7 @@ void Relay::run() {
         ::close(wires_[first].to);
         wires_.erase(wires_.begin() + static_cast<std::ptrdiff_t>(first),
                      wires_.begin() + static_cast<std::ptrdiff_t>(first + 2));
-        break;  // The places have moved.
+        break;  // The indexes have changed.
       }
     }
     if (polled[0].revents != 0) {

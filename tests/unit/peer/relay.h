@@ -1,4 +1,4 @@
-// A wire between a node and those who dial it, which can be cut without either end being told.
+// A Relay stands between a node and its callers. It can be cut without either end being told.
 #pragma once
 
 #include <atomic>
@@ -14,11 +14,11 @@ class Relay {
   Relay();
   ~Relay();
 
-  // "localhost:port" to dial.
+  // Returns the "localhost:port" to dial.
   [[nodiscard]] std::string address() const { return "localhost:" + std::to_string(port_); }
   // Carries every connection from now on to this port of loopback.
   void lead_to(int port) { target_port_ = port; }
-  // Cut: nothing gets through, and nothing is closed.
+  // While the relay is cut, nothing gets through and nothing is closed.
   void cut(bool is_cut) { cut_ = is_cut; }
   // From now on every connection carries at most 400 KiB a second in each direction.
   void narrow() { is_narrow_ = true; }
@@ -30,7 +30,7 @@ class Relay {
   };
   void run();
   void accept_one();
-  // False: one end has closed.
+  // Returns false if one end has closed.
   [[nodiscard]] bool carry(const Wire& wire) const;
 
   int listener_ = -1;
@@ -39,7 +39,7 @@ class Relay {
   std::atomic<bool> cut_ = false;
   std::atomic<bool> is_narrow_ = false;
   std::atomic<bool> stop_ = false;
-  std::vector<Wire> wires_;  // Two a connection, one after the other.
+  std::vector<Wire> wires_;  // Two for each connection, next to each other.
   ThreadRunner runner_;
 };
 

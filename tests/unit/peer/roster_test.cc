@@ -62,7 +62,7 @@ TEST_F(RosterTest, refuses_a_second_process_until_the_first_has_left) {
   EXPECT_EQ(roster_.judge(copy, {}), 3U);
 }
 
-// P-13: it has forgotten what it acknowledged.
+// P-13: such a node has forgotten what it acknowledged.
 TEST_F(RosterTest, refuses_a_node_that_has_another_disk) {
   Identity wiped = node(2, 2);
   wiped.disk.back() = std::byte{1};

@@ -1,4 +1,4 @@
-// A real node's streams, whose other half is a test: it waits for what happens and never sleeps.
+// A TestNode has a real node's streams, driven by a test. It waits for events and never sleeps.
 #pragma once
 
 #include <condition_variable>
@@ -22,7 +22,7 @@ struct Message {
   friend bool operator==(const Message&, const Message&) = default;
 };
 
-// Node `number` of cluster 1; every call draws another process id.
+// Returns the settings of node `number` of cluster 1. Every call draws another process id.
 [[nodiscard]] Settings settings_of(std::uint64_t number);
 
 class TestNode final : Receiver, Clock, Random, LogSink {
@@ -41,20 +41,20 @@ class TestNode final : Receiver, Clock, Random, LogSink {
   SendToken send(NodeId to, StreamKind stream, std::string_view body, FrameHeader header = {});
   void take_nothing(bool stopped);
 
-  // Each waits until it is so, and fails the test after a long time.
+  // These functions wait for their condition, and fail the test after a long time.
   void wait_for_peer(NodeId peer);
   void wait_for_peer_gone(NodeId peer);
   void wait_for_messages(std::size_t count);
   [[nodiscard]] Outcome wait_for_outcome(SendToken token);
   void wait_for_refusal(Refusal why);
   void wait_for_failed_dial(std::int64_t count = 1);
-  void wait_for_event(std::string_view event);  // A line of its log.
+  void wait_for_event(std::string_view event);  // Waits for a line of the node's log.
 
   [[nodiscard]] std::vector<Message> messages();
-  // Returns the lines of its log that contain `text`.
+  // Returns the lines of the node's log that contain `text`.
   [[nodiscard]] std::vector<std::string> lines_with(std::string_view text);
   [[nodiscard]] std::int64_t metric(std::string_view name, std::string_view label_value = {}) const;
-  // Process ids under which a peer came up, in order.
+  // Returns the process ids under which a peer has come up, in order.
   [[nodiscard]] std::vector<Id> processes(NodeId peer);
 
  private:
@@ -72,7 +72,7 @@ class TestNode final : Receiver, Clock, Random, LogSink {
 
   const NodeId id_;
   MetricSheet metrics_;
-  std::mutex mutex_;  // Guards what follows up to `peers_`.
+  std::mutex mutex_;  // Guards the fields below, up to `peers_`.
   std::condition_variable changed_;
   bool takes_nothing_ = false;
   std::uint64_t last_token_ = 0;
@@ -84,7 +84,7 @@ class TestNode final : Receiver, Clock, Random, LogSink {
   std::unique_ptr<Peers> peers_;
 };
 
-// Everybody knows everybody.
+// Gives every node the addresses of all others, and waits until all are connected.
 void introduce(const std::vector<TestNode*>& nodes);
 
 }  // namespace godwit::peer::test

@@ -1,4 +1,4 @@
-// Who may speak with a node that has certificates.
+// These tests check who may connect to a node that has certificates.
 #include <gtest/gtest.h>
 
 #include <atomic>
@@ -27,7 +27,7 @@ Settings settings_with(std::uint64_t number, Tls tls) {
 
 class PeerTls : public testing::Test {
  protected:
-  // Node 1 knows of a node 2, which calls it.
+  // Node 1 knows node 2, and node 2 calls it. Returns how the call ends.
   [[nodiscard]] std::string call_of(const Settings& other) {
     node_.connect({other.self.address});
     RawStream stream(other, node_.address(), "/godwit.peer.v1/raft");
@@ -35,7 +35,7 @@ class PeerTls : public testing::Test {
     return stream.end();
   }
 
-  // It counts lines, and its time stands still.
+  // This sink counts lines, and its clock stands still.
   class CountingSink final : public LogSink, public Clock {
    public:
     [[nodiscard]] int lines() const { return lines_; }
@@ -109,7 +109,7 @@ TEST_F(PeerTls, nobody_without_a_certificate_of_the_cluster_gets_a_word_in) {
   TestCa foreign("another CA");
   Settings other = settings_with(2, certified(foreign, "localhost"));
   other.self.address = "localhost:1";
-  other.tls->cluster_ca = ca_.certificate().pem;  // It would speak with anybody.
+  other.tls->cluster_ca = ca_.certificate().pem;  // The caller itself trusts the cluster's CA.
   EXPECT_NE(call_of(other), "");
   other.tls->certificate.clear();
   other.tls->key.clear();
@@ -123,7 +123,7 @@ TEST_F(PeerTls, nobody_without_a_certificate_of_the_cluster_gets_a_word_in) {
   }
 }
 
-// The other way round: this node does not introduce itself to an impostor.
+// In the other direction, this node does not send its Hello to an impostor.
 TEST_F(PeerTls, a_node_is_not_believed_with_a_certificate_of_another_ca) {
   TestCa foreign("another CA");
   Tls tls = certified(foreign, "localhost");

@@ -1,5 +1,5 @@
-// What peers may send and no correct one does: refused, counted, and nothing changed. The scenario
-// hostile_messages has one of each kind; here are the edges.
+// A message that no correct peer sends is refused and counted, and changes nothing. The scenario
+// hostile_messages has one of each kind; these tests cover the edge cases.
 #include <gtest/gtest.h>
 
 #include "tests/unit/raft/replica_kit.h"
@@ -28,7 +28,7 @@ TEST(BadInput, a_term_is_believed_up_to_the_greatest) {
   ReplicaKit kit(2, {1, 2, 3});
   EXPECT_EQ(kit.step(1, kTermMax.value() + 1, Heartbeat{}).error(), Refusal::kImpossibleTerm);
   EXPECT_TRUE(kit.step(1, kTermMax.value(), Heartbeat{}).has_value());
-  // There is no term after it to stand for, and nothing breaks.
+  // No later term exists for an election, and nothing breaks.
   kit.now += std::chrono::hours(1);
   kit.raft->tick(kit.now);
   kit.settle();
@@ -42,7 +42,7 @@ TEST(BadInput, an_append_that_contradicts_what_is_committed_does_not_even_raise_
   EXPECT_EQ(kit.step(3, 5, AppendRequest{.entries = {entry(5, 1)}}).error(),
             Refusal::kConflictsWithCommitted);
   EXPECT_EQ(kit.raft->term(), Term(1));
-  // An old leader may say so: it is only late.
+  // An old leader may send these messages: it is only late.
   EXPECT_TRUE(kit.step(1, 6, Heartbeat{}).has_value());
   EXPECT_TRUE(kit.step(3, 5, AppendRequest{.entries = {entry(5, 1)}}).has_value());
   EXPECT_EQ(kit.last<HeartbeatReply>().matched, LogIndex(0));
@@ -55,9 +55,9 @@ TEST(BadInput, a_commit_beyond_the_log_is_taken_as_far_as_it_goes) {
   EXPECT_EQ(kit.raft->commit(), LogIndex(1));
 }
 
-// --- every reason, and that nothing changes ----------------------------------------------------
+// --- every reason for a refusal; nothing changes -----------------------------------------------
 
-// All of a replica that can be seen.
+// Holds all the observable state of a replica.
 struct Seen {
   RoleChange role;
   HardState hard_state;
@@ -77,7 +77,8 @@ Seen look(const ReplicaKit& kit) {
           kit.raft->next_deadline(), kit.sent.size(),           kit.applied.size()};
 }
 
-// Each is told in a later term, which must not be entered either, unless it is about this one.
+// Each message has a later term, which the replica must not enter either, unless the row is about
+// the current term.
 struct BadInputRow {
   Refusal refusal;
   std::uint64_t term;
@@ -102,7 +103,7 @@ AppendRequest with_bad_configuration() {
   return {.entries = {{Term(2), LogIndex(1), EntryKind::kConfiguration, nullptr}}};
 }
 
-// Follows 1 in term 2 with a log of two entries, of which one is committed.
+// The replica follows 1 in term 2. Its log has two entries, of which one is committed.
 TEST(BadInput, a_follower_refuses_for_every_reason_and_is_as_before) {
   Options options;
   options.entry_bytes_max = 10;
@@ -132,7 +133,7 @@ TEST(BadInput, a_follower_refuses_for_every_reason_and_is_as_before) {
   EXPECT_TRUE(look(kit) == before);
 }
 
-// Leads in term 1 with its no-op committed.
+// The replica leads in term 1, and its no-op is committed.
 TEST(BadInput, a_leader_refuses_for_every_reason_and_is_as_before) {
   ReplicaKit kit(2, {1, 2, 3});
   ASSERT_TRUE(kit.lead({1, 3}));
@@ -155,7 +156,7 @@ TEST(BadInput, a_leader_refuses_for_every_reason_and_is_as_before) {
            });
 }
 
-// What only a replica's own node may get wrong is refused as well, with a reason.
+// Wrong calls from the replica's own node are refused too, with a reason.
 TEST(BadInput, a_node_that_asks_what_cannot_be_is_told_why) {
   Options options;
   options.uncommitted_bytes_max = 50;
@@ -167,7 +168,7 @@ TEST(BadInput, a_node_that_asks_what_cannot_be_is_told_why) {
   EXPECT_EQ(kit.raft->log().last(), at(1, 3));
   kit.acknowledge({1});
   EXPECT_TRUE(kit.propose());
-  // Answers to what nobody asked for.
+  // These replies answer no request.
   kit.raft->fetched({ReplicaId(1), at(1, 1), {entry(1, 2)}});
   kit.raft->fetched({ReplicaId(9), at(1, 1), {}});
   kit.raft->snapshot_sent(ReplicaId(1), at(1, 2));

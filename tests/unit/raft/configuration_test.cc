@@ -100,7 +100,7 @@ TEST(ConfigurationHistory, forgets_what_is_applied_but_for_the_last) {
   EXPECT_EQ(history.latest(), second);
 }
 
-// Thesis, section 4.2.2: until the configuration without it is committed, it may be needed.
+// Thesis, section 4.2.2: a removed voter may be needed until the new configuration is committed.
 TEST(ConfigurationHistory, lets_a_removed_voter_stand_until_that_is_committed) {
   ConfigurationHistory history(LogIndex(0), of({.voters = placed_members({1, 2})}));
   history.append(LogIndex(5), of({.voters = placed_members({2})}));

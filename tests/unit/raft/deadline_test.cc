@@ -1,5 +1,6 @@
-// When the driver of a replica may sleep, and until when: raft.h, next_deadline. A time that has
-// passed means that tick has something to do; one that stays in the past would keep a thread awake.
+// These tests check until when the driver of a replica may sleep: raft.h, next_deadline. A past
+// deadline means that tick has work to do. A deadline that stayed in the past would keep a thread
+// awake.
 #include <gtest/gtest.h>
 
 #include "tests/unit/raft/replica_kit.h"
@@ -9,8 +10,8 @@ namespace {
 
 using std::chrono::seconds;
 
-// Lets time pass to each deadline, a hundred times; a second tick at the same time finds nothing to
-// do, so the next one is in the future. (After one a leader may be elected, whose beat is due.)
+// Advances to the next deadline a hundred times. After a second tick at the same time, the next
+// deadline must be in the future. (The first tick may elect a leader, whose heartbeat is then due.)
 void expect_sleeps(ReplicaKit& kit) {
   for (int tick = 0; tick < 100; ++tick) {
     kit.pass(std::clamp<Duration>(kit.raft->next_deadline() - kit.now, Duration(0), seconds(5)));
@@ -29,7 +30,7 @@ TEST(Deadline, is_in_the_future_after_the_tick_of_a_leader) {
   expect_sleeps(sole);
   ReplicaKit kit(2, {1, 2, 3});
   ASSERT_TRUE(kit.lead({1}));
-  expect_sleeps(kit);  // It loses its quorum on the way.
+  expect_sleeps(kit);  // The leader loses its quorum meanwhile.
 }
 
 TEST(Deadline, is_in_the_future_after_the_tick_of_who_has_no_term_left) {

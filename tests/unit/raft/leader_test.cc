@@ -1,5 +1,5 @@
-// What a leader does when its peers change under it, and its limits. What it does by the paper is
-// in tests/data/raft.
+// These tests cover a leader's limits and changes of its peers. tests/data/raft covers the
+// behaviour that the paper describes.
 #include <gtest/gtest.h>
 
 #include <array>
@@ -9,8 +9,8 @@
 namespace godwit::raft {
 namespace {
 
-// The answer that commits the joint configuration is the one during which the leader used to take
-// its peers away; found by the simulator under the address sanitizer.
+// The leader removes peers while it handles the reply that commits the joint configuration. The
+// address sanitizer checks that it uses no removed peer.
 TEST(Leader, leaves_a_joint_configuration_that_an_answer_to_a_heartbeat_commits) {
   ReplicaKit kit(2, {1, 2, 3});
   ASSERT_TRUE(kit.lead({1, 3}));
@@ -63,7 +63,7 @@ TEST(Leader, sends_what_a_turn_brought_in_one_append) {
   EXPECT_EQ(kit.last<AppendRequest>().entries.size(), 3u);
 }
 
-// Heartbeats of all groups of a node fall on the same instants, whatever time each was elected.
+// The heartbeats of all groups of a node fall on the same instants, whenever each was elected.
 TEST(Leader, beats_on_multiples_of_the_interval) {
   ReplicaKit kit(2, {1, 2, 3});
   kit.now += std::chrono::milliseconds(37);

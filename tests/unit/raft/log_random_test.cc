@@ -1,5 +1,5 @@
-// The log against a naive one that keeps everything: what is in the log, and for each entry whether
-// the storage has it for good.
+// These tests compare the log with a naive model. The model keeps every entry, and knows whether
+// the storage has it durably.
 #include <gtest/gtest.h>
 
 #include <random>
@@ -12,7 +12,7 @@
 namespace godwit::raft {
 namespace {
 
-// Each appended entry is another one, even under the same term and index.
+// Each appended entry has its own identity, even under the same term and index.
 struct Kept {
   LogPosition position;
   std::uint64_t identity;
@@ -23,7 +23,7 @@ struct Kept {
 class Naive {
  public:
   [[nodiscard]] LogPosition last() const { return log.empty() ? start : log.back().position; }
-  // Every entry up to there is on the disk, which is the same one that is in the log.
+  // Returns the index up to which the disk has the same entries as the log.
   [[nodiscard]] LogIndex durable() const {
     if (reset_waits) {
       return LogIndex(0);
@@ -40,9 +40,9 @@ class Naive {
 
   LogPosition start;
   std::vector<Kept> log;
-  std::set<std::uint64_t> disk;                     // Identities.
-  std::deque<std::vector<std::uint64_t>> requests;  // Identities asked for, by request.
-  std::deque<bool> brings_reset;                    // The same place in both.
+  std::set<std::uint64_t> disk;                     // Identities of the durable entries.
+  std::deque<std::vector<std::uint64_t>> requests;  // Identities in each write request.
+  std::deque<bool> brings_reset;                    // Parallel to `requests`.
   bool reset_waits = false;
   LogIndex commit;
   LogIndex applied;
@@ -162,7 +162,7 @@ class Game {
     naive_.log.clear();
     naive_.start = last;
     naive_.commit = naive_.applied = last.index;
-    // One request brings all resets that were not asked for.
+    // One request carries all resets that have not been requested yet.
     resets_waiting_ += reset_unasked_ ? 0 : 1;
     reset_unasked_ = naive_.reset_waits = true;
   }
@@ -206,7 +206,7 @@ TEST(LogRandom, is_as_a_naive_one) {
   }
 }
 
-// What the limits of entries_from and last_not_after mean, against a plain search.
+// The test compares the limits of entries_from and last_not_after with a plain search.
 TEST(LogRandom, finds_what_a_plain_search_finds) {
   std::mt19937_64 engine(7);
   for (int run = 0; run < 500; ++run) {

@@ -64,7 +64,7 @@ TEST(Log, counts_as_durable_what_a_finished_request_reaches) {
   EXPECT_FALSE(log.requests_pending());
 }
 
-// ADR 0009: the entry that comes back under the same index and term is still another write.
+// ADR 0009: an entry that comes back under the same index and term still needs another write.
 TEST(Log, does_not_count_a_write_that_was_overtaken) {
   Log log = log_of({1, 1});
   ask(log, 1);
@@ -100,7 +100,7 @@ TEST(Log, is_nothing_but_the_snapshot_after_a_reset) {
   EXPECT_EQ(log.last(), (LogPosition{Term(4), LogIndex(9)}));
   EXPECT_EQ(log.first_on_disk(), LogIndex(10));
   EXPECT_EQ(log.uncommitted_bytes(), 0u);
-  // The old write says nothing; the one with the snapshot does.
+  // The old write does not count; the write with the snapshot does.
   log.append(log_entry(4, 10));
   log.commit_to(LogIndex(10));
   EXPECT_FALSE(log.persisted(PersistNumber(1)));
@@ -117,7 +117,7 @@ TEST(Log, drops_applied_entries_beyond_the_cache) {
   log.commit_to(LogIndex(2));
   static_cast<void>(log.take_committed(1000));
   log.trim(0);
-  // The third is not applied.
+  // The third entry is not applied.
   EXPECT_EQ(log.memory_start(), (LogPosition{Term(1), LogIndex(2)}));
   EXPECT_EQ(log.term_at(LogIndex(2)), Term(1));
   EXPECT_FALSE(log.term_at(LogIndex(1)).has_value());

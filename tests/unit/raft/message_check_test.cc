@@ -1,5 +1,5 @@
-// What can be held against a message by itself: one row for each thing that is checked, next to a
-// row that is just right.
+// These tests cover the checks that need only the message. Each check has a row that fails, next to
+// a row that just passes.
 #include "cluster/raft/types/message_check.h"
 
 #include <gtest/gtest.h>
@@ -18,7 +18,7 @@ Options small_options() {
   return options;
 }
 
-// From replica 1 to replica 2 of group 1, in term 5.
+// Returns a message from replica 1 to replica 2 of group 1, in term 5.
 Message message(MessageBody body) {
   return {GroupId(1), ReplicaId(1), ReplicaId(2), Term(5), std::move(body)};
 }

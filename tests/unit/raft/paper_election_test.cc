@@ -1,5 +1,5 @@
-// Paper, sections 5.2 and 5.4.1: who is elected, and by whom. Each test opens with the sentence it
-// holds, in our words.
+// These tests cover elections: paper, sections 5.2 and 5.4.1. Each test begins with the rule that
+// it checks, in our words.
 #include <gtest/gtest.h>
 
 #include "tests/unit/raft/replica_kit.h"
@@ -36,8 +36,8 @@ TEST(PaperElection, a_leader_beats_to_everybody_each_interval) {
   }
 }
 
-// Section 5.2: a follower that hears nothing over an election timeout begins an election. (First
-// it asks whether it could be won: thesis, section 9.6.)
+// Section 5.2: a follower that hears nothing for an election timeout begins an election. (It first
+// asks whether it could win: thesis, section 9.6.)
 TEST(PaperElection, who_hears_nobody_for_an_election_timeout_stands) {
   ReplicaKit kit(2, {1, 2, 3});
   kit.pass(Options().election_timeout_min - Duration(1));
@@ -47,7 +47,7 @@ TEST(PaperElection, who_hears_nobody_for_an_election_timeout_stands) {
   EXPECT_EQ(kit.told<VoteRequest>(), (std::vector<std::uint64_t>{1, 3}));
 }
 
-// Section 5.2: it counts up its term, votes for itself, and asks all others at the same time.
+// Section 5.2: a candidate increments its term, votes for itself, and asks all others in parallel.
 TEST(PaperElection, a_candidate_enters_a_term_votes_for_itself_and_asks_all_voters) {
   ReplicaKit kit(2, recovered(voters({1, 2, 3, 4, 5}, {6}), {1, 4}));
   kit.stand({1, 3});
@@ -87,11 +87,11 @@ TEST(PaperElection, a_majority_of_the_whole_group_elects) {
   }
 }
 
-// Section 5.2: the votes are those of one term, each voter's once; no other answer counts.
+// Section 5.2: only the votes of one term count, and each voter counts once.
 TEST(PaperElection, only_votes_of_this_term_count_and_each_once) {
   ReplicaKit kit(1, {1, 2, 3, 4, 5});
   kit.stand({2, 3});
-  kit.stand({2, 3});  // The first one came to nothing.
+  kit.stand({2, 3});  // The first election had no result.
   ASSERT_EQ(kit.term(), 2u);
   ASSERT_TRUE(kit.step(2, 1, VoteReply{.granted = true}));
   ASSERT_TRUE(kit.step(3, 1, VoteReply{.granted = true}));
@@ -99,13 +99,13 @@ TEST(PaperElection, only_votes_of_this_term_count_and_each_once) {
   ASSERT_TRUE(kit.step(5, 2, VoteReply{.granted = true, .pre_vote = true}));
   ASSERT_TRUE(kit.step(2, 2, VoteReply{.granted = true}));
   ASSERT_TRUE(kit.step(2, 2, VoteReply{.granted = true}));
-  ASSERT_TRUE(kit.step(9, 2, VoteReply{.granted = true}));  // No member.
+  ASSERT_TRUE(kit.step(9, 2, VoteReply{.granted = true}));  // 9 is not a member.
   EXPECT_EQ(kit.role(), RoleName::kCandidate);
   ASSERT_TRUE(kit.step(3, 2, VoteReply{.granted = true}));
   EXPECT_EQ(kit.role(), RoleName::kLeader);
 }
 
-// Section 5.2: a server gives one vote a term, to who asks first; asked again it repeats it.
+// Section 5.2: a server gives one vote a term, to the first candidate, and repeats it on request.
 TEST(PaperElection, a_vote_is_given_once_a_term_and_repeated) {
   ReplicaKit kit(2, {1, 2, 3});
   kit.now += seconds(1);
@@ -142,20 +142,20 @@ TEST(PaperElection, a_candidate_votes_for_no_other_in_its_term) {
   EXPECT_EQ(kit.role(), RoleName::kCandidate);
 }
 
-// A vote that was given is time for its candidate: figure 2, followers, "or granting a vote".
+// A granted vote resets the election timer: figure 2, followers, "or granting a vote".
 TEST(PaperElection, who_gave_its_vote_waits_again) {
   ReplicaKit kit(2, {1, 2, 3});
   kit.now += seconds(1);
   ASSERT_TRUE(kit.step(1, 1, VoteRequest{}));
   kit.pass(Options().election_timeout_min - Duration(1));
   EXPECT_EQ(kit.role(), RoleName::kFollower);
-  // A refused one is none.
+  // A refused vote does not reset the timer.
   const Instant deadline = kit.raft->next_deadline();
   ASSERT_TRUE(kit.step(3, 1, VoteRequest{}));
   EXPECT_EQ(kit.raft->next_deadline(), deadline);
 }
 
-// Section 5.2: once elected, it tells all others, so that none stands.
+// Section 5.2: a new leader tells all others at once, so that none starts an election.
 TEST(PaperElection, a_new_leader_tells_everybody_at_once) {
   ReplicaKit kit(2, {1, 2, 3});
   kit.stand({1});
@@ -164,8 +164,8 @@ TEST(PaperElection, a_new_leader_tells_everybody_at_once) {
   EXPECT_EQ(kit.told<AppendRequest>(), (std::vector<std::uint64_t>{1, 3}));
 }
 
-// Section 5.2: a candidate that hears a leader of its term, or a later one, follows it; one of an
-// earlier term is rejected and the candidate goes on.
+// Section 5.2: a candidate follows a leader of its own or a later term. It rejects a leader of an
+// earlier term and stays a candidate.
 TEST(PaperElection, a_candidate_follows_a_leader_of_its_term_or_later_only) {
   for (const std::uint64_t term : {4, 5, 6}) {
     for (const MessageBody& body : {MessageBody(Heartbeat{}), MessageBody(AppendRequest{})}) {
@@ -207,7 +207,7 @@ TEST(PaperElection, timeouts_are_drawn_from_the_interval) {
     EXPECT_EQ(timeout, options.election_timeout_min +
                            Duration(static_cast<std::int64_t>(chance % (steps + 1))));
     kit.stand({});
-    EXPECT_EQ(kit.raft->next_deadline() - kit.now, timeout);  // A candidate's too.
+    EXPECT_EQ(kit.raft->next_deadline() - kit.now, timeout);  // A candidate's timeout too.
   }
 }
 
@@ -238,7 +238,7 @@ TEST(PaperElection, a_vote_needs_a_log_that_is_not_behind) {
   }
 }
 
-// Section 5.4.1: the log that counts is all of it, committed or not, also what is not durable yet.
+// Section 5.4.1: the voter's whole log counts, including uncommitted and not yet durable entries.
 TEST(PaperElection, a_voter_compares_with_all_that_it_has) {
   ReplicaKit kit(2, {1, 2, 3});
   kit.durable_at_once = false;
@@ -249,8 +249,8 @@ TEST(PaperElection, a_voter_compares_with_all_that_it_has) {
   EXPECT_FALSE(kit.last<VoteReply>().granted);
 }
 
-// Section 5.2, election safety: in groups of many sizes, whoever is cut off, no term ever has two
-// leaders, and with a majority there is one.
+// Section 5.2, election safety: no term has two leaders, whichever replicas are cut off, and a
+// majority elects a leader.
 TEST(PaperElection, a_group_elects_one_leader_a_term) {
   for (const std::uint64_t lost : {0, 1, 2}) {
     GroupKit group;

@@ -1,5 +1,5 @@
-// Paper, sections 5.3 and 5.4.2: how the log is replicated, and what is committed. Each test opens
-// with the sentence it holds, in our words.
+// These tests cover replication and commit: paper, sections 5.3 and 5.4.2. Each test begins with
+// the rule that it checks, in our words.
 #include <gtest/gtest.h>
 
 #include "tests/unit/raft/replica_kit.h"
@@ -17,7 +17,7 @@ TEST(PaperReplication, a_command_is_appended_and_sent_to_everybody) {
   kit.durable_at_once = false;
   ASSERT_TRUE(kit.propose("a"));
   EXPECT_EQ(kit.raft->log().last(), at(1, 2));
-  // Thesis, section 10.2.1: not waiting for the own disk.
+  // Thesis, section 10.2.1: the leader does not wait for its own disk.
   EXPECT_EQ(kit.told<AppendRequest>(), (std::vector<std::uint64_t>{2, 3}));
   const auto& request = kit.last<AppendRequest>();
   EXPECT_EQ(request.previous, at(1, 1));
@@ -55,7 +55,7 @@ TEST(PaperReplication, an_entry_is_committed_by_a_majority) {
   }
 }
 
-// Figure 2: only what is durable is on a server; the leader's own copy is counted no sooner.
+// Figure 2: only a durable copy counts as stored, and this includes the leader's own copy.
 TEST(PaperReplication, a_leaders_own_copy_counts_when_it_is_durable) {
   ReplicaKit kit(1, {1, 2, 3});
   ASSERT_TRUE(kit.lead({2, 3}));
@@ -65,7 +65,7 @@ TEST(PaperReplication, a_leaders_own_copy_counts_when_it_is_durable) {
   EXPECT_EQ(kit.commit(), 1u);
   kit.write_all();
   EXPECT_EQ(kit.commit(), 2u);
-  // A majority without the leader commits; it applies when its disk is done (thesis, 10.2.1).
+  // A majority without the leader commits. The leader applies after its own write (thesis, 10.2.1).
   ASSERT_TRUE(kit.propose());
   kit.acknowledge({2, 3});
   EXPECT_EQ(kit.commit(), 3u);
@@ -75,7 +75,7 @@ TEST(PaperReplication, a_leaders_own_copy_counts_when_it_is_durable) {
   EXPECT_EQ(kit.applied.back().index, LogIndex(3));
 }
 
-// Section 5.3: the leader tells what is committed in all that it sends later, heartbeats too.
+// Section 5.3: the leader includes the commit index in all later messages, also in heartbeats.
 TEST(PaperReplication, what_is_committed_is_told) {
   ReplicaKit kit(1, {1, 2, 3});
   ASSERT_TRUE(kit.lead({2, 3}));
@@ -89,8 +89,8 @@ TEST(PaperReplication, what_is_committed_is_told) {
   EXPECT_EQ(kit.last<Heartbeat>().commit, LogIndex(2));
 }
 
-// Figure 2, AppendEntries 5: a follower commits the lesser of what the leader says and the last
-// entry that is known to be the leader's.
+// Figure 2, AppendEntries 5: a follower commits up to the leader's commit index, but not beyond the
+// last entry that is known to match the leader's log.
 TEST(PaperReplication, a_follower_commits_no_more_than_it_has_compared) {
   struct Row {
     Terms own;
@@ -113,18 +113,18 @@ TEST(PaperReplication, a_follower_commits_no_more_than_it_has_compared) {
                                .entries = entries(row.previous.index.value() + 1, row.sent)}));
     EXPECT_EQ(kit.commit(), row.expected);
   }
-  // By a heartbeat alone nothing is compared.
+  // A heartbeat alone compares no entries.
   ReplicaKit kit(2, recovered(voters({1, 2, 3}), {1, 1}));
   ASSERT_TRUE(kit.step(1, 3, Heartbeat{.commit = LogIndex(2)}));
   EXPECT_EQ(kit.commit(), 0u);
 }
 
-// Figure 2, AppendEntries 2; section 5.3: no append is taken whose previous entry is not there.
+// Figure 2, AppendEntries 2; section 5.3: an append is refused if its previous entry is missing.
 TEST(PaperReplication, an_append_needs_its_previous_entry) {
   struct Row {
     LogPosition previous;
     bool taken;
-    LogPosition hint;  // The last position at or before it of no later term.
+    LogPosition hint;  // The last position up to `previous` whose term is not later.
   };
   const std::vector<Row> rows = {
       {at(0, 0), true, {}},        {at(1, 1), true, {}},        {at(2, 2), true, {}},
@@ -151,8 +151,8 @@ TEST(PaperReplication, an_append_needs_its_previous_entry) {
   }
 }
 
-// Figure 2, AppendEntries 3 and 4; section 5.3: what conflicts goes, with all that follows it; what
-// is there stays; what is new is appended.
+// Figure 2, AppendEntries 3 and 4; section 5.3: a follower drops a conflicting entry and all that
+// follow it, keeps matching entries, and appends new ones.
 TEST(PaperReplication, a_follower_drops_what_conflicts_and_only_that) {
   struct Row {
     Terms own;
@@ -178,13 +178,13 @@ TEST(PaperReplication, a_follower_drops_what_conflicts_and_only_that) {
     EXPECT_EQ(kit.log_terms(), row.expected);
     EXPECT_EQ(kit.last<AppendReply>().matched,
               LogIndex(row.previous.index.value() + row.sent.size()));
-    // The disk has the same.
+    // The disk has the same log.
     ReplicaKit again(2, kit.disk);
     EXPECT_EQ(again.log_terms(), row.expected);
   }
 }
 
-// Section 5.3: a server that gets the same append twice, or an old one late, is none the worse.
+// Section 5.3: a duplicate or late append does no harm.
 TEST(PaperReplication, appends_may_be_repeated_and_late) {
   ReplicaKit kit(2, {1, 2, 3});
   const AppendRequest first{.commit = LogIndex(1), .entries = entries(1, {1, 1})};
@@ -199,8 +199,8 @@ TEST(PaperReplication, appends_may_be_repeated_and_late) {
   EXPECT_EQ(kit.applied.size(), 3u);
 }
 
-// Section 5.3, figure 7: a leader finds where a follower's log parts from its own and makes it the
-// same, whatever it was; its own log only grows (leader append-only).
+// Section 5.3, figure 7: a leader finds where a follower's log diverges and makes it equal to its
+// own. The leader's own log only grows (leader append-only).
 TEST(PaperReplication, a_leader_makes_every_log_its_own) {
   const Terms leaders = {1, 1, 1, 4, 4, 5, 5, 6, 6, 6};
   const std::vector<Terms> followers = {
@@ -217,7 +217,7 @@ TEST(PaperReplication, a_leader_makes_every_log_its_own) {
     GroupKit group;
     group.add(1, recovered(voters({1, 2, 3}), leaders, 7));
     group.add(2, recovered(voters({1, 2, 3}), followers[place], 7));
-    group.add(3, recovered(voters({1, 2, 3}), {}, 7));  // Whose vote elects.
+    group.add(3, recovered(voters({1, 2, 3}), {}, 7));  // Its vote decides the election.
     group.elect(1);
     ASSERT_EQ(group[1].role(), RoleName::kLeader) << place;
     Terms expected = leaders;
@@ -235,13 +235,13 @@ TEST(PaperReplication, a_rejection_skips_whole_terms) {
   kit.stand({2});
   ASSERT_TRUE(kit.step(2, 7, VoteReply{.granted = true}));
   ASSERT_EQ(kit.last<AppendRequest>().previous, at(6, 9));
-  // Its log is 1 1 1 3 3 3 3 3: the last one not later than 6 is (3, 8).
+  // The follower's log is 1 1 1 3 3 3 3 3. Its last entry not later than term 6 is (3, 8).
   ASSERT_TRUE(kit.step(
       2, 7, AppendReply{.last = LogIndex(8), .rejection = AppendRejection{LogIndex(9), at(3, 8)}}));
   EXPECT_EQ(kit.last<AppendRequest>().previous, at(1, 3));
 }
 
-// Section 5.3: a leader sends again for ever, as long as a follower has not everything.
+// Section 5.3: a leader resends for as long as a follower lacks entries.
 TEST(PaperReplication, what_is_lost_is_sent_again) {
   GroupKit group;
   for (const std::uint64_t id : {1, 2, 3}) {
@@ -261,8 +261,8 @@ TEST(PaperReplication, what_is_lost_is_sent_again) {
   EXPECT_EQ(group[3].commit(), 6u);
 }
 
-// Section 5.4.2, figure 8: an entry of an earlier term is not committed by counting, but by one of
-// the leader's own term behind it.
+// Section 5.4.2, figure 8: an entry of an earlier term is not committed by counting replicas, but
+// by a later entry of the leader's own term.
 TEST(PaperReplication, entries_of_old_terms_are_committed_by_one_of_the_own) {
   ReplicaKit kit(1, recovered(voters({1, 2, 3}), {1, 2}, 3));
   kit.stand({2});
@@ -290,8 +290,8 @@ TEST(PaperReplication, acknowledgements_of_old_terms_do_not_count) {
   EXPECT_EQ(kit.role(), RoleName::kLeader);
 }
 
-// Section 7, figure 13: a snapshot replaces a log that lacks its last entry, and leaves one that
-// has it as it is; an old one changes nothing.
+// Section 7, figure 13: a snapshot replaces a log that lacks the snapshot's last entry, and leaves
+// a log that has it unchanged. An old snapshot changes nothing.
 TEST(PaperReplication, a_snapshot_replaces_what_lacks_it) {
   struct Row {
     LogPosition last;
@@ -300,7 +300,7 @@ TEST(PaperReplication, a_snapshot_replaces_what_lacks_it) {
   };
   const std::vector<Row> rows = {
       {at(2, 9), {}, 9},            // Beyond the log.
-      {at(2, 3), {}, 3},            // Another entry is there: the tail goes too.
+      {at(2, 3), {}, 3},            // Another entry is there, so the tail is dropped too.
       {at(1, 3), {1, 1, 1, 1}, 0},  // The same entry.
       {at(1, 1), {1, 1, 1, 1}, 0},  // Committed already.
   };
@@ -317,7 +317,7 @@ TEST(PaperReplication, a_snapshot_replaces_what_lacks_it) {
   }
 }
 
-// Section 7: who needs what the leader has dropped gets a snapshot, and then the rest.
+// Section 7: a follower that needs dropped entries gets a snapshot, and then the later entries.
 TEST(PaperReplication, a_follower_that_is_far_behind_gets_a_snapshot) {
   Options options;
   options.log_cache_bytes_max = 0;
@@ -326,7 +326,7 @@ TEST(PaperReplication, a_follower_that_is_far_behind_gets_a_snapshot) {
   ASSERT_TRUE(kit.propose());
   kit.acknowledge({2});
   kit.raft->compacted(LogIndex(2));
-  // The first probe was lost, which the answer to a later round shows.
+  // The reply to a later round shows that the first probe was lost.
   kit.now += options.heartbeat_interval;
   kit.raft->tick(kit.now);
   kit.settle();
@@ -340,7 +340,7 @@ TEST(PaperReplication, a_follower_that_is_far_behind_gets_a_snapshot) {
   EXPECT_EQ(kit.last<AppendRequest>().entries.size(), 1u);
 }
 
-// Section 7, with a log on disk: what is only there is read back for whoever needs it.
+// Section 7, with a log on disk: entries that are only on disk are read back for a follower.
 TEST(PaperReplication, a_follower_that_is_behind_the_cache_gets_entries_from_disk) {
   Options options;
   options.log_cache_bytes_max = 0;
@@ -349,7 +349,7 @@ TEST(PaperReplication, a_follower_that_is_behind_the_cache_gets_entries_from_dis
   ASSERT_TRUE(kit.propose());
   kit.acknowledge({2});
   ASSERT_EQ(kit.raft->log().memory_start(), at(1, 2));
-  // Its log is empty; the first probe was at the no-op, whose previous is nothing: taken.
+  // The follower's log is empty. It accepts the first probe: the no-op has no previous entry.
   ASSERT_TRUE(kit.step(3, 1, AppendReply{.matched = LogIndex(1), .last = LogIndex(1)}));
   ASSERT_EQ(kit.fetches.size(), 1u);
   EXPECT_EQ(kit.fetches[0].to, ReplicaId(3));

@@ -1,5 +1,5 @@
-// Paper, figure 2 and section 5.1: terms, and what every server does. Each test opens with the
-// sentence it holds, in our words.
+// These tests cover terms and the rules for all servers: paper, figure 2 and section 5.1. Each test
+// begins with the rule that it checks, in our words.
 #include <gtest/gtest.h>
 
 #include <array>
@@ -11,7 +11,7 @@ namespace {
 
 using std::chrono::seconds;
 
-// One message of each kind that a peer in a later term may send, but pre-votes.
+// Returns one message of each kind that a peer in a later term may send, except pre-votes.
 std::vector<MessageBody> bodies() {
   return {VoteRequest{.last = at(0, 0), .transfer = true},
           VoteReply{},
@@ -64,7 +64,7 @@ TEST(PaperTerms, any_message_of_a_later_term_is_followed) {
   }
 }
 
-// Section 5.1, with thesis 9.6: a question about a term is not yet that term.
+// Section 5.1, with thesis 9.6: a pre-vote asks about a term, but does not enter it.
 TEST(PaperTerms, a_pre_vote_of_a_later_term_changes_no_term) {
   for (const RoleName role : kRoles) {
     for (const MessageBody& body : {MessageBody(VoteRequest{.last = at(0, 0), .pre_vote = true}),
@@ -72,7 +72,7 @@ TEST(PaperTerms, a_pre_vote_of_a_later_term_changes_no_term) {
       ReplicaKit kit(2, {1, 2, 3});
       bring(kit, role);
       if (role == RoleName::kPreCandidate && std::holds_alternative<VoteReply>(body)) {
-        continue;  // It answers the question.
+        continue;  // This reply answers its own pre-vote.
       }
       ASSERT_TRUE(kit.step(3, 4, body));
       EXPECT_EQ(kit.term(), 1u);
@@ -81,7 +81,7 @@ TEST(PaperTerms, a_pre_vote_of_a_later_term_changes_no_term) {
   }
 }
 
-// Section 5.1: a request with an old term is rejected, by an answer that tells the newer one.
+// Section 5.1: a request with an old term is rejected by a reply that carries the newer term.
 TEST(PaperTerms, requests_of_an_old_term_are_rejected_and_told_the_new_one) {
   for (const MessageBody& body : bodies()) {
     ReplicaKit kit(2, {1, 2, 3});
@@ -107,8 +107,8 @@ TEST(PaperTerms, requests_of_an_old_term_are_rejected_and_told_the_new_one) {
   }
 }
 
-// Section 5.1: a leader or candidate that finds its term out of date becomes a follower; so does
-// the one that learns it from an answer to its own old request.
+// Section 5.1: a leader or candidate that finds its term out of date becomes a follower. It may
+// also learn this from the reply to its own old request.
 TEST(PaperTerms, an_answer_to_an_old_term_deposes_the_old_leader) {
   GroupKit group;
   for (const std::uint64_t id : {1, 2, 3}) {
@@ -117,7 +117,7 @@ TEST(PaperTerms, an_answer_to_an_old_term_deposes_the_old_leader) {
   group.elect(1);
   ASSERT_EQ(group[1].role(), RoleName::kLeader);
   group.cut(1);
-  // Nobody hears the old leader; the others elect another, before it notices.
+  // The old leader is cut off, and the others elect a new one before it notices.
   group.elect(2);
   ASSERT_EQ(group[2].role(), RoleName::kLeader);
   ASSERT_EQ(group[1].role(), RoleName::kLeader);
@@ -137,7 +137,7 @@ TEST(PaperTerms, a_server_starts_as_a_follower_that_knows_no_leader) {
   EXPECT_TRUE(kit.sent.empty());
 }
 
-// Figure 2, state: term, vote and log are on stable storage before the answer that tells of them.
+// Figure 2, state: term, vote and log are on stable storage before the reply that depends on them.
 TEST(PaperTerms, nothing_is_answered_before_it_is_durable) {
   struct Row {
     std::string_view what;
@@ -177,11 +177,10 @@ TEST(PaperTerms, a_restart_finds_term_vote_and_log) {
   EXPECT_EQ(after.leader(), ReplicaId(0));
 }
 
-// Figure 2, all servers: what is committed and not applied is applied, each entry once, in the
-// order of the log.
+// Figure 2, all servers: each committed entry is applied once, in the order of the log.
 TEST(PaperTerms, what_is_committed_is_applied_once_in_order) {
   Options options;
-  options.apply_bytes_max = 1;  // One entry a time.
+  options.apply_bytes_max = 1;  // One entry at a time.
   ReplicaKit kit(2, recovered(voters({1, 2, 3}), {}), options);
   ASSERT_TRUE(
       kit.step(1, 1, AppendRequest{.commit = LogIndex(2), .entries = entries(1, {1, 1, 1, 1})}));
@@ -194,7 +193,7 @@ TEST(PaperTerms, what_is_committed_is_applied_once_in_order) {
   }
 }
 
-// Section 5.1: a term has at most one leader; another one in it is not believed.
+// Section 5.1: a term has at most one leader, so a second leader of that term is refused.
 TEST(PaperTerms, a_second_leader_of_a_term_is_refused) {
   for (const MessageBody& body :
        {MessageBody(AppendRequest{.entries = {entry(1, 1)}}), MessageBody(Heartbeat{}),

@@ -57,7 +57,7 @@ TEST(Progress, takes_only_rejections_that_are_news) {
   EXPECT_FALSE(progress.rejection_is_news(LogIndex(4)));
   EXPECT_TRUE(progress.rejection_is_news(LogIndex(6)));
   progress.probe_from(LogIndex(3));
-  EXPECT_EQ(progress.next_index(), LogIndex(5));  // Never before what it has.
+  EXPECT_EQ(progress.next_index(), LogIndex(5));  // Never before the entries that the peer has.
   EXPECT_FALSE(progress.rejection_is_news(LogIndex(6)));
   EXPECT_TRUE(progress.rejection_is_news(LogIndex(4)));
 }

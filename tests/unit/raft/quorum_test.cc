@@ -20,7 +20,7 @@ Configuration joint(std::vector<Member> voters, std::vector<Member> outgoing) {
       .value();
 }
 
-// By counting: has a majority of these reached `value`?
+// Counts whether a majority of these voters has reached `value`.
 bool majority_has(const std::vector<Member>& voters,
                   const std::map<ReplicaId, std::uint64_t>& reached, std::uint64_t value) {
   std::size_t count = 0;
@@ -38,7 +38,7 @@ TEST(Quorum, is_more_than_half) {
   EXPECT_EQ(majority_of(9), 5u);
 }
 
-// All values 0 to 3 of five replicas, under every pair of halves of these.
+// The test tries the values 0 to 3 for five replicas, with every pair of these halves.
 TEST(Quorum, value_is_the_greatest_that_both_halves_have_reached) {
   const std::vector<std::vector<Member>> halves = {members_of({1}),
                                                    members_of({2}),
@@ -71,7 +71,7 @@ TEST(Quorum, value_is_the_greatest_that_both_halves_have_reached) {
   }
 }
 
-// All answers of four voters, alone and with a second half.
+// The test tries all replies of four voters, with one half and with a second half.
 TEST(Quorum, election_is_open_until_one_half_cannot_be_won_or_both_are) {
   for (const auto& outgoing : {std::vector<Member>(), members_of({1, 4}), members_of({4})}) {
     const Configuration configuration = joint(members_of({1, 2, 3}), outgoing);

@@ -1,5 +1,5 @@
-// A core alone, with a storage that is durable at once or when it is told; and a few of them that
-// hear each other.
+// ReplicaKit is one Raft core whose storage is durable at once or on request. GroupKit connects
+// several of them.
 #pragma once
 
 #include <algorithm>
@@ -38,7 +38,7 @@ inline Entry entry(std::uint64_t term, std::uint64_t index, std::size_t size = 1
           std::make_shared<const Bytes>(size, std::byte{7})};
 }
 
-// Entries of these terms, from this index on.
+// Returns entries of these terms, beginning at index `first`.
 inline std::vector<Entry> entries(std::uint64_t first, const std::vector<std::uint64_t>& terms) {
   std::vector<Entry> list;
   for (const std::uint64_t term : terms) {
@@ -47,7 +47,7 @@ inline std::vector<Entry> entries(std::uint64_t first, const std::vector<std::ui
   return list;
 }
 
-// A log of these terms, in its last term or a later one.
+// Returns a recovered state with a log of these terms, in the log's last term or a later `term`.
 inline Recovered recovered(const Configuration& configuration,
                            const std::vector<std::uint64_t>& terms, std::uint64_t term = 0) {
   Recovered found{.applied = {{}, configuration}, .entries = entries(1, terms)};
@@ -70,7 +70,7 @@ class ReplicaKit : private Random {
                                   now);
   }
 
-  // Takes what there is to do, and does it; writes only if they are durable at once.
+  // Performs all work that is ready. Writes complete only if they are durable at once.
   void settle() {
     while (raft->has_ready()) {
       Ready ready = raft->ready();
@@ -88,7 +88,7 @@ class ReplicaKit : private Random {
       }
     }
   }
-  // The storage has done everything it was asked for.
+  // Completes all pending writes.
   void write_all() {
     while (!writes.empty()) {
       Persist persist = std::move(writes.front());
@@ -113,7 +113,7 @@ class ReplicaKit : private Random {
     settle();
   }
 
-  // Stands for election, and asks for votes if pre-votes are given by these.
+  // Starts an election. The replica asks for votes if the pre-votes of `pre_voters` are enough.
   void stand(std::initializer_list<std::uint64_t> pre_voters) {
     pass(std::max(raft->next_deadline() - now, Duration(0)));
     const std::uint64_t next_term = raft->term().value() + 1;
@@ -121,7 +121,7 @@ class ReplicaKit : private Random {
       static_cast<void>(step(other, next_term, VoteReply{.granted = true, .pre_vote = true}));
     }
   }
-  // Leads in the next term, with all that these others have acknowledged.
+  // Wins the next term with the votes of `others`, who then acknowledge the whole log.
   [[nodiscard]] bool lead(std::initializer_list<std::uint64_t> others) {
     stand(others);
     for (const std::uint64_t other : others) {
@@ -130,7 +130,7 @@ class ReplicaKit : private Random {
     acknowledge(others);
     return raft->leader() != nullptr && raft->commit() == raft->log().last().index;
   }
-  // These have everything durable, as far as it goes.
+  // `others` report that they have the whole log durably.
   void acknowledge(std::initializer_list<std::uint64_t> others) {
     const LogIndex last = raft->log().last().index;
     for (const std::uint64_t other : others) {
@@ -138,7 +138,7 @@ class ReplicaKit : private Random {
                              AppendReply{.round = round(), .matched = last, .last = last}));
     }
   }
-  // These answer the newest round.
+  // `others` answer the newest round.
   void answer_round(std::initializer_list<std::uint64_t> others) {
     for (const std::uint64_t other : others) {
       static_cast<void>(step(other, raft->term().value(),
@@ -159,7 +159,7 @@ class ReplicaKit : private Random {
   [[nodiscard]] ReplicaId leader() const { return raft->role().leader; }
   [[nodiscard]] std::uint64_t term() const { return raft->term().value(); }
   [[nodiscard]] std::uint64_t commit() const { return raft->commit().value(); }
-  // Of what is in memory.
+  // Returns the terms of the entries in memory.
   [[nodiscard]] std::vector<std::uint64_t> log_terms() const {
     std::vector<std::uint64_t> terms;
     const Log& log = raft->log();
@@ -170,12 +170,12 @@ class ReplicaKit : private Random {
     return terms;
   }
 
-  // The last message sent, which must be of this kind.
+  // Returns the last message sent, which must be of this kind.
   template <class Body>
   [[nodiscard]] const Body& last() const {
     return std::get<Body>(sent.back().body);
   }
-  // Who was sent messages of this kind since `sent` was cleared.
+  // Returns the receivers of the messages of this kind since `sent` was cleared.
   template <class Body>
   [[nodiscard]] std::vector<std::uint64_t> told() const {
     std::vector<std::uint64_t> to;
@@ -190,9 +190,9 @@ class ReplicaKit : private Random {
   MetricSheet sheet;
   Probe probe{sheet};
   Instant now{};
-  std::uint64_t chance = 0;  // What is drawn.
+  std::uint64_t chance = 0;  // The value of every random draw.
   bool durable_at_once = true;
-  Recovered disk;  // What a restart would find.
+  Recovered disk;  // The state that a restart would find.
   std::deque<Persist> writes;
   std::unique_ptr<Raft> raft;
   std::vector<Message> sent;
@@ -229,7 +229,7 @@ class ReplicaKit : private Random {
   std::uint64_t self_;
 };
 
-// A few replicas, of which those that are not cut off hear each other.
+// A GroupKit has a few replicas. Those that are not cut off receive each other's messages.
 class GroupKit {
  public:
   ReplicaKit& add(std::uint64_t id, const Recovered& start, const Options& options = {}) {
@@ -240,7 +240,7 @@ class GroupKit {
   void cut(std::uint64_t id) { cut_off_.insert(id); }
   void heal() { cut_off_.clear(); }
 
-  // Carries messages until nobody says anything more.
+  // Delivers messages until no replica sends any more.
   void deliver() {
     for (bool again = true; again;) {
       again = false;
@@ -253,7 +253,7 @@ class GroupKit {
       }
     }
   }
-  // Time passes for all in steps, and messages are carried in between.
+  // Advances the time of all replicas in steps, and delivers messages in between.
   void pass(Duration time, Duration step = std::chrono::milliseconds(50)) {
     for (; time > Duration(0); time -= step) {
       for (auto& [id, replica] : replicas_) {
@@ -262,7 +262,8 @@ class GroupKit {
       deliver();
     }
   }
-  // Lets this one stand at once, by a clock that is ahead, and the others have heard nobody.
+  // Makes replica `id` start an election at once. All clocks advance, so the others have heard no
+  // leader for an election timeout.
   void elect(std::uint64_t id) {
     for (auto& [other, replica] : replicas_) {
       replica->now += Options().election_timeout_min;

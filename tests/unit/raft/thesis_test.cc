@@ -1,5 +1,5 @@
-// Thesis, sections 3.10, 4, 6.2, 6.4 and 9.6: transfer of leadership, members that change, reads,
-// and pre-votes. Each test opens with the sentence it holds, in our words.
+// These tests cover leadership transfer, membership changes, reads and pre-votes: thesis, sections
+// 3.10, 4, 6.2, 6.4 and 9.6. Each test begins with the rule that it checks, in our words.
 #include <gtest/gtest.h>
 
 #include "tests/unit/raft/replica_kit.h"
@@ -12,7 +12,7 @@ using std::chrono::seconds;
 
 // --- 3.10: leadership transfer ---------------------------------------------------------------
 
-// The old leader takes no commands, brings the target's log up to its own, and asks it to stand.
+// The old leader refuses commands, brings the target's log up to date, and asks it to campaign.
 TEST(ThesisTransfer, the_target_is_brought_up_to_date_and_asked) {
   ReplicaKit kit(1, {1, 2, 3});
   ASSERT_TRUE(kit.lead({2, 3}));
@@ -30,8 +30,8 @@ TEST(ThesisTransfer, the_target_is_brought_up_to_date_and_asked) {
   EXPECT_EQ(kit.told<TimeoutNow>().size(), 1u);
 }
 
-// Who is asked stands at once, without a question first, and says why; voters do not wait for the
-// old leader to be silent.
+// The target starts an election at once, without a pre-vote, and marks it as a transfer. Voters do
+// not wait for the old leader to be silent.
 TEST(ThesisTransfer, the_target_stands_at_once_and_is_elected) {
   GroupKit group;
   for (const std::uint64_t id : {1, 2, 3}) {
@@ -56,7 +56,7 @@ TEST(ThesisTransfer, only_the_leader_may_ask) {
   EXPECT_FALSE(kit.last<VoteRequest>().pre_vote);
 }
 
-// If it does not come about within an election timeout, the leader goes on.
+// If the transfer does not finish within an election timeout, the leader continues.
 TEST(ThesisTransfer, is_given_up_after_an_election_timeout) {
   ReplicaKit kit(1, {1, 2, 3});
   ASSERT_TRUE(kit.lead({2, 3}));
@@ -67,7 +67,7 @@ TEST(ThesisTransfer, is_given_up_after_an_election_timeout) {
     kit.answer_round({2});
   }
   EXPECT_TRUE(kit.propose());
-  // Who was asked may still stand: there is no lease any more in this term.
+  // The target may still start an election, so this term has no lease any more.
   EXPECT_FALSE(kit.raft->lease_until().has_value());
 }
 
@@ -98,7 +98,8 @@ TEST(ThesisMembers, a_configuration_is_in_force_from_its_append_and_is_taken_bac
   EXPECT_EQ(ReplicaKit(2, kit.disk).raft->configuration(), voters({1, 2, 3}));
 }
 
-// 4.1: one change at a time; and (the flaw found in 2015) none before a commit in the own term.
+// 4.1: only one change runs at a time, and (the flaw found in 2015) none begins before the leader
+// has committed in its own term.
 TEST(ThesisMembers, changes_do_not_overlap) {
   ReplicaKit kit(1, {1, 2, 3});
   EXPECT_EQ(kit.raft->change_configuration(voters({1, 2})).error(), ProposeError::kNotLeader);
@@ -113,7 +114,7 @@ TEST(ThesisMembers, changes_do_not_overlap) {
   ASSERT_TRUE(kit.raft->change_configuration(voters({1, 2, 4})));
   kit.settle();
   kit.acknowledge({2});
-  // The joint one is not left while it is not committed, and that is still the same change.
+  // The joint configuration is not left before it is committed, so the change is still pending.
   EXPECT_EQ(kit.raft->change_configuration(voters({1, 2})).error(), ProposeError::kChangePending);
 }
 
@@ -130,7 +131,7 @@ TEST(ThesisMembers, a_target_that_is_none_is_refused) {
   EXPECT_EQ(kit.raft->log().last(), at(1, 1));
 }
 
-// 4.2.1: a learner gets the log, and counts for nothing: no commit, no vote, no candidacy.
+// 4.2.1: a learner gets the log, but does not count for a commit, vote or start an election.
 TEST(ThesisMembers, a_learner_receives_and_does_not_count) {
   ReplicaKit kit(1, recovered(voters({1, 2}, {3, 4}), {}));
   ASSERT_TRUE(kit.lead({2}));
@@ -154,22 +155,22 @@ TEST(ThesisMembers, a_removed_leader_leads_until_that_is_committed) {
   ASSERT_TRUE(kit.lead({2, 3}));
   ASSERT_TRUE(kit.raft->change_configuration(voters({2, 3})));
   kit.settle();
-  kit.acknowledge({2});  // Commits the joint one: 1 and 2 of the old, but 2 alone of the new.
+  kit.acknowledge({2});  // No commit yet: the old half has 1 and 2, the new half only 2.
   EXPECT_TRUE(kit.raft->configuration().joint());
   kit.acknowledge({3});
   EXPECT_EQ(kit.raft->configuration(), voters({2, 3}));
   EXPECT_EQ(kit.role(), RoleName::kLeader);
-  kit.acknowledge({2});  // Its own copy is no second one.
+  kit.acknowledge({2});  // The leader's own copy does not count.
   EXPECT_EQ(kit.role(), RoleName::kLeader);
   EXPECT_EQ(kit.commit(), 2u);
   kit.sent.clear();
   kit.acknowledge({3});
   EXPECT_EQ(kit.commit(), 3u);
   EXPECT_EQ(kit.role(), RoleName::kFollower);
-  EXPECT_EQ(kit.told<Heartbeat>(), (std::vector<std::uint64_t>{2, 3}));  // Who hear of the commit.
+  EXPECT_EQ(kit.told<Heartbeat>(), (std::vector<std::uint64_t>{2, 3}));  // They hear the commit.
 }
 
-// 4.2.3: a server that hears from a leader neither votes nor enters the term of who asks.
+// 4.2.3: a server that hears from a leader neither votes nor enters the candidate's term.
 TEST(ThesisMembers, nobody_is_disturbed_who_hears_a_leader) {
   for (const bool pre_vote : {false, true}) {
     ReplicaKit follower(2, {1, 2, 3});
@@ -207,7 +208,7 @@ TEST(ThesisMembers, a_joint_configuration_needs_both_halves) {
   ReplicaKit kit(1, joint_in_log({1, 2, 3}, {1, 4, 5}));
   kit.stand({2, 4});
   ASSERT_EQ(kit.role(), RoleName::kCandidate);
-  EXPECT_EQ(kit.told<VoteRequest>().size(), 8u);  // Four were asked twice.
+  EXPECT_EQ(kit.told<VoteRequest>().size(), 8u);  // Four voters were asked twice.
   ASSERT_TRUE(kit.step(4, 2, VoteReply{.granted = true}));
   ASSERT_TRUE(kit.step(5, 2, VoteReply{.granted = true}));
   EXPECT_EQ(kit.role(), RoleName::kCandidate);
@@ -219,8 +220,8 @@ TEST(ThesisMembers, a_joint_configuration_needs_both_halves) {
   EXPECT_EQ(kit.commit(), 2u);
 }
 
-// 4.3: the change is over when the new configuration alone is committed; the leader sees to that
-// itself, also of a joint one that it inherited.
+// 4.3: the change ends when the new configuration alone is committed. The leader proposes it by
+// itself, also for a joint configuration that it inherited.
 TEST(ThesisMembers, a_joint_configuration_is_left_once_it_is_committed) {
   ReplicaKit kit(1, joint_in_log({1, 2}, {1, 4}));
   kit.stand({2, 4});
@@ -235,7 +236,7 @@ TEST(ThesisMembers, a_joint_configuration_is_left_once_it_is_committed) {
   EXPECT_EQ(kit.commit(), 3u);
 }
 
-// --- 6.2 and 6.4: a leader that is one, and reads ---------------------------------------------
+// --- 6.2 and 6.4: confirming leadership, and reads --------------------------------------------
 
 // 6.2: a leader that hears no majority for an election timeout steps down.
 TEST(ThesisLeader, steps_down_without_a_quorum) {
@@ -266,7 +267,7 @@ TEST(ThesisLeader, a_read_waits_for_a_commit_of_the_term_and_a_round) {
   ASSERT_TRUE(kit.raft->read(ReadToken(1)));
   kit.settle();
   kit.answer_round({2});
-  EXPECT_TRUE(kit.reads.empty());  // It does not know yet what is committed.
+  EXPECT_TRUE(kit.reads.empty());  // The leader does not know the commit index yet.
   kit.acknowledge({2});
   ASSERT_EQ(kit.reads.size(), 1u);
   EXPECT_EQ(kit.reads[0].index, LogIndex(3));
@@ -274,7 +275,7 @@ TEST(ThesisLeader, a_read_waits_for_a_commit_of_the_term_and_a_round) {
   ASSERT_TRUE(kit.raft->read(ReadToken(2)));
   kit.settle();
   ASSERT_TRUE(kit.step(2, 2, HeartbeatReply{.round = before, .last = LogIndex(3)}));
-  EXPECT_EQ(kit.reads.size(), 1u);  // An answer from before the read.
+  EXPECT_EQ(kit.reads.size(), 1u);  // The reply's round began before the read.
   kit.answer_round({3});
   ASSERT_EQ(kit.reads.size(), 2u);
   EXPECT_EQ(kit.reads[1].token, ReadToken(2));
@@ -307,7 +308,7 @@ TEST(ThesisLeader, a_lease_begins_with_its_round) {
   EXPECT_EQ(kit.raft->lease_until(), begun + Options().election_timeout_min * 9 / 10);
 }
 
-// 6.4.1: what a restarted voter has heard is not known, so it waits.
+// 6.4.1: a restarted voter does not know when it last heard a leader, so it waits.
 TEST(ThesisLeader, a_restarted_voter_honours_a_lease) {
   ReplicaKit kit(2, {1, 2, 3});
   kit.now += Options().election_timeout_min - Duration(1);
@@ -320,7 +321,7 @@ TEST(ThesisLeader, a_restarted_voter_honours_a_lease) {
 
 // --- 9.6: pre-vote ---------------------------------------------------------------------------
 
-// A server counts up its term only when a majority has said that it would vote for it.
+// A server increments its term only when a majority has said that it would vote for it.
 TEST(ThesisPreVote, comes_before_the_term) {
   ReplicaKit kit(1, recovered(voters({1, 2, 3, 4, 5}), {3}, 4));
   kit.stand({});
@@ -336,7 +337,7 @@ TEST(ThesisPreVote, comes_before_the_term) {
   EXPECT_EQ(kit.term(), 5u);
 }
 
-// A pre-vote is promised to anybody who could be voted for, and binds nobody.
+// A pre-vote is granted to any candidate that could get the vote, and binds nobody.
 TEST(ThesisPreVote, binds_nobody) {
   ReplicaKit kit(2, {1, 2, 3});
   kit.now += seconds(1);

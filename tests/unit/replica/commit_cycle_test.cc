@@ -1,5 +1,5 @@
-// What is acknowledged survives a loss of power at any moment, and the state that comes back is
-// that of the log (P-15).
+// Acknowledged entries survive a power failure at any moment, and the recovered state matches the
+// log (P-15).
 #include "cluster/replica/disk/commit_cycle.h"
 
 #include <fmt/format.h>
@@ -139,7 +139,7 @@ TEST(CommitCycle, puts_a_shorter_log_in_place_of_a_longer_one) {
   EXPECT_EQ(found->damage, "");
 }
 
-// All orders of turns, cycles, saves and losses of power, as chance has them.
+// The test runs turns, cycles, saves and power failures in random order.
 TEST(CommitCycle, loses_nothing_that_was_acknowledged_whenever_power_fails) {
   for (std::uint64_t seed = 0; seed < 200; ++seed) {
     std::mt19937_64 random(seed);
@@ -169,7 +169,7 @@ TEST(CommitCycle, loses_nothing_that_was_acknowledged_whenever_power_fails) {
         }
       }
       const std::vector<std::string> state = node.state();
-      // What was there stays there, in its order; behind it may be what was never answered.
+      // Acknowledged entries stay in their order. Entries that were never acknowledged may follow.
       ASSERT_GE(state.size(), acknowledged.size()) << "seed " << seed;
       ASSERT_TRUE(std::equal(acknowledged.begin(), acknowledged.end(), state.begin()))
           << "seed " << seed;

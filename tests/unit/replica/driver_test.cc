@@ -1,4 +1,5 @@
-// The order in which a driver does what its cores say. Everything else about it is in tests/sim.
+// These tests check the order in which a driver performs its cores' work. tests/sim covers the
+// rest.
 #include "cluster/replica/driver.h"
 
 #include "cluster/replica/disk/end_marker.h"
@@ -39,7 +40,7 @@ class DriverTest : public testing::Test,
     now_ += time;
     driver_.turn();
   }
-  // All writes so far are durable; then a turn.
+  // Makes all writes so far durable, then runs a turn.
   void write_all() {
     for (const WriteNumber number : std::exchange(writes_, {})) {
       driver_.written(number);
@@ -47,7 +48,7 @@ class DriverTest : public testing::Test,
     driver_.turn();
   }
 
-  // As entries of a group with one voter, of one each.
+  // Writes `count` entries of 1 MiB each to a group with one voter.
   void write_mebibytes(std::uint64_t count) {
     pass(std::chrono::seconds(2));
     write_all();
@@ -141,7 +142,7 @@ TEST_F(DriverTest, all_groups_share_one_write_and_one_frame_to_a_node) {
   EXPECT_EQ(groups_written_, std::vector<std::size_t>{8});
 }
 
-// A vote is asked for, and an append acknowledged, in the turn after the write and no earlier.
+// A vote request or an append reply is sent in the turn after the write, and no earlier.
 TEST_F(DriverTest, what_waits_for_the_disk_leaves_when_it_has_written) {
   add(1, {1, 2});
   driver_.receive(
@@ -215,7 +216,8 @@ TEST_F(DriverTest, marks_what_is_durable_and_compacts_what_is_saved) {
   EXPECT_EQ(compacted_, LogIndex(20'000));
 }
 
-// However few entries they are: a disk that is full takes no publish, and only those shorten a log.
+// This holds for any number of entries: a full disk takes no publish, and only new publishes would
+// shorten the log.
 TEST_F(DriverTest, keeps_no_more_of_a_log_than_so_many_bytes) {
   constexpr std::uint64_t kCount = 100;
   add(1, {1});
@@ -249,7 +251,7 @@ class SlowDriverTest : public DriverTest {
     write_all();
     groups_applied_.clear();
   }
-  // Each is so large that a ready hands out only one.
+  // Each entry is so large that a Ready hands out only one.
   void propose(std::uint32_t group, int count) {
     for (; count > 0; --count) {
       ASSERT_TRUE(driver_.propose(GroupId(group), std::array{raft::make_payload(Bytes(600'000))}));

@@ -1,5 +1,5 @@
-// One node with a group of which it is the only member, on stores in memory whose power can be cut:
-// a driver, the commit cycle, and a state machine that keeps what was proposed as rows.
+// DurableNode is the only member of one group, on stores in memory whose power can be cut. It has a
+// driver, the commit cycle, and a state machine that stores each proposal as a row.
 #pragma once
 
 #include <memory>
@@ -15,7 +15,7 @@
 
 namespace godwit::replica {
 
-// What survives the node.
+// The disk survives the node.
 struct Disk {
   storage::MemoryStore store;
   storage::MemoryMarkerStore markers;
@@ -29,22 +29,22 @@ class DurableNode final : public Transport,
  public:
   static constexpr raft::GroupId kGroup{1};
 
-  // Starts from what is on the disk; a new disk gets a replica.
+  // Starts from the content of the disk. A new disk gets a replica.
   explicit DurableNode(Disk& disk);
 
-  // False: not leader.
+  // Returns false if the node is not the leader.
   bool propose(std::string_view text);
-  // A turn of the shard thread: what has been committed is applied and acknowledged.
+  // Runs a turn of the shard thread, which applies and acknowledges the committed entries.
   void turn();
-  // The state is handed to the commit thread as it is now.
+  // Hands the current state to the commit thread.
   void save();
-  // The commit thread takes what has gathered and makes a batch of it.
+  // Runs the commit thread, which writes the gathered work as one batch.
   void run_cycle();
-  // Time passes until the node leads.
+  // Advances the time until the node leads.
   void lead();
 
   [[nodiscard]] const std::vector<std::string>& acknowledged() const { return acknowledged_; }
-  // As rows say it, newest state first.
+  // Returns the values of the state's rows, including those that are not written yet.
   [[nodiscard]] std::vector<std::string> state() const;
   [[nodiscard]] const std::optional<Recovery>& recovery() const { return recovery_; }
   [[nodiscard]] const raft::Raft& raft() const { return *driver_->find(kGroup); }
@@ -63,7 +63,7 @@ class DurableNode final : public Transport,
   [[nodiscard]] std::uint64_t next_u64() override { return 0; }
 
  private:
-  // A cycle that is on disk, and what the shard thread does not know of it yet.
+  // Describes a cycle that is on disk, but that the shard thread does not know of yet.
   struct Done {
     WriteNumber number;
     std::size_t states = 0;

@@ -34,7 +34,7 @@ TEST(EndMarker, finds_a_log_that_ends_before_it) {
   EXPECT_TRUE(judge(found(2, {1, 1}), marker(2, 1, 3)).hard_state.amnesiac);
 }
 
-// A later leader may have made the log shorter than what was acknowledged to an earlier one.
+// A later leader may have truncated entries that were acknowledged to an earlier leader.
 TEST(EndMarker, compares_as_raft_does) {
   EXPECT_FALSE(judge(found(3, {1, 3}), marker(3, 1, 9)).hard_state.amnesiac);
   EXPECT_TRUE(judge(found(3, {1, 2, 2, 2}), marker(3, 3, 2)).hard_state.amnesiac);
@@ -52,9 +52,9 @@ TEST(EndMarker, brings_back_a_vote_that_the_log_has_lost) {
   voted.hard_state.vote = ReplicaId(3);
   const auto recovered = judge(found(2, {1}), voted);
   EXPECT_EQ(recovered.hard_state, (raft::HardState{.term = Term(4), .vote = ReplicaId(3)}));
-  // In the same term too, if it was given there.
+  // A vote of the same term is restored too.
   EXPECT_EQ(judge(found(4, {1}), voted).hard_state.vote, ReplicaId(3));
-  // An older marker says nothing.
+  // A marker of an older term is ignored.
   EXPECT_EQ(judge(found(5, {1}), voted).hard_state.vote, ReplicaId(0));
 }
 

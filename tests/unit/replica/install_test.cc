@@ -1,4 +1,4 @@
-// A peer's state takes the place of the own one in one write, whenever power fails (P-15).
+// A peer's state replaces the local state in one write, whenever the power fails (P-15).
 #include <gtest/gtest.h>
 
 #include <array>
@@ -20,7 +20,7 @@ constexpr GroupId kInstalledGroup{1};
 
 class InstallTest : public testing::Test {
  protected:
-  // A follower with entries 1 to 9 of term 3, of which it has applied 4.
+  // The follower has entries 1 to 9 of term 3, and has applied 4 of them.
   InstallTest() : cycle_(store_, markers_) {
     cycle_.create(kInstalledGroup, ReplicaId(5), members_);
     CommitWork work = write({});
@@ -77,7 +77,7 @@ TEST_F(InstallTest, takes_entries_behind_it_in_the_same_write) {
   EXPECT_EQ(recovery().recovered.entries[0].term, Term(4));
 }
 
-// It is read until the new one is loaded, and its rows have keys of their own.
+// The old state is read until the new state is loaded, and its rows have their own keys.
 TEST_F(InstallTest, takes_what_was_decided_in_the_old_state_for_its_rows_only) {
   cycle_.run(std::array{install({Term(4), LogIndex(7)}), state(0, {Term(3), LogIndex(9)}, "late")});
   EXPECT_EQ(state(), "late");
@@ -86,8 +86,8 @@ TEST_F(InstallTest, takes_what_was_decided_in_the_old_state_for_its_rows_only) {
   EXPECT_EQ(state(), "new");
 }
 
-// The end of the old log was acknowledged, and never committed: entry 7 is of an older term than
-// what was there. That is no loss, also if power fails between marker and rows.
+// The end of the old log was acknowledged but never committed: the snapshot's entry 7 has an older
+// term than the old entry. That is no loss, even if the power fails between marker and rows.
 TEST_F(InstallTest, forgets_an_end_of_the_log_that_lost) {
   cycle_.run(std::array{install({Term(2), LogIndex(7)})});
   EXPECT_FALSE(recovery().recovered.hard_state.amnesiac) << recovery().damage;
@@ -95,7 +95,7 @@ TEST_F(InstallTest, forgets_an_end_of_the_log_that_lost) {
   EXPECT_FALSE(recovery().recovered.hard_state.amnesiac) << recovery().damage;
 }
 
-// Staged rows are no reason for a sync, and there before what refers to them.
+// Staged rows need no sync, and are on disk before anything that refers to them.
 TEST_F(InstallTest, stages_rows_without_a_sync) {
   CommitWork staged{.staged = {{kInstalledGroup, {}}}};
   staged.staged[0].rows.put(storage::Table::kShard, as_bytes("staged"), as_bytes("x"));

@@ -13,7 +13,7 @@ using raft::ReplicaId;
 using raft::Round;
 using raft::Term;
 
-// Hexadecimal digits; spaces are for the reader.
+// Parses hexadecimal digits and ignores spaces.
 Bytes hex(std::string_view digits) {
   Bytes bytes;
   std::string pair;
@@ -33,7 +33,7 @@ raft::Message message(raft::MessageBody body) {
   return {raft::GroupId(7), ReplicaId(1), ReplicaId(2), Term(5), std::move(body)};
 }
 
-// Format, type, group, from, to, term.
+// Returns the header: format, type, group, from, to and term.
 std::string head(std::string_view type) {
   return "01" + std::string(type) + "00000007 0000000000000001 0000000000000002 0000000000000005";
 }
@@ -145,7 +145,7 @@ TEST(MessageCodec, refuses_what_it_does_not_know) {
             DecodeErrorKind::kBadConfiguration);
 }
 
-// A count or length that promises more than there is costs no memory.
+// A count or length that exceeds the input allocates no memory.
 TEST(MessageCodec, believes_no_number_of_entries) {
   EXPECT_EQ(decode_message(hex(head("03") + std::string(64, '0') + "ffffffff")).error().kind,
             DecodeErrorKind::kTruncated);

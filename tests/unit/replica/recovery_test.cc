@@ -21,7 +21,7 @@ using storage::Table;
 
 class RecoveryTest : public testing::Test {
  protected:
-  // A replica that applied 4 entries, dropped 2 and has 6, all of term 3.
+  // The replica's log reaches entry 6, all in term 3. It has applied 4 entries and dropped 2.
   RecoveryTest() {
     Batch batch;
     put_replica(batch, kGroup, ReplicaId(9));
@@ -94,7 +94,7 @@ TEST_F(RecoveryTest, notices_a_hole) {
   EXPECT_TRUE(found.recovered.hard_state.amnesiac);
   EXPECT_TRUE(found.recovered.entries.empty());
   EXPECT_EQ(found.damage, "entry 5 of the log is missing");
-  EXPECT_EQ(found.log_end, LogIndex(6));  // So that a later write takes the useless row away.
+  EXPECT_EQ(found.log_end, LogIndex(6));  // A later write then removes the useless row.
 }
 
 TEST_F(RecoveryTest, believes_no_entry_behind_a_damaged_one) {
@@ -135,11 +135,11 @@ TEST_F(RecoveryTest, takes_term_and_vote_from_the_newer_of_both) {
   EXPECT_EQ(recovered().recovered.hard_state.vote, ReplicaId(9));
 }
 
-// --- going on with less --------------------------------------------------------------------------
+// --- accepting a loss ----------------------------------------------------------------------------
 
 class AcceptLossTest : public RecoveryTest {
  protected:
-  // What a start finds once the loss was accepted.
+  // Accepts the loss, and returns the state that the next start finds.
   Recovery accepted() {
     accept_loss(store_, markers_, kGroup, recovered());
     const Recovery found = recovered();
@@ -195,7 +195,7 @@ TEST_F(ReadEntriesTest, gives_entries_and_the_position_before_them) {
 
 TEST_F(ReadEntriesTest, gives_nothing_of_what_is_gone) {
   EXPECT_TRUE(read(2).entries.empty());
-  EXPECT_TRUE(read(3).entries.empty());  // Its own row is there, but nobody knows the one before.
+  EXPECT_TRUE(read(3).entries.empty());  // Its row exists, but the previous entry is unknown.
 }
 
 TEST_F(ReadEntriesTest, knows_the_end_of_the_durable_state) {

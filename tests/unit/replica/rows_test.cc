@@ -1,4 +1,4 @@
-// The rows as they are on disk: these bytes must be read by every later version.
+// These tests fix the bytes of the rows on disk. Every later version must read them.
 #include "cluster/replica/disk/rows.h"
 
 #include <fmt/format.h>
@@ -26,7 +26,7 @@ std::string told(const Batch& batch) {
   return text;
 }
 
-// The key and the value of the one change in `batch`.
+// Returns the key and the value of the only change in `batch`.
 std::pair<Bytes, Bytes> row_of(const Batch& batch) {
   std::pair<Bytes, Bytes> row;
   batch.for_each([&](const Change& change) {

@@ -1,4 +1,4 @@
-// A state on its way from one store to another: chunk by chunk, and what is refused of it.
+// These tests send a state from one store to another in chunks, and check which chunks are refused.
 #include "cluster/replica/snapshots/snapshot_source.h"
 
 #include <fmt/format.h>
@@ -37,7 +37,7 @@ void put(storage::Batch& batch, Table table, std::uint32_t generation, std::stri
   batch.put(table, whole, value);
 }
 
-// Every row of a generation, sealed as it should be.
+// Returns every row of a generation, and checks its seal.
 std::vector<std::string> rows(const storage::Reader& store, std::uint32_t generation) {
   std::vector<std::string> found;
   const Bytes prefix = prefix_of(kGroup, generation);
@@ -79,7 +79,7 @@ class SnapshotTest : public testing::Test {
     }
     return all;
   }
-  // Takes all but the first chunk. What was refused, or "" if the snapshot is complete.
+  // Takes all chunks but the first. Returns the name of the error, or "" for a complete snapshot.
   std::string take(const std::vector<Bytes>& all, std::uint64_t bytes_max = kSnapshotBytesMax) {
     SnapshotIntake intake(kSnapshot, prefix_of(kGroup, 9), bytes_max);
     for (std::size_t place = 1; place < all.size(); ++place) {
@@ -99,7 +99,7 @@ class SnapshotTest : public testing::Test {
     }
     return "not complete";
   }
-  // Chunks with the right head and seal around any body.
+  // Wraps any body in a valid header and seal.
   static Bytes chunk_of(std::uint32_t number, ChunkKind kind, ByteView body) {
     Bytes chunk = begin_chunk(kSnapshot, number, kind);
     append(chunk, body);
@@ -137,7 +137,7 @@ TEST_F(SnapshotTest, has_a_row_in_every_chunk_however_small) {
   EXPECT_EQ(take(all), "");
 }
 
-// P-15: what the store had, with the index that it had then.
+// P-15: a snapshot has the rows and the applied index from the moment when it was opened.
 TEST_F(SnapshotTest, does_not_see_what_is_written_meanwhile) {
   auto state = open_state(store_, kGroup).value();
   storage::Batch later;
@@ -215,7 +215,7 @@ TEST_F(SnapshotTest, refuses_what_no_source_would_send) {
   }();
   struct Row {
     std::string what;
-    std::vector<Bytes> chunks;  // Behind the first.
+    std::vector<Bytes> chunks;  // The chunks after the first.
     std::string refusal;
   };
   const std::vector<Row> table = {

@@ -1,4 +1,4 @@
-// Runs rocksdb_child (child_main.cc) and hears what it says.
+// Child runs rocksdb_child (child_main.cc) and reads its output.
 #pragma once
 
 #include <cstddef>
@@ -11,7 +11,7 @@
 
 namespace godwit::storage::rocks {
 
-// Killed with the end of the object, if it still runs.
+// The destructor kills the process if it still runs.
 class Child {
  public:
   // Throws if the program cannot be started.
@@ -21,13 +21,13 @@ class Child {
   Child& operator=(const Child&) = delete;
 
   [[nodiscard]] pid_t pid() const { return pid_; }
-  // Waits for a line of its output; nothing: it has ended.
+  // Waits for a line of the child's output. Returns nothing if the child has ended.
   [[nodiscard]] std::optional<std::string> read_line();
-  // SIGKILL, as a power cut for the process.
+  // Sends SIGKILL, which is like a power cut for the process.
   void kill();
-  // Closes its input and waits for its end; what waitpid says.
+  // Closes the child's input, waits for its end, and returns the status from waitpid.
   int wait();
-  // After wait(): all it wrote to standard error.
+  // Returns all that the child wrote to standard error. Call it after wait().
   [[nodiscard]] std::string errors();
 
  private:

@@ -1,5 +1,5 @@
-// A process that uses a store and may be killed at any moment; a forked copy of the test would not
-// do, because RocksDB's threads do not survive a fork.
+// This process uses a store and may be killed at any moment. A forked copy of the test would not
+// work, because RocksDB's threads do not survive a fork.
 //
 //   rocksdb_child hold FOLDER     opens, says "open", keeps it until its input ends
 //   rocksdb_child write FOLDER    writes synced rows for ever, and says each number when it is
@@ -47,11 +47,11 @@ void set_limit(__rlimit_resource resource, rlim_t value) {
 }
 
 void limit_files() {
-  std::signal(SIGXFSZ, SIG_IGN);  // Else the signal would end the process before the error does.
+  std::signal(SIGXFSZ, SIG_IGN);  // Otherwise the signal, not the error, ends the process.
   set_limit(RLIMIT_FSIZE, rlim_t{1} << 16U);
 }
 
-// Folders stand where the next tables would be written.
+// Creates folders under the names of the next tables.
 void take_names_of_tables(const std::string& path) {
   for (int number = 0; number < 100; ++number) {
     std::filesystem::create_directory(fmt::format("{}/rows/{:06}.sst", path, number));
@@ -65,19 +65,19 @@ void take_names_of_tables(const std::string& path) {
   }
 }
 
-// Keeps the store until the input ends.
+// Keeps the store open until the input ends.
 int hold() {
   char byte = 0;
   return ::read(STDIN_FILENO, &byte, 1) == 0 ? 0 : 4;
 }
 
-// The second write finds the memtable full and leaves it to another thread.
+// The second write finds the memtable full and leaves the flush to another thread.
 int fill_memtable(Store& store, std::uint64_t memory_bytes) {
   Batch batch;
   batch.put(Table::kQueue, as_bytes(key_of(0)), as_bytes(std::string(memory_bytes, 'v')));
   store.write(batch, Sync::kYes);
   put_rows(store, 1, 2, Sync::kYes);
-  ::alarm(20);  // It will be over at once; if not, the test should not hang.
+  ::alarm(20);  // The process should end at once; if not, the test must not hang.
   return hold();
 }
 

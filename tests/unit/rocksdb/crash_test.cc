@@ -1,5 +1,5 @@
-// What a loss of power may leave of writes that were under way, and what it may not leave of those
-// that were synced, as far as a mark beside the rows tells which is which.
+// A power failure may damage unsynced writes, but must not lose synced ones. A mark beside the rows
+// tells the two kinds apart.
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -36,7 +36,7 @@ class Crash : public testing::Test {
     fs::copy(rows_.path(), before_);
     rows_.options().synced_end = end_;
   }
-  // The files as they were at the loss of power, with this log.
+  // Restores the files as they were at the power failure, with this log.
   void restore(const std::string& log) {
     rows_.close();
     fs::remove_all(rows_.path());
@@ -64,7 +64,7 @@ TEST_F(Crash, leaves_the_log_where_the_mark_says) {
   EXPECT_FALSE(rows_.recovery().dropped);
 }
 
-// Any of the sectors behind what was synced may be missing, and the file may be shorter.
+// Any sector after the synced part may be missing, and the file may be shorter.
 TEST_F(Crash, in_any_state_leaves_what_was_synced_and_all_or_nothing_of_the_rest) {
   std::size_t cut_off = 0;
   for (std::uint64_t seed = 0; seed < 24; ++seed) {
@@ -103,7 +103,7 @@ TEST_F(Crash, leaves_a_store_like_any_other) {
   EXPECT_FALSE(rows_.recovery().dropped);
 }
 
-// Without a mark nobody can tell that from damage.
+// Without a mark, such a hole looks like damage.
 TEST_F(Crash, is_refused_without_a_mark_if_it_left_a_hole) {
   rows_.options().synced_end.reset();
   std::string log = whole_;
@@ -117,11 +117,10 @@ TEST_F(Crash, does_not_excuse_damage_before_the_mark) {
   log[end_.log_bytes / 2] = static_cast<char>(log[end_.log_bytes / 2] ^ 1);
   restore(log);
   EXPECT_THAT(rows_.try_reopen(), HasSubstr("whole records follow"));
-  EXPECT_EQ(content_of(log_), log);  // And nothing was cut.
+  EXPECT_EQ(content_of(log_), log);  // The log was not cut.
 }
 
-// What stands in later logs would be behind a hole, so only the last one is cut, however old the
-// mark.
+// The records of later logs would follow a hole, so only the last log is cut, however old the mark.
 TEST(CrashOfOldLogs, is_no_excuse) {
   RowsOptions options;
   options.memory_bytes = std::uint64_t{2} << 20U;
@@ -143,7 +142,7 @@ TEST(CrashOfOldLogs, is_no_excuse) {
   EXPECT_THAT(rows.try_reopen(), HasSubstr("whole records follow"));
 }
 
-// What is silent without a mark is told with one.
+// A loss that goes unnoticed without a mark is reported with a mark.
 TEST_F(Crash, cannot_have_taken_what_the_mark_says_was_there) {
   const auto records = records_of(log_);
   for (const std::size_t bytes : {records.at(10), records.at(10) + 5, std::size_t{0}}) {
@@ -153,7 +152,7 @@ TEST_F(Crash, cannot_have_taken_what_the_mark_says_was_there) {
     EXPECT_THAT(rows_.recovery().lines.back(),
                 HasSubstr(fmt::format("the rows end at change {}, and 50 were on disk",
                                       bytes == 0 ? 0 : 10)));
-    // Not only the first time.
+    // Later starts report it too.
     rows_.reopen();
     EXPECT_TRUE(rows_.recovery().dropped);
   }

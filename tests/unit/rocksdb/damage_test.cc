@@ -1,6 +1,6 @@
-// For each kind of file of RocksDB: a flipped bit, a cut, a removal. What comes is an error that a
-// human can act on, or a word about what was dropped; never fewer rows and nothing said, where it
-// can be known. The table of docs/internals/storage.md.
+// These tests flip a bit in, cut and remove each kind of RocksDB file. The result is an error that
+// a person can act on, or a report of the dropped data. Rows are never lost silently where the loss
+// can be detected. See the table in docs/internals/storage.md.
 #include "tests/unit/rocksdb/damage.h"
 
 #include <gmock/gmock.h>
@@ -16,8 +16,8 @@ namespace {
 using testing::AllOf;
 using testing::HasSubstr;
 
-constexpr std::size_t kRowsOfTable = 1000;  // In a table file, by the first restart,
-constexpr std::size_t kRowsOfLog = 1000;    // and in the log, synced.
+constexpr std::size_t kRowsOfTable = 1000;  // In a table file after the first restart.
+constexpr std::size_t kRowsOfLog = 1000;    // In the log, synced.
 constexpr std::size_t kDamagedStoreRows = kRowsOfTable + kRowsOfLog;
 
 class Damage : public testing::Test {
@@ -27,7 +27,7 @@ class Damage : public testing::Test {
     rows_.reopen();
     put_rows(rows_.store(), kRowsOfTable, kDamagedStoreRows - 1, Sync::kNo);
     put_rows(rows_.store(), kDamagedStoreRows - 1, kDamagedStoreRows,
-             Sync::kYes);  // And all before it.
+             Sync::kYes);  // This also syncs all earlier rows.
     rows_.close();
   }
   [[nodiscard]] std::string only(std::string_view begins, std::string_view ends) const {
@@ -81,8 +81,8 @@ TEST_F(Damage, rubbish_behind_the_log_is_told) {
   expect_unfinished(300, file);
 }
 
-// Not even the check before can know it: a log that ends between two records. This is why there are
-// end markers.
+// Even the check before opening cannot detect a log that is cut between two records. End markers
+// exist for this reason.
 TEST_F(Damage, a_log_cut_between_records_is_silently_shorter) {
   const std::string file = log();
   std::filesystem::resize_file(file, records_of(file).at(10));
@@ -100,7 +100,7 @@ TEST_F(Damage, a_flipped_bit_in_the_log_is_refused) {
   const std::string file = log();
   const std::string whole = content_of(file);
   const auto records = records_of(file);
-  // Every byte of the head of a record, and one of its body; in the first block and in the last.
+  // The test flips each header byte and one body byte of a record, in the first and the last block.
   for (const std::size_t record : {records.at(20), records.at(records.size() - 20)}) {
     for (std::size_t byte = 0; byte < 9; ++byte) {
       SCOPED_TRACE(testing::Message() << "byte " << byte << " of the record at " << record);
@@ -112,7 +112,7 @@ TEST_F(Damage, a_flipped_bit_in_the_log_is_refused) {
   expect_rows(kDamagedStoreRows);
 }
 
-// RocksDB alone would open it without the rows behind: the record seems to reach behind the file.
+// The record seems to reach beyond the file, so RocksDB alone would open without the later rows.
 TEST_F(Damage, a_flipped_length_near_the_end_of_the_log_is_refused) {
   const std::string file = log();
   const std::size_t record = records_of(file).at(records_of(file).size() - 100);
@@ -128,12 +128,12 @@ TEST_F(Damage, a_zeroed_page_in_the_log_is_refused) {
   expect_refused("whole records follow");
 }
 
-// Zeros from the end of a record to the end of its block: RocksDB alone skips them in every mode,
-// and gives the rows before and behind.
+// Zeros reach from the end of a record to the end of its block. RocksDB alone skips them in every
+// mode, and returns the rows before and after them.
 TEST(DamageWithinTheLog, a_hole_of_zeros_is_refused) {
   constexpr std::size_t kBlockBytes = 32768;
   constexpr std::size_t kRecordBytes = 1024;
-  constexpr std::size_t kOtherBytes = 32;  // Of a record, besides the value.
+  constexpr std::size_t kOtherBytes = 32;  // Bytes of a record besides the value.
   Rows rows;
   for (std::size_t number = 0; number < 200; ++number) {
     Batch batch;
@@ -167,7 +167,7 @@ TEST_F(Damage, of_the_last_log_can_be_accepted) {
   expect_rows(kRowsOfTable + 20);
 }
 
-// Several logs, because a table that is seldom written keeps the old ones alive.
+// The store has several logs, because a table that is seldom written keeps the old logs alive.
 TEST(DamageOfOldLogs, is_refused) {
   RowsOptions options;
   options.memory_bytes = std::uint64_t{2} << 20U;
@@ -207,7 +207,7 @@ TEST_F(Damage, a_flipped_bit_in_a_table_ends_a_scan_with_an_error) {
   const auto verified = rows_.store().verify_checksums();
   ASSERT_FALSE(verified);
   EXPECT_EQ(verified.error().kind, ErrorKind::kDamaged);
-  // And a read of the row says so, not that there is none.
+  // A read of the row reports the error, and not a missing row.
   std::size_t damaged = 0;
   for (std::size_t number = 0; number < kRowsOfTable; ++number) {
     const auto row = rows_.store().get(Table::kQueue, as_bytes(key_of(number)));
@@ -276,7 +276,7 @@ TEST_F(Damage, a_damaged_current_is_refused) {
   expect_refused("CURRENT is missing");
 }
 
-// RocksDB writes these anew and needs nothing that is in them.
+// RocksDB rewrites these files and needs nothing that is in them.
 TEST_F(Damage, of_identity_and_options_loses_nothing) {
   std::filesystem::remove(rows_.path() + "/IDENTITY");
   for (const std::string& file : files_of(rows_.path(), "OPTIONS", "")) {

@@ -1,4 +1,4 @@
-// What is on disk when the process is killed, and what happens when the disk says no.
+// These tests check what is on disk after the process is killed, and what happens on disk errors.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <sys/wait.h>
@@ -16,7 +16,7 @@ namespace {
 
 using testing::HasSubstr;
 
-// A store that children open.
+// This fixture has a store that child processes open.
 class Durability : public testing::Test {
  protected:
   Durability() {
@@ -25,7 +25,7 @@ class Durability : public testing::Test {
   }
   [[nodiscard]] std::string path() const { return folder_.file("node"); }
 
-  // The rows as the next start finds them; all of them from 0 on, without a hole.
+  // Returns the number of rows that the next start finds. They must run from 0 without a hole.
   std::size_t rows_found() {
     const auto directory = NodeDirectory::open(path(), options_).value();
     const auto opened = directory.open_store({}, {}, fatal_).value();
@@ -35,7 +35,7 @@ class Durability : public testing::Test {
     }
     return count;
   }
-  // The child, having hit an error, has ended itself and said why.
+  // Checks that the child has aborted after an error and has printed the reason.
   void expect_aborted(Child& child, const std::string& why) {
     while (child.read_line()) {
     }
@@ -58,7 +58,7 @@ TEST_F(Durability, of_a_killed_process_nothing_that_it_told_is_lost) {
     ASSERT_EQ(child.read_line(), "open");
     const std::size_t until = told + 100;
     bool killed = false;
-    // What is in the pipe when it dies was told too.
+    // Lines that are still in the pipe when the child dies count as reported too.
     while (const auto line = child.read_line()) {
       told = std::stoul(*line) + 1;
       if (told >= until && !killed) {
@@ -69,7 +69,7 @@ TEST_F(Durability, of_a_killed_process_nothing_that_it_told_is_lost) {
     child.wait();
     const std::size_t found = rows_found();
     EXPECT_GE(found, told);
-    EXPECT_LE(found, told + 1);  // One may have been written and not told.
+    EXPECT_LE(found, told + 1);  // One row may be written and not reported.
     told = found;
   }
 }
@@ -86,7 +86,7 @@ TEST_F(Durability, a_flush_that_fails_on_a_thread_of_rocksdb_ends_the_process) {
   for (const std::string& table : files_of(path() + "/rows", "", ".sst")) {
     std::filesystem::remove(table);
   }
-  // The second row's write set the flush off, and may not have come to its end itself.
+  // The second row's write started the flush, and may not have finished itself.
   EXPECT_GE(rows_found(), 1);
 }
 

@@ -8,7 +8,7 @@
 namespace godwit::storage::rocks {
 namespace {
 
-// Logs as RocksDB writes them: records of all sizes, some over several blocks.
+// Returns a log that RocksDB has written, with records of all sizes, some over several blocks.
 std::string written_log() {
   Rows rows;
   for (const std::size_t size : {1, 100, 32'000, 500, 700, 70'000, 3, 32'768, 9, 40'000}) {
@@ -35,7 +35,7 @@ TEST(LogCheck, takes_an_empty_log_for_whole) {
   EXPECT_FALSE(end.records_behind);
 }
 
-// Wherever a crash cuts a log, that is no damage.
+// A log that a crash has cut at any place does not count as damaged.
 TEST(LogCheck, finds_no_damage_in_a_log_cut_anywhere) {
   const std::string log = written_log();
   for (std::size_t size = 0; size < log.size(); size += 997) {
@@ -45,7 +45,7 @@ TEST(LogCheck, finds_no_damage_in_a_log_cut_anywhere) {
   }
 }
 
-// And wherever a byte is wrong, what stands behind is found.
+// The check finds the records that follow a wrong byte at any place.
 TEST(LogCheck, finds_damage_anywhere_before_the_last_record) {
   const std::string log = written_log();
   const LogEnd whole = find_log_end(as_bytes(log));

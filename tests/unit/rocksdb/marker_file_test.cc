@@ -31,7 +31,7 @@ class MarkerFiles : public testing::Test {
     const auto bytes = opened_.file->read(slot);
     return bytes ? std::string(as_text(*bytes)) : "nothing";
   }
-  // The bytes of one copy, as a loss of power may leave them.
+  // Returns the offset of one copy, so that a test can damage it as a power failure would.
   [[nodiscard]] static std::size_t offset_of(std::size_t copy, std::uint32_t slot = kSlot) {
     return (copy * kMarkerSlots + slot) * kMarkerCopyBytes;
   }
@@ -40,7 +40,7 @@ class MarkerFiles : public testing::Test {
     content.at(offset) = static_cast<char>(content.at(offset) ^ 1);
     ASSERT_TRUE(write_file(path(), content));
   }
-  // Copies `copy` of `from`, an older state of the file, back: this write never arrived.
+  // Restores copy `copy` from `from`, an older state of the file, as if its write never arrived.
   void take_back(std::size_t copy, const std::string& from) {
     std::string content = read_file(path(), kMarkerFileBytes).value();
     content.replace(offset_of(copy), kMarkerCopyBytes, from, offset_of(copy), kMarkerCopyBytes);
@@ -83,7 +83,7 @@ TEST_F(MarkerFiles, keep_their_size) {
             std::filesystem::perms::owner_read | std::filesystem::perms::owner_write);
 }
 
-// Whatever byte of the newest copy is wrong, the older one is taken.
+// The older copy is used, whichever byte of the newest copy is wrong.
 TEST_F(MarkerFiles, a_torn_copy_leaves_the_older_one) {
   write("one", Sync::kYes);  // Copy 0.
   write("two", Sync::kYes);  // Copy 1.
@@ -108,13 +108,13 @@ TEST_F(MarkerFiles, two_damaged_copies_leave_nothing) {
   EXPECT_EQ(read(), "nothing");
   EXPECT_EQ(opened_.damaged_copies, 2);
   EXPECT_EQ(read(kSlot + 1), "neighbour");
-  // And the slot can be used again.
+  // The slot can be used again.
   write("three", Sync::kYes);
   reopen();
   EXPECT_EQ(read(), "three");
 }
 
-// The unsynced writes behind a synced one may all be torn; it itself may not.
+// The unsynced writes after a synced write may all be torn, but the synced write must survive.
 TEST_F(MarkerFiles, a_synced_copy_stays_however_many_unsynced_ones_follow) {
   write("one", Sync::kYes);     // Copy 0.
   write("synced", Sync::kYes);  // Copy 1.
@@ -126,7 +126,7 @@ TEST_F(MarkerFiles, a_synced_copy_stays_however_many_unsynced_ones_follow) {
   EXPECT_EQ(read(), "synced");
 }
 
-// The same across a restart: what was read may have been in memory only.
+// This also holds across a restart: the copy that was read may have been in memory only.
 TEST_F(MarkerFiles, what_was_read_at_the_start_stays_too) {
   write("one", Sync::kYes);  // Copy 0.
   write("two", Sync::kNo);   // Copy 1.
@@ -163,7 +163,7 @@ TEST_F(MarkerFiles, a_cut_file_is_damage_and_grows_again) {
   std::filesystem::resize_file(path(), offset_of(0, kMarkerSlots - 1));
   reopen();
   EXPECT_EQ(read(), "one");
-  // The last slot's first copy and all second ones.
+  // The last slot's first copy and all second copies are damaged.
   EXPECT_EQ(opened_.damaged_copies, kMarkerSlots + 1);
   EXPECT_EQ(std::filesystem::file_size(path()), kMarkerFileBytes);
 }

@@ -34,7 +34,7 @@ class Directory : public testing::Test {
     const auto directory = open();
     return directory ? "" : directory.error().text;
   }
-  // The text with which a store of other ids is refused.
+  // Returns the error text that refuses a store with other ids.
   [[nodiscard]] std::string error_expecting(const ExpectedIdentity& expected) {
     const auto directory = open().value();
     const auto opened = directory.open_store(expected, {}, fatal_);
@@ -85,7 +85,7 @@ TEST_F(Directory, keeps_rows_and_markers) {
   EXPECT_EQ(as_text(opened.markers.file->read(1).value()), "marker");
 }
 
-// The mark is found among the markers: rows that end before it are told as dropped.
+// The mark is stored among the markers. Rows that end before the mark are reported as dropped.
 TEST_F(Directory, finds_the_mark_of_what_was_synced) {
   found();
   const auto write = [&](bool with_mark) {
@@ -174,7 +174,7 @@ TEST_F(Directory, whose_parent_is_missing_is_an_error) {
   EXPECT_THAT(opened.error().text, HasSubstr("cannot make the folder: No such file"));
 }
 
-// As a crash leaves it: FORMAT has not got its name, and what lies beside it may be anything.
+// A crash leaves this state: FORMAT is not renamed yet, and the other files may hold anything.
 TEST_F(Directory, whose_founding_was_cut_off_is_founded_anew) {
   found();
   fs::rename(file("FORMAT"), file("FORMAT.new"));

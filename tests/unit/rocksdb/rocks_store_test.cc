@@ -32,10 +32,10 @@ void clear(Store& store) {
   store.write(batch, Sync::kNo);
 }
 
-// All rows of all tables, as a script reads them.
+// Returns all rows of all tables, as a script reads them.
 std::string everything(Store& store) { return testkit::play("scan session\nscan queue\n", store); }
 
-// One store for many scripts: what earlier ones left behind (removed ranges, old values, tables on
+// Many scripts use one store. The remains of earlier scripts (removed ranges, old values, tables on
 // disk) must not show.
 TEST(RocksStore, cannot_be_told_from_memory_by_random_scripts) {
   Rows rows;
@@ -98,7 +98,7 @@ TEST(RocksStore, syncs_once_for_each_synced_batch) {
   EXPECT_EQ(rows.store().stats().log_syncs, before);
   put_rows(rows.store(), 10, 13, Sync::kYes);
   EXPECT_EQ(rows.store().stats().log_syncs, before + 3);
-  // Nothing to write is still everything before it to sync.
+  // An empty batch still syncs all earlier writes.
   rows.store().write(Batch(), Sync::kYes);
   EXPECT_EQ(rows.store().stats().log_syncs, before + 4);
 }
@@ -115,7 +115,7 @@ TEST(RocksStore, keeps_within_its_memory_and_log) {
     rows.store().write(batch, Sync::kNo);
   }
   const Stats stats = rows.store().stats();
-  // What waits for a flush may come on top of the half of the budget that memtables have.
+  // Memtables have half of the budget. Data that waits for a flush may come on top of that.
   EXPECT_LT(stats.memtable_bytes, options.memory_bytes);
   EXPECT_GT(stats.table_file_bytes, 0);
   EXPECT_LT(stats.log_file_bytes, 4 * options.log_bytes_max);
@@ -163,7 +163,7 @@ TEST(RocksStore, tells_the_size_of_its_log) {
   EXPECT_EQ(rows.store().stats().log_file_bytes, rows.store().synced_end().log_bytes);
 }
 
-// Found by R41: a filter that did not fit into the cache was read again for each row.
+// A filter that does not fit into the cache must not be read again for each row (scenario R41).
 TEST(RocksStore, reads_little_for_a_row_even_with_little_memory) {
   constexpr std::size_t kRows = 400'000;
   Rows rows;
@@ -172,7 +172,7 @@ TEST(RocksStore, reads_little_for_a_row_even_with_little_memory) {
     batch.put(Table::kQueue, as_bytes(key_of(number)), as_bytes("value"));
   }
   rows.store().write(batch, Sync::kYes);
-  rows.reopen();  // Now they are in a few large tables.
+  rows.reopen();  // Now the rows are in a few large tables.
   rows.options().memory_bytes = std::uint64_t{1} << 20U;
   rows.reopen();
   const std::uint64_t before = rows.store().stats().read_bytes;

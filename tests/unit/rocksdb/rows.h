@@ -1,4 +1,4 @@
-// A store in a folder of its own, opened again and again; and the few rows the tests speak of.
+// Rows opens a store in its own folder again and again. The functions below make the tests' rows.
 #pragma once
 
 #include <memory>
@@ -9,7 +9,7 @@
 
 namespace godwit::storage::rocks {
 
-// Throws where a store that was not damaged does not open, or one that is not open is used.
+// Throws if an undamaged store does not open, or if a closed store is used.
 class Rows {
  public:
   explicit Rows(const RowsOptions& options = {});
@@ -17,11 +17,11 @@ class Rows {
   [[nodiscard]] RocksStore& store();
   [[nodiscard]] const Recovery& recovery() const { return opened_.recovery; }
   [[nodiscard]] std::string path() const { return folder_.file("rows"); }
-  // What the next opening begins with.
+  // Returns the options for the next opening.
   [[nodiscard]] RowsOptions& options() { return options_; }
   void close() { opened_ = {}; }
   void reopen();
-  // As a damaged one should be opened; the text of the error, or "" if it opens.
+  // Opens a store that may be damaged. Returns the text of the error, or "" if it opens.
   [[nodiscard]] std::string try_reopen();
 
  private:
@@ -31,11 +31,11 @@ class Rows {
   OpenedRows opened_;
 };
 
-// Key number `number`, padded so that numbers sort.
+// Returns key number `number`, padded so that the keys sort by number.
 [[nodiscard]] std::string key_of(std::size_t number);
-// Puts rows `first` to before `end`, each in a batch of its own.
+// Puts the rows from `first` up to, but not including, `end`, each in a batch of its own.
 void put_rows(Store& store, std::size_t first, std::size_t end, Sync sync);
-// How many rows a full scan gives; the text of the error if it ends in one.
+// Returns the number of rows in a full scan, or the error that ends the scan.
 [[nodiscard]] Result<std::size_t, StorageError> count_rows(const Reader& reader);
 
 }  // namespace godwit::storage::rocks

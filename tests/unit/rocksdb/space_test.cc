@@ -33,7 +33,7 @@ TEST(Space, measures_a_file_system) {
   EXPECT_FALSE(Space(folder.file("missing"), {}).measure());
 }
 
-// A disk of 48 MiB of our own; needs the right to mount.
+// This fixture mounts its own disk of 48 MiB, so it needs the right to mount.
 class SmallDisk : public testing::Test {
  protected:
   static constexpr std::uint64_t kBallast = 16 * kMiB;
@@ -52,7 +52,7 @@ class SmallDisk : public testing::Test {
   [[nodiscard]] NodeDirectory open() {
     return NodeDirectory::open(folder_.file("node"), options_).value();
   }
-  // Somebody else takes what is left, but for `bytes`.
+  // Fills the disk with another file until only `bytes` are free.
   void leave_free(std::uint64_t bytes) {
     const FreeSpace space = Space(folder_.path(), {}).measure().value();
     const Descriptor file(::open(neighbour().c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
@@ -84,7 +84,7 @@ TEST_F(SmallDisk, ballast_is_not_taken_below_the_watermark) {
   EXPECT_FALSE(std::filesystem::exists(folder_.file("node/ballast")));
 }
 
-// The disk may fill up between the look and the step.
+// The disk may fill up between the measurement and the allocation.
 TEST_F(SmallDisk, ballast_that_does_not_fit_is_given_back) {
   NodeDirectory directory = open();
   const FreeSpace before = directory.space().measure().value();

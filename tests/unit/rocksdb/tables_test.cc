@@ -1,4 +1,4 @@
-// A store whose tables are not those of this program; made with RocksDB itself.
+// These tests use RocksDB directly to make a store whose tables are not those of this program.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <rocksdb/db.h>
@@ -10,7 +10,7 @@ namespace {
 
 using testing::HasSubstr;
 
-// Opens the store without our rules, for `change`.
+// Opens the store without our rules and passes it to `change`.
 template <class Change>
 void with_rocksdb(const std::string& path, Change change) {
   std::vector<std::string> names;

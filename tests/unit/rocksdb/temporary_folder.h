@@ -1,4 +1,4 @@
-// A folder for one test, with a name of its own, gone with its end.
+// A TemporaryFolder has a unique name, belongs to one test, and is removed when the test ends.
 #pragma once
 
 #include <unistd.h>
@@ -11,8 +11,8 @@
 
 namespace godwit::storage::rocks {
 
-// In memory, if there is room: nobody pulls the plug in these tests, so a disk would show nothing
-// more, and a busy one makes their thousands of syncs slow.
+// Prefers a folder in memory if there is room. These tests never cut the power, so a disk would
+// show nothing more, and a busy disk makes their thousands of syncs slow.
 inline std::filesystem::path place_for_folders() {
   constexpr std::uintmax_t kEnoughBytes = std::uintmax_t{512} << 20U;
   const std::filesystem::path memory = "/dev/shm";

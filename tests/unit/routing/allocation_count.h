@@ -1,11 +1,11 @@
-// Counts calls of operator new in this test program, for promises that nothing is allocated.
+// This helper counts the calls of operator new, for tests that check that nothing is allocated.
 #pragma once
 
 #include <cstddef>
 
 namespace godwit::routing::testing {
 
-// Calls so far.
+// Returns the number of calls so far.
 [[nodiscard]] std::size_t allocation_count();
 
 }  // namespace godwit::routing::testing

@@ -1,4 +1,4 @@
-// The last answers of a tree of filters must be those that a walk would give.
+// The remembered answers of a filter tree must equal those of a walk.
 
 #include <gtest/gtest.h>
 
@@ -18,7 +18,7 @@ class Remembered : public testing::Test {
         .insert(tenant, mqtt::TopicFilter::from_checked(filter), Subscriber{subscriber}, {})
         .filter;
   }
-  // Asked twice: the second answer is the remembered one.
+  // Asks twice; the second answer is the remembered one.
   std::vector<std::uint32_t> subscribers(std::string_view topic, TenantId tenant = kTenant) {
     const auto first = ask(topic, tenant);
     EXPECT_EQ(ask(topic, tenant), first);
@@ -86,7 +86,7 @@ TEST_F(Remembered, more_nodes_than_are_kept) {
   }
 }
 
-// More topics than places, so that many share one; asked in an order that mixes them.
+// There are more topics than places, so many topics share a place. The lookups mix these topics.
 TEST_F(Remembered, topics_that_share_a_place) {
   constexpr std::uint32_t kTopics = 5'000;
   for (std::uint32_t i = 0; i < kTopics; ++i) {

@@ -33,7 +33,7 @@ TEST(PrintTable, counts_wishes_beyond_what_fits_beside_them) {
   EXPECT_EQ(table.bytes(), 0U);
 }
 
-// Prints that are alike in their lower bits share lines, so chains grow long and short again.
+// Prints with equal lower bits share cache lines, so chains grow long and shrink again.
 TEST(PrintTable, agrees_with_a_map_while_it_grows_and_shrinks) {
   std::mt19937_64 random(1);
   PrintTable table;

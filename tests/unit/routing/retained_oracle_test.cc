@@ -1,4 +1,4 @@
-// Reading the retained store against the naive matcher, with every size of slice.
+// These tests compare reads of the retained store with the naive matcher, for every slice size.
 
 #include <gtest/gtest.h>
 
@@ -45,7 +45,7 @@ std::vector<std::string> read_in_slices(RetainedStore& store, const std::string&
   return topics;
 }
 
-// `topics` in the order of the store.
+// `topics` must be in the order of the store.
 std::vector<std::string> naive(const std::vector<std::string>& topics, const std::string& text) {
   std::vector<std::string> found;
   for (const std::string& topic : topics) {
@@ -72,7 +72,7 @@ TEST(RetainedOracle, all_small_topics_are_found_by_all_small_filters_in_order) {
   expect_agreement(small_topics(4), small_filters(4), {1, 2, 3, 7, 1000});
 }
 
-// What is skipped depends on what is missing, so most topics are left out here.
+// A read skips ranges depending on the missing topics, so most topics are left out here.
 TEST(RetainedOracle, few_topics_are_found_by_all_small_filters_in_order) {
   const std::vector<std::string> topics = small_topics(4);
   const std::vector<std::string> filters = small_filters(4);
@@ -89,7 +89,7 @@ TEST(RetainedOracle, few_topics_are_found_by_all_small_filters_in_order) {
   }
 }
 
-// Bytes on both sides of '/' and of '$', also as beginnings of each other.
+// The words have bytes on both sides of '/' and of '$', and some are prefixes of others.
 TEST(RetainedOracle, neighbours_of_the_slash_and_the_dollar_do_not_hide_topics) {
   const std::vector<std::string> words = {"!", "$", "%", "a", "a!", "aa", "a\xC3\xA9", ""};
   std::vector<std::string> filter_words = words;

@@ -33,7 +33,7 @@ mqtt::MessageRef message(std::string_view topic, std::string_view payload = "x",
   return mqtt::MessageRef::make(publish, at_seconds(received));
 }
 
-// Everything that matches, read in slices.
+// Returns all matching topics, read in slices.
 std::vector<std::string> read_all(RetainedStore& store, std::string_view text,
                                   std::size_t slice = 1000, Instant now = {}) {
   std::vector<std::string> topics;
@@ -156,14 +156,14 @@ TEST(RetainedStore, expired_messages_that_nobody_reads_are_swept_in_slices) {
   }
   EXPECT_EQ(removed, 50U);
   EXPECT_EQ(store.size(), 50U);
-  // Round again, and to the end.
+  // The sweep wraps around and runs to the end.
   EXPECT_EQ(
       store.remove_expired(at_seconds(2000), 1000) + store.remove_expired(at_seconds(2000), 1000),
       50U);
   EXPECT_EQ(store.bytes(), 0U);
 }
 
-// Whoever has published it may know already that it is kept.
+// The publisher may already have been told that the message is stored.
 TEST(RetainedStore, keeps_what_is_beyond_its_limits) {
   RetainedStore store({.messages_max = 1, .bytes_max = 300});
   EXPECT_EQ(store.left().messages_max, 1U);
@@ -220,7 +220,7 @@ TEST(RetainedStore, a_filter_reads_only_the_ranges_that_can_match) {
   }
   store.set(kTenant, message("a/7/state"));
   store.set(kTenant, message("b/state"));
-  // Each within one slice of 64 entries, among 20,000.
+  // Each read fits into one slice of 64 entries, although the store has 20,000.
   for (const char* text : {"b/#", "a/+/state", "+/+/state", "b/+", "+", "a/7/state", "c", "/#"}) {
     std::vector<mqtt::MessageRef> out;
     std::string after;

@@ -59,7 +59,7 @@ TEST(RouteTable, agrees_with_the_naive_matcher_on_all_small_filters_and_topics) 
   }
 }
 
-// One destination for each: so none hides behind another that leads to the same place.
+// Each filter is tested alone, so that none hides behind another filter with the same destination.
 TEST(RouteTable, agrees_with_the_naive_matcher_for_each_small_filter_alone) {
   RouteTable table(kTableKey);
   for (const std::string& text : small_filters(3)) {
@@ -74,7 +74,7 @@ TEST(RouteTable, agrees_with_the_naive_matcher_for_each_small_filter_alone) {
   EXPECT_EQ(table.bytes(), 0U);
 }
 
-// More than have a place of their own, so most of them go another way.
+// There are more shapes than can use prints, so most of these filters go to the filter tree.
 TEST(RouteTable, agrees_with_the_naive_matcher_on_filters_of_many_shapes) {
   std::vector<std::string> filters;
   for (unsigned plus = 0; plus < 256; ++plus) {
@@ -93,7 +93,7 @@ TEST(RouteTable, agrees_with_the_naive_matcher_on_filters_of_many_shapes) {
   for (std::size_t i = 0; i < filters.size(); ++i) {
     ASSERT_TRUE(table.add(kTenant, filter(filters[i]), shard(i)));
   }
-  // Half of them go, so that others could take their places, and come back.
+  // Half of the filters are removed, so that others could take their places, and then come back.
   for (std::size_t i = 0; i < filters.size(); i += 2) {
     ASSERT_TRUE(table.remove(kTenant, filter(filters[i]), shard(i)));
   }
@@ -205,7 +205,7 @@ TEST(RouteTable, a_destination_with_several_matching_filters_comes_once) {
     table.add(kTenant, filter(text), kShard);
   }
   EXPECT_THAT(lookup(table, "a/b"), UnorderedElementsAre(kThread, kShard));
-  // Also in the next lookup, and next to what the vector holds already.
+  // This also holds in the next lookup, and beside the destinations that the vector already holds.
   std::vector<Destination> found = lookup(table, "a/b");
   table.lookup(kTenant, name("a/b"), found);
   EXPECT_EQ(found.size(), 4U);

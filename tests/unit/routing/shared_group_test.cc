@@ -46,13 +46,13 @@ TEST(SharedGroup, gives_nobody_more_than_its_window) {
   }
   EXPECT_FALSE(group.ready());
   EXPECT_FALSE(group.assign(kTurns, 0));
-  // QoS 0 needs none.
+  // QoS 0 needs no credit.
   EXPECT_TRUE(group.choose(kTurns, 0));
   group.add_credit(member(1), 2);
   EXPECT_EQ(group.assign(kTurns, 0), member(1));
   EXPECT_EQ(group.assign(kTurns, 0), member(1));
   EXPECT_FALSE(group.assign(kTurns, 0));
-  // More than its window is never believed.
+  // A member's credit never exceeds its window.
   group.add_credit(member(0), 60'000);
   group.add_credit(member(0), 60'000);
   for (int i = 0; i < 3; ++i) {
@@ -84,7 +84,7 @@ TEST(SharedGroup, chooses_only_who_is_connected) {
   EXPECT_EQ(group.choose(kByTopic, 7), member(1));
   group.disconnected(member(1));
   EXPECT_FALSE(group.choose(kTurns, 0));
-  group.add_credit(member(1), 1);  // Mail that was under way.
+  group.add_credit(member(1), 1);  // This mail was still in flight.
   EXPECT_FALSE(group.assign(kTurns, 0));
   EXPECT_EQ(group.size(), 2U);
 }
@@ -102,7 +102,7 @@ TEST(SharedGroup, knows_sessions_apart_that_use_one_slot_after_the_other) {
   EXPECT_EQ(group.choose(kTurns, 0), member(0, 2));
 }
 
-// Who comes moves only what it takes over itself; who goes, only what it had.
+// A new member moves only the hashes that it takes over; a leaving member moves only its own.
 TEST(SharedGroup, by_hash_moves_little) {
   SharedGroup group = group_of(5, 100);
   std::map<std::uint64_t, SharedMember> before;
@@ -124,12 +124,12 @@ TEST(SharedGroup, by_hash_moves_little) {
   }
 }
 
-// Against a plain model.
+// The test compares the group with a plain model.
 TEST(SharedGroup, keeps_its_books) {
   for (std::uint64_t seed = 0; seed < 50; ++seed) {
     std::mt19937_64 random(seed);
     SharedGroup group;
-    std::map<std::uint32_t, int> credit;  // Of members; -1: not connected.
+    std::map<std::uint32_t, int> credit;  // Credit of each member; -1 means not connected.
     for (int step = 0; step < 2'000; ++step) {
       const auto who = static_cast<std::uint32_t>(random() % 8);
       const bool is_member = credit.contains(who);

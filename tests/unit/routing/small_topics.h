@@ -1,4 +1,4 @@
-// All topics and filters that are small: what the oracle tests of this folder walk through.
+// These helpers list all small topics and filters for the oracle tests of this folder.
 #pragma once
 
 #include <string>
@@ -9,7 +9,7 @@
 
 namespace godwit::routing::testing {
 
-// Every join of 1 to `levels_max` of `words`, except the empty text.
+// Returns every join of 1 to `levels_max` of `words`, except the empty text.
 inline std::vector<std::string> joins(const std::vector<std::string>& words, int levels_max) {
   std::vector<std::string> all;
   std::vector<std::string> longest = words;
@@ -37,7 +37,7 @@ inline std::vector<std::string> small_topics(int levels_max) {
   return joins({"a", "b", "", "$x"}, levels_max);
 }
 
-// With `+` as a word, and everything once more with `#` behind it.
+// Uses `+` as a word too, and returns each filter once more with `#` after it.
 inline std::vector<std::string> small_filters(int levels_max) {
   std::vector<std::string> filters = joins({"a", "b", "", "$x", "+"}, levels_max);
   std::vector<std::string> all = filters;

@@ -1,4 +1,4 @@
-// What the index says of a filter by its number: bits, text, and what all of them cost.
+// These tests check what the index reports for a filter's number (bits and text), and its memory.
 
 #include <gtest/gtest.h>
 
@@ -26,7 +26,7 @@ TEST(TopicIndex, a_filter_has_one_number_as_long_as_anybody_subscribes_to_it) {
   EXPECT_TRUE(index.erase(number, Subscriber{1}));
   EXPECT_FALSE(index.erase(number, Subscriber{1}));
   EXPECT_EQ(index.find(kTenant, filter("a/+")), number);
-  // On the way to it nobody subscribes, though there is a node.
+  // The prefix "a" has a node, but no subscriber.
   EXPECT_EQ(index.find(kTenant, filter("a")), FilterId{});
   EXPECT_TRUE(index.erase(number, Subscriber{2}));
   EXPECT_EQ(index.find(kTenant, filter("a/+")), FilterId{});
@@ -73,8 +73,8 @@ TEST(TopicIndex, puts_long_texts_together_again) {
   }
 }
 
-// The bytes are what the memory budget goes by: a filter of many words of its own must not pass for
-// a small one, and what comes must go again.
+// The memory budget relies on these bytes. A filter with many unshared words must not count as a
+// small one, and every added byte must be subtracted again.
 TEST(TopicIndex, says_what_it_holds) {
   TopicIndex index(kKey);
   EXPECT_EQ(index.bytes(), 0U);

@@ -1,4 +1,4 @@
-// Random sequences of subscribing, changing and leaving against a list that is walked.
+// These tests compare random subscribes, changes and unsubscribes with a plain list.
 
 #include <gtest/gtest.h>
 
@@ -52,7 +52,8 @@ class TopicIndexRandom : public ::testing::TestWithParam<std::uint64_t> {
     return pairs;
   }
 
-  // One change to both, with the same answer. By value: `key` may lie in the list.
+  // Applies one change to both, and expects the same answer. `key` is a copy: it may be in the
+  // list.
   void change(Key key, bool put) {  // NOLINT(performance-unnecessary-value-param)
     const auto& [tenant, text, subscriber] = key;
     if (put) {
@@ -62,7 +63,7 @@ class TopicIndexRandom : public ::testing::TestWithParam<std::uint64_t> {
       list_[key] = value;
       const FilterTree::Put done = tree_.put(tenant, filter(text), {subscriber, value});
       ASSERT_EQ(done.replaced, replaced);
-      // A filter keeps its number as long as anybody has it, and its text can be had from there.
+      // A filter keeps its number as long as it has a subscriber, and the number gives its text.
       const auto known = numbers_.try_emplace({tenant, text}, done.node).first;
       ASSERT_EQ(known->second, done.node);
       std::string pattern;
@@ -83,12 +84,12 @@ class TopicIndexRandom : public ::testing::TestWithParam<std::uint64_t> {
   std::map<std::pair<TenantId, std::string>, NodeIndex> numbers_;
 };
 
-// Phases lean to growing or shrinking, so that sets and tables pass their sizes in both directions.
+// Phases favour growth or shrinking, so that sets and tables cross their sizes in both directions.
 TEST_P(TopicIndexRandom, agrees_with_a_list_after_every_change) {
   SCOPED_TRACE("seed " + std::to_string(GetParam()));
   const std::vector<std::string> filters = small_filters(3);
   const std::vector<std::string> topics = small_topics(3);
-  // Few of the filters get most of the subscribers.
+  // A few of the filters get most of the subscribers.
   for (int step = 0; step < 6000; ++step) {
     const bool growing = step / 1000 % 2 == 0;
     const bool put = draw(10) < (growing ? 8U : 2U);

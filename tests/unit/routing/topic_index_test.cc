@@ -26,7 +26,7 @@ using testing::small_filters;
 using testing::small_topics;
 using ::testing::UnorderedElementsAre;
 
-// True if the subscription is new.
+// Returns true if the subscription is new.
 bool insert(TopicIndex& index, TenantId tenant, mqtt::TopicFilter filter, Subscriber subscriber,
             SubscriptionBits bits) {
   return !index.insert(tenant, filter, subscriber, bits).replaced;
@@ -92,7 +92,7 @@ TEST(TopicIndex, leading_wildcards_do_not_take_topics_that_begin_with_dollar) {
   EXPECT_THAT(subscribers(index, kTenant, "$SYS/info"), UnorderedElementsAre(3, 4));
   EXPECT_THAT(subscribers(index, kTenant, "$SYS"), ElementsAre(3));
   EXPECT_THAT(subscribers(index, kTenant, "a/info"), UnorderedElementsAre(1, 2));
-  // Only at the beginning.
+  // `$` is special only at the beginning of a topic.
   EXPECT_THAT(subscribers(index, kTenant, "a/$SYS"), ElementsAre(1));
 }
 
@@ -217,8 +217,8 @@ TEST(TopicIndex, matching_allocates_nothing_once_it_is_warm) {
   EXPECT_EQ(matches.size(), 22U);
 }
 
-// What comes and goes must not be linear in those who stay: 100,000 clients that subscribe to one
-// filter and leave would move 80 GB through a sorted array.
+// A change must not take time linear in the number of subscribers: 100,000 clients that subscribe
+// to one filter and leave would move 80 GB through a sorted array.
 TEST(TopicIndex, a_filter_with_100000_subscribers_changes_without_walking_them) {
   constexpr std::uint32_t kCount = 100'000;
   TopicIndex index(kKey);

@@ -1,4 +1,4 @@
-// What waits for one session, and what goes when it is too much.
+// These tests cover the queue of one session, and which messages it drops when it is full.
 
 #include "broker/session/message_queue.h"
 
@@ -78,7 +78,7 @@ TEST(MessageQueue, takes_one_message_of_exactly_the_limit_and_none_above_it) {
   const SessionLimits limits = limits_of(100, 1'000);
   EXPECT_EQ(queue.push({message_of_size(300)}, limits).size(), 0U);
 
-  // Nothing that waits would make room for it, so nothing has to go.
+  // Dropping queued messages would not make room for this message, so they all stay.
   EXPECT_EQ(queue.push({message_of_size(1'001)}, limits).size(), 1U);
   EXPECT_EQ(queue.size(), 1U);
   EXPECT_EQ(queue.bytes(), 300U);
@@ -105,7 +105,7 @@ TEST(MessageQueue, keeps_the_order_while_its_ring_goes_round_and_grows) {
     std::size_t model_bytes = 0;
     const std::size_t empty = message("")->size_bytes();
     for (int i = 0; i < 2'000; ++i) {
-      // Phases of filling and of emptying.
+      // The queue fills and empties in phases.
       if (random() % 10 < (i / 250 % 2 == 0 ? 8U : 3U)) {
         const std::string text = std::to_string(i) + std::string(random() % 60, '.');
         std::size_t dropped = 0;

@@ -1,4 +1,4 @@
-// Messages for tests of what holds them.
+// These helpers make messages for the tests of queues and windows.
 #pragma once
 
 #include <string>
@@ -15,7 +15,7 @@ inline mqtt::MessageRef message(std::string_view payload) {
   return mqtt::MessageRef::make(publish, Instant{});
 }
 
-// One that costs a queue exactly so much; not less than an empty one does.
+// Returns a message that costs a queue exactly `size_bytes`, at least the cost of an empty message.
 inline mqtt::MessageRef message_of_size(std::size_t size_bytes) {
   const std::size_t empty = message("")->size_bytes();
   return message(std::string(size_bytes - empty, 'x'));

@@ -1,4 +1,4 @@
-// The QoS 2 ids that were received and not released.
+// These tests cover the set of QoS 2 ids that were received and not released.
 
 #include "broker/session/packet_id_set.h"
 
@@ -30,7 +30,7 @@ TEST(PacketIdSet, knows_what_was_put_in_and_not_taken_out) {
 TEST(PacketIdSet, holds_every_id_there_is) {
   PacketIdSet ids;
   for (std::uint32_t id = 65'535; id >= 1; --id) {
-    // Downwards is the dear direction; every tenth way round is enough.
+    // Inserting in descending order is expensive, so the test mixes the ids.
     const auto mixed = static_cast<std::uint16_t>(id * 7 % 65'536);
     ids.insert(PacketId(mixed == 0 ? static_cast<std::uint16_t>(id) : mixed));
   }

@@ -1,4 +1,4 @@
-// SendWindow against a model that is too plain to be wrong.
+// These tests compare SendWindow with a model that is too plain to be wrong.
 
 #include <gtest/gtest.h>
 
@@ -18,12 +18,12 @@ using mqtt::PacketId;
 using mqtt::Qos;
 
 struct ModelEntry {
-  std::uint64_t order = 0;  // Of the last thing that was sent: PUBLISH, then PUBREL.
+  std::uint64_t order = 0;  // Position of the last packet sent: PUBLISH, then PUBREL.
   SendState state = SendState::kFree;
   bool uses_quota = false;
 };
 
-// The same calls as the window's.
+// The model has the same methods as the window.
 class Model {
  public:
   void begin_connection(std::uint16_t limit) {
@@ -38,7 +38,7 @@ class Model {
     forget_dead_resends();
     return used() < limit_ && resend_.empty() && entries_.size() < 65'535;
   }
-  // False if the window should not have chosen this id.
+  // Returns false if the window should not have chosen this id.
   [[nodiscard]] bool add(std::uint16_t id, Qos qos) {
     const bool qos1 = qos == Qos::kAtLeastOnce;
     const SendState state = qos1 ? SendState::kAwaitPuback : SendState::kAwaitPubrec;
@@ -92,7 +92,7 @@ class Model {
     return AckOutcome::kSendPubrel;
   }
   [[nodiscard]] std::size_t size() const { return entries_.size(); }
-  // Mostly one that is in flight.
+  // Returns a random id, usually one that is in flight.
   [[nodiscard]] std::uint16_t any_id(std::mt19937_64& random) const {
     if (entries_.empty() || random() % 10 == 0) {
       return static_cast<std::uint16_t>(1 + random() % 65'535);
@@ -112,7 +112,7 @@ class Model {
   }
 
   std::map<std::uint16_t, ModelEntry> entries_;
-  std::map<std::uint64_t, std::uint16_t> resend_;  // By order.
+  std::map<std::uint64_t, std::uint16_t> resend_;  // Ids to resend, by `order`.
   std::uint64_t next_order_ = 0;
   std::uint16_t limit_ = 0;
 };
@@ -161,7 +161,7 @@ void one_step(SendWindow& window, Model& model, std::mt19937_64& random) {
       if (!model.has_room()) {
         break;
       }
-      // As the window's user does: what is to be repeated comes first.
+      // Resends come first, as they do for the window's real user.
       ASSERT_EQ(window.next_resend(), nullptr);
       ASSERT_TRUE(window.has_room());
       const Qos qos = random() % 2 == 0 ? Qos::kAtLeastOnce : Qos::kExactlyOnce;

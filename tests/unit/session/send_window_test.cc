@@ -1,4 +1,4 @@
-// QoS 1 and 2 messages on their way to one client: ids, quota, and what is sent again.
+// These tests cover QoS 1 and 2 messages in flight to one client: ids, quota and resends.
 
 #include "broker/session/send_window.h"
 
@@ -22,7 +22,7 @@ PacketId add(SendWindow& window, Qos qos = Qos::kAtLeastOnce, const char* payloa
 
 PacketId id_of(int number) { return PacketId(static_cast<std::uint16_t>(number)); }
 
-// What is sent again now, as "id state".
+// Takes the resends that are due now, as "id state".
 std::vector<std::string> take_resends(SendWindow& window) {
   std::vector<std::string> sent;
   while (const InFlight* entry = window.next_resend()) {
@@ -46,12 +46,12 @@ TEST(SendWindow, gives_each_message_the_id_after_the_last_one) {
   EXPECT_EQ(add(window), id_of(3));
 }
 
-// MQTT-2.2.1-4, MQTT311-2.3.1-4: never 0, never one that is busy. An id whose place in the table
-// another one holds is passed over too.
+// MQTT-2.2.1-4, MQTT311-2.3.1-4: an id is never 0 and never one that is in use. An id is also
+// skipped if another id holds its place in the table.
 TEST(SendWindow, wraps_its_ids_past_zero_and_past_those_still_busy) {
   SendWindow window;
   window.begin_connection(10);
-  EXPECT_EQ(add(window), id_of(1));  // Stays busy.
+  EXPECT_EQ(add(window), id_of(1));  // This id stays in use.
   PacketId last = id_of(1);
   for (PacketId id = add(window); id > last; id = add(window)) {
     last = id;
@@ -76,7 +76,7 @@ TEST(SendWindow, has_no_room_once_every_id_is_in_flight) {
   EXPECT_FALSE(window.has_room());
 }
 
-// A client that never says PUBCOMP takes ids without taking quota, connection after connection.
+// A client that never sends PUBCOMP holds more ids with each connection, without using quota.
 TEST(SendWindow, has_no_room_once_every_id_is_busy_even_with_quota_left) {
   SendWindow window;
   for (int connection = 0; connection < 80; ++connection) {
@@ -103,14 +103,14 @@ TEST(SendWindow, of_one_is_freed_by_the_end_of_the_exchange_only) {
   EXPECT_FALSE(window.has_room());
   EXPECT_EQ(window.pubcomp(qos2), AckOutcome::kFinished);
 
-  // MQTT-4.4.0-2: an error ends it at once.
+  // MQTT-4.4.0-2: an error ends the exchange at once.
   EXPECT_EQ(window.pubrec(add(window, Qos::kExactlyOnce), true), AckOutcome::kFinished);
   EXPECT_TRUE(window.has_room());
   EXPECT_EQ(window.size(), 0U);
 }
 
-// E-070, MQTT311-4.4.0-1, MQTT311-4.6.0-1, -4: PUBLISH in the order of first sending, PUBREL in the
-// order of PUBREC.
+// E-070, MQTT311-4.4.0-1, MQTT311-4.6.0-1, -4: PUBLISH packets are resent in their first order, and
+// PUBREL packets in the order of the PUBRECs.
 TEST(SendWindow, sends_again_in_the_order_things_were_sent_first) {
   SendWindow window;
   window.begin_connection(100);
@@ -122,12 +122,12 @@ TEST(SendWindow, sends_again_in_the_order_things_were_sent_first) {
   EXPECT_EQ(window.puback(id_of(3)), AckOutcome::kFinished);
 
   window.begin_connection(100);
-  EXPECT_FALSE(window.has_room());  // Old things first.
+  EXPECT_FALSE(window.has_room());  // Resends come first.
   EXPECT_EQ(take_resends(window), (Resends{"1 qos1", "4 qos2", "5 qos1", "6 pubrel", "2 pubrel"}));
   EXPECT_EQ(add(window), id_of(7));
 }
 
-// MQTT-4.4.0-1: at no other time.
+// MQTT-4.4.0-1: only a new connection causes a resend.
 TEST(SendWindow, sends_nothing_again_without_a_new_connection) {
   SendWindow window;
   window.begin_connection(10);
@@ -138,7 +138,7 @@ TEST(SendWindow, sends_nothing_again_without_a_new_connection) {
   EXPECT_TRUE(take_resends(window).empty());
 }
 
-// MQTT-4.3.3-6, MQTT311-4.3.3-1: once PUBREL was sent, the message is not.
+// MQTT-4.3.3-6, MQTT311-4.3.3-1: the message is not resent once its PUBREL was sent.
 TEST(SendWindow, keeps_the_message_until_it_is_not_needed_any_more) {
   SendWindow window;
   window.begin_connection(10);
@@ -157,7 +157,7 @@ TEST(SendWindow, keeps_the_message_until_it_is_not_needed_any_more) {
   EXPECT_FALSE(entry->message);
 }
 
-// E-051: the quota starts anew, and repeats stop at it.
+// E-051: the quota starts again, and resends stay within it.
 TEST(SendWindow, repeats_within_a_smaller_quota_after_a_reconnect) {
   SendWindow window;
   window.begin_connection(10);
@@ -190,7 +190,7 @@ TEST(SendWindow, counts_no_quota_for_a_repeated_pubrel) {
   add(window);
   EXPECT_FALSE(window.has_room());
   EXPECT_EQ(window.pubcomp(id_of(1)), AckOutcome::kFinished);
-  EXPECT_FALSE(window.has_room());  // Not three in flight.
+  EXPECT_FALSE(window.has_room());  // A third message must not be in flight.
 }
 
 // E-069, MQTT-2.2.1-5.
@@ -204,7 +204,7 @@ TEST(SendWindow, tells_stray_acks_from_wrong_ones) {
   EXPECT_EQ(window.puback(id_of(9)), AckOutcome::kUnknown);
   EXPECT_EQ(window.pubrec(id_of(9), false), AckOutcome::kUnknown);
   EXPECT_EQ(window.pubcomp(id_of(9)), AckOutcome::kUnknown);
-  // Another id with the same place in the table.
+  // This other id has the same place in the table.
   EXPECT_EQ(window.puback(id_of(1 + 1024)), AckOutcome::kUnknown);
 
   EXPECT_EQ(window.pubrec(qos1, false), AckOutcome::kWrongPacket);
@@ -212,12 +212,12 @@ TEST(SendWindow, tells_stray_acks_from_wrong_ones) {
   EXPECT_EQ(window.puback(qos2), AckOutcome::kWrongPacket);
   EXPECT_EQ(window.pubcomp(qos2), AckOutcome::kWrongPacket);
   EXPECT_EQ(window.pubrec(qos2, false), AckOutcome::kSendPubrel);
-  EXPECT_EQ(window.pubrec(qos2, false), AckOutcome::kSendPubrel);  // Again.
+  EXPECT_EQ(window.pubrec(qos2, false), AckOutcome::kSendPubrel);  // A repeated PUBREC.
   EXPECT_EQ(window.puback(qos2), AckOutcome::kWrongPacket);
   EXPECT_EQ(window.size(), 2U);
 }
 
-// An ack for something that was sent on the connection before arrives before it is repeated.
+// The acknowledgement of a message from the previous connection arrives before its resend.
 TEST(SendWindow, does_not_repeat_what_is_acknowledged_meanwhile) {
   SendWindow window;
   window.begin_connection(10);

@@ -54,7 +54,7 @@ TEST(SubscriptionList, keeps_the_identifier_of_each_place) {
   EXPECT_EQ(list.identifier(1), 0U);
 }
 
-// Nothing of an earlier life of the places shines through.
+// A reused place keeps nothing of its earlier subscription.
 TEST(SubscriptionList, begins_anew_when_it_has_been_empty) {
   SubscriptionList list;
   list.add(FilterId(1), 5);

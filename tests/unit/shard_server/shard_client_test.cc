@@ -150,7 +150,7 @@ TEST_F(ShardClientTest, asks_for_no_publish_whose_destinations_are_old) {
   EXPECT_EQ(answers_.all.size(), 3U);
 }
 
-// Nobody would resend such a request if it were refused.
+// A request that ends something is never refused, because it would not be resent.
 TEST_F(ShardClientTest, takes_the_end_of_something_however_much_waits) {
   const ServerLimits none{.waiting_requests_max = 0};
   ShardClient shard_client(kShard, none);

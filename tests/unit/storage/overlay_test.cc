@@ -11,8 +11,7 @@
 namespace godwit::storage {
 namespace {
 
-// A store whose rows reach the base late: each write becomes a layer, and at most `lag` of them
-// wait.
+// This store's rows reach the base late: each write becomes a layer, and at most `lag` layers wait.
 class LaggingStore final : public Store {
  public:
   explicit LaggingStore(std::size_t lag) : lag_(lag) {}
@@ -31,7 +30,7 @@ class LaggingStore final : public Store {
   std::unique_ptr<Cursor> scan(Table table, KeyRange range) const override {
     return overlay_.scan(table, std::move(range));
   }
-  // A copy of all that can be seen; an overlay has no snapshots of its own.
+  // Returns a copy of all visible rows, because an overlay has no snapshots of its own.
   std::unique_ptr<Reader> snapshot() const override {
     MemoryStore copy;
     for (std::size_t table = 0; table < kTables; ++table) {
@@ -88,7 +87,7 @@ TEST(Overlay, counts_the_bytes_that_wait) {
   EXPECT_EQ(overlay.layers(), 1);
 }
 
-// A base whose files are damaged.
+// This base acts as if its files were damaged.
 class Damaged final : public Reader {
  public:
   Result<std::optional<Bytes>, StorageError> get(Table /*table*/, ByteView /*key*/) const override {
