@@ -91,8 +91,9 @@ if(TARGET room_app)
   )
 endif()
 
-# Sessions that live in shards allocate and free on different threads, where the malloc of the C
-# library takes up to half of the broker's time (docs/performance.md). The sanitizers bring their own.
+# Memory for sessions in shards is allocated and freed on different threads. The malloc of the C
+# library then takes up to half of the broker's time (docs/performance.md), so the program uses
+# jemalloc. The sanitizers bring their own allocator.
 if(GODWIT_SANITIZE)
   set(allocator "")
 else()

@@ -1,4 +1,4 @@
-// The parsed command line, as plain values. Only cli*.cc use CLI11; see cli/subcommand.h.
+// Holds the parsed command line as plain values, without CLI11; see cli/subcommand.h.
 #pragma once
 
 #include <cstdint>

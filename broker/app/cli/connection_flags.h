@@ -1,4 +1,4 @@
-// The flags of `godwit pub` and `godwit sub` that set the connection and the client's identity.
+// These flags of `godwit pub` and `godwit sub` set the connection and the client's identity.
 #pragma once
 
 #include <CLI/App.hpp>

@@ -1,5 +1,5 @@
-// The flags that choose a configuration, shared by every subcommand that needs one. They include
-// every flag that a row of the option table names.
+// These flags choose a configuration, and all subcommands that need a configuration share them.
+// They include every flag that a row of the option table names.
 #pragma once
 
 #include <deque>

@@ -1,6 +1,7 @@
-// The subcommands of `godwit`, each in its own cli_*.cc. A subcommand adds its flags, help and exit
-// codes to the CLI11 tree, and reports after parsing whether it was chosen. A new subcommand needs
-// a function here, a line in cli/cli.cc and an alternative of Command. Only cli_*.cc use CLI11.
+// Declares the subcommands of `godwit`, which are defined in cli/subcommands/. A subcommand adds
+// its flags, help and exit codes to the CLI11 tree, and reports after parsing whether it was
+// chosen. A new subcommand needs a function here, a line in cli/cli.cc and an alternative of
+// Command. Only cli/ and manual/cli_tree.cc use CLI11.
 //
 // Thread: main, before anything else has started.
 #pragma once

@@ -23,7 +23,7 @@ struct BindAddress {
   bool optional = false;  // Skipped if the machine lacks the address family.
 };
 
-// The error is the end of a sentence: "… is not HOST:PORT …".
+// The error is a sentence that quotes the text: "`x` is not an address to bind to; …".
 [[nodiscard]] Result<std::vector<BindAddress>> parse_bind(std::string_view text);
 
 // Formats an address as "127.0.0.1:1883" or "[::1]:1883".

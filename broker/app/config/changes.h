@@ -25,8 +25,8 @@ struct ConfigChanges {
 // instances that both have are compared.
 [[nodiscard]] ConfigChanges compare_configs(const Config& running, const Config& wanted);
 
-// Returns the running configuration with the reloadable options of `wanted`. Related options may
-// have changed of which only some are reloadable, so the result must pass check_combinations.
+// Returns the running configuration with the reloadable options of `wanted`. The result mixes old
+// and new values, so the caller must check it with check_combinations.
 [[nodiscard]] Config with_reloadable(Config running, const Config& wanted);
 
 }  // namespace godwit::app

@@ -12,7 +12,7 @@
 namespace godwit::app {
 namespace {
 
-// One listener of any kind. `option` returns the full name of one of its options, for messages.
+// A Listener is one listener of any kind. `option` returns an option's full name, for messages.
 struct Listener {
   const ListenerKind& kind;
   std::size_t instance;
@@ -141,7 +141,8 @@ class ConfigChecker {
     check_bind(bounds_of(config_.http.bind, "http.bind", 0), taken);
   }
 
-  // Reports a conflict between one listener's addresses (`own`) and `taken`, then adds them to it.
+  // Reports a conflict between one listener's addresses (`own`) and `taken`, then adds `own` to
+  // `taken`.
   void check_bind(const std::vector<Bound>& own, std::vector<Bound>& taken) {
     for (const Bound& mine : own) {
       const auto other = std::ranges::find_if(taken, [&](const Bound& bound) {

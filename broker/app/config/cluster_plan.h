@@ -1,5 +1,5 @@
-// The members of the cluster, and which member this node is. Both are fixed when the cluster is
-// created.
+// A ClusterPlan lists the members of the cluster and says which member this node is. Both are fixed
+// when the cluster is created.
 #pragma once
 
 #include <array>

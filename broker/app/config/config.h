@@ -1,5 +1,5 @@
-// The configuration of a broker: plain values with their defaults, and units in the names. The
-// table in config/options/table.h holds the options that set them, with bounds and help.
+// The configuration of a broker consists of plain values with defaults. Their names include units.
+// The table in config/options/table.h holds the options that set them, with bounds and help.
 #pragma once
 
 #include <cstddef>
@@ -53,8 +53,8 @@ struct WebSocketConfig {
   std::string origins;  // Separated by blanks. Empty allows any origin.
 };
 
-// One listener of any kind; config/listener_kind.h says which parts apply. The default address is
-// loopback, so that MQTT without TLS on a network is always an explicit choice.
+// Configures one listener of any kind; config/listener_kind.h says which parts apply. The default
+// address is loopback, so that MQTT without TLS on a network is always an explicit choice.
 struct ListenerConfig {
   std::string bind = "localhost:1883";
   bool proxy_protocol = false;
@@ -119,7 +119,7 @@ struct ClusterConfig {
   std::string key_file;
 };
 
-// The limits of the process. The limits of a session and of a packet are in `session`.
+// These are the limits of the process. The limits of a session and of a packet are in `session`.
 struct LimitsConfig {
   session::SessionLimits session;
   routing::RetainedLimits retained;

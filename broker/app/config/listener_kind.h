@@ -1,5 +1,5 @@
-// The table of the four kinds of listeners: their names, and the parts of ListenerConfig that apply
-// to each. Code that treats all listeners alike loops over this table.
+// This table lists the four kinds of listeners: their names, and the parts of ListenerConfig that
+// apply to each kind. Code that treats all listeners alike loops over this table.
 #pragma once
 
 #include <array>

@@ -13,7 +13,7 @@
 
 namespace godwit::app {
 
-// The sources, in rising order of precedence: defaults, profile, file, environment, flags.
+// The sources are, in rising order of precedence: defaults, profile, file, environment, flags.
 struct ConfigSources {
   std::optional<std::string> file;  // Overrides the file that the environment names.
   std::vector<Setting> flags = {};

@@ -27,7 +27,7 @@ struct Access {
 // may do everything, except that the front reserves $SYS for itself.
 [[nodiscard]] Result<Access, Problems> load_access(const AccessConfig& config);
 
-// The services that authentication needs. They outlive the authenticators that use them.
+// Authentication needs these services. They outlive the authenticators that use them.
 struct AuthenticatorPorts {
   const access::PasswordHasher& hasher;
   const access::Sha256& sha256;

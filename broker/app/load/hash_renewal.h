@@ -2,7 +2,8 @@
 // password, so it happens when a user logs in.
 //
 // Only a line that still has the old hash is changed, and the file is replaced in one step. A file
-// that is read-only or mounted is left alone, and its users go on logging in with the old hashes.
+// that is read-only or is itself a mount point is not changed, and its users go on logging in with
+// the old hashes.
 //
 // Owner: the authenticators that were made from one load of the file. Thread: any; `verify` may
 // block on the disk.

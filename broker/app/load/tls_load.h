@@ -26,7 +26,7 @@ struct ClusterCertificate {
 struct Certificates {
   TlsContexts listeners;
   ClusterCertificate cluster;
-  std::vector<std::string> warnings;  // Warnings about what has expired or is not yet valid.
+  std::vector<std::string> warnings;  // Warnings about expired or not yet valid contents.
 };
 
 // Reads and validates all TLS files. The error lists all problems of all files.

@@ -15,7 +15,7 @@ namespace godwit::app {
 struct ArgumentInfo {
   std::vector<std::string> names;    // "-c", "--config"; for an argument "FILE".
   std::string placeholder;           // "FILE", "HOST:PORT"; empty if there is no value.
-  std::vector<std::string> choices;  // The allowed values, if they are few.
+  std::vector<std::string> choices;  // The allowed values, if there is a fixed list.
   std::string group;                 // Group name of flags that subcommands share.
   std::string help;
 

@@ -87,7 +87,7 @@ std::string values_of(const ArgumentInfo& argument) {
   return "";
 }
 
-// The script's tables, whose keys are commands or a command and a flag.
+// The keys of the script's tables are a command, or a command and a flag.
 struct Tables {
   std::string subcommands;
   std::string flags;

@@ -1,4 +1,4 @@
-// `godwit completion SHELL`: a script that completes subcommands, flags, files and choices.
+// `godwit completion SHELL` prints a script that completes subcommands, flags, files and choices.
 #pragma once
 
 #include <string>

@@ -1,6 +1,6 @@
 // Holds everything that belongs to one I/O thread: its random source, metrics, front and loop.
 //
-// Owner: the node. Thread: the owner's builds and destroys it; the I/O thread uses it in between.
+// Owner: the node. The owner's thread builds and destroys it; the I/O thread uses it in between.
 #pragma once
 
 #include <memory>

@@ -38,7 +38,7 @@ class Listeners {
   [[nodiscard]] const std::vector<BoundAddress>& bound() const { return bound_; }
 
  private:
-  // One listener of the configuration.
+  // A Door is one listener of the configuration.
   struct Door {
     std::size_t number;
     const ListenerKind& kind;

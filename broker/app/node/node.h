@@ -76,7 +76,7 @@ class Node {
   [[nodiscard]] std::vector<net::IoMailbox*> mailboxes() const;
   [[nodiscard]] std::vector<const MetricSheet*> sheets() const;
   [[nodiscard]] NodeOperations::Health health() const;
-  // Writes the progress ledger of the other nodes to disk, if this node is part of a cluster.
+  // Writes the other nodes' progress to disk (node/shards/old_copy_watch.h), if there is a cluster.
   void keep_progress();
   void bind_http(Problems& problems);
   void publish_sys_topics();

@@ -150,7 +150,8 @@ void Reload::apply(const Config& wanted, const LoadedFiles& files) {
   needs_.pool.replace(needs_.logins.authenticators());
   users_ = files.access.users;
   log_warnings(needs_.log, files.access);
-  // The policy is sent only if the rules have changed, because every subscription is checked again.
+  // The policy is sent only if the rules have changed, because it makes the fronts and shards check
+  // every subscription again.
   if (std::exchange(rules_, files.access.rules) != files.access.rules) {
     if (needs_.shards != nullptr) {
       needs_.shards->set_policy(*files.access.policy);

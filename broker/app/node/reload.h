@@ -35,7 +35,7 @@ class ReloadProbe {
   // These count a reload of the whole configuration, and a reload of the TLS files alone.
   void configuration(bool applied);
   void tls(bool applied);
-  // Notes that the TLS files on disk are again the files in use.
+  // Notes that the TLS files on disk match the files in use again, after a refused change.
   void tls_is_as_before();
   void first_expiry(std::int64_t seconds_since_1970) { expiry_->set(seconds_since_1970); }
 
@@ -76,7 +76,7 @@ class Reload {
   void look_at_tls_files();
 
  private:
-  // The ticket key is replaced at this age, so that earlier sessions can no longer be decrypted.
+  // The ticket key is replaced at this age, so that earlier TLS sessions cannot be decrypted.
   static constexpr Duration kTicketKeyAge = std::chrono::hours(24);
 
   void refuse(const Problems& problems);

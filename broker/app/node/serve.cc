@@ -71,7 +71,8 @@ int run_serve(const ServeCommand& command) {
   hear_early_signals(/*hang_up_ends=*/false);
   // A write to a closed connection or log pipe must return an error instead of ending the process.
   std::signal(SIGPIPE, SIG_IGN);
-  // So must a write beyond the file size limit: the store then names the file before it exits.
+  // A write beyond the file size limit must return an error too, so that the store can name the
+  // file before the process exits.
   std::signal(SIGXFSZ, SIG_IGN);
   static_cast<void>(raise_open_files_limit());  // The store opens hundreds of files.
   net::TlsTicketKey ticket_key;

@@ -40,7 +40,7 @@ class MessageFormat {
   static constexpr char kOwnJson = '{';
 
   struct Part {
-    char field = kText;     // The letter behind "%", or one of the two constants.
+    char field = kText;     // The letter after "%", or kText or kOwnJson.
     std::string text = {};  // The literal text for kText; the strftime letter for '@'.
     std::size_t width = 0;
     std::size_t width_max = std::string::npos;

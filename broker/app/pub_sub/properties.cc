@@ -117,7 +117,7 @@ Result<GivenProperty> read_property(std::string_view text) {
   return given;
 }
 
-// Each of these returns false for a property that it cannot send.
+// Each overload returns false for a property that it cannot send.
 bool set_property(const GivenProperty& given, client::ClientSettings& settings) {
   using Id = mqtt::PropertyId;
   const mqtt::Property& property = given.property;

@@ -1,4 +1,4 @@
-// A URL says in one text where a client connects to:
+// Parses the URL that says where a client connects to:
 //
 //   mqtt://user:password@host:1883/topic    mqtts:// for TLS
 //   ws://user:password@host:80/path         wss:// for TLS

@@ -1,9 +1,9 @@
-// The thread that runs a node's commit cycle (P-15). All work that is posted while one cycle is
+// The commit thread runs a node's commit cycle (P-15). All work that is posted while one cycle is
 // being written forms the next cycle, with one write and at most one sync.
 //
-//   shard threads ── post ──► pending work ──► CommitCycle::run ──► finished ──► shard threads
+//   shard server ── post ──► pending work ──► CommitCycle::run ──► finished ──► shard server
 //
-// Owner: the node. Thread: `post` any, `start` and `stop` the owner's.
+// Owner: NodeShards. Thread: any for `post`; the owner's for `start` and `stop`.
 #pragma once
 
 #include <condition_variable>
@@ -19,7 +19,7 @@
 
 namespace godwit::app {
 
-// Passes finished work back to the shard threads.
+// Passes finished work back to the shard server.
 class CommitReceiver {
  public:
   virtual ~CommitReceiver() = default;
@@ -28,8 +28,8 @@ class CommitReceiver {
   virtual void finished(std::vector<shard_server::Finished> finished) = 0;
 };
 
-// Stores, apart from the rows, the position up to which they are synced: see "The mark" in
-// docs/internals/storage.md. Thread: the commit thread.
+// Stores the mark, which is the position up to which the rows are synced, in a place outside the
+// rows. See "The mark" in docs/internals/storage.md. Thread: the commit thread.
 class EndKeeper {
  public:
   virtual ~EndKeeper() = default;
@@ -72,7 +72,7 @@ class CommitThread {
   void run();
   // Waits for work and moves all of it into `works_`. Returns false if no more work will come.
   bool take();
-  // Sleeps until work is posted or the mark is due. Stores the mark if it is due already.
+  // Sleeps until work is posted or the mark is due. Stores the mark instead if it is due already.
   void sleep(std::unique_lock<std::mutex>& lock);
   void turn();
   void keep_end();

@@ -4,7 +4,8 @@
 // node that returns with a different disk. Such a node has lost what it acknowledged, and two empty
 // nodes of three would form a majority (P-13, P-18).
 //
-// The file lists node u64 and disk 16 bytes for each node, by number, sealed with the file's name.
+// The file has, for each node in the order of their numbers: node u64, disk 16 bytes. Its checksum
+// also covers the file's name.
 //
 // Thread: one at a time.
 #pragma once
@@ -23,8 +24,8 @@ class Companions {
   // `count` is the number of other nodes. The error text is meant for the operator.
   [[nodiscard]] static Result<Companions> load(const std::string& directory, std::size_t count);
 
-  // Returns whether the node of this directory has ever met another node, and so may have promised
-  // something.
+  // Returns whether the node of this directory has ever met another node, so that other nodes may
+  // rely on its data.
   [[nodiscard]] static bool are_in(const std::string& directory);
 
   // Stores the node's disk id; call this before sending to that node. Fails if the write fails.

@@ -17,7 +17,7 @@ namespace {
 
 namespace rocks = storage::rocks;
 
-// One call of `look` in this many also reads statistics, tidies the store and restores the ballast.
+// Once in this many calls, `look` also reads statistics, tidies the store and restores the ballast.
 constexpr std::uint32_t kLooksPerStats = 10;
 
 tl::unexpected<Problems> refuse_store(std::string text) {
@@ -232,7 +232,7 @@ Result<void, Problems> NodeStore::load_found_shards(const std::string& directory
   return {};
 }
 
-// --- the end -------------------------------------------------------------------------------------
+// --- the mark of synced writes -------------------------------------------------------------------
 
 void NodeStore::keep_synced_end() { opened_.keep_synced_end(storage::Sync::kNo); }
 

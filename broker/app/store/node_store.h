@@ -28,7 +28,7 @@
 
 namespace godwit::app {
 
-// A FoundShard holds what shard_server::ShardServer::add needs to know of one shard.
+// A FoundShard holds what ShardServer::add needs to know about one shard.
 struct FoundShard {
   ShardId shard;
   raft::ReplicaId replica;
@@ -54,7 +54,7 @@ class NodeStore final : public EndKeeper {
   [[nodiscard]] const storage::rocks::Identity& identity() const { return *directory_.identity(); }
   // Any thread may read the rows.
   [[nodiscard]] const storage::Store& rows() const { return *opened_.rows.store; }
-  // The commit thread uses these three.
+  // The commit thread uses these three functions.
   [[nodiscard]] replica::CommitCycle& cycle() { return cycle_; }
 
   void keep_synced_end() override;
@@ -65,7 +65,7 @@ class NodeStore final : public EndKeeper {
 
   // Saves the node's time and measures the free space. Some calls also update the other metrics and
   // restore a released ballast if there is space. `cluster_is_full` means that no majority of the
-  // nodes has space (Gossip). The service thread calls this once a second.
+  // nodes has space, according to gossip. The service thread calls this once a second.
   void look(bool cluster_is_full);
   // Returns true if less than the reserve is free on this disk. Thread: the service thread.
   [[nodiscard]] bool lacks_space() const { return lacks_space_; }
@@ -107,7 +107,7 @@ class NodeStore final : public EndKeeper {
   std::uint16_t shard_count_ = 0;
   std::uint64_t entries_at_start_ = 0;
 
-  const std::string fingerprint_;  // A label of the metrics points into it.
+  const std::string fingerprint_;  // A metric's label points into this string.
   MetricSheet metrics_;
   StoreProbe probe_{metrics_};
   std::uint32_t looks_ = 0;  // Only the service thread uses this and the next two fields.

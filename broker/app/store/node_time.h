@@ -3,7 +3,7 @@
 // that learns the date only after it has booted must not expire every session at its next start.
 //
 // The file `clock` in the node's directory holds both times, at most a second old: node u64, wall
-// u64 (milliseconds since 1970, big-endian), sealed with the name of the file.
+// u64 (milliseconds since 1970, big-endian), and a checksum that also covers the file's name.
 //
 // One thread uses it at a time: the owner's thread at the start, then the service thread.
 #pragma once

@@ -1,9 +1,9 @@
 // Reads the shards in the store of a node, for a start and for `godwit recover`.
 //
-// The number of shards is a row of its own, written with the shards and never changed: table node,
-// 'N' → format u8 = 1, number u16, sealed.
+// The number of shards has its own row, which is written with the shards and never changed. The row
+// is in the table `node` under the key 'N': format u8 = 1, number u16, checksum.
 //
-// Thread: any that may read the store.
+// Thread: any thread that may read the store.
 #pragma once
 
 #include <cstdint>

@@ -13,7 +13,7 @@ class BootClock final : public Clock {
   [[nodiscard]] Instant now() const override;
 };
 
-// The time of day, for the log. Thread: any.
+// Gives the time of day, for the log and for NodeTime (store/node_time.h). Thread: any.
 class WallClock {
  public:
   virtual ~WallClock() = default;

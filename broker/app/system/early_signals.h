@@ -1,10 +1,11 @@
-// Handles signals that arrive before the node has its own handlers, as while a large store is read.
+// Handles signals that arrive before the node has its own handlers, for example while a large store
+// is read.
 //
 // SIGTERM and SIGINT end the process at once, because no client is connected yet. SIGHUP does the
 // same if `hang_up_ends` is set, so that closing the terminal ends the broker. Otherwise SIGHUP is
 // saved for later, because the files may have changed since they were read.
 //
-// Thread: the main one.
+// Thread: main.
 #pragma once
 
 namespace godwit::app {

@@ -23,8 +23,8 @@ namespace godwit::app {
 // is this process's group and another user owns the file.
 [[nodiscard]] bool readable_by_others(const std::string& path);
 
-// Says whether it is a regular file that this process may write. A file without its owner's write
-// permission counts as read-only for root too.
+// Says whether the path is a regular file that this process may write. A file without its owner's
+// write permission counts as read-only for root too.
 [[nodiscard]] bool is_writable_file(const std::string& path);
 
 // Locks the folder of a file, so that only one process at a time changes files in that folder.
@@ -44,8 +44,8 @@ class FolderLock {
 struct ReplaceOptions {
   // The new file gets all permissions of the old one.
   bool keep_mode = false;
-  // A file that is mounted by itself, as in a container, cannot be replaced. It is then written in
-  // place, and a crash or a reader may find it half written.
+  // A file that is itself a mount point, as in a container, cannot be replaced. With this flag it
+  // is written in place, and a crash or a reader may find it half written.
   bool overwrite_if_mounted = false;
   // The file is not replaced if its content differs from these bytes just before the rename.
   std::optional<std::string_view> only_if_it_holds = {};

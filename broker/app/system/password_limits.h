@@ -1,4 +1,4 @@
-// The limits on passwords and password files that the program reads.
+// These limits apply to the passwords and password files that the program reads.
 #pragma once
 
 #include <cstddef>

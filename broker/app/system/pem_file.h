@@ -8,8 +8,8 @@
 
 namespace godwit::app {
 
-// Returns the file as PEM, also if it is DER. The file may have up to 4 MiB, which is more than any
-// CA bundle needs.
+// Returns the file as PEM, and converts it if it is DER. The file may have up to 4 MiB, which is
+// more than any CA bundle needs.
 [[nodiscard]] Result<net::TlsText> read_pem(const std::string& file);
 
 }  // namespace godwit::app

@@ -26,7 +26,7 @@ tl::unexpected<Problems> refuse_recovery(std::string text) {
   return fail(Problems{Error{std::move(text)}});
 }
 
-// Returns the error for readable data that was never the node's state at any moment.
+// Returns the error for a store whose remaining data was never a state of the node.
 Error no_way_on(const std::string& directory) {
   return Error{
       fmt::format("{}: this is no loss that could be accepted: what is left was never the state of "
@@ -173,7 +173,7 @@ Result<RecoverOutcome, Problems> recover_store(const RecoverCommand& command, co
   if (!file_exists(command.directory)) {
     return refuse_recovery(fmt::format("{}: there is no such directory", command.directory));
   }
-  // This takes the directory's lock, so no node is running on it.
+  // Opening takes the directory's lock, which ensures that no node is running on it.
   auto directory = rocks::NodeDirectory::open(command.directory, {});
   if (!directory) {
     return refuse_recovery(std::move(directory.error().text));

@@ -8,7 +8,7 @@
 
 namespace godwit::app {
 
-// Returns the rows that none of the functions below returns.
+// Returns the rows without a section, and the rows of `http`, `mqtt`, `access` and `log`.
 [[nodiscard]] std::span<const Option> general_option_rows();
 // Returns the rows of the sections `listener.*`, `tls` and `tls.certificate`.
 [[nodiscard]] std::span<const Option> listener_option_rows();

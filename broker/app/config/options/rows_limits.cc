@@ -16,8 +16,8 @@ constexpr std::array kLimitRows = {
         .name = "limits.maximum_packet_size",
         .type = OptionType::kBytes,
         .min = kKiB,
-        // An outgoing copy may be longer: it may have a topic instead of its alias, and
-        // Subscription Identifiers.
+        // The maximum leaves room for the outgoing copy, which may be longer: it may have the topic
+        // instead of a Topic Alias, and Subscription Identifiers.
         .max = 240 * kMiB,
         .help = "The largest packet of a client, whole. Announced to MQTT 5.0 clients; a larger "
                 "one closes its connection (0x95).",

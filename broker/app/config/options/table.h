@@ -1,4 +1,4 @@
-// The table of all options. The file format, the command line, --help and
+// This table holds all options. The file format, the command line, --help and
 // docs/operations/configuration.md are derived from it. An option exists only if it has a row.
 //
 // Thread: any; the table is constant.
@@ -59,7 +59,7 @@ struct Option {
   OptionField field;
 };
 
-// A table of the file. The section without a name holds the options at the top.
+// A Section is a table of the TOML file. The section without a name holds the options at the top.
 struct Section {
   std::string_view name;
   std::string_view help;

@@ -14,7 +14,7 @@
 namespace godwit::app {
 namespace {
 
-// One option of one instance, ready to be shown.
+// A Row is one option of one instance, ready to be shown.
 struct Row {
   const Option* option;
   std::size_t instance;
@@ -27,7 +27,7 @@ struct Row {
   }
 };
 
-// One table of the file.
+// A Table is one table of the TOML file.
 struct Table {
   const Section* section;
   std::vector<Row> rows;

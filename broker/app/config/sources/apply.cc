@@ -78,7 +78,7 @@ std::string problem_text(const Option& option, const Setting& setting, const Err
                      described(setting.value));
 }
 
-// Finds the option whose key is right and whose section is left out, cut short or wrong.
+// Finds the option with the same key, for a name whose section is missing, incomplete or wrong.
 const Option* option_in_another_section(std::string_view name, bool any_section) {
   const std::size_t key_at = name.rfind('.') + 1;
   for (const Option& option : options()) {

@@ -60,7 +60,7 @@ void read_variable(std::string_view name, std::string_view value, EnvironmentSet
     problems.push_back(Error{fmt::format("{}: {}", name, found.error().text)});
     return;
   }
-  // Names must be in upper case. Otherwise a variable such as Godwit_io_threads, set by a shell
+  // Names must be in upper case. Otherwise a variable such as GODWIT_io_threads, set by a shell
   // script, would take effect unpredictably.
   const bool upper = std::ranges::none_of(name, is_lower);
   if (!upper || find_option(found->option) == nullptr) {

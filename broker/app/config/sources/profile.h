@@ -1,6 +1,6 @@
 // A profile is a group of settings for one purpose. Its settings override the defaults; a file, the
-// environment or a flag overrides them. config/check.cc holds what a profile forbids, and no
-// setting can lift that.
+// environment or a flag overrides them. config/check.cc holds a profile's restrictions, which no
+// setting can override.
 #pragma once
 
 #include <optional>

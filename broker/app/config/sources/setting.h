@@ -30,8 +30,8 @@ struct Untyped {
   std::string text;
 };
 
-// Stands has no value: it says that a repeatable section exists, whatever the section holds.
-// Setting::option is the name of the section.
+// Stands is not a value: it says that an instance of a repeatable section exists, even if it is
+// empty. Setting::option is then the name of the section.
 struct Stands {};
 
 using RawValue = std::variant<bool, std::int64_t, double, std::string, Untyped, Stands>;

@@ -94,7 +94,7 @@ class TomlReader {
   }
 
  private:
-  // "listener" is above "listener.tcp".
+  // Returns true for the parent of a section, as "listener" is the parent of "listener.tcp".
   static bool is_above_a_section(const std::string& name) {
     for (const Section& section : sections()) {
       if (section.name.starts_with(name + '.')) {

@@ -27,7 +27,7 @@ class LogfmtSink final : public LogSink {
  public:
   static constexpr std::int64_t kRatePerSecond = 10;
   static constexpr std::int64_t kBurst = 50;
-  // Event names are literals, so this is never reached. Further names would share one bucket.
+  // Event names are literals, so this limit is never reached. Further names would share one bucket.
   static constexpr std::size_t kNamesMax = 1024;
 
   // `output` and both clocks outlive the sink.

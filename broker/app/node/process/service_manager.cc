@@ -88,7 +88,7 @@ void ServiceManager::opening_store() const { send("STATUS=Opening the store and 
 void ServiceManager::ready() const { send("READY=1\nSTATUS=Listening"); }
 
 void ServiceManager::reloading() const {
-  // The manager compares this with CLOCK_MONOTONIC, which the broker's own clock is not.
+  // The manager expects CLOCK_MONOTONIC here; the broker's own clock is CLOCK_BOOTTIME.
   const auto now = std::chrono::steady_clock::now().time_since_epoch();
   send(fmt::format("RELOADING=1\nMONOTONIC_USEC={}\nSTATUS=Reloading",
                    now / std::chrono::microseconds(1)));

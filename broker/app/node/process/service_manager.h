@@ -25,7 +25,7 @@ class ServiceManager {
   // cluster first, because a script that starts nodes one after the other would wait for ever.
   void ready() const;
   void reloading() const;
-  // Asks for the time to drain and to close the store, whatever the unit's timeout is.
+  // Asks the manager for enough time to drain and to close the store, whatever the unit's timeout.
   void stopping(Duration drain) const;
 
   // Says how often `alive` has to be called, if there is a watchdog.

@@ -1,6 +1,5 @@
-// Passes status between the service thread and the shard server once a second, on the shard
-// server's thread. The administrator gets the status of all nodes, and the cluster gets the status
-// of this node.
+// ClusterView passes status between the service thread and the shard server once a second. The
+// admin pages get the status of all nodes, and the shard server gets this node's status for gossip.
 #pragma once
 
 #include <atomic>
@@ -34,9 +33,9 @@ class ClusterView {
   void set_client_count(std::uint64_t count) { clients_ = count; }
   // Sets whether this node's disk is nearly full. The other nodes learn it by gossip.
   void set_lacks_space(bool lacks) { lacks_space_ = lacks; }
-  // Returns whether no majority has the disk space to store published messages (Gossip).
+  // Returns true if, by gossip, no majority of the nodes has disk space for published messages.
   [[nodiscard]] bool is_full() const { return is_full_; }
-  // Returns whether the other nodes could store what this node refuses for lack of space (Gossip).
+  // Returns true if, by gossip, the other nodes could store what this node has no space for.
   [[nodiscard]] bool others_have_space() const { return others_have_space_; }
 
  private:

@@ -6,7 +6,7 @@
 namespace godwit::app {
 namespace {
 
-// A warning is logged if this many of the ten checks in a second find the shard thread late.
+// A warning is logged if this many of the ten checks in a second find the shard server late.
 constexpr std::int64_t kLateLooksLogged = 5;
 
 std::int64_t growth(std::int64_t& last, std::int64_t now) { return now - std::exchange(last, now); }

@@ -1,7 +1,7 @@
 // Tells operators when this node loses the leadership of shards unintentionally, and when it is so
 // busy that it sends delay notes to the other nodes.
 //
-// Owner: the node's shards. Thread: the service thread, which runs while the shard thread is busy.
+// Owner: NodeShards. Thread: the service thread, which runs even while the shard server is busy.
 #pragma once
 
 #include <cstdint>
@@ -17,8 +17,8 @@ class LeaderWatch {
   // `shards` outlives this object.
   LeaderWatch(const shard_server::Probe& shards, Log log);
 
-  // Counts a delay note. Its cause is the shard thread if `is_late`, and otherwise a long backlog
-  // on a stream.
+  // Counts a delay note. If `is_late`, the shard server's thread is late. Otherwise a stream to
+  // another node has a long backlog.
   void announced_delay(bool is_late);
   // Logs what has happened since the last call. It is called once a second.
   void report();

@@ -10,11 +10,11 @@
 namespace godwit::app {
 namespace {
 
-// One peer batch may carry a batch for every shard.
+// The queue is large, because one peer batch may carry a lane batch for every shard.
 constexpr std::size_t kQueueBytesMax = std::size_t{128} << 20U;
 // An old copy of a store may go unnoticed if it is at most this much out of date.
 constexpr Duration kProgressInterval = std::chrono::milliseconds(200);
-// One send holds the largest entry of a log, or the largest chunk of a snapshot.
+// One send must have room for the largest log entry and for the largest snapshot chunk.
 constexpr std::size_t kPeerSendBytesMax = std::size_t{50} << 20U;
 constexpr std::size_t kClusterEntryBytesMax =
     kClusterRecordBytesMax + (shard_server::kEntryBytesMax - records::kRecordBytesMax);

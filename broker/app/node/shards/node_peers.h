@@ -1,8 +1,8 @@
-// NodePeers connects this node to the other nodes of its cluster. It holds the streams, the
+// NodePeers connects this node to the other nodes of its cluster. It holds the streams, the peer
 // transport that uses them, and the identities of the other nodes.
 //
 //   shard server ──► send ──► PeerTransport ──► Peers ══► another node
-//   shard server ◄── PeerEventReceiver ◄──────────────┘
+//   shard server ◄── PeerEventReceiver ◄───┘
 //
 // NodeShards owns it, and it is destroyed before the store. The owner's thread calls it, except
 // where a method says otherwise.
@@ -27,10 +27,11 @@
 
 namespace godwit::app {
 
-// A cluster replicates no larger message. A log entry is sent in one piece, and the heartbeats of
-// all shards wait behind it. This size reaches two followers at 200 Mbit/s before a lease expires.
+// This is the largest message that a cluster replicates. A log entry is sent in one piece, and the
+// heartbeats of all shards wait behind it. An entry of this size reaches two followers at 200
+// Mbit/s before a lease expires.
 inline constexpr std::size_t kClusterMessageBytesMax = std::size_t{32} << 20U;
-// A record also has the topic and the destinations.
+// A record is larger than its message, because it also holds the topic and the destinations.
 inline constexpr std::size_t kClusterRecordBytesMax =
     kClusterMessageBytesMax + (std::size_t{1} << 20U);
 
@@ -65,8 +66,7 @@ class NodePeers {
   // Thread: any.
   [[nodiscard]] bool announce_delay(bool is_late) { return transport_.announce_delay(is_late); }
 
-  // --- the shard server's thread
-  // -------------------------------------------------------------------------
+  // --- calls on the shard server's thread --------------------------------------------------------
 
   void send(shard_server::ToPeers to_peers) { transport_.send(std::move(to_peers)); }
   void refuse(const transport::ChunkFrom& chunk) { transport_.refuse(chunk); }
@@ -74,7 +74,7 @@ class NodePeers {
   // Tells the other nodes a few times a second how many entries are committed here, if that number
   // has changed.
   void tell_progress(const shard_server::ShardServer& shard_server, Instant now);
-  // This node must not take part in anything before it has met all other nodes.
+  // This node must not take part in the cluster before it has met all other nodes once.
   [[nodiscard]] bool has_met_all() const { return companions_.knows_all(); }
 
   // Each method of OldCopyWatch says which thread may call it.

@@ -17,12 +17,12 @@
 namespace godwit::app {
 namespace {
 
-// This limits the batches from other nodes that wait for the shard server. Each stream also has its
-// own flow control credit.
+// This limits the peer events that wait for the shard server. Each stream from another node also
+// has its own flow control credit.
 constexpr std::size_t kPeerEventsWaitingMax = 1'000;
 
 // The fronts bound the waiting work: they stop reading from clients that are ahead of the disk.
-// These limits cover what the fronts do not count, and they refuse requests instead.
+// These limits cover the work that the fronts do not count; requests beyond them are refused.
 shard_server::ServerLimits make_limits(const Config& config, const ClusterPlan& plan) {
   return {.waiting_bytes_max = std::size_t{256} << 20U,
           .record_bytes_max = plan.is_alone() ? records::kRecordBytesMax : kClusterRecordBytesMax,

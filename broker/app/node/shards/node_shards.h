@@ -1,10 +1,11 @@
-// NodeShards runs the shards of a node. It holds the shard server, which runs beside the front of
-// the first I/O thread, the commit thread, and the port of each front
-// (broker/front/shards/shard_port.h).
+// NodeShards runs the shards of a node. It holds the shard server, the commit thread, and the port
+// of each front (broker/front/shards/shard_port.h). The shard server runs on the first I/O thread,
+// beside that thread's front.
 //
-//   front 0 ── exchange ──► shard server ──► CommitThread ──┐
-//   front n ── inbox_ ─────►  ▲  ◄── inbox_ ────────┤
-//        ◄── IoMailbox n ─────┘ ───► NodePeers ─────┘
+//   front 0 ◄── exchange ────► ┌────────┐ ──► CommitThread ──┐
+//   front n ─── inbox_ ──────► │ shard  │ ──► NodePeers ─────┤
+//   front n ◄── IoMailbox n ── │ server │ ◄── inbox_ ────────┘
+//                              └────────┘
 //
 // The node owns it, and it is destroyed after the I/O threads. The owner's thread uses it before
 // the I/O threads start and after they have ended. In between, each port belongs to the thread of
@@ -81,14 +82,14 @@ class NodeShards final : private CommitReceiver,
   // Returns null for a node that is alone.
   [[nodiscard]] NodePeers* peers() { return peers_.get(); }
   [[nodiscard]] ClusterView& cluster() { return cluster_; }
-  // Only the service thread calls these two. `announce_delay` tells every node if this node is late
-  // with its heartbeats, so that no node considers it dead.
+  // Only the service thread calls these two functions. If this node is late with its heartbeats,
+  // `announce_delay` sends a delay note, so that no node considers it dead.
   [[nodiscard]] LeaderWatch& watch() { return watch_; }
   void announce_delay();
 
  private:
   // These are defined in node/shards/shard_ports.cc.
-  class Here;   // The port of the thread that has the shard server.
+  class Here;   // The port of the I/O thread that runs the shard server.
   class There;  // The port of every other I/O thread.
   [[nodiscard]] std::unique_ptr<front::ShardPort> make_port(ThreadIndex thread);
 
@@ -100,8 +101,9 @@ class NodeShards final : private CommitReceiver,
 
   NodeShards(NodeStore& store, const Config& config, const Log& log);
   [[nodiscard]] Result<void, Problems> add_shards();
-  // Runs the shard server until every shard is led here, has attached this process, and has taken
-  // what other shards had for it. Before that, clients would be refused.
+  // Runs the shard server of a standalone node until every shard has its leader here, has attached
+  // this process, and has taken the messages that other shards had for it. Before that, clients
+  // would be refused.
   void settle();
   void finished(std::vector<shard_server::Finished> finished) override;
   // These implement PeerEventReceiver.
@@ -122,7 +124,7 @@ class NodeShards final : private CommitReceiver,
   const shard_server::ServerIdentity identity_;
   shard_server::ShardServer shard_server_;
   shard_server::ShardTurn turn_;
-  std::vector<records::Answer>* first_answers_ = nullptr;  // The first front's buffer, for a turn.
+  std::vector<records::Answer>* first_answers_ = nullptr;  // Front 0's buffer during a turn.
   LeaderWatch watch_;
   std::vector<ShardId> shards_;
   CommitThread commit_thread_;
@@ -131,8 +133,7 @@ class NodeShards final : private CommitReceiver,
   std::vector<std::unique_ptr<front::ShardPort>> ports_;
   std::atomic<std::size_t> peer_events_waiting_ = 0;
   std::atomic<admin::Readiness> readiness_ = admin::Readiness::kReady;
-  std::atomic<bool> is_over_ =
-      false;  // True when the shard server has finished all work at a stop.
+  std::atomic<bool> is_over_ = false;  // The stopping shard server has finished all its work.
   ClusterView cluster_;
   std::unique_ptr<NodePeers> peers_;  // Null if this node is alone.
 };

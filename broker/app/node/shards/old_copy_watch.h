@@ -5,8 +5,9 @@
 // Nodes send each other progress notes and keep a ledger of them. A node that detects an old copy
 // says so in its next note to the affected node.
 //
-// The ledger is the file `progress` of the node's directory, sealed with that name. The file is not
-// synced: an earlier version of it is still true, and a damaged one is ignored.
+// The ledger is the file `progress` in the node's directory, with a checksum that also covers that
+// name. The file is not synced: an earlier version of it is still true, and a damaged one is
+// ignored.
 //
 // NodePeers owns it. The shard server's thread uses it, except where a method says otherwise.
 #pragma once
@@ -42,10 +43,10 @@ class OldCopyWatch {
   // Calls `send` for each node whose note has changed. `send` returns false if it could not send.
   using Send = std::function<bool(NodeId, const transport::ProgressNote&)>;
   void tell(std::uint64_t committed, const Send& send);
-  // Reports that leaders have found this node to lack entries which it had acknowledged to them.
+  // Reports that a leader has found that this node lacks entries that it had acknowledged.
   void was_cast_out();
 
-  // Any thread may call these two.
+  // Any thread may call these two functions.
   [[nodiscard]] bool is_old_copy() const { return old_copy_.read() != 0; }
   [[nodiscard]] const MetricSheet& metrics() const { return metrics_; }
   // Writes the ledger if it has changed. The service thread calls this, or the owner after that
@@ -65,7 +66,7 @@ class OldCopyWatch {
   std::mutex mutex_;       // The service thread locks it to read the ledger, not to write the file.
   ProgressLedger ledger_;  // Only the shard server's thread changes it, under mutex_.
 
-  // Only the thread that calls `keep` uses these two.
+  // Only the thread that calls `keep` uses these two fields.
   storage::rocks::Descriptor file_;
   Bytes kept_;
 };

@@ -1,6 +1,7 @@
 // Remembers how many committed entries each other node has reported, and detects when a later
 // process of that node starts with fewer. A node reports only entries that are committed and
-// synced. Neither a crash nor a power loss removes those, so the store must be an older copy.
+// synced. Neither a crash nor a power loss removes such entries, so a store with fewer must be an
+// older copy.
 //
 // The encoding has, for each node: node u64, process 16 bytes, committed u64, had u64.
 //
@@ -21,7 +22,7 @@ class ProgressLedger {
   struct Entry {
     peer::Id process{};  // The last process of that node that has reported.
     std::uint64_t committed = 0;
-    // If this process started on an old copy, this is the node's earlier count. Otherwise it is 0.
+    // `had` is the node's earlier count if `process` started on an old copy. Otherwise it is 0.
     std::uint64_t had = 0;
   };
 

@@ -1,5 +1,5 @@
-// These ports connect fronts to the shards of their node: directly on the shard server's thread, or
-// by mail from other threads.
+// These ports connect the fronts to the shard server of their node. The front on the shard server's
+// thread calls it directly; the other fronts send mail.
 #include <iterator>
 #include <utility>
 
@@ -57,7 +57,7 @@ class NodeShards::Here final : public front::ShardPort {
   }
 
  private:
-  // Nothing is decided before all nodes have met (store/companions.h).
+  // The shard server runs no turn before this node has met all others (store/companions.h).
   [[nodiscard]] bool takes_part() const {
     return shards_.peers_ == nullptr || shards_.peers_->has_met_all();
   }
@@ -160,7 +160,7 @@ class NodeShards::There final : public front::ShardPort {
     }
   }
   [[nodiscard]] Instant next_deadline() const override { return kNever; }
-  void leave() override {}  // The first front tells the shard server, on the shard server's thread.
+  void leave() override {}  // Only the first front tells the shard server about the stop.
 
   [[nodiscard]] bool finish() override {
     if (!std::exchange(said_goodbye_, true)) {

@@ -15,7 +15,8 @@ admin::Readiness NodeOperations::readiness() const {
   if (health.shards != Readiness::kReady) {
     return health.is_old_copy ? Readiness::kOldCopy : health.shards;
   }
-  // If no node accepts publishes, all stay ready: subscribers must fetch what fills the disks.
+  // If no node accepts publishes, all nodes stay ready, so that subscribers can fetch the messages
+  // that fill the disks.
   return health.lacks_space && health.others_have_space ? Readiness::kDiskSpace : Readiness::kReady;
 }
 

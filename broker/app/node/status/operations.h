@@ -1,4 +1,4 @@
-// NodeOperations answers the administration requests for a node, and holds the state that only they
+// NodeOperations answers the queries of the admin pages, and holds the state that only those pages
 // need.
 //
 // The node owns it. The owner's thread calls `set_phase`; the service thread calls the rest.
@@ -18,7 +18,7 @@ class NodeOperations final : public admin::Operations {
  public:
   enum class Phase : std::uint8_t { kStarting, kReady, kStopping };
 
-  // These facts decide whether a node that runs is ready.
+  // These facts decide whether a running node is ready.
   struct Health {
     admin::Readiness shards = admin::Readiness::kReady;
     bool is_old_copy = false;

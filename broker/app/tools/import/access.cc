@@ -108,7 +108,7 @@ ImportSecurity read_security(MosquittoConf& conf, ImportedListener& listener, Im
   return security;
 }
 
-// The first set of settings wins a tie.
+// Returns the settings that serve the most listeners. In a tie, the first candidate wins.
 ImportSecurity choose_security(const std::vector<ImportSecurity>& all) {
   ImportSecurity best = all.front();
   std::pair<int, int> best_score{-1, -1};

@@ -20,7 +20,8 @@ struct ImportedAccess {
   std::optional<std::string> rules;      // The text of the rules file, if one is needed.
 };
 
-// `listeners` must not be empty. At least one listener stays in it.
+// `listeners` must not be empty. Listeners that are left out are removed from it, but at least one
+// stays.
 [[nodiscard]] ImportedAccess import_access(MosquittoConf& conf,
                                            std::vector<ImportedListener>& listeners,
                                            ImportNotes& notes);

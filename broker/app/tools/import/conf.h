@@ -1,4 +1,4 @@
-// A mosquitto.conf with the files of its include_dir, as a list of options.
+// Reads a mosquitto.conf and the files of its include_dir into a list of options.
 //
 // The code that translates an option marks its line as taken. `note_the_rest` then reports all
 // other lines, so no line can be dropped silently.
@@ -26,7 +26,7 @@ struct Directive {
   std::string value;
   std::int64_t number = 0;                  // The value of a number, or of a boolean as 0 or 1.
   const MosquittoOption* option = nullptr;  // Null if the name is unknown.
-  std::size_t listener = 0;                 // Counts `listener` lines; 0 is the default listener.
+  std::size_t listener = 0;                 // Number of its `listener` line; 0: default listener.
   bool is_taken = false;
 };
 

@@ -1,4 +1,4 @@
-// `godwit import mosquitto`: translates Mosquitto's files into ours.
+// `godwit import mosquitto` translates Mosquitto's files into ours.
 //
 // Thread: main. It reads and writes files.
 #pragma once
@@ -12,7 +12,8 @@
 namespace godwit::app {
 
 // Writes the files, and returns what the user has to be told about them. Nothing is written if an
-// input is wrong, if the result would not pass `godwit config check`, or if a file is in the way.
+// input is wrong, if the result would not pass `godwit config check`, or if an existing file may
+// not be replaced.
 [[nodiscard]] Result<std::string, Problems> import_mosquitto(const ImportCommand& command);
 
 }  // namespace godwit::app

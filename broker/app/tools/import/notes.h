@@ -1,4 +1,4 @@
-// The notes of an import tell its user of each difference from Mosquitto and of each mistake.
+// The notes of an import tell the user about each difference from Mosquitto and each mistake.
 #pragma once
 
 #include <array>

@@ -1,5 +1,5 @@
-// The options of a mosquitto.conf that an import knows. Each has the note that the user gets if the
-// option is not carried over.
+// Lists the options of a mosquitto.conf that an import knows. Each has the note that the user gets
+// if the option is not carried over.
 #pragma once
 
 #include <cstdint>

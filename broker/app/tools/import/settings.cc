@@ -119,7 +119,7 @@ class SettingsTranslator {
                std::min<std::int64_t>(count, std::int64_t{1} << 33U) * kSeconds.at(unit));
   }
 
-  // Godwit has one value where Mosquitto has one for each listener.
+  // Takes the lowest value, because Godwit has one value where Mosquitto has one per listener.
   void translate_lowest(const std::vector<std::string_view>& names, std::string_view ours,
                         std::int64_t usual) {
     const Directive* any = nullptr;
