@@ -31,11 +31,12 @@ add_room(net
   PACKAGES asio::asio OpenSSL::SSL OpenSSL::Crypto fmt::fmt)
 
 if(TARGET room_net)
-  # Asio 1.22 takes aligned_alloc if a header of the standard library happened to come before it, and
-  # operator new if not: one allocates, the other frees. One choice for all files.
+  # Asio 1.22 uses aligned_alloc if a header of the standard library is included before it, and
+  # operator new if not. One file could then free what another has allocated the other way, so this
+  # makes the same choice for all files.
   target_compile_definitions(room_net PRIVATE ASIO_DISABLE_STD_ALIGNED_ALLOC)
-  # clang 14 cannot instrument coroutines: "Cannot represent a difference across sections". No fuzzer
-  # gets to these files.
+  # clang 14 cannot instrument coroutines: "Cannot represent a difference across sections". No
+  # fuzzer reaches these files.
   if(GODWIT_FUZZ)
     set_source_files_properties(http_server.cc accept/listener.cc accept/service_thread.cc
                                 PROPERTIES COMPILE_OPTIONS -fno-sanitize=all)

@@ -1,11 +1,12 @@
 // Authenticates clients. Steps of enhanced authentication are quick and are answered at once.
-// Passwords are checked on the pool's own threads, because a password hash takes about 20 ms and 19
-// MiB on purpose. The number of threads bounds the memory, and the length of the queue bounds the
-// waiting. When the queue is full, the answer is kBusy at once, and the client may try again.
+// Passwords are checked on the pool's own threads, because a password hash is expensive on purpose:
+// it takes about 20 ms and 19 MiB. The number of threads bounds the memory, and the length of the
+// queue bounds the waiting time. When the queue is full, the answer is kBusy at once, and the
+// client may try again.
 //
 // The queue is served in order, and a login that has succeeded before does not wait in it
 // (broker/access/authentication/login_cache.h). So a hash is not wasted on a client that gives up
-// meanwhile: its next attempt gets in at once.
+// meanwhile: its next attempt is accepted at once.
 //
 // Owner: the application. It starts the pool before the I/O threads send requests, and stops it
 // before they are destroyed, since late answers go to their mailboxes.

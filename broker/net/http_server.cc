@@ -62,7 +62,8 @@ struct HttpServer::Parts {
   asio::awaitable<bool> read_more(Connection* connection);
   asio::awaitable<bool> answer(Connection* connection, HttpResponse response, bool with_body,
                                bool keep_alive);
-  // Lets the client read the answer before its unread input resets the connection.
+  // Discards further input before the close. Unread input would reset the connection, and the
+  // client could lose the response.
   asio::awaitable<void> discard_rest(Connection* connection);
   void add(tcp::socket socket);
   void close();

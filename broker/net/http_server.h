@@ -1,4 +1,4 @@
-// A small HTTP/1.1 server for the administrator's side: metrics, health, later the admin API.
+// HttpServer is a small HTTP/1.1 server for the admin pages, such as metrics and health.
 //
 // The header size, the number of connections, the idle time, and the time for a request and its
 // response are all limited. The server is not meant for public access: it has no TLS and no login.

@@ -1,4 +1,4 @@
-// The metrics of sockets, as events. docs/operations/metrics.md describes the metrics.
+// These probes turn network events into metrics, which docs/operations/metrics.md describes.
 //
 // Each probe is written by one thread, unless a method says otherwise: IoProbe by its I/O thread,
 // ListenerProbe by the service thread, AuthenticationProbe under the pool's lock, HttpProbe by the
@@ -30,7 +30,7 @@ enum class HandshakeOutcome : std::uint8_t {
   kFailed,      // The input violates the layer's protocol.
   kLate,        // The handshake timed out.
   kCrowdedOut,  // The handshake was the oldest when there were too many.
-  kAbandoned,   // The client hung up before its turn came.
+  kAbandoned,   // The client hung up while its handshake was queued.
   kCount,
 };
 

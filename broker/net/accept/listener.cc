@@ -26,12 +26,12 @@ using Pause = std::chrono::milliseconds;
 // Limits the accepts per wake-up, because the service thread has other work too.
 constexpr int kAcceptsMax = 64;
 constexpr Pause kNoPause{0};
-// A mailbox empties within a turn.
+// The pause for a full mailbox is short, because its thread drains it within a turn.
 constexpr Pause kMailboxPause{5};
-// Descriptors come back when clients leave.
+// The pause for lack of descriptors is longer, because they are freed only when clients disconnect.
 constexpr Pause kExhaustedPause{100};
 
-// Returns true if only this connection failed before the accept; the next may work (accept(2)).
+// Returns true if the error affects only one connection, so the next accept may work (accept(2)).
 bool concerns_one_connection(int error) {
   return error == ECONNABORTED || error == EINTR || error == EPROTO || error == EPERM ||
          error == ENETDOWN || error == ENOPROTOOPT || error == EHOSTDOWN || error == ENONET ||

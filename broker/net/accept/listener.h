@@ -33,7 +33,7 @@ struct ListenerSettings {
 
 class Listener {
  public:
-  // All of these outlive the listener. The listeners of a process share the probe.
+  // These objects outlive the listener. The listeners of a process share the probe.
   struct Needs {
     ServiceThread& service;
     ConnectionLimit& limit;
@@ -50,7 +50,8 @@ class Listener {
   [[nodiscard]] const std::string& address() const;
   [[nodiscard]] std::uint16_t port() const;
 
-  // Sets the context for new connections; open ones keep theirs. Call it only while running.
+  // Sets the TLS context for new connections; open connections keep their context. Call it only
+  // while the listener runs.
   void set_tls(std::shared_ptr<const TlsContext> tls);
 
   // Begins to accept.

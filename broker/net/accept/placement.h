@@ -4,7 +4,7 @@
 // wake-up and a copy. So `gather` fills the first thread as long as it has time to spare, and
 // spreads only the load that one thread should not carry.
 //
-// Owner and thread: the distributor and its thread. Pure.
+// Owner: the distributor. Thread: the distributor's. Pure.
 #pragma once
 
 #include <cstddef>

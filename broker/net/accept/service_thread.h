@@ -1,10 +1,10 @@
-// The one thread for all work other than client traffic: accepting, signals, periodic calls, HTTP.
-// Asio and coroutines run only on this thread.
+// The service thread does all network work other than client traffic: accepting, signals, periodic
+// calls and HTTP. Asio and coroutines run only on this thread.
 //
 // Owner: the application. Attached objects (listeners, HTTP servers) are created after the
 // ServiceThread, outlive its stop(), and are destroyed before it. stop() waits until every
-// coroutine has ended. Thread: the owner's for on_signals, every, start and stop, the first two
-// before start; any for the rest. All callbacks run on the service thread and must not block.
+// coroutine has ended. The owner's thread calls `on_signals` and `every`, then `start`, then
+// `stop`; any thread may call the rest. All callbacks run on the service thread and must not block.
 #pragma once
 
 #include <functional>

@@ -20,7 +20,8 @@ constexpr std::size_t kReadBytes = std::size_t{64} << 10U;
 constexpr std::size_t kEncodeBytesMax = std::size_t{64} << 10U;
 // Reading pauses at this much unsent output: more input would only cause more replies.
 constexpr std::size_t kOutputPauseBytes = std::size_t{4} << 20U;
-// After the client has ended, the peer has this long to take some output, and then to close.
+// After the client has ended, the peer must accept more output within kLastSendMax. After the last
+// byte, it must close within kPeerCloseMax.
 constexpr Duration kLastSendMax = std::chrono::seconds(10);
 constexpr Duration kPeerCloseMax = std::chrono::seconds(2);
 // A buffer of up to this size is kept for the next long packet.

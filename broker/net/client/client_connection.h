@@ -1,5 +1,6 @@
-// One connection of a client (broker/client) over a socket. It serves the command line and any
-// other program that has few connections and a thread that may block. I/O threads never use it.
+// ClientConnection runs one connection of a client (broker/client) over a socket. It serves the
+// command line and any other program that has few connections and a thread that may block. I/O
+// threads never use it.
 //
 //   open ─► turn … turn ─► the client has ended: last bytes are sent, the peer closes ─► false
 //
@@ -26,7 +27,7 @@ namespace godwit::net {
 
 class ClientConnection final : private DecodedSink {
  public:
-  // `stream`: the layers between socket and packets; null for plain TCP.
+  // `stream` holds the layers between the socket and the packets; it is null for plain TCP.
   ClientConnection(client::Client& client, client::ClientEvents& events, const Clock& clock,
                    std::unique_ptr<Stream> stream = nullptr);
   ClientConnection(const ClientConnection&) = delete;
@@ -63,7 +64,8 @@ class ClientConnection final : private DecodedSink {
   void lost(std::string why);
   // Returns whether there is something to wait for, and closes the socket if there is not.
   [[nodiscard]] bool goes_on();
-  // Sends an ended client's last bytes, then waits for the peer to close. Returns false when done.
+  // Sends the last bytes after the client has ended, then waits for the peer to close. Returns
+  // false when that is done.
   [[nodiscard]] bool say_goodbye();
   void wait(Instant until, std::span<pollfd> others);
 
@@ -74,7 +76,7 @@ class ClientConnection final : private DecodedSink {
   StreamBuffers buffers_;
   OwnedSocket socket_;
   std::vector<std::byte> read_buffer_;
-  Bytes unread_;  // The beginning of a packet.
+  Bytes unread_;  // The received part of an incomplete packet.
   std::vector<pollfd> polled_;
   std::string loss_;
   bool readable_ = false;

@@ -1,5 +1,5 @@
-// The layers of a client's connection, and the stream made of them. layers/server_layers.h is the
-// counterpart for the server.
+// Describes the layers of a client's connection, and builds a stream from them.
+// layers/server_layers.h is the counterpart for the server.
 //
 // Thread: any.
 #pragma once

@@ -1,4 +1,4 @@
-// The interface through which an I/O thread asks whether credentials are valid.
+// An I/O thread asks through this interface whether credentials are valid.
 #pragma once
 
 #include <cstddef>
@@ -28,7 +28,7 @@ class AuthenticationService {
       front::Authenticate&& question, AuthenticationReply& later) = 0;
   // Drops the question of a client that has hung up, unless the work on it has begun.
   virtual void withdraw(front::ConnectionId connection, const AuthenticationReply& later) = 0;
-  // Password hashes follow the pace of admission (io/pace.h).
+  // Limits the rate of password hashes to the rate at which clients are admitted (io/pace.h).
   virtual void follow(std::optional<std::size_t> departures) = 0;
 };
 

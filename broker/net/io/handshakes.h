@@ -1,16 +1,16 @@
 // Tracks connections whose handshakes (PROXY, TLS, WebSocket) are unfinished, with four limits:
 //
-//   time per turn    A signature costs as much as a thousand messages. A turn spends kTimePerTurn
-//                    on handshakes, and the rest waits for the next turn. So a burst of handshakes
-//                    delays a message by about that time, and uses the time that is left over.
-//                    Handshakes that have begun go first.
+//   time per turn    A TLS signature costs as much as a thousand messages. A turn spends about
+//                    kTimePerTurn on handshakes, and the rest waits for the next turn. So a burst
+//                    of handshakes delays a message by about that time, and still uses all idle
+//                    time. Handshakes that have begun go first.
 //   pace             While many clients wait for a session, no more handshakes begin than clients
 //                    are admitted (io/pace.h).
 //   timeout          A handshake must end within `deadline` after the accept, or after it leaves
-//                    the queue. It may stay queued as long as clients wait
+//                    the queue. It may stay queued as long as clients are willing to wait
 //                    (broker/front/connections/admission/patience.h).
-//   number           At most `unfinished_max` have begun. One more closes the oldest, which has
-//                    waited longest for its client; an honest client answers at once.
+//   number           At most `unfinished_max` handshakes run at a time. One more closes the oldest,
+//                    which has waited longest for its client; an honest client answers at once.
 //
 // Owner and thread: the I/O thread.
 #pragma once
@@ -50,7 +50,7 @@ class Handshakes {
 
   void begin_turn() { spent_ = Duration::zero(); }
   void follow(std::optional<std::size_t> departures) { pace_.follow(departures); }
-  // Returns whether new input may be read in this turn. If not, the connection is queued.
+  // Returns whether the connection's input may be read in this turn. If not, it is postponed.
   [[nodiscard]] bool may_step(front::ConnectionIndex index, Instant now);
   // Returns the next postponed connection, if this turn has time left.
   [[nodiscard]] std::optional<front::ConnectionIndex> next_put_off(Instant now);

@@ -1,4 +1,4 @@
-// The items that other threads put into an I/O thread's mailbox.
+// Defines the items that other threads put into an I/O thread's mailbox.
 #pragma once
 
 #include <cstdint>
@@ -49,7 +49,7 @@ struct InternalPublish {
 };
 using InternalPublishes = std::vector<InternalPublish>;
 
-// The thread that runs the shards sends these answers, which are passed to Front::answers.
+// The shard server's thread sends these answers, which are passed to Front::answers.
 struct ShardAnswers {
   std::vector<records::Answer> all;
 };

@@ -36,7 +36,7 @@ void IoThread::start() {
 }
 
 bool IoThread::turn(Duration longest) {
-  // The poller cannot do this wait: unread input of clients would end it at once.
+  // A stalled thread sleeps here: unread input of clients would end the poller's wait at once.
   if (stalled_) {
     std::this_thread::sleep_for(kStalledWait);
   }
@@ -48,7 +48,8 @@ bool IoThread::turn(Duration longest) {
   }
   front::Turn turn{needs_.clock.now()};
   working_since_ = turn.now;
-  // Answers from a stalled turn come first: other threads may know of them and ask about them.
+  // Shard answers that are left from a stalled turn come first: other threads may already know the
+  // results and send mail about them.
   hear_shards(turn);
   flusher_.begin_turn();
   handshakes_.begin_turn();
@@ -57,14 +58,15 @@ bool IoThread::turn(Duration longest) {
   shake_hands_put_off(turn);
   // Held-back input has its own time budget, so the time for events starts now.
   handle(woken.events, resumed ? needs_.clock.now() : turn.now, turn);
-  // Slots are filled only from here on, so no remaining event can refer to a new connection. With a
-  // reduced events_max_, the mailbox's wake-up may be among the events not yet reported.
+  // Socket slots are filled only from here on, so no event of this wait can refer to a new
+  // connection. With a reduced events_max_, the mailbox's wake-up may be among the events not yet
+  // reported.
   mail_due_ = mail_due_ || woken.rung || events_max_ < Poller::kEventsMax;
   if (mail_due_) {
     take_mail(turn);
   }
   accept_arrivals(turn);
-  turn.now = needs_.clock.now();  // Before anything is sent (P-7).
+  turn.now = needs_.clock.now();  // The clock is read before anything is sent (P-7).
   needs_.front.tick(turn);
   closer_.expire(turn.now);
   handshakes_.expire(turn.now);
@@ -78,7 +80,7 @@ bool IoThread::turn(Duration longest) {
 }
 
 Duration IoThread::wait_time(Instant now, Duration longest) {
-  // No wake-up comes for mail that has waited for a long fan-out.
+  // Mail that has waited for the end of a long fan-out causes no new wake-up.
   const bool mail_can_go_on = mail_due_ && needs_.front.wants_mail();
   if (stalled_ || !resumable_.empty() || handshakes_.has_put_off() || mail_can_go_on ||
       !arrivals_.empty()) {
@@ -182,13 +184,14 @@ void IoThread::handle_readable(ConnectionIndex index, bool hung_up, front::Turn&
       shake_hands(index, turn);
     }
   } else if (needs_.front.waits_for_turn(index)) {
-    // One of the next turns, which do not wait, handles the input; only then does a hang-up count.
+    // The input resumes within a few turns, which do not sleep. A hang-up is handled only then.
   } else if (!stream_full && needs_.front.waits_outside(needs_.front.id_of(index))) {
     watch_login(index, hung_up, turn);
   } else if (hung_up) {
     closer_.failed(index);
   } else {
-    // Reading is turned off only now: most clients wait for their CONNACK and need no system call.
+    // Reading is turned off only when input arrives. Most clients send nothing before their
+    // CONNACK, so they cost no system call.
     sockets_.set_reading(index, false);
   }
 }
@@ -299,7 +302,7 @@ void IoThread::finish_turn(front::Turn& turn) {
 }
 
 bool IoThread::talk_to_shards(front::Turn& turn) {
-  // Shards with a backlog answer without end. Sockets have to be written and read in between.
+  // Shards with a backlog always have more answers, but sockets must be served in between.
   const bool is_over_time = turn.now > working_since_ + kHandlingTimeMax;
   if (needs_.shards == nullptr ||
       (std::exchange(has_talked_, true) && is_over_time && needs_.front.shard_mail().empty())) {

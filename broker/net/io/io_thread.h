@@ -1,17 +1,18 @@
-// One I/O thread: its poller, its sockets, its front, its mailbox, and the loop that drives them.
+// IoThread holds the poller, the sockets and the mailbox of one I/O thread, and the loop that
+// drives them and the thread's front.
 //
 // In a turn, the thread waits, parses input that was held back, reads every readable connection
 // once, takes in mail and fires deadlines. Then it posts the front's mail, flushes every connection
 // that has output with one send, and carries out the front's effects. One small message costs three
 // system calls: epoll_wait, recv, send.
 //
-// Back-pressure between threads: if the other mailbox is full, a batch stays in the front's
-// outgoing batch, and later turns append to it. Until the batch is posted, this thread is stalled.
-// It reads nothing new from clients and sends them nothing, so that no acknowledgement overtakes
-// its mail. It retries every kStalledWait, and it still handles incoming mail, deadlines and
-// hang-ups. So there is no deadlock: two threads with full mailboxes both keep draining them. The
-// mail that mail itself causes (answers, confirmations) is bounded by the requests, and only
-// clients can send requests without end.
+// Back-pressure between threads: if the receiver's mailbox is full, the mail stays in the front's
+// outgoing batch, and later turns append to that batch. Until the batch is posted, this thread is
+// stalled. It reads nothing new from clients and sends them nothing, so that no acknowledgement
+// overtakes its mail. It retries every kStalledWait, and it still handles incoming mail, deadlines
+// and hang-ups. So there is no deadlock: two threads with full mailboxes both keep draining them.
+// Incoming mail causes more mail (answers, confirmations), but the number of requests bounds that,
+// and only clients can send requests without end.
 //
 // Owner: the application. The front, the clock and the services outlive it.
 // Thread: the owner's for the constructor, start and join; any for begin_stop, mailbox and
@@ -50,8 +51,8 @@ namespace godwit::net {
 struct IoThreadSettings {
   ThreadIndex self;
   std::vector<std::string> listener_names;  // Indexed by NewSocket::listener.
-  std::vector<bool> answered_early;  // Flag of front::PeerInfo per listener; empty means all false.
-  // A closing connection may take this long to accept its last bytes.
+  std::vector<bool> answered_early;  // PeerInfo::answered_early by listener; empty means all false.
+  // The peer of a closing connection may take this long to accept the last bytes.
   Duration close_grace = std::chrono::seconds(5);
   // Connections are closed this long after begin_stop, even if they have unsent output.
   Duration drain_deadline = std::chrono::seconds(5);
@@ -79,7 +80,8 @@ class IoThread final : public AuthenticationReply {
   [[nodiscard]] Waker& waker() { return poller_.waker(); }
   // Gives access to the thread's load.
   [[nodiscard]] const IoProbe& probe() const { return probe_; }
-  // Sets all I/O threads' mailboxes by ThreadIndex, its own included, before the first turn.
+  // Sets the mailboxes of all I/O threads by ThreadIndex, this thread's included. Call it before
+  // the first turn.
   void connect(std::vector<IoMailbox*> mailboxes) { mailboxes_ = std::move(mailboxes); }
 
   void start();
@@ -97,7 +99,7 @@ class IoThread final : public AuthenticationReply {
  private:
   // This much output is flushed before more input is read.
   static constexpr std::size_t kFlushAfterBytes = std::size_t{256} << 10U;
-  // A stream's input waits while it has more unsent encoded bytes (its layers' replies) than this.
+  // A stream is not read while it has more unsent encoded bytes (its layers' replies) than this.
   static constexpr std::size_t kStreamUnsentMax = std::size_t{256} << 10U;
   // A stalled thread checks at this interval whether the other mailbox has room.
   static constexpr Duration kStalledWait = std::chrono::milliseconds(1);
@@ -107,7 +109,8 @@ class IoThread final : public AuthenticationReply {
   static constexpr Duration kHandlingTimeMax = std::chrono::milliseconds(20);
   static constexpr std::size_t kEventsBetweenLooks = 8;
 
-  // A turn takes this many new sockets; the next turn reads their CONNECTs in about a millisecond.
+  // A turn takes at most this many new sockets, so that the next turn needs about a millisecond to
+  // read their CONNECTs.
   static constexpr std::size_t kArrivalsPerTurn = 32;
 
   enum class Phase : std::uint8_t { kRunning, kDraining, kDone };
@@ -127,12 +130,12 @@ class IoThread final : public AuthenticationReply {
   [[nodiscard]] bool has_given_up(front::ConnectionIndex index) const;
   void shake_hands(front::ConnectionIndex index, front::Turn& turn);
   void shake_hands_put_off(front::Turn& turn);
-  // Tells handshakes and password checks how fast clients are admitted.
+  // Tells the handshakes and the authentication service how fast clients are admitted.
   void pace_newcomers();
   // Parses input that was held back. Returns false if it resumed no connection.
   bool resume_held_back(front::Turn& turn);
   void take_mail(front::Turn& turn);
-  // Handles the drained mail. Returns false if the front wants the rest of it later.
+  // Handles the drained mail. Returns false if the front cannot take the rest yet.
   bool take_drained(front::Turn& turn);
   void flush_if_much(front::Turn& turn);
   void flush_answer_of_stream(front::ConnectionIndex index, front::Turn& turn);
@@ -187,16 +190,16 @@ class IoThread final : public AuthenticationReply {
   Instant alarm_at_ = kNever;  // Time of the poller's alarm; kNever means that it is not set.
   Instant drained_by_ = kNever;
   std::optional<std::uint32_t> put_off_;  // The first event that the last turn had no time for.
-  // Limits the events of one wait to as many as a turn can handle, if more sockets are ready. A
-  // socket that is reported but not served goes behind all others and might starve.
+  // Limits the events of one wait to the number that a turn can handle. epoll puts a socket that it
+  // has reported behind all others, so a socket that is reported but not served might starve.
   std::size_t events_max_ = Poller::kEventsMax;
   bool stalled_ = false;     // A batch waits for room in another mailbox.
   bool has_talked_ = false;  // The shards have been called in this turn.
   bool is_pacing_ = false;
   std::size_t flush_above_ = kFlushAfterBytes;
   std::deque<NewSocket> arrivals_;  // The connection limit bounds this queue.
-  // These clients wait for a password check or for admission. Their sockets are not read any
-  // further, so no event reports that they close.
+  // An UnreadLogin is a client that waits for a password check or for admission. Its socket is not
+  // read any further, so no event reports when the client closes it.
   struct UnreadLogin {
     Instant due;
     front::ConnectionId connection;

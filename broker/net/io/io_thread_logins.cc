@@ -12,7 +12,7 @@ namespace {
 
 // A DISCONNECT fits into this many bytes, and every PUBLISH is longer.
 constexpr std::size_t kDisconnectBytes = 4;
-// A closed client that sent more after its CONNECT waits at most this long to be served.
+// A client that has sent more packets after its CONNECT is checked for a hang-up at this interval.
 constexpr Duration kUnreadLoginLook = std::chrono::seconds(5);
 
 bool has_peer_closed(const Socket& socket) {
@@ -21,8 +21,8 @@ bool has_peer_closed(const Socket& socket) {
 
 }  // namespace
 
-// A client that has sent a PUBLISH behind its CONNECT need not wait for an answer, so it is served
-// although it has closed the connection, if its turn comes soon.
+// A client may send a PUBLISH after its CONNECT and close without waiting for a reply. Such a
+// client is still served if its wait ends soon.
 void IoThread::watch_login(ConnectionIndex index, bool hung_up, front::Turn& turn) {
   const Socket& socket = sockets_.at(index);
   const auto has_said_more = [&] { return socket.rest.size() > kDisconnectBytes; };
@@ -43,8 +43,8 @@ void IoThread::watch_login(ConnectionIndex index, bool hung_up, front::Turn& tur
   }
 }
 
-// Otherwise closed connections would pile up in a long queue, and a CONNECT that its client has
-// given up long ago would take the session from the connection that has replaced it.
+// Ends the waiting connections that their clients have closed. Otherwise they would pile up in a
+// long queue, and an abandoned CONNECT would take the session over from a newer connection.
 void IoThread::look_at_unread_logins(Instant now) {
   while (!unread_logins_.empty() && unread_logins_.front().due <= now) {
     const front::ConnectionId id = unread_logins_.front().connection;

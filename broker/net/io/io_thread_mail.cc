@@ -14,7 +14,7 @@ namespace {
 constexpr std::size_t kBatchBytesKept = std::size_t{1} << 20U;
 constexpr std::size_t kBatchControlKept = 1'024;
 
-// Takes over memory that `emptied` has and `waiting` lacks.
+// Gives `waiting` the memory of `emptied`, if `waiting` is empty and has less capacity.
 template <class Part>
 void reuse(Part& emptied, Part& waiting) {
   if (waiting.empty() && waiting.capacity() < emptied.capacity()) {
@@ -165,7 +165,7 @@ void IoThread::take(Stop& /*stop*/, front::Turn& turn) {
   drained_by_ = add_saturating(turn.now, settings_.drain_deadline);
   needs_.front.stop(turn);
   if (needs_.shards != nullptr) {
-    needs_.shards->leave();  // Leave now: clients that vanished silently may delay this thread.
+    needs_.shards->leave();  // Announce the stop now: vanished clients may delay the drain.
   }
 }
 

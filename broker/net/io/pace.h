@@ -1,7 +1,7 @@
-// Ties handshakes and password checks to admission
-// (broker/front/connections/admission/admission.h). While many clients wait for a session, one more
-// may begin for each client that leaves that queue. So the CPU goes to the clients that are
-// admitted or nearly so.
+// Limits the rate of handshakes and password checks to the rate of admission
+// (broker/front/connections/admission/admission.h). While many clients wait for a session, one
+// handshake or check may begin for each client that leaves the admission queue. So the CPU time
+// goes to the clients that are admitted or will be soon.
 //
 // Thread: its owner's. Pure.
 #pragma once

@@ -1,4 +1,4 @@
-// HTTP/1.1 requests and responses as values, and their bytes. Pure.
+// Parses HTTP/1.1 requests and formats responses. Pure.
 //
 // Only the parts of RFC 9112 that a GET needs are supported, for an administrator's request or a
 // WebSocket upgrade: no request bodies, no chunks. Everything else is refused with a status, and

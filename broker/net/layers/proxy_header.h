@@ -1,5 +1,5 @@
-// The PROXY protocol, versions 1 and 2: a load balancer sends its client's address at the start of
-// the stream. https://www.haproxy.org/download/2.8/doc/proxy-protocol.txt
+// Parses the PROXY protocol, versions 1 and 2, by which a load balancer sends its client's address
+// at the start of the stream. https://www.haproxy.org/download/2.8/doc/proxy-protocol.txt
 //
 // Pure. Everything is bounded: a line of version 1 ends within 107 bytes, a header of version 2
 // within kProxyHeaderBytesMax.

@@ -1,7 +1,8 @@
-// The layer that removes a PROXY header from the start of a stream (layers/proxy_header.h).
+// This layer removes a PROXY header from the start of a stream (layers/proxy_header.h).
 //
 // On a listener with `proxy_protocol = true`, every connection must begin with such a header. A
-// peer that connects directly can claim any address, so only the balancer may reach the listener.
+// peer that connects directly can claim any address, so the listener must be reachable only from
+// the load balancer.
 //
 // Owner: its stream. Thread: that of the connection. Pure.
 #pragma once
@@ -27,7 +28,7 @@ class ProxyTransform final : public Transform {
   void finish(Bytes& /*output*/) override {}
 
  private:
-  Bytes kept_;  // The beginning of a header.
+  Bytes kept_;  // The received part of an incomplete header.
   std::string address_;
   std::string_view problem_;
   bool done_ = false;

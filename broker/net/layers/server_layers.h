@@ -1,4 +1,4 @@
-// The layers of a listener's connections, and the stream made of them.
+// Describes the layers of a listener's connections, and builds a stream from them.
 //
 // Thread: any.
 #pragma once

@@ -64,7 +64,7 @@ PeerFacts Stream::facts() const {
   return facts;
 }
 
-// Drops finished layers only at the socket's end of the chain; those further up are no obstacle.
+// Drops finished layers only at the socket's end of the chain; a finished inner layer does no harm.
 void Stream::drop_layers_done() {
   while (ready_ && layer_count_ > 0 && !chain_[0]->needed()) {
     std::shift_left(chain_.begin(), chain_.end(), 1);

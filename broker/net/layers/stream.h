@@ -1,10 +1,11 @@
-// The chain of layers of one connection, and the encoded bytes its socket has not taken yet.
+// A Stream holds the chain of layers of one connection, and the encoded bytes that its socket has
+// not taken yet.
 //
 // Plain TCP has no stream at all: the reader and the flusher find a null pointer and use the
 // socket's bytes directly, without a virtual call or a copy.
 //
-// Owner: the socket's entry in the table; moves with the connection. Thread: that of the
-// connection.
+// Owner: the socket's entry in the socket table; the stream moves with the connection to another
+// thread. Thread: the connection's.
 #pragma once
 
 #include <array>
@@ -20,7 +21,7 @@
 
 namespace godwit::net {
 
-// The buffers that all streams of one thread share, so that no stream owns one between turns.
+// All streams of one thread share these buffers, so that no stream owns a buffer between turns.
 struct StreamBuffers {
   explicit StreamBuffers(std::size_t scratch_bytes) : scratch(scratch_bytes) {}
 
@@ -47,12 +48,13 @@ class Stream {
   // `chain` has 1 to kLayersMax layers and begins with the layer nearest to the socket.
   explicit Stream(std::vector<std::unique_ptr<Transform>> chain);
 
-  // Puts the layers' opening bytes into `unsent`, on the side that connects. Layers without a
-  // handshake are then ready, and no sink is told so.
+  // Puts the layers' opening bytes into `unsent`, on the side that connects. If no layer has a
+  // handshake, the stream is then ready, and DecodedSink::ready is never called.
   void start(StreamBuffers& buffers);
   // Returns true once all handshakes are done. Nothing may be encoded before that.
   [[nodiscard]] bool ready() const { return ready_; }
-  // Returns true if the peer must read a reply to finish the handshakes: in all layers but PROXY.
+  // Returns true if the peer must read a reply to finish the handshakes, as it must in every layer
+  // except PROXY.
   [[nodiscard]] bool answers_handshake() const {
     return layer_count_ > 0 && layers().back()->layer() != Layer::kProxy;
   }

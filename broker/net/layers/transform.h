@@ -1,10 +1,10 @@
-// One layer between a socket and the packets: PROXY header, TLS, WebSocket.
+// A Transform is one layer between a socket and the packets: PROXY header, TLS or WebSocket.
 //
 //   socket → [PROXY] → [TLS] → [WebSocket] → decoder
 //
 // A layer turns spans into spans. It is pure (no socket, no clock) and so is tested and fuzzed
-// alone; broker/net/layers/stream.h puts layers into a chain. A layer consumes all its input and
-// keeps only incomplete parts, such as half a frame header or half a TLS record.
+// alone; layers/stream.h puts layers into a chain. A layer consumes all its input and keeps only
+// incomplete parts, such as half a frame header or half a TLS record.
 //
 // TLS (layers/tls/tls_transform.h) decrypts into `scratch` and sets `more` when that is full.
 // WebSocket (layers/websocket/websocket.h) unmasks inside `input` and moves payloads together, so
@@ -49,7 +49,7 @@ class Transform {
     // The output lies inside `input` or at the start of `scratch`. It is valid until the next call.
     std::span<std::byte> output;
     StreamState state = StreamState::kOpen;
-    // A call with empty input returns more output from the input already consumed.
+    // If `more` is set, a call with empty input returns more output from the earlier input.
     bool more = false;
   };
 
@@ -62,10 +62,11 @@ class Transform {
   [[nodiscard]] virtual bool needed() const { return true; }
   // Adds the layer's facts about the peer. It is called only when the layer is ready.
   virtual void tell(PeerFacts& /*facts*/) const {}
-  // Returns the cause of kFailed, in a few words of our own for the log.
+  // Returns the cause of kFailed for the log, in a few words that do not come from the peer.
   [[nodiscard]] virtual std::string problem() const { return {}; }
 
-  // Appends the opening bytes, on the side that sends first. The layers below are ready.
+  // Appends the opening bytes, on the side that sends first. The layers nearer to the socket are
+  // ready by then.
   virtual void start(Bytes& /*output*/) {}
 
   // Consumes all of `input`, the bytes from the peer. The layer may overwrite them, and they stay

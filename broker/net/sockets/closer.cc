@@ -74,7 +74,7 @@ bool Closer::settle(front::Turn& turn) {
   lost.swap(lost_);
   for (const ConnectionIndex index : lost) {
     const Socket& socket = needs_.sockets.at(index);
-    // The front has already closed the connection or handed it over.
+    // Skip a connection that the front has already closed or handed over.
     if (socket.state != SocketState::kLost) {
       continue;
     }

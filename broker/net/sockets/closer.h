@@ -67,7 +67,7 @@ class Closer {
   struct Deadline {
     Instant at;
     front::ConnectionIndex index;
-    std::uint32_t generation;  // The slot's generation: the connection may have ended in time.
+    std::uint32_t generation;  // The slot's generation: the connection may have ended meanwhile.
   };
 
   void lose(front::ConnectionIndex index);

@@ -1,4 +1,4 @@
-// A connected socket that closes itself, and its place in the connection limit.
+// An OwnedSocket is a connected socket that closes itself and counts toward the connection limit.
 #pragma once
 
 #include <atomic>
@@ -29,11 +29,12 @@ class ConnectionLimit {
   std::atomic<std::uint32_t> taken_{0};
 };
 
-// Owns a descriptor and its place in the limit, which outlives it. It may move between threads.
+// Owns a descriptor and one count of the limit. The limit outlives the socket. The socket may move
+// between threads.
 class OwnedSocket {
  public:
   OwnedSocket() = default;
-  // `limit` may be null; otherwise the caller has taken a place in it.
+  // `limit` may be null; otherwise the caller has counted this socket with `try_take`.
   OwnedSocket(int descriptor, ConnectionLimit* limit) : limit_(limit), descriptor_(descriptor) {}
   OwnedSocket(OwnedSocket&& other) noexcept
       : limit_(std::exchange(other.limit_, nullptr)),

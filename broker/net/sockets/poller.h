@@ -1,9 +1,9 @@
-// A small poller: level-triggered epoll, one eventfd (the bell) that wakes the thread for its
-// mailbox, and one timerfd (the alarm) for its deadlines.
+// The poller consists of level-triggered epoll, one eventfd (the bell) that wakes the thread for
+// its mailbox, and one timerfd (the alarm) for its deadlines.
 //
 // Asio's reactor is not used, because it re-arms with epoll_ctl on every wait and has no hook at
 // the end of a turn. That costs 5 system calls per message instead of 3, and 518 bytes per idle
-// connection instead of 107 (docs/adr, own poller).
+// connection instead of 107 (docs/adr/0002-own-poller.md).
 //
 // Owner: the I/O thread, which makes every call except Waker::wake; any thread may call that.
 // Errors: `add` may fail for lack of kernel memory; any other failure is a bug of ours.

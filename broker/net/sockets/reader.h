@@ -34,8 +34,8 @@ class Reader {
   Reader(const Needs& needs, std::size_t buffer_bytes) : needs_(needs), buffer_(buffer_bytes) {}
 
   // Reads once. Call it only while the front wants input from this connection. Lost connections are
-  // reported to the closer. The input gets the current time, however long the process was paused
-  // since the turn began (P-1).
+  // reported to the closer. The clock is read again for the input, because the process may have
+  // been paused since the turn began (P-1).
   void read(front::ConnectionIndex index, front::Turn& turn);
   // Passes to the front the bytes that were kept while the connection's input was held back.
   void resume(front::ConnectionIndex index, front::Turn& turn);
@@ -43,8 +43,8 @@ class Reader {
  private:
   // If a packet lacks at least this many bytes, they are received without a copy.
   static constexpr std::size_t kStraightFrom = std::size_t{16} << 10U;
-  // A client that has had no reply yet is not authenticated, so a read takes no more of its input
-  // than the maximum length of a CONNECT.
+  // A client that has had no reply yet is not authenticated, so one read takes at most the maximum
+  // length of a CONNECT from it.
   static constexpr std::size_t kUnansweredReadBytes = std::size_t{64} << 10U;
 
   class StreamSink;

@@ -10,7 +10,7 @@ namespace {
 
 // A Rest mostly holds the first half of a small packet.
 constexpr std::size_t kCapacityMin = 128;
-// This much may be allocated before as many bytes have arrived.
+// This much memory may be allocated however few bytes have arrived.
 constexpr std::size_t kRoomMin = std::size_t{64} << 10U;
 
 }  // namespace
@@ -28,7 +28,8 @@ void Rest::append(ByteView bytes) {
 
 std::span<std::byte> Rest::room(std::size_t wanted) {
   const std::size_t justified = std::min(wanted, std::max(size(), kRoomMin));
-  // The buffer grows only when less than half of that is free, or each read would move all bytes.
+  // The buffer grows only when less than half of `justified` is free. Otherwise each read would
+  // move all bytes.
   if (capacity_ - end_ < justified / 2) {
     grow(size() + justified);
   }

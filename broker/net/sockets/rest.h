@@ -1,9 +1,9 @@
-// The bytes of one connection that could not be used yet: the beginning of a packet, or input that
-// is held back. A Rest owns memory only while it has such bytes, and never more than about twice
-// the bytes that have arrived, whatever a length field claims.
+// A Rest holds the received bytes of one connection that could not be used yet: the beginning of a
+// packet, or input that is held back. A Rest owns memory only while it has such bytes, and never
+// more than about twice the bytes that have arrived, whatever a length field claims.
 //
-// Each byte is copied at most once on its way in, however small the pieces are: appending is
-// amortized by doubling, and consuming bytes at the start only moves an offset.
+// The cost of copying is linear in the number of bytes, however small the pieces are: the buffer
+// grows by doubling, and consuming bytes at the start only moves an offset.
 #pragma once
 
 #include <cstddef>

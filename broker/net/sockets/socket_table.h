@@ -1,4 +1,4 @@
-// The sockets of one I/O thread, numbered as the front numbers its connections.
+// SocketTable holds the sockets of one I/O thread, under the front's connection indexes.
 //
 // A slot is filled only while no events of a wait are being handled, so an event is never applied
 // to a newer connection in the same slot (see IoThread::turn).
@@ -48,10 +48,10 @@ struct Socket {
   bool peer_closed = false;  // The peer's direction has ended; ours may still be open.
   HandshakeState handshake = HandshakeState::kNone;
   bool was_queued = false;   // The handshake's timeout starts when it leaves the queue.
-  bool stream_over = false;  // The stream has ended while its input waited for a turn.
+  bool stream_over = false;  // A layer has ended the stream; earlier input may still wait.
   bool failed = false;       // The socket has failed in both directions.
 };
-// This is the poller's share of the 700 bytes an idle connection may cost (docs/performance.md).
+// This is the room's share of the 700 bytes that an idle connection may cost (docs/performance.md).
 static_assert(sizeof(Socket) <= 72);
 
 class SocketTable {
@@ -59,7 +59,8 @@ class SocketTable {
   // `poller` outlives the table.
   explicit SocketTable(Poller& poller) : poller_(&poller) {}
 
-  // Fills the slot and polls for input. Returns false, leaving `handle`, if the poller is full.
+  // Fills the slot and polls for input. If the poller is full, returns false and the caller keeps
+  // `handle`.
   [[nodiscard]] bool open(front::ConnectionIndex index, OwnedSocket& handle);
   [[nodiscard]] Socket& at(front::ConnectionIndex index) { return sockets_[index.value()]; }
   [[nodiscard]] const Socket& at(front::ConnectionIndex index) const {

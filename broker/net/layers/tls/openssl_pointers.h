@@ -1,4 +1,4 @@
-// Owning pointers to OpenSSL's objects. This header is private to the room's .cc files.
+// Defines owning pointers to OpenSSL's objects. This header is private to the room's .cc files.
 #pragma once
 
 #include <openssl/bio.h>

@@ -7,8 +7,8 @@
 namespace godwit::net {
 namespace {
 
-// The signature of the root's list cannot be checked without the root. The list comes from the
-// operator's file, and it is only used to refuse.
+// The signature of the root's revocation list cannot be checked without the root. That is safe,
+// because the list comes from the operator's file and can only cause a refusal.
 bool is_listed_as_revoked(X509_STORE_CTX* verification, X509* anchor) {
   STACK_OF(X509_CRL)* lists = X509_STORE_CTX_get1_crls(verification, X509_get_issuer_name(anchor));
   bool is_revoked = false;
@@ -62,7 +62,7 @@ int verify_with_issuing_cas(int is_good, X509_STORE_CTX* verification) {
   STACK_OF(X509)* chain = X509_STORE_CTX_get0_chain(verification);
   const int top = sk_X509_num(chain) - 1;
   X509* anchor = top > 0 ? sk_X509_value(chain, top) : nullptr;
-  // Only mark_issuing_cas gives a certificate such objects; a peer cannot send them.
+  // Only mark_issuing_cas gives a certificate trust objects; a peer cannot send them.
   if (anchor == nullptr || X509_get0_trust_objects(anchor) == nullptr) {
     return is_good;
   }

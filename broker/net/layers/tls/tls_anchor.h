@@ -15,8 +15,9 @@ namespace godwit::net {
 // certificates or for server certificates.
 void mark_issuing_cas(const std::vector<OpensslPointer<X509>>& certificates, bool for_clients);
 
-// The callback of SSL_CTX_set_verify. It refuses such an anchor if it is out of date, revoked or
-// not for this purpose, which OpenSSL does not check. It changes nothing for chains up to a root.
+// This is the callback for SSL_CTX_set_verify. It refuses such an anchor if it is out of date,
+// revoked or not for this purpose, which OpenSSL does not check. It changes nothing for chains that
+// end at a root.
 int verify_with_issuing_cas(int is_good, X509_STORE_CTX* verification);
 
 }  // namespace godwit::net

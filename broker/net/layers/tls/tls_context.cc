@@ -27,7 +27,7 @@ constexpr const char* kCiphersOf13 =
 // These limit a client's whole chain, because each certificate costs a signature check.
 constexpr long kClientChainBytesMax = 32L << 10U;
 constexpr int kClientChainDepthMax = 8;
-// Clients open one connection at a time.
+// One session ticket is enough, because a client opens one connection at a time.
 constexpr std::size_t kTicketsPerConnection = 1;
 
 using Problems = std::vector<Error>;
@@ -135,7 +135,7 @@ void bind_tickets_to_trust(SSL_CTX* context, const TlsServerSettings& settings) 
   CHECK(SSL_CTX_set_session_id_context(context, digest.data(), size) == 1);
 }
 
-// A ticket ends with its client's certificate; a full handshake then checks the next certificate.
+// A ticket expires with its client's certificate; a full handshake then checks the new certificate.
 // NOLINTNEXTLINE(readability-function-size): the parameters are OpenSSL's.
 SSL_TICKET_RETURN judge_ticket(SSL* /*connection*/, SSL_SESSION* session,
                                const unsigned char* /*key_name*/, std::size_t /*key_name_size*/,
@@ -297,7 +297,8 @@ int TlsContext::choose_certificate(ssl_st* connection, void* self) {
     if (X509_check_host(SSL_CTX_get0_certificate(held), name, 0, 0, nullptr) == 1) {
       STACK_OF(X509)* chain = nullptr;
       SSL_CTX_get0_chain_certs(held, &chain);
-      // Without this, the listener's certificate would stay too if its key is of another type.
+      // Without this call, OpenSSL would also keep the listener's certificate if its key is of
+      // another type.
       SSL_certs_clear(connection);
       return SSL_use_cert_and_key(connection, SSL_CTX_get0_certificate(held),
                                   SSL_CTX_get0_privatekey(held), chain, 1);
@@ -317,7 +318,7 @@ int TlsContext::choose_protocol(ssl_st* /*connection*/, const unsigned char** ch
       &found, chosen_size, reinterpret_cast<const unsigned char*>(ours.data()),
       static_cast<unsigned>(ours.size()), offered, offered_size);
   if (outcome != OPENSSL_NPN_NEGOTIATED) {
-    return SSL_TLSEXT_ERR_NOACK;  // The client offers only others; MQTT is used anyway.
+    return SSL_TLSEXT_ERR_NOACK;  // The client does not offer our protocol; MQTT is used anyway.
   }
   // `found` points into the local `ours`, so the result must point into the client's list instead.
   for (unsigned at = 0; at < offered_size; at += 1U + offered[at]) {

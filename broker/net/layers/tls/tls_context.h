@@ -1,8 +1,9 @@
-// The state that a listener's TLS connections share: certificates, trust, versions, ciphers.
+// A TlsContext holds what a listener's TLS connections share: certificates, trusted CAs, versions
+// and ciphers.
 //
-// A context is immutable. New files make a new context, which new connections use; the old context
-// lives as long as its last connection. It allows TLS 1.2 with AEAD and ECDHE only, and TLS 1.3,
-// with no compression, no renegotiation and no early data.
+// A context is immutable. Changed files lead to a new context, which new connections use; the old
+// context lives as long as its last connection. It allows TLS 1.2 with AEAD and ECDHE only, and TLS
+// 1.3, with no compression, no renegotiation and no early data.
 //
 // Owner: shared by its connections and the code that hands it out. Thread: any.
 #pragma once
@@ -26,7 +27,7 @@ class TlsContext {
  public:
   using Built = Result<std::shared_ptr<const TlsContext>, std::vector<Error>>;
 
-  // Both return all errors at once, each with the name of the text that contains it.
+  // Both functions return all errors at once, each with the name of the TlsText that has it.
   [[nodiscard]] static Built server(const TlsServerSettings& settings);
   [[nodiscard]] static Built client(const TlsClientSettings& settings);
   ~TlsContext();
@@ -35,7 +36,7 @@ class TlsContext {
 
   // Returns OpenSSL's object for a new connection, or null if memory is short. The caller frees it.
   [[nodiscard]] ssl_st* new_connection() const;
-  // Returns the BIO method that reads and writes spans (layers/tls/tls_transform.cc).
+  // Returns the BIO method that reads and writes spans (layers/tls/tls_io.h).
   [[nodiscard]] const bio_method_st* io_method() const { return io_method_.get(); }
   [[nodiscard]] bool is_client() const { return is_client_; }
   [[nodiscard]] CertificateIdentity identity() const { return identity_; }

@@ -22,7 +22,7 @@ namespace godwit::net {
 // Removes indentation and empty lines, and separates blocks that were joined without a line end.
 [[nodiscard]] std::string tidy_pem(std::string_view text);
 
-// Returns the chain with the key's certificate in front, for libraries that need it there.
+// Returns the chain with the key's certificate first, for libraries that need this order.
 [[nodiscard]] std::string chain_with_leaf_first(const TlsCertificate& certificate);
 
 // Returns a sentence for each certificate or revocation list in the text that has expired or is not

@@ -11,7 +11,7 @@ namespace godwit::net {
 namespace {
 
 std::string checked(std::string_view name) {
-  // An embedded NUL would let a certificate pass for that of another user.
+  // An embedded NUL would let a certificate pose as another user's certificate.
   if (name.size() > kCertificateNameBytesMax || mqtt::find_invalid_utf8(name)) {
     return {};
   }

@@ -1,5 +1,5 @@
-// Connects OpenSSL to our spans: it reads the input of a call and appends to the output of a call,
-// without a buffer in between. This header is private to the room's .cc files.
+// Connects OpenSSL to our spans: OpenSSL reads a call's input and appends to a call's output
+// directly, without a buffer in between. This header is private to the room's .cc files.
 #pragma once
 
 #include <openssl/bio.h>

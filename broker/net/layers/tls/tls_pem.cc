@@ -45,7 +45,7 @@ int give_password(char* buffer, int size, int /*writing*/, void* password) {
   return static_cast<int>(text.size());
 }
 
-// True if reading stopped because there is no further PEM block, not at a broken one.
+// Returns true if reading stopped because no PEM block is left, and false at a broken block.
 bool stopped_at_the_end() {
   const unsigned long last = ERR_peek_last_error();
   return ERR_GET_LIB(last) == ERR_LIB_PEM && ERR_GET_REASON(last) == PEM_R_NO_START_LINE;

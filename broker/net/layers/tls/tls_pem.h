@@ -13,7 +13,7 @@
 
 namespace godwit::net {
 
-// Both return at least one object, or an error.
+// Both functions return at least one object, or an error.
 [[nodiscard]] Result<std::vector<OpensslPointer<X509>>> parse_certificates(const TlsText& text);
 [[nodiscard]] Result<std::vector<OpensslPointer<X509_CRL>>> parse_crls(const TlsText& text);
 [[nodiscard]] Result<OpensslPointer<EVP_PKEY>> parse_key(const TlsText& text,

@@ -1,4 +1,4 @@
-// The settings of a TLS context: plain values and PEM text, which the application reads from files.
+// The settings of a TLS context are plain values and PEM text that the application has read.
 #pragma once
 
 #include <array>
@@ -10,14 +10,14 @@
 
 namespace godwit::net {
 
-// PEM text and its name in messages, usually the file name.
+// A TlsText is PEM text with the name that error messages show, usually the file name.
 struct TlsText {
   std::string pem;
   std::string name;
 };
 
 struct TlsCertificate {
-  TlsText chain;  // The certificate and those that lead to a root, in any order.
+  TlsText chain;  // The certificate and its chain up to a root, in any order.
   TlsText key;
   std::string key_password;  // Empty: the key is not encrypted.
 };
@@ -35,8 +35,8 @@ enum class ClientCertificates : std::uint8_t {
 // Selects the name in a client's certificate that is its user name.
 enum class CertificateIdentity : std::uint8_t { kNone, kCommonName, kSanDns, kSanEmail, kSanUri };
 
-// The key that encrypts and decrypts session tickets. It is random, and the contexts of a process
-// share it, so that a client may resume at another listener and after a reload.
+// This key encrypts and decrypts session tickets. It is random, and the contexts of a process share
+// it, so that a client may resume at another listener and after a reload.
 using TlsTicketKey = std::array<std::byte, 80>;
 
 struct TlsServerSettings {

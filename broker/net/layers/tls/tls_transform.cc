@@ -142,7 +142,7 @@ void TlsTransform::outbound(std::span<const ByteView> input, Bytes& output) {
     return;
   }
   io_->sink = &output;
-  // Small chunks share records: a record costs as much as a kilobyte.
+  // Small chunks share a record, because each record costs as much as a kilobyte of data.
   std::array<std::byte, kRecordBytesMax> gathered;
   std::size_t filled = 0;
   for (ByteView chunk : input) {

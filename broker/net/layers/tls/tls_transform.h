@@ -1,4 +1,4 @@
-// The layer that implements TLS, on the server's side or the client's.
+// This layer implements TLS, on the server's side or the client's.
 //
 // OpenSSL buffers only an incomplete record: it reads the given spans and writes to the output of
 // the call. Its state is created with the first byte, so a silent connection has none. Records are
@@ -55,7 +55,7 @@ class TlsTransform final : public Transform {
   void write_record(ByteView bytes);
 
   const std::shared_ptr<const TlsContext> context_;
-  std::unique_ptr<TlsIo> io_;  // The BIO holds its address.
+  std::unique_ptr<TlsIo> io_;  // The BIO points to this object.
   std::unique_ptr<ssl_st, Free> connection_;
   const char* problem_ = "";  // A literal of ours or of OpenSSL.
   bool ready_ = false;

@@ -1,4 +1,4 @@
-// The layer that implements WebSocket, on the server's side and the client's.
+// This layer implements WebSocket, on the server's side and the client's.
 //
 // Packets need not be aligned with frames (MQTT-6.0.0-2). Payloads are passed on as they arrive,
 // unmasked in place and moved together, so a frame of any length costs no memory. Each packet is
@@ -80,7 +80,7 @@ class WebSocketTransform : public Transform {
   PacketBorders outgoing_;
   std::uint64_t payload_left_ = 0;
   const char* problem_ = "";                                  // A literal.
-  std::array<std::byte, kWebSocketHeaderBytesMax> header_{};  // Half a header.
+  std::array<std::byte, kWebSocketHeaderBytesMax> header_{};  // An incomplete frame header.
   std::uint8_t header_size_ = 0;
   WebSocketMask mask_{};  // Rotated so that it begins at the next byte of the payload.
   WebSocketOpcode opcode_{};
@@ -109,7 +109,8 @@ static_assert(sizeof(WebSocketServer) <= 88);
 
 class WebSocketClient final : public WebSocketTransform {
  public:
-  // `random` supplies masks and the key and outlives this. `host` is in URL form, with the port.
+  // `random` supplies the masks and the key, and outlives this object. `host` has the form that it
+  // has in a URL, with the port.
   WebSocketClient(std::string host, std::string path, Random& random);
 
   void start(Bytes& output) override;

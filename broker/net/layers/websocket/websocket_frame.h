@@ -1,4 +1,4 @@
-// The frames of a WebSocket (RFC 6455, section 5) as values and bytes.
+// Parses and writes the frames of a WebSocket (RFC 6455, section 5).
 //
 // Pure.
 #pragma once
