@@ -1,6 +1,6 @@
 // Writes metrics in the text format of Prometheus. No other code knows that format or its library.
 //
-// Pure. Thread: any; counters are read while their threads go on counting.
+// Pure. Thread: any; the counters are read while other threads update them.
 #pragma once
 
 #include <span>

@@ -35,8 +35,8 @@ struct ClusterNode {
 class Operations {
  public:
   virtual ~Operations() = default;
-  // The node is ready once all listeners accept connections and clients can have sessions, until a
-  // shutdown begins.
+  // The node becomes ready when all listeners accept connections and clients can get sessions. It
+  // is no longer ready once a shutdown begins.
   [[nodiscard]] virtual Readiness readiness() const = 0;
   [[nodiscard]] virtual Version version() const = 0;
   // Returns the nodes of the cluster. The list is empty for a standalone node.

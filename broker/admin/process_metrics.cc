@@ -29,7 +29,8 @@ std::uint64_t resident_memory_bytes() {
 }
 
 std::uint64_t open_descriptors() {
-  // Since Linux 6.2 the directory's size is the count. Listing a million entries takes a second.
+  // Since Linux 6.2 the directory's size is the number of open descriptors. Listing a million
+  // entries would take a second.
   struct stat folder {};
   if (stat("/proc/self/fd", &folder) == 0 && folder.st_size > 0) {
     return static_cast<std::uint64_t>(folder.st_size);
@@ -75,7 +76,7 @@ double boot_time_seconds() {
 
 double start_time_seconds() {
   const std::string stat = read_file("/proc/self/stat");
-  // The program's name, in parentheses, may hold anything; field 3 comes after it.
+  // The program's name, in parentheses, may contain any character; field 3 comes after it.
   const std::size_t name_end = stat.rfind(')');
   if (name_end == std::string::npos) {
     return 0;

@@ -10,10 +10,10 @@ namespace godwit::admin {
 enum class Readiness : std::uint8_t {
   kReady,
   kStarting,
-  kOtherNodes,  // A new node has not met all others yet.
+  kOtherNodes,  // This node is new and has not met all other nodes yet.
   kLeaders,     // Some shard has no leader that this node follows.
-  kOldCopy,     // As kLeaders, and the store lacks entries that this node had acknowledged.
-  kDiskSpace,   // This node refuses publishes that the others would take.
+  kOldCopy,     // Like kLeaders, and the store lacks entries that this node had acknowledged.
+  kDiskSpace,   // This node lacks disk space for publishes that the other nodes would accept.
   kStopping,
 };
 
