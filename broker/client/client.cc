@@ -131,8 +131,8 @@ void Client::sent(std::size_t count, Instant now) {
       Bytes().swap(output_);
     }
   } else if (output_begin_ > kKeptOutputMax && output_begin_ > output_.size() / 2) {
-    // The output may never drain completely, and sent bytes must not pile up. Each byte is moved at
-    // most once on average.
+    // The output may never drain completely, and sent bytes must not pile up. On average, this
+    // moves each byte at most once.
     output_.erase(output_.begin(), output_.begin() + static_cast<std::ptrdiff_t>(output_begin_));
     output_begin_ = 0;
   }

@@ -4,7 +4,7 @@
 //
 //   connect ─► bytes ─► receive(CONNACK) ─► events.connected ─► publish, subscribe, … ─► disconnect
 //      ▲                                                               │
-//      └──────────── a new connection; what was unfinished is resent ◄─┘ lost
+//      └──────────── a new connection; messages in flight are resent ◄─┘ lost
 //
 // Pure: time is passed in, and `next_deadline` says when `tick` is due. After every call the owner
 // writes `output()` to the socket and reports that with `sent`. The owner closes the socket once
@@ -43,8 +43,8 @@ namespace godwit::client {
 struct OutgoingMessage {
   mqtt::TopicName topic;  // Not empty.
   ByteView payload;
-  mqtt::PropertiesView properties;                       // Only those that a client may send. 5.0.
-  std::optional<std::uint32_t> message_expiry_interval;  // Seconds. 5.0.
+  mqtt::PropertiesView properties;                       // Properties a client may send; 5.0.
+  std::optional<std::uint32_t> message_expiry_interval;  // In seconds; 5.0 only.
   mqtt::Qos qos = mqtt::Qos::kAtMostOnce;
   bool retain = false;
 };
@@ -152,8 +152,8 @@ class Client {
   Bytes list_;        // Filters of the request that is being written.
   Bytes properties_;  // Properties of that request.
 
-  // These fields are the session state (section 4.1). `is_resumable_` says whether the server
-  // should have the session too.
+  // These fields are the session state (section 4.1). `is_resumable_` says whether we expect the
+  // server to hold the session too.
   bool is_resumable_ = false;
   SendWindow window_;
   std::bitset<65'536> unreleased_;  // QoS 2 ids received and not yet released (MQTT-4.3.3-10).

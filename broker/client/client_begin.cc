@@ -10,8 +10,8 @@ using mqtt::ReasonCode;
 
 namespace {
 
-// A PINGREQ goes out after this fraction of the keep alive, so that neither a late tick nor a delay
-// before the socket makes the pause too long (MQTT-3.1.2-20).
+// A PINGREQ is sent after three quarters of the keep alive, so that neither a late tick nor queued
+// output makes the pause too long (MQTT-3.1.2-20).
 constexpr Duration ping_pause(std::uint16_t keep_alive_seconds) {
   return Duration(std::chrono::seconds(keep_alive_seconds)) * 3 / 4;
 }
@@ -58,7 +58,7 @@ void Client::Incoming::operator()(const mqtt::Connack& packet) const {
 bool Client::Incoming::agree_on_session(bool session_present) const {
   if (session_present) {
     const bool clean_start = std::get<AwaitingConnack>(client.state_).clean_start;
-    // MQTT-3.2.2-2 for the server; MQTT-3.2.2-4 for us.
+    // MQTT-3.2.2-2 binds the server, and MQTT-3.2.2-4 binds the client.
     if (clean_start || (!client.is_resumable_ && !client.settings_.adopts_session)) {
       refuse(ReasonCode::kProtocolError, "the server has a session that we do not know");
       return false;

@@ -32,8 +32,8 @@ std::size_t Client::receive(ByteView input, Instant now, ClientEvents& events) {
                                     .limits = settings_.limits.codec};
   std::size_t used = 0;
   while (open() && used < input.size()) {
-    // The first byte decides, because a peer that does not speak MQTT may never send a whole
-    // packet.
+    // The first byte alone is checked here, because a peer that does not speak MQTT may never send
+    // a whole packet.
     if (!online() && packet_type(input[used]) != PacketType::kConnack) {
       incoming.refuse(ReasonCode::kProtocolError, "the first packet is not CONNACK");
       break;
@@ -112,7 +112,7 @@ void Client::Incoming::released(mqtt::PacketId id) const {
     return acknowledge(PacketType::kPubcomp, id, ReasonCode::kPacketIdentifierNotFound);
   }
   client.unreleased_.reset(bit);
-  // An exchange of an earlier connection was not counted on this one.
+  // An exchange that began on an earlier connection is not counted on this connection.
   if (client.unfinished_received_ > 0) {
     --client.unfinished_received_;
   }
@@ -205,7 +205,7 @@ void Client::Incoming::operator()(const mqtt::Disconnect& packet) const {
            packet.properties.text(mqtt::PropertyId::kServerReference).value_or("")});
 }
 
-// MQTT-4.12.0-6 for the server: our CONNECT names no method.
+// MQTT-4.12.0-6: the server must not send AUTH, because our CONNECT has no Authentication Method.
 void Client::Incoming::operator()(const mqtt::Auth&) const {
   refuse(ReasonCode::kProtocolError, "AUTH, and we have named no method");
 }

@@ -47,11 +47,11 @@ class ClientEvents {
   // already in the output, ahead of anything that the handler sends.
   virtual void message(const mqtt::Publish& message) = 0;
   // Reports that a QoS 1 or 2 message is finished. The server accepted it if `reason` is not an
-  // error. The event comes before `connected` for a message of an earlier connection that this
-  // server does not allow to be resent.
+  // error. If the server's limits forbid resending a message of an earlier connection, this event
+  // may come before `connected`.
   virtual void published(mqtt::PacketId id, mqtt::ReasonCode reason) = 0;
-  // Reports that a QoS 1 or 2 message is dropped without a reply, because its session is gone. The
-  // message may have arrived. The event comes before `connected`.
+  // Reports that a QoS 1 or 2 message is dropped without a reply, because the server no longer has
+  // its session. The message may have reached the server. The event comes before `connected`.
   virtual void discarded(mqtt::PacketId id) = 0;
   // Reports a SUBACK with one code per filter, in request order. In 3.1.1 a failure is 0x80.
   virtual void subscribed(mqtt::PacketId id, ByteView reason_codes) = 0;

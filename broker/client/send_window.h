@@ -17,7 +17,8 @@
 
 namespace godwit::client {
 
-// The ceiling is half of all packet ids, so a free id is found quickly and other requests get ids.
+// At most half of all packet ids are in flight, so a free id is found quickly and ids remain for
+// SUBSCRIBE and UNSUBSCRIBE.
 inline constexpr std::uint16_t kInFlightCeiling = 32'767;
 
 enum class SendState : std::uint8_t { kFree, kAwaitPuback, kAwaitPubrec, kAwaitPubcomp };
@@ -80,7 +81,7 @@ class SendWindow {
   void finish(InFlight& entry);
   void grow();
 
-  std::vector<InFlight> table_;         // Size is a power of two; id i is at i modulo the size.
+  std::vector<InFlight> table_;         // Size is a power of two; id i is at index i % size.
   std::vector<mqtt::PacketId> resend_;  // Newest first: taken from the back.
   std::uint64_t next_order_ = 0;
   std::size_t bytes_ = 0;

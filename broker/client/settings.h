@@ -57,16 +57,16 @@ struct ClientLimits {
 
 struct ClientSettings {
   mqtt::ProtocolVersion version = mqtt::ProtocolVersion::k5_0;
-  std::string client_id;  // Empty: the server assigns it. Required in 3.1, and to resume in 3.1.1.
-  // Discards any session that the server has from before. Later connections of the same Client
-  // resume their session if it is persistent.
+  std::string client_id;  // If empty, the server assigns it; 3.1 and a resume in 3.1.1 need it.
+  // Makes the server discard any session that it has for this client id. Later connections of the
+  // same Client resume their session if it is persistent.
   bool clean_start = true;
   // In 5.0 the server keeps the session this long after the connection ends; 0 means not at all. In
   // 3.1.1 the session is persistent exactly if clean_start is false.
   std::uint32_t session_expiry_seconds = 0;
   // Accepts a session that was created under this client id before this object existed, as after a
-  // restart of the program. A QoS 2 message that was half delivered then may be delivered twice.
-  // Without this flag such a session ends the connection (MQTT-3.2.2-4).
+  // restart of the program. A QoS 2 message whose exchange was unfinished at the restart may be
+  // delivered twice. Without this flag such a session ends the connection (MQTT-3.2.2-4).
   bool adopts_session = false;
   std::uint16_t keep_alive_seconds = 60;  // 0 means none. Server Keep Alive overrides it.
   std::optional<std::string> user_name;
