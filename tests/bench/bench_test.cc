@@ -1,5 +1,5 @@
-// What the bench's verdicts stand on: the sequence check, the ledger, the wild table, the
-// histogram, the packet ids under way, and the codec at every split of its input.
+// Tests the parts that the bench's verdicts rely on: the sequence check, the ledger, the wild
+// table, the histogram, the packet ids in flight, and the codec at every split of its input.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -39,7 +39,7 @@ TEST(SequenceCheck, a_late_one_is_reordered_and_no_longer_missing) {
   check.arrived(4);
   EXPECT_EQ(check.arrived(2), Arrival::kReordered);  // Splits the hole.
   EXPECT_EQ(check.missing(5), 3U);
-  EXPECT_EQ(check.arrived(0), Arrival::kReordered);  // Its first.
+  EXPECT_EQ(check.arrived(0), Arrival::kReordered);  // The hole's first number.
   EXPECT_EQ(check.arrived(3), Arrival::kReordered);  // A hole of one.
   EXPECT_EQ(check.arrived(1), Arrival::kReordered);
   EXPECT_EQ(check.missing(5), 0U);

@@ -1,5 +1,5 @@
-// What the verdict over a killed broker stands on: the account of debts, the clients' half of a
-// session, and the file that carries both from run to run.
+// Tests the parts that the verdict on a killed broker relies on: the account of owed messages, the
+// clients' half of a session, and the file that carries both from run to run.
 #include <gtest/gtest.h>
 #include <unistd.h>
 
@@ -18,7 +18,7 @@ namespace {
 
 // ---- Account
 
-// Two publishers, two subscribers who hear both; three messages each, all taken over.
+// Returns two publishers with three accepted messages each, and two subscribers to both.
 Account account_with_debts() {
   Account account(2, 2, false);
   for (std::uint32_t publisher = 0; publisher < 2; ++publisher) {
@@ -53,7 +53,7 @@ TEST(Account, is_not_owed_what_nobody_took_over) {
   account.publish(0);
   account.publish(0);
   EXPECT_EQ(account.owed(0), 0U);
-  // It may come all the same, also before its answer.
+  // The message may arrive anyway, even before its acknowledgement.
   EXPECT_EQ(account.deliver(delivery(0)), Judgement::kFirst);
   account.accept(0, 0);
   EXPECT_EQ(account.owed(0), 0U);

@@ -20,7 +20,7 @@ const TlsIdentity& identity() {
   return kIdentity;
 }
 
-// How many TLS records lie one behind the other; 0 when the last is not whole.
+// Counts the consecutive TLS records; returns 0 if the last is incomplete.
 std::size_t records_in(Bytes bytes) {
   std::size_t count = 0;
   while (bytes.size() >= kRecordHeaderBytes) {
@@ -39,7 +39,7 @@ class Pair {
  public:
   Pair(Layer& layer, TlsPeer& peer) : layer_(layer), peer_(peer) {}
 
-  // Until nobody has anything more to say. False: the layer gave up.
+  // Exchanges bytes until both sides are idle. Returns false if the layer gave up.
   bool exchange(std::size_t cut_bytes = 1 << 20) {
     bool intact = true;
     while (intact) {
@@ -178,7 +178,7 @@ TEST(StackedLayer, opens_from_below_and_carries_frames_in_records) {
   ASSERT_TRUE(pair.at_peer.starts_with("GET /mqtt HTTP/1.1\r\n"));
   const std::string name = "Sec-WebSocket-Key: ";
   const std::string key = pair.at_peer.substr(pair.at_peer.find(name) + name.size(), 24);
-  // The answer opens it; a ping that comes with it is answered, data is passed on.
+  // The answer opens the WebSocket; a ping that comes with it is answered, data is passed on.
   peer.write(
       "HTTP/1.1 101 x\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Accept: " +
       websocket_accept(key) + "\r\nSec-WebSocket-Protocol: mqtt\r\n\r\n\x82\x05hello\x89\x01p");
@@ -195,7 +195,7 @@ TEST(StackedLayer, opens_from_below_and_carries_frames_in_records) {
   pair.at_peer.clear();
   ASSERT_TRUE(pair.exchange());
   EXPECT_EQ(pair.at_peer.size(), 2U * (2 + 4 + 3));
-  // The peer's end is its end.
+  // The peer's close frame ends the layer.
   peer.write(std::string("\x88\x00", 2));
   EXPECT_FALSE(pair.exchange());
   EXPECT_EQ(layer.problem(), "");

@@ -35,13 +35,13 @@ class TlsPeer {
   TlsPeer(const TlsPeer&) = delete;
   TlsPeer& operator=(const TlsPeer&) = delete;
 
-  // Takes what the client sent; returns what it carried.
+  // Takes the client's bytes and returns the decrypted data.
   std::string take(Bytes input);
   void write(const std::string& text);
   void close();
-  // What is to be sent to the client since the last call.
+  // Returns the bytes for the client since the last call.
   Buffer output();
-  // As OpenSSL numbers them: TLS1_2_VERSION, TLS1_3_VERSION.
+  // Returns the version as OpenSSL numbers it: TLS1_2_VERSION, TLS1_3_VERSION.
   [[nodiscard]] int version() const;
 
  private:

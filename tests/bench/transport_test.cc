@@ -38,7 +38,7 @@ class Server {
 
   [[nodiscard]] const sockaddr_in& address() const { return address_; }
   void accept() { peer_ = ::accept4(listener_, nullptr, nullptr, SOCK_CLOEXEC); }
-  // At least one byte.
+  // Returns at least one byte.
   [[nodiscard]] std::string receive() const {
     std::array<char, 65536> bytes{};
     const ssize_t size = ::recv(peer_, bytes.data(), bytes.size(), 0);
@@ -76,7 +76,7 @@ class Recorder final : public PacketSink {
   std::vector<PacketType> types;
 };
 
-// Frames of a client with less than 126 bytes each; their sizes.
+// Returns the sizes of a client's frames, each of which has less than 126 bytes.
 std::vector<std::size_t> frame_sizes(std::string_view bytes) {
   std::vector<std::size_t> sizes;
   while (bytes.size() >= 6) {
@@ -87,7 +87,7 @@ std::vector<std::size_t> frame_sizes(std::string_view bytes) {
   return sizes;
 }
 
-// A connection through WebSocket, open.
+// An open connection through WebSocket.
 class OpenConnection {
  public:
   OpenConnection() {

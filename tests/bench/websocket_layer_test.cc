@@ -1,4 +1,4 @@
-// The generator's WebSocket: the handshake and the frames at every cut of what comes.
+// Tests the generator's WebSocket: the handshake and the frames, at every cut of the input.
 #include "tests/bench/load/websocket_layer.h"
 
 #include <gtest/gtest.h>
@@ -42,7 +42,7 @@ Buffer operator+(Buffer left, const Buffer& right) {
   return left;
 }
 
-// What a client's frame holds; asserts that it is one whole masked frame.
+// Returns the payload of a client's frame, and asserts that it is one whole masked frame.
 std::string unmasked(Bytes bytes, std::uint8_t first) {
   EXPECT_GE(bytes.size(), 6U);
   EXPECT_EQ(bytes[0], first);
@@ -64,7 +64,7 @@ std::string unmasked(Bytes bytes, std::uint8_t first) {
   return text;
 }
 
-// One layer and what it said.
+// One layer and its output.
 class Client {
  public:
   Client() { EXPECT_TRUE(layer.connected(below)); }
@@ -163,7 +163,7 @@ TEST(WebSocketLayer, does_not_read_an_answer_without_end) {
   EXPECT_NE(client.layer.problem(), "");
 }
 
-// ---- Frames that come
+// ---- Incoming frames
 
 TEST(WebSocketLayer, reads_frames_of_every_length_encoding) {
   for (const std::size_t size : {0U, 1U, 125U, 126U, 65535U, 65536U, 200'000U}) {
@@ -219,7 +219,7 @@ TEST(WebSocketLayer, answers_a_close_after_what_came_before_it) {
   EXPECT_EQ(client.layer.problem(), "") << "an orderly end is no problem";
 }
 
-// ---- Frames that go
+// ---- Outgoing frames
 
 TEST(WebSocketLayer, masks_frames_of_every_length_encoding) {
   for (const std::size_t size : {1U, 7U, 8U, 13U, 125U, 126U, 65535U, 65536U, 200'000U}) {

@@ -1,4 +1,4 @@
-// What a client may expect that was away: its session, its will, and that it is the only one.
+// Tests the rules for a client that was offline: its session, its will, and single ownership.
 #include <gtest/gtest.h>
 
 #include <utility>
@@ -22,7 +22,7 @@ Chronicle with_fault(std::uint64_t ms, Chronicle chronicle) {
   return std::move(chronicle.add(ms, {.what = What::kFault}).add(ms + 1, {.what = What::kHealed}));
 }
 
-// Is away from 100 ms on for so long, and is then told whether it has a session.
+// The client is offline for `away_ms` from 100 ms on, and is then told whether it has a session.
 Chronicle away(std::uint16_t kept_seconds, std::uint64_t away_ms, bool has_session) {
   Event client = kClient;
   client.kept_seconds = kept_seconds;
@@ -66,12 +66,12 @@ TEST(Away, allows_a_client_one_connection) {
 
 struct Death {
   bool says_goodbye = false;
-  bool leaves_will = false;  // And says so.
+  bool leaves_will = false;  // Its DISCONNECT asks for the will.
   std::uint8_t delay_seconds = 0;
   std::uint64_t away_ms = 1;
 };
 
-// Of a client that has a will, is away, and whose will is published so many times.
+// Returns the history of a client that goes offline and whose will is published `times` times.
 Chronicle with_will(const Death& death, int times) {
   Event client = kClient;
   client.will = true;

@@ -113,7 +113,7 @@ Chronicle Chronicle::sound() {
                         .value = i + 1,
                         .topic = is_shared ? kShared : kLive};
     all.publish(ms, message);
-    // Several are always under way.
+    // Several messages are always in flight.
     const std::uint64_t comes = ms + 100;
     if (is_shared) {
       all.deliver(comes, message, i % 2 == 0 ? member : other_member);

@@ -1,5 +1,5 @@
-// Histories of a made-up broker, for the tests of the judge: a sound one, in which single events
-// can be changed, and pieces to make others of.
+// Histories of an imaginary broker, for the tests of the judge: a correct history in which single
+// events can be changed, and pieces from which to build others.
 #pragma once
 
 #include <cstdint>
@@ -12,32 +12,32 @@
 
 namespace godwit::checker {
 
-// What client 0 publishes over its first connection, at the first node.
+// Returns a message that client 0 publishes over its first connection, at the first node.
 [[nodiscard]] Event message(std::uint32_t sequence, std::uint8_t qos,
                             Topic topic = {TopicKind::kLive, 1});
 
 class Chronicle {
  public:
-  // All times are milliseconds from the begin; what is added later may lie before.
+  // All times are milliseconds from the start. Events may be added in any order.
   Chronicle& add(std::uint64_t ms, Event event);
-  // With CONNACK.
+  // Adds a CONNECT and its CONNACK.
   Chronicle& connect(std::uint64_t ms, const Event& who);
   Chronicle& close(std::uint64_t ms, const Event& who);
-  // With SUBACK.
+  // Adds a SUBSCRIBE and its SUBACK.
   Chronicle& subscribe(std::uint64_t ms, const Event& what);
-  // With the answer, if there is one at that QoS.
+  // Adds a PUBLISH and its answer, if that QoS has one.
   Chronicle& publish(std::uint64_t ms, const Event& what);
-  // A copy of what was published goes to the connection of `to`.
+  // Adds a delivery of `what` to the connection of `to`.
   Chronicle& deliver(std::uint64_t ms, const Event& what, const Event& to);
   Chronicle& end(std::uint64_t ms);
 
-  // One publisher, two subscribers, a shared group and wills, over the death of a node, with
-  // repeats that have a cause. Nothing in it is wrong.
+  // Returns a correct history with one publisher, two subscribers, a shared group and wills. A node
+  // dies in it, and its repeats have a cause.
   static Chronicle sound();
 
   [[nodiscard]] std::vector<Event>& events() { return events_; }
 
-  // How often an invariant is violated, and all that the judge says.
+  // These return the number of violations of an invariant, and the judge's whole report.
   [[nodiscard]] std::size_t count(Invariant invariant) const { return verdict().count(invariant); }
   [[nodiscard]] std::string told() const;
 

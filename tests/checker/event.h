@@ -1,5 +1,5 @@
-// What happens to clients, one record each. A history is nothing but these, in the order of one
-// clock, and the judge knows nothing else of a run.
+// The events of clients, one record each. A history is a list of events in the order of one clock,
+// and the judge knows nothing else of a run.
 #pragma once
 
 #include <array>
@@ -11,18 +11,18 @@ namespace godwit::checker {
 
 constexpr std::uint64_t kMillisecond = 1'000'000;  // All times are nanoseconds.
 constexpr std::uint64_t kSecond = 1'000 * kMillisecond;
-constexpr std::uint8_t kFirstError = 0x80;  // Of the reason codes.
+constexpr std::uint8_t kFirstError = 0x80;  // The lowest reason code of an error.
 
-// What a topic is for; the rules for its messages differ.
+// The purpose of a topic, which decides the rules for its messages.
 enum class TopicKind : std::uint16_t {
   kNone,
   kLive,     // Several publishers, wildcards over it.
   kKept,     // Retained, and one client alone writes it.
-  kWill,     // Where the will of the client with that number goes.
+  kWill,     // Receives the will of the client with that number.
   kShared,   // Read by shared groups.
   kBrief,    // Its messages expire after kBriefSeconds.
-  kPassing,  // Retained, of one writer, who clears it every other time.
-  kCommon,   // Retained, of several writers.
+  kPassing,  // Retained, with one writer that clears it every other time.
+  kCommon,   // Retained, with several writers.
 };
 [[nodiscard]] constexpr bool is_retained(TopicKind kind) {
   return kind == TopicKind::kKept || kind == TopicKind::kPassing || kind == TopicKind::kCommon;
@@ -42,37 +42,36 @@ struct Topic {
 
 enum class What : std::uint8_t {
   kNothing,
-  // Of a connection. `connection` counts those of a client from 1 on.
-  // `kept_seconds`, `will`, `will_delay_seconds`; `node` from here to the end of the connection.
+  // Events of a connection; `connection` counts a client's connections from 1. kConnecting has
+  // `kept_seconds`, `will` and `will_delay_seconds`; `node` is set until the connection ends.
   kConnecting,
   kConnected,    // CONNACK with `reason`, and `present`: Session Present.
-  kGoodbye,      // Is about to send DISCONNECT; `will`: which does not take the will back.
-  kClosed,       // `by_peer`, or by the client, which hung up.
+  kGoodbye,      // Is about to send DISCONNECT; `will` means that it asks for the will.
+  kClosed,       // Closed by the broker if `by_peer`, otherwise by the client.
   kSubscribing,  // Is about to send SUBSCRIBE for `topic`, as a member of `group` if that is not 0.
   kSubscribed,   // SUBACK: `reason` is the granted QoS, or an error.
   kUnsubscribing,
   kUnsubscribed,
-  // Of a publisher, which is also `publisher`. `sequence` counts its publishes from 1 on, `value`
-  // those of one topic and QoS.
+  // Events of a publisher, which is also in `publisher`. `sequence` counts its publishes from 1,
+  // and `value` counts those of one topic and QoS.
   kPublishing,  // Is about to send it for the first time.
   kRepeating,   // Is about to send it again, with DUP.
   kReceived,    // PUBREC without an error.
   kAnswered,    // The end: PUBACK, PUBCOMP, or PUBREC with an error; `reason`.
-  // Of a receiver: a PUBLISH came. At QoS 2 only the first one with its packet id.
+  // A receiver got a PUBLISH. At QoS 2 only the first one with its packet id is recorded so.
   kDelivered,
-  // QoS 2 after another connection: the same PUBLISH with DUP, and PUBREL of one that came before.
+  // QoS 2 on a new connection: the same PUBLISH with DUP, and the PUBREL of an earlier PUBLISH.
   kHeld,
   kReleased,
-  kForeign,  // It is none of ours, or damaged: `reason` is a Damage.
-  // Of the run.
-  kFault,   // Of `node`, or of several (0); `reason` is a FaultKind.
-  kHealed,  // Everything is as it was.
-  kFinish,  // Nobody leaves or begins anything any more; what is owed has to come.
-  kTour,    // Nothing is published any more, and everybody goes to `node`.
-  kEnd,     // `reason` 0: nothing was awaited any more; 1: some of it did not come in time.
+  kForeign,  // A foreign or damaged message; `reason` is a Damage.
+  // Events of the run.
+  kFault,   // A fault of `node`, or of several (0); `reason` is a FaultKind.
+  kHealed,  // The fault has ended.
+  kFinish,  // Clients stop moving and begin nothing new; owed messages must arrive.
+  kTour,    // Publishing has ended, and all clients go to `node`.
+  kEnd,     // `reason` 0: all awaited messages arrived; 1: some did not arrive in time.
   kHurry,   // A fault is near: publishers are as fast as they are answered until then.
-  // Of somebody else: another user has asked `node` for the session of `client`, and got a CONNACK
-  // with `reason`.
+  // Another user has asked `node` for the session of `client`, and got a CONNACK with `reason`.
   kClaimed,
 };
 
@@ -85,9 +84,9 @@ enum class FaultKind : std::uint8_t {
   kCut,
   kSlow,      // The network between nodes, or the nodes in a storm.
   kReset,     // Connections, of clients and of nodes.
-  kStranger,  // Somebody who is no node speaks to one.
+  kStranger,  // A program that is not a node speaks to a node.
   kClock,
-  kClients,  // They do it to each other: the nodes have no excuse.
+  kClients,  // Clients disturb each other; no rule is relaxed for the nodes.
   kFlap,     // As kCut, for moments.
 };
 constexpr std::array<std::string_view, 11> kFaultNames{"fault", "kill",    "stop",  "pause",
@@ -115,9 +114,9 @@ struct Event {
   bool by_peer : 1 = false;
   bool fence : 1 = false;   // The last publish of its topic and QoS.
   bool former : 1 = false;  // Came over a connection that the client has left for another one.
-  bool clears : 1 = false;  // An empty message, which ends what is retained.
+  bool clears : 1 = false;  // An empty message, which clears the retained one.
   std::uint8_t will_delay_seconds = 0;
-  std::uint16_t kept_seconds = 0;  // So long the session outlasts its connection; 0: not at all.
+  std::uint16_t kept_seconds = 0;  // Session expiry interval; 0 means a clean session.
 };
 static_assert(sizeof(Event) == 40, "a record is written as it lies in memory");
 

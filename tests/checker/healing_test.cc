@@ -1,4 +1,4 @@
-// How long it takes until all is as before a fault, and what the judge says of that.
+// Tests the measured recovery time after a fault, and the judge's verdict on it.
 #include <gtest/gtest.h>
 
 #include <utility>
@@ -13,8 +13,8 @@ constexpr Event kTries{.node = 2, .client = 1, .connection = 1};
 constexpr Event kTriesAgain{.node = 3, .client = 1, .connection = 2};
 constexpr Event kIsOutside{.what = What::kConnecting, .node = 2, .client = 1, .connection = 1};
 
-// A hundred answers a second for three seconds, then a fault; `resumes_ms`: as many again, for as
-// long as it takes.
+// Returns a history with a hundred answers a second for three seconds, and then a fault. The same
+// rate resumes at `resumes_ms` and lasts to the end.
 Chronicle fault_at_a_steady_rate(std::uint64_t resumes_ms, std::uint64_t end_ms) {
   Chronicle chronicle;
   chronicle.connect(0, kPublisher);

@@ -11,7 +11,7 @@ namespace godwit::checker {
 
 class History {
  public:
-  // Replaces what was there.
+  // Replaces an existing file.
   explicit History(const std::string& path);
   ~History();
   History(const History&) = delete;
@@ -21,8 +21,8 @@ class History {
 
   // Events must be added in the order of their times.
   void add(const Event& event) { unwritten_.push_back(event); }
-  // Once a turn. What was written survives the end of this process. A disk that takes nothing ends
-  // it: a history with a gap would accuse the broker.
+  // Writes the added events, once per turn. Written events survive the end of this process. A
+  // failed write ends the process, because a history with a gap would accuse the broker.
   void write();
 
  private:
@@ -30,8 +30,8 @@ class History {
   std::vector<Event> unwritten_;
 };
 
-// Shows all events of a file in their order. One that was cut off is none. False: it cannot be
-// read.
+// Shows all events of a file in order, except a truncated last one. Returns false if the file
+// cannot be read.
 [[nodiscard]] bool read_history(const std::string& path,
                                 const std::function<void(const Event&)>& show);
 

@@ -1,5 +1,5 @@
-// A judge that never complains would be worth nothing. Here a sound history is changed in every
-// place, one event at a time, and each change has to be found.
+// These tests show that the judge finds violations. A correct history is changed in every place,
+// one event at a time, and each change has to be found.
 #include "tests/checker/judge/judge.h"
 
 #include <gtest/gtest.h>
@@ -15,7 +15,7 @@ namespace {
 constexpr Topic kLive{TopicKind::kLive, 1};
 constexpr Topic kKept{TopicKind::kKept, 1};
 constexpr Event kListener{.qos = 2, .node = 2, .client = 1, .connection = 1, .kept_seconds = 3600};
-// Back on another connection, and hears again what it may have missed.
+// The listener on its next connection, where it receives again what it may have missed.
 constexpr Event kListenerAgain{.qos = 2,
                                .node = 2,
                                .client = 1,
@@ -24,7 +24,7 @@ constexpr Event kListenerAgain{.qos = 2,
                                .present = true,
                                .kept_seconds = 3600};
 
-// The places of all deliveries.
+// Returns the indexes of all deliveries.
 std::vector<std::size_t> deliveries(Chronicle& chronicle) {
   std::vector<std::size_t> places;
   for (std::size_t i = 0; i < chronicle.events().size(); ++i) {
@@ -35,7 +35,7 @@ std::vector<std::size_t> deliveries(Chronicle& chronicle) {
   return places;
 }
 
-// A publisher and one who listens at QoS 2 since 10 ms.
+// Returns a history with a publisher and a QoS 2 subscriber since 10 ms.
 Chronicle two_clients(Topic filter = kLive) {
   Chronicle chronicle;
   chronicle.connect(0, kPublisher).connect(0, kListener);
@@ -43,7 +43,7 @@ Chronicle two_clients(Topic filter = kLive) {
   return chronicle;
 }
 
-// A message that comes, and comes again on the next connection.
+// Returns a history in which a message arrives, and arrives again on the next connection.
 Chronicle twice(const Event& first, const Event& again) {
   Chronicle chronicle = two_clients();
   chronicle.publish(20, first).deliver(21, first, kListener).close(30, kListener);
@@ -180,7 +180,7 @@ TEST(Judge, lets_an_earlier_read_come_again_after_a_new_subscribe) {
   EXPECT_EQ(stale.deliver(80, message(1, 1, kKept), back).count(Invariant::kRetained), 1U);
 }
 
-// What waits for a reader who is away expires, what was said again for it later than what followed.
+// A message queued for an offline reader may expire, so its resend may arrive after later ones.
 TEST(Judge, lets_a_message_come_late_that_had_expired) {
   constexpr Topic kBrief{TopicKind::kBrief, 0};
   for (const Topic topic : {kBrief, kLive}) {
@@ -236,7 +236,7 @@ TEST(Judge, lets_no_node_acknowledge_alone) {
   Chronicle chronicle = two_clients();
   Event cut{.what = What::kFault, .reason = static_cast<std::uint8_t>(FaultKind::kCut)};
   cut.node = kPublisher.node;
-  chronicle.add(1'000, cut).publish(1'500, message(1, 1));  // The cut may come later than its word.
+  chronicle.add(1'000, cut).publish(1'500, message(1, 1));  // The cut may begin after its event.
   EXPECT_EQ(chronicle.count(Invariant::kMajority), 0U);
   Event unread = message(2, 1);
   unread.topic.number = 2;

@@ -12,8 +12,8 @@ constexpr std::array<std::string_view, 8> kTopicNames{"none",   "live",  "kept",
                                                       "shared", "brief", "passing", "common"};
 constexpr std::uint32_t kChecksumBytes = 4;
 
-// CRC-32C, bit by bit for the table. Not that of base: the broker uses it, and a mistake in it must
-// not make damage look sound on both sides.
+// Computes the CRC-32C table bit by bit. The CRC of base is not used: the broker uses it, and a
+// mistake in it must not hide damage on both sides.
 constexpr std::array<std::uint32_t, 256> make_table() {
   std::array<std::uint32_t, 256> table{};
   for (std::uint32_t i = 0; i < table.size(); ++i) {
@@ -63,7 +63,7 @@ std::optional<Topic> topic_of(std::string_view text) {
 
 std::uint32_t payload_bytes(const Stamp& stamp) {
   const std::uint32_t any = (stamp.sequence * 0x9E3779B1U) >> 16;
-  // One in sixty-four is larger than what the broker copies.
+  // One payload in sixty-four is above the size up to which the broker copies payloads.
   const std::uint32_t filler = any % 64 == 0 ? 4096 + any % 4096 : any % 200;
   return sizeof(Stamp) + filler + kChecksumBytes;
 }

@@ -1,5 +1,5 @@
-// What the clients publish: topics, and payloads by which a receiver recognises everything that the
-// broker could have mixed up.
+// The topics and payloads that the clients publish. A receiver can recognise from a payload
+// everything that the broker could have mixed up.
 #pragma once
 
 #include <cstdint>
@@ -12,13 +12,13 @@
 
 namespace godwit::checker {
 
-// "check/live/7"; of a filter for every number "check/live/+".
+// Returns a text such as "check/live/7", or "check/live/+" for a filter for every number.
 [[nodiscard]] std::string text_of(const Topic& topic);
-// Nothing: it is none of ours.
+// Returns nothing if the topic is not one of the checker's.
 [[nodiscard]] std::optional<Topic> topic_of(std::string_view text);
 
 // The beginning of a payload. The same stamp always makes the same payload, so that a publish can
-// be repeated without keeping it.
+// be resent without storing it.
 struct Stamp {
   std::uint32_t magic = kMagic;
   std::uint32_t run = 0;  // Messages of other runs are foreign.
@@ -36,16 +36,16 @@ struct Stamp {
 };
 static_assert(sizeof(Stamp) == 40, "a stamp is sent as it lies in memory");
 
-// From about fifty bytes to a few thousand.
+// Returns the payload's size, from about fifty bytes to a few thousand.
 [[nodiscard]] std::uint32_t payload_bytes(const Stamp& stamp);
 // Writes payload_bytes(stamp): the stamp, a filler and the checksum of both.
 void write_payload(std::uint8_t* to, const Stamp& stamp);
 
 struct Reading {
   std::optional<Damage> damage;
-  Stamp stamp;  // Also of a damaged one, as far as it can be read.
+  Stamp stamp;  // Also set for a damaged payload, as far as it can be read.
 };
-// `topic`: where it came.
+// `topic` is the topic on which the payload arrived.
 [[nodiscard]] Reading read_payload(bench::Bytes payload, std::string_view topic, std::uint32_t run);
 
 }  // namespace godwit::checker

@@ -1,4 +1,4 @@
-// What the clients publish is recognised, and nothing else.
+// Tests that the clients' messages are recognised, and no others.
 #include "tests/checker/message.h"
 
 #include <gtest/gtest.h>

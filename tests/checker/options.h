@@ -12,7 +12,7 @@ struct Options {
   CrowdOptions crowd;
 };
 
-// What is wrong with it, or nothing.
+// Returns the error in the command line, or an empty text.
 [[nodiscard]] std::string parse_options(int argc, char** argv, Options& options);
 [[nodiscard]] const char* usage();
 

@@ -1,4 +1,4 @@
-// What comes too late, and who is said not to be there.
+// Tests the rules on expired messages and on false reports of no subscribers.
 #include <gtest/gtest.h>
 
 #include <utility>
@@ -13,7 +13,7 @@ constexpr Event kReader{.qos = 2, .node = 2, .client = 1, .connection = 1, .kept
 constexpr Event kMessage{
     .qos = 1, .node = 1, .client = 0, .connection = 1, .sequence = 1, .value = 1, .topic = kBrief};
 
-// Somebody who was there until `left_ms`, and comes back for a message of 3,000 ms.
+// The reader is offline from `left_ms` to `back_ms`, then gets a message published at 3,000 ms.
 Chronicle back_for_it(std::uint64_t left_ms, std::uint64_t back_ms) {
   Event later = kReader;
   later.connection = 2;
@@ -31,7 +31,7 @@ TEST(Reach, ends_with_the_expiry_of_what_waits) {
   EXPECT_EQ(back_for_it(3'500, 9'000).told(), "") << "may have been in flight";
 }
 
-// What the broker has begun to send is sent again.
+// A message that the broker has begun to send is resent.
 TEST(Reach, does_not_end_for_who_may_have_been_let_in) {
   Event attempt = kReader;
   attempt.connection = 2;

@@ -3,7 +3,7 @@
 namespace godwit::checker {
 namespace {
 
-// For so long clients make up for what they were kept from, which is more than usual.
+// During this time clients catch up on their backlog, so the rate is higher than usual.
 constexpr std::uint64_t kCatchingUp = 2 * kSecond;
 
 }  // namespace
@@ -47,13 +47,13 @@ void Recovery::see(const Event& event) {
   }
 }
 
-// Only who tries to get in is outside: others stay away for as long as they like.
+// Only a client that tries to connect is outside; others stay offline as long as they like.
 void Recovery::see_connection(const Event& event) {
   Client& client = clients_[event.client];
   if (event.what == What::kConnecting) {
     client = {Place::kOutside, event.connection};
   } else if (event.connection != client.connection) {
-    return;  // It has left that one for another.
+    return;  // The client has left that connection for another.
   } else if (event.what == What::kConnected && event.reason == 0) {
     client.place = Place::kInside;
     awaited_.erase(event.client);
@@ -73,7 +73,7 @@ void Recovery::look(std::uint64_t now) {
   if (all_in_ns_ == 0 && awaited_.empty()) {
     all_in_ns_ = now;
   }
-  // Nine tenths of what is usual in a second.
+  // The rate has recovered when the last second has nine tenths of the usual answers.
   if (as_usual_ns_ == 0 && 10 * answers_.size() * calm_ns_ >= 9 * calm_answers_ * kSecond) {
     as_usual_ns_ = now;
   }

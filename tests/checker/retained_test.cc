@@ -1,4 +1,4 @@
-// What is retained: cleared for ever, and the same at every node.
+// Tests that a cleared retained message stays cleared, and that all nodes agree.
 #include <gtest/gtest.h>
 
 #include <utility>
@@ -10,7 +10,7 @@ namespace {
 
 constexpr Topic kPassing{TopicKind::kPassing, 0};
 constexpr Topic kCommon{TopicKind::kCommon, 0};
-// With a new session each time, and what it gets was there before.
+// This reader has a new session each time, and gets only retained messages.
 constexpr Event kRetainedReader{.qos = 1, .node = 1, .client = 1, .connection = 1, .retain = true};
 
 TEST(Retained, stays_cleared) {
@@ -27,8 +27,8 @@ TEST(Retained, stays_cleared) {
   EXPECT_EQ(chronicle.deliver(40, first, kRetainedReader).end(100).count(Invariant::kRetained), 1U);
 }
 
-// Two messages of a topic that several publish to; what a reader gets at the first and at the
-// second node, 0: nothing.
+// Returns a history with two messages on a topic with several writers. The arguments say which one
+// a reader gets at the first and at the second node; 0 means none.
 Chronicle tour(std::uint32_t at_first, std::uint32_t at_second) {
   Chronicle chronicle;
   chronicle.connect(0, kPublisher);

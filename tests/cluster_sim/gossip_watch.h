@@ -1,4 +1,4 @@
-// What a node knows of the others never grows older (P-20).
+// Checks that a node's gossip about other nodes never goes back to an older version (P-20).
 #pragma once
 
 #include <fmt/format.h>
@@ -15,9 +15,9 @@ namespace godwit::cluster_sim {
 
 class GossipWatch {
  public:
-  // Its next process knows nothing.
+  // Forgets the node's versions, because a new process knows none.
   void started(std::size_t place) { versions_.at(place).clear(); }
-  // Empty: all is well.
+  // Returns the violation; empty means none.
   [[nodiscard]] std::string look(std::size_t place, const shard_server::Gossip& gossip) {
     for (const auto& [node, member] : gossip.members()) {
       std::uint64_t& last = versions_.at(place)[node];

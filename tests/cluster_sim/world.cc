@@ -24,11 +24,12 @@ using testkit::FrontWorld;
 
 constexpr std::uint64_t kClients = 5;
 constexpr std::uint64_t kSteps = 3'000;
-constexpr std::uint64_t kTopicsKept = 2 * kClients;  // Where there are few places.
+// Number of retained topics if `lacks_places_`.
+constexpr std::uint64_t kTopicsKept = 2 * kClients;
 constexpr Instant kBegin{std::chrono::hours(1)};
 constexpr Duration kHealingRound = std::chrono::milliseconds(20);
 constexpr int kHealingRoundsMax = 6'000;
-// Longer than any lease, election or retry.
+// These rounds last longer than any lease, election or retry.
 constexpr int kQuietRounds = 500;
 
 class World {
@@ -50,7 +51,7 @@ class World {
     has_group_ = chance_.one_in(2);
     has_rules_ = has_group_ && chance_.one_in(2);
     goes_away_one_in_ = 300 + below(1'000);
-    // In long seconds leases end, in short ones much happens at a time.
+    // Long steps of time let leases expire; short ones make many events overlap.
     pass_milliseconds_max_ = chance_.one_in(4) ? 500 : 50;
     limits_.unwritten_time_max = std::chrono::milliseconds(1 + below(200));
     limits_.entries_in_flight_max = 1 + below(4);
@@ -86,7 +87,7 @@ class World {
 
  private:
   std::uint64_t below(std::uint64_t count) { return chance_.below(count); }
-  // Empty: all is well.
+  // Records the first violation; an empty text means none.
   void violate(const std::string& what) {
     if (outcome_.violation.empty()) {
       outcome_.violation = what;
@@ -112,7 +113,8 @@ class World {
     }
     plan.receive_maximum = static_cast<std::uint16_t>(1 + below(30));
     if (lacks_places_) {
-      plan.version = mqtt::ProtocolVersion::k5_0;  // Others would be let go again and again.
+      // Older versions would be disconnected repeatedly.
+      plan.version = mqtt::ProtocolVersion::k5_0;
       plan.may_lack_places = true;
     }
     return plan;
@@ -128,7 +130,7 @@ class World {
     options.seed = chance_.next_u64();
     options.thread_count = static_cast<std::uint16_t>(1 + below(2));
     if (lacks_places_) {
-      // Another one at each start, and less than clients want to retain.
+      // The limit differs at each start, and is lower than the clients need.
       options.retained.messages_max = *options.seed % kTopicsKept;
     }
     nodes_.at(place) = std::make_unique<FrontWorld>(options);
@@ -167,7 +169,7 @@ class World {
       }
     }
   }
-  // Between all nodes, each time another time.
+  // Slows the links between all nodes, with a different delay each time.
   void be_slow() {
     shard_server::NetworkFaults faults = faults_;
     const bool are_peer_batches = chance_.one_in(2);
@@ -209,7 +211,7 @@ class World {
     nodes_.at(place).reset();
     network_.ended(place);
   }
-  // Some clients find another node sooner than this one knows that it is alone.
+  // Moves some clients to another node before this node knows that it is cut off.
   void leave_behind(std::size_t place) {
     for (std::size_t number = 0; number < clients_.size(); ++number) {
       if (at_[number] == place && clients_[number].online() && chance_.one_in(2)) {
@@ -292,14 +294,14 @@ class World {
     if (client.online() && chance_.one_in(3)) {
       client.disconnect(chance_.one_in(4));
       if (chance_.one_in(3)) {
-        connect(number);  // At once: two nodes, one of which hears that it has gone.
+        connect(number);  // The CONNECT at one node races with the DISCONNECT at another.
       }
       return;
     }
     client.cut();
   }
 
-  // To any node that runs.
+  // Connects the client to any running node except `but`.
   void connect(std::size_t number, std::size_t but = kNodes) {
     std::size_t place = below(kNodes);
     while (nodes_.at(place) == nullptr || place == but) {
@@ -322,7 +324,7 @@ class World {
     }
     if (chance_.one_in(4)) {
       if (lacks_places_ && message.qos == Qos::kExactlyOnce) {
-        // If its client does not hear of a refusal, it says it again behind what it has said since.
+        // At QoS 2, a client that misses a refusal resends the message after its later ones.
         message.qos = Qos::kAtLeastOnce;
       }
       message.topic = fmt::format("{}{}/{}", node_sim::kKeptTopics, client.plan().name,
@@ -343,7 +345,7 @@ class World {
     if (has_group_ && chance_.one_in(3)) {
       return client.join();
     }
-    // What comes to the group is not to come to a member by the last one too.
+    // The last filter is left out if there is a group: it would also match the group's messages.
     const std::string filter = kFilters.at(below(kFilters.size() - (has_group_ ? 1 : 0)));
     if (chance_.one_in(5)) {
       client.unsubscribe(filter);
@@ -352,7 +354,7 @@ class World {
     }
   }
 
-  // From now on another client may not see there what comes to the group.
+  // Changes the rules at this node so that a random client may not see the group's messages.
   void change_rules(std::size_t place) {
     const std::string& name = clients_[below(clients_.size())].plan().name;
     const bool has_others = chance_.one_in(2);
@@ -379,7 +381,7 @@ class World {
     if (!is_well()) {
       return;
     }
-    // Whoever has come back with half of what he had is found out now.
+    // These messages expose any client whose session has survived only in part.
     for (SimClient& client : clients_) {
       for (const Qos qos : {Qos::kAtMostOnce, Qos::kAtLeastOnce, Qos::kExactlyOnce}) {
         client.publish({.topic = fmt::format("t/{}", below(3)), .qos = qos}, 0);
@@ -395,7 +397,7 @@ class World {
     }
   }
 
-  // Somebody new asks each node for everything that is retained.
+  // Connects a new client to each node, which asks for all retained messages.
   void look_at_retained() {
     for (std::size_t place = 0; place < kNodes && is_well(); ++place) {
       SimClient& reader = clients_.emplace_back(ClientPlan{.name = fmt::format("reader-{}", place)},
@@ -409,7 +411,7 @@ class World {
     }
   }
 
-  // All connect, and everything that waits comes to its end.
+  // Connects all clients and runs until all pending exchanges have finished.
   void bring_to_end() {
     int quiet = 0;
     for (int round = 0; round < kHealingRoundsMax && is_well(); ++round) {
@@ -443,11 +445,11 @@ class World {
   }
 
   sim::Chance chance_;
-  const bool lacks_places_;  // All topics that retain something are too many.
+  const bool lacks_places_;  // The limit on retained messages is below the number of topics.
   sim::Trace trace_;
   node_sim::Ledger ledger_;
   std::deque<SimClient> clients_;
-  std::vector<std::size_t> at_;  // The node that a client has connected to.
+  std::vector<std::size_t> at_;  // The node that each client has connected to.
   shard_server::ServerLimits limits_;
   shard_server::NetworkFaults faults_;
   std::uint64_t goes_away_one_in_ = 1;
@@ -458,7 +460,7 @@ class World {
   std::array<shard_server::Disk, kNodes> disks_;
   std::array<std::uint8_t, kNodes> lives_{};
   std::array<std::shared_ptr<const access::Policy>, kNodes> policies_;  // Null: all is allowed.
-  std::array<std::unique_ptr<FrontWorld>, kNodes> nodes_;  // After the disks: they end first.
+  std::array<std::unique_ptr<FrontWorld>, kNodes> nodes_;  // Destroyed before the disks.
   shard_server::ServerNetwork network_;
   GossipWatch gossip_;
   std::optional<std::size_t> away_;
@@ -470,7 +472,7 @@ class World {
 testkit::SeedOutcome run_world(std::uint64_t seed, bool readable) {
   try {
     return World(seed, readable).run();
-  } catch (const std::exception& error) {  // Of the testkit.
+  } catch (const std::exception& error) {  // Thrown by the testkit.
     return {.violation = error.what()};
   }
 }

@@ -2,9 +2,9 @@
 // connect to any of them, and a network between the brokers that loses and delays. One node at a
 // time is away: killed, without power, or cut off from the others. A seed decides everything.
 //
-// What must hold is what holds of a node alone (tests/node_sim/world.h), whichever node a client
-// speaks to: nothing acknowledged is lost, QoS 2 comes once, order is kept, wills come exactly if
-// they are due, sessions follow their clients, and everybody is served in the end.
+// The invariants of a single node (tests/node_sim/world.h) must hold, whichever node a client uses:
+// nothing acknowledged is lost, QoS 2 arrives once, order is kept, wills are published exactly if
+// they are due, sessions follow their clients, and every client is served in the end.
 #pragma once
 
 #include <cstdint>

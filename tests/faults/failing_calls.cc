@@ -1,8 +1,8 @@
-// Loaded into the broker (LD_PRELOAD), strikes at one of its calls to the disk or to a client: the
-// process dies there, is told of an error, or stands still.
+// This library is loaded into the broker (LD_PRELOAD) and injects a fault at one of its calls to
+// the disk or to a client: the process dies there, gets an error, or stalls.
 //
 // The calls of all threads are counted in a file, named by FAILING_CALLS, that the test has mapped
-// too (failing_calls.py). So every call can be had, one after the other.
+// too (failing_calls.py). So the test can hit every call, one after the other.
 #include <fcntl.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
@@ -24,11 +24,11 @@ enum class Kind : std::uint64_t { kAny, kWrite, kSync, kName, kSend };
 enum class Action : std::uint64_t { kKill, kError, kPause };
 
 struct Orders {
-  std::atomic<Kind> kind;  // The only calls that count.
+  std::atomic<Kind> kind;  // Only calls of this kind are counted.
   std::atomic<Action> action;
   std::atomic<std::uint64_t> pause_ms;
-  std::atomic<std::uint64_t> strike;  // At which call; 0: at none.
-  std::atomic<std::uint64_t> calls;   // Begun so far.
+  std::atomic<std::uint64_t> strike;  // Number of the call that fails; 0 means none.
+  std::atomic<std::uint64_t> calls;   // Calls begun so far.
 };
 
 Orders* mapped() {
@@ -50,7 +50,7 @@ void stand_still(std::uint64_t ms) {
   ::clock_nanosleep(CLOCK_MONOTONIC, 0, &time, nullptr);
 }
 
-// Whether this call has to fail.
+// Returns whether this call has to fail.
 bool is_struck(Kind kind) {
   static Orders* const orders = mapped();
   if (orders == nullptr || (orders->kind != Kind::kAny && orders->kind != kind) ||

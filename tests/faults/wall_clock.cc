@@ -1,9 +1,9 @@
-// Loaded into the broker (LD_PRELOAD), sets its wall clock apart from the machine's. The monotonic
-// clock stays true.
+// This library is loaded into the broker (LD_PRELOAD) and shifts its wall clock from the machine's.
+// The monotonic clock is unchanged.
 //
-// How far it is ahead stands in a file, named by WALL_CLOCK, that the test has mapped too
-// (tests/bench/harness/wall_clock.py). A wait until a time of day ends when it is that time by the
-// clock as it was at its begin.
+// The offset is in a file, named by WALL_CLOCK, that the test has mapped too
+// (tests/bench/harness/wall_clock.py). A wait until a time of day uses the offset that was in force
+// when the wait began.
 #include <fcntl.h>
 #include <linux/futex.h>
 #include <pthread.h>
@@ -24,17 +24,17 @@
 namespace {
 
 constexpr std::int64_t kSecond = 1'000'000'000;
-// A machine is not up for so long: what is later is a time of day.
+// No machine is up for so long, so a larger value is a time of day.
 constexpr std::time_t kUptimeMax = 500'000'000;
 
 struct Orders {
   std::atomic<std::int64_t> ahead_ns;
-  // And from `since_ns` of the monotonic clock on so much more in each nanosecond.
+  // The offset grows by this much in each nanosecond after `since_ns` of the monotonic clock.
   std::atomic<std::int64_t> gains;
   std::atomic<std::int64_t> since_ns;
 };
 
-// syscall() below is not the C library's any more.
+// Calls the kernel directly, because syscall() below replaces the C library's.
 long ask_kernel(long number, long a, long b, long c, long d = 0, long e = 0, long f = 0) {
   register long r10 asm("r10") = d;
   register long r8 asm("r8") = e;
@@ -118,13 +118,13 @@ int pthread_cond_timedwait(pthread_cond_t* condition, pthread_mutex_t* mutex,
                                   &true_time);
 }
 
-// Mutexes of Abseil, which gRPC uses, wait by it.
+// The mutexes of Abseil, which gRPC uses, wait through this function.
 long syscall(long number, ...) noexcept {
   std::va_list rest;
   va_start(rest, number);
   std::array<long, 6> words{};
   for (long& word : words) {
-    word = va_arg(rest, long);  // As many as a call can have, whatever was given.
+    word = va_arg(rest, long);  // Reads as many as any call can have.
   }
   va_end(rest);
   timespec until{};

@@ -1,5 +1,5 @@
-// A client and a server that says anything, cut anywhere, over several connections: whatever comes,
-// the client says only what a client may, keeps its bounds, and after the end says nothing.
+// Fuzzes a client with a server that sends anything, cut anywhere, over several connections. The
+// client must send only valid packets, keep its limits, and send nothing after the end.
 
 #include <array>
 #include <chrono>
@@ -34,7 +34,7 @@ client::ClientSettings settings_from(std::uint8_t choice) {
   return settings;
 }
 
-// Counts what it is told; walks what it is shown.
+// Counts the events, and walks the property lists that they carry.
 class Listener : public client::ClientEvents {
  public:
   void connected(const client::Connected& connected) override { walk(connected.properties); }
@@ -55,7 +55,7 @@ class Listener : public client::ClientEvents {
     ++endings;
   }
 
-  int endings = 0;  // Of this connection.
+  int endings = 0;  // Counted for this connection.
 
  private:
   static void walk(mqtt::PropertiesView properties) {
@@ -124,7 +124,7 @@ class Player {
                          now_));
   }
 
-  // Refused or not, it is as the client's state says.
+  // Checks that a request is accepted or refused as the client's state demands.
   void note(const Result<mqtt::PacketId, client::RequestError>& result) {
     if (!client_.online()) {
       CHECK(!result && result.error() == client::RequestError::kOffline);
@@ -145,7 +145,7 @@ class Player {
     client_.connect(now_);
   }
 
-  // What it says is what a client of this version may say, in an order that a client may.
+  // Checks that the client's output is valid for this version, and in a valid order.
   void look() {
     const mqtt::DecodeContext context{.version = settings_.version,
                                       .sender = mqtt::Sender::kClient};

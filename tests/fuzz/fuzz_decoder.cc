@@ -1,5 +1,5 @@
-// Any bytes as a stream of packets. The first byte picks version, sender and limits. What decodes
-// must go to bytes and come back the same, and every list in it can be walked.
+// Decodes any bytes as a stream of packets. The first byte picks version, sender and limits. A
+// decoded packet must survive encoding and decoding unchanged, and all its lists can be walked.
 #include <cstddef>
 #include <cstdint>
 
@@ -24,7 +24,7 @@ DecodeContext context_of(std::uint8_t choice) {
   return context;
 }
 
-// A server can say the reason: the encoder would end the process otherwise.
+// Checks that a server may send this reason code; the encoder would end the process otherwise.
 void check_error(const DecodeError& error, const Frame& frame) {
   const PacketType answer =
       frame.type == PacketType::kConnect ? PacketType::kConnack : PacketType::kDisconnect;
@@ -45,7 +45,7 @@ void check_way_back(const Packet& packet, const DecodeContext& context) {
   }
 }
 
-// The view, or none for packets that have no properties.
+// Returns the properties, or an empty view for packets that have none.
 template <class Packet>
 PropertiesView properties_of(const Packet& packet) {
   if constexpr (requires { packet.properties; }) {
@@ -54,7 +54,7 @@ PropertiesView properties_of(const Packet& packet) {
   return {};
 }
 
-// A list written anew, property by property, is the same list; what is found in it was there.
+// Checks that rewriting a list property by property gives the same list, and that lookups agree.
 void check_properties_way_back(PropertiesView properties) {
   Bytes bytes;
   PropertiesWriter writer(bytes);
@@ -70,7 +70,7 @@ void check_properties_way_back(PropertiesView properties) {
   CHECK(as_text(bytes) == as_text(properties.raw()));
 }
 
-// One receiver's copy of a PUBLISH reads like the packet, with what is the receiver's.
+// Checks that a receiver's copy of a PUBLISH equals the packet, apart from the receiver's fields.
 void check_tailored(const Publish& publish, const DecodeContext& context) {
   if (!is_v5(context.version) || publish.topic_alias != 0) {
     return;

@@ -1,5 +1,5 @@
-// Any bytes through the cutter of packets. The first two bytes bound the size. A size that is told
-// stays the same when more bytes come, and the packet appears with its last byte, not before.
+// Cuts any bytes into packets. The first two bytes bound the size. A reported size stays the same
+// when more bytes come, and the packet appears with its last byte, not before.
 #include <cstddef>
 #include <cstdint>
 

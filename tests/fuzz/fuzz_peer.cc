@@ -1,4 +1,4 @@
-// Whatever another node says: refused, or what it means can be said with the same bytes. The first
+// Any bytes from another node are refused, or can be encoded again to the same bytes. The first
 // byte chooses the place in the stream.
 #include <cstdint>
 
@@ -11,7 +11,7 @@ namespace {
 
 void first_message(ByteView bytes) {
   if (const auto hello = decode_hello(bytes)) {
-    // Not the same bytes: there may be fields that this version does not know.
+    // The bytes may differ, because there may be fields that this version does not know.
     const auto again = decode_hello(encode(*hello));
     CHECK(again && *again == *hello);
     CHECK(!host_of(hello->identity.address).empty());

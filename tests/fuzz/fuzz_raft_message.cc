@@ -1,4 +1,4 @@
-// Whatever bytes come from a peer: refused, or a message whose bytes are these.
+// Any bytes from a peer are refused, or decode to a message that encodes to these bytes.
 #include <cstdint>
 
 #include "base/check.h"
@@ -14,7 +14,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   Bytes again;
   replica::encode(*message, again);
-  // A configuration is sorted when it is read, so the second time is what has to be the same.
+  // A configuration is sorted when it is read, so only the second encoding has to be stable.
   const auto decoded = replica::decode_message(again);
   CHECK(decoded.has_value());
   Bytes third;

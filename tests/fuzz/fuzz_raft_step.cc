@@ -1,5 +1,5 @@
-// One core among hostile peers: time, its own node's requests and any messages in any order.
-// Nothing that a peer sends may break it, and what it has applied stays.
+// Fuzzes one core with hostile peers: time, its own node's requests and any messages in any order.
+// No message of a peer may break the core, and applied entries must stay.
 //
 // The input is read as a script: a byte that chooses, and bytes for the fields, small on purpose so
 // that terms, indexes and rounds meet.

@@ -1,5 +1,5 @@
-// Whatever bytes lie in a log or a store: refused, or a record that is written as it was read. The
-// first byte chooses the record.
+// Any bytes in a log or a store are refused, or decode to a record that is written as it was read.
+// The first byte chooses the record.
 #include <array>
 #include <cstdint>
 
@@ -12,7 +12,7 @@
 namespace godwit::records {
 namespace {
 
-// Written again it is read as the same; the bytes may differ, because protobuf has several for one.
+// A rewritten record must read the same. Its bytes may differ: protobuf has several encodings.
 template <class Value>
 void read_twice(ByteView bytes, Result<Value, RecordError> (*decode)(ByteView)) {
   const auto first = decode(bytes);
@@ -40,7 +40,7 @@ void read_counts(ByteView bytes) {
   }
 }
 
-// Written twice it is the same: the first time its bytes may be put in another order.
+// The second encoding must equal the first, which may have reordered the input's bytes.
 void read_peer_batch(ByteView bytes) {
   constexpr std::uint16_t kShards = 64;
   auto peer_batch = decode_peer_batch(bytes, kShards);
@@ -52,7 +52,7 @@ void read_peer_batch(ByteView bytes) {
   CHECK(again.has_value() && encode(*std::move(again)) == written);
 }
 
-// Records one behind the other, as in a block.
+// Reads consecutive records, as in a block.
 void read_block(ByteView bytes) {
   const auto block = decode_block(bytes);
   if (!block) {

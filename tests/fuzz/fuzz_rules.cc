@@ -1,8 +1,8 @@
-// A rule file of any bytes is refused with a place or becomes a policy, and what the policy says of
-// a filter agrees with what it says of a topic.
+// A rule file of any bytes is refused with a position or becomes a policy. The policy's answer for
+// a filter must agree with its answer for a topic.
 //
 // Input: four lines for user name, client id, topic and filter, then the rules. The rules are read
-// as a password file too, which must not fall over either.
+// as a password file too, which must not crash either.
 
 #include <cstddef>
 #include <cstdint>

@@ -1,7 +1,7 @@
-// SCRAM messages of any bytes: they are refused or taken apart so that the parts make the message
-// again, and nobody gets in without the password.
+// SCRAM messages of any bytes are refused, or parsed into parts that make up the message again. No
+// client is accepted without the password.
 //
-// Input: a client's messages, one a line.
+// Input: a client's messages, one per line.
 
 #include <cstddef>
 #include <cstdint>

@@ -1,5 +1,5 @@
-// Commands in any order and out of place, to a shard that is left alone and to one that is written
-// and started anew: both say the same and neither fails.
+// Applies any commands in any order to two shards, of which one is saved and restarted. Both must
+// give the same results, and neither may fail.
 #include <array>
 #include <cstdint>
 #include <cstdio>
@@ -30,7 +30,7 @@ class Replica {
  public:
   Replica() { start(); }
 
-  // What can be told apart of what follows.
+  // Applies the entry and returns a comparable summary of its effects.
   std::string apply(std::uint64_t index, const Bytes& entry) {
     shard::Effects effects;
     const auto applied = shard_->apply(index, entry, effects);
@@ -40,7 +40,7 @@ class Replica {
     CHECK(applied);
     std::string said;
     for (const shard::Event& event : effects.events) {
-      // Wills that are due are told again after a start.
+      // Wills that are due are reported again after a start.
       if (!std::holds_alternative<shard::WillDue>(event)) {
         said += static_cast<char>('A' + event.index());
       }
@@ -151,7 +151,7 @@ class Player {
     }
     return batch;
   }
-  // About: whether the shard takes it is the shard's to say.
+  // The value is approximate, because the shard decides whether it takes a batch.
   records::LaneSequence steady_last(const records::LaneId& of) { return lasts_[of]; }
 
   records::Command command() {

@@ -1,5 +1,5 @@
-// What consensus finds on its disk, and the chunks of a snapshot: refused, or written again as it
-// was read. Checksums are made right, for chance gets nothing past them. The first byte chooses.
+// The stored data of consensus and the chunks of a snapshot are refused, or written again as they
+// were read. Checksums are corrected, since random bytes never pass them. The first byte chooses.
 #include <array>
 #include <cstdint>
 

@@ -1,5 +1,5 @@
-// Any two texts, parted by the first newline, as topic filter and topic name. What passes the check
-// comes apart into parts that fit together, and matching keeps the rules that need no oracle.
+// Uses any two texts, split at the first newline, as topic filter and topic name. A valid filter
+// must split into parts that fit together, and matching must keep the rules that need no oracle.
 #include <cstddef>
 #include <cstdint>
 #include <string>

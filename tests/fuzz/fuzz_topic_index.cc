@@ -1,5 +1,5 @@
-// Crowds of subscribers come and go in the topic index and the route table, and what both find is
-// what a list finds that is walked.
+// Adds and removes many subscribers in the topic index and the route table. Both must find the same
+// matches as a walk through a plain list.
 
 #include <algorithm>
 #include <cstddef>
@@ -36,7 +36,7 @@ class Player {
       if (what < 2) {
         crowd(filter(), what == 0);
       } else if (what == 2) {
-        // Many levels that nobody else uses.
+        // This changes many levels that no other filter uses.
         const std::uint32_t first = script_.byte();
         const bool come = script_.choice(3) != 0;
         for (std::uint32_t i = 0; i < 50; ++i) {

@@ -19,7 +19,7 @@ std::uint16_t Script::number() {
 }
 
 ByteView Script::some_bytes() {
-  const std::size_t wanted = byte();  // Takes one off the rest.
+  const std::size_t wanted = byte();  // Consumes one byte of the rest.
   const std::size_t count = std::min(wanted, rest_.size());
   const ByteView bytes = rest_.first(count);
   rest_ = rest_.subspan(count);

@@ -1,4 +1,4 @@
-// A fuzzer's bytes as choices. When they have run out every choice is 0 and `empty` is true.
+// Reads a fuzzer's bytes as choices. When they have run out, every choice is 0 and `empty` is true.
 #pragma once
 
 #include <cstdint>
@@ -14,9 +14,9 @@ class Script {
   [[nodiscard]] bool empty() const { return rest_.empty(); }
   std::uint8_t byte();
   std::uint16_t number();
-  // Below `end`.
+  // Returns a number below `end`.
   std::uint32_t choice(std::uint32_t end) { return byte() % end; }
-  // As many bytes as the next one says.
+  // Returns as many bytes as the next byte says.
   ByteView some_bytes();
 
  private:

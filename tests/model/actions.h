@@ -1,5 +1,5 @@
-// What a client does, as values: the player draws them, the model foretells what follows, and the
-// core gets them as bytes.
+// The actions of a client, as values. The trace draws them, the reference predicts their effects,
+// and the broker gets them as bytes.
 #pragma once
 
 #include <cstdint>
@@ -26,10 +26,10 @@ struct ConnectAction {
   std::size_t client = 0;
   mqtt::ProtocolVersion version = mqtt::ProtocolVersion::k5_0;
   bool clean_start = false;
-  std::uint32_t session_expiry_seconds = 0;  // Of 5.0.
+  std::uint32_t session_expiry_seconds = 0;  // 5.0 only.
   std::uint16_t keep_alive_seconds = 0;
-  std::uint16_t receive_maximum = UINT16_MAX;  // Of 5.0.
-  std::uint16_t topic_alias_maximum = 0;       // Of 5.0.
+  std::uint16_t receive_maximum = UINT16_MAX;  // 5.0 only.
+  std::uint16_t topic_alias_maximum = 0;       // 5.0 only.
   std::optional<WillAction> will;
 };
 

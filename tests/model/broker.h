@@ -1,5 +1,5 @@
-// What traces are played to: a broker without sockets. Connections are byte streams, and time moves
-// by hand.
+// The interface of the broker under test. It has no sockets: connections are byte streams, and the
+// clock is manual.
 #pragma once
 
 #include <cstdint>
@@ -21,23 +21,23 @@ class Broker {
   Broker(const Broker&) = delete;
   Broker& operator=(const Broker&) = delete;
 
-  // Connections are numbered from 0 as they are made.
-  // `topic_alias_maximum`: what its CONNECT will say.
+  // Opens a connection and returns its number, counted from 0. `topic_alias_maximum` is the value
+  // that its CONNECT will carry.
   virtual std::size_t open(mqtt::ProtocolVersion version, std::uint16_t topic_alias_maximum) = 0;
-  // Bytes of a client, whole packets; nothing follows from them before the next `send`.
+  // Queues whole packets of a client; they have no effect before the next `send`.
   virtual void push(std::size_t connection, ByteView bytes) = 0;
-  // The same; then everything that follows from all of them.
+  // Queues whole packets, and then runs the broker until all queued packets have taken effect.
   virtual void send(std::size_t connection, ByteView bytes) = 0;
   virtual void lose(std::size_t connection) = 0;
   virtual void advance_to(Instant now) = 0;
-  // Other rules are in force from now on.
+  // Replaces the access rules.
   virtual void set_policy(const access::Policy& policy) = 0;
   [[nodiscard]] virtual Instant now() const = 0;
 
-  // What a connection has heard since the last call, as Ear::take.
+  // Takes the packets that a connection has received since the last call, as Ear::take does.
   [[nodiscard]] virtual std::vector<Heard> take_heard(std::size_t connection) = 0;
   [[nodiscard]] virtual bool is_closed(std::size_t connection) const = 0;
-  // The value of a gauge or counter, over all its labels.
+  // Returns the sum of a gauge or counter over all its labels.
   [[nodiscard]] virtual std::int64_t metric(std::string_view name) const = 0;
 };
 

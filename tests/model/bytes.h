@@ -1,4 +1,4 @@
-// The bytes of what a client does. The buffer is the caller's and is emptied first.
+// Encodes the actions of a client. The caller owns the buffer, which is emptied first.
 #pragma once
 
 #include "base/bytes.h"

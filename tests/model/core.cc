@@ -103,7 +103,7 @@ bool Core::carry_out_effects() {
 }
 
 Core::Connection& Core::at(front::ConnectionIndex index) {
-  // The newest: indexes are used again.
+  // The search begins at the newest connection, because indexes are reused.
   const auto found = std::find_if(connections_.rbegin(), connections_.rend(),
                                   [&](const Connection& one) { return one.index == index; });
   return *found;

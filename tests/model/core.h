@@ -1,4 +1,4 @@
-// One front with one thread: what `net` does in its turns, without sockets, threads or mail.
+// One front on one thread. Core runs its turns as `net` does, without sockets, threads or mail.
 #pragma once
 
 #include <cstdint>

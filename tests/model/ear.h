@@ -1,4 +1,4 @@
-// What a client understands of the bytes that come to it on one connection.
+// An Ear decodes the bytes that a client receives on one connection.
 #pragma once
 
 #include <cstdint>
@@ -13,19 +13,19 @@ namespace godwit::model {
 
 class Ear {
  public:
-  // `topic_alias_maximum`: what the client's CONNECT says.
+  // `topic_alias_maximum` is the value in the client's CONNECT.
   Ear(mqtt::ProtocolVersion version, std::uint16_t topic_alias_maximum);
 
   void hear(ByteView bytes) { append(bytes_, bytes); }
-  // All since the last call. Throws std::runtime_error for what is no packet, or of no message that
-  // was ever sent.
+  // Takes all packets since the last call. Throws std::runtime_error for a malformed packet, or for
+  // a message that was never published.
   [[nodiscard]] std::vector<Heard> take();
 
  private:
   [[nodiscard]] Heard understand(const mqtt::Frame& frame);
 
   mqtt::ProtocolVersion version_;
-  std::vector<std::string> aliases_;  // Of the broker, by number, from 1 on.
+  std::vector<std::string> aliases_;  // The broker's topic aliases, by number from 1.
   Bytes bytes_;
 };
 

@@ -1,4 +1,4 @@
-// A packet that a client hears, as far as the model foretells it: plain values to compare.
+// A packet that a client receives, reduced to the plain values that the model predicts.
 #pragma once
 
 #include <cstdint>
@@ -13,18 +13,18 @@ inline constexpr std::uint32_t kNoExpiry = UINT32_MAX;
 
 struct Heard {
   mqtt::PacketType type{};
-  // Of the first sending of a message the broker chooses it: 0 in what is foretold.
+  // The broker chooses the id when it first sends a message, so the prediction then has 0.
   std::uint16_t packet_id = 0;
   std::uint8_t reason = 0;
   bool session_present = false;
-  // Of a PUBLISH.
+  // The following fields belong to a PUBLISH.
   mqtt::Qos qos{};
   bool retain = false;
   bool dup = false;
   TopicIndex topic = 0;
-  std::uint32_t number = 0;          // Which message; 0: it has no payload.
+  std::uint32_t number = 0;          // The message's number; 0 means no payload.
   std::uint32_t expiry = kNoExpiry;  // Message Expiry Interval.
-  std::uint32_t identifiers = 0;     // How often each of 1 to 7, four bits for each.
+  std::uint32_t identifiers = 0;     // Four bits count each identifier from 1 to 7.
 
   friend bool operator==(const Heard&, const Heard&) = default;
 };

@@ -2,8 +2,8 @@
 //
 //   model_check [--traces N] [--first SEED] [--jobs N] [--show SEED]
 //
-// Plays N traces (100,000) from a first seed on (1) and ends at the first that fails, with its
-// seed, its steps and what differed. --show plays one trace and tells its steps.
+// Plays N traces (100,000) from a first seed on (1) and stops at the first that fails, printing its
+// seed, its steps and the difference. --show plays one trace and prints its steps.
 #include <fmt/format.h>
 
 #include <atomic>
@@ -27,7 +27,7 @@ struct Options {
   std::uint64_t show = 0;
 };
 
-// Plays the trace again, in words.
+// Plays the trace again and prints its steps.
 bool show(std::uint64_t seed) {
   fmt::print("seed {}\n", seed);
   Trace trace(seed, Under::kOneFront, [](const std::string& step) { fmt::print("  {}\n", step); });

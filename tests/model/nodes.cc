@@ -4,7 +4,7 @@ namespace godwit::model {
 
 std::size_t Nodes::open(mqtt::ProtocolVersion version, std::uint16_t topic_alias_maximum) {
   testkit::TestClient& client = cluster_.node(connections_.size() % shard_server::kNodes).open();
-  client.decodes = false;  // An ear does.
+  client.decodes = false;  // An Ear decodes instead.
   connections_.push_back({&client, Ear(version, topic_alias_maximum)});
   return connections_.size() - 1;
 }

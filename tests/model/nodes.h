@@ -1,5 +1,5 @@
-// Three nodes as one broker. Every connection goes to another one than the last, so clients take
-// their sessions with them.
+// Three nodes as one broker. Each connection goes to a different node than the previous one, so
+// sessions move between nodes.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,7 @@ namespace godwit::model {
 
 class Nodes final : public Broker {
  public:
-  // What one packet causes, through the logs of several shards, is done by then.
+  // All effects of one packet, through the logs of several shards, are complete after this time.
   static constexpr Duration kLateness = std::chrono::milliseconds(200);
 
   explicit Nodes(const testkit::WorldOptions& options) : cluster_(options) {}

@@ -1,10 +1,9 @@
-// The reference: what a broker with all its clients on one thread owes them, written down as
-// plainly as the standard allows, with nothing of the broker's own but its enumerations. No index,
-// no bytes, no sharing: a subscription is asked whether it takes a topic, a message is copied to
-// whoever gets it.
+// The reference broker models a broker with all its clients on one thread, as plainly as the
+// standard allows. It shares only enumerations with the real broker. It has no index, no bytes and
+// no sharing: each subscription is matched against the topic, and each receiver gets a copy.
 //
-// It foretells every packet that every connection hears, in order. Where the standard leaves a
-// choice it makes ours (docs/conformance.md names them).
+// It predicts every packet that every connection receives, in order. Where the standard leaves a
+// choice, it makes the same choice as Godwit (docs/conformance.md names them).
 #pragma once
 
 #include <algorithm>
@@ -22,8 +21,8 @@
 
 namespace godwit::model {
 
-// Which broker it foretells: one thread that keeps everything in memory, the same with shards and a
-// store, or three nodes among which clients change.
+// The kind of broker to predict: one thread with all state in memory, one thread with shards and a
+// store, or three nodes between which clients move.
 enum class Under : std::uint8_t { kOneFront, kNodeWithStore, kThreeNodes };
 
 struct ReferenceLimits {
@@ -32,14 +31,14 @@ struct ReferenceLimits {
   std::uint16_t send_window_max = 1'000;
   std::uint32_t queue_messages_max = 10'000;
   std::uint32_t retained_messages_max = 1'000;
-  // What a message costs is the broker's affair: at this limit nobody can foretell what is
-  // retained, so nothing is before rush().
+  // The reference does not know a message's size in the broker and cannot predict this limit. If
+  // the limit is set, no message is retained before rush().
   std::optional<std::size_t> retained_bytes_max;
-  // What is due, or sent, may take so long: of several nodes.
+  // With several nodes, a deadline or a packet may be late by this time.
   Duration lateness{};
 
   [[nodiscard]] bool has_nodes() const { return under == Under::kThreeNodes; }
-  // Some sessions live in a log.
+  // Returns whether some sessions live in shards.
   [[nodiscard]] bool has_shards() const { return under != Under::kOneFront; }
 };
 
@@ -52,45 +51,45 @@ class Reference {
 
   // Connections are numbered from 0 as they are made.
   void connect(const ConnectAction& connect);
-  // The network fails.
+  // Breaks the client's connection without a DISCONNECT.
   void lose(std::size_t client);
-  // DISCONNECT; `session_expiry_seconds`: its property.
+  // Handles a DISCONNECT, whose property is `session_expiry_seconds`.
   void leave(std::size_t client, bool keep_will,
              std::optional<std::uint32_t> session_expiry_seconds);
-  // A breach of the protocol for which the broker ends the connection.
+  // Handles a protocol violation, for which the broker ends the connection.
   void expel(std::size_t client, mqtt::ReasonCode reason);
   void publish(std::size_t client, const PublishAction& publish);
-  // PUBACK, PUBREC, PUBREL or PUBCOMP; `refused`: a PUBREC that says no.
+  // Handles PUBACK, PUBREC, PUBREL or PUBCOMP; `refused` means a PUBREC with an error.
   void acknowledge(std::size_t client, mqtt::PacketType type, std::uint16_t id, bool refused);
   void subscribe(std::size_t client, const SubscribeAction& subscribe);
   void unsubscribe(std::size_t client, FilterIndex filter, std::uint16_t id);
   void ping(std::size_t client);
   void set_rules(Rules rules) { rules_ = std::move(rules); }
-  // What the client says between these comes at once. Retained messages are read behind all of it.
+  // The client's packets between these calls arrive at once. Retained messages are read afterwards.
   void begin_talk(std::size_t client) { sessions_[client].talks = true; }
   void end_talk(std::size_t client);
-  // False if two deadlines come together, whose order nobody owes.
+  // Returns false if two deadlines coincide, since their order is not guaranteed.
   [[nodiscard]] bool advance_to(Instant now);
-  // When the last deadline is surely done with, and the next one is far: by then, or now.
+  // Returns the time at which recent and imminent deadlines have surely been handled.
   [[nodiscard]] Instant clear_at() const;
 
-  // What a connection has to have heard since the last call.
+  // Takes the packets that a connection must have received since the last call.
   [[nodiscard]] std::vector<Heard> take_heard(std::size_t connection);
   [[nodiscard]] bool is_closed(std::size_t connection) const { return closed_[connection]; }
-  // At QoS 0, of several nodes what is on its way when a connection ends. Of a session in a shard,
-  // the will of the connection before.
+  // Returns whether this QoS 0 message may be missed: with several nodes, if it is in flight when
+  // the connection ends; with a session in a shard, if it is the previous connection's will.
   [[nodiscard]] bool may_miss(std::size_t connection, const Heard& heard) const;
   [[nodiscard]] std::size_t connection_count() const { return closed_.size(); }
-  // The first sending of a message was heard under this id: false if that may not be.
+  // Records the packet id under which a message was first sent; returns false if it is not allowed.
   [[nodiscard]] bool name_first_sending(std::size_t connection, std::uint16_t id);
-  // Whether something is in flight under this id.
+  // Returns whether a message is in flight under this id.
   [[nodiscard]] bool is_in_flight(std::size_t connection, std::uint16_t id) const;
 
-  // For the player, who chooses what is worth doing.
+  // The trace uses this state to choose useful actions.
   struct InFlight {
     std::uint16_t id = 0;
     mqtt::Qos qos{};
-    bool released = false;  // PUBREC has come: only PUBCOMP lacks.
+    bool released = false;  // PUBREC has come; only PUBCOMP is missing.
   };
   [[nodiscard]] bool online(std::size_t client) const {
     return sessions_[client].connection != kNoConnection;
@@ -100,26 +99,26 @@ class Reference {
   }
   [[nodiscard]] bool is_v5(std::size_t client) const { return sessions_[client].v5; }
   [[nodiscard]] bool is_kept(std::size_t client) const { return sessions_[client].expiry != 0; }
-  // What its client has heard and not answered to the end.
+  // Returns the messages that the client has received and not fully acknowledged.
   [[nodiscard]] std::vector<InFlight> in_flight(std::size_t client) const;
   [[nodiscard]] const std::set<std::uint16_t>& received_qos2(std::size_t client) const {
     return sessions_[client].received_qos2;
   }
-  // One more QoS 2 publish than the client was allowed (MQTT-3.3.4-7). Of a session in a shard the
-  // front counts what is said on this connection, of others it knows what is left of the last.
+  // Returns whether this QoS 2 publish exceeds the client's quota (MQTT-3.3.4-7). For a session in
+  // a shard the front counts only this connection; otherwise it knows the last one's open ids too.
   [[nodiscard]] bool is_too_many(std::size_t client, std::uint16_t qos2_id) const;
-  // The rules deny it, or there are as many retained messages as may be and the client can be told.
+  // A publish is refused by the rules, or at the retained limit if the client can be told.
   [[nodiscard]] mqtt::ReasonCode refusal_of(std::size_t client, const PublishAction& publish);
   [[nodiscard]] bool may_publish(std::size_t client, TopicIndex topic) const {
     return !rules_.publish.contains({client, topic});
   }
-  // This was acknowledged, so it is retained, however much else is.
+  // Retains an acknowledged message, regardless of the limits.
   void keep(const PublishAction& publish);
-  // Somebody has not read all retained messages that a subscription brings.
+  // Returns whether some session has not read all retained messages of a subscription.
   [[nodiscard]] bool has_readers() const {
     return std::ranges::any_of(sessions_, [](const Session& one) { return !one.reads.empty(); });
   }
-  // Of topics that this filter takes; maybe one that has expired.
+  // Returns whether a topic that matches the filter has a retained message, possibly expired.
   [[nodiscard]] bool has_retained(FilterIndex filter) const;
   [[nodiscard]] Instant now() const { return now_; }
 
@@ -140,9 +139,9 @@ class Reference {
   struct Sent {
     Message message;
     std::uint16_t id = 0;     // 0: not heard yet.
-    std::uint64_t order = 0;  // Of its last step.
+    std::uint64_t order = 0;  // Order of its last protocol step.
     bool released = false;
-    bool repeat_due = false;  // On this connection.
+    bool repeat_due = false;  // To be resent on this connection.
     bool uses_quota = false;
   };
   // Retained messages that a subscription still has to get.
@@ -152,7 +151,7 @@ class Reference {
     std::uint32_t identifiers = 0;
     TopicIndex next = 0;  // Topics before it have been read.
     std::set<TopicIndex> seen_live;
-    // The same at QoS 1 and 2, as the session's shard remembers it over its connections.
+    // As `seen_live`, for QoS 1 and 2; the session's shard remembers these across connections.
     std::set<TopicIndex> seen_in_shard;
   };
   struct Will {
@@ -161,8 +160,8 @@ class Reference {
   };
   struct Session {
     bool exists = false;
-    // It lives in a shard, from its first connection to its end: what is repeated, how retained
-    // messages are read, and which QoS 2 ids count against the client are a shard's choices.
+    // The session lives in a shard, from its first connection to its end. The shard then decides
+    // what is resent, how retained messages are read, and which QoS 2 ids count against the client.
     bool in_shard = false;
     mqtt::ProtocolVersion version = mqtt::ProtocolVersion::k5_0;
     bool v5 = true;
@@ -177,10 +176,10 @@ class Reference {
     std::vector<Sent> window;
     std::deque<Message> queue;
     std::deque<Read> reads;
-    bool takes_retained = false;  // A slice is in its queue.
+    bool takes_retained = false;  // A slice of retained messages is in its queue.
     bool talks = false;
     std::set<std::uint16_t> received_qos2;
-    std::set<std::uint16_t> qos2_left;  // Of the connection before.
+    std::set<std::uint16_t> qos2_left;  // Ids left from the previous connection.
     std::uint16_t limit = 0;
     std::uint64_t next_order = 0;
   };
@@ -193,7 +192,7 @@ class Reference {
   }
   void refuse(Session& session, const PublishAction& publish, mqtt::ReasonCode reason);
   void say(const Session& session, const Heard& heard);
-  // A packet has come from it.
+  // Notes that a packet has come from the session's client.
   void speaks(Session& session) const;
   [[nodiscard]] std::uint32_t take_over(Session& session, bool goes_on);
   void begin(Session& session, const ConnectAction& connect);
@@ -213,14 +212,14 @@ class Reference {
                                                  const SubscribeAction& subscribe);
   void read_retained(Session& session);
   static void read_again(Session& session);
-  // Whether it has come to its end.
+  // Continues the read and returns whether it has finished.
   [[nodiscard]] bool go_on(Session& session, Read& read);
   [[nodiscard]] Session* next_due(Instant until, bool& together);
   void come_due(Session& session);
   [[nodiscard]] static Instant due(const Session& session);
   [[nodiscard]] static std::size_t quota_used(const Session& session);
   [[nodiscard]] static bool has_room(const Session& session);
-  // Notes if it is too near to tell.
+  // Also marks the trace as unclear if the expiry is too close to now to decide.
   [[nodiscard]] bool has_expired(const Message& message);
   [[nodiscard]] Heard as_heard(const Session& session, const Message& message) const;
 
@@ -234,7 +233,7 @@ class Reference {
   std::vector<std::vector<Heard>> heard_;  // By connection.
   std::vector<std::size_t> client_of_;     // By connection.
   std::vector<bool> closed_;               // By connection.
-  // By connection: the message that is the will of the one that it took over from.
+  // By connection: the number of the will of the connection that it took over.
   std::map<std::size_t, std::uint32_t> former_wills_;
 };
 

@@ -1,4 +1,4 @@
-// Messages: who gets them, when, and how often.
+// Decides which sessions get a message, when, and how often.
 #include <algorithm>
 
 #include "tests/model/reference.h"
@@ -45,7 +45,7 @@ void Reference::publish(std::size_t client, const PublishAction& publish) {
   }
 }
 
-// One copy for each session that has a subscription for it (section 4.7; E-064).
+// Gives one copy to each session that has a matching subscription (section 4.7; E-064).
 void Reference::spread(const Message& message, const Session* publisher) {
   for (Session& session : sessions_) {
     Message copy = message;
@@ -104,7 +104,7 @@ ReasonCode Reference::refusal_of(std::size_t client, const PublishAction& publis
   const Session& session = sessions_[client];
   const bool is_repeat =
       publish.qos == Qos::kExactlyOnce && session.received_qos2.contains(publish.packet_id);
-  // What a shard has taken is asked for again by the rules, which may have changed.
+  // With a session in a shard, even a resent publish is checked by the rules, which may be new.
   if (!may_publish(client, publish.topic) && (session.in_shard || !is_repeat)) {
     return ReasonCode::kNotAuthorized;
   }
@@ -130,7 +130,7 @@ void Reference::refuse(Session& session, const PublishAction& publish, ReasonCod
 }
 
 void Reference::deliver(Session& session, const Message& message) {
-  // A retained message that comes through a shard is looked at when it goes out.
+  // A retained message that comes through a shard is checked when it is sent.
   if (!may_see(session, message.topic) && (!session.in_shard || message.qos == Qos::kAtMostOnce)) {
     return;
   }
@@ -144,7 +144,7 @@ void Reference::deliver(Session& session, const Message& message) {
   } else if (message.expiry_seconds != 0U) {
     session.queue.push_back(message);
     if (session.queue.size() > limits_.queue_messages_max) {
-      session.queue.pop_front();  // The oldest goes.
+      session.queue.pop_front();  // The oldest message is dropped.
     }
   }
 }
@@ -189,13 +189,13 @@ std::size_t Reference::quota_used(const Session& session) {
 bool Reference::has_room(const Session& session) {
   const bool repeats_first =
       std::ranges::any_of(session.window, [](const Sent& sent) { return sent.repeat_due; });
-  // What the last connection has left without its PUBCOMP uses no quota, but a shard bounds it.
+  // Messages of the last connection that lack their PUBCOMP use no quota, but a shard bounds them.
   const bool is_crowded =
       session.in_shard && session.window.size() >= 2 * std::size_t{session.limit};
   return !repeats_first && !is_crowded && quota_used(session) < session.limit;
 }
 
-// In the order of their last steps; from a shard PUBRELs wait for no PUBLISH.
+// Packets are resent in the order of their last steps; a shard sends PUBRELs before any PUBLISH.
 Reference::Sent* Reference::next_to_repeat(Session& session) {
   const auto place = [&](const Sent& sent) {
     return std::pair(session.in_shard && !sent.released, sent.order);
@@ -209,7 +209,7 @@ Reference::Sent* Reference::next_to_repeat(Session& session) {
   return next;
 }
 
-// What is owed from before, then what waits (section 4.4, 4.6).
+// Resends unacknowledged packets first, and then sends queued messages (section 4.4, 4.6).
 void Reference::pump(Session& session) {
   if (session.connection == kNoConnection) {
     return;

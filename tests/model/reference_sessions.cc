@@ -18,9 +18,9 @@ std::vector<Heard> Reference::take_heard(std::size_t connection) {
   return std::exchange(heard_[connection], {});
 }
 
-// The message of the will that was due then; 0: none.
+// Returns the number of the will that the takeover publishes; 0 means none.
 std::uint32_t Reference::take_over(Session& session, bool goes_on) {
-  // It is due now, unless it would have waited and the session goes on (MQTT-3.1.3-9).
+  // The will is due now, unless it has a delay and the session continues (MQTT-3.1.3-9).
   const bool is_due = goes_on && session.will && session.will->delay_seconds == 0;
   const std::uint32_t number = is_due ? session.will->message.number : 0;
   if (is_due && !session.in_shard) {
@@ -32,7 +32,7 @@ std::uint32_t Reference::take_over(Session& session, bool goes_on) {
   }
   close(session);
   if (is_due && session.in_shard) {
-    publish_will(session);  // The next connection begins when everybody has it.
+    publish_will(session);  // The next connection begins after all subscribers have the will.
   }
   return number;
 }
@@ -91,7 +91,7 @@ void Reference::connect(const ConnectAction& connect) {
 
 void Reference::resume(Session& session) {
   session.qos2_left = session.received_qos2;
-  session.takes_retained = session.in_shard && !session.reads.empty();  // While its queue is not.
+  session.takes_retained = session.in_shard && !session.reads.empty();  // Until the queue is empty.
   if (session.in_shard) {
     read_again(session);
   }
@@ -171,7 +171,7 @@ void Reference::go_offline(Session& session) {
 }
 
 void Reference::end_session(Session& session) {
-  // It does not hear its own will: its subscriptions end first.
+  // The session does not receive its own will, because its subscriptions end first.
   session.subscriptions.clear();
   if (session.will) {
     publish_will(session);
@@ -192,7 +192,7 @@ void Reference::spread(const Will& will, const Session& session) {
   message.received = now_;
   spread(message, &session);
   if (message.retain && message.number != 0 && message.expiry_seconds != 0U) {
-    retained_[message.topic] = message;  // Also beyond the limit: nobody is there to be refused.
+    retained_[message.topic] = message;  // Even beyond the limit: there is no client to refuse.
   }
 }
 

@@ -42,16 +42,16 @@ void Reference::subscribe(std::size_t client, const SubscribeAction& subscribe) 
                      (subscribe.retain_handling == mqtt::RetainHandling::kSendIfNew && is_new);
   Read read{.filter = subscribe.filter, .qos = subscribe.qos};
   read.identifiers = subscribe.identifier == 0 ? 0 : 1U << 4U * subscribe.identifier;
-  // Those that are under way go on, as the subscription now is.
+  // Reads in progress continue with the new options of the subscription.
   for (Read& other : session.reads) {
     if (other.filter == read.filter) {
       other.qos = read.qos;
       other.identifiers = read.identifiers;
-      // Its shard remembers these from the first of them on.
+      // The shard remembers these topics from the first of the reads on.
       read.seen_in_shard.insert(other.seen_in_shard.begin(), other.seen_in_shard.end());
     }
   }
-  // Whether one topic has a message is known at once.
+  // A filter without wildcards needs no read if its topic has no retained message.
   if (!wants || (is_exact && !has_retained(subscribe.filter))) {
     return;
   }
@@ -76,7 +76,7 @@ void Reference::unsubscribe(std::size_t client, FilterIndex filter, std::uint16_
                 .reason = static_cast<std::uint8_t>(reason)});
 }
 
-// From a front no further than one message ahead of the client, through a shard one slice (E-040).
+// A front reads at most one message ahead of the client; through a shard, one slice (E-040).
 void Reference::read_retained(Session& session) {
   session.takes_retained = session.takes_retained && !session.queue.empty();
   while (session.connection != kNoConnection && !session.talks && !session.reads.empty() &&
@@ -94,8 +94,8 @@ void Reference::end_talk(std::size_t client) {
   read_retained(sessions_[client]);
 }
 
-// The next connection's front knows what its shard remembers: the filters of which something is
-// still to be read, each once, in their own order.
+// The next connection's front knows only what the shard remembers: the filters that are not fully
+// read, each once, in sorted order.
 void Reference::read_again(Session& session) {
   std::map<std::string_view, Read> again;
   for (Read& read : session.reads) {

@@ -15,7 +15,7 @@ struct Rules {
   Denied publish;
   Denied subscribe;
 
-  // As a file of rules.
+  // Returns the text of a rule file.
   [[nodiscard]] std::string text() const;
 };
 

@@ -1,4 +1,4 @@
-// The main() of a checker that plays one trace a seed.
+// The main() of a checker that plays one trace per seed.
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 namespace godwit::model {
 
 struct SeedsCheck {
-  std::string name;  // Of the program.
+  std::string name;  // The program's name.
   std::string about;
   Under under = Under::kOneFront;
 };

@@ -1,4 +1,4 @@
-// model_check_store: the traces of the model checker, played to a node alone with its store.
+// model_check_store: the traces of the model checker, played to a single node with its store.
 #include "tests/model/seeds_check.h"
 
 int main(int count, char** values) {

@@ -6,7 +6,7 @@ namespace godwit::model {
 
 std::size_t StoreNode::open(mqtt::ProtocolVersion version, std::uint16_t topic_alias_maximum) {
   testkit::TestClient& client = world_.open();
-  client.decodes = false;  // An ear does.
+  client.decodes = false;  // An Ear decodes instead.
   connections_.push_back({&client, Ear(version, topic_alias_maximum)});
   return connections_.size() - 1;
 }
@@ -19,7 +19,7 @@ void StoreNode::lose(std::size_t connection) { connections_[connection].client->
 
 void StoreNode::advance_to(Instant now) {
   world_.advance(now - world_.now());
-  // Instead of the heartbeats of its replicas, which tell a node's shards what time it is.
+  // This replaces the heartbeats of the replicas, which tell a node's shards the time.
   world_.shards().wake();
   world_.settle();
 }

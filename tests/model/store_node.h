@@ -1,5 +1,5 @@
-// A node alone with its store: a front, the shards and a disk in one process. What a connection
-// says is through the log, and what follows from it is everywhere, before time passes.
+// A single node with its store: a front, the shards and a disk in one process. A connection's
+// packets pass through the log and take full effect before time passes.
 #pragma once
 
 #include <cstdint>

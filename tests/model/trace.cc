@@ -17,7 +17,7 @@ using mqtt::ProtocolVersion;
 using mqtt::ReasonCode;
 using std::chrono::seconds;
 
-// A tick of the timer wheel, so that deadlines fall on it and what is done stands apart.
+// A step is one tick of the timer wheel, so deadlines fall on steps and actions stay apart.
 constexpr Duration kStep = TimerWheel::kTick;
 constexpr Instant kStart = Instant(std::chrono::hours(1));
 constexpr std::uint32_t kActions = 24;
@@ -131,7 +131,7 @@ void Trace::act_online(std::size_t client) {
     }
     point -= choice.weight;
   }
-  connect(client);  // Takes over from itself.
+  connect(client);  // The client takes over its own session.
 }
 
 WillAction Trace::draw_will(bool v5) {
@@ -187,7 +187,7 @@ void Trace::connect(std::size_t client, bool to_the_end) {
   ++packet_count_;
   broker_->send(broker_->open(connect.version, connect.topic_alias_maximum), bytes_);
   reference_.connect(connect);
-  // As its session remembers.
+  // The client keeps only the QoS 2 publishes that its session remembers.
   std::erase_if(clients_[client].opened, [&](const auto& opened) {
     return !reference_.received_qos2(client).contains(opened.first);
   });
@@ -244,8 +244,8 @@ void Trace::subscribe(std::size_t client, const SubscribeAction& subscribe) {
   write(subscribe, clients_[client].version, bytes_);
   send(client);
   if (talk_ != nullptr) {
-    // What its client publishes behind that may be retained before the subscription reads. Where
-    // sessions live in shards, it may also come before what was retained.
+    // The client's next publish may be retained before the subscription reads. Where sessions live
+    // in shards, it may also arrive before the retained messages.
     talk_->is_over =
         subscribe.no_local || (limits_.has_shards() && reference_.has_retained(subscribe.filter));
   }

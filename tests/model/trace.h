@@ -1,5 +1,5 @@
-// One random trace: what two to four clients do, told to a broker and to the reference, which have
-// to agree after every step on every packet that every connection hears.
+// One random trace: the actions of two to four clients, applied to a broker and to the reference.
+// After every step both must agree on every packet that every connection receives.
 #pragma once
 
 #include <algorithm>
@@ -22,30 +22,30 @@ namespace godwit::model {
 
 class Trace {
  public:
-  // `tell` hears each step in words; it may be empty.
+  // `tell` receives a description of each step; it may be empty.
   using Tell = std::function<void(const std::string&)>;
   Trace(std::uint64_t seed, Under under, Tell tell);
 
-  // What the two first disagree on; none if they never do.
+  // Returns the first difference between broker and reference, if any.
   [[nodiscard]] std::optional<std::string> play();
-  // Packets that clients have sent.
+  // Returns the number of packets that the clients have sent.
   [[nodiscard]] std::size_t packet_count() const { return packet_count_; }
 
  private:
-  // What a client remembers itself.
+  // The client's own state.
   struct Client {
     mqtt::ProtocolVersion version = mqtt::ProtocolVersion::k5_0;
-    std::map<std::uint16_t, PublishAction> opened;  // QoS 2, not yet released; of its session.
-    std::vector<TopicIndex> aliases;                // Of its connection, from 1 on.
+    std::map<std::uint16_t, PublishAction> opened;  // The session's unreleased QoS 2 publishes.
+    std::vector<TopicIndex> aliases;                // The connection's topic aliases, from 1.
   };
 
   // Packets that a client sends at once.
   struct Talk {
     Bytes said;
-    // Of all its publishes, where sessions live in shards: messages of another QoS may take another
-    // way there, and nobody owes an order between them (MQTT-4.6.0-6).
+    // The QoS of all its publishes if sessions live in shards: messages of another QoS may take
+    // another path there, and their order is not guaranteed (MQTT-4.6.0-6).
     mqtt::Qos qos{};
-    bool is_over = false;  // What would come next is owed in no order.
+    bool is_over = false;  // Further packets would have no guaranteed order.
     std::set<std::uint16_t> qos2_ids;
   };
 
@@ -78,9 +78,9 @@ class Trace {
   void send_ack(std::size_t client, mqtt::PacketType type, std::uint16_t id, bool refused);
   void draw_alias(Client& client, PublishAction& publish);
   [[nodiscard]] WillAction draw_will(bool v5);
-  // To the broker, before the reference hears of it.
+  // Sends to the broker, before the reference is told.
   void send(std::size_t client);
-  // Until no deadline is so near that nobody owes an order between it and what comes next.
+  // Waits until no deadline is so near that its order with the next action is undefined.
   void wait_until_clear();
   void compare();
   void compare(std::size_t connection);
@@ -94,12 +94,12 @@ class Trace {
   [[nodiscard]] mqtt::Qos draw_qos_of_publish() {
     return talk_ != nullptr && limits_.has_shards() ? talk_->qos : draw_qos();
   }
-  // What goes through a log is over there if it has no time to live.
+  // With shards the lifetime is at least 1: a message without time to live expires in the log.
   [[nodiscard]] std::uint32_t draw_lifetime(std::uint32_t below) {
     return std::max(chance(below), limits_.has_shards() ? 1U : 0U);
   }
-  // What is on its way to a shard counts when it is there: several at once may be one too many, and
-  // rush() tries those.
+  // A retained message counts only when it reaches its shard, so several at once may exceed the
+  // limit. rush() tests that case.
   [[nodiscard]] bool is_retaining_bounded() const {
     return limits_.has_shards() && limits_.retained_messages_max < kTopics.size();
   }
@@ -116,7 +116,7 @@ class Trace {
   std::size_t packet_count_ = 0;
   Bytes bytes_;
   Talk* talk_ = nullptr;  // Null: each packet is sent by itself.
-  bool is_open_ = false;  // Two deadlines came together: nobody owes an order, so it ends here.
+  bool is_open_ = false;  // Two deadlines coincided in no defined order; the trace ends.
   std::optional<std::string> difference_;
 };
 

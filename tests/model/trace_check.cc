@@ -1,4 +1,4 @@
-// The two ends of a step: time and bytes for the core, and the comparison with the reference.
+// The two ends of a step: time and bytes for the broker, and the comparison with the reference.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -12,18 +12,18 @@ using mqtt::Qos;
 
 namespace {
 
-// What comes to a client straight from other nodes, what comes through its shard, what it has to
-// release (its order is that of the PUBRECs), and answers of each kind: between these ways nobody
-// owes an order.
+// Returns the path of a packet; order is guaranteed only within a path. The paths are: straight
+// from other nodes, through the client's shard, PUBRELs (in the order of the PUBRECs), and each
+// kind of answer.
 std::pair<int, std::uint16_t> way_of(const Heard& heard) {
   const bool is_straight = heard.type == PacketType::kPublish && heard.qos == Qos::kAtMostOnce;
-  // What changes nothing is answered before what its shard has to know.
+  // A request that changes nothing is answered before an earlier one that must reach the shard.
   const bool is_alone = heard.type == PacketType::kSuback || heard.type == PacketType::kUnsuback;
   return {is_straight ? 0 : static_cast<int>(heard.type),
           is_alone ? heard.packet_id : std::uint16_t{0}};
 }
 
-// The moment that a message is on its way may make a second more or less of its age.
+// The time in transit may change a message's age by one second.
 bool is_as_foretold(Heard expected, const Heard& heard, bool has_nodes) {
   if (has_nodes && heard.expiry != kNoExpiry &&
       (expected.expiry == heard.expiry + 1 || expected.expiry + 1 == heard.expiry)) {
@@ -119,7 +119,7 @@ void Trace::compare(std::size_t connection) {
   }
 }
 
-// Everybody comes back and answers everything: what was taken and not delivered would show.
+// Reconnects all clients and acknowledges everything, to expose accepted but undelivered messages.
 void Trace::settle_accounts() {
   for (std::size_t client = 0; client < clients_.size() && !difference_ && !is_open_; ++client) {
     wait(TimerWheel::kTick);
@@ -135,7 +135,7 @@ void Trace::settle_accounts() {
   }
 }
 
-// The sessions end, and leave nothing behind.
+// Ends all sessions, which must leave nothing behind.
 void Trace::end_all() {
   for (std::size_t client = 0; client < clients_.size() && !difference_ && !is_open_; ++client) {
     connect(client, true);

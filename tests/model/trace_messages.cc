@@ -1,4 +1,4 @@
-// What clients publish, repeat, release and acknowledge.
+// The actions by which clients publish, resend, release and acknowledge.
 #include <fmt/format.h>
 
 #include "tests/model/bytes.h"
@@ -19,10 +19,10 @@ void Trace::publish(std::size_t client) {
     publish.packet_id = static_cast<std::uint16_t>(1 + chance(8));
     if (reference_.received_qos2(client).contains(publish.packet_id) ||
         (talk_ != nullptr && reference_.is_too_many(client, publish.packet_id))) {
-      return;  // Nobody owes the answers that are on their way when a connection ends.
+      return;  // Answers in flight are not guaranteed when a connection ends.
     }
     if (talk_ != nullptr && !talk_->qos2_ids.insert(publish.packet_id).second) {
-      return;  // It is not free before its client has an answer.
+      return;  // The packet id is not free until the client has its answer.
     }
   }
   publish.retain = chance(3) == 0 && !limits_.retained_bytes_max &&
@@ -52,7 +52,7 @@ void Trace::draw_alias(Client& client, PublishAction& publish) {
   publish.topic_alias =
       static_cast<std::uint16_t>(1 + chance(static_cast<std::uint32_t>(client.aliases.size())));
   if (chance(4) == 0) {
-    client.aliases[publish.topic_alias - 1U] = publish.topic;  // It gets another meaning.
+    client.aliases[publish.topic_alias - 1U] = publish.topic;  // The alias is redefined.
   } else {
     publish.topic = client.aliases[publish.topic_alias - 1U];
     publish.topic_is_left_out = true;
@@ -78,8 +78,8 @@ void Trace::repeat_qos2(std::size_t client) {
   }
 }
 
-// Clients of 3.x cannot be told that there is no place for a retained message, and are let go. Unit
-// tests see that.
+// A 3.x client cannot be told that the retained limit is reached, and is disconnected instead. Unit
+// tests cover that case.
 bool Trace::ends_connection(std::size_t client, const PublishAction& publish) {
   return !reference_.is_v5(client) &&
          reference_.refusal_of(client, publish) == ReasonCode::kQuotaExceeded;
@@ -135,7 +135,7 @@ void Trace::acknowledge(std::size_t client) {
 void Trace::acknowledge_wrongly(std::size_t client) {
   const auto type = static_cast<PacketType>(4 + chance(4));
   const auto all = reference_.in_flight(client);
-  // Of nothing, or maybe the wrong one for what is in flight.
+  // This acknowledges an unknown id, or a message in flight with possibly the wrong packet type.
   const std::uint16_t id =
       all.empty() || type == PacketType::kPubrel || chance(2) == 0 ? 60'000 : all.front().id;
   send_ack(client, type, id, false);

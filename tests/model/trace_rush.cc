@@ -1,6 +1,6 @@
-// All clients publish retained messages at the same moment, more than may be kept. Nobody can
-// foretell which are refused; but what is acknowledged is there for whoever comes next, and what is
-// refused has changed nothing.
+// All clients publish retained messages at once, more than the limit allows. The reference cannot
+// predict which are refused. But the next subscriber must get those that were acknowledged, and a
+// refused one must change nothing.
 #include <fmt/format.h>
 
 #include "tests/model/bytes.h"
@@ -17,7 +17,7 @@ void Trace::rush() {
   }
   std::vector<std::vector<PublishAction>> sent(clients_.size());  // By client.
   for (std::size_t topic = 0; topic < kTopics.size(); ++topic) {
-    // Each has topics of its own, so that the newest message is known.
+    // Each client has its own topics, so that the newest message is known.
     const std::size_t client = topic % clients_.size();
     if (sent[client].size() == limits_.receive_maximum) {
       continue;
@@ -45,7 +45,7 @@ void Trace::rush() {
   }
 }
 
-// By a new client of each node.
+// Reads all retained messages with a new client at each node.
 void Trace::read_all() {
   for (std::size_t client = 0; client < clients_.size() && is_going_on(); ++client) {
     connect(client, true);

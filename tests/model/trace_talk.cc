@@ -1,5 +1,5 @@
-// A client that waits for no answer: several packets, sent at once. What one connection says takes
-// effect in its order, whoever keeps its session.
+// A client sends several packets at once without waiting for answers. The packets of one connection
+// take effect in their order, whether a front or a shard holds the session.
 #include <array>
 
 #include "tests/model/trace.h"
@@ -21,7 +21,7 @@ void Trace::talk(std::size_t client) {
   talk_ = nullptr;
   reference_.end_talk(client);
   broker_->send(connection, talk.said);
-  // Packets may wait for answers to those before them, and each of these for several nodes.
+  // A packet may wait for the answers to earlier ones, and each answer for several nodes.
   for (int round = 0; limits_.has_nodes() && round < 4; ++round) {
     broker_->send(connection, {});
   }

@@ -1,5 +1,4 @@
-// The few topics and filters of which traces are made, and which filter takes which topic, worked
-// out by a matcher of its own.
+// The few topics and filters that traces use, and the model's own matcher for them.
 #pragma once
 
 #include <array>
@@ -8,7 +7,7 @@
 
 namespace godwit::model {
 
-// In the order in which retained messages are read (broker/routing/retained/topic_order.h).
+// The topics, in the read order of retained messages (broker/routing/retained/topic_order.h).
 inline constexpr std::array<std::string_view, 7> kTopics{"/a",  "$s/a", "a",     "a/",
                                                          "a/b", "b",    "long/b"};
 inline constexpr std::array<std::string_view, 11> kFilters{
@@ -17,7 +16,7 @@ inline constexpr std::array<std::string_view, 11> kFilters{
 using TopicIndex = std::uint8_t;
 using FilterIndex = std::uint8_t;
 
-// Section 4.7, level by level.
+// Matches level by level, as section 4.7 defines.
 [[nodiscard]] constexpr bool takes(std::string_view filter, std::string_view topic) {
   if (topic.starts_with('$') && (filter.starts_with('+') || filter.starts_with('#'))) {
     return false;

@@ -14,7 +14,7 @@
 namespace godwit::node_sim {
 namespace {
 
-// A client says the same will on each connection. Which it is, is written into its CONNECT.
+// A client uses the same will on each connection. The will's number replaces this in its CONNECT.
 constexpr std::string_view kWillPlace = "######";
 
 client::ClientSettings settings_of(const ClientPlan& plan) {
@@ -23,7 +23,7 @@ client::ClientSettings settings_of(const ClientPlan& plan) {
   settings.client_id = plan.name;
   settings.clean_start = !plan.is_durable;
   settings.session_expiry_seconds = plan.is_durable && mqtt::is_v5(plan.version) ? UINT32_MAX : 0;
-  // The answer to its first CONNECT may be lost, and the session is there.
+  // The first CONNACK may be lost although the session was created.
   settings.adopts_session = plan.is_durable;
   settings.keep_alive_seconds = 0;
   settings.limits.receive_maximum = plan.receive_maximum;
@@ -40,13 +40,14 @@ client::ClientSettings settings_of(const ClientPlan& plan) {
 SimClient::SimClient(const ClientPlan& plan, Ledger& ledger, sim::Trace& trace)
     : plan_(plan), ledger_(ledger), trace_(trace), client_(settings_of(plan)) {}
 
-// --- what it does --------------------------------------------------------------------------------
+// --- actions -------------------------------------------------------------------------------------
 
 void SimClient::connect(testkit::FrontWorld& node, std::size_t thread) {
   former_node_ = node_;
   former_ = socket_;
   client_.lost(*this);
-  // If the next connection is lost too, its session may end before the former owner has said why.
+  // If the next connection is lost too, its session may end before the former owner has reported
+  // the DISCONNECT.
   if (may_overtake_ || ++connects_since_goodbye_ > 1) {
     leaving_ = nullptr;
   }
@@ -110,7 +111,7 @@ void SimClient::unsubscribe(const std::string& filter) {
   const std::array filters{mqtt::TopicFilter::from_checked(filter)};
   if (const auto id = client_.unsubscribe(filters, node_->now())) {
     session_->unsubscribes(filter);
-    // SUBACKs still to come do not bring it back.
+    // A SUBACK that is still to come must not restore the subscription.
     std::erase_if(requests_, [&](const auto& one) { return one.second.filter == filter; });
     requests_[*id] = {};
   }
@@ -222,7 +223,7 @@ void SimClient::look_at(ByteView bytes) {
     }
     const auto found = in_flight_.find(ack->packet_id);
     if (found == in_flight_.end()) {
-      // It could as well be taken for the answer to the next message with this id.
+      // A second answer could be mistaken for the answer to the next message with this id.
       complain(fmt::format("was answered once more for id {}", ack->packet_id.value()));
     } else {
       ledger_.taken(found->second);
@@ -264,7 +265,7 @@ void SimClient::nodes_part() {
 
 void SimClient::look_at_goodbye() {
   if (leaving_ != nullptr && leaving_->closed) {
-    // Publishes before it may have held it back until the next connection took over.
+    // Earlier publishes may have delayed the DISCONNECT until the next connection took over.
     const bool was_heard = std::exchange(leaving_, nullptr)->was_heard();
     if (was_heard && leaving_will_ != 0) {
       ledger_.at(leaving_will_).must_not_come = true;  // MQTT-3.1.2-10
@@ -272,13 +273,13 @@ void SimClient::look_at_goodbye() {
   }
 }
 
-// --- what it hears -------------------------------------------------------------------------------
+// --- received packets ----------------------------------------------------------------------------
 
 void SimClient::connected(const client::Connected& connected) {
   is_in_ = true;
   look_at_goodbye();
   if (former_ != nullptr) {
-    former_->take_bytes();  // Until now.
+    former_->take_bytes();  // Discards what the former connection has received so far.
   }
   if (connected.session_present != had_session_ && (had_session_ || !plan_.is_durable)) {
     complain(connected.session_present ? "has a session that it never had" : "lost its session");
@@ -302,7 +303,7 @@ void SimClient::refused(const client::Refusal& refusal) {
 
 void SimClient::message(const mqtt::Publish& message) {
   if (message.topic.text().starts_with(kSharedTopics)) {
-    // What comes again with the same packet id is the same delivery.
+    // A message that is resent with the same packet id is the same delivery.
     ledger_.group().hear(number_of(message.payload), message.qos);
   } else {
     session_->hear(message);
@@ -311,7 +312,7 @@ void SimClient::message(const mqtt::Publish& message) {
 
 void SimClient::published(mqtt::PacketId id, mqtt::ReasonCode reason) {
   const auto found = in_flight_.find(id);
-  // Nobody knows the id of a PUBREL that came before, and whose PUBCOMP was lost (section 4.3.3).
+  // The broker does not know the id of a resent PUBREL whose PUBCOMP was lost (section 4.3.3).
   const bool is_over =
       reason == mqtt::ReasonCode::kPacketIdentifierNotFound && ledger_.at(found->second).repeated;
   const bool lacks_place = plan_.may_lack_places && reason == mqtt::ReasonCode::kQuotaExceeded;

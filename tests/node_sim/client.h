@@ -1,5 +1,5 @@
-// A client as the standard wants it (broker/client), over any number of connections and processes
-// of the broker, and what it tells the ledger.
+// A client that follows the standard (broker/client), over any number of connections and broker
+// processes. It reports its events to the ledger.
 #pragma once
 
 #include <limits>
@@ -20,13 +20,13 @@ struct ClientPlan {
   bool is_durable = false;
   mqtt::Qos subscribes_at = mqtt::Qos::kExactlyOnce;
   std::optional<mqtt::Qos> will;
-  // Others may hear it before this client sees that its connection has ended: the node that it
-  // speaks to may not know yet that its session has gone elsewhere.
+  // Other clients may get the will before this client sees that its connection has ended: its node
+  // may not know yet that the session has moved.
   bool will_may_be_early = false;
-  // So few messages may be retained that the broker refuses some of its own.
+  // The limit on retained messages is so low that the broker may refuse some of this client's.
   bool may_lack_places = false;
   std::uint16_t receive_maximum = 256;
-  // Its socket takes so many in a turn of the broker.
+  // Bytes that the client's socket takes in one turn of the broker.
   std::size_t bytes_per_turn = std::numeric_limits<std::size_t>::max();
 };
 
@@ -34,48 +34,48 @@ class SimClient final : private client::ClientEvents {
  public:
   SimClient(const ClientPlan& plan, Ledger& ledger, sim::Trace& trace);
 
-  // --- what it does ----------------------------------------------------------------------------
+  // --- actions ---------------------------------------------------------------------------------
 
-  // Of a connection that is still there it knows nothing any more; the broker does.
+  // Connects. The client forgets a connection that is still open; the broker does not.
   void connect(testkit::FrontWorld& node, std::size_t thread);
-  // With so many bytes behind its number.
+  // Publishes a payload that consists of the message's number and `filler` more bytes.
   void publish(Message message, std::size_t filler);
   void subscribe(const std::string& filter);
   // Becomes a member of the shared group, for as long as its session lives.
   void join();
   void unsubscribe(const std::string& filter);
-  // `with_will`: which is published nevertheless; a client that cannot say so is cut off.
+  // `with_will` asks the broker to publish the will; a client that cannot ask that is cut off.
   void disconnect(bool with_will);
-  // The network fails.
+  // Breaks the connection without a DISCONNECT.
   void cut();
-  // Reads what has come, and sends what it has to say; false: there was nothing.
+  // Reads received bytes and sends pending ones; returns false if there were none.
   bool exchange();
 
-  // The process has ended, however that was. First everybody who is nobody without a connection,
-  // and then their wills are due.
+  // When the broker's process has ended, call end_clean_session() on all clients first, and then
+  // process_ended(), which makes their wills due.
   void end_clean_session();
   void process_ended();
-  // A node is gone, also one that it was connected to before.
+  // Reports the end of a node, which may be the node of an earlier connection.
   void node_ended(const testkit::FrontWorld& node);
-  // Everything that was on its way in the broker has arrived.
+  // Reports that all messages on their way inside the broker have arrived.
   void broker_is_quiet() { look_at_goodbye(); }
-  // Its next CONNECT at one node may be heard before its DISCONNECT at another from now on.
+  // Reports a partition: the next CONNECT at one node may now overtake the DISCONNECT at another.
   void nodes_part();
 
-  // --- what is known of it ---------------------------------------------------------------------
+  // --- state -----------------------------------------------------------------------------------
 
   [[nodiscard]] bool online() const { return client_.online(); }
   [[nodiscard]] bool connected() const { return client_.open(); }
   [[nodiscard]] bool idle() const { return client_.in_flight() == 0 && requests_.empty(); }
   [[nodiscard]] const ClientPlan& plan() const { return plan_; }
   [[nodiscard]] const std::string& complaint() const { return complaint_; }
-  // What its session should have got has come. Empty: it has. While it has one.
+  // Names a message that the session is still owed; empty means none. Requires a session.
   [[nodiscard]] std::string judge() const { return session_->judge(); }
 
  private:
   struct Request {
     std::string filter;
-    std::map<std::string, MessageNumber> kept;  // When it was asked.
+    std::map<std::string, MessageNumber> kept;  // Retained messages at the time of the request.
   };
 
   void connected(const client::Connected& connected) override;
@@ -89,13 +89,14 @@ class SimClient final : private client::ClientEvents {
 
   void read();
   bool write();
-  // PUBREC is a promise that the client does not tell.
+  // Inspects received bytes for PUBREC, an acknowledgement that the client library does not report.
   void look_at(ByteView bytes);
   void connection_ended();
-  // Whoever is let in elsewhere is not spoken to any more where it was before (P-7, P-9).
+  // Checks that the former connection gets nothing once the client is admitted elsewhere (P-7,
+  // P-9).
   void listen_to_former();
-  // MQTT-3.1.2-10: the will does not come, nor has it. The broker has closed the connection, and
-  // either is quiet or has answered the next one.
+  // MQTT-3.1.2-10: after DISCONNECT the will must never be published. This is checked once the
+  // broker has closed the connection and either is idle or has answered the next connection.
   void look_at_goodbye();
   void complain(const std::string& what);
 
@@ -104,20 +105,21 @@ class SimClient final : private client::ClientEvents {
   sim::Trace& trace_;
   client::Client client_;
   testkit::FrontWorld* node_ = nullptr;
-  testkit::TestClient* socket_ = nullptr;  // Null: none, or it is none of its business any more.
-  // The connection before, if it only was left behind; null: it has ended.
+  testkit::TestClient* socket_ = nullptr;  // Null if there is no current connection.
+  // The previous connection, if it was abandoned while open; null if it has ended.
   testkit::FrontWorld* former_node_ = nullptr;
   testkit::TestClient* former_ = nullptr;
   Bytes unread_;
-  bool had_session_ = false;  // CONNACK has come once; then a durable one is there for ever.
+  // A CONNACK has arrived, so a persistent session must exist from now on.
+  bool had_session_ = false;
   Session* session_ = nullptr;
   std::map<mqtt::PacketId, MessageNumber> in_flight_;
   std::map<mqtt::PacketId, Request> requests_;
   std::optional<mqtt::PacketId> joins_;  // The SUBSCRIBE to the group.
   bool is_in_ = false;                   // CONNACK has come on this connection.
-  // Of the connection that is there, or begins; 0: none.
+  // The will of the current or opening connection; 0 means none.
   MessageNumber will_ = 0;
-  // It has said goodbye, and the broker has not closed the connection yet.
+  // The connection that has sent DISCONNECT and that the broker has not closed yet.
   const testkit::FrontWorld* leaving_from_ = nullptr;
   int connects_since_goodbye_ = 0;
   bool may_overtake_ = false;

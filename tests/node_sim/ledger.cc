@@ -108,15 +108,15 @@ void Session::hear(const mqtt::Publish& publish) {
 
 void Session::hear_retained(const Message& message, MessageNumber number, bool dup) {
   if (dup) {
-    return;  // Somebody has looked at it when it came first.
+    return;  // The first copy was checked already.
   }
-  // I5
+  // Invariant I5: no retained message is older than the last acknowledged one.
   const auto floor = floors_.find(message.topic);
   if (floor != floors_.end() && number < floor->second) {
     complain(fmt::format("got the retained #{}, and #{} was acknowledged", number, floor->second));
   }
-  // A topic never goes back to an older value (P-10, E-040), but if its publisher says that again,
-  // or the newest is gone with the process, or on its way to a shard that cannot be reached.
+  // A topic never goes back to an older value (P-10, E-040), unless its publisher resends that
+  // value, or the newest was lost with the process, or is on its way to an unreachable shard.
   const auto value = values_.find(message.topic);
   if (value == values_.end() || number >= value->second) {
     return;
@@ -139,8 +139,8 @@ void Session::hear_live(const Message& message, MessageNumber number, bool dup) 
     }
     return;
   }
-  // A will was said when its connection began. What is said again may be new to who subscribed
-  // after the first time.
+  // A will is numbered when its connection begins. A resent message may be new to a client that
+  // subscribed after the first attempt.
   if (message.is_will || (message.repeated && !subscribes(message.topic, number))) {
     return;
   }
@@ -220,7 +220,7 @@ std::string Group::judge() const {
   return {};
 }
 
-// --- all of them ---------------------------------------------------------------------------------
+// --- the ledger ----------------------------------------------------------------------------------
 
 MessageNumber Ledger::say(Message message) {
   messages_.push_back(std::move(message));

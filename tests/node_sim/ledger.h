@@ -1,6 +1,6 @@
-// What clients have said, what was promised for it, and what has come: the judge of the simulator.
+// The ledger is the simulator's judge. It records what was published, acknowledged and received.
 //
-// A message is known by its number, which is in its payload, and rises with time.
+// A message is identified by the number in its payload, which rises with time.
 #pragma once
 
 #include <algorithm>
@@ -25,9 +25,9 @@ struct Message {
   std::string publisher;
   mqtt::Qos qos = mqtt::Qos::kAtMostOnce;
   bool is_will = false;
-  bool removes = false;        // What is retained: it has no payload, and nobody can tell it.
+  bool removes = false;        // Clears a retained message; has no payload and so no number.
   bool repeated = false;       // Its publisher has sent it more than once.
-  bool must_not_come = false;  // A will, and its client has said goodbye.
+  bool must_not_come = false;  // A will whose client has sent DISCONNECT.
   bool may_be_gone = false;    // It was not acknowledged when a process ended.
 };
 
@@ -38,24 +38,24 @@ inline constexpr std::string_view kKeptTopics = "kept/";
 inline constexpr std::string_view kSharedTopics = "share/";
 inline constexpr std::string_view kSharedFilter = "$share/g/share/#";
 
-// Rules by which this client may not see them, or only some of all that the group could get.
+// Returns rules that hide the group's messages from this client: only some if `has_others`.
 [[nodiscard]] std::shared_ptr<const access::Policy> rules_against(std::string_view client_id,
                                                                   bool has_others);
 
-// The group: whoever has subscribed to it stays a member.
+// The shared group. A client that has subscribed to it stays a member.
 class Group {
  public:
-  // SUBACK has come to a durable session, after that message was said: from now on nothing is lost.
+  // Records that a persistent session got its SUBACK after message `since`: no later one is lost.
   void is_kept(MessageNumber since) { kept_since_ = std::min(kept_since_, since); }
-  // A clean session may take a message of QoS 2 along when it ends (MQTT-4.8.2-5).
+  // A clean session may lose a QoS 2 message when it ends (MQTT-4.8.2-5).
   void has_clean_member() { has_clean_member_ = true; }
-  // So may a client that loses the right to see it. Who has no right cannot subscribe.
+  // A client that loses its access may lose such a message too. Without access it cannot subscribe.
   void has_rules() { has_clean_member_ = has_rules_ = true; }
   [[nodiscard]] bool may_refuse() const { return has_rules_; }
   void promise(MessageNumber number, mqtt::Qos published);
-  // It has come to a member, in a packet of this QoS.
+  // Records that a member has received the message in a packet of this QoS.
   void hear(MessageNumber number, mqtt::Qos qos);
-  // Everything that will come has come. Empty: all is well.
+  // Returns the violation, or an empty text. Call it when all messages have arrived.
   [[nodiscard]] std::string judge() const;
 
  private:
@@ -64,47 +64,47 @@ class Group {
   bool has_rules_ = false;
   std::map<MessageNumber, mqtt::Qos> owed_;
   std::set<MessageNumber> heard_;
-  std::map<MessageNumber, int> times_exactly_once_;  // At QoS 2.
+  std::map<MessageNumber, int> times_exactly_once_;  // Deliveries at QoS 2.
 };
 
-// What was said under one of them; 0: nothing.
+// The messages published to one retained topic; 0 means none.
 struct Kept {
-  MessageNumber acknowledged = 0;  // The newest.
-  MessageNumber removed = 0;       // The newest that removes, acknowledged or not.
+  MessageNumber acknowledged = 0;  // The newest acknowledged message.
+  MessageNumber removed = 0;       // The newest removal, acknowledged or not.
 };
 
 class Ledger;
 
 // One session, from its beginning to its end: what it subscribes to, what it is owed, and what it
-// has got. A clean one ends with its connection.
+// has received. A clean session ends with its connection.
 class Session {
  public:
-  // `qos`: of all its subscriptions.
+  // `qos` is the QoS of all its subscriptions.
   Session(const Ledger& ledger, std::string name, mqtt::Qos qos)
       : ledger_(&ledger), name_(std::move(name)), qos_(qos) {}
 
-  // SUBSCRIBE goes out: from now on something may come.
+  // Records that a SUBSCRIBE was sent: matching messages may arrive from now on.
   void asks(const std::string& filter);
-  // SUBACK has come. `kept`: the newest that was kept when it was asked.
+  // Records a SUBACK. `kept` has the newest retained messages at the time of the SUBSCRIBE.
   void subscribed(const std::string& filter, const std::map<std::string, MessageNumber>& kept);
-  // UNSUBSCRIBE goes out: nothing more is sure.
+  // Records that an UNSUBSCRIBE was sent: matching messages are no longer guaranteed.
   void unsubscribes(const std::string& filter);
 
-  // It has to come, if this session subscribes to it: MQTT's promise. `said`: when that was, for
-  // what subscribes later need not get it.
+  // Records that MQTT guarantees the delivery if this session subscribes to the message. `said` is
+  // when it was published; a later subscription need not get it.
   void promise(MessageNumber number, MessageNumber said);
-  // The same at any QoS: its client is there, and nothing disturbs it.
+  // Like promise(), but at any QoS, because the client is connected and no fault is active.
   void expect(MessageNumber number);
   void hear(const mqtt::Publish& publish);
 
   // Empty: all is well so far.
   [[nodiscard]] const std::string& complaint() const { return complaint_; }
-  // Everything that will come has come. Empty: all is well.
+  // Returns the violation, or an empty text. Call it when all messages have arrived.
   [[nodiscard]] std::string judge() const;
 
  private:
   [[nodiscard]] bool may_get(const std::string& topic) const;
-  // For sure, and at least since that message.
+  // Returns whether the session is certainly subscribed, at least since message `since`.
   [[nodiscard]] bool subscribes(const std::string& topic, MessageNumber since) const;
   void hear_retained(const Message& message, MessageNumber number, bool dup);
   void hear_live(const Message& message, MessageNumber number, bool dup);
@@ -116,7 +116,7 @@ class Session {
   std::set<std::string> asked_;
   std::map<std::string, MessageNumber> subscriptions_;  // Since which message.
   std::set<MessageNumber> owed_;
-  std::map<std::string, MessageNumber> owed_kept_;  // By topic: this, or one that is newer.
+  std::map<std::string, MessageNumber> owed_kept_;  // By topic: this or a newer one is owed.
   std::map<MessageNumber, int> times_;
   std::map<std::string, MessageNumber> newest_;  // By publisher, QoS and topic.
   std::map<std::string, MessageNumber> values_;  // By topic: the newest that came.
@@ -126,29 +126,29 @@ class Session {
 
 class Ledger {
  public:
-  // Before it is sent.
+  // Records a message before it is sent.
   MessageNumber say(Message message);
-  // PUBREC: it will come to everybody it is for.
+  // Records a PUBREC: the message must reach all its subscribers.
   void taken(MessageNumber number);
-  // PUBACK or PUBCOMP: the same, and it is what is retained.
+  // Records a PUBACK or PUBCOMP: the message must reach all subscribers, and counts as retained.
   void acknowledged(MessageNumber number);
-  // What is not acknowledged may have been seen, and be retained nowhere.
+  // Records the end of a process: an unacknowledged message may be delivered but not retained.
   void process_ended();
-  // For long: what is not acknowledged may have been seen, and be retained later.
+  // Records a long partition: an unacknowledged message may be delivered first and retained later.
   void nodes_part() { have_parted_ = true; }
   [[nodiscard]] bool may_be_retained_late(MessageNumber number) const {
     return have_parted_ && !taken_.contains(number);
   }
-  // It was said while everybody was there and all was quiet: at QoS 0 it comes too.
+  // Demands delivery even at QoS 0, for a message sent with all clients connected and no fault.
   void expect(MessageNumber number);
-  // The connection of this will has ended, and not by DISCONNECT.
-  // `said`: who subscribes after that message may have missed it.
+  // Records that the connection of this will has ended without DISCONNECT. A client that subscribes
+  // after message `said` may miss the will.
   void will_is_due(MessageNumber number, MessageNumber said);
   [[nodiscard]] Message& at(MessageNumber number) { return messages_[number - 1]; }
   [[nodiscard]] const Message* find(MessageNumber number) const;
   [[nodiscard]] MessageNumber last() const { return messages_.size(); }
 
-  // What has to come to whoever subscribes now, by topic.
+  // Returns the retained messages that a new subscriber must get, by topic.
   [[nodiscard]] std::map<std::string, MessageNumber> kept(const std::string& filter) const;
   [[nodiscard]] const std::map<std::string, Kept>& all_kept() const { return kept_; }
   [[nodiscard]] MessageNumber removed(const std::string& topic) const;
@@ -156,9 +156,9 @@ class Ledger {
   [[nodiscard]] Group& group() { return group_; }
 
   Session& begin_session(std::string name, mqtt::Qos qos);
-  // Nobody will know any more what would have come to it. What it has heard is judged.
+  // Ends a session. Its received messages are judged; its outstanding ones are not.
   void end_session(Session& session);
-  // Of all sessions; empty: all is well so far.
+  // Returns the violation of any session; empty means none so far.
   [[nodiscard]] std::string complaint() const;
   [[nodiscard]] std::string judge() const;
   [[nodiscard]] std::size_t acknowledged_count() const { return taken_.size(); }
@@ -170,10 +170,10 @@ class Ledger {
   std::map<std::string, Kept> kept_;
   std::list<Session> sessions_;
   Group group_;
-  std::string complaint_;  // Of one that has ended.
+  std::string complaint_;  // The violation of a session that has ended.
 };
 
-// "000017 xxx": the number, and some length.
+// Returns a payload like "000017 xxx": the number, and `filler` more bytes.
 [[nodiscard]] std::string payload_of(MessageNumber number, std::size_t filler);
 [[nodiscard]] MessageNumber number_of(ByteView payload);
 

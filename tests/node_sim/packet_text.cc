@@ -7,7 +7,7 @@
 namespace godwit::node_sim {
 namespace {
 
-// What is worth to be told beyond the name.
+// Formats the fields of a packet that are worth printing after its name.
 struct Details {
   std::string operator()(const mqtt::Connect& packet) const {
     return packet.will ? fmt::format("will #{}", number_of(packet.will->payload)) : "";

@@ -1,4 +1,4 @@
-// Packets as lines for humans.
+// Formats packets as readable lines.
 #pragma once
 
 #include <string>
@@ -8,9 +8,9 @@
 
 namespace godwit::node_sim {
 
-// The whole packets at the beginning of a stream.
+// Returns the complete packets at the beginning of a stream.
 [[nodiscard]] std::vector<mqtt::Frame> frames_of(ByteView bytes);
-// "PUBLISH t/1 #17 qos 2 id 5 dup", one each.
+// Returns one text per packet, such as "PUBLISH t/1 #17 qos 2 id 5 dup".
 [[nodiscard]] std::vector<std::string> packet_texts(ByteView bytes, mqtt::ProtocolVersion version,
                                                     mqtt::Sender sender);
 

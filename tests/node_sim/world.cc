@@ -60,7 +60,7 @@ class World {
 
  private:
   std::uint64_t below(std::uint64_t count) { return chance_.below(count); }
-  // Empty: all is well.
+  // Records the first violation; an empty text means none.
   void violate(const std::string& what) {
     if (outcome_.violation.empty()) {
       outcome_.violation = what;
@@ -102,7 +102,7 @@ class World {
     look_at_retained();
   }
 
-  // Power is lost, the process is killed and its writes are all there, or it is told to stop.
+  // Ends the process by a power loss, by a kill that keeps all writes, or by an orderly stop.
   void end_life() {
     if (chance_.one_in(4)) {
       trace_.say(node_->now(), "the broker is told to stop");
@@ -120,7 +120,7 @@ class World {
     }
     for (SimClient& client : clients_) {
       if (chance_.one_in(2)) {
-        client.exchange();  // What was sent to it before.
+        client.exchange();  // The client reads what was sent to it before.
       }
     }
     for (SimClient& client : clients_) {
@@ -208,7 +208,7 @@ class World {
     if (has_group_ && chance_.one_in(3) && (client.plan().is_durable || group_is_mixed_)) {
       return client.join();
     }
-    // What comes to the group is not to come to a member by the last one too.
+    // The last filter is left out if there is a group: it would also match the group's messages.
     const std::string filter = kFilters.at(below(kFilters.size() - (has_group_ ? 1 : 0)));
     if (chance_.one_in(5)) {
       client.unsubscribe(filter);
@@ -217,7 +217,7 @@ class World {
     }
   }
 
-  // Another client may not see what comes to the group.
+  // Changes the rules so that a random client may not see the group's messages.
   void change_rules() {
     const SimClient& client = clients_[below(clients_.size())];
     const bool has_others = chance_.one_in(2);
@@ -228,7 +228,7 @@ class World {
     node_->set_policy(*options_.policy);
   }
 
-  // The broker does what it can, and time stands still.
+  // Runs the broker until it is idle, without advancing the time.
   void settle() {
     node_->settle();
     for (SimClient& client : clients_) {
@@ -238,7 +238,7 @@ class World {
 
   // --- the end ---------------------------------------------------------------------------------
 
-  // Somebody new asks for everything that is retained.
+  // Connects a new client, which asks for all retained messages.
   void look_at_retained() {
     SimClient reader({.name = fmt::format("reader-{}", life_)}, ledger_, trace_);
     connect(reader);
@@ -264,7 +264,7 @@ class World {
     if (!is_well()) {
       return;
     }
-    // Whoever has come back with half of what he had is found out now.
+    // These messages expose any client whose session has survived only in part.
     for (SimClient& client : clients_) {
       for (const Qos qos : {Qos::kAtMostOnce, Qos::kAtLeastOnce, Qos::kExactlyOnce}) {
         client.publish({.topic = fmt::format("t/{}", below(3)), .qos = qos}, 0);
@@ -275,7 +275,7 @@ class World {
     look_at_retained();
   }
 
-  // All connect, and everything that waits comes to its end.
+  // Connects all clients and runs until all pending exchanges have finished.
   void bring_to_end() {
     int quiet = 0;
     for (int round = 0; round < kHealingRoundsMax && is_well(); ++round) {
@@ -317,7 +317,7 @@ class World {
 testkit::SeedOutcome run_world(std::uint64_t seed, bool readable) {
   try {
     return World(seed, readable).run();
-  } catch (const std::exception& error) {  // Of the testkit.
+  } catch (const std::exception& error) {  // Thrown by the testkit.
     return {.violation = error.what()};
   }
 }

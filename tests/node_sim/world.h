@@ -1,12 +1,12 @@
 // One run of the node simulator: clients that speak MQTT, and a broker that dies and starts again.
 // A seed decides everything.
 //
-// What must hold (the invariants of the black-box checker): what was acknowledged comes to
-// everybody who had subscribed (I1); nothing else comes (I2); QoS 2 and 0 once, QoS 1 again only
-// for a reason (I3); what a client says comes in its order (I4); who subscribes gets the retained
-// message that was acknowledged last, or a newer one, and never an older one after that (I5); a
-// will comes exactly if its connection ended otherwise than by DISCONNECT (I6); a durable session
-// is there when its client comes back, and no other is (I9); everybody is served in the end (I12).
+// The invariants are those of the black-box checker. An acknowledged message reaches every client
+// that had subscribed (I1), and nothing else arrives (I2). QoS 2 and 0 arrive once, QoS 1 again
+// only for a reason (I3). A client's messages arrive in order (I4). A subscriber gets the last
+// acknowledged retained message or a newer one, and never an older one after that (I5). A will is
+// published exactly if its connection ended without DISCONNECT (I6). A persistent session is
+// present when its client returns, and no other is (I9). Every client is served in the end (I12).
 #pragma once
 
 #include <cstdint>

@@ -28,7 +28,7 @@ void Stage::take_limits(const Words& words) {
   options_.election_timeout_max = options_.election_timeout_min;
 }
 
-// cluster 1,2,3 [learners=4] — replicas that all know each other and have nothing yet.
+// cluster 1,2,3 [learners=4] — creates empty replicas that all know each other.
 void Stage::cluster(const Words& words) {
   take_limits(words);
   raft::Configuration::Parts parts{.voters = members_of(words.plain().at(0)),
@@ -44,14 +44,14 @@ void Stage::cluster(const Words& words) {
   }
 }
 
-// add 4 — a replica that knows nothing and nobody.
+// add 4 — creates an empty replica that knows no members.
 void Stage::add(const Words& words) {
   Replica& one = create(raft::ReplicaId(number_of(words.plain().at(0))));
   one.boot({});
   one.start(now_, {});
 }
 
-// boot 1 voters=1,2,3 term=8 [vote=2] log=1,1,4 — with one command of each of these terms.
+// boot 1 voters=1,2,3 term=8 [vote=2] log=1,1,4 — creates a replica with one command per term.
 void Stage::boot(const Words& words) {
   take_limits(words);
   Replica& one = create(raft::ReplicaId(number_of(words.plain().at(0))));
@@ -74,13 +74,13 @@ void Stage::boot(const Words& words) {
   one.start(now_, {});
 }
 
-// crash 1 — what is not durable is gone.
+// crash 1 — loses all that is not durable.
 void Stage::crash(const Words& words) { running(words).crash(); }
 
-// restart 1 [lose=N] [lose-vote] [damaged] [amnesiac] — from what is durable, judged by the end
-// marker. `lose`: the log ends at N, as if the rest had never been written; `lose-vote`: so does
-// the last term or vote; `damaged`: the disk has noticed; `amnesiac`: the end marker says so
-// already.
+// restart 1 [lose=N] [lose-vote] [damaged] [amnesiac] — restarts from the durable state, judged by
+// the end marker. `lose`: the log ends at N, as if the rest had never been written; `lose-vote`:
+// the last term or vote is lost; `damaged`: the disk has noticed damage; `amnesiac`: the end marker
+// already records amnesia.
 void Stage::restart(const Words& words) {
   Replica& one = replica(words.plain().at(0));
   if (one.runs()) {
@@ -103,7 +103,7 @@ void Stage::storage(const Words& words) {
   replica(words.plain().at(0)).writes_by_hand = words.has("by-hand");
 }
 
-// persist 1 [n=1] — the oldest writes are done.
+// persist 1 [n=1] — completes the oldest writes.
 void Stage::persist(const Words& words) {
   Replica& one = running(words);
   const std::string count = words.value("n");
@@ -120,7 +120,7 @@ void Stage::compact(const Words& words) {
   running(words).compact(raft::LogIndex(number_of(words.plain().at(1))));
 }
 
-// fetch 1 — entries that were asked for come from the disk.
+// fetch 1 — reads the requested entries from the disk.
 void Stage::fetch(const Words& words) { running(words).answer_fetches(); }
 
 // snapshot 1 [fails] — sends each peer that needs one a snapshot of this state.

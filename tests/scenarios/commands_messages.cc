@@ -1,4 +1,4 @@
-// Commands about what is on its way.
+// Commands about messages in flight.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -44,7 +44,7 @@ void Stage::step(const raft::Message& message) {
   }
 }
 
-// deliver [1>2] [Append] [n=1] — what is on its way now, not what it brings about.
+// deliver [1>2] [Append] [n=1] — delivers the messages now in flight, but not their replies.
 void Stage::deliver(const Words& words) {
   Filter filter(words);
   for (raft::Message& message : std::exchange(on_the_way_, {})) {
@@ -61,7 +61,7 @@ void Stage::drop(const Words& words) {
   std::erase_if(on_the_way_, [&](const raft::Message& message) { return filter.takes(message); });
 }
 
-// duplicate … — once more, behind all others.
+// duplicate … — queues a copy of the messages, behind all others.
 void Stage::duplicate(const Words& words) {
   Filter filter(words);
   const auto before = on_the_way_;
@@ -112,7 +112,7 @@ void Stage::stabilize(const Words& words) {
   tell("does not come to rest");
 }
 
-// cut 1 2 — no way from 1 to 2 any more, and what is on it is lost.
+// cut 1 2 — cuts the link from 1 to 2; its messages in flight are lost.
 void Stage::cut(const Words& words) {
   const raft::ReplicaId from(number_of(words.plain().at(0)));
   const raft::ReplicaId to(number_of(words.plain().at(1)));
@@ -122,7 +122,7 @@ void Stage::cut(const Words& words) {
   });
 }
 
-// isolate 1 [2] — these on one side, all others on the other.
+// isolate 1 [2] — separates these replicas from all others.
 void Stage::isolate(const Words& words) {
   for (const auto& [a, one] : replicas_) {
     for (const auto& [b, other] : replicas_) {
@@ -138,7 +138,7 @@ void Stage::isolate(const Words& words) {
 
 void Stage::heal(const Words& /*words*/) { cuts_.clear(); }
 
-// inject 2>1 KIND term=5 … — what a broken peer might say.
+// inject 2>1 KIND term=5 … — delivers a message that a broken peer might send.
 void Stage::inject(const Words& words) {
   const auto parts = split(words.plain().at(0), '>');
   const auto number = [&](std::string_view key, std::uint64_t otherwise) {

@@ -1,4 +1,4 @@
-// Commands to a core, and looks at it.
+// Commands that drive a core or print its state.
 #include <fmt/format.h>
 
 #include "tests/scenarios/print.h"
@@ -11,7 +11,7 @@ void Stage::tell_error(const Error& error) {
   tell(fmt::format("refused: {}", name_of(error)));
 }
 
-// campaign 1 — time passes until its election timeout; nobody else notices but by the clock.
+// campaign 1 — time passes until its election timeout; the other replicas get no tick.
 void Stage::campaign(const Words& words) {
   Replica& one = running(words);
   now_ = std::max(now_, one.raft->next_deadline());
@@ -28,7 +28,7 @@ void Stage::tick(const Words& words) {
   }
 }
 
-// propose 1 a b c — one batch.
+// propose 1 a b c — proposes one batch.
 void Stage::propose(const Words& words) {
   Replica& one = running(words);
   std::vector<raft::Payload> batch;
@@ -97,7 +97,7 @@ void Stage::applied(const Words& words) {
 
 void Stage::progress(const Words& words) { told_ += progress_of(*running(words).raft); }
 
-// lease 1 — whether it holds now, and what a quorum has confirmed.
+// lease 1 — prints whether the lease holds now, and what a quorum has confirmed.
 void Stage::lease(const Words& words) {
   Replica& one = running(words);
   const auto age = [&](Instant then) {
@@ -111,7 +111,7 @@ void Stage::lease(const Words& words) {
                    until && *until > now_ ? fmt::format("for {} ms", -age(*until)) : "none"));
 }
 
-// refused 1 — how many messages it refused, by reason.
+// refused 1 — prints how many messages the replica refused, by reason.
 void Stage::refused(const Words& words) {
   Replica& one = running(words);
   for (std::size_t number = 0; number < raft::kRefusals; ++number) {

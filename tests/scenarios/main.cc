@@ -23,7 +23,7 @@ std::string read_file(const std::string& path) {
   return text.str();
 }
 
-// Plays the script; its answers are those of now afterwards. Returns how many differ.
+// Plays the script and replaces its answers with the current ones. Returns how many differ.
 std::size_t play(Script& script, bool tell) {
   Stage stage;
   std::size_t differ = 0;

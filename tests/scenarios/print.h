@@ -1,4 +1,4 @@
-// How scenarios tell what they see: short, and the same on every machine.
+// Formats the answers of scenarios: short, and the same on every machine.
 #pragma once
 
 #include <string>

@@ -24,32 +24,32 @@ class Replica {
  public:
   Replica(raft::ReplicaId id, const raft::Options& options);
 
-  // What it begins with, durable.
+  // Sets the replica's initial durable state.
   void boot(raft::Recovered recovered);
-  // Judged by the end marker. `damaged`: the disk has noticed that bytes are missing.
+  // The end marker judges this damage. `damaged` means that the disk has noticed missing bytes.
   struct Damage {
     bool damaged = false;
-    bool amnesiac = false;  // The end marker says so already.
+    bool amnesiac = false;  // The end marker already records amnesia.
   };
   void start(Instant now, Damage damage);
   void crash();
   [[nodiscard]] bool runs() const { return raft != nullptr; }
 
-  // The oldest write is done. False: there is none.
+  // Completes the oldest write; returns false if there is none.
   bool write_one();
   [[nodiscard]] std::size_t writes() const { return pending_.size(); }
-  // Does what the core says; messages that may go are added to `out`, and what is worth telling to
-  // `told`.
+  // Carries out the core's output. Messages that may be sent are added to `out`, and notable events
+  // to `told`.
   void settle(std::vector<raft::Message>& out, std::string& told);
 
   void compact(raft::LogIndex index);
-  // The log on disk ends here, as if what follows had never been written.
+  // Truncates the log on disk after `index`, as if the rest had never been written.
   void lose_after(raft::LogIndex index);
   // The last term or vote that was written is gone from the log's store.
   void lose_hard_state() { hard_state_ = hard_state_before_; }
   // The end marker learns how far the log is durable.
   void mark();
-  // The state here, for a peer.
+  // Returns a snapshot of this replica's state, for a peer.
   [[nodiscard]] raft::InstallSnapshot snapshot() const;
   void answer_fetches();
 
@@ -70,7 +70,7 @@ class Replica {
   void load(const raft::InstallSnapshot& snapshot);
 
   const raft::Options options_;
-  // Durable: what the core gets back after a crash. `entries` has all of the log that is on disk.
+  // The durable state, which the core gets back after a crash. `entries` has the whole log on disk.
   raft::HardState hard_state_;
   raft::HardState hard_state_before_;
   replica::EndMarker marker_;
@@ -78,7 +78,7 @@ class Replica {
   std::vector<std::string> saved_state_;
   raft::LogIndex log_first_{1};
   std::map<raft::LogIndex, raft::Entry> log_;
-  // Not durable.
+  // The following state is not durable.
   std::deque<raft::Persist> pending_;
   raft::SnapshotMeta applied_meta_;
   std::vector<raft::Message> released_;  // Their write is done.

@@ -21,7 +21,7 @@ namespace godwit::scenarios {
 struct Step {
   std::string before;  // Comments and empty lines, as they are.
   std::string command;
-  std::string expected;  // Lines with their ends.
+  std::string expected;  // Lines, including their newlines.
   std::size_t line = 0;
 };
 
@@ -31,7 +31,7 @@ struct Script {
 };
 
 [[nodiscard]] Script parse(std::string_view text);
-// The same text with other answers.
+// Returns the text of the script with its current answers.
 [[nodiscard]] std::string write(const Script& script);
 
 // A command's words: a name, then plain words and key=value pairs.
@@ -41,7 +41,7 @@ class Words {
 
   [[nodiscard]] const std::string& name() const { return name_; }
   [[nodiscard]] const std::vector<std::string>& plain() const { return plain_; }
-  // Empty: not given.
+  // Returns an empty text if the key is not given.
   [[nodiscard]] std::string value(std::string_view key) const;
   [[nodiscard]] bool has(std::string_view word) const;
 

@@ -1,4 +1,4 @@
-// Where a script plays: its replicas, and the messages that are on their way between them.
+// The stage runs a script. It holds the replicas and the messages in flight between them.
 #pragma once
 
 #include <map>
@@ -13,8 +13,7 @@
 
 namespace godwit::scenarios {
 
-// Which messages a command means: `1>2`, `1>*`, a kind, `n=` the first so many; all if nothing is
-// said.
+// Selects the messages of a command: `1>2`, `1>*`, a kind, or the first `n=`; all by default.
 class Filter {
  public:
   explicit Filter(const Words& words);
@@ -29,7 +28,7 @@ class Filter {
 
 class Stage {
  public:
-  // What a command answers.
+  // Runs a command and returns its answer.
   [[nodiscard]] std::string run(const std::string& command);
 
  private:
@@ -74,7 +73,7 @@ class Stage {
   void refused(const Words& words);
 
   [[nodiscard]] Replica& replica(std::string_view text);
-  // The first plain word names one that runs.
+  // Returns the running replica that the first plain word names.
   [[nodiscard]] Replica& running(const Words& words);
   [[nodiscard]] Replica& create(raft::ReplicaId id);
   void step(const raft::Message& message);

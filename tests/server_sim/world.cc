@@ -67,7 +67,7 @@ class World {
 
   void step() {
     if (one_in(crashes_one_in_)) {
-      // Also one that is just coming back.
+      // A node may also fail while it is just coming back.
       come_back();
       go_away();
     } else if (away_ && one_in(30)) {
@@ -98,7 +98,7 @@ class World {
     }
   }
 
-  // Power, or the network.
+  // Takes a node away by cutting its power or its network.
   void go_away() {
     away_ = below(kNodes);
     if (one_in(2)) {

@@ -1,10 +1,10 @@
-// One run of the simulator of shard servers: three nodes with a replica of every shard, of which
-// one at a time is away, and comes back after the others have dropped the log that it lacks. A seed
+// One run of the simulator of shard servers: three nodes with a replica of every shard. One node at
+// a time is away, and comes back after the others have dropped the log that it lacks. A seed
 // decides everything.
 //
-// What must hold at the end: all stores hold the same rows, and none of another generation; what
-// fronts were told of routes is true on every node; everything that was acknowledged is on every
-// node. And always: a start finds no damage, and no shard server gives up.
+// At the end, all stores must hold the same rows and none of another generation, the fronts' routes
+// must be right on every node, and every node must have all that was acknowledged. At all times, a
+// start must find no damage and no shard server may give up.
 #pragma once
 
 #include <cstdint>

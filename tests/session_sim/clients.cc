@@ -23,7 +23,7 @@ void Client::request(ShardServer& server, records::Command command, std::optiona
 // --- connections ---------------------------------------------------------------------------------
 
 void Client::connect(ShardServer& server, bool with_will) {
-  // Taken over: the will has no delay, so it goes out (MQTT-3.1.4-3).
+  // This is a takeover. The will has no delay, so it is published (MQTT-3.1.4-3).
   if (owned_) {
     end_connection();
   }
@@ -53,7 +53,7 @@ void Client::disconnect(ShardServer& server, bool orderly) {
   const Token token(++tokens_);
   request(server, records::Close{.by = *owned_, .keeps_will = !orderly}, token);
   if (orderly) {
-    // Until it is answered, a crash may come first.
+    // The will's fate is unknown until the Close is answered, because a crash may come first.
     close_token_ = token;
     closing_will_ = std::exchange(will_, {});
     if (!closing_will_.empty()) {
@@ -63,7 +63,7 @@ void Client::disconnect(ShardServer& server, bool orderly) {
   end_connection();
 }
 
-// Whatever ended it, but DISCONNECT: its will is due.
+// Ends the connection in any way other than DISCONNECT, so its will is due.
 void Client::end_connection() {
   if (!will_.empty()) {
     wills_due_.insert(std::exchange(will_, {}));
@@ -94,13 +94,13 @@ bool Client::confirm_end(ShardServer& server) {
   const shard::Fence fence = to_confirm_.front();
   to_confirm_.pop_front();
   request(server, records::Fenced{{fence.by.session, fence.by.epoch}, fence.former.epoch});
-  // Its last word comes too late to mean anything (P-8).
+  // This Close of the former owner comes too late to have any effect (P-8).
   request(server,
           records::Close{.by = {fence.former.session, fence.former.epoch}, .keeps_will = true});
   return true;
 }
 
-// --- what it says --------------------------------------------------------------------------------
+// --- publishing ----------------------------------------------------------------------------------
 
 void Client::publish(ShardServer& server, const std::string& payload, mqtt::Qos qos,
                      std::optional<Instant> deadline) {

@@ -1,6 +1,6 @@
-// Clients as the standard wants them, over any number of connections and crashes of the node: they
-// keep their session state, repeat what was not answered, and remember what they got. Each also
-// does what the front of its connection would do.
+// Clients that follow the standard, over any number of connections and crashes of the node. They
+// keep their session state, resend unanswered packets, and remember what they received. Each also
+// does the work of its connection's front.
 #pragma once
 
 #include <deque>
@@ -15,44 +15,44 @@
 
 namespace godwit::shard_server {
 
-// What was said under a topic that only one client writes to, in order; empty: it was removed.
+// The payloads published to a topic with a single writer, in order; an empty one is a removal.
 struct KeptTopic {
   std::vector<std::string> said;
-  std::size_t acknowledged = 0;  // So many of them, the newest included.
+  std::size_t acknowledged = 0;  // Number of payloads up to the newest acknowledged one.
 };
 
-// By the order of threads: every client has a thread of its own, so that answers find it.
+// Every client has a thread index of its own, by which the answers find it.
 class Client {
  public:
   Client(const Surroundings& around, ThreadIndex thread, std::string name, ShardId home)
       : around_(around), thread_(thread), name_(std::move(name)), home_(home) {}
 
-  // --- what it does ----------------------------------------------------------------------------
+  // --- actions ---------------------------------------------------------------------------------
 
-  // What it says goes to the node; what the node says comes here.
-  // A connection that is still there is taken over.
+  // Sends the request to open the session; the node's answer arrives later. A connection that is
+  // still open is taken over.
   void connect(ShardServer& server, bool with_will);
   void subscribe(ShardServer& server);
-  // DISCONNECT, or (not `orderly`) the connection is lost.
+  // Sends DISCONNECT if `orderly`; otherwise the connection is lost.
   void disconnect(ShardServer& server, bool orderly);
-  // The node has crashed.
+  // Reports that the node has crashed.
   void lose_connection();
   void hear(const Answer& answer, ShardServer& server);
-  // Answers one of the PUBLISH or PUBREL that it has got; false: there is none.
+  // Acknowledges one received PUBLISH or PUBREL; returns false if there is none.
   bool acknowledge(ShardServer& server);
-  // Its thread has closed a connection that was taken over (P-9); false: there is none.
+  // Confirms the end of a connection that was taken over (P-9); returns false if there is none.
   bool confirm_end(ShardServer& server);
 
-  // For every subscriber. QoS 1 goes to their shards by lanes, and is acknowledged when all have
-  // taken it; QoS 2 goes by its own session. Nobody needs it after `deadline`.
+  // Publishes to every subscriber. QoS 1 goes to their shards by lanes, and is acknowledged when
+  // all have taken it; QoS 2 goes through the client's session. The message expires at `deadline`.
   void publish(ShardServer& server, const std::string& payload, mqtt::Qos qos,
                std::optional<Instant> deadline = {});
-  // The same, and it is the retained message of this client's topic; empty: removes that.
+  // Publishes the retained message of this client's topic; an empty payload removes it.
   void keep(ShardServer& server, const std::string& payload, mqtt::Qos qos);
-  // As if a subscription of its own had matched this retained message.
+  // Acts as if a subscription of this client had matched the retained message.
   void take_retained(ShardServer& server, const std::string& payload);
 
-  // --- what is known of it ---------------------------------------------------------------------
+  // --- state -----------------------------------------------------------------------------------
 
   [[nodiscard]] ShardId home() const { return home_; }
   [[nodiscard]] bool connected() const { return owned_.has_value(); }
@@ -63,17 +63,17 @@ class Client {
   }
   [[nodiscard]] const std::string& name() const { return name_; }
   [[nodiscard]] ThreadIndex thread() const { return thread_; }
-  // In order, each as often as it came; QoS 2 after the client's own packet-id rule.
+  // Returns the received payloads in order, with duplicates; QoS 2 is deduplicated by packet id.
   [[nodiscard]] const std::vector<std::string>& received() const { return received_; }
-  // Of what it has published, without a deadline.
+  // Returns the client's acknowledged publishes that have no deadline.
   [[nodiscard]] const std::set<std::string>& acknowledged() const { return acknowledged_; }
-  // What has to come to it, whatever happens to others.
+  // Returns the payloads that this client must receive, whatever happens to other clients.
   [[nodiscard]] const std::set<std::string>& promised() const { return promised_; }
   void promise(const std::string& payload) { promised_.insert(payload); }
   [[nodiscard]] const std::map<std::string, KeptTopic>& kept() const { return kept_; }
-  // Of connections that were opened and ended otherwise than by DISCONNECT.
+  // Returns the wills of connections that were opened and then ended without DISCONNECT.
   [[nodiscard]] const std::set<std::string>& wills_due() const { return wills_due_; }
-  // Nobody can say: the node died while the connection began or ended.
+  // Returns the wills that may or may not come: the node died while the connection began or ended.
   [[nodiscard]] const std::set<std::string>& wills_unknown() const { return wills_unknown_; }
   [[nodiscard]] const std::string& complaint() const { return complaint_; }
 
@@ -83,7 +83,7 @@ class Client {
     std::string payload;
     mqtt::Qos qos = mqtt::Qos::kAtLeastOnce;
     std::optional<Instant> deadline;
-    std::size_t kept_as = 0;  // Its place under its topic, from 1; 0: it is not to be kept.
+    std::size_t kept_as = 0;  // Position in its retained topic, from 1; 0 means not retained.
   };
   struct Outgoing {
     Message message;
@@ -110,7 +110,7 @@ class Client {
   void hear_session(const records::SessionEvent& event, ShardServer& server);
   void hear_done(Token token);
   void hear_message(const Delivered& delivered);
-  // As a router: a will goes to all who subscribe.
+  // Routes a will to all its subscribers.
   void match(const WillToMatch& will, ShardServer& server) const;
   void end_connection();
 
@@ -118,27 +118,27 @@ class Client {
   ThreadIndex thread_;
   std::string name_;
   ShardId home_;
-  std::uint64_t connections_ = 0;  // Of this life of the node: the next one counts anew.
+  std::uint64_t connections_ = 0;  // Counted anew in each life of the node.
   std::uint64_t wills_ = 0;
   std::uint64_t tokens_ = 0;
   bool connecting_ = false;
   bool subscribed_ = false;
   std::optional<Token> subscribe_token_;
   std::optional<records::Owned> owned_;
-  // Its session state.
+  // The client's session state.
   std::map<std::uint16_t, Outgoing> outgoing_;  // QoS 2, by packet id.
   std::uint16_t last_packet_id_ = 0;
   std::set<mqtt::PacketId> received_ids_;  // QoS 2, PUBREL not come yet.
-  // On this connection.
+  // The state of the current connection.
   std::deque<ToAnswer> to_answer_;
   std::map<Token, std::shared_ptr<Waiting>> published_;  // QoS 1, not taken by all yet.
   std::map<Token, std::string> taken_retained_;          // Not answered yet.
   // Connections that are closed and not confirmed.
   std::deque<shard::Fence> to_confirm_;
-  // The will of the connection that is there, and of one that is being opened.
+  // The wills of the current connection and of a connection that is being opened.
   std::string will_;
   std::string next_will_;
-  std::optional<Token> close_token_;  // A DISCONNECT that is not answered, with this will.
+  std::optional<Token> close_token_;  // An unanswered DISCONNECT; its will follows.
   std::string closing_will_;
   std::set<std::string> wills_due_;
   std::set<std::string> wills_unknown_;
@@ -149,7 +149,7 @@ class Client {
   std::string complaint_;
 };
 
-// The shard that keeps the retained message of a topic.
+// Returns the shard that stores the retained message of a topic.
 [[nodiscard]] ShardId shard_of_topic(std::string_view topic);
 
 }  // namespace godwit::shard_server

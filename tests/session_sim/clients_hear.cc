@@ -1,4 +1,4 @@
-// What clients hear, and what they make of it.
+// Handles the answers and deliveries that clients receive.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -27,7 +27,7 @@ void Client::hear_done(Token token) {
     subscribed_ = true;
   }
   if (token == close_token_) {
-    // DISCONNECT was taken: its will must never come.
+    // The DISCONNECT was accepted, so its will must never be published.
     wills_unknown_.erase(closing_will_);
     close_token_.reset();
   }
@@ -73,7 +73,7 @@ void Client::hear_opened(const shard::Opened& opened, ShardServer& server) {
   if (subscribed_ && (!opened.session_present || opened.subscriptions.size() != 1)) {
     complaint_ = name_ + " has lost its session";
   }
-  // MQTT-4.4.0-1: what was not answered is sent again, in the old order.
+  // MQTT-4.4.0-1: unacknowledged packets are resent in their original order.
   for (const auto& [packet_id, outgoing] : outgoing_) {
     send_qos2(server, mqtt::PacketId(packet_id), outgoing);
   }
@@ -104,7 +104,7 @@ void Client::hear_message(const Delivered& delivered) {
   const shard::Delivery& delivery = delivered.delivery;
   const std::string payload = payload_of(delivered.record);
   if (!owned_ || delivery.owner.epoch != owned_->epoch) {
-    // It is in flight, so it comes again, also when its lifetime is over (P-4).
+    // The message is in flight, so it is resent even after it has expired (P-4).
     promised_.insert(payload);
     return;
   }

@@ -12,7 +12,7 @@ namespace {
 
 using Words = std::set<std::string>;
 
-// What came to one client: each as it was said, once or more, in the order of each publisher.
+// Checks one client's messages: each arrives unchanged, once or more, in its publisher's order.
 class Judge {
  public:
   explicit Judge(const Client& client) : client_(client) {}
@@ -60,7 +60,7 @@ class Judge {
   std::string complaint_;
 };
 
-// The newest that was acknowledged, or one that was said later.
+// Returns whether `found` is the newest acknowledged payload or a later one.
 bool is_right(const KeptTopic& topic, const std::string& found) {
   if (topic.acknowledged == 0 && found.empty()) {
     return true;

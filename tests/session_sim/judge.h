@@ -1,4 +1,4 @@
-// What must hold, over all that clients saw: the checker's invariants (world.h).
+// Checks the invariants of the checker (world.h) against everything that the clients saw.
 #pragma once
 
 #include <set>
@@ -9,12 +9,12 @@
 
 namespace godwit::shard_server {
 
-// Both say what is wrong; empty: nothing.
+// Both functions return the violation; empty means none.
 
-// At the end, when everything has come that will. `said`: all payloads but those of wills.
+// Call this at the end, when all messages have arrived. `said` has all payloads except wills.
 [[nodiscard]] std::string judge_messages(const std::vector<Client>& clients,
                                          std::set<std::string> said);
-// At any time when the shards have read their logs.
+// Call this at any time when the shards have read their logs.
 [[nodiscard]] std::string judge_retained(const std::vector<Client>& clients, ShardServer& server);
 
 }  // namespace godwit::shard_server

@@ -51,7 +51,7 @@ void FarNode::attach(ShardServer& server) const {
 void FarNode::say(ShardServer& server, ShardId shard, std::string payload, std::uint64_t chance) {
   std::vector<std::string>& said = said_.at(shard.value());
   said.push_back(std::move(payload));
-  // Near its end, or what is new would never come before the last steps.
+  // The part starts near the end; otherwise new messages would arrive only in the last steps.
   const std::size_t from = said.size() - 1 - std::min<std::size_t>(chance % 4, said.size() - 1);
   send(server, shard, from, 1 + chance / 4 % 3);
 }

@@ -1,5 +1,5 @@
-// What is around the clients of a simulated node: the time, which shards a topic has to reach, and
-// another node.
+// The surroundings of the clients of a simulated node: the time, the shards that a topic has to
+// reach, and another node.
 #pragma once
 
 #include <array>
@@ -11,26 +11,26 @@
 
 namespace godwit::shard_server {
 
-// What a front knows of the durable sessions of all shards, by what it was told (P-1).
+// The routes to the persistent sessions of all shards, as a front was told them (P-1).
 class Routes {
  public:
-  // The node has started: what was in its saved state.
+  // Loads the routes from the saved state of a node that has just started.
   void begin(ShardServer& server);
   void hear(const RouteTold& route);
   [[nodiscard]] std::vector<ShardId> shards_of(std::string_view topic) const;
 
  private:
-  std::array<std::map<std::string, int>, kShards> filters_;  // With how many subscribe to each.
+  std::array<std::map<std::string, int>, kShards> filters_;  // With subscriber counts.
 };
 
 // Publishes by lanes that lose, repeat and change the order of what they carry (P-2).
 class FarNode {
  public:
-  // To every shard, which has to be told of it in each life of the node.
+  // Attaches to every shard. This is needed in each life of the node.
   void attach(ShardServer& server) const;
-  // Says it to a shard, and sends any part of what it has said there.
+  // Adds a message to the lane to a shard, and sends a random part of that lane.
   void say(ShardServer& server, ShardId shard, std::string payload, std::uint64_t chance);
-  // Everything, in order.
+  // Sends all messages, in order.
   void send_all(ShardServer& server) const;
   [[nodiscard]] const std::vector<std::string>& said(ShardId shard) const {
     return said_.at(shard.value());

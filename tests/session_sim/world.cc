@@ -25,7 +25,7 @@ class World final : public Clock {
     limits_.unwritten_time_max = std::chrono::milliseconds(one_in(3) ? 1 : 1 + below(200));
     limits_.entries_in_flight_max = 1 + below(4);
     limits_.entry_bytes_max = 1 + below(2000);
-    // Queues that are long enough for several pages.
+    // Slow acknowledgements make queues long enough for several pages.
     acknowledges_one_in_ = 1 + below(4);
     start();
   }
@@ -59,7 +59,7 @@ class World final : public Clock {
  private:
   std::size_t below(std::size_t count) { return random_() % count; }
   bool one_in(std::size_t count) { return below(count) == 0; }
-  // Empty: all is well.
+  // Records the first violation; an empty text means none.
   void violate(const std::string& what) {
     if (outcome_.violation.empty()) {
       outcome_.violation = what;
@@ -94,7 +94,7 @@ class World final : public Clock {
     disk_.unreadable_row.reset();
   }
 
-  // Power is lost, or the process is killed and its writes are all there.
+  // Ends the process by a power loss, or by a kill that keeps all writes.
   void crash() {
     const std::size_t unsynced = disk_.store.unsynced();
     disk_.store.lose_power(one_in(2) ? unsynced : below(unsynced + 1));
@@ -109,7 +109,7 @@ class World final : public Clock {
 
   // --- steps -----------------------------------------------------------------------------------
 
-  // Everybody has subscribed before anything is published.
+  // Subscribes all clients before anything is published.
   void subscribe_all() {
     for (Client& client : clients_) {
       client.connect(node_->server(), false);
@@ -176,7 +176,7 @@ class World final : public Clock {
       case 0:
         return client.disconnect(server, true);
       case 1:
-        // The connection is still there when the next one comes.
+        // The old connection is still open when the next one arrives.
         return client.connect(server, one_in(2));
       default:
         return client.disconnect(server, false);
@@ -218,7 +218,7 @@ class World final : public Clock {
 
   void hand_out() {
     for (const Answers::One& one : node_->answers()) {
-      // Of all threads one listens.
+      // Routes are announced to all threads; only those for thread 0 are used.
       if (const auto* route = std::get_if<RouteTold>(&one.answer);
           route != nullptr && one.to == ThreadIndex(0)) {
         routes_.hear(*route);
@@ -230,7 +230,7 @@ class World final : public Clock {
     }
     violate(node_->server().failure());
   }
-  // MQTT-3.3.2-5, with a minute for the way; what is in flight is sent again whenever that is.
+  // Checks MQTT-3.3.2-5 with a minute of tolerance. A message in flight may be resent at any time.
   void check_lifetime(const Delivered& delivered) {
     const auto found = deadlines_.find(payload_of(delivered.record));
     if (!delivered.delivery.dup && found != deadlines_.end() &&
@@ -250,7 +250,7 @@ class World final : public Clock {
     }
   }
 
-  // All connect, and everything is brought to its end.
+  // Connects all clients and runs until all pending exchanges have finished.
   void drain() {
     far_node_.send_all(node_->server());
     int quiet = 0;
@@ -282,7 +282,7 @@ class World final : public Clock {
   std::unique_ptr<NodeKit> node_;
   std::vector<Client> clients_;
   std::set<std::string> said_;
-  std::map<std::string, Instant> deadlines_;  // Of some of them.
+  std::map<std::string, Instant> deadlines_;  // For the payloads that expire.
   std::uint64_t numbers_ = 0;
   std::size_t acknowledges_one_in_ = 1;
   std::uint8_t life_ = 0;

@@ -173,7 +173,7 @@ std::optional<raft::Configuration> Admin::choose_target(raft::GroupId group, One
     }
     const NodeIndex node = chance.pick(free);
     if (one.replicas.contains(node)) {
-      nodes_[node]->remove_replica(group);  // A lost one makes room.
+      nodes_[node]->remove_replica(group);  // The node's lost replica is removed first.
     }
     list.push_back(new_member(group, one, node));
     nodes_[node]->create_replica(group, list.back().replica);
@@ -202,7 +202,7 @@ std::optional<raft::Configuration> Admin::choose_target(raft::GroupId group, One
           std::erase(parts.voters, parts.learners.back());
         }
         break;
-      default:  // One goes, perhaps the leader.
+      default:  // A member is removed, perhaps the leader.
         if (parts.voters.size() > 1) {
           std::erase(parts.voters, raft::Member(chance.pick(parts.voters)));
         }

@@ -1,5 +1,5 @@
-// Who runs the cluster: adds and removes replicas, and replaces those that are lost (an amnesiac
-// one, or one whose disk is gone, under a new replica id; P-13).
+// The Admin operates the cluster. It adds and removes replicas, and replaces lost ones (amnesiac,
+// or without their disk) under a new replica id (P-13).
 #pragma once
 
 #include <cstdint>
@@ -18,25 +18,25 @@ class Admin {
 
   // Creates the groups on their first voters.
   void found_groups();
-  // Looks after every group, now and then.
+  // Checks every group; it is called now and then.
   void look();
-  // No changes of its own choice from here on.
+  // Stops making random membership changes.
   void calm_down() { calm_ = true; }
 
-  // The replica of `group` there will never count again.
+  // Marks this node's replica of `group` as lost for ever.
   void lose(NodeIndex node, raft::GroupId group);
   [[nodiscard]] bool lost(raft::ReplicaId replica) const { return lost_.contains(replica); }
-  // Whether this node's replica of the group may be lost without losing what a majority has.
+  // Returns whether this node's replica may be lost without losing what a majority has.
   [[nodiscard]] bool may_lose(NodeIndex node, raft::GroupId group) const;
-  // Whether the group can decide while this node is down.
+  // Returns whether the group can commit while this node is down.
   [[nodiscard]] bool can_spare(NodeIndex node, raft::GroupId group) const;
   [[nodiscard]] bool changing(raft::GroupId group) const;
-  // A live replica that leads by its own account, in the newest term; null: none.
+  // Returns the live replica that considers itself leader in the newest term, or null.
   [[nodiscard]] Node* leader_of(raft::GroupId group) const;
 
  private:
   struct One {
-    std::vector<NodeIndex> hosts;  // Nodes that have a replica now, by our orders.
+    std::vector<NodeIndex> hosts;  // Nodes that were ordered to have a replica.
     std::map<NodeIndex, raft::ReplicaId> replicas;
     std::optional<raft::Configuration> target;
   };

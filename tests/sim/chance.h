@@ -1,6 +1,6 @@
-// Chance that comes from a seed: the same seed, the same run.
+// A seeded random generator: the same seed gives the same run.
 //
-// xoshiro256** by D. Blackman and S. Vigna, seeded by splitmix64.
+// It is xoshiro256** by D. Blackman and S. Vigna, seeded by splitmix64.
 #pragma once
 
 #include <array>
@@ -13,7 +13,7 @@
 
 namespace godwit::sim {
 
-// One step of splitmix64: also how hashes are mixed here.
+// Does one step of splitmix64. Hashes are mixed with it too.
 [[nodiscard]] constexpr std::uint64_t mix(std::uint64_t value) {
   value += 0x9e3779b97f4a7c15;
   value = (value ^ (value >> 30)) * 0xbf58476d1ce4e5b9;
@@ -41,12 +41,12 @@ class Chance final : public Random {
     return result;
   }
 
-  // Uniform enough: the ranges here are tiny against 2^64.
+  // The result is uniform enough, because the ranges here are tiny against 2^64.
   [[nodiscard]] std::uint64_t below(std::uint64_t bound) {
     CHECK(bound > 0);
     return next_u64() % bound;
   }
-  // Both ends are possible.
+  // The range includes both ends.
   [[nodiscard]] std::uint64_t between(std::uint64_t low, std::uint64_t high) {
     return low + below(high - low + 1);
   }
@@ -55,7 +55,7 @@ class Chance final : public Random {
                                                        static_cast<std::uint64_t>(high.count()))));
   }
   [[nodiscard]] bool one_in(std::uint64_t times) { return below(times) == 0; }
-  // Of ten thousand.
+  // Returns true in `share` of 10,000 calls.
   [[nodiscard]] bool permyriad(std::uint64_t share) { return share > 0 && below(10'000) < share; }
 
   template <class T>

@@ -1,4 +1,4 @@
-// One client: one operation at a time, asked again until it is answered, at whatever node may know.
+// A client runs one operation at a time, and resends it to any node until it is answered.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +15,7 @@ class Client {
 
   void start();
   void answered(const Request& request, bool done, std::uint64_t result);
-  // No operations but this one from here on; then it is idle.
+  // Finishes the current operation, or runs a last one on this group; then the client is idle.
   void finish(raft::GroupId group);
   [[nodiscard]] bool idle() const { return finishing_ && !busy_; }
 
@@ -24,14 +24,14 @@ class Client {
  private:
   void think();
   void begin(raft::GroupId group);
-  // Sends the current request once more, and looks again if that is not answered.
+  // Sends the current request, and retries at a random node if no answer comes.
   void attempt();
 
   const std::uint32_t id_;
   Surroundings& around_;
   std::vector<std::unique_ptr<Node>>& nodes_;
   std::vector<History> histories_;  // One for each group.
-  std::vector<NodeIndex> guesses_;  // Who led each group when it was last heard of.
+  std::vector<NodeIndex> guesses_;  // The last known leader of each group.
   Request current_;
   bool busy_ = false;
   bool finishing_ = false;

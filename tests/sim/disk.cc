@@ -45,7 +45,7 @@ raft::LogIndex Disk::saved(raft::GroupId group) const {
 
 void Disk::write(replica::WriteNumber number, std::vector<replica::GroupWrite> writes) {
   if (full_) {
-    // Nothing of it arrives, and it is not known that nothing did.
+    // No part of the write reaches the disk, but the process cannot know that.
     scheduler_.after(Duration(0), [this, life = life_] {
       if (life == life_) {
         events_.full();
@@ -159,7 +159,7 @@ void Disk::compact(raft::GroupId group, raft::LogIndex last) {
 }
 
 void Disk::mark(raft::GroupId group, raft::LogPosition durable) {
-  // A file of its own, on its own way to the disk.
+  // The end marker is a separate file, with its own latency.
   scheduler_.after(latency(), [this, group, replica = replica_of(group), durable, life = life_] {
     Image* image = life == life_ ? find(group, replica) : nullptr;
     if (image != nullptr) {
@@ -169,7 +169,7 @@ void Disk::mark(raft::GroupId group, raft::LogPosition durable) {
   });
 }
 
-// --- beside it -----------------------------------------------------------------------------------
+// --- outside the port ----------------------------------------------------------------------------
 
 void Disk::create(raft::GroupId group, raft::ReplicaId replica) {
   images_.erase(group);
@@ -198,15 +198,14 @@ void Disk::save(raft::GroupId group, SavedState state) {
 void Disk::crash() {
   ++life_;
   if (!pending_.empty()) {
-    // The writes were on their way: some first part of them arrived.
+    // A random prefix of the pending writes has reached the disk.
     const auto kept = chance_.below(pending_.size() + 1);
     for (std::size_t number = 0; number < kept; ++number) {
       apply_marker(pending_[number]);
       apply(pending_[number]);
       before_last_.reset();
     }
-    // Of the next one the end marker may have been synced alone, and bytes of the rest are torn
-    // off.
+    // The next write may be torn: only its end marker was synced.
     if (kept < pending_.size() && plan_.features.has(Feature::kTornWrites) && chance_.one_in(2)) {
       apply_marker({.writes = std::move(pending_[kept].writes)});
     }
@@ -222,7 +221,7 @@ bool Disk::lose_last_write() {
   for (const auto& [group, image] : images_) {
     const auto before = before_last_->find(group);
     const bool shorter = before != before_last_->end() && before->second.last() != image.last();
-    // The marker is synced for itself, so it still says what it said.
+    // The end marker is synced separately, so it keeps its value.
     if (shorter && image.marker.acknowledged < image.last()) {
       return false;
     }

@@ -1,8 +1,8 @@
 // One node's disk with its faults, and the LogStore on it.
 //
-// Writes become durable one after the other, each after a time. A crash keeps those that were
-// synced and some first part of the rest, as a write-ahead log does; what was synced can be damaged
-// afterwards. Saved states and compactions are not synced for themselves, they ride along (P-15).
+// Writes become durable in order, each after a delay. A crash keeps the synced writes and a prefix
+// of the rest, as a write-ahead log does; synced data can be damaged afterwards. Saved states and
+// compactions have no sync of their own: they go with the next write (P-15).
 #pragma once
 
 #include <deque>
@@ -34,27 +34,27 @@ class Disk final : public replica::LogStore {
   void compact(raft::GroupId group, raft::LogIndex last) override;
   void mark(raft::GroupId group, raft::LogPosition durable) override;
 
-  // --- beside it -------------------------------------------------------------------------------
+  // --- outside the port ------------------------------------------------------------------------
 
   void create(raft::GroupId group, raft::ReplicaId replica);
   void erase(raft::GroupId group);
-  // What the founder of a group begins with, durable at once.
+  // Writes the initial state of a group's founder, durable at once.
   void found(raft::GroupId group, const raft::Persist& beginning);
   void save(raft::GroupId group, SavedState state);
-  // The newest that a crash would leave.
+  // Returns the index of the newest saved state that would survive a crash.
   [[nodiscard]] raft::LogIndex saved(raft::GroupId group) const;
-  // Null: nothing of that group here.
+  // Returns null if the disk has nothing of that group.
   [[nodiscard]] const Image* image(raft::GroupId group) const;
   [[nodiscard]] const std::map<raft::GroupId, Image>& images() const { return images_; }
 
   // --- faults ----------------------------------------------------------------------------------
 
-  // The process has ended: what was not synced is lost, but for some first part.
+  // Simulates the end of the process: unsynced writes are lost, except for a prefix.
   void crash();
-  // The last write was synced and is gone all the same, as if it had been torn. False: it cannot be
-  // told from a loss that nobody could notice (docs/internals/raft.md, "What stays open").
+  // Loses the last synced write, as if it had been torn. Returns false and does nothing if the loss
+  // could not be detected (docs/internals/raft.md, "What stays open").
   [[nodiscard]] bool lose_last_write();
-  // Some entry of the group's log is unreadable. False: there is none.
+  // Makes a random entry of the group's log unreadable; returns false if there is none.
   [[nodiscard]] bool damage(raft::GroupId group);
   void wipe();
   void set_slow(bool slow) { slow_ = slow; }
@@ -75,7 +75,7 @@ class Disk final : public replica::LogStore {
   };
   // One write-ahead record.
   struct Record {
-    replica::WriteNumber number;  // 0: nobody waits.
+    replica::WriteNumber number;  // 0 means that no caller waits.
     std::vector<replica::GroupWrite> writes;
     std::vector<Saved> saved;
     std::vector<Compaction> compactions;
@@ -96,9 +96,9 @@ class Disk final : public replica::LogStore {
   std::map<raft::GroupId, Image> images_;
   // The images before the last synced write, if that can be lost without a trace.
   std::optional<std::map<raft::GroupId, Image>> before_last_;
-  std::deque<Record> pending_;  // Asked for and not synced.
+  std::deque<Record> pending_;  // Requested and not yet synced.
   Record riders_;               // Goes with the next write.
-  std::uint64_t life_ = 0;      // Ends what belongs to an earlier process.
+  std::uint64_t life_ = 0;      // Invalidates the events of an earlier process.
   bool slow_ = false;
   bool full_ = false;
   bool healed_ = false;

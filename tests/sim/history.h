@@ -1,4 +1,4 @@
-// What clients of the simulated cluster did and heard, as they saw it from outside.
+// The operations of the simulated cluster's clients and their results, as seen from outside.
 #pragma once
 
 #include <cstdint>
@@ -18,9 +18,9 @@ struct Operation {
   OperationKind kind = OperationKind::kWrite;
   std::uint32_t object = 0;    // Which register, or which queue.
   std::uint64_t argument = 0;  // Written or put.
-  std::uint64_t result = 0;    // Read or taken; 0: the register was never written, the queue empty.
+  std::uint64_t result = 0;    // Value read or taken; 0 for an unwritten register or empty queue.
   Instant invoked;
-  std::optional<Instant> completed;  // Nothing: no answer yet; it may happen at any later time.
+  std::optional<Instant> completed;  // Empty if unanswered: it may take effect at any later time.
 };
 
 using History = std::vector<Operation>;

@@ -62,7 +62,7 @@ replica::Found Image::recover() const {
       recovered.entries.push_back(one);
     }
   }
-  // A hole between state and log is a bug of whoever compacted.
+  // A gap between the saved state and the log is a bug in compaction.
   CHECK(recovered.entries.empty() || recovered.entries.front().index == next(start));
   recovered.log_first = std::min(first_, next(start));
   return {.recovered = std::move(recovered), .damaged = damaged_};

@@ -1,5 +1,4 @@
-// What is on one node's disk, for one replica: the log, the saved state, and the end marker beside
-// them.
+// One replica's data on a node's disk: the log, the saved state, and the end marker.
 #pragma once
 
 #include <deque>
@@ -12,7 +11,7 @@
 
 namespace godwit::sim {
 
-// A state machine's state as it is written down.
+// The saved state of a state machine.
 using SavedState = std::shared_ptr<const raft::InstallSnapshot>;
 
 // One durable replica.
@@ -27,7 +26,7 @@ class Image {
   }
   [[nodiscard]] const SavedState& saved() const { return saved_; }
   [[nodiscard]] raft::LogIndex first() const { return first_; }
-  // Nothing: not in the log.
+  // Returns null if the entry is not in the log.
   [[nodiscard]] const raft::Entry* entry(raft::LogIndex index) const;
 
   // --- writing, in the order of the log --------------------------------------------------------
@@ -49,7 +48,7 @@ class Image {
  private:
   raft::ReplicaId replica_;
   raft::HardState hard_state_;
-  raft::LogIndex first_{1};          // Of the log.
+  raft::LogIndex first_{1};          // First index of the log.
   std::deque<raft::Entry> entries_;  // From first_ on.
   SavedState saved_;
   bool damaged_ = false;

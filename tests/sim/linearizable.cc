@@ -11,8 +11,8 @@
 
 #include "base/check.h"
 
-// Throughout: one operation comes before another if it was answered before the other was asked for.
-// At the same instant either order may be, so every comparison of an end with a begin is strict.
+// In this file, one operation comes before another if it was answered before the other was invoked.
+// At the same instant either order is possible, so an end is always compared strictly with a begin.
 
 namespace godwit::sim {
 namespace {
@@ -23,7 +23,7 @@ double milliseconds_of(Instant instant) {
   return std::chrono::duration<double, std::milli>(instant.time_since_epoch()).count();
 }
 
-// Until when an operation may have happened.
+// Returns the latest time at which an operation may have taken effect.
 Instant end_of(const Operation& operation) { return operation.completed.value_or(kNever); }
 
 std::string text_of(const Operation& operation) {
@@ -40,13 +40,13 @@ std::string text_of(const Operation& operation) {
 
 // --- registers ---
 
-// A write and the reads of its value: as values are written once, these follow each other without
-// another write in between. The zone lies between the first end and the last begin. Forward, when
-// the first end is earlier: the register had this value all the time between. Backward, else: some
-// instant between suffices.
+// A zone describes a write and the reads of its value. Each value is written once, so no other
+// write lies between them. The zone lies between the first end and the last begin. It is forward if
+// the first end is earlier: the register had this value throughout. Otherwise it is backward: one
+// instant within it suffices.
 struct Zone {
-  const Operation* write = nullptr;         // None: the value 0, written before everything.
-  const Operation* first_to_end = nullptr;  // None: that write of 0.
+  const Operation* write = nullptr;         // Null for the initial write of 0.
+  const Operation* first_to_end = nullptr;  // Null for the initial write of 0.
   const Operation* last_to_begin = nullptr;
   Instant first_end = kNever;
   Instant last_begin = Instant::min();
@@ -68,7 +68,7 @@ struct Zone {
 
 using Zones = std::map<std::uint64_t, Zone>;
 
-// Fails for a read whose value nobody wrote, or only later.
+// Fails for a read of a value that was never written, or written only later.
 std::optional<std::string> collect_zones(const Operations& operations, Zones& zones) {
   zones[0].first_end = Instant::min();
   for (const Operation* operation : operations) {
@@ -95,7 +95,7 @@ std::optional<std::string> collect_zones(const Operations& operations, Zones& zo
   return std::nullopt;
 }
 
-// Something of `one` was over before something of `other` began, and the other way round.
+// Describes a conflict: each zone has an operation that ended before one of the other began.
 std::string conflict(const Zone& one, const Zone& other) {
   const auto name = [](const Operation* operation) {
     return operation == nullptr ? "the write of 0 before everything" : text_of(*operation);
@@ -122,8 +122,8 @@ std::optional<std::string> check_register(const Operations& operations) {
       order.push_back(&zone);
     }
   }
-  // Of two that begin together neither is within the other, so the backward one goes first, where
-  // it meets no forward one but those that begin earlier.
+  // If two zones begin together, neither is within the other. The backward zone is sorted first, so
+  // that it is compared only with forward zones that begin earlier.
   std::ranges::sort(order, {},
                     [](const Zone* zone) { return std::pair(zone->low(), zone->forward()); });
   // Forward zones that do not overlap end in the order in which they begin: the last is enough.
@@ -141,17 +141,17 @@ std::optional<std::string> check_register(const Operations& operations) {
 
 // --- queues ---
 //
-// A put without an answer whose value was given to nobody is left out: with it and the take that
-// may have removed it, nothing becomes possible that is not without. One whose value was given to
-// somebody happened, with its end at infinity.
+// An unanswered put whose value no take returned is left out: with it and the take that may have
+// removed it, nothing becomes possible that is impossible without. An unanswered put whose value
+// was returned has happened, with its end at infinity.
 //
-// What is left are the *lost* values, whose puts were answered and which no answered take gave, and
-// the takes without an answer. Each of those may have removed one lost value, at any time from when
-// it was asked for; its end is at infinity, so it never comes before anything. Which took which
-// need not be tried. What the rules below demand is always that by some instant all lost values put
-// before another instant are gone: sets of which one contains the other, with deadlines that grow
-// with them. By Hall's theorem there is a choice exactly if by each such deadline at least as many
-// of these takes had begun as values must be gone. No rule makes another one's demand harder.
+// That leaves the *lost* values, whose puts were answered and which no answered take returned, and
+// the unanswered takes. Each such take may have removed one lost value, at any time after it was
+// invoked; its end is at infinity, so it never comes before anything. The assignments need not be
+// tried. The rules below always demand that by some instant all lost values put before another
+// instant are gone. These sets are nested, and their deadlines grow with them. By Hall's theorem an
+// assignment exists exactly if by each such deadline at least as many of these takes had begun as
+// values must be gone. No rule makes another rule's demand harder.
 
 std::ptrdiff_t count_before(const std::vector<Instant>& sorted, Instant instant) {
   return std::lower_bound(sorted.begin(), sorted.end(), instant) - sorted.begin();
@@ -162,16 +162,16 @@ std::ptrdiff_t count_until(const std::vector<Instant>& sorted, Instant instant) 
 
 struct Passage {
   const Operation* put = nullptr;
-  const Operation* take = nullptr;  // That was answered with the value.
+  const Operation* take = nullptr;  // The take that returned the value.
 };
 
 struct Queue {
   std::map<std::uint64_t, Passage> passages;
-  Operations takes;            // All of them.
-  std::vector<Passage> taken;  // Those with a take.
-  Operations lost;             // The puts, by their ends.
-  // Sorted. A value that was taken was certainly in the queue strictly between the end of its put
-  // and the begin of its take, if these are in this order.
+  Operations takes;            // All takes.
+  std::vector<Passage> taken;  // The values that were taken.
+  Operations lost;             // Puts of lost values, sorted by end.
+  // These times are sorted. A taken value was certainly in the queue strictly between the end of
+  // its put and the begin of its take, if these are in this order.
   std::vector<Instant> present_from;
   std::vector<Instant> present_until;
   std::vector<Instant> lost_from;
@@ -183,7 +183,7 @@ struct Queue {
   }
 };
 
-// Fails for a value that nobody put, or only later, or that was taken before.
+// Fails for a value that was never put, was put only later, or was already taken.
 std::optional<std::string> collect_passages(const Operations& operations, Queue& queue) {
   for (const Operation* operation : operations) {
     if (operation->kind == OperationKind::kPut) {
@@ -239,9 +239,8 @@ void sort_out(Queue& queue) {
   std::ranges::sort(queue.lost, {}, [](const Operation* put) { return end_of(*put); });
 }
 
-// Of two values that were given to somebody, the one whose put came before the other's must not
-// have the take that came after the other's. Of all values put before, the one whose take began
-// last is the one to compare with.
+// If one taken value was put before another, its take must not come after the other's take. Among
+// all values put earlier, only the one whose take began last needs to be compared.
 std::optional<std::string> check_order(const Queue& queue) {
   std::vector<Passage> by_end = queue.taken;
   std::vector<Passage> by_begin = queue.taken;
@@ -264,7 +263,7 @@ std::optional<std::string> check_order(const Queue& queue) {
   return std::nullopt;
 }
 
-// When a value was given to somebody, every lost value put before it was gone.
+// When a value was taken, every lost value that was put before it must have been gone.
 std::optional<std::string> check_lost(const Queue& queue) {
   for (const auto& [put, take] : queue.taken) {
     const auto gone = count_before(queue.lost_from, put->invoked);
@@ -280,7 +279,7 @@ std::optional<std::string> check_lost(const Queue& queue) {
   return std::nullopt;
 }
 
-// Something that was in the queue at an instant at which it cannot be empty.
+// Names a value that was in the queue at an instant at which the queue cannot be empty.
 std::string content_at(const Queue& queue, Instant instant) {
   for (const auto& [put, take] : queue.taken) {
     if (end_of(*put) < instant && instant < take->invoked) {
@@ -295,9 +294,9 @@ std::string content_at(const Queue& queue, Instant instant) {
 }
 
 // A take that found nothing needs one instant at which the queue may be empty. Going back in time
-// from such an instant, it stays one at least until a take began: that of a value, before which
-// this value was there, or one without an answer, before which it had removed nothing. So the
-// begins of takes, its own included, are the only instants to look at.
+// from such an instant, the queue may be empty at least until a take began: either the take of a
+// value, which was there before, or an unanswered take, which had removed nothing before. So only
+// the begins of takes, including its own, need to be checked.
 std::optional<std::string> check_empty(const Queue& queue) {
   std::vector<Instant> empty;
   for (const Operation* take : queue.takes) {

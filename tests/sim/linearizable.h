@@ -1,5 +1,4 @@
-// Could one register, or one queue, alone have given these answers? From what clients saw, and
-// nothing else.
+// Checks whether a single register or queue could have given the answers that the clients saw.
 //
 // Registers: P. Gibbons and E. Korach, "Testing Shared Memories" (1997), for values written once.
 // Queues: T. Henzinger, A. Sezgin, V. Vafeiadis, "Aspect-Oriented Linearizability Proofs" (2013).
@@ -13,7 +12,7 @@
 
 namespace godwit::sim {
 
-// All objects of a history, each by itself. Returns what cannot be, in a sentence.
+// Checks each object of a history separately. Returns a description of the violation, if any.
 [[nodiscard]] std::optional<std::string> check_linearizable(const History& history);
 
 }  // namespace godwit::sim

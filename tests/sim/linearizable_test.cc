@@ -1,4 +1,4 @@
-// The checkers against tables, and against a search through all orders that there may be.
+// Tests the checkers against tables, and against a search through all possible orders.
 #include "tests/sim/linearizable.h"
 
 #include <gmock/gmock.h>
@@ -113,7 +113,7 @@ TEST(Linearizable, a_lost_value_needs_a_take_that_may_have_had_it_in_time) {
   EXPECT_TRUE(fine(with(lost, {open_take(5)})));
   EXPECT_TRUE(fine(with(lost, {open_take(50)})));
   EXPECT_FALSE(fine(with(lost, {open_take(51)})));
-  // One take for two values.
+  // One take cannot remove two values.
   EXPECT_FALSE(fine(with(lost, {open_take(5), put(3, 0, 10)})));
   EXPECT_TRUE(fine(with(lost, {open_take(5), put(3, 0, 10), open_take(45)})));
   // The other value may still be there, or was never put.
@@ -127,7 +127,7 @@ TEST(Linearizable, queue_is_empty_only_when_it_may_be) {
   EXPECT_TRUE(fine({put(1, 0, 10), take(0, 20, 30), take(1, 25, 50)}));
   EXPECT_TRUE(fine({put(1, 0, kOpen), take(0, 20, 30), take(1, 40, 50)}));
   EXPECT_FALSE(fine({put(1, 0, 10), take(0, 20, 30)}));
-  // One value after the other covers the whole time.
+  // The values together keep the queue occupied for the whole time.
   EXPECT_FALSE(
       fine({put(1, 0, 10), put(2, 15, 18), take(1, 22, 60), take(0, 20, 30), take(2, 70, 80)}));
   EXPECT_TRUE(
@@ -139,7 +139,7 @@ TEST(Linearizable, queue_is_empty_when_unanswered_takes_may_have_emptied_it) {
   EXPECT_TRUE(fine({put(1, 0, 10), open_take(30), take(0, 20, 30)}));
   EXPECT_FALSE(fine({put(1, 0, 10), open_take(31), take(0, 20, 30)}));
   EXPECT_FALSE(fine({put(1, 0, 10), put(2, 0, 10), open_take(5), take(0, 20, 30)}));
-  // It may be empty before 2 came, but not after.
+  // The queue may be empty before 2 was put, but not after.
   EXPECT_TRUE(fine({put(1, 0, 10), open_take(5), take(0, 20, 30), put(2, 22, 24)}));
   EXPECT_FALSE(fine({put(1, 0, 10), open_take(25), take(0, 20, 30), put(2, 22, 24)}));
 }
@@ -172,7 +172,7 @@ struct Model {
   std::uint64_t value = 0;
   std::deque<std::uint64_t> queue;
 
-  // Does it and returns the answer.
+  // Applies the operation and returns its answer.
   std::uint64_t apply(const Operation& operation) {
     std::uint64_t found = 0;
     switch (operation.kind) {
@@ -195,7 +195,7 @@ struct Model {
   }
 };
 
-// Tries every order that keeps to real time; what has no answer may be left out.
+// Tries every order that respects real time; unanswered operations may be left out.
 bool some_order(const History& history, std::vector<bool>& done, const Model& model) {
   Instant earliest_end = kNever;
   for (std::size_t place = 0; place < history.size(); ++place) {
@@ -223,8 +223,8 @@ bool some_order(const History& history, std::vector<bool>& done, const Model& mo
   return false;
 }
 
-// What a real object answers when each operation happens at an instant of its own, as asked for at
-// most `reach` earlier and answered at most `reach` later.
+// Returns the history of a real object. Each operation takes effect at its own instant, is invoked
+// at most `reach` earlier and is answered at most `reach` later.
 History real_history(Chance& chance, bool queue, std::uint64_t size, std::uint64_t reach) {
   History history;
   Model model;
@@ -232,7 +232,7 @@ History real_history(Chance& chance, bool queue, std::uint64_t size, std::uint64
     const bool changes = chance.one_in(2);
     const auto kind = queue ? (changes ? OperationKind::kPut : OperationKind::kTake)
                             : (changes ? OperationKind::kWrite : OperationKind::kRead);
-    // Two by two, so that there are both equal instants and different ones.
+    // Time advances in steps of two, so that both equal and different instants occur.
     const std::uint64_t at = reach + number * 2;
     Operation one =
         operation(kind, changes ? number : 0, static_cast<int>(at - chance.below(reach)),

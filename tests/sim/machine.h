@@ -1,5 +1,5 @@
-// The state machine of the simulated cluster: registers and a queue, and for each client the answer
-// to its last command, so that a repeat is answered and not done again (thesis, section 6.3).
+// The state machine of the simulated cluster: registers, a queue, and the answer to each client's
+// last command, so that a repeat is answered without being applied again (thesis, section 6.3).
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,7 @@ namespace godwit::sim {
 
 struct Command {
   std::uint32_t client = 0;
-  std::uint64_t sequence = 0;  // Of this client; repeats have the same.
+  std::uint64_t sequence = 0;  // Counted per client; a repeat has the same number.
   OperationKind kind = OperationKind::kWrite;
   std::uint32_t object = 0;
   std::uint64_t argument = 0;
@@ -32,7 +32,7 @@ struct Answer {
 // The state of one group.
 class GroupState {
  public:
-  // What the command brings its client.
+  // Applies the command and returns the result for its client.
   std::uint64_t apply(const Command& command);
   [[nodiscard]] std::uint64_t read(std::uint32_t object) const;
 
@@ -45,13 +45,13 @@ class GroupState {
   std::map<std::uint32_t, Answer> answers_;
 };
 
-// All groups of one process.
+// The state of all groups of one process.
 class Machine final : public replica::StateMachine {
  public:
   struct Events {
     // An entry was applied; `result` is the command's, 0 for other kinds.
     std::function<void(raft::GroupId, const raft::Entry&, std::uint64_t result)> applied;
-    // The state at an index, as bytes.
+    // Reports the state that was saved at an index, as bytes.
     std::function<void(raft::GroupId, raft::LogIndex, const Bytes&)> saved;
   };
   Machine(Disk& disk, std::uint64_t save_interval, Events events);

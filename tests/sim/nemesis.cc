@@ -14,7 +14,7 @@ Nemesis::Nemesis(Surroundings& around, std::vector<std::unique_ptr<Node>>& nodes
 
 NodeIndex Nemesis::any_node() {
   if (around_.plan.nondeterministic) {
-    // The mistake that the comparison of two runs has to notice: an address decides.
+    // This planted bug lets an address decide, which the comparison of two runs has to notice.
     return static_cast<NodeIndex>(std::hash<const Node*>()(nodes_.front().get()) /
                                   alignof(std::max_align_t) % nodes_.size());
   }
@@ -98,7 +98,7 @@ void Nemesis::restart(NodeIndex node) {
   }
 }
 
-// One direction, one node, or halves; for a while.
+// Cuts one direction, isolates one node or splits the cluster in halves, for a while.
 void Nemesis::cut_some() {
   Chance& chance = around_.chance;
   std::vector<std::pair<NodeIndex, NodeIndex>> links;
@@ -168,7 +168,7 @@ void Nemesis::lose_data(NodeIndex node, bool whole_disk) {
     disk.wipe();
   } else if (around_.chance.one_in(2) && disk.lose_last_write()) {
     around_.trace.say(around_.scheduler.now(), "node {} loses its last write", node);
-    // Amnesiac or not is for the end marker to say; here it is enough that it may be.
+    // The end marker decides whether a replica is amnesiac; here it is enough that it may be.
     for (const auto& [group, image] : images) {
       admin_.lose(node, group);
     }
@@ -192,7 +192,7 @@ void Nemesis::transfer_some() {
   }
 }
 
-// What no correct peer says. It must be refused, and change nothing.
+// Sends a message that no correct peer would send. It must be refused and change nothing.
 void Nemesis::forge(NodeIndex to) {
   const raft::GroupId group(1);
   const raft::Raft* raft = nodes_[to]->find(group);

@@ -1,4 +1,4 @@
-// Whoever wants the cluster to fail: picks a fault that the plan has, now and then.
+// The Nemesis injects faults: now and then it picks one that the plan allows.
 #pragma once
 
 #include <memory>
@@ -14,7 +14,7 @@ class Nemesis {
   Nemesis(Surroundings& around, std::vector<std::unique_ptr<Node>>& nodes, Admin& admin);
 
   void start() { plan_next(); }
-  // No faults from here on, and those that were are over. A minority may stay down.
+  // Stops injecting faults and heals the active ones. A minority may stay down.
   void stop();
   void leader_elected(NodeIndex node);
   [[nodiscard]] bool left_down(NodeIndex node) const { return left_down_ == node; }

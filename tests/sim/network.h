@@ -13,7 +13,7 @@
 
 namespace godwit::sim {
 
-// A node by its number, from 0. Its NodeId is one more.
+// The number of a node, from 0. Its NodeId is one more.
 using NodeIndex = std::uint32_t;
 [[nodiscard]] inline NodeId id_of(NodeIndex index) { return NodeId(index + 1); }
 [[nodiscard]] inline NodeIndex index_of(NodeId node) {
@@ -30,15 +30,15 @@ class Network {
   void connect(Deliver deliver, Undelivered undelivered);
 
   void send(NodeIndex from, NodeIndex to, const replica::Frame& frame);
-  // How long something takes from one node to another now; nothing: it does not arrive.
+  // Returns the current delay from one node to another, or nothing if the frame is lost.
   [[nodiscard]] std::optional<Duration> journey(NodeIndex from, NodeIndex to);
 
-  // One direction of a link.
+  // These affect one direction of a link.
   void cut(NodeIndex from, NodeIndex to) { link(from, to).cut = true; }
   void heal(NodeIndex from, NodeIndex to) { link(from, to).cut = false; }
   [[nodiscard]] bool is_cut(NodeIndex from, NodeIndex to) { return link(from, to).cut; }
   void clog(NodeIndex from, NodeIndex to, Instant until) { link(from, to).clogged_until = until; }
-  // Everything arrives from here on.
+  // Ends all network faults.
   void heal_all();
 
  private:

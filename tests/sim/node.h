@@ -1,4 +1,4 @@
-// One node: a disk that stays, and a process on it that comes and goes.
+// One node: a disk that stays, and a process on it that crashes and restarts.
 //
 // The process is the real driver with the real cores; transport, disk, state machine and clock are
 // the simulator's.
@@ -20,14 +20,14 @@
 
 namespace godwit::sim {
 
-// What a client asks a node to do.
+// A client's request to a node.
 struct Request {
   raft::GroupId group;
   Command command;
-  bool by_read_index = false;  // A read beside the log.
+  bool by_read_index = false;  // A read that bypasses the log.
 };
 
-// What all parts of a run share.
+// The objects that all parts of a run share.
 struct Surroundings {
   const Plan& plan;
   Scheduler& scheduler;
@@ -35,7 +35,7 @@ struct Surroundings {
   Network& network;
   Oracle& oracle;
   Trace& trace;
-  // The answer to a request; `done` false: ask again, perhaps elsewhere.
+  // Answers a request. If `done` is false, the client retries, perhaps at another node.
   std::function<void(const Request&, bool done, std::uint64_t result)> answer;
   std::function<void(NodeIndex)> elected;
   // A leader has committed more than at its last turn.
@@ -50,7 +50,7 @@ class Node final : public replica::Transport, public replica::Observer, public C
 
   [[nodiscard]] bool alive() const { return process_ != nullptr; }
   [[nodiscard]] bool paused() const { return around_.scheduler.now() < paused_until_; }
-  // Judges what is on the disk and starts. Returns the groups whose replica is amnesiac.
+  // Starts the process, recovering each replica from the disk and its end marker.
   void start();
   void crash();
   void pause(Duration length);
@@ -64,14 +64,14 @@ class Node final : public replica::Transport, public replica::Observer, public C
   // --- what an operator does -------------------------------------------------------------------
 
   void create_replica(raft::GroupId group, raft::ReplicaId replica);
-  // The first replica of a group that is being created.
+  // Creates the first replica of a new group.
   void create_founder(raft::GroupId group, raft::ReplicaId replica,
                       const raft::Configuration& configuration);
   void remove_replica(raft::GroupId group);
   bool change(raft::GroupId group, const raft::Configuration& target);
   void transfer(raft::GroupId group, raft::ReplicaId target);
 
-  // Null: no process, or no such group in it.
+  // Returns null if the process is down or has no such group.
   [[nodiscard]] const raft::Raft* find(raft::GroupId group) const;
   [[nodiscard]] raft::LogIndex applied(raft::GroupId group) const;
   [[nodiscard]] Bytes state(raft::GroupId group) const;
@@ -94,14 +94,14 @@ class Node final : public replica::Transport, public replica::Observer, public C
     std::unique_ptr<replica::Driver> driver;
     std::vector<std::pair<NodeIndex, replica::Frame>> inbox;
     std::vector<Request> requests;
-    std::vector<std::function<void()>> calls;  // What the storage has to say.
+    std::vector<std::function<void()>> calls;  // Pending callbacks of the storage.
     struct Proposed {
       raft::Term term;
       Request request;
     };
     std::map<std::pair<raft::GroupId, raft::LogIndex>, Proposed> proposals;
     std::map<raft::ReadToken, Request> reads;
-    std::map<raft::GroupId, raft::LogIndex> commits;  // Of the groups that it leads, as seen.
+    std::map<raft::GroupId, raft::LogIndex> commits;  // Last seen, for the groups that it leads.
   };
 
   void build_process();
@@ -110,7 +110,7 @@ class Node final : public replica::Transport, public replica::Observer, public C
   void turn();
   void take_requests();
   void applied_entry(raft::GroupId group, const raft::Entry& entry, std::uint64_t result);
-  // What must hold of a leader after each turn.
+  // Checks the invariants of leaders after each turn.
   void check_leaders();
   // Runs `call` in the process's next turn.
   void later(std::function<void(Process&)> call);
@@ -120,7 +120,7 @@ class Node final : public replica::Transport, public replica::Observer, public C
   Surroundings& around_;
   std::unique_ptr<Process> process_;
   std::uint64_t life_ = 0;
-  std::int64_t speed_ppm_ = 1'000'000;  // Of its clock.
+  std::int64_t speed_ppm_ = 1'000'000;  // Speed of the node's clock.
   Instant paused_until_{};
   Instant next_wake_ = kNever;
   std::uint64_t next_token_ = 1;

@@ -1,4 +1,4 @@
-// What the process asks of the world, and what the node sees of it.
+// The ports through which the process uses the simulated world, and the node's checks on it.
 #include <array>
 #include <string_view>
 

@@ -62,7 +62,7 @@ void Oracle::entries_written(raft::GroupId group, const raft::Persist& persist) 
   One& one = groups_[group];
   std::optional<raft::Term> before;
   for (const raft::Entry& entry : persist.entries) {
-    // With the term before, equal hashes mean by induction that everything before is equal too.
+    // The hash includes the previous term, so by induction equal hashes mean equal earlier entries.
     const std::uint64_t place = content_of(entry) ^ mix(before ? before->value() : 0);
     if (before) {
       const auto [known, first] = one.entries.emplace(std::pair(entry.index, entry.term), place);

@@ -1,6 +1,6 @@
-// What must hold whatever happens, looked at from outside while it happens (paper, figure 3).
+// The oracle checks Raft's safety properties from outside during a run (paper, figure 3).
 //
-// The first violation is kept and ends the run.
+// The first violation is recorded and ends the run.
 #pragma once
 
 #include <fmt/format.h>
@@ -28,22 +28,22 @@ class Oracle {
     }
   }
 
-  // A new group: these may vote.
+  // Records a new group and its voters.
   void group_created(raft::GroupId group, const raft::Configuration& configuration);
 
-  // Election safety; and leader completeness: what was committed in earlier terms than its own.
-  // (Late votes make leaders of terms that are long over; they get no further.)
+  // Checks election safety, and leader completeness for entries committed in earlier terms. (Late
+  // votes can elect a leader of a term that is long over; such a leader makes no progress.)
   void leader_elected(NodeIndex node, raft::GroupId group, const raft::Raft& leader);
-  // Log matching: entries on their way to a disk.
+  // Checks log matching for entries on their way to a disk.
   void entries_written(raft::GroupId group, const raft::Persist& persist);
-  // State-machine safety.
+  // Each applied entry is checked for state-machine safety.
   struct Applied {
     const raft::Entry& entry;
-    std::uint64_t result;  // The command's, 0 for other kinds.
-    raft::Term term;       // The one its node is in.
+    std::uint64_t result;  // The command's result; 0 for other kinds.
+    raft::Term term;       // The current term of the applying node.
   };
   void entry_applied(NodeIndex node, raft::GroupId group, const Applied& applied);
-  // Equal bytes at equal index.
+  // Checks that all states at the same index have the same bytes.
   void state_seen(NodeIndex node, raft::GroupId group, raft::LogIndex index, const Bytes& bytes);
   // A client was told that this entry is done.
   void acknowledged(raft::GroupId group, raft::LogIndex index);
@@ -51,7 +51,7 @@ class Oracle {
   [[nodiscard]] raft::LogIndex committed(raft::GroupId group) const;
   [[nodiscard]] raft::LogIndex newest_acknowledged(raft::GroupId group) const;
   [[nodiscard]] raft::Term newest_leader_term(raft::GroupId group) const;
-  // As of the newest committed entry that is one.
+  // Returns the newest committed configuration.
   [[nodiscard]] const raft::Configuration& configuration(raft::GroupId group) const;
 
  private:

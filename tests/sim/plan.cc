@@ -10,7 +10,7 @@ constexpr std::array<std::string_view, kFeatures> kNames = {
     "pauses",     "drift",     "slow-disks", "full-disks", "torn-writes", "corruption", "wipes",
     "membership", "transfers", "churn",      "hostile",    "minority"};
 
-// Small bounds are reached often.
+// Chooses small bounds, so that they are reached often.
 void choose_bounds(Plan& plan, Chance& chance) {
   raft::Options& raft = plan.driver.raft;
   raft.heartbeat_interval = milliseconds(chance.between(20, 60));

@@ -1,5 +1,5 @@
-// What a seed stands for: sizes, bounds, and which faults happen at all (swarm testing, Groce et
-// al., ISSTA 2012: runs that leave features out find what runs with all of them hide).
+// A plan holds the settings that a seed determines: sizes, bounds, and which faults happen (swarm
+// testing, Groce et al., ISSTA 2012: runs that leave features out find bugs that full runs hide).
 #pragma once
 
 #include <array>
@@ -17,7 +17,7 @@ enum class Feature : std::uint8_t {
   kLoss,        // Frames vanish.
   kDelay,       // ... are late, and so out of order.
   kDuplicates,  // ... arrive twice.
-  kCuts,        // Links fail, in one direction or both; nodes are alone.
+  kCuts,        // Links fail, in one direction or both; nodes are isolated.
   kClogs,       // Links hold everything back for a while.
   kSwizzle,     // Links are cut one by one and healed in another order (FoundationDB).
   kCrashes,     // Processes die; what was not synced is lost, in part.
@@ -56,9 +56,9 @@ struct Plan {
   FeatureSet features;
   std::uint32_t nodes = 3;
   std::uint32_t groups = 1;
-  std::uint32_t voters = 3;  // Of each group at first.
+  std::uint32_t voters = 3;  // Initial voters of each group.
   std::uint32_t clients = 3;
-  Duration length{};  // Of the phase with faults.
+  Duration length{};  // Length of the phase with faults.
   Duration think_time_max{};
   Duration fault_interval_max{};
   Duration network_delay_max{};
@@ -68,7 +68,7 @@ struct Plan {
   std::uint64_t save_interval = 10;  // The state is saved whenever its index is a multiple.
   replica::DriverOptions driver;
   bool encoded = false;           // Messages travel as bytes, as they do between real nodes.
-  bool nondeterministic = false;  // Planted: chance that does not come from the seed.
+  bool nondeterministic = false;  // Planted bug: randomness that is not from the seed.
 };
 
 [[nodiscard]] Plan make_plan(std::uint64_t seed);

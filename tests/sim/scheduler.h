@@ -1,4 +1,4 @@
-// Virtual time: what is to happen, in order. Nothing here waits for anything real.
+// Virtual time: a queue of future events. Nothing here waits for a real clock.
 #pragma once
 
 #include <algorithm>
@@ -31,8 +31,8 @@ class Scheduler {
   }
   void after(Duration delay, Action action) { at(now_ + delay, std::move(action)); }
 
-  // The next event that is due by `end`; false: none. Events of one instant run in the order in
-  // which they were asked for.
+  // Runs the next event that is due by `end`; returns false if there is none. Events of one instant
+  // run in the order in which they were scheduled.
   bool step(Instant end) {
     if (events_.empty() || events_.top().when > end) {
       now_ = std::max(now_, end);
@@ -59,7 +59,7 @@ class Scheduler {
     }
   };
 
-  // The actions stand beside the heap, because moving them through it is slow.
+  // The actions are stored outside the heap, because moving them through it is slow.
   std::priority_queue<Event, std::vector<Event>, std::greater<>> events_;
   std::vector<Action> actions_;
   std::vector<std::size_t> free_slots_;

@@ -16,7 +16,7 @@ namespace {
 
 using std::chrono::steady_clock;
 
-// A CHECK that fails ends the process; this says during which seed.
+// A failed CHECK ends the process; the current seed is recorded so that it can be reported.
 thread_local std::uint64_t seed_of_thread =
     0;  // NOLINT(cppcoreguidelines-avoid-non-const-global-variables)
 
@@ -152,7 +152,7 @@ std::string command_of(const Plan& plan) {
 
 namespace {
 
-// Memory of every size, more than a run gives back, so that the next run gets other addresses.
+// Holds memory of every size, more than a run frees, so that the next run gets other addresses.
 class TakenMemory {
  public:
   TakenMemory() {

@@ -1,4 +1,4 @@
-// Many seeds on a few threads, and what is done with one that fails.
+// Searches many seeds on a few threads, and minimises a plan that fails.
 #pragma once
 
 #include <cstdint>
@@ -12,8 +12,8 @@ namespace godwit::sim {
 
 struct Search {
   std::uint64_t first = 1;
-  std::uint64_t count = 1000;            // Seeds; with `seconds`, at most.
-  std::optional<std::uint64_t> seconds;  // Stops when they are over.
+  std::uint64_t count = 1000;            // Number of seeds; an upper limit with `seconds`.
+  std::optional<std::uint64_t> seconds;  // Time limit of the search.
   unsigned jobs = 1;
   bool quiet = false;  // No progress on standard error.
 };
@@ -35,12 +35,12 @@ struct Summary {
 // Stops at the first seed that fails.
 [[nodiscard]] Summary search(const Search& search);
 
-// Runs without this and that as long as it still fails: the smallest plan that was found.
+// Removes parts of the plan as long as it still fails, and returns the smallest plan found.
 [[nodiscard]] Plan minimise(Plan plan);
-// How to run this plan again.
+// Returns the command line that runs this plan again.
 [[nodiscard]] std::string command_of(const Plan& plan);
 
-// Twice the same? `nondeterministic`: with a planted reason not to be. Returns what differs.
+// Runs a seed twice and returns the difference. `nondeterministic` plants a cause for one.
 [[nodiscard]] std::optional<std::string> check_determinism(std::uint64_t seed,
                                                            bool nondeterministic);
 

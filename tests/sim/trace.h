@@ -1,4 +1,4 @@
-// What happened in a run: a hash always, readable lines when asked for.
+// Records the events of a run: always as a hash, and as readable lines on request.
 #pragma once
 
 #include <fmt/format.h>

@@ -11,7 +11,8 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-// After healing; elections take two timeouts of at most a second, snapshots and changes a few more.
+// The deadline after healing. Elections take two timeouts of at most a second, snapshots and
+// membership changes a few more.
 constexpr Duration kProgressWithin = seconds(30);
 
 }  // namespace
@@ -157,12 +158,12 @@ std::optional<std::string> World::unfinished_group(raft::GroupId group) {
 void World::check_durable(NodeIndex node, raft::GroupId group, const raft::Raft& leader) {
   const raft::LogIndex index = leader.commit();
   if (leader.configuration_index() > index && !leader.configuration().joint()) {
-    return;  // It has just left the joint configuration that this was committed under.
+    return;  // The leader has just left the joint configuration under which this was committed.
   }
   const auto term = leader.log().term_at(index);
   const auto has = [&](const raft::Member& voter) {
     if (admin_.lost(voter.replica)) {
-      return true;  // It had, or it did not count; nobody can look any more.
+      return true;  // A lost replica cannot be inspected: it had the entry, or was not counted.
     }
     const Image* image = nodes_[index_of(voter.node)]->disk.image(group);
     if (image == nullptr || image->replica() != voter.replica) {

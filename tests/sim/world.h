@@ -1,4 +1,4 @@
-// One run: a cluster, its clients, its enemies and its judges, from one plan.
+// One run from one plan: a cluster, its clients, its faults and its checks.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,7 @@ namespace godwit::sim {
 
 struct Outcome {
   std::optional<std::string> violation;
-  std::uint64_t hash = 0;  // Of all that happened.
+  std::uint64_t hash = 0;  // Hash of all events.
   std::uint64_t steps = 0;
   std::uint64_t acknowledged = 0;
   std::uint64_t committed = 0;
@@ -34,12 +34,12 @@ class World {
   void build();
   // Runs until `end` or a violation.
   void run_until(Instant end);
-  // After everything has healed: everybody is served and everybody is equal, soon.
+  // Demands that, soon after healing, all clients are served and all replicas are equal.
   void demand_progress();
   [[nodiscard]] std::optional<std::string> unfinished();
   [[nodiscard]] std::optional<std::string> unfinished_group(raft::GroupId group);
   void check_histories();
-  // An acknowledgement means: durable on a majority, of both halves if there are two.
+  // Checks that a committed entry is durable on a majority, of both halves if there are two.
   void check_durable(NodeIndex node, raft::GroupId group, const raft::Raft& leader);
   [[nodiscard]] Outcome outcome();
 

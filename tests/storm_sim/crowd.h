@@ -15,17 +15,17 @@ namespace godwit::storm_sim {
 inline constexpr std::string_view kStormTopic = "storm";
 
 enum class Habit : std::uint8_t {
-  kFetches,     // It wants every message that has waited for it.
-  kNeverReads,  // It has a session with messages too.
-  kHangsUp,     // It closes its connection right behind CONNECT, again and again.
-  kSharesId,    // All of these have one client id, and none comes back when it is pushed out.
+  kFetches,     // The client fetches every message that has waited for it.
+  kNeverReads,  // The client has a session with messages, but never reads them.
+  kHangsUp,     // The client closes its connection right after CONNECT, again and again.
+  kSharesId,    // These clients share one client id, and none reconnects after a takeover.
 };
 
 struct CrowdPlan {
-  std::vector<Habit> habits;  // There is one for each client.
+  std::vector<Habit> habits;  // One entry per client.
   std::size_t messages = 0;
   std::uint16_t receive_maximum = 0;
-  Duration patience = Duration::max();  // A client waits so long for CONNACK.
+  Duration patience = Duration::max();  // How long a client waits for CONNACK.
   Duration spread{};                    // The clients start within this time.
 };
 
@@ -38,10 +38,10 @@ class Crowd {
     std::size_t sessions_lost = 0;
   };
 
-  // The cluster outlives it.
+  // The cluster must outlive the crowd.
   Crowd(SlowCluster& cluster, CrowdPlan plan, std::uint64_t seed);
 
-  // Every client with a session of its own subscribes and leaves.
+  // Makes every client with a session of its own subscribe and disconnect.
   void begin_to_subscribe();
   void begin_storm();
   void tick();
@@ -57,7 +57,7 @@ class Crowd {
     std::string id;
     std::size_t place = 0;
     testkit::TestClient* connection = nullptr;
-    Instant due = kNever;  // It connects then, or gives up waiting.
+    Instant due = kNever;  // When the client connects, or gives up waiting.
     bool is_in = false;
     bool has_lost_node = false;
     std::size_t received = 0;

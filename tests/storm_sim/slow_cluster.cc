@@ -44,7 +44,7 @@ void SlowCluster::tick() {
 }
 
 void SlowCluster::turn(std::size_t place) {
-  // They are a turn of the front, a commit, a turn of the shards, and the front again.
+  // The steps are a turn of the front, a commit, a turn of the shards, and the front again.
   constexpr int kSteps = 4;
   Node& one = nodes_.at(place);
   shard_server::NodeKit& kit = one.world->shards().kit();
@@ -63,7 +63,7 @@ void SlowCluster::turn(std::size_t place) {
   one.world->pass_time(message_time_ * (packets - std::exchange(one.packets, packets)));
   one.world->pass_time(std::exchange(one.stall, {}));
   one.worked += one.world->now() - now_;
-  kit.be_at(one.world->now());  // What arrives meanwhile is read when the turn has ended.
+  kit.be_at(one.world->now());  // Data that arrives meanwhile is read after the turn.
 }
 
 void SlowCluster::announce_delays() {

@@ -1,5 +1,5 @@
 // Three brokers whose work takes time. Each has one thread and its own clock, which runs ahead of
-// the world's while the thread is busy; what a turn has to say leaves when the turn has ended.
+// the world's while the thread is busy. The output of a turn is sent when the turn has ended.
 #pragma once
 
 #include <array>
@@ -27,17 +27,17 @@ class SlowCluster {
   }
   [[nodiscard]] bool is_busy(std::size_t place) const { return node(place)->now() > now_; }
   [[nodiscard]] Duration time_worked(std::size_t place) const { return nodes_.at(place).worked; }
-  // This counts the terms on living nodes that ended against their leader's will.
+  // Counts the terms on living nodes that ended without their leader's consent.
   [[nodiscard]] std::int64_t leaders_lost() const;
 
   void kill(std::size_t place);
-  // The next turn takes so much longer, as it does when a read from the disk is slow.
+  // Makes the next turn take `time` longer, as a slow read from the disk does.
   void stall(std::size_t place, Duration time) { nodes_.at(place).stall = time; }
 
  private:
   struct Node {
     shard_server::Disk disk;
-    std::unique_ptr<testkit::FrontWorld> world;  // It ends before the disk.
+    std::unique_ptr<testkit::FrontWorld> world;  // Destroyed before the disk.
     std::vector<testkit::FrontWorld::Reading> packet_counts;
     std::int64_t packets = 0;
     Instant late_from = kNever;  // The watching thread sees the value of the last finished turn.

@@ -16,12 +16,12 @@ using std::chrono::microseconds;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-// Leaders have moved to their homes by then.
+// Leaders have moved to their preferred nodes after this time.
 constexpr Duration kSettleTime = seconds(8);
 constexpr Duration kPhaseTimeMax = seconds(300);
 constexpr Duration kBystanderWaitMax = milliseconds(750);
 constexpr Duration kStallTime = milliseconds(2'500);
-// An election and the end of the dead node's leases take so long.
+// This time covers an election and the expiry of the dead node's leases.
 constexpr Duration kFailOverTime = seconds(9);
 constexpr std::size_t kVictim = 2;
 
@@ -138,7 +138,7 @@ class Storm {
     }
   }
 
-  // It was connected before the storm, and sends itself one message after the other.
+  // The bystander was connected before the storm, and sends itself one message after the other.
   void watch_bystander() {
     if (bystander_ == nullptr || cluster_.is_busy(0)) {
       return;
@@ -165,7 +165,7 @@ class Storm {
     expect(counts.refused == 0 || event_ == Event::kImpatience,
            fmt::format("{} clients refused", counts.refused));
     const Duration excused = event_ == Event::kKill    ? kFailOverTime
-                             : event_ == Event::kStall ? 2 * kStallTime  // It has to catch up.
+                             : event_ == Event::kStall ? 2 * kStallTime  // With time to catch up.
                                                        : Duration();
     expect(longest_wait_ <= kBystanderWaitMax + excused,
            fmt::format("a bystander waited {:.2f} s", in_seconds(longest_wait_)));

@@ -8,7 +8,7 @@
 
 namespace godwit::testkit {
 
-// Elections, attachments and the first leases.
+// This time covers elections, attachments and the first leases.
 constexpr Duration kUntilReady = std::chrono::seconds(5);
 
 BrokerCluster::BrokerCluster(const WorldOptions& options, const shard_server::ServerLimits& limits)

@@ -14,36 +14,36 @@ namespace godwit::testkit {
 
 class BrokerCluster {
  public:
-  // `options`: of every node, beside its shards. Returns when clients may come to all of them.
+  // Returns when all nodes accept clients. `options` apply to every node, apart from its shards.
   explicit BrokerCluster(const WorldOptions& options = {},
                          const shard_server::ServerLimits& limits = {});
 
-  // Whatever is due by then happens, everywhere.
+  // Advances the time and runs everything that is due, on all nodes.
   void pass(Duration time);
   [[nodiscard]] Instant now() const { return now_; }
 
   [[nodiscard]] FrontWorld& node(std::size_t place) const { return *nodes_.at(place); }
-  // CONNACK with success is expected.
+  // Connects a client and expects a successful CONNACK.
   TestClient& connect(std::size_t place, std::string_view client_id, const ConnectSpec& spec);
-  // SUBACK is expected, with that QoS.
+  // Subscribes and expects a SUBACK with that QoS.
   void subscribe(TestClient& client, std::string_view filter, mqtt::Qos qos);
-  // Lets everything arrive that this causes.
+  // Sends the packet and runs the cluster until all its effects have arrived.
   template <class Packet>
   void send(TestClient& client, const Packet& packet) {
     client.send(packet);
     pass(kSoon);
   }
 
-  // Its power is gone, and with it its clients.
+  // Cuts the node's power, which also ends the connections of its clients.
   void kill(std::size_t place);
-  // Of nodes that start from now on.
+  // Changes to these options and limits apply to nodes that start afterwards.
   [[nodiscard]] WorldOptions& options() { return options_; }
   [[nodiscard]] shard_server::ServerLimits& limits() { return limits_; }
   void start(std::size_t place);
   void cut_off(std::size_t place, bool is_cut_off) { network_.cut_off(place, is_cut_off); }
-  // Nothing goes between these two.
+  // Cuts the link between two nodes.
   void cut(std::size_t one, std::size_t other) { network_.cut(one, other); }
-  // What goes between these two comes late.
+  // Delays the traffic between two nodes.
   using Streams = shard_server::ServerNetwork::Streams;
   void hold(std::size_t one, std::size_t other, Streams streams = Streams::kBoth) {
     network_.hold(one, other, streams);
@@ -60,7 +60,7 @@ class BrokerCluster {
   std::array<shard_server::Disk, shard_server::kNodes> disks_;
   std::array<std::uint8_t, shard_server::kNodes> lives_{};
   std::array<std::unique_ptr<FrontWorld>, shard_server::kNodes>
-      nodes_;  // They end before the disks.
+      nodes_;  // Destroyed before the disks.
   shard_server::ServerNetwork network_;
 };
 

@@ -1,4 +1,4 @@
-// What fronts ask the leaders of a ServerCluster, and what they were promised.
+// Sends the requests of fronts to the leaders of a ServerCluster, and records acknowledgements.
 #pragma once
 
 #include <map>
@@ -13,19 +13,19 @@ class ClusterTraffic {
  public:
   void hear(const records::Answer& answer);
 
-  // Each is asked of whoever leads the shard; of nobody if none does.
+  // Each request goes to the shard's leader; it is dropped if the shard has no leader.
 
-  // A message on a topic of its own, to be kept there.
+  // Stores a retained message on a new topic.
   void publish(ServerCluster& cluster, ShardId shard);
-  // Client and filter are numbers of few; what is not possible is ignored there.
+  // Clients and filters are small numbers. The shard ignores a request that is not possible.
   void open(ServerCluster& cluster, ShardId shard, std::size_t client);
   void subscribe(ServerCluster& cluster, ShardId shard, std::size_t client, std::size_t filter);
   void unsubscribe(ServerCluster& cluster, ShardId shard, std::size_t client, std::size_t filter);
-  // With the session.
+  // Closes the connection and ends its session.
   void end(ServerCluster& cluster, ShardId shard, std::size_t client);
 
   [[nodiscard]] std::size_t acknowledged() const { return acknowledged_.size(); }
-  // Of what was acknowledged, something that this node does not have; empty: it has all.
+  // Names an acknowledged message that this node lacks; empty means that it has all.
   [[nodiscard]] std::string missing(ShardServer& server) const;
 
  private:

@@ -1,4 +1,4 @@
-// A CONNECT written down by what a test cares about. Owns its texts, so it can be a temporary.
+// Describes a CONNECT by the fields that tests need. It owns its texts, so it can be a temporary.
 #pragma once
 
 #include <cstdint>
@@ -36,10 +36,10 @@ struct ConnectSpec {
   std::optional<std::string> authentication_data = std::nullopt;
 };
 
-// The whole packet.
+// Returns the encoded packet.
 [[nodiscard]] Bytes connect_bytes(std::string_view client_id, const ConnectSpec& spec);
 
-// Sessions that outlive their connection, in both families.
+// These specify persistent sessions, in 5.0 and in 3.1.1.
 [[nodiscard]] ConnectSpec persistent_v5(std::uint32_t session_expiry_seconds = 3600);
 [[nodiscard]] ConnectSpec persistent_v311();
 

@@ -1,5 +1,5 @@
-// A whole process of fronts in one thread, with hand-moved time: what `net` does, turn by turn as
-// in broker/net/io/io_thread.h. Clients talk bytes; nothing is mocked but the sockets.
+// Runs the fronts of a whole process in one thread, with a manual clock. It does the work of `net`,
+// turn by turn as in broker/net/io/io_thread.h. Clients exchange bytes; only sockets are mocked.
 //
 // A front gets a turn only when something is due for it: input, mail, a socket that takes bytes
 // again, or its own next_deadline(). So a front that forgets to ask for a turn hangs here too.
@@ -28,7 +28,7 @@
 
 namespace godwit::testkit {
 
-// Counts; good enough for made-up client ids.
+// Returns consecutive numbers, which is good enough for assigned client ids.
 class CountingRandom : public Random {
  public:
   std::uint64_t next_u64() override { return next_ += 0x9E3779B97F4A7C15U; }
@@ -44,14 +44,14 @@ class QuietLogSink : public LogSink {
   std::string last_line;
 };
 
-// Whether worlds have shards unless a test says something: the tests of fronts run both ways
+// Returns whether worlds have shards by default. The tests of fronts run both ways
 // (GODWIT_WORLD_SHARDS=0 or 1).
 [[nodiscard]] bool worlds_have_shards();
 
 struct WorldProcess;
 
 struct WorldOptions {
-  // Sessions that outlast their connection live in shards; else in the fronts' memory.
+  // If true, persistent sessions live in shards; otherwise in the fronts' memory.
   bool has_shards = worlds_have_shards();
   std::uint16_t thread_count = 1;
   session::SessionLimits limits = {};
@@ -64,10 +64,10 @@ struct WorldOptions {
   // Null: everything is allowed.
   std::shared_ptr<const access::Policy> policy = nullptr;
   const access::Logins* logins = nullptr;  // As in front::FrontSettings.
-  // If set, threads take turns in an order drawn from it, and may stand still between any two
-  // posts of one turn's mail. Else they go round in order and post at once.
+  // If set, threads take turns in an order drawn from this seed, and may pause between any two
+  // posts of one turn's mail. Otherwise they take turns in order and post at once.
   std::optional<std::uint64_t> seed = std::nullopt;
-  // Null: the first on a disk of its own.
+  // Null means the first process on a fresh disk.
   const WorldProcess* process = nullptr;
 };
 
@@ -78,32 +78,32 @@ class FrontWorld {
   explicit FrontWorld(const WorldOptions& options = {});
   ~FrontWorld();
 
-  // A network connection to one of the fronts; nothing has been sent on it.
+  // Opens a network connection to one of the fronts, and sends nothing.
   TestClient& open(std::size_t thread = 0);
   // Opens, sends CONNECT, and expects a CONNACK with success.
   TestClient& connect(std::string_view client_id, const mqtt::Connect& options = plain_connect(),
                       std::size_t thread = 0);
   TestClient& connect(std::string_view client_id, const ConnectSpec& spec, std::size_t thread = 0);
-  // 3.1.1, clean session, no keep alive.
+  // Returns a CONNECT with 3.1.1, a clean session and no keep alive.
   [[nodiscard]] static mqtt::Connect plain_connect();
   [[nodiscard]] static mqtt::Connect v5_connect(bool clean_start = true);
 
   // Runs turns until nothing is due any more.
   void settle();
-  // One turn, or one post of mail, of one thread that has something due; false if none has.
+  // Runs one turn, or one post of mail, of a thread that has work due; returns false if none has.
   bool step();
-  // Time passes; timers fire on the way.
+  // Advances the clock and fires the timers on the way.
   void advance(Duration duration);
-  // The clock moves on, and nothing happens yet.
+  // Advances the clock without running anything.
   void pass_time(Duration duration) { now_ += duration; }
-  // Every front is told to stop, in its next turn.
+  // Tells every front to stop in its next turn.
   void stop();
-  // After that: the process ends, and nothing is left for the next one to go through again.
+  // Ends the process after stop(), and saves all state so that the next process replays nothing.
   void finish();
   void publish_internal(std::string_view topic, std::string_view payload);
-  // As the layers between socket and packets tell it, before the client has sent anything.
+  // Reports the peer's identity as the transport layers do, before the client has sent anything.
   void identify(TestClient& client, front::PeerIdentity identity);
-  // Of every front, and of the shards.
+  // Sets the access policy of every front and of the shards.
   void set_policy(const access::Policy& policy);
 
   [[nodiscard]] Instant now() const { return now_; }
@@ -111,16 +111,16 @@ class FrontWorld {
   [[nodiscard]] bool has_shards() const { return shards_ != nullptr; }
   [[nodiscard]] std::size_t thread_count() const { return threads_.size(); }
   [[nodiscard]] front::Front& front(std::size_t thread) { return *threads_[thread].front; }
-  // Open connections of all fronts.
+  // Returns the number of open connections of all fronts.
   [[nodiscard]] std::size_t connection_count() const;
-  // Bytes that wait in all write buffers.
+  // Returns the bytes that wait in all write buffers.
   [[nodiscard]] std::size_t write_buffer_bytes() const;
-  // Batches of mail that the fronts have sent each other.
+  // Returns the number of mail batches that the fronts have sent each other.
   [[nodiscard]] std::size_t mail_batches() const { return mail_batches_; }
-  // The value of a metric over all threads, with one label value or none.
+  // Returns the sum of a metric over all threads, with one label value or none.
   [[nodiscard]] std::int64_t metric(std::string_view name, std::string_view label_value = {}) const;
 
-  // The same, to be read often. Without a label.
+  // Reads a metric without a label as metric() does, for frequent use.
   class Reading {
    public:
     [[nodiscard]] std::int64_t now() const {
@@ -137,11 +137,11 @@ class FrontWorld {
   };
   [[nodiscard]] Reading reading(std::string_view name) const;
 
-  // What authentication answers; everybody is let in under the given user name by default.
+  // Decides each authentication. By default every client is accepted under the given user name.
   std::function<access::AuthenticationResult(const access::Credentials&)> authenticate;
   // The methods of enhanced authentication; none by default.
   access::AuthenticationMethods methods;
-  // True: answers wait until answer_authentications().
+  // If true, authentication results wait until answer_authentications().
   bool hold_authentications = false;
   void answer_authentications();
   QuietLogSink log_sink;
@@ -149,7 +149,7 @@ class FrontWorld {
  private:
   friend class TestClient;
 
-  // A batch, or a socket on its way to another thread.
+  // A Mail carries a batch, or a socket on its way to another thread.
   struct Mail {
     front::MailBatch batch;
     TestClient* client = nullptr;
@@ -168,7 +168,7 @@ class FrontWorld {
     std::deque<Authentication> authentications;
     std::vector<front::Authenticate> held_authentications;
     std::vector<std::pair<std::string, std::string>> internal_publishes;
-    std::vector<records::Answer> answers;  // Of shards.
+    std::vector<records::Answer> answers;  // From shards.
     bool stop_asked = false;
   };
 
@@ -197,7 +197,7 @@ class FrontWorld {
   std::mt19937_64 chance_;
   bool in_order_ = true;
   Instant now_;
-  std::unique_ptr<WorldShards> shards_;  // Null: there are none.
+  std::unique_ptr<WorldShards> shards_;  // Null if the world has no shards.
   std::vector<Thread> threads_;
   std::size_t next_thread_ = 0;
   std::size_t mail_batches_ = 0;

@@ -1,4 +1,4 @@
-// The turn of a front, as broker/net/io/io_thread.cc does it.
+// Runs the turn of a front as broker/net/io/io_thread.cc does.
 
 #include <algorithm>
 #include <array>
@@ -42,7 +42,7 @@ bool FrontWorld::step() {
   if (candidates.empty() && !shards_due) {
     return false;
   }
-  // In order, whoever waits for a shard is answered before time passes; else by chance.
+  // Without a seed, shards run first, so they answer before time passes; with one, chance decides.
   if (shards_due && (candidates.empty() || (!in_order_ && chance_() % 2 == 0))) {
     run_shards();
     return true;
@@ -91,8 +91,8 @@ void FrontWorld::run_turn(Thread& thread) {
     }
     feed(*client, turn);
   }
-  // Both come by one mailbox in a node, and what a shard tells everybody is in it before whatever
-  // anybody says on the strength of that.
+  // In a node, answers and mail share one mailbox. A shard's notice to all fronts therefore arrives
+  // before any mail that depends on it.
   thread.front->answers(std::exchange(thread.answers, {}), turn);
   take_mail(thread, turn);
   thread.front->tick(turn);
@@ -131,7 +131,7 @@ void FrontWorld::finish_turn(Thread& thread, front::Turn& turn) {
 }
 
 void FrontWorld::collect_mail(Thread& thread) {
-  // In the order in which net posts: all publishes before any control.
+  // Mail is posted in the same order as in net: all publishes before any control mail.
   std::vector<front::MailBatch>& outgoing = thread.front->outgoing();
   for (std::size_t to = 0; to < outgoing.size(); ++to) {
     if (!outgoing[to].publishes.empty()) {
@@ -154,7 +154,7 @@ void FrontWorld::flush_turn(Thread& thread, front::Turn& turn) {
     worked = flush_all(thread, turn);
     worked = carry_out_effects(thread, turn) || worked;
     worked = settle_lost(thread, turn) || worked;
-    // What these have caused goes out before what the next round flushes.
+    // The mail caused by these effects goes out before the next round flushes.
     collect_mail(thread);
     while (!thread.unposted.empty()) {
       post(thread);
@@ -244,7 +244,7 @@ void FrontWorld::feed(TestClient& client, front::Turn& turn) {
   front::Front& front = this->front(client.thread_);
   if (!front.wants_input(client.index_)) {
     return;
-  }  // ResumeInput says when to go on.
+  }  // ResumeInput says when to continue.
   const std::size_t used = front.receive(client.index_, client.unsent_, turn);
   client.unsent_.erase(client.unsent_.begin(),
                        client.unsent_.begin() + static_cast<std::ptrdiff_t>(used));
@@ -278,7 +278,7 @@ bool FrontWorld::flush_all(Thread& thread, front::Turn& turn) {
   thread.front->take_dirty(dirty);
   for (const front::ConnectionIndex index : dirty) {
     const auto found = thread.clients.find(index);
-    // One that waits for its socket is flushed when that takes bytes again.
+    // A connection that waits for its socket is flushed when the socket takes bytes again.
     if (found != thread.clients.end() && !found->second->waits_for_socket_) {
       flush(*found->second, found->second->reads_bytes_max, turn);
     }

@@ -1,6 +1,6 @@
-// A node with some shards: a shard server, the commit cycle, and stores in memory whose power can
-// be cut. Threads are steps that the test takes when it likes. Alone, if its disk says nothing
-// else.
+// A NodeKit is a node with some shards: a shard server, the commit cycle, and stores in memory
+// whose power can be cut. The test runs its threads step by step. It is a single node unless its
+// disk lists other members.
 #pragma once
 
 #include <array>
@@ -17,21 +17,20 @@
 namespace godwit::shard_server {
 
 inline constexpr std::uint16_t kShards = 3;
-inline constexpr std::uint16_t kThreads = 2;  // That are told of routes.
+inline constexpr std::uint16_t kThreads = 2;  // Threads that are told of routes.
 
-// What survives the process.
+// A Disk holds the state that survives the process.
 struct Disk {
   NodeId node{1};
-  std::vector<NodeId> members{
-      NodeId(1)};  // Nodes that have a replica of every shard, with their number.
+  std::vector<NodeId> members{NodeId(1)};  // The nodes that have a replica of every shard.
   storage::MemoryStore store;
   storage::MemoryMarkerStore markers;
-  // Of the rows that the state is read from, the first that cannot be read; nothing: all can.
+  // Index of the first unreadable row among those that the state is read from; empty means none.
   std::optional<std::size_t> unreadable_row;
 };
 inline constexpr std::string_view kUnreadable = "the disk cannot read";
 
-// The store as the process sees it: with errors.
+// A FaultyStore is the process's view of the store, with injected errors.
 class FaultyStore final : public storage::Store {
  public:
   explicit FaultyStore(Disk& disk) : disk_(disk) {}
@@ -50,37 +49,37 @@ class FaultyStore final : public storage::Store {
   Disk& disk_;
 };
 
-// The logs are short, so that replicas that lag need snapshots.
+// Returns options with short logs, so that replicas that lag need snapshots.
 [[nodiscard]] replica::DriverOptions test_driver_options();
 
 class NodeKit final : public Clock, public Random, private TurnOutput {
  public:
-  // The `life`-th process on this disk, which starts at that time.
+  // Starts the `life`-th process on this disk at the time `now`.
   NodeKit(Disk& disk, std::uint8_t life, Instant now, const ServerLimits& limits = {},
           std::uint16_t thread_count = kThreads,
           const replica::DriverOptions& options = test_driver_options());
 
-  // The shard thread's turn; then answers are there.
+  // Runs a turn of the shard thread, after which its answers can be taken.
   void turn();
   // Runs a turn of the shard server before any front exists. The shard server keeps its answers.
   void turn_alone();
-  // The commit thread takes what has gathered; the shard thread hears of it in its next turn.
+  // Runs a commit cycle on the gathered work; the shard thread gets the result in its next turn.
   void cycle();
-  // The shard server hears what the commit thread has finished, as it does at the begin of a turn.
+  // Passes the finished commits to the shard server, as happens at the start of a turn.
   void take_finished();
-  // A cycle, or a turn, has something to do.
+  // These return whether a commit cycle, or a turn, has work to do.
   [[nodiscard]] bool gathers() const { return !gathered_.empty(); }
   [[nodiscard]] bool has_news() const { return !finished_.empty() || server_->has_work(); }
   void pass(Duration time) { now_ += time; }
-  // For whoever has a clock of his own.
+  // Sets the time, for callers that have their own clock.
   void be_at(Instant now) { now_ = now; }
   // From now on the clock moves by `time` whenever a shard queues a message or takes one out.
   void slow_down(Duration time) { message_time_ = time; }
-  // Returns how far it has moved since the last call.
+  // Returns how far the clock has moved in this way since the last call.
   [[nodiscard]] Duration take_time_spent();
-  // Turns and cycles until every shard has attached this process.
+  // Runs turns and commit cycles until every shard has attached this process.
   void settle();
-  // One of each, and the answers.
+  // Runs one turn and one commit cycle, and returns the answers.
   std::vector<Answers::One> round();
 
   [[nodiscard]] ShardServer& server() { return *server_; }
@@ -95,7 +94,7 @@ class NodeKit final : public Clock, public Random, private TurnOutput {
  private:
   void start(Disk& disk, std::uint8_t life, const ServerLimits& limits, std::uint16_t thread_count,
              const replica::DriverOptions& options);
-  // TurnOutput.
+  // These functions implement TurnOutput.
   void write(std::vector<replica::CommitWork> work) override;
   void send(ToPeers to_peers) override;
   void answer(ThreadIndex front, std::vector<Answer>& answers) override;
@@ -112,10 +111,10 @@ class NodeKit final : public Clock, public Random, private TurnOutput {
   ToPeers to_peers_;
   Duration message_time_{};
   mutable Duration time_spent_{};
-  mutable std::array<std::int64_t, kShards> queued_{};  // These are the counts at the last look.
+  mutable std::array<std::int64_t, kShards> queued_{};  // Queue counts at the last reading.
   std::vector<replica::CommitWork> gathered_;
   std::vector<Finished> finished_;
-  std::string problem_;  // Of the start.
+  std::string problem_;  // The error of the start, if any.
 };
 
 [[nodiscard]] std::string make_record(std::string_view topic, std::string_view payload,

@@ -26,7 +26,7 @@ struct Arguments {
   std::uint32_t mutant = 0;
 };
 
-// A CHECK that fails ends the process; this says during which seed.
+// A failed CHECK ends the process; the current seed is recorded so that it can be reported.
 // NOLINTNEXTLINE(cppcoreguidelines-avoid-non-const-global-variables)
 thread_local std::uint64_t seed_of_thread = 0;
 
@@ -97,7 +97,7 @@ class Searching {
   std::size_t acknowledged_ = 0;
   std::size_t steps_ = 0;
   Duration simulated_{};
-  std::uint64_t found_seed_ = 0;  // The lowest that failed; 0: none.
+  std::uint64_t found_seed_ = 0;  // The lowest seed that failed; 0 means none.
   std::string found_;
 };
 

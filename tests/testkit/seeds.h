@@ -1,5 +1,5 @@
-// The main() of a simulator in which one seed decides everything: searches many seeds on a few
-// threads, tells one, or sees that each is the same twice.
+// The main() of a simulator in which one seed decides everything. It searches many seeds on a few
+// threads, prints the run of one seed, or checks that each seed gives the same run twice.
 #pragma once
 
 #include <cstdint>
@@ -14,14 +14,14 @@ struct SeedOutcome {
   std::string violation;  // Empty: none.
   std::size_t acknowledged = 0;
   std::size_t steps = 0;
-  Duration simulated{};     // By the clock of its world; zero: not told.
-  std::uint64_t trace = 0;  // A hash of what happened; 0: none is made.
+  Duration simulated{};     // Simulated time of the run; zero means not reported.
+  std::uint64_t trace = 0;  // A hash of the run's events; 0 means not computed.
 };
 
 struct SeedProgram {
   std::string name;
   std::string about;
-  // `readable`: tells what happens on standard output.
+  // Runs one seed. If `readable` is true, it prints the events to standard output.
   std::function<SeedOutcome(std::uint64_t seed, bool readable)> run;
 };
 

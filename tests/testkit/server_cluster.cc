@@ -59,7 +59,7 @@ bool ServerCluster::agree() const {
     }
     const raft::LogIndex last = kits_[*leading]->server().core(shard).log().last().index;
     for (std::size_t node = 0; node < kNodes; ++node) {
-      // A core that waits for a snapshot to be installed says that it has applied it.
+      // A core reports a snapshot as applied while it still waits for the installation.
       if (!runs(node) || kits_[node]->server().core(shard).log().applied() != last ||
           kits_[node]->server().core(shard).log().durable() != last) {
         return false;

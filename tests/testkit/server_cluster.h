@@ -19,22 +19,22 @@ class ServerCluster {
  public:
   static constexpr Duration kRound = std::chrono::milliseconds(20);
 
-  // Hears what shard servers answer their fronts, but for routes.
+  // Receives the answers of shard servers to their fronts, except those about routes.
   using Hear = std::function<void(const records::Answer& answer)>;
   ServerCluster(std::uint64_t seed, const ServerLimits& limits, Hear hear);
 
   // Every node takes what has arrived, has its turn, and writes; then time passes.
   void round();
   void rounds(int count);
-  // Until this holds; false: it does not within a minute of its time.
+  // Runs rounds until the condition holds; returns false after a simulated minute.
   bool until(const std::function<bool()>& holds);
 
-  // Its power is gone, with all but the oldest `kept` of its unsynced writes.
+  // Cuts the node's power. Only the oldest `kept` of its unsynced writes survive.
   void crash(std::size_t node, std::size_t kept);
   void start(std::size_t node);
-  // Nothing comes to it or from it.
+  // Cuts the node off from all others, or connects it again.
   void cut_off(std::size_t node, bool is_cut_off) { network_.cut_off(node, is_cut_off); }
-  // Nothing is written any more, and nothing fails.
+  // Makes the node's disk hang: writes neither complete nor fail.
   void hang_disk(std::size_t node, bool hangs) { hangs_[node] = hangs; }
   void set_faults(const NetworkFaults& faults) { network_.set_faults(faults); }
 
@@ -42,17 +42,17 @@ class ServerCluster {
   [[nodiscard]] ShardServer& server(std::size_t node) { return kits_[node]->server(); }
   [[nodiscard]] Disk& disk(std::size_t node) { return disks_[node]; }
   [[nodiscard]] std::optional<std::size_t> leader(ShardId shard) const;
-  // All run, each shard is led, and everybody has applied the same.
+  // Returns whether all nodes run, each shard has a leader, and all have applied the same entries.
   [[nodiscard]] bool agree() const;
-  // Once they agree: everything is written, every store holds the same and nothing else, and what
-  // fronts were told of routes is true. Empty: so it is.
+  // Writes all state, then checks that all stores hold the same rows and no others, and that the
+  // fronts' routes are right. Call it once the nodes agree. Returns the problem, or an empty text.
   [[nodiscard]] std::string compare_all();
   [[nodiscard]] std::int64_t metric(std::size_t node, std::string_view name) const;
-  // What went wrong in a shard server or at a start; empty: nothing.
+  // Returns the error of a shard server or of a start; empty means none.
   [[nodiscard]] const std::string& problem() const { return problem_; }
 
  private:
-  // By shard and filter, how often it was told.
+  // Counts how often each route was announced, by shard and filter.
   using Routes = std::map<std::pair<ShardId, std::string>, int>;
   [[nodiscard]] Routes routes_of(std::size_t node);
 
@@ -66,21 +66,21 @@ class ServerCluster {
   std::array<Disk, kNodes> disks_;
   std::array<std::uint8_t, kNodes> lives_{};
   std::array<bool, kNodes> hangs_{};
-  std::array<std::unique_ptr<NodeKit>, kNodes> kits_;  // After the disks: they end first.
-  std::array<Routes, kNodes> routes_;                  // As the first front of each knows them.
+  std::array<std::unique_ptr<NodeKit>, kNodes> kits_;  // Destroyed before the disks.
+  std::array<Routes, kNodes> routes_;                  // As each node's first front knows them.
   ServerNetwork network_;
   std::string problem_;
 };
 
 // --- what a store holds --------------------------------------------------------------------------
 
-// The rows of a shard's state, "table key" → value, without what tells one generation from another
-// and how queues are cut into pages. Call ShardServer::save_all before.
+// The rows of a shard's state, "table key" → value, independent of the generation and of how queues
+// are cut into pages. Call ShardServer::save_all first.
 using StateRows = std::map<std::string, std::string>;
 [[nodiscard]] StateRows state_rows(const Disk& disk, ShardId shard);
-// The first difference, for a human; empty: none.
+// Describes the first difference; empty means none.
 [[nodiscard]] std::string difference(const StateRows& one, const StateRows& other);
-// Rows of other generations than the one that counts.
+// Counts the rows of generations other than the current one.
 [[nodiscard]] std::size_t leftover_rows(const Disk& disk, ShardId shard);
 
 }  // namespace godwit::shard_server

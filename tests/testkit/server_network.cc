@@ -21,7 +21,7 @@ bool ServerNetwork::connected(std::size_t one, std::size_t other) const {
 }
 
 void ServerNetwork::ended(std::size_t node) {
-  // What it was sending ends with it.
+  // The snapshot transfers from and to this node end with it.
   for (Transfer& transfer : std::exchange(transfers_, {})) {
     if (transfer.from != node && transfer.to != node) {
       transfers_.push_back(std::move(transfer));

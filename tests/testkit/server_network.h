@@ -1,5 +1,5 @@
-// A network between shard servers in one thread, which loses, delays and damages as the test wants.
-// Peer batches between two nodes keep their order, as those of a stream do.
+// A simulated network between shard servers in one thread. It loses, delays and damages data as the
+// test wants. Peer batches between two nodes keep their order, as in a stream.
 #pragma once
 
 #include <array>
@@ -23,34 +23,34 @@ inline constexpr std::size_t kNodes = 3;
   return static_cast<std::size_t>(node.value()) - 1;
 }
 
-// A peer batch that is longer does not fit into the stream between two nodes (peer::Settings).
+// A longer peer batch does not fit into the stream between two nodes (peer::Settings).
 inline constexpr std::size_t kStreamBytesMax = std::size_t{32} << 20U;
 
 struct NetworkFaults {
-  std::size_t frames_lost = 0;           // Of a hundred.
-  std::size_t peer_batches_lost = 0;     // The same.
-  std::size_t peer_batches_changed = 0;  // The same: as if their writer was broken, or hostile.
-  std::size_t chunks_damaged = 0;        // Of a hundred.
+  std::size_t frames_lost = 0;           // In percent.
+  std::size_t peer_batches_lost = 0;     // In percent.
+  std::size_t peer_batches_changed = 0;  // In percent; as by a broken or hostile sender.
+  std::size_t chunks_damaged = 0;        // In percent.
   Duration delay_max{};
-  Duration frames_delay_max{};        // More than that, of what is said of elections and logs,
-  Duration peer_batches_delay_max{};  // and of peer batches.
+  Duration frames_delay_max{};        // Additional delay of Raft frames.
+  Duration peer_batches_delay_max{};  // Additional delay of peer batches.
 };
 
 class ServerNetwork {
  public:
-  // By place; null: it does not run.
+  // Returns the shard server at a place, or null if that node does not run.
   using ServerAt = std::function<ShardServer*(std::size_t place)>;
   ServerNetwork(std::uint64_t seed, ServerAt server_at)
       : random_(seed), server_at_(std::move(server_at)) {}
 
   void set_faults(const NetworkFaults& faults) { faults_ = faults; }
-  // Nothing comes to it or from it.
+  // Cuts the node off from all others, or connects it again.
   void cut_off(std::size_t node, bool is_cut_off) { cut_off_.at(node) = is_cut_off; }
   [[nodiscard]] bool is_cut_off(std::size_t node) const { return cut_off_.at(node); }
-  // Nothing goes between these two.
+  // Cuts the link between two nodes.
   void cut(std::size_t one, std::size_t other) { cut_ = {one, other}; }
-  // What goes between these two arrives when that is over, as TCP does it. Frames of consensus and
-  // peer batches have streams of their own.
+  // Traffic between two nodes can be held back and arrives afterwards, as with TCP. Raft frames and
+  // peer batches have separate streams.
   enum class Streams : std::uint8_t { kBoth, kFrames, kPeerBatches };
   void hold(std::size_t one, std::size_t other, Streams streams = Streams::kBoth) {
     held_ = {one, other};
@@ -60,12 +60,12 @@ class ServerNetwork {
     cut_.reset();
     held_.reset();
   }
-  // A process has ended: what was on its way to it is lost, and others hear of it.
+  // Reports the end of a process: data on its way to it is lost, and the other nodes are notified.
   void ended(std::size_t node);
 
-  // What the shard server there has to say.
+  // Takes the outgoing traffic of a node's shard server.
   void take_from(std::size_t node, ToPeers to_peers, Instant now);
-  // What has arrived by now.
+  // Delivers everything that has arrived by `now`.
   void deliver(Instant now);
   [[nodiscard]] bool moves_snapshots() const { return !transfers_.empty(); }
   // Empty: nothing is wrong.
@@ -79,12 +79,12 @@ class ServerNetwork {
     Instant due;
     Content content;
   };
-  // A snapshot on its way.
+  // A Transfer is a snapshot that is being sent.
   struct Transfer {
     std::size_t from;
     std::size_t to;
     SnapshotToSend sending;
-    bool awaits_word = false;  // That the last chunk is written.
+    bool awaits_word = false;  // Waits for confirmation that the last chunk is written.
   };
 
   bool one_of_hundred(std::size_t chance) { return random_() % 100 < chance; }
@@ -103,7 +103,7 @@ class ServerNetwork {
   void change(Bytes& peer_batch);
   void note_taken(std::size_t node, const ChunkTaken& taken);
   void move_snapshots();
-  // False: it is over.
+  // Advances the transfer; returns false when it has ended.
   bool move(Transfer& transfer);
   void end(const Transfer& transfer, bool arrived);
 

@@ -1,4 +1,4 @@
-// Shorthand for tests: packets in one line, and the questions that are asked again and again.
+// Shorthand for tests: packets in one line, and frequent queries.
 #pragma once
 
 #include <cstdint>
@@ -11,11 +11,11 @@
 
 namespace godwit::testkit {
 
-// To loop over: threads, packet ids.
+// A list of numbers to loop over, such as threads or packet ids.
 using Numbers = std::initializer_list<std::uint16_t>;
 inline constexpr mqtt::Qos kEveryQos[] = {mqtt::Qos::kAtMostOnce, mqtt::Qos::kAtLeastOnce,
                                           mqtt::Qos::kExactlyOnce};
-// What a PUBLISH at this QoS has for a packet id.
+// Returns the packet id for a PUBLISH at this QoS.
 [[nodiscard]] constexpr std::uint16_t id_for(mqtt::Qos qos, std::uint16_t id) {
   return qos == mqtt::Qos::kAtMostOnce ? std::uint16_t{0} : id;
 }
@@ -27,7 +27,7 @@ inline constexpr mqtt::Qos kEveryQos[] = {mqtt::Qos::kAtMostOnce, mqtt::Qos::kAt
                                          std::uint16_t packet_id = 0, bool retain = false);
 [[nodiscard]] mqtt::PublishAck make_ack(mqtt::PacketType type, mqtt::PacketId id,
                                         mqtt::ReasonCode reason_code = mqtt::ReasonCode::kSuccess);
-// SUBSCRIBE with one filter; `raw` holds its bytes.
+// Makes a SUBSCRIBE with one filter; `raw` holds its bytes.
 [[nodiscard]] mqtt::Subscribe make_subscribe(Bytes& raw, std::string_view filter,
                                              mqtt::SubscriptionOptions options = {},
                                              std::uint16_t packet_id = 1);
@@ -40,7 +40,7 @@ mqtt::Unsubscribe make_unsubscribe(Bytes& raw, std::string_view filter,
 void unsubscribe(TestClient& client, std::string_view filter);
 [[nodiscard]] std::string text_of(const mqtt::Publish& publish);  // The payload.
 [[nodiscard]] std::vector<std::string> texts_of(const std::vector<mqtt::Publish>& publishes);
-// Nobody is connected and no session is left: every gauge of what they hold is at 0.
+// Expects all gauges of connections and sessions to be 0, as they are when none is left.
 void expect_gauges_at_zero(const FrontWorld& world);
 
 }  // namespace godwit::testkit

@@ -1,4 +1,4 @@
-// What the store of a node holds of a shard.
+// Reads the rows of a shard from the store of a node.
 #include "base/encoding/hex.h"
 #include "broker/records/rows/keys.h"
 #include "broker/records/rows/row_codec.h"
@@ -15,7 +15,7 @@ replica::StateRow state_of(const Disk& disk, ShardId shard) {
   return replica::read_state(key, row.value()).value();
 }
 
-// A page as one row a message.
+// Adds a queue page as one row per message.
 void add_page(const records::Keys& keys, ByteView key, ByteView value, StateRows& rows) {
   const records::SessionNumber session = records::session_of(key);
   const auto page = records::decode_page(value, records::sequence_of(key)).value();

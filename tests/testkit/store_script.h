@@ -17,13 +17,13 @@
 
 namespace godwit::testkit {
 
-// The answers, one a line. A mistake in the script throws std::runtime_error.
+// Returns the answers, one per line. A mistake in the script throws std::runtime_error.
 [[nodiscard]] std::string play(std::string_view script, storage::Store& store);
 
-// Commands about few keys, so that they meet each other.
+// Returns random commands on few keys, so that the commands affect each other.
 [[nodiscard]] std::string random_script(std::uint64_t seed, std::size_t lines);
 
-// Only the expected answers of a script file.
+// Returns only the expected answers of a script file.
 [[nodiscard]] std::string expected_answers(std::string_view script);
 
 }  // namespace godwit::testkit

@@ -1,4 +1,4 @@
-// The client's end of one connection in a FrontWorld: sends bytes or packets, keeps what comes.
+// The client's end of a connection in a FrontWorld. It sends bytes or packets and stores replies.
 #pragma once
 
 #include <cstdint>
@@ -30,7 +30,7 @@ class TestClient {
  public:
   TestClient(FrontWorld& world, std::size_t thread, front::ConnectionIndex index);
 
-  // Bytes or a packet into the socket; then the world settles.
+  // Sends bytes or a packet, and then lets the world settle.
   void send_raw(ByteView bytes);
   void send_raw(std::initializer_list<int> bytes);
   template <class Packet>
@@ -38,7 +38,7 @@ class TestClient {
     push(packet);
     settle();
   }
-  // The same without letting anything happen yet.
+  // Puts bytes or a packet into the socket without running the world.
   void push_raw(ByteView bytes);
   template <class Packet>
   void push(const Packet& packet) {
@@ -56,42 +56,42 @@ class TestClient {
     push_connect(client_id, spec);
     settle();
   }
-  // One byte at a time, a turn for each.
+  // Sends one byte at a time, with a turn for each.
   void send_byte_by_byte(ByteView bytes);
 
-  // The network fails, without a DISCONNECT. `cut` lets nothing happen yet.
+  // Breaks the connection without a DISCONNECT. `cut` does so without running the world.
   void drop();
   void cut();
 
   // Packets received and not yet looked at, oldest first.
   [[nodiscard]] bool has_packets() const { return !packets.empty(); }
-  // The next packet, which must be of this kind; the test fails otherwise. The views stay good.
+  // Takes the next packet; the test fails unless it is of this kind. Its views stay valid.
   template <class Packet>
   Packet expect() {
     return std::get<Packet>(take(mqtt::Packet(Packet{}).index()));
   }
-  // All PUBLISH packets received so far; other packets stay.
+  // Takes all PUBLISH packets received so far; other packets stay.
   std::vector<mqtt::Publish> take_publishes();
-  // The first packet of this kind; others stay.
+  // Takes the first packet of this kind; other packets stay.
   template <class Packet>
   Packet find() {
     return std::get<Packet>(take_first(mqtt::Packet(Packet{}).index()));
   }
-  // All bytes that have come since the last call, as they came.
+  // Takes the raw bytes received since the last call.
   Bytes take_bytes();
 
-  // Neither end has closed.
+  // Returns whether neither end has closed the connection.
   [[nodiscard]] bool open() const { return !closed && !lost_; }
-  // The broker has read everything that was sent.
+  // Returns whether the broker has read everything that was sent.
   [[nodiscard]] bool was_heard() const { return unsent_.empty(); }
-  // The thread that serves it now.
+  // Returns the thread that now serves the connection.
   [[nodiscard]] std::size_t thread() const { return thread_; }
 
   mqtt::ProtocolVersion version = mqtt::ProtocolVersion::k3_1_1;
-  bool closed = false;  // By the broker.
-  // False: what comes is not decoded, because the test cannot say which version it has.
+  bool closed = false;  // The broker has closed the connection.
+  // If false, received bytes are not decoded, because the test cannot know their MQTT version.
   bool decodes = true;
-  // How many bytes a turn the socket takes; 0: its buffers are full. `read` sets it.
+  // Bytes per turn that the socket takes; 0 means that its buffers are full. `read` sets it.
   std::size_t reads_bytes_max = std::numeric_limits<std::size_t>::max();
   void stop_reading() { reads_bytes_max = 0; }
   void go_on_reading();
@@ -111,7 +111,7 @@ class TestClient {
   bool gone_ = false;              // The front has no such connection, or not yet.
   bool lost_ = false;              // The network has failed; the front hears of it in its turn.
   bool input_due_ = false;         // There are bytes that the front has not been shown.
-  bool waits_for_socket_ = false;  // The last flush left something behind.
+  bool waits_for_socket_ = false;  // The last flush left bytes unsent.
   Bytes stream_;                   // From the broker, for take_bytes.
   Bytes unparsed_;                 // From the broker.
   Bytes unsent_;                   // To the broker, held back or incomplete.

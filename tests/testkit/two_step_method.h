@@ -1,6 +1,6 @@
-// A method of enhanced authentication in which what is said is plain: the client's first step is
-// answered with "word?"; "open" lets it in as `user_name`, "busy" says so, "again" asks once more,
-// and anything else is refused.
+// A method of enhanced authentication in plain text. The client's first step is answered with
+// "word?". Then "open" accepts the client as `user_name`, "busy" reports a busy server, "again"
+// asks once more, and anything else is refused.
 #pragma once
 
 #include <memory>
@@ -21,7 +21,7 @@ class TwoStepMethod final : public access::AuthenticationMethod {
     return std::make_unique<Exchange>(user_name_);
   }
 
-  // The only one, as FrontWorld takes them.
+  // Returns a list with only this method, in the form that FrontWorld takes.
   [[nodiscard]] static access::AuthenticationMethods alone(std::string user_name = "ann") {
     access::AuthenticationMethods::List list;
     list.push_back(std::make_unique<TwoStepMethod>(std::move(user_name)));

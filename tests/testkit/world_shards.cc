@@ -20,11 +20,11 @@ WorldShards::WorldShards(const WorldProcess* process, std::uint16_t thread_count
   }
   CHECK(node_->problem().empty());
   if (process != nullptr && process->disk.members.size() > 1) {
-    is_clustered_ = true;  // The others are needed first.
+    is_clustered_ = true;  // The shards cannot settle without the other nodes.
     return;
   }
-  // As broker/app/node/shards/node_shards.cc does: nobody is let in before every shard knows this
-  // process.
+  // As in broker/app/node/shards/node_shards.cc, no client is admitted before every shard has
+  // attached this process.
   while (!node_->server().has_settled()) {
     node_->turn_alone();
     node_->cycle();
@@ -49,7 +49,7 @@ Instant WorldShards::next_deadline() const {
   if (is_clustered_) {
     return node_->server().next_deadline();
   }
-  // Without the heartbeats of replicas that are alone: time flies in tests.
+  // The heartbeats of replicas without peers are left out, because tests skip long times.
   Instant soonest = kNever;
   for (std::uint16_t number = 0; number < kCount; ++number) {
     soonest = std::min(soonest, node_->server().replica(ShardId(number)).next_deadline(false));

@@ -1,5 +1,5 @@
-// The shards of a FrontWorld: what the thread that has the shard server, and the commit thread, do
-// in a node. On a disk that may be older than this process.
+// The shards of a FrontWorld. This class does the work of a node's shard thread and commit thread,
+// on a disk that may be older than this process.
 #pragma once
 
 #include <memory>
@@ -12,10 +12,10 @@
 
 namespace godwit::testkit {
 
-// A process that finds what earlier ones have left.
+// Describes a process that starts on the disk of earlier processes.
 struct WorldProcess {
   shard_server::Disk& disk;
-  std::uint8_t life = 1;  // The how manieth on it.
+  std::uint8_t life = 1;  // Number of this process on the disk, from 1.
   Instant begins;
   shard_server::ServerLimits limits;
   replica::DriverOptions options = shard_server::test_driver_options();
@@ -25,27 +25,27 @@ class WorldShards final {
  public:
   static constexpr std::uint16_t kCount = shard_server::kShards;
 
-  // `process`: null for the first on a disk of its own. `now` is the world's, and moves.
+  // `process` is null for the first process on a fresh disk. `now` refers to the world's clock.
   WorldShards(const WorldProcess* process, std::uint16_t thread_count, const Instant& now);
 
-  // Of a node that has others: a test moves what they say to each other (ServerNetwork), and then
-  // says that something has come.
+  // These serve nodes of a cluster: a test carries the traffic between the nodes (ServerNetwork),
+  // and then reports that something has arrived.
   [[nodiscard]] shard_server::ShardServer& server() { return node_->server(); }
   [[nodiscard]] shard_server::NodeKit& kit() { return *node_; }
   void wake() { has_mail_ = true; }
 
-  // Before it has clients.
+  // Introduces a front to the shards. Call it before the front has clients.
   void introduce(front::Front& front);
   void take(records::ShardMail& mail);
-  // Something waits to be done.
+  // Returns whether any work is due.
   [[nodiscard]] bool due() const;
-  // A turn of the shard server, or one of the commit thread. If both have something to do,
-  // `commits` says who is faster.
+  // Runs a turn of the shard server or of the commit thread. If both have work, `commits` decides
+  // which of them runs.
   void step(bool commits);
   [[nodiscard]] std::vector<records::Answers::One> take_answers() { return node_->answers(); }
   [[nodiscard]] Instant next_deadline() const;
   [[nodiscard]] const MetricSheet& metrics() const { return node_->metrics(); }
-  // The fronts have stopped: all that is in memory only is written.
+  // Writes all state that is only in memory, after the fronts have stopped.
   void finish();
 
  private:

@@ -1,4 +1,4 @@
-// floor_relay PORT [turn|each], or floor_relay PORT turn DIRECTORY to keep what it answers there
+// Usage: floor_relay PORT [turn|each], or floor_relay PORT turn DIRECTORY to store messages there.
 #include <signal.h>
 #include <sys/resource.h>
 

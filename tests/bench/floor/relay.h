@@ -1,7 +1,7 @@
-// The cheapest thing that can stand where a broker stands: what sockets alone cost. One thread, one
-// epoll, just enough MQTT framing for godwit_load. It forwards a PUBLISH to the subscribers of
-// exactly that topic and answers what QoS 1 and 2 demand; it checks nothing, and keeps only what a
-// store, if it has one, writes before a turn is answered.
+// The relay is the cheapest possible replacement for a broker, and shows what sockets alone cost.
+// It has one thread, one epoll, and just enough MQTT framing for godwit_load. It forwards a PUBLISH
+// to the subscribers of exactly that topic and answers as QoS 1 and 2 demand. It checks nothing,
+// and keeps only what its store, if it has one, writes before a turn is answered.
 #pragma once
 
 #include <cstddef>
@@ -28,7 +28,7 @@ class Relay {
   // The store, if any, outlives the relay and needs kPerTurn.
   Relay(Sending sending, Store* store);
 
-  // Listens on 127.0.0.1. False when the port is taken.
+  // Listens on 127.0.0.1. Returns false if the port is taken.
   bool listen(std::uint16_t port);
   // Serves until the process is ended.
   [[noreturn]] void run();
@@ -84,7 +84,7 @@ class Relay {
   Buffer input_;
   std::unordered_map<std::string, std::vector<Client*>, TopicHash, std::equal_to<>> subscribers_;
   std::vector<Client*> dirty_;
-  // The dead are freed at the end of a turn, when nothing points at them any more.
+  // Dropped clients are freed at the end of a turn, when nothing points at them any more.
   std::vector<std::unique_ptr<Client>> dead_;
 };
 

@@ -10,7 +10,7 @@
 namespace godwit::bench {
 namespace {
 
-// As docs/internals/sessions.md has it: entries at once, state a second or 8 MB later.
+// As in docs/internals/sessions.md, entries are written at once, and state a second or 8 MB later.
 constexpr std::size_t kStateBytesMax = std::size_t{8} << 20;
 constexpr std::chrono::seconds kStateAge{1};
 constexpr std::uint64_t kMessagesPerPage = 64;
@@ -89,7 +89,7 @@ void Store::commit() {
   entry_.clear();
 }
 
-// Not synced by itself: the next entry's sync covers it. What it holds may leave the log.
+// The state needs no sync: the next entry's sync covers it. Its entries may then leave the log.
 void Store::write_state() {
   check(state_->DeleteRange(tables_[kLog], key_of(0), key_of(entries_)));
   check(database_->Write(rocksdb::WriteOptions(), state_.get()));

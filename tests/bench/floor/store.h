@@ -1,5 +1,5 @@
-// The rows that a durable broker cannot do without, in the store that Godwit uses: one synced batch
-// for everything that a turn brought, and later, unsynced, the state of what still waits. Nothing
+// Writes the minimum of rows that a durable broker needs, in the store that Godwit uses: one synced
+// batch for all messages of a turn, and later, unsynced, the state of the waiting messages. Nothing
 // is ever read again.
 #pragma once
 
@@ -19,7 +19,7 @@ class WriteBatch;
 
 namespace godwit::bench {
 
-// Thread: the relay's one. Whatever goes wrong ends the process.
+// Thread: the relay's thread. Any error ends the process.
 class Store {
  public:
   explicit Store(const std::string& directory);
@@ -27,7 +27,7 @@ class Store {
   Store(const Store&) = delete;
   Store& operator=(const Store&) = delete;
 
-  // A publish that must not be answered before commit(). `waits`: nobody has got it yet.
+  // Stores a publish, which must not be answered before commit(). `waits`: it is not delivered yet.
   void keep(std::span<const std::uint8_t> publish, bool waits);
   void commit();
 
@@ -38,11 +38,11 @@ class Store {
   void write_state();
 
   std::unique_ptr<rocksdb::DB> database_;
-  std::vector<rocksdb::ColumnFamilyHandle*> tables_;  // Of the database, which closes them.
-  std::string entry_;                                 // Of the log: all publishes of a turn.
+  std::vector<rocksdb::ColumnFamilyHandle*> tables_;  // The database closes them.
+  std::string entry_;                                 // A log entry: all publishes of a turn.
   std::uint64_t entries_ = 0;
   std::uint64_t waiting_ = 0;
-  std::string page_;  // Of the queue: a few bytes for each message.
+  std::string page_;  // A queue page: a few bytes for each message.
   std::unique_ptr<rocksdb::WriteBatch> state_;
   Clock::time_point state_written_ = Clock::now();
 };

@@ -1,6 +1,6 @@
-// Judges what kept sessions were given, over any number of crashes: what the broker took over from
-// publishers must come to every subscriber, first occurrences in their order, and twice only for a
-// reason that the clients know of. A publisher has one topic; who receives it never changes.
+// Judges the deliveries to persistent sessions, over any number of crashes. Every accepted message
+// must reach every subscriber, first copies in order, and twice only for a reason that the clients
+// know of. A publisher has one topic, whose subscribers never change.
 #pragma once
 
 #include <cstddef>
@@ -29,30 +29,30 @@ class Account {
     bool flagged = false;       // DUP.
   };
 
-  // In pairs subscriber i hears publisher i; otherwise everybody hears everybody.
+  // With `pairs`, subscriber i gets publisher i; otherwise every subscriber gets every publisher.
   Account(std::uint32_t publishers, std::uint32_t subscribers, bool pairs);
 
-  // The publisher's next message is about to leave; its sequence number is published() before.
+  // Records the publisher's next message before it is sent; published() gives its number before.
   void publish(std::uint32_t publisher);
-  // It leaves again, so that subscribers may get it again.
+  // Records that a message is resent, so that subscribers may get it again.
   void repeat(std::uint32_t publisher, std::uint32_t sequence);
-  // PUBACK or PUBREC: from here on the broker owes it. Once for each message.
+  // Records a PUBACK or PUBREC, once per message: from here on the broker owes the message.
   void accept(std::uint32_t publisher, std::uint32_t sequence);
 
-  // The subscriber begins a connection: what came before may come again, flagged.
+  // Records a new connection of the subscriber: earlier messages may come again, with DUP.
   void connect(std::uint32_t subscriber);
-  // It ended one in order, with nothing open: what came before must not come again.
+  // Records an orderly disconnect with nothing open: earlier messages must not come again.
   void settle(std::uint32_t subscriber);
   Judgement deliver(const Delivery& delivery);
 
   [[nodiscard]] std::uint32_t published(std::uint32_t publisher) const {
     return static_cast<std::uint32_t>(streams_[publisher].accepted.size());
   }
-  // Messages taken over that have not come to this subscriber.
+  // Returns the number of accepted messages that have not reached this subscriber.
   [[nodiscard]] std::uint64_t owed(std::uint32_t subscriber) const { return owed_[subscriber]; }
 
  private:
-  // By sequence number.
+  // A stream's vectors are indexed by sequence number.
   struct Stream {
     std::vector<bool> accepted;
     std::vector<bool> repeated;

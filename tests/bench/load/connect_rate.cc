@@ -45,7 +45,8 @@ bool ConnectRate::run() {
     while (!free_.empty() && started < options_.count) {
       Connection& connection = *free_.back();
       free_.pop_back();
-      // A new client id each time: the last owner's DISCONNECT may still be under way.
+      // Each connect uses a new client id, because the last owner's DISCONNECT may still be in
+      // flight.
       connection.index = static_cast<std::uint32_t>(started++);
       fleet_.start(connection);
     }

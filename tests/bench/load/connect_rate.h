@@ -1,5 +1,5 @@
-// Connect, CONNACK, DISCONNECT, again and again: what a connect costs the broker. With --kept and
-// --subscriptions it leaves as many sessions behind, and with the same options it finds them again.
+// Repeats CONNECT, CONNACK and DISCONNECT to measure the cost of a connect. With --kept and
+// --subscriptions each connect leaves a session behind, which a run with the same options resumes.
 #pragma once
 
 #include <cstdint>
@@ -24,7 +24,7 @@ class ConnectRate final : public FleetListener {
 
   const Options& options_;
   Fleet fleet_;
-  // Connections are used again, but only from the loop: a callback still works on the old one.
+  // Connections are reused, but only from the loop, because a callback still works on the old one.
   std::vector<Connection*> free_;
   std::vector<Connection*> up_;
   std::uint64_t done_ = 0;

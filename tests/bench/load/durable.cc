@@ -37,7 +37,7 @@ Durable::Durable(const Options& options)
   for (std::uint32_t i = 0; i < options.publishers; ++i) {
     Publisher& publisher = publishers_.emplace_back();
     publisher.connection = &fleet_.add(Role::kPublisher, i);
-    // Without a count it is the time that ends it.
+    // Without a count, the time limit ends the run.
     const std::uint64_t each = options.count / options.publishers;
     const std::uint64_t rest = options.count % options.publishers;
     publisher.left = draining_ ? 1 : options.count == 0 ? ~std::uint64_t{0} : each + (i < rest);
@@ -56,7 +56,7 @@ bool Durable::run() {
     report(End::kSilence);
     return false;
   }
-  // What is fetched begins to come with the connection, what is published only now.
+  // Fetching begins with the connection, but publishing begins only now.
   begin_ = draining_ ? begin_ : sample();
   JsonLine().text("mode", options_.mode_name).flag("measuring", true).print();
   const End end = serve();
@@ -73,7 +73,7 @@ bool Durable::connect() {
   if (!fleet_.start_all(deadline_ns_)) {
     return false;
   }
-  // Nobody is away before the broker has heard the goodbye.
+  // A subscriber is not offline until the broker has received its DISCONNECT.
   const std::uint64_t quiet = now_ns() + kTurnNs;
   while (listeners_ < options_.subscribers && now_ns() < quiet) {
     fleet_.poll(kTurnNs);
@@ -111,7 +111,7 @@ void Durable::on_up(Connection& connection) {
   }
 }
 
-// MQTT-4.4.0-1: with the old packet ids, in the old order, before anything new.
+// MQTT-4.4.0-1: resends with the original packet ids and order, before anything new.
 void Durable::repeat_open(std::uint32_t index) {
   for (const OpenPublishes::Publish& publish : clients_.open(index).in_order()) {
     if (publish.ended) {
@@ -174,7 +174,7 @@ bool Durable::publish_some(std::uint64_t now) {
     return false;
   }
   bool more = false;
-  // Another one begins each turn, so that all get the same share.
+  // A different publisher begins each turn, so that all get the same share.
   next_publisher_ = next_publisher_ + 1 < options_.publishers ? next_publisher_ + 1 : 0;
   for (std::uint32_t i = 0; i < options_.publishers; ++i) {
     const std::uint32_t index = (next_publisher_ + i) % options_.publishers;
@@ -211,7 +211,7 @@ void Durable::send(std::uint32_t index, const OpenPublishes::Publish& publish, b
   fields.topic = plan_.topic_of(index);
   fields.payload_bytes = options_.payload_bytes;
   std::uint8_t* payload = append_publish(connection.output, fields);
-  // Without a time: what is repeated is the same to the last byte.
+  // The stamp has no time, so that a resent message has exactly the same bytes.
   write_stamp(payload, {index, publish.sequence, 0});
   Filler(index, publish.sequence)
       .write({payload + kStampBytes, options_.payload_bytes - kStampBytes});
@@ -232,7 +232,7 @@ void Durable::write_and_flush() {
 bool Durable::all_published(std::uint64_t now) const {
   const bool told = options_.until_input_ends != 0 && input_ended();
   if (draining_ && options_.until_input_ends != 0 && !told) {
-    return false;  // Who may yet be struck cannot have said goodbye.
+    return false;  // A run that may still be hit by a fault must not disconnect.
   }
   if (!draining_ && options_.count == 0) {
     return told || now - begin_.time_ns >= to_ns(options_.seconds);

@@ -1,9 +1,9 @@
-// Clients with kept sessions against a broker that may be killed. One run is what happens between
-// two deaths; the journal makes the next run the same clients again, which do what the standard
-// demands of them: repeat what was not answered, and count a QoS 2 message once.
+// Runs clients with persistent sessions against a broker that may be killed. One run lasts from one
+// kill to the next. The journal lets the next run continue the same clients, which follow the
+// standard: they resend unanswered packets, and count a QoS 2 message once.
 //
-//   durable  publishes while --online subscribers listen and the others are away
-//   drain    brings everybody back, finishes what was open, publishes one message more for each
+//   durable  publishes while --online subscribers listen and the others are offline
+//   drain    reconnects all clients, finishes open publishes, publishes one more message for each
 //            publisher, and judges when everything has come or nothing comes any more
 #pragma once
 
@@ -25,8 +25,8 @@ class Durable final : public FleetListener {
  public:
   explicit Durable(const Options& options);
 
-  // Runs until all is done or the broker is dead, and prints the result. False when the journal
-  // cannot be used or the clients did not come up.
+  // Runs until all is done or the broker is dead, and prints the result. Returns false if the
+  // journal cannot be used or the clients did not come up.
   bool run();
 
  private:
@@ -35,7 +35,7 @@ class Durable final : public FleetListener {
   struct Publisher {
     Connection* connection = nullptr;
     std::uint64_t left = 0;  // Messages it still has to publish in this run.
-    // Sequence numbers below this were given to the socket: what is open of them is under way.
+    // Sequence numbers below this were given to the socket; those still open are in flight.
     std::uint32_t handed_over = 0;
   };
   struct Sample {
@@ -55,22 +55,22 @@ class Durable final : public FleetListener {
   bool connect();
   void repeat_open(std::uint32_t index);
   End serve();
-  // True when there is more than one turn may gather.
+  // Returns true if there is more to publish than one turn may gather.
   bool publish_some(std::uint64_t now);
   void send(std::uint32_t index, const OpenPublishes::Publish& publish, bool again);
-  // Records first: what was sent is never unknown to the next run.
+  // Writes the records before the packets, so that the next run knows all that was sent.
   void write_and_flush();
 
   void note(const Record& record, std::uint64_t now_ns = 0);
   [[nodiscard]] bool is_intact(const Stamp& stamp, const Publish& publish) const;
   [[nodiscard]] std::uint8_t qos_of(std::uint32_t publisher) const;
-  // Whether the publishers have said all that they are to say in this run.
+  // Returns whether the publishers have sent all messages of this run.
   [[nodiscard]] bool all_published(std::uint64_t now) const;
   [[nodiscard]] bool is_complete(std::uint64_t now);
   [[nodiscard]] bool is_broker_dead() const;
-  // Publishes without their last answer: all, or those that have left this process.
+  // Counts the publishes without their last answer: all, or those that have left this process.
   [[nodiscard]] std::uint64_t open_publishes(bool only_sent);
-  // Messages that were taken over and have not come, to subscribers of this range.
+  // Counts the accepted messages that have not reached the subscribers of this range.
   [[nodiscard]] std::uint64_t owed(std::uint32_t first, std::uint32_t end) const;
   [[nodiscard]] Sample sample() const;
   void settle();
@@ -79,11 +79,11 @@ class Durable final : public FleetListener {
   const Options& options_;
   Journal journal_;
   KeptClients clients_;
-  Ledger unused_;  // Of the plan, which is made for runs that one process judges.
+  Ledger unused_;  // The plan needs a ledger, which serves only runs that one process judges.
   Plan plan_;
   Fleet fleet_;
   bool draining_;
-  std::uint32_t listeners_;  // The first so many subscribers.
+  std::uint32_t listeners_;  // The first `listeners_` subscribers are online.
   std::uint32_t window_;
   std::vector<Publisher> publishers_;
   std::uint32_t lost_publishers_ = 0;

@@ -1,4 +1,4 @@
-// What comes to a durable run, as records.
+// Turns the packets that a durable run receives into records.
 #include <algorithm>
 #include <string>
 
@@ -52,7 +52,7 @@ void Durable::on_released(Connection& connection, const Ack& ack) {
 
 void Durable::on_answer(Connection& connection, const Ack& ack) {
   const OpenPublishes::Publish* publish = clients_.open(connection.index).find(ack.packet_id);
-  // A PUBCOMP may say that the id is not known any more: its first one was lost on the way.
+  // A PUBCOMP may report an unknown id if the first PUBCOMP was lost on the way.
   const bool refused = ack.reason >= 0x80 && publish != nullptr && !publish->received;
   if (publish != nullptr && publish->sent_ns != 0) {
     const std::uint64_t now = fleet_.transport().read_time_ns();

@@ -1,4 +1,4 @@
-// What a durable run found, as a line of JSON. The names are what the harness reads.
+// Prints the result of a durable run as a line of JSON. The harness reads these names.
 #include <algorithm>
 
 #include "tests/bench/load/durable.h"
@@ -43,7 +43,7 @@ std::uint64_t Durable::owed(std::uint32_t first, std::uint32_t end) const {
 void Durable::report(End end) {
   const bool died = end == End::kDeath;
   if (died) {
-    end_ = begin_;  // Its CPU time is gone with it.
+    end_ = begin_;  // The broker's CPU time is gone with its process.
     end_.time_ns = now_ns();
   }
   const double elapsed = static_cast<double>(end_.time_ns - begin_.time_ns) / 1e9;
@@ -57,7 +57,7 @@ void Durable::report(End end) {
   line.count("publishers", options_.publishers).count("subscribers", options_.subscribers);
   line.count("online", listeners_).count("window", window_);
   line.flag("died", died).count("in_flight", died ? open_publishes(true) : 0);
-  // Whoever is away, or was when the broker died, has not been lied to yet.
+  // A message is not lost yet if its subscriber is offline, or if the broker has died.
   line.count("lost", died ? 0 : owed(0, listeners_));
   line.count("unanswered", died ? 0 : open_publishes(false));
   line.count("owed", owed(died ? 0 : listeners_, options_.subscribers));

@@ -1,5 +1,5 @@
-// Payload bytes behind the stamp that belong to one message only: a body that was cut, mixed up
-// with another's or damaged on a disk is seen, and nothing can compress them.
+// The filler is the payload after the stamp, and is unique to one message. It reveals a body that
+// was cut, mixed up with another or damaged on a disk, and it cannot be compressed.
 #pragma once
 
 #include <algorithm>
@@ -12,7 +12,7 @@
 
 namespace godwit::bench {
 
-// Eight bytes at a time of a sequence that begins with the message (SplitMix64).
+// Generates eight bytes at a time from a sequence that the message seeds (SplitMix64).
 class Filler {
  public:
   Filler(std::uint32_t publisher, std::uint32_t sequence)

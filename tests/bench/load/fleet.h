@@ -1,6 +1,6 @@
-// Many MQTT clients: opens them with a bounded number of handshakes at a time, subscribes them,
-// and does what the protocol demands of a receiver (PUBACK, PUBREC, PUBREL, PUBCOMP). What the
-// traffic is for, its listener knows.
+// The fleet runs many MQTT clients. It opens them with a bounded number of handshakes at a time,
+// subscribes them, and answers as the protocol demands (PUBACK, PUBREC, PUBREL, PUBCOMP). Its
+// listener decides what the traffic is for.
 #pragma once
 
 #include <netinet/in.h>
@@ -21,14 +21,14 @@ namespace godwit::bench {
 class FleetListener {
  public:
   virtual ~FleetListener() = default;
-  // What the connection subscribes to before it is up.
+  // Returns the filters that the connection subscribes to before it is up.
   virtual std::vector<std::string> filters_of(const Connection& connection) = 0;
-  // May close the connection.
+  // This callback may close the connection.
   virtual void on_up(Connection& /*connection*/) {}
   virtual void on_publish(Connection& /*connection*/, const Publish& /*publish*/) {}
-  // A publish of ours was answered for good: PUBACK, PUBCOMP, or a PUBREC that refuses.
+  // Reports the final answer to a publish: PUBACK, PUBCOMP, or a PUBREC that refuses.
   virtual void on_answer(Connection& /*connection*/, const Ack& /*ack*/) {}
-  // QoS 2, half way: our publish was taken over (PUBREC), one that came to us is settled (PUBREL).
+  // These report the middle of QoS 2: PUBREC for a sent publish, and PUBREL for a received one.
   virtual void on_received(Connection& /*connection*/, const Ack& /*ack*/) {}
   virtual void on_released(Connection& /*connection*/, const Ack& /*ack*/) {}
   virtual void on_pong(Connection& /*connection*/) {}
@@ -50,10 +50,10 @@ class Fleet final : public PacketSink {
   Connection& add(Role role, std::uint32_t index);
   // Opens one connection; counts an error when it fails at once.
   void start(Connection& connection);
-  // Opens all that were added and returns when each is up or failed, or the deadline is over.
-  // True when all are up.
+  // Opens all added connections and waits until each is up or has failed, or until the deadline.
+  // Returns true if all are up.
   bool start_all(std::uint64_t deadline_ns);
-  // Says DISCONNECT and closes, as a polite client.
+  // Sends DISCONNECT and closes the connection.
   void stop(Connection& connection);
   void stop_all();
 
@@ -65,7 +65,7 @@ class Fleet final : public PacketSink {
   [[nodiscard]] const Counters& counters() const { return counters_; }
   [[nodiscard]] const Histogram& connect_times() const { return connect_times_; }
   [[nodiscard]] std::size_t size() const { return connections_.size(); }
-  // How long what is sent now has to last, so that all ends together by --expiry; else 0.
+  // Returns the expiry interval that makes everything end together at --expiry; 0 without it.
   [[nodiscard]] std::uint32_t seconds_left(std::uint64_t now) const;
 
  private:
@@ -77,7 +77,7 @@ class Fleet final : public PacketSink {
   bool on_suback(Connection& connection, const Frame& frame);
   bool on_publish(Connection& connection, const Frame& frame);
   bool on_ack(Connection& connection, const Frame& frame);
-  // Where a role connects to, and through what.
+  // The address and the transport that a role connects to.
   struct Door {
     sockaddr_in address{};
     std::uint32_t port = 0;

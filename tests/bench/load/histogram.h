@@ -1,4 +1,4 @@
-// Times counted in buckets whose width grows with the value, so that every figure keeps about two
+// Counts times in buckets whose width grows with the value, so that every figure keeps about two
 // digits (each power of two has 64 buckets, an error below 1.6 %) in a fixed amount of memory.
 #pragma once
 
@@ -12,8 +12,8 @@ class Histogram {
  public:
   void add(std::uint64_t nanoseconds);
 
-  // The value below which the given share of all values lies, as the middle of its bucket and
-  // never above the largest value seen. 0 when nothing was added.
+  // Returns the value below which the given share of all values lies, as the middle of its bucket
+  // and never above the largest value seen. Returns 0 if nothing was added.
   [[nodiscard]] double percentile_us(double share) const;
   [[nodiscard]] double max_us() const;
   [[nodiscard]] std::uint64_t count() const { return count_; }

@@ -1,5 +1,5 @@
-// Connections that do nothing, with or without subscriptions: what they weigh in the broker's
-// memory is measured from outside while they are held.
+// Holds idle connections, with or without subscriptions, while the broker's memory use is measured
+// from outside.
 #pragma once
 
 #include <cstdint>

@@ -11,7 +11,7 @@ void JsonLine::key(std::string_view name) {
   body_ += "\":";
 }
 
-// Only our own words come here, so nothing needs escaping.
+// Only the generator's own texts come here, so nothing needs escaping.
 JsonLine& JsonLine::text(std::string_view name, std::string_view value) {
   key(name);
   body_ += '"';

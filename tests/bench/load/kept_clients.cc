@@ -75,8 +75,8 @@ void KeptClients::apply(const Record& record, std::uint64_t now_ns) {
   }
 }
 
-// MQTT-3.2.2-5: without a session at the broker the client gives up its own. What was open then is
-// neither lost nor delivered; nobody can know.
+// MQTT-3.2.2-5: without a session at the broker the client gives up its own. Its open publishes
+// count as neither lost nor delivered, because their outcome is unknown.
 void KeptClients::publisher_up(const Record& record) {
   if (!record.present) {
     findings_.sessions_lost += publishers_are_kept_ && publisher_known_[record.client] ? 1 : 0;
@@ -119,7 +119,7 @@ void KeptClients::deliver(const Record& record) {
     const auto [known, is_new] =
         subscribers_[record.client].unreleased.emplace(record.packet_id, message);
     if (!is_new) {
-      // The client's own rule: this is the same message, whatever is in it.
+      // The client treats this as the same message, whatever it contains.
       ++(known->second != message ? findings_.reused_ids
          : record.duplicate       ? findings_.repeats
                                   : findings_.duplicates);

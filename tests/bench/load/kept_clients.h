@@ -1,5 +1,5 @@
-// The clients of a durable run as their records tell them: the half of each session that the client
-// must keep (MQTT-4.1.0-1), and what is to be said against the broker.
+// The state of a durable run's clients, built from their records: the half of each session that the
+// client must keep (MQTT-4.1.0-1), and the broker's violations.
 #pragma once
 
 #include <array>
@@ -18,7 +18,7 @@ namespace godwit::bench {
 
 struct Findings {
   std::uint64_t published = 0;
-  std::uint64_t accepted = 0;   // Taken over by the broker: PUBACK, or PUBREC.
+  std::uint64_t accepted = 0;   // Accepted by the broker: PUBACK, or PUBREC.
   std::uint64_t answered = 0;   // Done for the publisher: PUBACK, or PUBCOMP.
   std::uint64_t delivered = 0;  // For the first time.
   std::uint64_t repeats = 0;    // Duplicates with a cause.
@@ -28,29 +28,29 @@ struct Findings {
   std::uint64_t refused = 0;
   std::uint64_t unknown_answers = 0;
   std::uint64_t reused_ids = 0;     // Another message under an id that was not released.
-  std::uint64_t sessions_lost = 0;  // The broker had one, and says that it has none.
+  std::uint64_t sessions_lost = 0;  // The broker had a session and reports none.
 
-  // What was found since.
+  // Returns the findings since `earlier`.
   [[nodiscard]] Findings since(const Findings& earlier) const;
 };
 
 using FindingRow = std::pair<std::string_view, std::uint64_t Findings::*>;
-// As the harness reads them.
+// The findings under the names that the harness reads.
 extern const std::array<FindingRow, 12> kFindingRows;
 
 class KeptClients {
  public:
   explicit KeptClients(const Options& options);
 
-  // The only way to change anything. `now_ns` is 0 for records of earlier runs.
+  // All state changes go through this function. `now_ns` is 0 for records of earlier runs.
   void apply(const Record& record, std::uint64_t now_ns);
 
-  // Also that of an answer that nobody waits for: none.
+  // Returns the open publishes of a publisher.
   [[nodiscard]] OpenPublishes& open(std::uint32_t publisher) { return open_[publisher]; }
   [[nodiscard]] bool is_subscribed(std::uint32_t subscriber) const {
     return subscribers_[subscriber].subscribed;
   }
-  // Whether one of the first so many subscribers still waits for a PUBREL.
+  // Returns whether one of the first `subscribers` subscribers still waits for a PUBREL.
   [[nodiscard]] bool await_releases(std::uint32_t subscribers) const;
   [[nodiscard]] const Account& account() const { return account_; }
   [[nodiscard]] const Findings& findings() const { return findings_; }

@@ -16,13 +16,13 @@ bool StackedLayer::connected(Buffer& below) {
 bool StackedLayer::decode(Bytes input, Scratch& above, Buffer& below) {
   scratch_.inward.clear();
   scratch_.outward.clear();
-  // What came before an end of the lower layer is still worth reading.
+  // Data that came before the end of the lower layer is still read.
   const bool lower_intact = lower_->decode(input, scratch_.inward, below);
   const bool upper_intact = !lower_->ready() || advance(above);
   if (!lower_intact) {
     return fail(lower_->problem());
   }
-  // Also when the upper layer is at its end: it may have answered a close.
+  // Output is passed down even if the upper layer has ended: it may have answered a close.
   return pass_down(below) && upper_intact;
 }
 

@@ -1,6 +1,6 @@
-// What may lie between MQTT and the socket: TLS, WebSocket, or one upon the other. A layer knows
-// neither socket nor clock; bytes go in, bytes are appended to what the caller gives. One object
-// belongs to one connection. Thread: the generator's one.
+// A layer lies between MQTT and the socket: TLS, WebSocket, or one upon the other. It knows neither
+// socket nor clock; it takes bytes and appends bytes to the caller's buffers. One object belongs to
+// one connection. Thread: the generator's thread.
 #pragma once
 
 #include <memory>
@@ -16,27 +16,27 @@ class Layer {
  public:
   virtual ~Layer() = default;
 
-  // What is below is there: appends what this side says first. Once, before anything else. False,
-  // here and below: the peer or its certificate is wrong, problem() says how, and the connection
-  // is of no more use.
+  // Appends this side's first bytes. Call it once, first, when the lower layer is connected. All
+  // these functions return false if the peer or its certificate is wrong; problem() then says how,
+  // and the connection is of no more use.
   virtual bool connected(Buffer& below) = 0;
 
-  // Takes all of `input`, however it was cut. Appends what it carried to `above`, which is valid
-  // also when the answer is false, and what must be answered to `below`.
+  // Takes all of `input`, however it was cut. Appends its payload to `above`, which is valid even
+  // if the result is false, and any reply to `below`.
   virtual bool decode(Bytes input, Scratch& above, Buffer& below) = 0;
 
   // Appends `above`, which is not empty, as one unit of this layer: a TLS record (more beyond
   // 16 KiB), a WebSocket frame. Only when ready().
   virtual bool encode(Bytes above, Buffer& below) = 0;
 
-  // The handshake is done; what is above may begin.
+  // Returns whether the handshake is done, so that the upper layer may begin.
   [[nodiscard]] bool ready() const { return ready_; }
-  // Empty as long as nothing is wrong, and after an orderly end.
+  // Returns the error; it is empty as long as nothing is wrong, and after an orderly end.
   [[nodiscard]] const std::string& problem() const { return problem_; }
 
  protected:
   void set_ready() { ready_ = true; }
-  // For `return fail("…");`.
+  // Records the problem and returns false, for use as `return fail("…");`.
   bool fail(std::string problem) {
     problem_ = std::move(problem);
     return false;
@@ -47,8 +47,8 @@ class Layer {
   std::string problem_;
 };
 
-// What passes from one layer of a stack to the other on its way. Shared by all connections, of
-// which only one is being worked on at a time.
+// Holds the bytes that pass between the layers of a stack. All connections share it, because only
+// one is being worked on at a time.
 struct StackScratch {
   Scratch inward;
   Buffer outward;

@@ -11,15 +11,15 @@
 
 namespace godwit::bench {
 
-// Outlives the layers it made. Thread: the generator's one.
+// The factory must outlive the layers that it makes. Thread: the generator's thread.
 class LayerFactory {
  public:
   explicit LayerFactory(const Options& options);
 
-  // Not empty: no layer can be made, for this reason.
+  // Returns why no layer can be made; empty means that layers can be made.
   [[nodiscard]] std::string problem() const;
 
-  // Null for plain TCP. `port` is what the Host header of a WebSocket names.
+  // Returns null for plain TCP. `port` goes into the Host header of a WebSocket.
   std::unique_ptr<Layer> make(TransportKind kind, std::uint32_t port);
 
  private:

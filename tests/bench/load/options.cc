@@ -61,15 +61,15 @@ constexpr std::array<Row, 30> kRows{{
     {"--expect", &Options::expect, 0, kMany, "fetch, storm: messages to wait for"},
 }};
 
-// Only the shape of the wildcard table; rarely changed, so kept apart from the main list.
+// These options shape the wildcard table. They rarely change, so they have their own list.
 constexpr std::array<Row, 3> kWildRows{{
     {"--wild-clients", &Options::wild_clients, 1, 19000, "wild: subscribers"},
     {"--wild-filters", &Options::wild_filters, 1, 10000, "wild: filters of each"},
     {"--wild-values", &Options::wild_values, 1, 100000, "wild: values of an outer level"},
 }};
 
-// What lies below MQTT. With a transport of their own for subscribers, what it costs to receive and
-// what it costs to send can be measured apart.
+// These options choose the transport below MQTT. With a separate transport for subscribers, the
+// costs of receiving and of sending can be measured apart.
 constexpr std::array<Row, 6> kTransportRows{{
     {"--transport", &Options::transport_name, 0, 0, "tcp, tls, ws or wss"},
     {"--subscriber-transport", &Options::subscriber_transport_name, 0, 0,
@@ -82,7 +82,7 @@ constexpr std::array<Row, 6> kTransportRows{{
     {"--tls-version", &Options::tls_version, 0, 0, "1.2 or 1.3, exactly this one"},
 }};
 
-// Sessions that outlive their connections, the broker, and the generator.
+// These options are for sessions that outlive their connections, the broker, and the generator.
 constexpr std::array<Row, 5> kKeptRows{{
     {"--kept", &Options::kept_name, 0, 0, "whose sessions: nobody, subscribers or all"},
     {"--journal", &Options::journal_file, 0, 0,
@@ -93,7 +93,7 @@ constexpr std::array<Row, 5> kKeptRows{{
      "kept sessions and retained messages end so many seconds after the start"},
 }};
 
-// These are made for storms, in which --rate counts connects.
+// These options are for storms, in which --rate counts connects.
 constexpr std::array<Row, 3> kStormRows{{
     {"--ports", &Options::port_list, 0, 0, "clients spread over these, and retry at the next"},
     {"--own-users", &Options::own_users, 0, 1, "1: each client adds its number to --user"},

@@ -1,4 +1,4 @@
-// What the load generator is asked to do. One row of a table an option: name, member, bounds, help.
+// The options of the load generator. Each is one row of a table: name, member, bounds, help.
 #pragma once
 
 #include <cstdint>
@@ -10,9 +10,9 @@ namespace godwit::bench {
 enum class Mode { kPubSub, kIdle, kConnectRate, kRetain, kFetch, kDurable, kDrain, kStorm };
 enum class Topology { kPairs, kFanout, kFanin, kShared, kWild };
 enum class TransportKind { kTcp, kTls, kWs, kWss };
-// What one TLS record or WebSocket frame of a publisher holds: all packets of a turn, or one.
+// Decides whether a publisher's TLS record or WebSocket frame holds all packets of a turn, or one.
 enum class Records { kGathered, kSingle };
-// Whose sessions outlive their connections.
+// Decides which clients have persistent sessions.
 enum class Kept { kNobody, kSubscribers, kAll };
 
 struct Options {
@@ -37,15 +37,15 @@ struct Options {
   std::string password;
   std::string filter;  // fetch: all below the prefix if empty.
   std::string transport_name = "tcp";
-  std::string subscriber_transport_name;  // Empty: the same as the others'.
+  std::string subscriber_transport_name;  // Empty means the same as for the other clients.
   std::string records_name = "gathered";
   std::string ca_file;
   std::string tls_version = "1.3";
-  std::string kept_name;  // Empty: what the mode needs.
+  std::string kept_name;  // Empty means the mode's default.
   std::string journal_file;
 
   std::uint32_t port = 1883;
-  std::uint32_t subscriber_port = 0;  // 0: the same as the others'.
+  std::uint32_t subscriber_port = 0;  // 0 means the same as for the other clients.
   std::uint32_t protocol = 4;
   std::uint32_t own_users = 0;
   std::uint32_t receive_maximum = 0;
@@ -53,24 +53,24 @@ struct Options {
   std::uint32_t payload_bytes = 64;
   std::uint32_t publishers = 1;
   std::uint32_t subscribers = 1;
-  // Closed loop: so many publishes of one publisher may be under way (undelivered or, at QoS 1 and
-  // 2, unacknowledged). Not used when rate_per_second is set.
+  // Closed loop: the number of publishes of one publisher that may be in flight (undelivered or, at
+  // QoS 1 and 2, unacknowledged). Not used when rate_per_second is set.
   std::uint32_t window = 100;
-  // durable: so many subscribers listen, the others are away.
+  // durable: the number of online subscribers; the others are offline.
   std::uint32_t online = 0;
   // durable, drain: 1 lets every other publisher publish at QoS 1 instead of `qos`.
   std::uint32_t mixed_qos = 0;
-  // MQTT 5: kept sessions and retained messages end together, so long after the start. 0: a day
-  // after their connection, and never.
+  // MQTT 5: persistent sessions and retained messages expire together, this long after the start.
+  // With 0, sessions expire a day after their connection, and retained messages never.
   std::uint32_t expiry_seconds = 0;
   std::uint32_t connections = 1000;
   std::uint32_t subscriptions_per_connection = 0;
   std::uint32_t concurrency = 100;
   std::uint32_t wild_clients = 1000;
   std::uint32_t wild_filters = 100;
-  // Values the first and the last level of a wild topic may take: fewer means more matches.
+  // The number of values for the first and the last level of a wild topic; fewer give more matches.
   std::uint32_t wild_values = 30;
-  // Messages or connects to make; 0 leaves the end to seconds.
+  // The number of messages or connects to make; with 0, `seconds` ends the run.
   std::uint64_t count = 0;
   std::uint64_t expect = 0;
 
@@ -83,13 +83,13 @@ struct Options {
   std::uint32_t until_input_ends = 0;
   double seconds = 5;
   double warmup_seconds = 1;
-  // Silence after which what has not arrived is called lost.
+  // After this much silence, messages that have not arrived count as lost.
   double drain_seconds = 2;
-  // Silence after which a closed loop forgives what is missing, so that a loss cannot stop it.
+  // After this much silence a closed loop gives up on missing messages, so a loss cannot stop it.
   double stall_seconds = 2;
-  // How long idle connections are held; 0 holds them until standard input ends.
+  // The time for which idle connections are held; 0 holds them until standard input ends.
   double hold_seconds = 0;
-  // The generator ends by itself after so long, whatever the broker does.
+  // The generator ends by itself after this time, whatever the broker does.
   double limit_seconds = 120;
 };
 

@@ -8,11 +8,11 @@ namespace godwit::bench {
 
 inline constexpr std::uint64_t kTurnNs = 20'000'000;
 
-// How long a closed loop sleeps when it waits for deliveries: they wake it, so this only bounds
+// A closed loop sleeps this long when it waits for deliveries. They wake it, so this only bounds
 // how late the end of an interval is noticed.
 inline constexpr std::uint64_t kIdleWaitNs = 20'000'000;
 
-// After everything came, so long is listened for what must not come.
+// After all messages have come, the generator listens this long for unexpected ones.
 inline constexpr std::uint64_t kQuietNs = 50'000'000;
 
 // One turn gathers at most this much for one connection. A publisher reaches it only where no

@@ -18,8 +18,8 @@
 
 namespace godwit::bench {
 
-// What a client subscribes to that has subscriptions but publishes nothing: --subscriptions topics
-// of its own, and --filter.
+// Returns the filters of a client that subscribes but publishes nothing: --subscriptions topics of
+// its own, and --filter.
 [[nodiscard]] std::vector<std::string> own_filters(const Options& options, std::uint32_t client);
 
 class Plan {
@@ -40,7 +40,7 @@ class Plan {
   }
   [[nodiscard]] const std::string& topic_of(std::uint32_t stream) const { return topics_[stream]; }
 
-  // Deliveries one publish causes, where that is a fixed number; otherwise 1.
+  // Returns the deliveries that one publish causes if that is a fixed number; otherwise 1.
   [[nodiscard]] std::uint32_t copies() const;
 
  private:

@@ -5,8 +5,8 @@
 
 namespace godwit::bench {
 
-// Twice as many slots as ids under way: answers may come in another order, and an id must not
-// fall on the slot of one still awaited.
+// There are twice as many slots as ids in flight: answers may come in another order, and an id must
+// not fall on the slot of one that is still awaited.
 InFlight::InFlight(std::uint32_t capacity)
     : slots_(std::bit_ceil(capacity * 2)),
       mask_(static_cast<std::uint32_t>(slots_.size()) - 1),

@@ -9,7 +9,7 @@
 
 namespace godwit::bench {
 
-// Packet ids under way. Ids are given out in turn; each remembers when it was sent.
+// Tracks the packet ids in flight. Ids are given out in turn; each remembers when it was sent.
 class InFlight {
  public:
   explicit InFlight(std::uint32_t capacity);
@@ -17,9 +17,9 @@ class InFlight {
   [[nodiscard]] bool full(std::uint32_t limit) const;
   [[nodiscard]] std::uint32_t size() const { return size_; }
 
-  // The next packet id; only when not full.
+  // Returns the next packet id. The table must not be full.
   std::uint16_t begin(std::uint64_t sent_ns);
-  // When that publish was sent, or nothing if the broker answers what is not under way.
+  // Returns when that publish was sent, or nothing if the id is not in flight.
   std::optional<std::uint64_t> end(std::uint16_t packet_id);
 
  private:
@@ -46,7 +46,7 @@ struct Publisher {
   InFlight in_flight;
   std::uint64_t expected = 0;  // Deliveries caused so far.
   std::uint64_t received = 0;
-  std::uint64_t forgiven = 0;  // Missing ones a stalled closed loop no longer waits for.
+  std::uint64_t forgiven = 0;  // Missing deliveries that a stalled closed loop has given up.
 
   [[nodiscard]] std::uint64_t outstanding() const {
     const std::uint64_t settled = received + forgiven;

@@ -10,9 +10,9 @@
 namespace godwit::bench {
 namespace {
 
-// After everything came, so long is listened for duplicates.
+// After all messages have come, the generator listens this long for duplicates.
 constexpr std::uint64_t kDuplicatesWaitNs = 20'000'000;
-// A publisher of the open loop gives up its turn when so many answers are missing.
+// A publisher of the open loop gives up its turn when this many answers are missing.
 constexpr std::uint32_t kOpenLoopInFlight = 8192;
 
 }  // namespace
@@ -20,7 +20,7 @@ constexpr std::uint32_t kOpenLoopInFlight = 8192;
 PubSub::PubSub(const Options& options)
     : options_(options), plan_(options, ledger_), fleet_(options, *this) {
   const std::uint32_t window = options.rate_per_second > 0 ? kOpenLoopInFlight : options.window;
-  // Subscribers first: nothing is published before everybody listens.
+  // Subscribers come first, so that nothing is published before all of them listen.
   for (std::uint32_t i = 0; i < options.subscribers; ++i) {
     fleet_.add(Role::kSubscriber, i);
   }

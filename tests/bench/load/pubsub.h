@@ -19,7 +19,7 @@ class PubSub final : public FleetListener {
  public:
   explicit PubSub(const Options& options);
 
-  // Runs to the end and prints the result. False when the clients did not come up.
+  // Runs to the end and prints the result. Returns false if the clients did not come up.
   bool run();
 
  private:
@@ -34,7 +34,7 @@ class PubSub final : public FleetListener {
     std::uint64_t received = 0;  // Delivered without the duplicates and the misrouted.
     std::uint64_t publishing_turns = 0;
   };
-  // Everything that is read at an edge of the measured interval.
+  // A Sample holds the values that are read at the start or end of the measured interval.
   struct Sample {
     std::uint64_t time_ns = 0;
     double broker_cpu_s = 0;
@@ -47,7 +47,7 @@ class PubSub final : public FleetListener {
     std::uint64_t refused = 0;
     std::uint64_t duplicate_flags = 0;
     std::uint64_t stalls = 0;
-    std::uint64_t missed_slots = 0;  // Of the open loop: the publisher could not take the message.
+    std::uint64_t missed_slots = 0;  // Open loop: the publisher could not take the message.
   };
 
   std::vector<std::string> filters_of(const Connection& connection) override;
@@ -64,7 +64,7 @@ class PubSub final : public FleetListener {
   [[nodiscard]] std::uint64_t wait_until_edge(std::uint64_t now) const;
   [[nodiscard]] Sample sample() const;
 
-  // Publish what is allowed now and return how long the loop may sleep.
+  // These publish what is allowed now and return how long the loop may sleep.
   std::uint64_t publish_some(std::uint64_t now);
   std::uint64_t publish_due(std::uint64_t now);
   bool fill_window(Publisher& publisher, std::uint64_t now);
@@ -80,7 +80,7 @@ class PubSub final : public FleetListener {
   Fleet fleet_;
   std::vector<Publisher> publishers_;
   std::uint32_t next_publisher_ = 0;
-  double due_ns_ = 0;  // Of the open loop; a fraction, so that rates do not drift.
+  double due_ns_ = 0;  // Open loop: next due time, with a fraction so that rates do not drift.
   std::uint32_t lost_publishers_ = 0;
   std::uint32_t lost_subscribers_ = 0;
 

@@ -1,4 +1,4 @@
-// When PubSub publishes: as often as the window allows, or at fixed times.
+// Decides when PubSub publishes: as often as the window allows, or at fixed times.
 #include <algorithm>
 
 #include "tests/bench/load/pace.h"
@@ -56,7 +56,7 @@ std::uint64_t PubSub::publish_due(std::uint64_t now) {
   return static_cast<std::uint64_t>(due_ns_ - time) + 1;
 }
 
-// The closed loop. True when the publisher stopped only because it gathered enough for a turn.
+// Runs the closed loop. Returns true if the publisher stopped only at the limit of one turn.
 bool PubSub::fill_window(Publisher& publisher, std::uint64_t now) {
   const std::uint64_t window = static_cast<std::uint64_t>(options_.window) * plan_.copies();
   while (publisher.outstanding() < window && may_publish(publisher)) {

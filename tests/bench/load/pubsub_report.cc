@@ -1,4 +1,4 @@
-// The JSON line of a pubsub run. The names are what the harness reads.
+// Prints the JSON line of a pubsub run. The harness reads these names.
 #include "tests/bench/load/json_line.h"
 #include "tests/bench/load/pubsub.h"
 

@@ -17,7 +17,7 @@ class Random {
     return value ^ (value >> 31);
   }
 
-  // A number below `bound`, which is not 0.
+  // Returns a number below `bound`, which must not be 0.
   std::uint32_t below(std::uint32_t bound) {
     return static_cast<std::uint32_t>(((next() >> 32) * bound) >> 32);
   }

@@ -59,7 +59,7 @@ void Retain::publish_some() {
     }
     publish(now);
   }
-  // Nothing answers a QoS 0 publish; the answer to a ping behind the last one does.
+  // A QoS 0 publish has no answer, so the answer to a ping after the last one confirms them all.
   if (sent_ == options_.count && !pinged_) {
     append_empty(connection.output, PacketType::kPingreq);
     pinged_ = true;

@@ -1,6 +1,5 @@
-// Retained messages: Retain stores --count of them, each on its own topic
-// `prefix/<number / 1000>/<number % 1000>`; Fetch subscribes so many at once, and checks what comes
-// to each.
+// Retained messages: Retain stores --count of them, each on its own topic `prefix/<number /
+// 1000>/<number % 1000>`. Fetch subscribes several clients at once, and checks what each receives.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
-// Memory that is filled from its front and emptied at once. Other than a vector's resize it does
-// not write zeros where the next bytes are about to be written, and it keeps its memory.
-// Thread: the generator's one.
+// A buffer that is filled from its front and emptied at once. Unlike a vector's resize it does not
+// write zeros where the next bytes are about to be written, and it keeps its memory.
+// Thread: the generator's thread.
 #pragma once
 
 #include <cstddef>
@@ -20,7 +20,7 @@ class Scratch {
   [[nodiscard]] bool empty() const { return size_ == 0; }
   void clear() { size_ = 0; }
 
-  // At least so many bytes behind what is there, to be written and then taken. Moves what is there.
+  // Returns at least `at_least` free bytes after the data, to write and then take. Data may move.
   std::span<std::uint8_t> room(std::size_t at_least) {
     if (capacity_ - size_ < at_least) {
       grow(size_ + at_least);

@@ -1,5 +1,5 @@
-// Follows the sequence numbers 0, 1, 2, ... of one publisher and topic at one receiver and tells
-// what is late, double or missing. Memory grows only with the number of holes.
+// Follows the sequence numbers 0, 1, 2, ... of one publisher and topic at one receiver, and reports
+// late, duplicate and missing ones. Memory grows only with the number of holes.
 #pragma once
 
 #include <cstdint>
@@ -18,10 +18,10 @@ class SequenceCheck {
   Arrival arrived(std::uint32_t sequence);
 
   [[nodiscard]] bool has(std::uint32_t sequence) const;
-  // One more than the newest that came.
+  // Returns one more than the newest number that came.
   [[nodiscard]] std::uint32_t next() const { return next_; }
 
-  // How many of the `published` first sequence numbers have not come.
+  // Returns how many of the first `published` sequence numbers have not come.
   [[nodiscard]] std::uint64_t missing(std::uint32_t published) const;
 
  private:
@@ -30,7 +30,7 @@ class SequenceCheck {
     std::uint32_t last;
   };
 
-  // The first hole that does not end before the sequence.
+  // Returns the first hole that does not end before the sequence.
   [[nodiscard]] std::size_t hole_from(std::uint32_t sequence) const;
   Arrival fill(std::uint32_t sequence);
 

@@ -1,9 +1,9 @@
-// How the harness says that something has lasted long enough: it closes our standard input.
+// The harness ends a phase by closing the generator's standard input.
 #pragma once
 
 namespace godwit::bench {
 
-// Never waits. What is written there is read and dropped, a byte a call.
+// This function never waits. It reads and drops any input, one byte per call.
 [[nodiscard]] bool input_ended();
 
 }  // namespace godwit::bench

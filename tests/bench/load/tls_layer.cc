@@ -11,13 +11,13 @@
 namespace godwit::bench {
 namespace {
 
-// What one SSL_read is given at least: a whole record.
+// Each SSL_read gets room for at least a whole record.
 constexpr std::size_t kRecordBytesMax = 16384;
 
 std::string last_error() {
   const unsigned long code = ERR_peek_last_error();
   const char* reason = code != 0 ? ERR_reason_error_string(code) : nullptr;
-  ERR_clear_error();  // Left there it would be taken for the next connection's.
+  ERR_clear_error();  // Otherwise the next connection would see this error.
   return reason != nullptr ? reason : "no reason given";
 }
 
@@ -107,7 +107,7 @@ TlsLayer::TlsLayer(const TlsContext& context) : ssl_(SSL_new(context.native())) 
   }
   BIO_set_data(bio, wire_.get());
   BIO_set_init(bio, 1);
-  SSL_set_bio(ssl_.get(), bio, bio);  // Owns it from here on.
+  SSL_set_bio(ssl_.get(), bio, bio);  // The SSL object owns the BIO from here on.
   SSL_set_connect_state(ssl_.get());
 }
 
@@ -150,7 +150,7 @@ bool TlsLayer::read(Scratch& above) {
   return fail_after(result, "TLS");
 }
 
-// True when all that is missing is more input.
+// Returns true if the call only needs more input.
 bool TlsLayer::fail_after(int result, const char* what) {
   const int error = SSL_get_error(ssl_.get(), result);
   if (error == SSL_ERROR_WANT_READ) {

@@ -1,6 +1,6 @@
-// TLS of a client, by OpenSSL used directly: no code is shared with the broker. The broker's
-// certificate is always verified, against one CA and the address that is connected to; no session
-// is ever resumed, so that every connect is a whole handshake.
+// The TLS layer of a client uses OpenSSL directly and shares no code with the broker. The broker's
+// certificate is always verified, against one CA and the address that is connected to. No session
+// is ever resumed, so that every connect is a full handshake.
 #pragma once
 
 #include <memory>
@@ -21,7 +21,7 @@ struct TlsSettings {
   std::string version;       // "1.2" or "1.3": exactly this one.
 };
 
-// What all connections share. Outlives its layers. Thread: the generator's one.
+// The state that all connections share. It outlives its layers. Thread: the generator's thread.
 class TlsContext {
  public:
   explicit TlsContext(const TlsSettings& settings);
@@ -29,7 +29,7 @@ class TlsContext {
   TlsContext(const TlsContext&) = delete;
   TlsContext& operator=(const TlsContext&) = delete;
 
-  // Not empty: this context cannot be used, for this reason.
+  // Returns why this context cannot be used; empty means that it can.
   [[nodiscard]] const std::string& problem() const { return problem_; }
   [[nodiscard]] ssl_ctx_st* native() const { return context_.get(); }
   [[nodiscard]] const bio_method_st* method() const { return method_.get(); }
@@ -60,7 +60,7 @@ class TlsLayer final : public Layer {
   bool decode(Bytes input, Scratch& above, Buffer& below) override;
   bool encode(Bytes above, Buffer& below) override;
 
-  // For OpenSSL, through its BIO: what it reads and writes.
+  // The buffers that OpenSSL reads and writes through its BIO.
   struct Wire {
     Bytes input;
     Buffer* output = nullptr;
@@ -75,7 +75,7 @@ class TlsLayer final : public Layer {
     void operator()(ssl_st* ssl) const;
   };
 
-  // Behind its own pointer, for its address is OpenSSL's.
+  // The Wire is on the heap, because OpenSSL holds its address.
   std::unique_ptr<Wire> wire_ = std::make_unique<Wire>();
   std::unique_ptr<ssl_st, FreeSsl> ssl_;
 };

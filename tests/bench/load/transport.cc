@@ -16,8 +16,8 @@ namespace godwit::bench {
 namespace {
 
 constexpr int kEventsPerPoll = 512;
-// connect() searches for a free port ever longer the more of one address are taken, which would
-// be measured as a slow broker; so every so many connections come from another 127.x address.
+// connect() takes longer to find a free port the more ports of one address are taken, which would
+// be measured as a slow broker. So the source changes to another 127.x address after this many.
 constexpr std::uint64_t kConnectionsPerAddress = 2000;
 constexpr std::uint32_t kFirstSourceAddress = 0x7F140001;  // 127.20.0.1
 
@@ -33,7 +33,7 @@ void bind_source(int fd, const sockaddr_in& to, std::uint64_t serial) {
   sockaddr_in from{};
   from.sin_family = AF_INET;
   from.sin_addr.s_addr = htonl(kFirstSourceAddress + block);
-  // A refusal leaves the usual address, which only costs time.
+  // If bind fails, the usual address is used, which only costs time.
   (void)::bind(fd, reinterpret_cast<const sockaddr*>(&from), sizeof from);
 }
 
@@ -153,7 +153,7 @@ void Transport::send_output(Connection& connection) {
       watch_writable(connection, true);
       return;
     } else if (errno != EINTR) {
-      // The peer is gone, but its last answers may wait to be read; the end is read behind them.
+      // The peer is gone, but its last answers may wait to be read; the end is read after them.
       connection.blocked = true;
       return;
     }
@@ -228,7 +228,7 @@ bool Transport::begin_layer(Connection& connection) {
   return false;
 }
 
-// The first one tells why a run has only connect_errors; thousands would say the same.
+// Prints only the first problem, which explains connect_errors; thousands would say the same.
 void Transport::say_problem(const Connection& connection) {
   const std::string& problem = connection.layer->problem();
   if (!said_problem_ && !problem.empty()) {

@@ -1,4 +1,4 @@
-// What comes from the sockets, with or without a layer in between.
+// Reads from the sockets, with or without a layer in between.
 #include <sys/socket.h>
 
 #include <cerrno>
@@ -9,7 +9,7 @@
 
 namespace godwit::bench {
 
-// Into input_, behind what is kept there. 0: nothing came, or the connection is lost.
+// Reads into input_ after the `kept` bytes. Returns 0 if nothing came or the connection is lost.
 std::size_t Transport::receive(Connection& connection, std::size_t kept) {
   const ssize_t received = ::recv(connection.fd, input_.data() + kept, input_.size() - kept, 0);
   ++reads_;
@@ -30,7 +30,7 @@ void Transport::read(Connection& connection) {
     return;
   }
   const std::size_t kept = connection.rest.size();
-  // Room for the rest of a large packet; grows once, then stays.
+  // The buffer needs room for the rest of a large packet; it grows once and keeps its size.
   if (kept + kInputBytes / 2 > input_.size()) {
     input_.resize(kept * 2 + kInputBytes);
   }
@@ -62,7 +62,7 @@ void Transport::read_through_layer(Connection& connection) {
   if (!was_ready && connection.layer->ready()) {
     sink_.on_connected(connection);
   }
-  // What came before an end is delivered, and the layer's answer to it (an alert, a close) sent.
+  // Data that came before an end is delivered, and the layer's answer (an alert, a close) is sent.
   const bool sound = deliver(connection, decoded_.bytes());
   if (!intact && !connection.blocked) {
     send_output(connection);

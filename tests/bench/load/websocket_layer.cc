@@ -67,7 +67,7 @@ std::optional<std::string_view> field_of(std::string_view answer, std::string_vi
   return std::nullopt;
 }
 
-// Eight bytes at a time; the compiler makes it wider still.
+// Masks eight bytes at a time; the compiler makes it wider still.
 void mask_in_place(std::span<std::uint8_t> payload, std::uint32_t key) {
   const std::uint64_t wide = (static_cast<std::uint64_t>(key) << 32) | key;
   std::size_t at = 0;
@@ -116,7 +116,7 @@ bool WebSocketLayer::connected(Buffer& below) {
 }
 
 bool WebSocketLayer::read_answer(Bytes& input) {
-  // The blank line may begin in what came before.
+  // The blank line may begin in the previous input.
   const std::size_t before = answer_.size();
   answer_.append(input.begin(), input.end());
   const std::size_t from = before < kBlankLine.size() ? 0 : before - kBlankLine.size();
@@ -156,7 +156,7 @@ bool WebSocketLayer::check_answer(std::string_view answer) {
   return true;
 }
 
-// ---- Frames that come
+// ---- Incoming frames
 
 bool WebSocketLayer::decode(Bytes input, Scratch& above, Buffer& below) {
   if (!ready() && !read_answer(input)) {
@@ -176,7 +176,7 @@ bool WebSocketLayer::read_frame(Bytes& input, Scratch& above, Buffer& below) {
       return false;
     }
     if (!in_payload_) {
-      return true;  // The header goes on in what comes next.
+      return true;  // The header continues in the next input.
     }
   }
   const auto here = static_cast<std::size_t>(std::min<std::uint64_t>(payload_left_, input.size()));
@@ -256,7 +256,7 @@ bool WebSocketLayer::end_frame(Buffer& below) {
   return true;
 }
 
-// ---- Frames that go
+// ---- Outgoing frames
 
 bool WebSocketLayer::encode(Bytes above, Buffer& below) {
   append_frame(Opcode::kBinary, above, below);
@@ -279,7 +279,7 @@ void WebSocketLayer::append_frame(Opcode opcode, Bytes payload, Buffer& below) {
   }
   below.insert(below.end(), header.begin(), header.begin() + 2 + static_cast<long>(length_bytes));
 
-  // Another mask each frame; a cheap one, for nobody is to be protected from it here.
+  // Each frame has a different mask. A cheap generator suffices, since it protects nothing here.
   mask_state_ = mask_state_ * 6364136223846793005U + 1442695040888963407U;
   const auto key = static_cast<std::uint32_t>(mask_state_ >> 32);
   std::array<std::uint8_t, sizeof key> key_bytes{};

@@ -1,6 +1,6 @@
-// WebSocket of a client (RFC 6455) with the subprotocol mqtt, no extensions. Own code, not the
-// broker's. Frames that come may be cut and fragmented anywhere; what they carry is passed on as
-// it comes, so nothing is kept but an unfinished header or control frame.
+// The WebSocket layer of a client (RFC 6455) with the subprotocol mqtt and no extensions. It shares
+// no code with the broker. Incoming frames may be cut and fragmented anywhere; their payload is
+// passed on as it comes, so only an unfinished header or control frame is buffered.
 #pragma once
 
 #include <array>
@@ -13,13 +13,13 @@
 
 namespace godwit::bench {
 
-// The accept of an answer to a key, both in base64 (RFC 6455 section 4.2.2).
+// Returns the accept value for a key, both in base64 (RFC 6455 section 4.2.2).
 [[nodiscard]] std::string websocket_accept(std::string_view key);
 
 class WebSocketLayer final : public Layer {
  public:
-  // `host` is what the Host header names. `seed` chooses the key and the masks; any other number
-  // for each connection.
+  // `host` goes into the Host header. `seed` chooses the key and the masks, and should differ for
+  // each connection.
   WebSocketLayer(std::string host, std::uint64_t seed);
 
   bool connected(Buffer& below) override;
@@ -36,24 +36,24 @@ class WebSocketLayer final : public Layer {
     kPong = 10,
   };
 
-  // The answer to the GET. The first takes its part off `input`.
+  // These handle the answer to the GET. read_answer removes its part from `input`.
   bool read_answer(Bytes& input);
   bool check_answer(std::string_view answer);
 
-  // The frame at the front of `input`, as far as it is there; takes it off.
+  // Reads the frame at the front of `input`, as far as it is there, and removes it.
   bool read_frame(Bytes& input, Scratch& above, Buffer& below);
   bool read_header(Bytes& input);
   bool begin_frame();
   bool end_frame(Buffer& below);
   void append_frame(Opcode opcode, Bytes payload, Buffer& below);
 
-  static constexpr std::size_t kHeaderBytesMax = 10;  // Of a frame without a mask.
+  static constexpr std::size_t kHeaderBytesMax = 10;  // For a frame without a mask.
   static constexpr std::size_t kControlBytesMax = 125;
 
   std::string host_;
   std::string key_;
   std::uint64_t mask_state_;
-  std::string answer_;  // Of the GET, until it is complete.
+  std::string answer_;  // The answer to the GET, until it is complete.
 
   std::array<std::uint8_t, kHeaderBytesMax> header_{};
   std::size_t header_size_ = 0;

@@ -21,7 +21,7 @@ class WildTable {
   explicit WildTable(const Options& options);
 
   [[nodiscard]] std::vector<std::string> filters_of(std::uint32_t client) const;
-  // Random topics, the same in every run; some reach nobody.
+  // Returns random topics, the same in every run; some have no subscriber.
   [[nodiscard]] std::vector<WildTopic> make_topics(std::uint32_t count) const;
 
  private:

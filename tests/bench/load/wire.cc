@@ -30,7 +30,7 @@ void append_length(Buffer& out, std::size_t value) {
   } while (value != 0);
 }
 
-// All properties of a packet: the interval of that name, or none if it is 0.
+// Appends a property list that has only the named interval, or no property if the interval is 0.
 void append_expiry(Buffer& out, std::uint8_t name, std::uint32_t seconds) {
   if (seconds == 0) {
     append_length(out, 0);
@@ -54,7 +54,7 @@ void append_will(Buffer& out, std::uint32_t protocol, const Will& will) {
 void append_connect_properties(Buffer& out, const ConnectFields& fields) {
   append_expiry(out, kSessionExpiryInterval, fields.kept_seconds);
   if (fields.receive_maximum > 0) {
-    // Behind the interval, or alone: the length so far is one byte.
+    // The property follows the interval or stands alone; the list's length so far is one byte.
     out[out.size() - (fields.kept_seconds > 0 ? kExpiryBytes : 0) - 1] += 3;
     out.push_back(kReceiveMaximum);
     append_u16(out, fields.receive_maximum);
@@ -229,7 +229,7 @@ void append_connect(Buffer& out, const ConnectFields& fields) {
   Buffer body;
   append_text(body, "MQTT");
   body.push_back(static_cast<std::uint8_t>(fields.protocol));
-  // With a user name the flags of user name and password; clean start unless the session is kept.
+  // A user name sets the flags of user name and password. Only a clean session sets clean start.
   unsigned flags = (named ? 0xC0U : 0U) | (fields.kept_seconds > 0 ? 0U : 2U);
   if (fields.will != nullptr) {
     flags |= 4U | static_cast<unsigned>(fields.will->qos) << 3;

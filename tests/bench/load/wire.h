@@ -1,5 +1,5 @@
-// The little of MQTT 3.1.1 and 5 that a load generator speaks. Own code, not the broker's: a
-// mistake in the broker's codec must not be invisible because both sides share it.
+// The part of MQTT 3.1.1 and 5 that a load generator needs. It shares no code with the broker, so
+// that a mistake in the broker's codec is not hidden by the same mistake here.
 #pragma once
 
 #include <cstddef>
@@ -36,7 +36,7 @@ enum class PacketType : std::uint8_t {
 struct Frame {
   std::uint8_t header = 0;
   Bytes body;
-  std::size_t size = 0;  // Of the whole packet.
+  std::size_t size = 0;  // Size of the whole packet.
 
   [[nodiscard]] PacketType type() const { return static_cast<PacketType>(header >> 4); }
 };
@@ -88,11 +88,11 @@ struct ConnectFields {
   std::string_view client_id;
   std::string_view user;  // Empty: neither user name nor password is sent.
   std::string_view password;
-  // So long the session outlives the connection (3.1.1: for ever); 0: not at all.
+  // The session expiry interval (unlimited with 3.1.1); 0 means a clean session.
   std::uint32_t kept_seconds = 0;
-  // So many unanswered messages at a time, 5.0 only; 0: as many as there are packet ids.
+  // The limit on unacknowledged messages, 5.0 only; 0 means as many as there are packet ids.
   std::uint16_t receive_maximum = 0;
-  const Will* will = nullptr;  // None.
+  const Will* will = nullptr;  // Null means no will.
 };
 void append_connect(Buffer& out, const ConnectFields& fields);
 
@@ -131,7 +131,7 @@ void append_ack(Buffer& out, PacketType type, std::uint16_t packet_id);
 // PINGREQ or DISCONNECT.
 void append_empty(Buffer& out, PacketType type);
 
-// ---- What every payload begins with: enough to recognise it at the receiver.
+// ---- The stamp at the start of every payload, by which the receiver recognises it.
 
 struct Stamp {
   std::uint32_t stream = 0;

@@ -1,9 +1,9 @@
-// What a benchmark says to callgrind while it runs under it; elsewhere all of it does nothing.
+// Controls callgrind from within a benchmark; without callgrind all of this does nothing.
 //
-// The program is started with --instr-atstart=no --collect-atstart=no, so that only what lies in a
+// The program is started with --instr-atstart=no --collect-atstart=no, so that only code inside a
 // Counted and outside of each NotCounted is counted.
 //
-// Thread: the main one.
+// Thread: the main thread.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +11,7 @@
 
 namespace godwit::bench {
 
-// Whether there is a callgrind to count.
+// Returns whether callgrind is available to count.
 [[nodiscard]] bool can_count();
 
 // Counts as long as it lives, and at its end writes a profile whose trigger is "NAME OPERATIONS".
@@ -26,7 +26,7 @@ class Counted {
   const std::string trigger_;
 };
 
-// What happens while it lives belongs to the clients, not to the broker. Not nested.
+// Excludes the clients' work from the count as long as it lives. It must not be nested.
 class NotCounted {
  public:
   NotCounted();

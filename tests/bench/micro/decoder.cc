@@ -1,4 +1,4 @@
-// From bytes to packets, and the cutting of a stream.
+// Measures the decoding of packets and the cutting of a stream.
 
 #include "broker/mqtt/codec/decoder.h"
 

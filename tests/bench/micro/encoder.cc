@@ -1,4 +1,4 @@
-// From packets to bytes: into a buffer that is kept, as the front does it.
+// Measures the encoding of packets into a reused buffer, as the front does it.
 
 #include "broker/mqtt/codec/encoder.h"
 
@@ -34,7 +34,7 @@ void add_publish(Suite& suite, const char* name, const PublishShape& shape) {
   });
 }
 
-// The head of one receiver's copy, and the copying of the rest.
+// Measures encoding the head of one receiver's copy and copying the rest.
 void tailored(Bench& bench, const mqtt::PublishTailoring& tailoring) {
   const SamplePublish sample({.version = ProtocolVersion::k5_0, .with_properties = true});
   const Bytes encoded = sample.encoded();

@@ -1,5 +1,5 @@
-// One publisher, a thousand subscribers of one filter, through a whole front: told for each
-// delivery. And the other way round: many publishers, one subscriber.
+// Measures a whole front with one publisher and a thousand subscribers of one filter, per delivery.
+// It also measures the reverse: many publishers and one subscriber.
 
 #include <memory>
 #include <string>
@@ -21,8 +21,8 @@ constexpr std::size_t kSubscribers = 1'000;
 constexpr std::uint16_t kBatch = 4;  // PUBLISH packets of a turn.
 constexpr std::int64_t kBatches = 4;
 
-// Everybody may read what is under `site/#` but for the secrets, so each delivery is looked at. The
-// rules before the one that decides are such as do not end at the first level.
+// All clients may read `site/#` except the secrets, so each delivery is checked. The rules before
+// the deciding one do not fail at the first level.
 constexpr std::string_view kRules =
     "allow  user ops  any        #\n"
     "deny   everyone  subscribe  site/+/secret/#\n"

@@ -1,4 +1,4 @@
-// Filters and topics of a fleet of devices, for the indexes: made once, asked for in turn.
+// Filters and topics of a fleet of devices, for the indexes. They are made once and used in turn.
 #pragma once
 
 #include <cstddef>
@@ -13,18 +13,18 @@
 
 namespace godwit::bench {
 
-// Fixed, so that every run has the same buckets.
+// The key is fixed, so that every run has the same buckets.
 inline constexpr HashKey kHashKey{1, 2};
 inline constexpr TenantId kTenant{0};
 
-// Texts that are asked for one after the other and again from the start.
+// A Cycle returns its texts one after the other, and then starts again.
 class Cycle {
  public:
   static constexpr std::size_t kTexts = 64;
-  // More than an index remembers the answers for.
+  // This is more texts than an index caches results for.
   static constexpr std::size_t kManyTexts = 16'384;
 
-  // `text_of(i)` for `texts` numbers spread over 0 to `count` - 1.
+  // Makes `text_of(i)` for `texts` numbers spread over 0 to `count` - 1.
   template <class TextOf>
   Cycle(std::size_t count, TextOf text_of, std::size_t texts = kTexts) {
     for (std::size_t k = 0; k < texts; ++k) {
@@ -39,7 +39,7 @@ class Cycle {
   }
 
  private:
-  static constexpr std::size_t kStride = 7'919;  // A prime: no two alike while there are others.
+  static constexpr std::size_t kStride = 7'919;  // A prime, so texts repeat as late as possible.
   std::vector<std::string> texts_;
   std::size_t at_ = 0;
 };

@@ -111,7 +111,7 @@ void FrontDriver::take_mail(Thread& thread) {
   taken_.clear();
 }
 
-// Publishes and control in one batch: with all threads in one there is no other order to see.
+// Publishes and control share one batch: on a single thread no other order could be observed.
 void FrontDriver::post_mail(Thread& thread) {
   std::vector<front::MailBatch>& outgoing = thread.front->outgoing();
   for (std::size_t to = 0; to < outgoing.size(); ++to) {
@@ -162,7 +162,7 @@ void FrontDriver::carry_out_effects(Thread& thread) {
       thread.front->authenticated(ask->connection,
                                   {.verdict = access::AuthenticationVerdict::kAccepted}, turn_);
     } else {
-      // A rest is shown in the next turn anyway; no client comes back to a session elsewhere.
+      // Unread input is shown in the next turn anyway, and no client resumes a session elsewhere.
       CHECK(std::holds_alternative<front::ResumeInput>(effect));
     }
   }

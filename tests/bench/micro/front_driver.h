@@ -34,7 +34,7 @@ class CountingRandom final : public Random {
   std::uint64_t next_ = 0;
 };
 
-// As a broker in production: what is only for debugging is not even put together.
+// As in production, debug lines are not even formatted.
 class SilentLogSink final : public LogSink {
  public:
   void write(LogLevel, std::string_view, std::string_view, bool) override {}
@@ -52,19 +52,19 @@ class FrontDriver {
       const std::shared_ptr<const access::Policy>& policy = access::Policy::allow_all(),
       std::uint16_t threads = 1);
 
-  // Opens a connection to that thread's front and says CONNECT, clean and without keep alive.
+  // Opens a connection to that thread's front and sends CONNECT, clean and without keep alive.
   Client connect(mqtt::ProtocolVersion version, std::string_view client_id, std::size_t thread = 0);
   void subscribe(const Client& client, std::string_view filter, mqtt::Qos qos);
 
-  // The client's next input, whole packets; borrowed until `run` has returned.
+  // Sets the client's next input, whole packets. The bytes are borrowed until `run` has returned.
   void say(const Client& client, ByteView bytes) {
     threads_[client.thread]->inputs.push_back({client.index, bytes});
   }
-  // Turns of all threads until nobody has anything left to say: each client reads what it is sent
-  // and acknowledges QoS 1 and 2.
+  // Runs turns of all threads until all are idle. Each client reads what it is sent and
+  // acknowledges QoS 1 and 2.
   void run();
 
-  // PUBLISH packets that all clients together have been sent.
+  // Returns the number of PUBLISH packets that were sent to all clients.
   [[nodiscard]] std::uint64_t delivered() const { return delivered_; }
   // Open connections.
   [[nodiscard]] std::size_t connection_count() const;
@@ -77,10 +77,10 @@ class FrontDriver {
   struct Reader {
     mqtt::ProtocolVersion version = mqtt::ProtocolVersion::k3_1_1;
     Bytes unread;      // The beginning of a packet.
-    Bytes answers;     // To be said in the next turn.
+    Bytes answers;     // To be sent in the next turn.
     Bytes being_said;  // Shown to the front in this turn.
   };
-  // An I/O thread's front, and what comes to it.
+  // An I/O thread's front and its pending input.
   struct Thread {
     MetricSheet metrics;
     std::unique_ptr<front::Front> front;
@@ -98,7 +98,7 @@ class FrontDriver {
   void flush_dirty(Thread& thread);
   void flush(Thread& thread, front::ConnectionIndex index);
   void carry_out_effects(Thread& thread);
-  // The client's own part.
+  // Does the client's own work.
   void read(Thread& thread, front::ConnectionIndex index, std::span<const ByteView> chunks);
   void answer(Reader& reader, const mqtt::Frame& frame);
   static void say_answers(Thread& thread);

@@ -1,4 +1,4 @@
-// One publisher, one subscriber, through a whole front: for each message from the bytes of the
+// Measures a whole front with one publisher and one subscriber, per message: from the bytes of the
 // PUBLISH to the bytes of its delivery, with all acknowledgements on both sides.
 
 #include <string>
@@ -15,7 +15,7 @@ namespace {
 using mqtt::ProtocolVersion;
 using mqtt::Qos;
 
-// As many as a read of a busy socket brings: a quarter of its buffer at 256 bytes.
+// A read of a busy socket brings this many messages: a quarter of its buffer at 256 bytes.
 constexpr std::uint16_t kBatch = 64;
 constexpr std::int64_t kBatches = 20;
 
@@ -46,7 +46,7 @@ void add(Suite& suite, const char* name, const Shape& shape) {
             [shape](Bench& bench) { one_to_one(bench, shape); });
 }
 
-// Many publishers with a subscriber each; in a turn each says one message.
+// Measures many publishers with a subscriber each; each publishes one message per turn.
 void pairs(Bench& bench, Qos qos) {
   constexpr std::size_t kPairs = 200;
   FrontDriver driver;
@@ -69,7 +69,7 @@ void pairs(Bench& bench, Qos qos) {
   CHECK(driver.delivered() == sent);
 }
 
-// A message that nobody wants.
+// Measures a message without subscribers.
 void no_subscriber(Bench& bench) {
   FrontDriver driver;
   const auto publisher = driver.connect(ProtocolVersion::k3_1_1, "publisher");

@@ -12,8 +12,8 @@
 
 namespace godwit::bench {
 
-// What a client sends, at the beginning of a cache line as in a read buffer: how much a search
-// costs depends on where it begins.
+// A client's bytes begin at a cache line, as in a read buffer, because the cost of a search depends
+// on where it begins.
 template <class T>
 struct LineAllocator {
   using value_type = T;
@@ -50,7 +50,7 @@ class SamplePublish {
   SamplePublish(const SamplePublish&) = delete;
   SamplePublish& operator=(const SamplePublish&) = delete;
 
-  // With this id if the QoS asks for one.
+  // Encodes the packet, with this id if the QoS needs one.
   [[nodiscard]] Bytes encoded(mqtt::PacketId id = mqtt::PacketId(1)) const;
   [[nodiscard]] const mqtt::Publish& packet() const { return packet_; }
 

@@ -1,5 +1,5 @@
-// What a frame between two nodes costs, by how many travel in one send: two nodes in this process,
-// over loopback, with both sides' CPU time counted.
+// Measures the cost of a frame between two nodes, by the number of frames in one send. Both nodes
+// run in this process, over loopback, and the CPU time of both is counted.
 //
 //   godwit_peer_streams [sends]
 #include <fmt/format.h>
@@ -36,7 +36,7 @@ class Node final : public Receiver, public Clock, public Random, public LogSink 
     std::unique_lock lock(mutex_);
     changed_.wait(lock, [&] { return up_; });
   }
-  // Until all but `under_way` of the `count` sends have an outcome.
+  // Waits until all but `under_way` of the `count` sends have an outcome.
   void wait_for_sends(std::uint64_t count, std::uint64_t under_way) {
     std::unique_lock lock(mutex_);
     changed_.wait(lock, [&] { return ended_ + under_way >= count; });

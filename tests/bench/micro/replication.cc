@@ -108,7 +108,7 @@ class Replication {
   }
 
  private:
-  // Lets time pass and turns until nobody has anything to say.
+  // Advances the time and runs turns until all nodes are idle.
   void pass(Duration time) {
     for (auto& node : nodes_) {
       node->time += time;
@@ -149,7 +149,7 @@ void commit_batches(Bench& bench, std::size_t batch) {
 
 }  // namespace
 
-// A command each: through three logs, two frames and back, to the state machine.
+// The figure is per command: through three logs, two frames and back, to the state machine.
 void add_replication(Suite& suite) {
   suite.add("replication_batch_1", 200, [](Bench& bench) { commit_batches(bench, 1); });
   suite.add("replication_batch_64", 20, [](Bench& bench) { commit_batches(bench, 64); });

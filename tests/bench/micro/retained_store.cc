@@ -56,7 +56,7 @@ void store_and_remove(Bench& bench) {
   });
 }
 
-// The whole answer to a subscription, in slices; told for each message of it.
+// Measures reading all retained messages of a subscription, in slices, per message.
 void reading(Bench& bench, const char* text, std::size_t expected) {
   constexpr std::size_t kSlice = 64;
   RetainedStore store = filled_store();
@@ -79,7 +79,7 @@ void add_retained_store(Suite& suite) {
   suite.add("retained_store_and_remove", kCalls, store_and_remove);
   // A site has 1,000 devices.
   suite.add("retained_read_subtree", 5, [](Bench& bench) { reading(bench, "site/7/#", 1'000); });
-  // One device in each of 100 sites: each is looked for.
+  // The filter matches one device in each of 100 sites, and each needs a lookup.
   suite.add("retained_read_plus", 10,
             [](Bench& bench) { reading(bench, "site/+/device/42/temperature", 100); });
 }

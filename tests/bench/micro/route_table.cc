@@ -1,4 +1,4 @@
-// Which other destinations want a topic, with 100,000 filters of eight of them.
+// Measures finding the destinations of a topic, with 100,000 filters of eight destinations.
 
 #include "broker/routing/route_table.h"
 
@@ -24,7 +24,7 @@ Destination destination(std::size_t i) {
   return Destination::of(ThreadIndex(static_cast<std::uint16_t>(1 + i % kDestinations)));
 }
 
-// Each filter is wanted by one destination, the one of device 0 of each site by all.
+// Each filter has one destination, except the filter of each site's device 0, which has all.
 RouteTable filled_table() {
   RouteTable table(kHashKey);
   for (std::size_t i = 0; i < kFilters; ++i) {

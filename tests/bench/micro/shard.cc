@@ -1,6 +1,6 @@
-// One shard that applies its log: 64 publishes of 256 bytes an entry, to a subscriber who is away,
-// or to one who acknowledges with the next entry. The state is written every 64 entries, to a store
-// in memory that takes it at once. What is left is the cost of decoding and applying, and of rows.
+// Measures one shard that applies its log: 64 publishes of 256 bytes per entry, to a subscriber
+// that is offline or acknowledges with the next entry. The state is written every 64 entries, to a
+// store in memory that takes it at once. That leaves the cost of decoding, applying and rows.
 
 #include <memory>
 #include <utility>
@@ -63,7 +63,7 @@ class ShardBench {
     messages_ = std::string(as_text(messages));
   }
 
-  // kBatch messages, as an entry of their own, with the acknowledgements of those before.
+  // Applies one entry with kBatch messages and the acknowledgements of the previous ones.
   void publish() {
     std::vector<records::Command> commands;
     commands.reserve(2);

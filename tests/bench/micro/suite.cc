@@ -5,7 +5,7 @@
 namespace godwit::bench {
 namespace {
 
-// What Google Benchmark's registry holds of one of ours.
+// Represents one of our benchmarks in Google Benchmark's registry.
 class Registered final : public benchmark::internal::Benchmark {
  public:
   Registered(const std::string& name, Mode mode, std::int64_t counted_calls, Suite::Body body)

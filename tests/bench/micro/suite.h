@@ -1,10 +1,10 @@
-// The list of small benchmarks, and how one of them is repeated: by Google Benchmark for time, or a
-// fixed number of times under callgrind, which then says how many instructions it took.
+// The list of small benchmarks. Each is repeated by Google Benchmark for time, or a fixed number of
+// times under callgrind, which then reports how many instructions it took.
 //
-// Instructions are what a noisy machine does not move, so they are the gate (counts.py); time is
-// for whoever looks at one benchmark.
+// A noisy machine does not change instruction counts, so they are the gate (counts.py); time is for
+// investigating a single benchmark.
 //
-// Thread: the main one. Nothing here is used by the broker.
+// Thread: the main thread. Nothing here is used by the broker.
 #pragma once
 
 #include <benchmark/benchmark.h>
@@ -27,11 +27,11 @@ class Bench {
   Bench(benchmark::State& state, Mode mode, std::string name, std::int64_t counted_calls)
       : state_(state), mode_(mode), name_(std::move(name)), counted_calls_(counted_calls) {}
 
-  // Another figure, beside the time.
+  // Reports another figure beside the time.
   void tell(const std::string& name, double value) { state_.counters[name] = value; }
 
-  // Calls `call` again and again; each call does `operations` of what the figure is told for. The
-  // first calls are not measured: they let buffers grow to the size that they then keep.
+  // Calls `call` repeatedly; each call does `operations` of the unit that the figure is given for.
+  // The first calls are not measured: they let buffers grow to the size that they then keep.
   template <class Call>
   void repeat(std::int64_t operations, Call call) {
     for (int i = 0; i < kWarmUpCalls; ++i) {
@@ -66,14 +66,14 @@ class Suite {
   using Body = std::function<void(Bench&)>;
 
   explicit Suite(Mode mode) : mode_(mode) {}
-  // Takes the benchmark of this name and forgets the others, so that none of them moves what this
-  // one allocates: copying and searching cost more or less by where the bytes lie.
+  // Keeps only the benchmark of this name, so that the others do not move its allocations: the cost
+  // of copying and searching depends on where the bytes lie.
   Suite(Mode mode, std::string only) : mode_(mode), only_(std::move(only)) {}
 
-  // `counted_calls`: so many calls are counted. As many as make what happens once in a while, such
-  // as the growth of a table, a small part of the figure.
+  // `counted_calls` is the number of counted calls. It should make occasional work, such as the
+  // growth of a table, a small part of the figure.
   void add(const std::string& name, std::int64_t counted_calls, Body body);
-  // One that is too large to be counted under callgrind: timed/NAME.
+  // Adds a benchmark that is too large to be counted under callgrind, as timed/NAME.
   void add_timed(const std::string& name, Body body) {
     if (mode_ == Mode::kTimed) {
       add("timed/" + name, 1, std::move(body));
@@ -85,7 +85,7 @@ class Suite {
   const std::string only_;  // Empty: all.
 };
 
-// One a file; each adds its benchmarks.
+// Each file has one of these functions, which adds its benchmarks.
 void add_decoder(Suite& suite);
 void add_encoder(Suite& suite);
 void add_topic_index(Suite& suite);

@@ -36,7 +36,7 @@ void fire_and_arm(Bench& bench) {
 
 }  // namespace
 
-// Once round: timers that are far away move to finer levels on the way.
+// The wheel turns once, so that distant timers move to finer levels on the way.
 void add_timer_wheel(Suite& suite) { suite.add("timer_fire_and_arm", kTicks, fire_and_arm); }
 
 }  // namespace godwit::bench

@@ -1,4 +1,4 @@
-// Who matches a topic: by the number of filters there are, and by what they are like.
+// Measures the matching of a topic, by the number and the shape of the filters.
 
 #include "broker/routing/topic_index.h"
 
@@ -49,7 +49,7 @@ void matching(Bench& bench, const TopicIndex& index, Cycle topics, std::size_t e
   CHECK(found.size() == expected);
 }
 
-// A subscription to one more filter comes and goes.
+// Measures adding and removing a subscription to one more filter.
 void coming_and_going(Bench& bench, std::size_t filters) {
   TopicIndex index = index_of(filters, wildcard_filter);
   Cycle more(Cycle::kTexts * 100, [&](std::size_t i) { return wildcard_filter(filters + i); });
@@ -63,7 +63,7 @@ void coming_and_going(Bench& bench, std::size_t filters) {
 void add_of_size(Suite& suite, const Size& size) {
   const std::size_t filters = size.filters;
   const auto topic_of = [](std::size_t i) { return device_topic(i); };
-  // Known up to the last level.
+  // These topics match up to the last level.
   const auto miss_of = [](std::size_t i) { return device_topic(i, "humidity"); };
   suite.add(std::string("index_exact") + size.name, kCalls, [=](Bench& bench) {
     matching(bench, index_of(filters, exact_filter), Cycle(filters, topic_of), 1);
@@ -78,7 +78,7 @@ void add_of_size(Suite& suite, const Size& size) {
             [=](Bench& bench) { coming_and_going(bench, filters); });
 }
 
-// Topics that come so seldom that no answer is remembered: each is a walk down the tree.
+// These topics come so seldom that no result is cached: each is a walk down the tree.
 void add_new_topics(Suite& suite) {
   constexpr std::size_t kFilters = 100'000;
   const auto topic_of = [](std::size_t i) { return device_topic(i); };
@@ -97,7 +97,7 @@ void add_new_topics(Suite& suite) {
   });
 }
 
-// Filters of one topic that are as different as they can be; one subscriber has all of them.
+// One subscriber has many filters that match one topic and are as different as possible.
 void crossing_wildcards(Bench& bench) {
   const std::vector<std::string> filters{"#",
                                          "+/#",

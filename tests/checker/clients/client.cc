@@ -5,8 +5,8 @@
 namespace godwit::checker {
 namespace {
 
-constexpr std::size_t kWindow = 20;  // Also what Mosquitto takes.
-// CONNACK may have to wait until a lease has ended, and a broker without a majority says so later.
+constexpr std::size_t kWindow = 20;  // Mosquitto accepts this many too.
+// CONNACK may have to wait until a lease has ended; a broker without a majority refuses even later.
 constexpr std::uint64_t kConnackWait = 20 * kSecond;
 constexpr std::uint64_t kAskAfter = 2 * kSecond;
 constexpr std::uint64_t kSilenceMax = 8 * kSecond;
@@ -108,7 +108,7 @@ void Client::connect(std::uint64_t now) {
 
 void Client::on_connected(const bench::Connection& line) {
   Line& its = line_of(line);
-  its.connection.phase = bench::Phase::kUp;  // To the transport; its stage goes on with CONNACK.
+  its.connection.phase = bench::Phase::kUp;  // For the transport; `stage` waits for CONNACK.
   Stamp stamp{.run = scene_.run,
               .sent_ns = bench::now_ns(),
               .sequence = its.number,
@@ -151,13 +151,13 @@ bool Client::on_connack(const bench::Frame& frame) {
   moves_at_ns_ = now + scene_.some(persona_.restless_ms * kMillisecond);
   rest(now);
   answers_.clear();
-  // Nobody knows whether the broker has heard the UNSUBSCRIBE.
+  // The client cannot know whether the broker has received the UNSUBSCRIBE.
   subscribed_ = is_asking_ && persona_.is_fickle ? 0 : subscribed_;
   is_asking_ = false;
   if (connack.session_present) {
     outgoing_.repeat_all(way());
   } else {
-    // MQTT-3.2.2-5: without a session over there, there is none here.
+    // MQTT-3.2.2-5: if the broker has no session, the client discards its own.
     outgoing_.forget();
     unreleased_.clear();
     subscribed_ = 0;
@@ -166,7 +166,7 @@ bool Client::on_connack(const bench::Frame& frame) {
   return true;
 }
 
-// Closed by the client itself, without a word.
+// Closes the connection from the client's side, without a DISCONNECT.
 void Client::hang_up(Line& line) {
   lost(line, false);
   scene_.transport.close(line.connection);
@@ -178,7 +178,7 @@ void Client::lost(Line& line, bool by_peer) {
   const bool was_up = line.stage == Stage::kUp;
   line.stage = Stage::kClosed;
   note(What::kClosed, line, {.by_peer = by_peer});
-  // One with a delay may be taken back.
+  // A will with a delay may still be cancelled, so it is not awaited.
   if (line.leaves_will && persona_.will_delay_seconds == 0) {
     for (std::uint32_t client = 0; client < scene_.plan.clients.size(); ++client) {
       for (const Wish& wish : scene_.plan.clients[client].wishes) {
@@ -195,8 +195,8 @@ void Client::lost(Line& line, bool by_peer) {
   }
 }
 
-// Goes away politely, breaks the connection, or is suddenly somewhere else. Whoever came to read
-// what is kept has no reason but to say goodbye.
+// Sends DISCONNECT, breaks the connection, or takes over its session at another node. A client that
+// came to read retained messages always sends DISCONNECT.
 void Client::move(std::uint64_t now) {
   const std::uint32_t how = has_read_ ? 0 : scene_.chance.below(3);
   if (how == 0) {
@@ -208,7 +208,7 @@ void Client::move(std::uint64_t now) {
   }
 }
 
-// Without a word to the node where it was.
+// Connects elsewhere and leaves the current connection open.
 void Client::go_elsewhere(std::uint64_t now) {
   current_ = 1 - current_;
   if (current().stage != Stage::kClosed) {
@@ -217,8 +217,8 @@ void Client::go_elsewhere(std::uint64_t now) {
   connect(now);
 }
 
-// The connection stays until the broker closes it: closing it here, with something unread in it,
-// could take the DISCONNECT back.
+// The connection stays open until the broker closes it: closing it here with unread data could
+// discard the DISCONNECT.
 void Client::say_goodbye(std::uint64_t now) {
   Line& line = current();
   line.leaves_will = persona_.has_will && persona_.protocol == bench::kMqtt5 && !scene_.is_over &&
@@ -256,8 +256,8 @@ void Client::publish_when_due(std::uint64_t now) {
   outgoing_.publish(next_outlet(), false, way());
 }
 
-// Each once, then any. What is kept is written less often, so that readers meet that and not only
-// what comes live.
+// Uses each outlet once, and then random ones. Retained topics are written less often, so that
+// readers get retained messages and not only live ones.
 const Outlet& Client::next_outlet() {
   const std::vector<Outlet>& outlets = persona_.outlets;
   if (outlets_used_ < outlets.size()) {

@@ -1,6 +1,6 @@
-// One simulated client: an identity, its session state, and a way of life. Follows the standard's
-// rules for clients, so that whatever looks wrong in the history is the broker's doing.
-// Thread: the one of the clients.
+// One simulated client: an identity, its session state, and its behaviour. It follows the
+// standard's rules for clients, so that any violation in the history is the broker's fault.
+// Thread: the clients' thread.
 #pragma once
 
 #include <array>
@@ -21,28 +21,28 @@ class Client {
  public:
   Client(std::uint16_t number, const Persona& persona, Scene& scene);
 
-  // Does what is due: once a turn.
+  // Does the work that is due; it is called once per turn.
   void live(std::uint64_t now);
-  // The crowd is in unrest from now on.
+  // Tells the client that an unrest begins.
   void stir(std::uint64_t now);
   void say_goodbye(std::uint64_t now);
-  // The end is near: whoever is away comes back at once.
+  // Makes an offline client reconnect at once, near the end of the run.
   void come_back() { back_at_ns_ = 0; }
   // Publishes the last message of each topic and QoS.
   void send_fences();
 
   void on_connected(const bench::Connection& line);
-  // False: the broker said what it must not.
+  // Returns false if the packet violates the protocol.
   bool on_packet(const bench::Connection& line, const bench::Frame& frame);
   void on_lost(const bench::Connection& line);
 
-  // Has had all of its subscriptions once.
+  // Returns whether the client has had all of its subscriptions once.
   [[nodiscard]] bool has_arrived() const { return has_arrived_; }
-  // Connected, subscribed, and without an open publish.
+  // Returns whether the client is connected, subscribed, and without an open publish.
   [[nodiscard]] bool is_settled() const;
-  // The same, and with all retained messages, if it came for them.
+  // Returns whether the client is settled and has all retained messages that it came for.
   [[nodiscard]] bool has_visited() const;
-  // Has no session any more.
+  // Returns whether the client has ended its session.
   [[nodiscard]] bool is_gone() const { return is_gone_ && current().stage == Stage::kClosed; }
   [[nodiscard]] std::size_t open_publishes() const { return outgoing_.open(); }
 
@@ -51,18 +51,18 @@ class Client {
     kClosed,
     kOpening,  // Until CONNACK.
     kUp,
-    kLeaving,  // DISCONNECT was said; the broker closes when it has taken it.
+    kLeaving,  // DISCONNECT was sent; the broker closes when it has processed it.
   };
 
-  // One connection. A client that goes elsewhere without a word leaves its former one as it is.
+  // One connection. A client that moves without a DISCONNECT leaves its former connection open.
   struct Line {
     bench::Connection connection;
     Stage stage = Stage::kClosed;
     std::uint32_t number = 0;
     std::uint8_t node = 0;
     std::uint64_t heard_ns = 0;
-    std::uint64_t asked_ns = 0;  // By PINGREQ, and no word since; 0: not.
-    bool leaves_will = false;    // For the broker to publish.
+    std::uint64_t asked_ns = 0;  // Time of an unanswered PINGREQ; 0 means none.
+    bool leaves_will = false;    // The broker has to publish the will.
   };
 
   [[nodiscard]] Line& current() { return lines_[current_]; }
@@ -73,7 +73,7 @@ class Client {
   [[nodiscard]] Line& line_of(const bench::Connection& line) {
     return is_current(line) ? current() : lines_[1 - current_];
   }
-  // The client has left it for another one.
+  // Returns whether the client has left this connection for another one.
   [[nodiscard]] bool is_former(const Line& line) const { return &line != &current(); }
   [[nodiscard]] Way way();
   void note(What what, const Line& line, Event event);
@@ -89,15 +89,15 @@ class Client {
   void publish_when_due(std::uint64_t now);
   [[nodiscard]] const Outlet& next_outlet();
 
-  // What it does when others make it: client_unrest.cc.
-  void rest(std::uint64_t now);  // On a new connection.
+  // Behaviour during unrest: client_unrest.cc.
+  void rest(std::uint64_t now);  // Called on a new connection.
   void take_part(std::uint64_t now);
   void reset(Line& line);
   [[nodiscard]] bool is_member() const { return !wishes_.empty() && wishes_[0].group > 0; }
   [[nodiscard]] bool is_stuck() const;
   [[nodiscard]] std::uint32_t choose_node() const;
 
-  // What the client wants: client_receive.cc.
+  // Subscriptions and received messages: client_receive.cc.
   void subscribe();
   bool on_suback(const bench::Frame& frame);
   bool on_publish(Line& line, const bench::Frame& frame);
@@ -122,23 +122,23 @@ class Client {
   std::size_t outlets_used_ = 0;
 
   Outgoing outgoing_;
-  std::vector<Wish> wishes_;    // Other than the persona's when it reads what is kept.
-  std::size_t subscribed_ = 0;  // So many of them; one after the other.
-  bool is_asking_ = false;      // For a SUBACK or UNSUBACK.
+  std::vector<Wish> wishes_;    // Differs from the persona's when it reads retained messages.
+  std::size_t subscribed_ = 0;  // Wishes subscribed so far, in order.
+  bool is_asking_ = false;      // Waits for a SUBACK or UNSUBACK.
   std::uint64_t changes_mind_at_ns_ = 0;
-  // To be sent in their order, when they are due; not over another connection.
+  // Acknowledgements are sent in order when they are due, and never over another connection.
   struct Answer {
     std::uint64_t due_ns = 0;
     bench::PacketType type{};
     std::uint16_t packet_id = 0;
   };
   std::deque<Answer> answers_;
-  // QoS 2: packet ids that stand for what it has, and the connection over which that came last.
+  // Packet ids of received QoS 2 messages without PUBREL, with the connection of their last copy.
   std::unordered_map<std::uint16_t, std::uint32_t> unreleased_;
-  std::set<Topic> found_;  // Of which it got a retained message over this connection.
+  std::set<Topic> found_;  // Topics with a retained message on this connection.
   bool has_arrived_ = false;
   bool is_gone_ = false;
-  bool has_read_ = false;  // What is kept, if that is what it came for.
+  bool has_read_ = false;  // It has read the retained messages that it came for.
 };
 
 }  // namespace godwit::checker

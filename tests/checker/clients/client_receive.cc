@@ -1,4 +1,4 @@
-// What comes to a client: answers, and the messages that it has subscribed to.
+// Handles the packets that a client receives: answers, and the messages of its subscriptions.
 #include <string_view>
 
 #include "tests/checker/clients/client.h"
@@ -49,7 +49,7 @@ bool Client::on_packet(const bench::Connection& connection, const bench::Frame& 
       }
       return true;
     default:
-      return true;  // PINGRESP, and DISCONNECT, behind which the connection ends.
+      return true;  // PINGRESP, or a DISCONNECT after which the connection ends.
   }
 }
 
@@ -79,7 +79,7 @@ void Client::send_answers(std::uint64_t now) {
   }
 }
 
-// Half of the time without its subscription. What it has it keeps at the end.
+// A fickle client is unsubscribed half of the time. At the end it keeps its current state.
 void Client::change_mind(std::uint64_t now) {
   if (!persona_.is_fickle || now < changes_mind_at_ns_ || (subscribed_ == 0 && is_asking_)) {
     return;
@@ -114,7 +114,7 @@ void Client::subscribe() {
   scene_.transport.mark_dirty(current().connection);
 }
 
-// One filter a SUBSCRIBE, so its answer is the last byte.
+// Each SUBSCRIBE has one filter, so the reason code is the last byte.
 bool Client::on_suback(const bench::Frame& frame) {
   if (subscribed_ == wishes_.size() || frame.body.size() < 3) {
     return false;
@@ -134,7 +134,7 @@ bool Client::on_publish(Line& line, const bench::Frame& frame) {
     return false;
   }
   if (is_former(line)) {
-    // Nobody answers here any more, so it counts for nothing but as a sign that it came.
+    // A delivery on a former connection is recorded, but not acknowledged.
     delivered(line, publish);
     return true;
   }
@@ -163,7 +163,7 @@ void Client::delivered(const Line& line, const bench::Publish& publish) {
                                publish.topic.size());
   const std::optional<Topic> its = topic_of(topic);
   if (publish.payload.empty() && its && its->kind == TopicKind::kPassing) {
-    return;  // The end of what was retained. Nothing in it says who published it when.
+    return;  // This clears a retained message, and does not say who published it or when.
   }
   const auto [damage, stamp] = read_payload(publish.payload, topic, scene_.run);
   note(damage ? What::kForeign : What::kDelivered, line,

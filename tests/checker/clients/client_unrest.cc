@@ -1,4 +1,4 @@
-// What clients do to a cluster when they are told to, or suffer from its network.
+// The faults that clients cause on command, or suffer from their network.
 #include <sys/socket.h>
 
 #include "tests/checker/clients/client.h"
@@ -7,7 +7,7 @@ namespace godwit::checker {
 namespace {
 
 constexpr std::uint64_t kOnce = 3600 * kSecond;
-// About so long a connection lives.
+// The approximate lifetime of a connection, by kind of unrest.
 constexpr std::array<std::uint64_t, kUnrestNames.size()> kLives{
     kOnce, 500 * kMillisecond, 2 * kSecond, kOnce, 20 * kMillisecond, 300 * kMillisecond};
 
@@ -40,7 +40,7 @@ void Client::take_part(std::uint64_t now) {
   }
 }
 
-// The broker sees an error where others leave an end, and both lose what was under way.
+// Resets the connection: the broker sees an error, not a close, and both sides lose data in flight.
 void Client::reset(Line& line) {
   const linger at_once{.l_onoff = 1, .l_linger = 0};
   ::setsockopt(line.connection.fd, SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);

@@ -81,7 +81,7 @@ bool Crowd::run() {
     }
     thief_.live(now);
     advance(now);
-    // First what was done, then what is said of it: no packet leaves that the history lacks.
+    // The history is written before the packets are sent, so that it never lacks a packet.
     history_.write();
     transport_.flush();
     transport_.poll(kTurn);
@@ -89,7 +89,7 @@ bool Crowd::run() {
   return true;
 }
 
-// Whoever strikes waits for our word: a fault has to meet publishes that are under way.
+// The nemesis waits for this reply, because a fault has to meet publishes in flight.
 void Crowd::begin_fault(std::uint64_t now) {
   std::size_t open = 0;
   for (const std::unique_ptr<Client>& client : clients_) {
@@ -145,7 +145,7 @@ void Crowd::go_on_tour(std::uint64_t now) {
   }
 }
 
-// Before anything is published, nobody has read what is kept.
+// While clients arrive nothing is published yet, so no retained messages are awaited.
 bool Crowd::is_settled() const {
   return std::ranges::all_of(clients_, [this](const std::unique_ptr<Client>& client) {
     return stage_ == Stage::kArriving  ? client->has_arrived()
@@ -161,7 +161,7 @@ void Crowd::obey(std::uint64_t now) {
   }
   std::array<char, 256> bytes;
   const ssize_t count = ::read(STDIN_FILENO, bytes.data(), bytes.size());
-  // Whoever told us what to do is gone.
+  // If standard input has ended, the controlling process is gone and the run finishes.
   input_ += count > 0 ? std::string(bytes.data(), static_cast<std::size_t>(count)) : "finish\n";
   for (std::size_t end = input_.find('\n'); end != std::string::npos; end = input_.find('\n')) {
     obey(input_.substr(0, end), now);

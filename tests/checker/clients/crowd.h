@@ -1,5 +1,5 @@
-// All clients of a run, from the first connection to the last message that is owed to anybody.
-// Thread: the one of the clients.
+// All clients of a run, from the first connection to the last message that is owed.
+// Thread: the clients' thread.
 #pragma once
 
 #include <memory>
@@ -14,20 +14,20 @@
 namespace godwit::checker {
 
 struct CrowdOptions {
-  std::string history;  // The file.
+  std::string history;  // Path of the history file.
   std::vector<std::uint16_t> ports;
   std::uint64_t seed = 1;
-  std::uint32_t rate = 1500;  // Publishes a second of all clients, when nothing is about to happen.
-  std::uint32_t patience_seconds = 60;  // At the end, for what is owed.
-  std::string thief;  // The password of somebody else (thief.h); empty: there is nobody.
+  std::uint32_t rate = 1500;  // Publishes per second of all clients, when no fault is near.
+  std::uint32_t patience_seconds = 60;  // How long to wait at the end for owed messages.
+  std::string thief;  // Password of the other user (thief.h); empty means no such user.
 };
 
 class Crowd final : public bench::PacketSink {
  public:
   explicit Crowd(const CrowdOptions& options);
 
-  // Obeys the lines of standard input (see README.md) until everything came or patience ends.
-  // False: there can be no history.
+  // Obeys the lines of standard input (see README.md) until all messages have arrived or the
+  // patience ends. Returns false if the history cannot be opened.
   bool run();
 
   void on_connected(bench::Connection& connection) override;
@@ -36,12 +36,12 @@ class Crowd final : public bench::PacketSink {
 
  private:
   enum class Stage : std::uint8_t {
-    kArriving,  // Until everybody is there.
+    kArriving,  // Until all clients have connected and subscribed.
     kLiving,
-    kReturning,  // Everybody comes back and gets answers to what he has published.
+    kReturning,  // All clients reconnect and get the answers to their publishes.
     kFencing,    // The last messages are under way.
-    kTouring,    // Everybody goes to one node after the other.
-    kParting,    // And takes its session with it.
+    kTouring,    // All clients visit one node after the other.
+    kParting,    // All clients end their sessions.
     kDone
   };
 
@@ -62,9 +62,9 @@ class Crowd final : public bench::PacketSink {
   std::vector<std::unique_ptr<Client>> clients_;
   Thief thief_;
   Stage stage_ = Stage::kArriving;
-  Event fault_;  // That is told and waits for publishes to meet; kNothing: none.
+  Event fault_;  // The announced fault that waits for publishes in flight, or kNothing.
   std::uint64_t fault_by_ns_ = 0;
-  std::uint64_t calm_by_ns_ = 0;  // Somebody waits until all is as usual; 0: nobody does.
+  std::uint64_t calm_by_ns_ = 0;  // Deadline of the wait for recovery; 0 means no wait.
   std::uint64_t gives_up_at_ns_ = 0;
   std::string input_;
 };

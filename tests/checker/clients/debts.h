@@ -1,5 +1,5 @@
-// What clients still wait for at the end of a run, so that they know when to go home. It decides
-// nothing: the judge reads the history.
+// Tracks the messages that clients still wait for at the end of a run, so that they know when to
+// stop. It judges nothing: the judge reads the history.
 #pragma once
 
 #include <cstdint>
@@ -10,13 +10,13 @@
 namespace godwit::checker {
 
 struct Debt {
-  std::uint32_t receiver = 0;  // Of a shared group its number.
+  std::uint32_t receiver = 0;  // The client, or the number of a shared group.
   std::uint32_t publisher = 0;
   std::uint32_t sequence = 0;
   TopicKind kind = TopicKind::kNone;
 };
 
-// What is owed by name. All else is behind a fence, or may never come.
+// Returns whether a message is awaited by itself. All others precede a fence, or may never come.
 [[nodiscard]] constexpr bool is_awaited(TopicKind kind, bool fence) {
   return kind == TopicKind::kShared || kind == TopicKind::kWill ||
          (fence && kind != TopicKind::kBrief);
@@ -25,7 +25,7 @@ struct Debt {
 class Debts {
  public:
   void owe(const Debt& debt) { settle(debt, paid_, owed_); }
-  // May come before it is owed: a subscriber can be faster than the publisher's answer.
+  // A debt may be paid before it is owed: a delivery can be faster than the publisher's answer.
   void pay(const Debt& debt) { settle(debt, owed_, paid_); }
   [[nodiscard]] bool all_paid() const { return owed_.empty(); }
 
@@ -42,7 +42,7 @@ class Debts {
   }
 
   Keys owed_;
-  Keys paid_;  // Before they were owed, or never owed.
+  Keys paid_;  // Deliveries that are not owed yet, or never will be.
 };
 
 }  // namespace godwit::checker

@@ -56,7 +56,7 @@ void Outgoing::on_answer(bench::PacketType type, const bench::Ack& ack, const Wa
     scene_.transport.mark_dirty(way.to);
     return;
   }
-  // A PUBCOMP that does not know the id (0x92) answers a PUBREL that came twice.
+  // A PUBCOMP that does not know the id (0x92) answers a PUBREL that was sent twice.
   const std::uint8_t reason = type == bench::PacketType::kPubcomp ? std::uint8_t{0} : ack.reason;
   note(What::kAnswered, *found, reason, way);
   if (reason < kFirstError) {
@@ -107,12 +107,12 @@ void Outgoing::note(What what, const Open& publish, std::uint8_t reason, const W
                .clears = publish.clears});
 }
 
-// Who has to get it before the run may end.
+// Records which receivers must get the message before the run may end.
 void Outgoing::settled(const Stamp& stamp) {
   if (!is_awaited(stamp.topic.kind, stamp.fence)) {
     return;
   }
-  std::uint16_t groups = 0;  // A bit for each that it is owed to.
+  std::uint16_t groups = 0;  // One bit for each group that the message is owed to.
   for (std::uint32_t client = 0; client < scene_.plan.clients.size(); ++client) {
     for (const Wish& wish : scene_.plan.clients[client].wishes) {
       const bool is_first = (groups >> wish.group & 1) == 0 || wish.group == 0;

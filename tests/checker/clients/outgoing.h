@@ -1,6 +1,6 @@
-// The publishes of a client without an answer yet, and what it does with them, as section 4 of the
-// standard demands: they are the client's part of the session state, and go on over connections.
-// Thread: the one of the clients.
+// The unanswered publishes of a client, handled as section 4 of the standard demands. They are the
+// client's part of the session state, and survive its connections.
+// Thread: the clients' thread.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@
 
 namespace godwit::checker {
 
-// Where the packets go: the connection as the history names it.
+// The connection that the packets go to, with its name in the history.
 struct Way {
   bench::Connection& to;
   std::uint32_t protocol = 4;
@@ -27,25 +27,25 @@ class Outgoing {
   Outgoing(std::uint16_t client, Scene& scene) : client_(client), scene_(scene) {}
 
   void publish(const Outlet& outlet, bool fence, const Way& way);
-  // MQTT-4.4.0-1: a session that goes on begins with what had no answer, in the old order.
+  // MQTT-4.4.0-1: a resumed session first resends its unanswered packets, in the original order.
   void repeat_all(const Way& way);
-  // The session is gone, and with it what was open: nobody will ever know.
+  // Drops the open publishes of a session that is gone; their outcome stays unknown.
   void forget() { open_.clear(); }
 
-  // PUBACK, PUBREC or PUBCOMP.
+  // Handles PUBACK, PUBREC or PUBCOMP.
   void on_answer(bench::PacketType type, const bench::Ack& ack, const Way& way);
 
   [[nodiscard]] std::size_t open() const { return open_.size(); }
 
  private:
-  // SUBSCRIBE takes its packet ids from above.
+  // SUBSCRIBE uses the packet ids above this one.
   static constexpr std::uint16_t kPacketIdMax = 60'000;
 
   struct Open {
     Stamp stamp;
     std::uint16_t packet_id = 0;
     bool clears = false;
-    bool received = false;  // By a PUBREC: PUBREL is next.
+    bool received = false;  // PUBREC has come; PUBREL is next.
   };
 
   [[nodiscard]] std::uint16_t free_packet_id();
@@ -56,7 +56,7 @@ class Outgoing {
   const std::uint16_t client_;
   Scene& scene_;
   std::vector<Open> open_;                            // In the order of their first PUBLISH.
-  std::uint16_t last_packet_id_ = kPacketIdMax - 50;  // Each run begins anew with 1.
+  std::uint16_t last_packet_id_ = kPacketIdMax - 50;  // The ids wrap to 1 in every run.
   std::uint32_t sequence_ = 0;
   std::map<std::pair<Topic, std::uint8_t>, std::uint32_t> values_;
 };

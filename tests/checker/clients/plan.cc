@@ -36,14 +36,14 @@ class Planner {
 
  private:
   void add(Persona persona) {
-    // What only 5.0 can say needs 5.0.
+    // A persona that uses features of 5.0 needs that version.
     const bool is_new = persona.will_delay_seconds > 0 || persona.receive_maximum > 0 ||
                         (persona.kept_seconds > 0 && persona.kept_seconds < Persona::kLong);
     persona.protocol = is_new ? 5 : 4 + chance_.below(2);
     plan_.clients.push_back(std::move(persona));
   }
 
-  // Not all of the same gait.
+  // Varies a value, so that the clients do not all have the same pace.
   std::uint32_t some(std::uint32_t of) { return of == 0 ? 0 : of / 2 + chance_.below(of); }
   std::uint8_t any_qos() { return static_cast<std::uint8_t>(chance_.below(3)); }
   Topic any(TopicKind kind, std::uint16_t of) {
@@ -73,7 +73,7 @@ class Planner {
     add(std::move(persona));
   }
 
-  // Half of them never go, two are clean.
+  // Half of the subscribers never move, and two have clean sessions.
   void add_subscriber(std::uint16_t number) {
     const std::uint8_t qos = number < 4 ? std::uint8_t{2} : any_qos();
     const std::uint16_t topic = number % 3 == 2 ? number : kEveryNumber;
@@ -84,7 +84,7 @@ class Planner {
          .wishes = {{{TopicKind::kLive, topic}, qos}}});
   }
 
-  // What they say stays the newest for long, so it must be found after many faults.
+  // The messages of these publishers stay the newest for long, so they must survive many faults.
   void add_rare_publishers() {
     for (int i = 0; i < 3; ++i) {
       const Topic own{TopicKind::kKept, plan_.kept_topics++};
@@ -92,7 +92,7 @@ class Planner {
     }
   }
 
-  // One who takes few at a time, one who does not know what he wants, and those who only look.
+  // Adds a reader with a small Receive Maximum, a fickle one, and some that only read and leave.
   void add_readers_of_kept() {
     const Topic all{TopicKind::kKept, kEveryNumber};
     const std::vector<Wish> everything{{all, 2},
@@ -108,7 +108,7 @@ class Planner {
     }
   }
 
-  // Of the third one two members are there only as long as their connections.
+  // Two members of the third group have clean sessions.
   void add_group(std::uint8_t group) {
     for (int member = 0; member < 3; ++member) {
       const bool is_clean = group == 3 && member > 0;
@@ -122,8 +122,8 @@ class Planner {
     }
   }
 
-  // Those with a will, some of whom may take it back, one who hears of it, and one whose session
-  // ends while he is away.
+  // Adds clients with a will (some with a delay), a subscriber to the wills, and a client whose
+  // session expires while it is offline.
   void add_mortals() {
     add({.receive_maximum = 1, .wishes = {{{TopicKind::kWill, kEveryNumber}, 2}}});
     for (int i = 0; i < 4; ++i) {
@@ -132,7 +132,7 @@ class Planner {
            .restless_ms = some(kRestlessMs / 2),
            .is_disputed = i == 0});
     }
-    // Not back before their node has been given up.
+    // These clients do not return before the cluster has given up on their node.
     for (int i = 0; i < 4; ++i) {
       add({.has_will = true, .restless_ms = some(2 * kRestlessMs), .away_ms = 10'000});
     }
@@ -142,7 +142,8 @@ class Planner {
     }
   }
 
-  // One who publishes what soon expires, and one who is mostly too late for it.
+  // Adds a publisher of messages that expire soon, and a subscriber that is mostly too late for
+  // them.
   void add_forgetful() {
     const Topic brief{TopicKind::kBrief, 0};
     add({.receive_maximum = 60, .outlets = {{brief, 1}, {brief, 2}}});

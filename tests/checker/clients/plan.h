@@ -1,5 +1,5 @@
-// Who takes part, decided by a seed alone: what each client publishes, wants and is in the habit
-// of.
+// The plan lists the clients of a run, with their publishes, subscriptions and behaviour. The seed
+// alone decides it.
 #pragma once
 
 #include <cstdint>
@@ -9,14 +9,14 @@
 
 namespace godwit::checker {
 
-// A subscription; of a shared group if that is not 0.
+// A subscription; it is shared if `group` is not 0.
 struct Wish {
   Topic filter;
   std::uint8_t qos = 0;
   std::uint16_t group = 0;
 };
 
-// What somebody publishes. Only one client publishes to a topic that is kept.
+// A topic and QoS that a client publishes to. A kKept topic has only one publisher.
 struct Outlet {
   Topic topic;
   std::uint8_t qos = 0;
@@ -26,24 +26,24 @@ struct Persona {
   static constexpr std::uint16_t kLong = 3600;
 
   std::uint32_t protocol = 5;
-  // So long its session outlasts a connection, with 3.1.1 for ever; 0: not at all.
+  // The session expiry interval (unlimited with 3.1.1); 0 means a clean session.
   std::uint16_t kept_seconds = kLong;
   bool has_will = false;
   std::uint8_t will_delay_seconds = 0;
-  std::uint16_t receive_maximum = 0;  // 0: does not say.
-  // Goes somewhere else about that often, with or without a goodbye; 0: only when it has to.
+  std::uint16_t receive_maximum = 0;  // 0 means that the property is not sent.
+  // Average time between moves, with or without DISCONNECT; 0 means that it moves only if it must.
   std::uint32_t restless_ms = 0;
   std::uint32_t away_ms = 400;
-  std::uint32_t pause_ms = 0;  // Between its publishes; 0: as everybody.
-  // Answers messages so late, and so has always some that it may get again.
+  std::uint32_t pause_ms = 0;  // Time between publishes; 0 means the common pause.
+  // Delay of its acknowledgements, so that it always has messages that may be resent.
   std::uint32_t lazy_ms = 0;
-  // Ends its one subscription now and then, and begins it anew.
+  // The client ends its one subscription now and then, and subscribes again.
   bool is_fickle = false;
-  // Two devices have its id when there are disputes.
+  // Two devices use its client id during Unrest::kDisputes.
   bool is_disputed = false;
-  // Asks for one kept topic after the other, each time as a new session.
+  // The client subscribes to one retained topic after the other, each time with a new session.
   bool reads_kept = false;
-  // Has to find a message at every topic of kKept, kPassing and kCommon, when all is over.
+  // The client has to find a message at every topic of kKept, kPassing and kCommon at the end.
   bool reads_all = false;
   std::vector<Wish> wishes;
   std::vector<Outlet> outlets;

@@ -1,4 +1,4 @@
-// What all clients of a run share. Thread: the one of the clients.
+// The state that all clients of a run share. Thread: the clients' thread.
 #pragma once
 
 #include <netinet/in.h>
@@ -19,14 +19,14 @@
 
 namespace godwit::checker {
 
-// What clients do beyond their habits while a fault lasts.
+// The extra behaviour of the clients while a fault lasts.
 enum class Unrest : std::uint8_t {
   kNone,
   kResets,    // Their connections are reset, some fifty a second.
   kStranded,  // Half of them reach one node only, and all go elsewhere every two seconds.
-  kDeaths,    // All that have a will are gone at once.
-  kDisputes,  // Two devices with one client id push each other out.
-  kGroups,    // Members of groups die, and those who never do answer nothing.
+  kDeaths,    // All clients with a will drop their connections at once.
+  kDisputes,  // Two devices with one client id take over from each other.
+  kGroups,    // Some group members die; the others acknowledge nothing.
 };
 constexpr std::array<std::string_view, 6> kUnrestNames{"none",   "resets",   "stranded",
                                                        "deaths", "disputes", "groups"};
@@ -41,14 +41,14 @@ struct Scene {
   Debts debts;
   Recovery recovery;
   std::uint64_t connects = 0;
-  // Between two publishes of a client. 0: as fast as it is answered.
+  // Time between two publishes of a client; 0 means as fast as it is answered.
   std::uint64_t pause_ns = 0;
-  // From when everybody has subscribed until the end is near: clients publish and go away.
+  // True from when all have subscribed until the end is near: clients publish and move.
   bool is_lively = false;
-  // The history has ended. Clients take their sessions with them.
+  // The history has ended, and clients end their sessions.
   bool is_over = false;
   Unrest unrest = Unrest::kNone;
-  std::uint8_t only_node = 0;  // Where everybody goes, or the stranded; 0: anywhere.
+  std::uint8_t only_node = 0;  // The node for all clients, or the stranded; 0 means any.
 
   void note(Event event) {
     event.at_ns = bench::now_ns();
@@ -57,11 +57,11 @@ struct Scene {
       history.add(event);
     }
   }
-  // By which the broker knows a client.
+  // Returns the MQTT client id of a client.
   [[nodiscard]] std::string id_of(std::uint16_t client) const {
     return "check-" + std::to_string(run) + "-" + std::to_string(client);
   }
-  // Around `about`, from half of it on.
+  // Returns a random value around `about`, at least half of it.
   std::uint64_t some(std::uint64_t about) {
     const auto milliseconds = static_cast<std::uint32_t>(about / kMillisecond);
     return about / 2 + chance.below(milliseconds + 1) * kMillisecond;

@@ -20,9 +20,9 @@ void Thief::live(std::uint64_t now) {
   }
   next_ns_ = now + scene_.some(kInterval);
   if (connection_.phase != bench::Phase::kClosed) {
-    scene_.transport.close(connection_);  // A node that is busy with a fault.
+    scene_.transport.close(connection_);  // The node did not answer: it is busy with a fault.
   }
-  // Of a session that has ended the id is free.
+  // Only long-lived sessions are tried, because the id of an ended session is free.
   const auto clients = static_cast<std::uint32_t>(scene_.plan.clients.size());
   victim_ = static_cast<std::uint16_t>(scene_.chance.below(clients));
   if (scene_.plan.clients[victim_].kept_seconds != Persona::kLong) {

@@ -1,5 +1,5 @@
-// Somebody who knows the ids of the clients, but is another user: asks for the sessions of one
-// after the other, at any node, and must not get one. Thread: the one of the clients.
+// The Thief is another user who knows the client ids. It asks for one session after the other, at
+// any node, and must not get any. Thread: the clients' thread.
 #pragma once
 
 #include <cstdint>
@@ -14,14 +14,14 @@ class Thief {
  public:
   static constexpr const char* kUser = "thief";
 
-  // `password`: the broker's for that user; empty: nobody steals. `index`: of its connection.
+  // `password` is that user's; empty disables the thief. `index` is the index of its connection.
   Thief(std::uint32_t index, std::string password, Scene& scene);
 
-  // Does what is due: once a turn.
+  // Does the work that is due; it is called once per turn.
   void live(std::uint64_t now);
 
   void on_connected();
-  // False: that was all it wanted to know.
+  // Returns false when it has its answer and the connection can be closed.
   bool on_packet(const bench::Frame& frame);
 
  private:

@@ -7,9 +7,9 @@
 namespace godwit::checker {
 namespace {
 
-// When nothing is published any more, everybody goes to one node after the other, among them
-// clients with new sessions who ask for what is retained. Of topics with several writers nobody can
-// say which message has to be there, only that it is the same everywhere.
+// When publishing has ended, all clients visit one node after the other; some have new sessions and
+// ask for the retained messages. For a topic with several writers the rule cannot say which message
+// must be there, only that it is the same at every node.
 class AgreementRule final : public Rule {
  public:
   void see(const Event& event, Bench& bench) override {
@@ -57,7 +57,7 @@ class AgreementRule final : public Rule {
                                 ", and node " + std::to_string(node) + " " + what});
   }
 
-  std::set<std::uint8_t> nodes_;  // Where everybody has been.
+  std::set<std::uint8_t> nodes_;  // The nodes that the clients have visited.
   std::map<Topic, Found> found_;
 };
 

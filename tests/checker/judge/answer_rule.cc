@@ -3,7 +3,7 @@
 namespace godwit::checker {
 namespace {
 
-// Clients wait a minute at the end, with everything healed. What has no answer then gets none.
+// Clients wait a minute at the end, with all faults healed. A request still open then is lost.
 class AnswerRule final : public Rule {
  public:
   void see(const Event& event, Bench& /*bench*/) override {

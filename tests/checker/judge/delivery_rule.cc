@@ -17,7 +17,7 @@ class DeliveryRule final : public Rule {
                                                     "has a wrong checksum", "has another topic"};
       report(Invariant::kNoPhantom, event, kDamages[event.reason % kDamages.size()], bench);
     }
-    // Wills are a rule of their own.
+    // Wills have a rule of their own.
     if (event.what != What::kDelivered || event.topic.kind == TopicKind::kWill) {
       return;
     }
@@ -43,7 +43,7 @@ class DeliveryRule final : public Rule {
     if (event.topic != publish.topic || event.value != publish.value) {
       report(Invariant::kNoPhantom, event, "is not what was published under its number", bench);
     }
-    // Before SUBACK nobody knows what is granted.
+    // The granted QoS is unknown before SUBACK.
     const bool is_granted = subscription.since_ns > 0 && publish.invoked_ns > subscription.since_ns;
     if (is_granted && event.qos != std::min(publish.qos, subscription.qos)) {
       report(Invariant::kNoPhantom, event, "has a wrong QoS", bench);
@@ -53,13 +53,13 @@ class DeliveryRule final : public Rule {
     }
   }
 
-  // Once at QoS 2 (MQTT-4.3.3). At QoS 1 again for each time that its publisher sent it again, and
-  // for each connection that ended after it had come there: the answer may have been lost with it.
+  // QoS 2 allows one copy (MQTT-4.3.3). QoS 1 allows one more for each resend by the publisher, and
+  // for each connection that ended after a delivery, since its acknowledgement may have been lost.
   void check_copies(const Event& event, const Publish& publish, const Subscription& subscription,
                     Bench& bench) {
     const Reader reader = reader_of(subscription);
     const Copy before = bench.facts.copy(reader, event.publisher, event.sequence);
-    // Who subscribes gets what is retained, whatever came before.
+    // A new subscription gets the retained message, even if the client has received it before.
     if (before.count == 0 || event.retain || before.was_kept) {
       return;
     }
@@ -71,9 +71,9 @@ class DeliveryRule final : public Rule {
     }));
     const auto fresh =
         static_cast<std::size_t>(std::ranges::count(copies, false, &Copy::duplicate));
-    // To another member of its group it is new, so DUP says nothing there.
+    // The message is new to another member of the group, so DUP means nothing there.
     const bool hides_dup = !event.duplicate && subscription.group == 0 && fresh > publish.repeats;
-    // MQTT-4.4.0-1: under the packet id that it had.
+    // MQTT-4.4.0-1: a resent message keeps its packet id.
     const bool has_other_id = event.duplicate && subscription.group == 0 && publish.repeats == 0 &&
                               event.packet_id != before.packet_id;
     if (event.qos == 2 || hides_dup || has_other_id || copies.size() > publish.repeats + lost) {
@@ -85,8 +85,8 @@ class DeliveryRule final : public Rule {
     }
   }
 
-  // The node of its connection stood still or was cut off. The others had to take the member for
-  // gone then, whatever it knew of that.
+  // Returns whether the node of the copy's connection was paused or cut off. The other nodes then
+  // had to consider the member gone, whether or not the member noticed.
   static bool was_out_of_reach(const Copy& copy, const Publish& publish, const Facts& facts) {
     const Connection* its = facts.connection(copy.client, copy.connection);
     return std::ranges::any_of(facts.faults(), [&](const Fault& fault) {
@@ -109,7 +109,7 @@ class DeliveryRule final : public Rule {
                                 why + "; " + bench.words.fault_before(event.at_ns)});
   }
 
-  // Of messages that came more than once, where they had come before.
+  // The earlier copies of messages that came more than once.
   std::map<std::tuple<Reader, std::uint32_t, std::uint32_t>, std::vector<Copy>> again_;
 };
 

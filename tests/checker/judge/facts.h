@@ -1,6 +1,6 @@
-// What a history has told so far: publishes, connections, subscriptions, and who got what. The
-// rules read it; each sees an event with the facts as they were before. Everything is found by
-// number, so an event costs the same at the end of a long history as at its beginning.
+// The facts of a history so far: publishes, connections, subscriptions and deliveries. Each rule
+// sees an event together with the facts before it. All lookups are by number, so an event costs the
+// same at the end of a long history as at its beginning.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,7 @@ enum class Outcome : std::uint8_t {
   kOpen,
   kAcknowledged,
   kRefused,
-  kUnknown,  // Its session is gone, and the publisher will never hear of it.
+  kUnknown,  // The publisher's session is gone, so it will never get an answer.
 };
 
 struct Publish {
@@ -28,7 +28,7 @@ struct Publish {
   std::uint32_t value = 0;
   std::uint32_t repeats = 0;
   std::uint8_t qos = 0;
-  std::uint8_t node = 0;  // That answered, or to which it went last.
+  std::uint8_t node = 0;  // The node that answered, or that got the last attempt.
   Outcome outcome = Outcome::kOpen;
   bool fence = false;
   bool clears = false;
@@ -44,11 +44,11 @@ struct Connection {
   std::uint16_t kept_seconds = 0;
   std::uint8_t will_delay_seconds = 0;
   bool will = false;
-  bool leaves_will = false;  // It said goodbye, and that its will counts.
+  bool leaves_will = false;  // Its DISCONNECT asked for the will to be published.
   bool by_peer = false;
 };
 
-// Of a session that is kept, from the first SUBACK on; of another one, of this connection.
+// A subscription counts from the first SUBACK of a persistent session, or of a clean connection.
 struct Subscription {
   std::uint16_t client = 0;
   std::uint16_t group = 0;
@@ -59,24 +59,24 @@ struct Subscription {
   std::uint64_t asked_ns = 0;
   std::uint64_t since_ns = 0;
   std::uint64_t until_ns = 0;  // UNSUBSCRIBE: from here on nothing is owed.
-  std::uint64_t ended_ns = 0;  // UNSUBACK: and nothing new may come.
+  std::uint64_t ended_ns = 0;  // UNSUBACK: from here on nothing new may come.
 };
 
-// Whoever has to get a message once: a client, or all members of a shared group together.
+// A reader has to get a message once. It is a client, or all members of a shared group together.
 using Reader = std::uint32_t;
 [[nodiscard]] constexpr Reader reader_of(const Subscription& subscription) {
   constexpr Reader kGroups = 1 << 16;
   return subscription.group > 0 ? kGroups + subscription.group : subscription.client;
 }
 
-// How often a reader got a message, and how it came last.
+// Records how often a reader got a message, and how it came last.
 struct Copy {
   std::uint32_t connection = 0;
   std::uint16_t client = 0;
   std::uint16_t count = 0;
   std::uint16_t packet_id = 0;
   bool duplicate = false;  // With DUP.
-  bool was_kept = false;   // At least once as a retained message.
+  bool was_kept = false;   // It came as a retained message at least once.
 };
 
 struct Fault {
@@ -84,9 +84,9 @@ struct Fault {
   std::uint8_t node = 0;
   std::uint64_t began_ns = 0;
   std::uint64_t healed_ns = 0;    // 0: not yet.
-  std::uint64_t answered_ns = 0;  // When all that was in flight had its answer.
+  std::uint64_t answered_ns = 0;  // When all publishes in flight had their answers.
   std::uint32_t in_flight = 0;
-  // After it was healed (recovery.h); 0: not before the next one, or the end.
+  // Times of recovery (recovery.h); 0 means that the next fault or the end came first.
   std::uint64_t all_in_ns = 0;
   std::uint64_t as_usual_ns = 0;
 };
@@ -95,16 +95,16 @@ class Facts {
  public:
   void learn(const Event& event);
 
-  // Null: there is none.
+  // These return null if there is none.
   [[nodiscard]] const Publish* publish(std::uint32_t publisher, std::uint32_t sequence) const;
   [[nodiscard]] const Connection* connection(std::uint32_t client, std::uint32_t number) const;
-  // By which `client` gets what goes to `topic`.
+  // Returns the subscription by which `client` gets the messages of `topic`.
   [[nodiscard]] const Subscription* subscription(std::uint32_t client, const Topic& topic) const;
   [[nodiscard]] Copy copy(Reader reader, std::uint32_t publisher, std::uint32_t sequence) const;
 
-  // The client has closed it, lost it, or left it for another one.
+  // Returns whether the client has closed the connection, lost it, or left it for another one.
   [[nodiscard]] bool has_left(std::uint32_t client, std::uint32_t connection) const;
-  // Something was wrong with a node or a network at some time between these.
+  // Returns whether a node or the network had a fault at some time in this interval.
   [[nodiscard]] bool had_fault(std::uint64_t from_ns, std::uint64_t to_ns) const;
 
   [[nodiscard]] const std::vector<std::vector<Publish>>& publishes() const { return publishes_; }
@@ -129,7 +129,7 @@ class Facts {
   std::vector<std::vector<Connection>> connections_;  // By client, then number - 1.
   std::vector<Subscription> subscriptions_;
   std::map<std::pair<Reader, std::uint32_t>, std::vector<Copy>> copies_;
-  // At QoS 1 and 2 without an answer: when it was begun, publisher, sequence.
+  // Unanswered publishes at QoS 1 and 2: start time, publisher, sequence.
   std::set<std::tuple<std::uint64_t, std::uint32_t, std::uint32_t>> open_;
   std::vector<Fault> faults_;
   Recovery recovery_;

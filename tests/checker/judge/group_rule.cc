@@ -6,11 +6,11 @@ namespace godwit::checker {
 namespace {
 
 constexpr std::uint64_t kWaitMax = 5 * kSecond;
-// So long after a fault nodes may still be busy with it.
+// Nodes may still be busy with a fault for this time after it.
 constexpr std::uint64_t kAftermath = 10 * kSecond;
 
-// A member who answers nothing, or dies with what it had, holds up nobody else: a group always has
-// one who is there.
+// A member that acknowledges nothing, or dies with its messages, must not delay the others. A group
+// always has one connected member.
 class GroupRule final : public Rule {
  public:
   void see(const Event& event, Bench& bench) override {

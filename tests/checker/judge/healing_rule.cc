@@ -3,7 +3,7 @@
 namespace godwit::checker {
 namespace {
 
-// From the healing on. What nobody could see, because the next fault came first, is not judged.
+// These limits count from the healing. A recovery that the next fault interrupts is not judged.
 constexpr std::uint64_t kAllInWithin = 10 * kSecond;
 constexpr std::uint64_t kAsUsualWithin = 30 * kSecond;
 

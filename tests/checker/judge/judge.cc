@@ -17,7 +17,7 @@ double seconds_between(std::uint64_t from_ns, std::uint64_t to_ns) {
   return to_ns < from_ns ? -1 : static_cast<double>(to_ns - from_ns) / 1e9;
 }
 
-// The part number `i` begins with the fault number `i - 1`.
+// Part `i` begins with fault `i - 1`.
 void print_part(const Judge& judge, const Verdict& verdict, std::size_t i) {
   const std::vector<Fault>& faults = judge.facts().faults();
   const Part& part = judge.tally().parts()[i];

@@ -1,5 +1,5 @@
-// Reads a history from its begin to its end and says what was wrong. Memory grows with the number
-// of publishes, not of events. Thread: one.
+// Reads a whole history and reports the violations. Memory grows with the number of publishes, not
+// of events. Thread: one.
 #pragma once
 
 #include <string>
@@ -17,7 +17,7 @@ class Judge {
   Judge();
 
   void see(const Event& event);
-  // After the last event, once.
+  // Call this once, after the last event.
   const Verdict& conclude();
 
   [[nodiscard]] const Facts& facts() const { return facts_; }
@@ -31,8 +31,8 @@ class Judge {
   Rules rules_;
 };
 
-// Judges the file. Says each violation on a line, then what happened between the faults as lines of
-// JSON. The exit status of the program.
+// Judges the file. Prints each violation on a line, then the counts between the faults as lines of
+// JSON. Returns the exit status of the program.
 [[nodiscard]] int judge_file(const std::string& path);
 
 }  // namespace godwit::checker

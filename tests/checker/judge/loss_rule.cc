@@ -6,8 +6,8 @@
 namespace godwit::checker {
 namespace {
 
-// What is behind the last fence cannot be under way any more: publishers say a last message for
-// each topic and QoS when all is healed, and the run ends when everybody has all of those.
+// A message older than the last fence cannot be in flight any more: after healing, publishers send
+// a last message for each topic and QoS, and the run ends when all readers have all of those.
 class LossRule final : public Rule {
  public:
   void conclude(Bench& bench) override {
@@ -22,8 +22,8 @@ class LossRule final : public Rule {
   }
 
  private:
-  // A session that ends with its connection is owed what it can still get, and a group what its
-  // members with other sessions can.
+  // A clean session is owed messages only while its connection lasts. A group is owed messages only
+  // through its members with persistent sessions.
   static bool is_owed(const Subscription& subscription, const Facts& facts) {
     const bool ends =
         subscription.clean &&
@@ -38,7 +38,7 @@ class LossRule final : public Rule {
     for (std::uint32_t publisher = 0; publisher < publishers.size(); ++publisher) {
       for (std::uint32_t sequence = 1; sequence <= publishers[publisher].size(); ++sequence) {
         const Publish& publish = publishers[publisher][sequence - 1];
-        // An empty message does not say whose it is.
+        // An empty message does not identify its publisher.
         if (publish.outcome == Outcome::kAcknowledged && !publish.clears &&
             publish.invoked_ns > subscription.since_ns &&
             subscription.filter.covers(publish.topic) &&

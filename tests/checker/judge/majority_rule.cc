@@ -5,12 +5,12 @@
 namespace godwit::checker {
 namespace {
 
-// When a node that reaches no other one has surely been cut off, and when not yet surely back: the
-// fault is in the history a moment before it strikes, and lasts for 6.5 s at least (nemesis.py).
+// The node is surely cut off between these times after the fault's event: the event is recorded a
+// moment before the fault strikes, and the fault lasts for at least 6.5 s (nemesis.py).
 constexpr std::uint64_t kCutAfter = 2 * kSecond;
 constexpr std::uint64_t kCutUntil = 6 * kSecond;
 
-// What one of three nodes has alone is not safe, so nobody may be told that it is.
+// A message that only one of three nodes has is not safe, so it must not be acknowledged.
 class MajorityRule final : public Rule {
  public:
   void see(const Event& event, Bench& bench) override {
@@ -31,7 +31,7 @@ class MajorityRule final : public Rule {
   }
 
  private:
-  // What nobody has to get need not be written, nor what has expired.
+  // A message need not be written if it has no subscriber or has expired.
   static bool is_for_somebody(const Publish& publish, const Facts& facts) {
     return publish.topic.kind != TopicKind::kBrief &&
            std::ranges::any_of(facts.subscriptions(), [&](const Subscription& subscription) {

@@ -6,8 +6,8 @@
 namespace godwit::checker {
 namespace {
 
-// Members of a shared group read beside each other, so their messages have no order. What comes
-// again, and what is retained, may be older than what was there before.
+// Members of a shared group read in parallel, so their messages have no order. A resent or retained
+// message may be older than the messages before it.
 class OrderRule final : public Rule {
  public:
   void see(const Event& event, Bench& bench) override {
@@ -33,9 +33,9 @@ class OrderRule final : public Rule {
   }
 
  private:
-  // It came before, or may have got lost on its first way: at QoS 0, with a clean session that
-  // ended, because there was no SUBACK yet, or because it had expired. What its publisher says
-  // again then comes behind what followed.
+  // Returns whether the message came before, or its first attempt may have been lost: at QoS 0,
+  // with a clean session that ended, before SUBACK, or by expiry. The publisher's resend then
+  // rightly arrives after later messages.
   static bool came_late_rightly(const Event& event, const Publish& publish, const Facts& facts) {
     const Subscription* its = facts.subscription(event.client, event.topic);
     const bool can_lose = event.qos == 0 || its == nullptr || its->clean || its->since_ns == 0 ||

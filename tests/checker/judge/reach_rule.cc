@@ -19,13 +19,12 @@ class ReachRule final : public Rule {
   }
 
  private:
-  // What was in flight before is sent again however old it is, so only messages count that nobody
-  // can have begun to send: the broker knew that their reader was away, from before their begin
-  // until after their end.
+  // A message in flight is resent however old it is. So only messages count that the broker cannot
+  // have begun to send: it knew that their reader was offline for their whole lifetime.
   static void check_expiry(const Event& event, Bench& bench) {
     const Publish* publish = bench.facts.publish(event.publisher, event.sequence);
     const Connection* connection = bench.facts.connection(event.client, event.connection);
-    // Its life begins when the broker gets it, which nobody sees but by the answer.
+    // The lifetime begins when the broker gets the message, which only the answer shows.
     if (publish == nullptr || connection == nullptr || publish->answered_ns == 0 ||
         connection->began_ns < publish->answered_ns + kLifeMax) {
       return;
@@ -36,7 +35,7 @@ class ReachRule final : public Rule {
          before = bench.facts.connection(event.client, --number)) {
       if (before->began_ns < publish->answered_ns + kLifeMax &&
           before->closed_ns + kSecond > publish->invoked_ns) {
-        return;  // Its reader was let in, and never heard of it.
+        return;  // The reader may have been admitted without getting its CONNACK.
       }
     }
     if (before == nullptr || before->closed_ns == 0 ||

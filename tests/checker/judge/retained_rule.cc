@@ -7,11 +7,11 @@
 namespace godwit::checker {
 namespace {
 
-// A SUBSCRIBE is answered with what is retained long before, when nothing is wrong.
+// Without a fault, a SUBSCRIBE gets its retained messages well within this time.
 constexpr std::uint64_t kAnswerMax = 5 * kSecond;
 
-// A topic with one writer is a register: a SUBSCRIBE reads it, and must not get less than what was
-// acknowledged before.
+// A topic with one writer is a register: a SUBSCRIBE reads it, and must not get an older value than
+// the last one acknowledged before.
 class RetainedRule final : public Rule {
  public:
   void see(const Event& event, Bench& bench) override {
@@ -43,12 +43,12 @@ class RetainedRule final : public Rule {
   struct Read {
     std::uint64_t began_ns = 0;
     std::uint32_t connection = 0;
-    std::uint32_t least = 0;   // What was acknowledged when it began.
-    std::uint32_t newest = 0;  // What came since.
+    std::uint32_t least = 0;   // The newest value acknowledged when the read began.
+    std::uint32_t newest = 0;  // The newest value received since.
     bool has_answer = false;
   };
 
-  // Nothing is right when the topic was cleared since.
+  // No message is expected if the topic was cleared since.
   [[nodiscard]] bool wants_answer(const Topic& topic, const Read& read) const {
     const auto cleared = cleared_.find(topic);
     return !read.has_answer && read.least > 0 &&
@@ -80,8 +80,8 @@ class RetainedRule final : public Rule {
       return;
     }
     Read& read = found->second;
-    // A session that is kept may still have messages from before it subscribed once more. What an
-    // earlier read had brought is among them if it was not acknowledged on the last connection.
+    // A persistent session may still have messages from before it subscribed again. These include
+    // the retained messages of an earlier read that were not acknowledged on the last connection.
     const Connection* connection = bench.facts.connection(event.client, event.connection);
     const bool is_kept = connection != nullptr && connection->kept_seconds > 0;
     const bool is_older = !event.retain || (event.duplicate && event.connection == read.connection);
@@ -93,7 +93,7 @@ class RetainedRule final : public Rule {
                             publish != nullptr &&
                             publish->invoked_ns > read.began_ns + kAnswerMax &&
                             !bench.facts.had_fault(read.began_ns, publish->invoked_ns);
-    // Messages of a topic that came meanwhile stand for what was retained before them.
+    // Live messages that came meanwhile replace the message that was retained before them.
     const bool is_stale = !read.has_answer && event.value < read.least;
     const bool is_behind = event.retain && event.value < read.newest;
     if (is_missing) {
@@ -115,7 +115,7 @@ class RetainedRule final : public Rule {
   }
 
   std::map<Topic, std::uint32_t> acknowledged_;  // The newest value.
-  std::map<Topic, std::uint32_t> cleared_;       // The newest one that ended what was retained.
+  std::map<Topic, std::uint32_t> cleared_;       // The newest value that cleared the topic.
   std::map<std::pair<std::uint16_t, Topic>, Read> reads_;  // By client.
 };
 

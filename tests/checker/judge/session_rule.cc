@@ -3,7 +3,7 @@
 namespace godwit::checker {
 namespace {
 
-// So much later than it has to a session may end.
+// A session may end this much later than its expiry.
 constexpr std::uint64_t kSlack = 2 * kSecond;
 constexpr std::uint16_t kLongSeconds = 600;
 
@@ -63,7 +63,7 @@ class SessionRule final : public Rule {
     }
   }
 
-  // The last one that had a CONNACK.
+  // Returns the last earlier connection that had a CONNACK.
   static const Connection* last_before(std::uint32_t client, std::uint32_t number,
                                        const Facts& facts) {
     while (--number > 0) {
@@ -85,8 +85,8 @@ class SessionRule final : public Rule {
            !facts.had_fault(before->closed_ns, connection.began_ns);
   }
 
-  // Nor does an interval mean much that a fault can fill: a client may not know yet that its
-  // connection has ended.
+  // A session need not survive if a fault can fill its expiry interval: the client may not know yet
+  // that its connection has ended.
   static bool must_go_on(std::uint64_t now, const Connection& connection, const Connection* before,
                          const Facts& facts) {
     return connection.kept_seconds > 0 && before != nullptr &&
@@ -94,7 +94,7 @@ class SessionRule final : public Rule {
            (before->kept_seconds >= kLongSeconds || !facts.had_fault(before->connected_ns, now));
   }
 
-  // What was published after the CONNACK of a later connection must not reach this one.
+  // A message published after the CONNACK of a later connection must not reach this connection.
   static void check_owner(const Event& event, Bench& bench) {
     const Publish* publish = bench.facts.publish(event.publisher, event.sequence);
     const auto& connections = bench.facts.connections()[event.client];

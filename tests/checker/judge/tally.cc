@@ -5,7 +5,7 @@
 namespace godwit::checker {
 namespace {
 
-// To who may not have the session of this client id: in 5.0, and before.
+// The codes that refuse a user the session of a client id, in 5.0 and in 3.x.
 constexpr std::uint8_t kIdRefused = 0x85;
 constexpr std::uint8_t kIdRefused3 = 0x02;
 

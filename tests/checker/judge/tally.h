@@ -1,5 +1,5 @@
-// What a run consisted of: one part before the first fault, and one from each fault to the next. A
-// part in which too little happened proves nothing, and says so.
+// Counts the events of a run in parts: one before the first fault, and one from each fault to the
+// next. A part in which too little happened proves nothing, and is reported.
 #pragma once
 
 #include <cstdint>
@@ -14,30 +14,29 @@ struct Part {
   std::uint64_t acknowledged = 0;  // Publishes.
   std::uint64_t refused = 0;
   std::uint64_t deliveries = 0;
-  std::uint64_t again =
-      0;  // Of these more than one of a message to a reader, with or without cause.
+  std::uint64_t again = 0;    // Extra copies, with or without cause.
   std::uint64_t resumed = 0;  // Sessions.
   std::uint64_t kept = 0;     // Retained messages that were read.
   std::uint64_t wills = 0;
   std::uint64_t ended = 0;       // Connections.
   std::uint64_t cleared = 0;     // Retained messages.
   std::uint64_t repeated = 0;    // Publishes, with DUP.
-  std::uint64_t again_held = 0;  // QoS 2 to a subscriber: PUBLISH after another connection,
-  std::uint64_t released = 0;    // and PUBREL.
-  std::uint64_t completed = 0;   // QoS 2 of a publisher: PUBREL after another connection.
-  std::uint64_t wraps = 0;       // Of packet ids.
-  std::uint64_t claimed = 0;     // Sessions, by another user, who did not get them.
+  std::uint64_t again_held = 0;  // QoS 2 PUBLISH resent to a subscriber's new connection.
+  std::uint64_t released = 0;    // PUBREL resent to a subscriber's new connection.
+  std::uint64_t completed = 0;   // PUBREL resent by a publisher on a new connection.
+  std::uint64_t wraps = 0;       // Wrap-arounds of packet ids.
+  std::uint64_t claimed = 0;     // Sessions that another user asked for in vain.
 };
 
 class Tally final : public Rule {
  public:
-  // Publishes without an answer when a fault strikes; fewer prove nothing.
+  // A fault must meet at least this many unanswered publishes, or it proves nothing.
   static constexpr std::uint32_t kInFlightLeast = 100;
 
   void see(const Event& event, Bench& bench) override;
 
   [[nodiscard]] const std::vector<Part>& parts() const { return parts_; }
-  // Why the run says too little, if it does.
+  // Returns the reasons why the run proves too little, if any.
   [[nodiscard]] std::vector<std::string> weaknesses(const Facts& facts) const;
 
  private:

@@ -1,4 +1,4 @@
-// What was wrong in a run, in words and in numbers.
+// The violations of a run, as texts and as counts.
 #pragma once
 
 #include <array>
@@ -10,7 +10,7 @@
 
 namespace godwit::checker {
 
-// What must always hold; README.md explains each.
+// The invariants; README.md explains each.
 enum class Invariant : std::uint8_t {
   kNoLoss,
   kNoPhantom,
@@ -30,12 +30,12 @@ enum class Invariant : std::uint8_t {
 constexpr std::size_t kInvariants = 14;
 [[nodiscard]] const char* name_of(Invariant invariant);
 
-// "kill of node 2".
+// Returns a text such as "kill of node 2".
 [[nodiscard]] std::string name_of(const Fault& fault);
 
 struct Violation {
   Invariant invariant{};
-  std::uint64_t at_ns = 0;  // To which fault it is put down.
+  std::uint64_t at_ns = 0;  // Decides which fault the violation is attributed to.
   std::string text;
 };
 
@@ -43,7 +43,7 @@ class Verdict {
  public:
   static constexpr std::size_t kToldEach = 10;
 
-  // Only the first ones of each invariant keep their words.
+  // Only the first violations of each invariant keep their texts.
   void violated(Violation violation);
 
   [[nodiscard]] std::size_t count(Invariant invariant) const {
@@ -56,17 +56,17 @@ class Verdict {
   std::vector<Violation> violations_;
 };
 
-// How the violations speak of things. Times count from the begin of the history.
+// Words formats the parts of a violation's text. Times count from the start of the history.
 class Words {
  public:
   explicit Words(const Facts& facts) : facts_(facts) {}
 
   [[nodiscard]] std::string time(std::uint64_t at_ns) const;
-  // Who published it where, and what was answered when and by whom.
+  // Describes who published the message where, and which node answered what and when.
   [[nodiscard]] std::string publish(std::uint32_t publisher, std::uint32_t sequence) const;
-  // A client or a group, and since when it is subscribed to what.
+  // Describes a client or a group, and since when it is subscribed to which filter.
   [[nodiscard]] std::string reader(const Subscription& subscription) const;
-  // The fault before `at_ns`.
+  // Describes the fault before `at_ns`.
   [[nodiscard]] std::string fault_before(std::uint64_t at_ns) const;
 
  private:

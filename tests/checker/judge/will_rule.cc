@@ -32,7 +32,7 @@ class WillRule final : public Rule {
     for (std::uint32_t client = 0; client < clients.size(); ++client) {
       for (std::uint32_t number = 1; number <= clients[client].size(); ++number) {
         const Connection& connection = clients[client][number - 1];
-        // Whoever had no CONNACK does not know whether there is a will.
+        // A client without a CONNACK cannot know whether the broker has its will.
         if (connection.will && since_ns > 0 && connection.connected_ns > since_ns) {
           judge(client, number, connection, bench);
         }
@@ -49,14 +49,14 @@ class WillRule final : public Rule {
       return Expected::kNone;
     }
     if (ended.goodbye_ns > 0 && !ended.leaves_will) {
-      // It counts when the broker has heard it. In a fault nobody can say.
+      // A DISCONNECT counts once the broker has received it, which is uncertain during a fault.
       const bool was_heard = ended.by_peer && !facts.had_fault(ended.goodbye_ns, ended.closed_ns);
       return was_heard ? Expected::kNone : Expected::kEither;
     }
     return ended.will_delay_seconds == 0 ? Expected::kOne : expected_late(client, number, facts);
   }
 
-  // MQTT-3.1.3-9: whoever is back before the delay is over takes his will back.
+  // MQTT-3.1.3-9: a client that is back before the delay is over cancels its will.
   static Expected expected_late(std::uint32_t client, std::uint32_t number, const Facts& facts) {
     const Connection& ended = *facts.connection(client, number);
     const std::uint64_t due_ns = ended.closed_ns + ended.will_delay_seconds * kSecond;

@@ -1,6 +1,6 @@
-// Three clients against one to three fronts: whatever they send, however it is cut, whoever goes,
-// stands still or comes back, the fronts do not crash, hold bounded memory, and their gauges agree
-// with what there is.
+// Fuzzes one to three fronts with three clients that send anything, cut anywhere, and that leave,
+// stall and reconnect. The fronts must not crash, must hold bounded memory, and must have correct
+// gauges.
 
 #include <gtest/gtest.h>
 
@@ -81,7 +81,7 @@ class Player {
     if (client == nullptr || !client->open()) {
       client = &world_.open(script_.choice(static_cast<std::uint32_t>(world_.thread_count())));
       if (what == 0) {
-        // Who knows which version this will be.
+        // The MQTT version of this connection is not known.
         client->decodes = false;
       } else {
         client->push_connect(std::string(1, static_cast<char>('a' + what % 3)), spec());
@@ -230,7 +230,7 @@ class Player {
     client.push_raw(bytes);
   }
 
-  // As a good client would.
+  // Acknowledges the received packets as a correct client would.
   void acknowledge(TestClient& client) {
     for (const testkit::ReceivedPacket& received : client.packets) {
       if (const auto* publish = std::get_if<mqtt::Publish>(&received.packet)) {
@@ -259,13 +259,13 @@ class Player {
     CHECK(sessions >= 0 && subscriptions_.now() >= 0);
     CHECK(subscriptions_.now() <= sessions * 6);
     const auto groups = shared_groups_.now();
-    CHECK(groups >= 0);  // The end of one may still be mail between threads.
+    CHECK(groups >= 0);  // The end of a group may still be in the mail between threads.
     CHECK(queue_bytes_.now() <= (sessions + groups) * kQueueBytesMax);
     CHECK(queue_messages_.now() <= (sessions + groups) * 20);
     CHECK(topic_alias_bytes_.now() <= connections * 2 * (64 << 10));
     CHECK(retained_messages_.now() <= 60);
-    // Beyond the write buffer: one publish, a slice of retained ones, and answers to what a client
-    // has sent without reading, which it pays for with its own bytes.
+    // The limit covers the write buffer, one publish, a slice of retained messages, and the answers
+    // to packets that a client has sent without reading, which cost it its own bytes.
     CHECK(write_buffer_bytes <= connections * 100'000);
   }
 
@@ -301,7 +301,7 @@ class Player {
 }  // namespace godwit::fuzz
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  // What the testkit expects of the fronts ends the program here.
+  // A failed expectation of the testkit ends the program.
   GTEST_FLAG_SET(break_on_failure, true);
   godwit::fuzz::Player(godwit::ByteView(reinterpret_cast<const std::byte*>(data), size)).play();
   return 0;

@@ -12,7 +12,7 @@ struct Frame {
   unsigned opcode = 0;
   unsigned short_length = 0;
   std::uint64_t length = 0;
-  std::size_t header_size = 0;  // 0: not all of it is there.
+  std::size_t header_size = 0;  // 0 means that the header is incomplete.
   Bytes mask = Bytes(4);
 };
 
@@ -83,7 +83,7 @@ FrameReading read_frames(ByteView wire) {
   FrameReading reading;
   bool in_message = false;
   while (!reading.failed && !reading.closed) {
-    // What the first two bytes show is an error before the rest has come.
+    // An error in the first two bytes counts before the rest has come.
     if (wire.size() >= 2 && ((at(wire, 0) & 112U) != 0 || !opcode_is_known(at(wire, 0) & 15U))) {
       reading.failed = true;
       break;

@@ -1,6 +1,6 @@
-// The chain of PROXY and WebSocket, in fuzz_secure_layers with TLS between them, and our own client
-// at its other end: what one says the other hears, byte by byte, whatever the cuts, and bytes that
-// are changed on the way do no harm.
+// Fuzzes the chain of PROXY and WebSocket (in fuzz_secure_layers with TLS between them) against our
+// own client. Each side must receive exactly the other's bytes, whatever the cuts, and bytes that
+// are changed on the way must do no harm.
 //
 // Input: choices of a script.
 #include <cstddef>
@@ -125,13 +125,13 @@ class Conversation {
     finished_ = true;
   }
 
-  // On its way to the server.
+  // Changes a byte on its way to the server.
   void change_a_byte() {
     Bytes wire = pair_.client.take_unsent(script_.choice(255) + 1U);
     if (wire.empty()) {
       return;
     }
-    // What is only masked may come out changed; what is sealed comes out as it was said.
+    // Data that is only masked may come out changed; data protected by TLS never does.
     wire[script_.byte() % wire.size()] ^= static_cast<std::byte>(script_.byte());
     changed_ = true;
     pair_.server.feed(wire);
@@ -154,7 +154,7 @@ class Conversation {
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   Script script({reinterpret_cast<const std::byte*>(data), size});
   Counting random;
-  // A target of its own: a handshake of TLS costs as much as many conversations.
+  // TLS has its own target, because one handshake costs as much as many exchanges of data.
   StreamPair pair = make_pair(GODWIT_FUZZ_TLS != 0, random);
   feed_in_pieces(pair.server, as_bytes(kHeader), script.byte());
   pair.connect(script.byte() + 1U);

@@ -1,7 +1,7 @@
-// Any bytes where a PROXY header should be: a header is found with its last byte and not before,
-// what follows comes through unchanged, and cuts make no difference.
+// Feeds any bytes in place of a PROXY header. A header is found with its last byte and not before,
+// the following bytes pass unchanged, and cuts make no difference.
 //
-// Input: the size of the pieces, then what comes from the wire.
+// Input: the size of the pieces, then the bytes from the wire.
 #include <cstddef>
 #include <cstdint>
 #include <memory>

@@ -1,5 +1,5 @@
-// A TLS server shown any bytes: no handshake comes about by chance, nothing comes out, and a
-// failure is final. What happens behind a good handshake is in fuzz_secure_layers.
+// Feeds any bytes to a TLS server. No handshake succeeds by chance, no data comes out, and a
+// failure is final. fuzz_secure_layers covers what follows a good handshake.
 //
 // Input: the size of the pieces, the rest.
 #include <cstddef>

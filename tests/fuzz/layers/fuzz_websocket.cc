@@ -1,8 +1,8 @@
-// A WebSocket server shown any bytes: instead of the HTTP head, or as frames behind a good one, or
-// as the payloads of frames that are made here. What comes out agrees with the simplest reading of
-// the standard, and cuts make no difference.
+// Feeds any bytes to a WebSocket server: in place of the HTTP head, as frames after a good head, or
+// as the payloads of generated frames. The output must agree with the simplest reading of the
+// standard, and cuts make no difference.
 //
-// Input: what the rest is, the size of the pieces, the rest.
+// Input: the meaning of the rest, the size of the pieces, the rest.
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -31,12 +31,12 @@ StreamEnd server() {
                    kScratchBytes);
 }
 
-// The same whatever the cuts: what came out, what was said, and how it stands.
+// Checks that received data, sent data and state do not depend on the cuts.
 void check_cuts(const StreamEnd& whole, ByteView wire, std::size_t piece) {
   StreamEnd cut = server();
   feed_in_pieces(cut, wire, piece);
   CHECK(whole.state == cut.state && whole.received == cut.received);
-  // One that ends in the moment it is ready may not have said so.
+  // A stream that ends at the moment it becomes ready may not have reported that it is ready.
   CHECK(whole.times_ready == cut.times_ready || whole.state != StreamState::kOpen);
 }
 
@@ -67,7 +67,7 @@ void check_frames(ByteView frames, std::size_t piece) {
   CHECK(answer.size() - head == reading.pings.size() + std::size_t{2} * reading.ping_count + close);
 }
 
-// Good frames more often than chance makes them.
+// Generates valid frames more often than random bytes would.
 Bytes made_frames(Script& script) {
   constexpr net::WebSocketMask kMask = {std::byte{1}, std::byte{2}, std::byte{4}, std::byte{8}};
   constexpr std::uint8_t kOpcodes[] = {0, 0, 2, 2, 8, 9, 10, 1};

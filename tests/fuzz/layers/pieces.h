@@ -1,4 +1,4 @@
-// What layers must not notice: how their input was cut.
+// Cuts input into pieces; layers must behave the same however it is cut.
 #pragma once
 
 #include <algorithm>
@@ -9,10 +9,10 @@
 
 namespace godwit::fuzz {
 
-// Small, so that layers fill it, and cheap to make.
+// The scratch buffer is small, so that layers fill it and it is cheap to make.
 inline constexpr std::size_t kScratchBytes = 512;
 
-// Feeds `wire` in pieces of so many bytes, each in memory of its own, since layers write into it.
+// Feeds `wire` in pieces of `piece` bytes, each in its own memory, since layers write into it.
 inline void feed_in_pieces(net::test::StreamEnd& end, ByteView wire, std::size_t piece) {
   while (!wire.empty()) {
     const std::size_t count = std::min(std::max<std::size_t>(piece, 1), wire.size());

@@ -45,8 +45,8 @@ std::uint32_t checksum(const std::string& payload) {
   return sum;
 }
 
-// Reads and serves the commands. Events come from threads of the library as well: output_ has them
-// written one after the other.
+// Reads and serves the commands. Events also come from the library's threads; output_ serializes
+// the writes.
 class Server {
  public:
   Server(Door door, const MakeClient& make_client)
@@ -57,7 +57,7 @@ class Server {
     std::cout << line << std::endl;  // The runner waits for it.
   }
 
-  // False at the end.
+  // Serves one command; returns false when the program is to end.
   bool serve(const std::string& line) {
     std::istringstream words(line);
     std::string command;

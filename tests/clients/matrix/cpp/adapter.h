@@ -12,16 +12,16 @@
 
 namespace matrix {
 
-// 3.1.1 clients lose a kept session when the broker says so; 5.0 clients say for how long they want
-// it.
+// The session expiry interval that 5.0 clients request. With 3.1.1 the broker decides when a
+// persistent session ends.
 constexpr std::uint32_t kKeptSessionSeconds = 300;
 constexpr int kKeepAliveSeconds = 60;
-// How long a library may take for one operation; the runner gives up a little later.
+// The time limit of one library operation; the runner gives up a little later.
 constexpr int kOperationSeconds = 20;
 
 enum class Transport { kTcp, kTls, kWs, kWss };
 
-// Where the broker is and how to talk to it; the same for all connections of a process.
+// The broker's address and protocol, which all connections of a process share.
 struct Door {
   Transport transport = Transport::kTcp;
   std::string host;
@@ -33,7 +33,7 @@ struct Door {
   [[nodiscard]] bool is_encrypted() const {
     return transport == Transport::kTls || transport == Transport::kWss;
   }
-  // As Paho C and C++ want it.
+  // Returns the URI in the form that Paho C and C++ expect.
   [[nodiscard]] std::string uri() const;
 };
 
@@ -56,7 +56,7 @@ struct Message {
   std::string payload;
 };
 
-// What a connection says by itself. Threads: any, the events are written one after the other.
+// The events that a connection reports. Threads: any; the events are written one after the other.
 struct Events {
   std::function<void(const Message&)> message;
   std::function<void()> lost;
@@ -71,7 +71,7 @@ class Client {
   Client& operator=(const Client&) = delete;
   virtual ~Client() = default;
 
-  // Whether the broker had a session; none if the library does not tell.
+  // Returns Session Present, or nothing if the library does not report it.
   virtual std::optional<bool> connect(const ConnectRequest& request) = 0;
   virtual void subscribe(const std::vector<std::string>& filters, int qos) = 0;
   virtual void publish(const Message& message) = 0;
@@ -80,10 +80,10 @@ class Client {
 
 using MakeClient = std::function<std::unique_ptr<Client>(const Door&, Events)>;
 
-// Throws std::runtime_error("WHAT: WHY") unless it is true.
+// Throws std::runtime_error("WHAT: WHY") unless `is_true`.
 void require(bool is_true, const std::string& what, const std::string& why);
 
-// Serves commands until `quit` or the end of standard input. `library`: its version.
+// Serves commands until `quit` or the end of standard input. `library` is the library's version.
 int run(const std::vector<std::string>& arguments, const std::string& library,
         const MakeClient& make_client);
 

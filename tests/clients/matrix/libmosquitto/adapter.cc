@@ -64,7 +64,7 @@ class MosquittoClient final : public matrix::Client {
   void subscribe(const std::vector<std::string>& filters, int qos) override {
     std::vector<char*> pointers;
     for (const auto& filter : filters) {
-      pointers.push_back(const_cast<char*>(filter.c_str()));  // It only reads them.
+      pointers.push_back(const_cast<char*>(filter.c_str()));  // They are only read.
     }
     int id = 0;
     require_success(mosquitto_subscribe_multiple(handle_, &id, static_cast<int>(pointers.size()),
@@ -119,7 +119,7 @@ class MosquittoClient final : public matrix::Client {
     wait_for(what, [this, id] { return answered_.erase(id) > 0; });
   }
 
-  // Runs `change` in the thread of the library, and wakes whoever waits.
+  // Runs `change` in the thread of the library, and wakes the waiting thread.
   template <class Change>
   static void note(void* self, Change change) {
     auto& client = *static_cast<MosquittoClient*>(self);
@@ -135,7 +135,7 @@ class MosquittoClient final : public matrix::Client {
   static void on_disconnect(mosquitto* handle, void* self, int reason) {
     note(self, [](auto& client) { client.ended_ = true; });
     if (reason != 0) {
-      mosquitto_disconnect(handle);  // Or it would connect again.
+      mosquitto_disconnect(handle);  // Otherwise the library would reconnect.
       static_cast<MosquittoClient*>(self)->events_.lost();
     }
   }

@@ -52,7 +52,7 @@ class PahoClient final : public matrix::Client {
     options.connectTimeout = matrix::kOperationSeconds;
     MQTTClient_SSLOptions tls = MQTTClient_SSLOptions_initializer;
     tls.trustStore = door_.ca_file.c_str();
-    tls.verify = 1;  // Also the name in the certificate.
+    tls.verify = 1;  // Also checks the name in the certificate.
     if (door_.is_encrypted()) {
       options.ssl = &tls;
     }
@@ -70,7 +70,7 @@ class PahoClient final : public matrix::Client {
   void subscribe(const std::vector<std::string>& filters, int qos) override {
     std::vector<char*> pointers;
     for (const auto& filter : filters) {
-      pointers.push_back(const_cast<char*>(filter.c_str()));  // It only reads them.
+      pointers.push_back(const_cast<char*>(filter.c_str()));  // They are only read.
     }
     std::vector<int> levels(filters.size(), qos);
     const int count = static_cast<int>(filters.size());
@@ -84,7 +84,7 @@ class PahoClient final : public matrix::Client {
     const MQTTResponse answer =
         MQTTClient_subscribeMany5(handle_, count, pointers.data(), levels.data(), nullptr, nullptr);
     const int first = answer.reasonCode;
-    // One filter has one code, and no list.
+    // The answer for a single filter has one code and no list.
     const bool granted =
         answer.reasonCodes == nullptr ||
         std::all_of(answer.reasonCodes, answer.reasonCodes + answer.reasonCodeCount,
@@ -122,8 +122,8 @@ class PahoClient final : public matrix::Client {
   }
 
  private:
-  // The library frees a message under the callback that is just being told of it. The thread that
-  // calls back also takes the answer to this request, so it is past every message before.
+  // The library can free a message while its callback still runs. The callback thread also handles
+  // the answer to this request, so by then it has finished all earlier messages.
   void wait_for_callbacks() {
     if (door_.is_v5()) {
       MQTTResponse_free(MQTTClient_unsubscribe5(handle_, kNoFilter, nullptr));
@@ -132,8 +132,8 @@ class PahoClient final : public matrix::Client {
     }
   }
 
-  // The library gives up now and then while it opens a WebSocket over TLS, with every broker; its
-  // users connect again, and so does this.
+  // The library sometimes fails to open a WebSocket over TLS, with every broker. Its users connect
+  // again, and so does this function.
   std::optional<bool> open(MQTTClient_connectOptions& options, bool clean) {
     const int attempts = door_.transport == matrix::Transport::kWss ? kConnectAttemptsMax : 1;
     int code = MQTTCLIENT_FAILURE;
