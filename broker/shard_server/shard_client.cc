@@ -144,14 +144,14 @@ void ShardClient::answered(const Answer& answer, Answers& answers) {
       attach_again(answers);  // The attach request in flight does not name this client yet.
     }
   } else if (std::holds_alternative<records::Qos2Receive>(found->second.request.command)) {
-    turn_away(found, answers);
+    refuse_publisher(found, answers);
   } else {
     end(found, refused->reason, answers);
   }
 }
 
 // The next leader does not know of the refusal, and might accept the client's later publishes.
-void ShardClient::turn_away(AllAsked::iterator refused, Answers& answers) {
+void ShardClient::refuse_publisher(AllAsked::iterator refused, Answers& answers) {
   refused_publishers_.refused(refused->second.request.command);
   for (auto one = asked_.begin(); one != asked_.end();) {
     const records::Command& command = one->second.request.command;

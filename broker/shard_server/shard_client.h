@@ -86,7 +86,7 @@ class ShardClient {
   // next request.
   AllAsked::iterator end(AllAsked::iterator one, std::optional<Refusal> refused, Answers& answers);
   // Refuses a QoS 2 publish and all later QoS 2 publishes of its client.
-  void turn_away(AllAsked::iterator refused, Answers& answers);
+  void refuse_publisher(AllAsked::iterator refused, Answers& answers);
   void forget_repeats(Answers& answers);
   // Returns whether `done` is an Open that the leader has answered without the log.
   bool remember(records::Command& done);

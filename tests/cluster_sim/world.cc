@@ -176,7 +176,8 @@ class World {
     Duration& delay_max =
         are_peer_batches ? faults.peer_batches_delay_max : faults.frames_delay_max;
     delay_max = std::chrono::milliseconds(below(2000));
-    trace_.say(now_, "{} take up to {} ms", are_peer_batches ? "letters" : "elections and logs",
+    trace_.say(now_, "{} take up to {} ms",
+               are_peer_batches ? "peer batches" : "elections and logs",
                delay_max / std::chrono::milliseconds(1));
     network_.set_faults(faults);
   }

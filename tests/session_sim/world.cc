@@ -190,9 +190,9 @@ class World final : public Clock {
     }
     ShardServer& server = node_->server();
     const mqtt::Qos qos = one_in(3) ? mqtt::Qos::kExactlyOnce : mqtt::Qos::kAtLeastOnce;
-    const char peer_batch = qos == mqtt::Qos::kAtLeastOnce ? 'a' : 'A';
+    const char letter = qos == mqtt::Qos::kAtLeastOnce ? 'a' : 'A';
     std::string payload =
-        fmt::format("{}:{}", static_cast<char>(peer_batch + client.thread().value()), ++numbers_);
+        fmt::format("{}:{}", static_cast<char>(letter + client.thread().value()), ++numbers_);
     switch (below(8)) {
       case 0:
         payload = one_in(3) ? "" : payload;

@@ -66,19 +66,19 @@ void ShareLedger::returned(SessionSlot& slot, const session::OutgoingMessage& ou
 void ShareLedger::crowd(SessionSlot& slot, bool is_crowded) {
   if (slot.session.shares.is_crowded() != is_crowded) {
     slot.session.shares.set_crowded(is_crowded);
-    tell_leases(slot);
+    tell_all_groups(slot);
   }
 }
 
-void ShareLedger::tell_leases(SessionSlot& slot) {
+void ShareLedger::tell_all_groups(SessionSlot& slot) {
   slot.session.shares.for_each([&](std::uint16_t share, const session::Share& membership) {
     if (!membership.left) {
-      tell_lease(slot, share);
+      tell_availability(slot, share);
     }
   });
 }
 
-void ShareLedger::tell_lease(SessionSlot& slot, std::uint16_t share) {
+void ShareLedger::tell_availability(SessionSlot& slot, std::uint16_t share) {
   const session::Shares& shares = slot.session.shares;
   const bool takes_part = !shares.is_crowded() && !slot.session.shares.at(share).is_barred;
   tell(takes_part ? ShareUpdate::Kind::kConnected : ShareUpdate::Kind::kPassedOver, slot, share);

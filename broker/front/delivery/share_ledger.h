@@ -29,11 +29,10 @@ class ShareLedger {
   // Records that the session's queue is full, or empty again. Its groups skip the session from the
   // time when the queue is full until it is empty.
   void crowd(SessionSlot& slot, bool is_crowded);
-  // Tells the group's home whether this connected client accepts messages of the group. The name
-  // has nothing to do with the leases of shards.
-  void tell_lease(SessionSlot& slot, std::uint16_t share);
-  // Calls `tell_lease` for every group of the session.
-  void tell_leases(SessionSlot& slot);
+  // Tells the group's home whether this connected client accepts messages of the group.
+  void tell_availability(SessionSlot& slot, std::uint16_t share);
+  // Calls `tell_availability` for every group of the session.
+  void tell_all_groups(SessionSlot& slot);
   void tell(ShareUpdate::Kind kind, SessionSlot& slot, std::uint16_t share);
   [[nodiscard]] ThreadIndex home(std::uint64_t group) const {
     return ThreadIndex(static_cast<std::uint16_t>(group % settings_->thread_count));

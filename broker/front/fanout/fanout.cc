@@ -53,7 +53,7 @@ const mqtt::Publish* Fanout::to_retain(const mqtt::Publish& publish, const Publi
   // thread, this front cannot check whether there is such a message.
   const bool is_nothing_there = needs_.retained.is_home(source.tenant, publish.topic) &&
                                 !needs_.retained.has(source.tenant, publish.topic) &&
-                                !needs_.shards.is_keeping(source.tenant, publish.topic);
+                                !needs_.shards.is_storing(source.tenant, publish.topic);
   if (is_nothing_there) {
     return nullptr;
   }

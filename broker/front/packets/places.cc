@@ -39,7 +39,7 @@ bool Places::holds_retained(Connection& connection, const mqtt::Frame& frame, In
     ask_home(at->second.query, now);
     advance(now);
   }
-  connection.waits_for_shards = at->second.lease < Client::LeaseState::kHasPlace;
+  connection.waits_for_shards = at->second.state < Client::State::kHasPlace;
   return connection.waits_for_shards;
 }
 
@@ -70,11 +70,11 @@ bool Places::take(const ConnectionId& id) {
     phase_ = Phase::kIdle;
   }
   const auto client = clients_.extract(id);
-  return client.empty() || client.mapped().lease != Client::LeaseState::kHasNone;
+  return client.empty() || client.mapped().state != Client::State::kHasNone;
 }
 
 void Places::tell(const ConnectionId& id, Client& client, bool has_place) {
-  client.lease = has_place ? Client::LeaseState::kHasPlace : Client::LeaseState::kHasNone;
+  client.state = has_place ? Client::State::kHasPlace : Client::State::kHasNone;
   Connection* connection = needs_.connections.find(id);
   if (connection != nullptr && std::exchange(connection->waits_for_shards, false)) {
     needs_.wire.effect(ResumeInput{id.index});
@@ -112,7 +112,7 @@ void Places::hear(const PlaceAnswer& answer, Instant now) {
   if (is_clear) {
     tell(at->first, at->second, answer.place != Place::kFull);
   } else {
-    at->second.lease = Client::LeaseState::kInLine;
+    at->second.state = Client::State::kInLine;
     line_.push_back(answer.client);
   }
 }

@@ -75,10 +75,10 @@ class Places {
 
  private:
   struct Client {
-    enum class LeaseState : std::uint8_t { kAsksHome, kInLine, kHasPlace, kHasNone };
+    enum class State : std::uint8_t { kAsksHome, kInLine, kHasPlace, kHasNone };
     PlaceQuery query;
     bool is_told = false;  // The client learns the result: its publish has QoS 1 or 2.
-    LeaseState lease = LeaseState::kAsksHome;
+    State state = State::kAsksHome;
   };
   // The line of waiting publishes goes through these phases.
   enum class Phase : std::uint8_t {

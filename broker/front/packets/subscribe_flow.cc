@@ -106,7 +106,7 @@ void SubscribeFlow::not_committed(std::uint64_t barrier, Instant now) {
 }
 
 void SubscribeFlow::confirm_routes(Waiting waiting) {
-  const std::vector<std::uint64_t> groups = std::exchange(waiting.kept_groups, {});
+  const std::vector<std::uint64_t> groups = std::exchange(waiting.stored_groups, {});
   const bool has_nodes = needs_.settings.shards.is_clustered;
   // This front too may have routed a retained message without the subscription
   // (shards/pending_retained.h).
@@ -202,7 +202,7 @@ void SubscribeFlow::note_group(const SessionSlot& slot, const mqtt::FilterReques
                                               GroupStorage::shard_of(group, needs_.settings),
                                               needs_.settings.share_strategy};
   } else if (request.options.qos != mqtt::Qos::kAtMostOnce) {
-    waiting.kept_groups.push_back(group);
+    waiting.stored_groups.push_back(group);
   }
 }
 

@@ -59,7 +59,7 @@ class SubscribeFlow {
     std::vector<std::uint64_t> reads;  // Reads of retained messages, which begin after the SUBACK.
     std::uint32_t confirmations = 0;   // Number of confirmations that are still missing.
     std::vector<records::Subscribe::One> to_commit;
-    std::vector<std::uint64_t> kept_groups;  // Groups that shards must store before the SUBACK.
+    std::vector<std::uint64_t> stored_groups;  // Groups that shards must store before the SUBACK.
   };
 
   [[nodiscard]] mqtt::ReasonCode subscribe_one(SessionSlot& slot,

@@ -57,7 +57,7 @@ void ShardPublisher::send(const mqtt::Publish& publish, const Source& source,
   }
 }
 
-bool ShardPublisher::is_keeping(TenantId tenant, const mqtt::TopicName& topic) const {
+bool ShardPublisher::is_storing(TenantId tenant, const mqtt::TopicName& topic) const {
   return storing_.contains(name_of(tenant, topic));
 }
 
@@ -112,14 +112,14 @@ void ShardPublisher::store_newest(const mqtt::Publish& publish, const Source& so
   storing.shard = link_->shard_of(source.tenant, publish.topic.text());
   by_number_.emplace(storing.number, name);
   storing.bytes = record.size();
-  keeping_bytes_ += record.size() + listed_bytes(name);
+  storing_bytes_ += record.size() + listed_bytes(name);
   link_->enqueue(storing.shard, std::move(record),
                  {ShardWaiter::Kind::kNewestStored, storing.number});
 }
 
 void ShardPublisher::replace_newest(Storing& storing, std::string record) {
-  keeping_bytes_ += record.size();
-  keeping_bytes_ -= storing.newest.size();
+  storing_bytes_ += record.size();
+  storing_bytes_ -= storing.newest.size();
   storing.newest = std::move(record);
 }
 
@@ -135,9 +135,9 @@ void ShardPublisher::stored(std::uint64_t number) {
   const auto at = storing_.find(name->second);
   Storing& storing = at->second;
   const std::uint64_t stored = std::exchange(storing.write, std::exchange(storing.next_write, 0));
-  keeping_bytes_ -= std::exchange(storing.bytes, storing.newest.size());
+  storing_bytes_ -= std::exchange(storing.bytes, storing.newest.size());
   if (storing.newest.empty()) {
-    keeping_bytes_ -= listed_bytes(name->second);
+    storing_bytes_ -= listed_bytes(name->second);
     storing_.erase(at);
     by_number_.erase(name);
   } else {
@@ -151,14 +151,14 @@ void ShardPublisher::stored(std::uint64_t number) {
 
 void ShardPublisher::hold_back_if_much(Connection& connection, const mqtt::Publish& publish) {
   if (publish.retain && publish.qos == mqtt::Qos::kAtMostOnce &&
-      keeping_bytes_ >= kKeepingBytesMax) {
+      storing_bytes_ >= kStoringBytesMax) {
     connection.waits_for_retained = true;
     held_back_.push_back(connection.id);
   }
 }
 
 std::vector<ConnectionId> ShardPublisher::take_resumable() {
-  return keeping_bytes_ > kKeepingBytesMax / 2 ? std::vector<ConnectionId>()
+  return storing_bytes_ > kStoringBytesMax / 2 ? std::vector<ConnectionId>()
                                                : std::exchange(held_back_, {});
 }
 

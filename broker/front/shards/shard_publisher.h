@@ -69,10 +69,10 @@ class ShardPublisher {
   // Returns the connections that were held back, once they may continue.
   [[nodiscard]] std::vector<ConnectionId> take_resumable();
   // Returns true if a QoS 0 retained message for this topic is in flight to its shard.
-  [[nodiscard]] bool is_keeping(TenantId tenant, const mqtt::TopicName& topic) const;
+  [[nodiscard]] bool is_storing(TenantId tenant, const mqtt::TopicName& topic) const;
 
  private:
-  static constexpr std::size_t kKeepingBytesMax = std::size_t{32} << 20U;
+  static constexpr std::size_t kStoringBytesMax = std::size_t{32} << 20U;
 
   void store_retained(const mqtt::Publish& publish, const Source& source, const std::string& record,
                       ShardWaiter waiter);
@@ -96,7 +96,7 @@ class ShardPublisher {
 
   ShardLink* link_;
   PendingRetained* pending_retained_;
-  std::size_t keeping_bytes_ = 0;
+  std::size_t storing_bytes_ = 0;
   std::map<std::string, Storing> storing_;                    // By tenant and topic.
   std::unordered_map<std::uint64_t, std::string> by_number_;  // Keys of `storing_`, by number.
   std::uint64_t next_number_ = 1;

@@ -21,14 +21,14 @@ void put_destination(Bytes& to, const Destination& destination) {
 }
 
 // Returns a reader that starts `skipped` bytes after the key's prefix and type byte, such as 's'.
-BigEndianReader behind_peer_batch(ByteView key, std::size_t skipped = 0) {
+BigEndianReader behind_type(ByteView key, std::size_t skipped = 0) {
   CHECK(key.size() > kPrefixBytes + skipped);
   return BigEndianReader(key.subspan(kPrefixBytes + 1 + skipped));
 }
 
 // Returns the 8-byte number with index `place` after the key's type byte.
 std::uint64_t number_of(ByteView key, std::size_t place) {
-  BigEndianReader reader = behind_peer_batch(key, place * 8);
+  BigEndianReader reader = behind_type(key, place * 8);
   const std::uint64_t number = reader.number(8);
   CHECK(reader.ok());
   return number;
@@ -41,16 +41,16 @@ Keys::Keys(ShardId shard, std::uint32_t generation) {
   put_big_endian(prefix_, generation, 4);
 }
 
-Bytes Keys::of(char peer_batch) const {
+Bytes Keys::of(char type) const {
   Bytes key;
   key.reserve(prefix_.size() + 17);
   append(key, prefix_);
-  key.push_back(static_cast<std::byte>(peer_batch));
+  key.push_back(static_cast<std::byte>(type));
   return key;
 }
 
-Bytes Keys::of(char peer_batch, std::uint64_t number) const {
-  Bytes key = of(peer_batch);
+Bytes Keys::of(char type, std::uint64_t number) const {
+  Bytes key = of(type);
   put_big_endian(key, number, 8);
   return key;
 }
@@ -139,14 +139,14 @@ QueueSequence sequence_of(ByteView key) { return QueueSequence(number_of(key, 1)
 
 LaneId lane_of(ByteView key) {
   LaneId lane;
-  const ByteView bytes = behind_peer_batch(key).run(lane.bytes.size());
+  const ByteView bytes = behind_type(key).run(lane.bytes.size());
   CHECK(bytes.size() == lane.bytes.size());
   std::copy(bytes.begin(), bytes.end(), lane.bytes.begin());
   return lane;
 }
 
 Destination destination_of(ByteView key) {
-  BigEndianReader reader = behind_peer_batch(key);
+  BigEndianReader reader = behind_type(key);
   const std::uint64_t kind = reader.number(1);
   const std::uint64_t id = reader.number(8);
   CHECK(reader.ok() && (kind == kNodeKind || (kind == kShardKind && id <= UINT16_MAX)));
@@ -155,21 +155,21 @@ Destination destination_of(ByteView key) {
 }
 
 LaneSequence outbox_sequence_of(ByteView key) {
-  BigEndianReader reader = behind_peer_batch(key, 9);
+  BigEndianReader reader = behind_type(key, 9);
   const LaneSequence sequence(reader.number(8));
   CHECK(reader.ok());
   return sequence;
 }
 
 std::string_view filter_of(ByteView key) {
-  BigEndianReader reader = behind_peer_batch(key, 8);
+  BigEndianReader reader = behind_type(key, 8);
   return as_text(reader.run(reader.left()));
 }
 
 std::string_view member_of(ByteView key) { return filter_of(key); }
 
 mqtt::PacketId packet_id_of(ByteView key) {
-  BigEndianReader reader = behind_peer_batch(key, 8);
+  BigEndianReader reader = behind_type(key, 8);
   const mqtt::PacketId packet_id(static_cast<std::uint16_t>(reader.number(2)));
   CHECK(reader.ok());
   return packet_id;

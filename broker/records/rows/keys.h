@@ -70,8 +70,8 @@ class Keys {
   [[nodiscard]] Bytes retained(TenantId tenant, std::string_view topic) const;
 
  private:
-  [[nodiscard]] Bytes of(char peer_batch) const;
-  [[nodiscard]] Bytes of(char peer_batch, std::uint64_t number) const;
+  [[nodiscard]] Bytes of(char type) const;
+  [[nodiscard]] Bytes of(char type, std::uint64_t number) const;
 
   Bytes prefix_;
 };

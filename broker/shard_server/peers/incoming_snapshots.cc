@@ -73,8 +73,8 @@ IncomingSnapshots::Taken IncomingSnapshots::take(NodeId from, ByteView bytes,
   }
   for (auto& [group, replica] : replicas_) {
     // Drop a snapshot whose entries another leader has replicated meanwhile.
-    if (replica.arrival && !replica.arrival->complete &&
-        std::get<raft::InstallSnapshot>(replica.arrival->message.body).meta.last.index <=
+    if (replica.transfer && !replica.transfer->complete &&
+        std::get<raft::InstallSnapshot>(replica.transfer->message.body).meta.last.index <=
             driver.find(group)->commit()) {
       drop(group, replica);
     }
@@ -102,35 +102,35 @@ IncomingSnapshots::Taken IncomingSnapshots::begin(NodeId from, const Chunk& chun
   Replica& replica = found->second;
   const auto& snapshot = std::get<raft::InstallSnapshot>(message->body);
   const bool is_older = message->term < core->term() ||
-                        (replica.arrival && (replica.arrival->complete ||
-                                             message->term < replica.arrival->message.term));
+                        (replica.transfer && (replica.transfer->complete ||
+                                              message->term < replica.transfer->message.term));
   if (is_older || snapshot.meta.last.index <= core->commit()) {
     return fail(SnapshotRefusal::kNotNeeded);
   }
   const raft::GroupId group = message->group;
   drop(group, replica);
   ++replica.newest;
-  replica.arrival.emplace(
-      Arrival{.from = from,
-              .generation = replica.newest,
-              .message = *std::move(message),
-              .intake = replica::SnapshotIntake(chunk.snapshot, prefix_of(group, replica.newest))});
+  replica.transfer.emplace(Transfer{
+      .from = from,
+      .generation = replica.newest,
+      .message = *std::move(message),
+      .intake = replica::SnapshotIntake(chunk.snapshot, prefix_of(group, replica.newest))});
   stage(group, {}, ChunkTaken{from, chunk.snapshot});
   return std::nullopt;
 }
 
 IncomingSnapshots::Taken IncomingSnapshots::take_next(NodeId from, const Chunk& chunk) {
   const auto found = std::find_if(replicas_.begin(), replicas_.end(), [&](const auto& one) {
-    const std::optional<Arrival>& arrival = one.second.arrival;
-    return arrival && !arrival->complete && arrival->from == from &&
-           arrival->intake.snapshot() == chunk.snapshot;
+    const std::optional<Transfer>& transfer = one.second.transfer;
+    return transfer && !transfer->complete && transfer->from == from &&
+           transfer->intake.snapshot() == chunk.snapshot;
   });
   if (found == replicas_.end()) {
     return fail(SnapshotRefusal::kOutOfOrder);
   }
   auto& [group, replica] = *found;
   storage::Batch rows;
-  const auto complete = replica.arrival->intake.take(chunk, rows);
+  const auto complete = replica.transfer->intake.take(chunk, rows);
   if (!complete) {
     drop(group, replica);
     return fail(complete.error());
@@ -139,10 +139,10 @@ IncomingSnapshots::Taken IncomingSnapshots::take_next(NodeId from, const Chunk& 
   if (!*complete) {
     return std::nullopt;
   }
-  replica.arrival->complete = true;
-  raft::Message message = std::move(replica.arrival->message);
+  replica.transfer->complete = true;
+  raft::Message message = std::move(replica.transfer->message);
   std::get<raft::InstallSnapshot>(message.body).data =
-      replica::name_generation(replica.arrival->generation);
+      replica::name_generation(replica.transfer->generation);
   return message;
 }
 
@@ -151,7 +151,7 @@ IncomingSnapshots::Taken IncomingSnapshots::take_next(NodeId from, const Chunk& 
 void IncomingSnapshots::installed(raft::GroupId group) {
   Replica& replica = replicas_.at(group);
   const std::uint32_t old =
-      std::exchange(replica.generation, std::exchange(replica.arrival, {})->generation);
+      std::exchange(replica.generation, std::exchange(replica.transfer, {})->generation);
   if (!planted(Mutant::kKeepsReplacedRows)) {
     remove(group, old);
   }
@@ -160,15 +160,15 @@ void IncomingSnapshots::installed(raft::GroupId group) {
 
 void IncomingSnapshots::unreachable(NodeId node) {
   for (auto& [group, replica] : replicas_) {
-    if (replica.arrival && replica.arrival->from == node && !replica.arrival->complete) {
+    if (replica.transfer && replica.transfer->from == node && !replica.transfer->complete) {
       drop(group, replica);
     }
   }
 }
 
 void IncomingSnapshots::drop(raft::GroupId group, Replica& replica) {
-  if (const auto arrival = std::exchange(replica.arrival, std::nullopt)) {
-    remove(group, arrival->generation);
+  if (const auto transfer = std::exchange(replica.transfer, std::nullopt)) {
+    remove(group, transfer->generation);
   }
 }
 

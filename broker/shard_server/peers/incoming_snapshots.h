@@ -50,7 +50,7 @@ class IncomingSnapshots {
   void written(std::size_t count, std::vector<ChunkTaken>& taken);
 
  private:
-  struct Arrival {
+  struct Transfer {
     NodeId from;
     std::uint32_t generation = 0;
     raft::Message message;
@@ -61,7 +61,7 @@ class IncomingSnapshots {
     raft::ReplicaId id;
     std::uint32_t generation = 0;  // Generation of the current state.
     std::uint32_t newest = 0;      // Highest generation ever begun; none is used twice.
-    std::optional<Arrival> arrival;
+    std::optional<Transfer> transfer;
   };
   using Taken = Result<std::optional<raft::Message>, replica::SnapshotRefusal>;
 

@@ -25,9 +25,9 @@ bool is_of_same_process(std::uint64_t one, std::uint64_t other) {
 }  // namespace
 
 NodeRoutes::NodeRoutes(const records::LaneId& process, std::uint16_t thread_count,
-                       PeerSessions& peer_batches)
+                       PeerSessions& peer_sessions)
     : thread_count_(thread_count),
-      peer_batches_(peer_batches),
+      peer_sessions_(peer_sessions),
       first_version_((BigEndianReader(process.bytes).number(4) << kCountBits) + 1),
       version_(first_version_) {}
 
@@ -55,11 +55,11 @@ void NodeRoutes::change(const NodeRoute& change, NodeId self, Answers& answers) 
     answers.tell_every(thread_count_, records::NodeRouteTold{self, change});
   }
   ++version_;
-  for (const NodeId node : peer_batches_.partners()) {
+  for (const NodeId node : peer_sessions_.partners()) {
     const auto telling = telling_.find(node);
     const bool comes_later = telling != telling_.end() && *telling->second.last < route_of(change);
-    if (peer_batches_.is_open(node) && !comes_later) {
-      records::NodeRoutes& routes = peer_batches_.to(node).node_routes;
+    if (peer_sessions_.is_open(node) && !comes_later) {
+      records::NodeRoutes& routes = peer_sessions_.to(node).node_routes;
       routes.version = version_for(node);
       routes.changes.push_back(change);
     }
@@ -74,7 +74,7 @@ void NodeRoutes::meet(NodeId node) {
   for (Barrier& barrier : barriers_) {
     barrier.version = version_;  // All slices but the last carry lower versions.
   }
-  peer_batches_.to(node).node_routes = {};
+  peer_sessions_.to(node).node_routes = {};
   telling_[node] = {};
   tell_more(node);
 }
@@ -93,7 +93,7 @@ void NodeRoutes::tell_more(NodeId node) {
   if (slice.is_last) {
     telling_.erase(node);
   }
-  records::NodeRoutes& routes = peer_batches_.to(node).node_routes;
+  records::NodeRoutes& routes = peer_sessions_.to(node).node_routes;
   routes.version = version_for(node);
   routes.slice = std::move(slice);
 }
@@ -115,7 +115,7 @@ void NodeRoutes::known(NodeId by, std::uint64_t version) {
 
 bool NodeRoutes::is_known(std::uint64_t version) const {
   return std::ranges::all_of(known_, [&](const auto& one) {
-    return one.second >= version || !peer_batches_.is_open(one.first);
+    return one.second >= version || !peer_sessions_.is_open(one.first);
   });
 }
 
@@ -192,8 +192,8 @@ void NodeRoutes::heard(NodeId node, const records::RoutesTold& told) {
   its.heard.at(told.to.value()) = told.index;
   const std::uint64_t all = *std::ranges::min_element(its.heard);
   for (; !its.words.empty() && its.words.front().number <= all; its.words.pop_front()) {
-    if (peer_batches_.is_open(node)) {
-      peer_batches_.to(node).knows_version = its.words.front().version;
+    if (peer_sessions_.is_open(node)) {
+      peer_sessions_.to(node).knows_version = its.words.front().version;
     }
   }
 }

@@ -31,7 +31,7 @@ class NodeRoutes {
   // `process` is the id of this process. Versions begin with a part of it, so that versions of
   // another process can be recognised.
   NodeRoutes(const records::LaneId& process, std::uint16_t thread_count,
-             PeerSessions& peer_batches);
+             PeerSessions& peer_sessions);
 
   // --- routes of this node ---------------------------------------------------------------------
 
@@ -99,7 +99,7 @@ class NodeRoutes {
   void hear(NodeId node, const records::NodeRoute& change, Answers& answers);
 
   const std::uint16_t thread_count_;
-  PeerSessions& peer_batches_;
+  PeerSessions& peer_sessions_;
   std::map<Route, std::uint32_t> ours_;  // Number of subscriptions for each route.
   const std::uint64_t first_version_;
   std::uint64_t version_;     // Rises with each change that is sent to other nodes.

@@ -61,7 +61,7 @@ class PeerEventReceiver {
   // still reported.
   [[nodiscard]] virtual bool has_room() const = 0;
   // Takes the events in order.
-  virtual void hear(std::vector<PeerEvent> event) = 0;
+  virtual void hear(std::vector<PeerEvent> events) = 0;
 };
 
 }  // namespace godwit::transport

@@ -27,12 +27,12 @@ constexpr std::uint16_t kDelayNote = 3;  // It has no body.
 constexpr peer::SendToken kNoToken;
 
 void tell_unreachable(const std::set<NodeId>& nodes, PeerEventReceiver& receiver) {
-  std::vector<PeerEvent> event;
+  std::vector<PeerEvent> events;
   for (const NodeId node : nodes) {
-    event.emplace_back(Unreachable{node});
+    events.emplace_back(Unreachable{node});
   }
-  if (!event.empty()) {
-    receiver.hear(std::move(event));
+  if (!events.empty()) {
+    receiver.hear(std::move(events));
   }
 }
 
@@ -67,14 +67,14 @@ void PeerTransport::send(shard_server::ToPeers to_peers) {
       lost.insert(taken.from);
     }
   }
-  tell_unreachable(lost, events_);
+  tell_unreachable(lost, receiver_);
 }
 
 void PeerTransport::refuse(const ChunkFrom& chunk) {
   const auto read = replica::read_chunk(chunk.chunk);
   const auto snapshot = read ? read->snapshot : replica::SnapshotId();
   if (!send_word(chunk.node, snapshot, ChunkWord::kRefused)) {
-    tell_unreachable({chunk.node}, events_);
+    tell_unreachable({chunk.node}, receiver_);
   }
 }
 
@@ -140,10 +140,10 @@ bool PeerTransport::send_chunk(NodeId to, ByteView chunk) {
 }
 
 void PeerTransport::ended(const shard_server::SnapshotToSend& snapshot, bool arrived) {
-  std::vector<PeerEvent> event;
-  event.emplace_back(SnapshotSent{snapshot.id, snapshot.group, snapshot.replica,
-                                  arrived ? std::optional(snapshot.last) : std::nullopt});
-  events_.hear(std::move(event));
+  std::vector<PeerEvent> events;
+  events.emplace_back(SnapshotSent{snapshot.id, snapshot.group, snapshot.replica,
+                                   arrived ? std::optional(snapshot.last) : std::nullopt});
+  receiver_.hear(std::move(events));
 }
 
 // The log is rate-limited because the transfer is retried as long as the other node needs it.
@@ -166,51 +166,51 @@ void PeerTransport::sent(const std::vector<peer::Sent>& outcomes) {
       lost.insert(one.to);
     }
   }
-  tell_unreachable(lost, events_);
+  tell_unreachable(lost, receiver_);
 }
 
 // --- in ------------------------------------------------------------------------------------------
 
 bool PeerTransport::receive(peer::Received& received) {
-  if (!events_.has_room()) {
+  if (!receiver_.has_room()) {
     return false;
   }
-  std::vector<PeerEvent> event;
-  if (!read(received, event)) {
+  std::vector<PeerEvent> events;
+  if (!read(received, events)) {
     // The sender or this node is faulty. The input is discarded, and both begin a new peer session.
     probe_.was_unreadable();
-    event.clear();
-    event.emplace_back(Unreachable{received.from});
+    events.clear();
+    events.emplace_back(Unreachable{received.from});
   }
-  if (!event.empty()) {
-    events_.hear(std::move(event));
+  if (!events.empty()) {
+    receiver_.hear(std::move(events));
   }
   return true;
 }
 
-bool PeerTransport::read(const peer::Received& received, std::vector<PeerEvent>& event) {
+bool PeerTransport::read(const peer::Received& received, std::vector<PeerEvent>& events) {
   if (received.stream == StreamKind::kRaft) {
     auto frame = peer::read_messages(received.frames);
     if (frame) {
-      event.emplace_back(FrameFrom{received.from, *std::move(frame)});
+      events.emplace_back(FrameFrom{received.from, *std::move(frame)});
     }
     return frame.has_value();
   }
   return std::ranges::all_of(received.frames, [&](const peer::Frame& frame) {
     if (received.stream == StreamKind::kData) {
-      return read_peer_batch(received.from, frame, event);
+      return read_peer_batch(received.from, frame, events);
     }
     if (received.stream == StreamKind::kStatus) {
-      return read_status(received, frame, event);
+      return read_status(received, frame, events);
     }
-    event.emplace_back(ChunkFrom{received.from, Bytes(frame.body.begin(), frame.body.end())});
+    events.emplace_back(ChunkFrom{received.from, Bytes(frame.body.begin(), frame.body.end())});
     return frame.header.kind == kChunk;
   });
 }
 
 bool PeerTransport::read_peer_batch(NodeId from, const peer::Frame& frame,
-                                    std::vector<PeerEvent>& event) {
-  const auto whole = peer_batches_[from].join(frame.header.kind, frame.body);
+                                    std::vector<PeerEvent>& events) {
+  const auto whole = incoming_parts_[from].join(frame.header.kind, frame.body);
   if (!whole || !*whole) {
     return whole.has_value();
   }
@@ -219,14 +219,14 @@ bool PeerTransport::read_peer_batch(NodeId from, const peer::Frame& frame,
     return false;
   }
   probe_.peer_batch_received();
-  event.emplace_back(BatchFrom{from, *std::move(peer_batch)});
+  events.emplace_back(BatchFrom{from, *std::move(peer_batch)});
   return true;
 }
 
 bool PeerTransport::read_status(const peer::Received& received, const peer::Frame& frame,
-                                std::vector<PeerEvent>& event) {
+                                std::vector<PeerEvent>& events) {
   if (frame.header.kind == kDelayNote) {
-    event.emplace_back(Delayed{received.from});
+    events.emplace_back(Delayed{received.from});
     return frame.body.empty();
   }
   if (frame.header.kind != kProgressNote) {
@@ -234,7 +234,7 @@ bool PeerTransport::read_status(const peer::Received& received, const peer::Fram
   }
   const auto note = decode_progress_note(frame.body);
   if (note) {
-    event.emplace_back(ProgressFrom{received.from, received.process, *note});
+    events.emplace_back(ProgressFrom{received.from, received.process, *note});
   }
   return note.has_value();
 }
@@ -254,16 +254,16 @@ bool PeerTransport::read_word(NodeId from, const peer::Frame& frame) {
 
 void PeerTransport::peer_up(const peer::Identity& peer, std::uint32_t level) {
   backlogs_.set_listens(peer.node, level >= peer::kDelayLevel);
-  std::vector<PeerEvent> event;
-  event.emplace_back(Met{peer, level});
-  events_.hear(std::move(event));
+  std::vector<PeerEvent> events;
+  events.emplace_back(Met{peer, level});
+  receiver_.hear(std::move(events));
 }
 
 void PeerTransport::peer_down(const peer::Identity& peer) {
-  peer_batches_.erase(peer.node);
+  incoming_parts_.erase(peer.node);
   backlogs_.set_listens(peer.node, false);
   snapshot_sender_.lost(peer.node);
-  tell_unreachable({peer.node}, events_);
+  tell_unreachable({peer.node}, receiver_);
 }
 
 }  // namespace godwit::transport

@@ -33,13 +33,13 @@ class PeerTransport final : public peer::Receiver, private SnapshotSender::Way {
  public:
   // The ports outlive the PeerTransport. `metrics` belongs to the peer thread.
   struct Ports {
-    PeerEventReceiver& event;
+    PeerEventReceiver& receiver;
     const Clock& clock;
     MetricSheet& metrics;
     LogSink& log;
   };
   PeerTransport(const Ports& ports, const TransportSettings& settings)
-      : events_(ports.event),
+      : receiver_(ports.receiver),
         shard_count_(settings.shard_count),
         probe_(ports.metrics),
         log_(ports.log),
@@ -80,19 +80,19 @@ class PeerTransport final : public peer::Receiver, private SnapshotSender::Way {
   [[nodiscard]] bool send_word(NodeId to, replica::SnapshotId snapshot, ChunkWord word);
 
   // Each of these returns false if the data cannot be decoded.
-  [[nodiscard]] bool read(const peer::Received& received, std::vector<PeerEvent>& event);
+  [[nodiscard]] bool read(const peer::Received& received, std::vector<PeerEvent>& events);
   [[nodiscard]] bool read_peer_batch(NodeId from, const peer::Frame& frame,
-                                     std::vector<PeerEvent>& event);
+                                     std::vector<PeerEvent>& events);
   [[nodiscard]] bool read_status(const peer::Received& received, const peer::Frame& frame,
-                                 std::vector<PeerEvent>& event);
+                                 std::vector<PeerEvent>& events);
   [[nodiscard]] bool read_word(NodeId from, const peer::Frame& frame);
 
-  PeerEventReceiver& events_;
+  PeerEventReceiver& receiver_;
   const std::uint16_t shard_count_;
   Probe probe_;
   const Log log_;
-  peer::Sender* sender_ = nullptr;             // Set by `open`.
-  std::map<NodeId, BatchParts> peer_batches_;  // Incoming peer batches; peer thread only.
+  peer::Sender* sender_ = nullptr;               // Set by `open`.
+  std::map<NodeId, BatchParts> incoming_parts_;  // Incoming peer batches; peer thread only.
   Backlogs backlogs_;
   SnapshotSender snapshot_sender_;
 };

@@ -16,9 +16,8 @@ std::string canonical_dns_name(std::string_view name) {
     name.remove_suffix(1);
   }
   std::string canonical(name);
-  std::ranges::transform(canonical, canonical.begin(), [](char peer_batch) {
-    return peer_batch >= 'A' && peer_batch <= 'Z' ? static_cast<char>(peer_batch - 'A' + 'a')
-                                                  : peer_batch;
+  std::ranges::transform(canonical, canonical.begin(), [](char letter) {
+    return letter >= 'A' && letter <= 'Z' ? static_cast<char>(letter - 'A' + 'a') : letter;
   });
   return canonical;
 }

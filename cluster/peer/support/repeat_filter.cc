@@ -26,7 +26,7 @@ std::optional<std::uint64_t> RepeatFilter::admit(std::string problem, Instant no
 
 std::string without_digits(std::string_view text) {
   std::string rest(text);
-  std::erase_if(rest, [](char peer_batch) { return peer_batch >= '0' && peer_batch <= '9'; });
+  std::erase_if(rest, [](char letter) { return letter >= '0' && letter <= '9'; });
   return rest;
 }
 

@@ -23,8 +23,7 @@ bool read_id(const std::string& field, Id& id) {
 // An address must be visible ASCII, because it is logged and compared with names in certificates.
 bool is_address(std::string_view text) {
   return !host_of(text).empty() && text.size() <= kAddressBytesMax &&
-         std::ranges::all_of(
-             text, [](char peer_batch) { return peer_batch > ' ' && peer_batch < '\x7f'; });
+         std::ranges::all_of(text, [](char letter) { return letter > ' ' && letter < '\x7f'; });
 }
 
 }  // namespace

@@ -21,8 +21,8 @@ constexpr std::uint64_t kRowFormat = 1;
 constexpr std::size_t kGroupBytes = 4;
 constexpr std::size_t kIndexBytes = 8;
 
-Bytes node_key(char peer_batch, raft::GroupId group) {
-  Bytes key{static_cast<std::byte>(peer_batch)};
+Bytes node_key(char letter, raft::GroupId group) {
+  Bytes key{static_cast<std::byte>(letter)};
   put_big_endian(key, group.value(), kGroupBytes);
   return key;
 }

@@ -28,7 +28,7 @@ TEST(AttachedProcesses, are_one_a_node) {
 }
 
 // The registration lets a shard replica tell earlier requests from those that are sent again.
-TEST(AttachedProcesses, begin_another_visit_with_each_attach_request) {
+TEST(AttachedProcesses, begin_another_registration_with_each_attach_request) {
   AttachedProcesses attached_processes;
   EXPECT_EQ(attached_processes.registration_of(kNode), 0U);
   attached_processes.add(kNode, process(1), {});

@@ -15,21 +15,21 @@ constexpr NodeId kSecond{2};
 // A Side is one node of a pair. The other node reads what it writes.
 struct Side {
   Side(NodeId its_node, NodeId its_partner, std::uint8_t number)
-      : node(its_node), partner(its_partner), peer_batches(process(number)) {
-    peer_batches.add(partner);
+      : node(its_node), partner(its_partner), peer_sessions(process(number)) {
+    peer_sessions.add(partner);
   }
 
   void write_to(Side& other) {
     std::vector<BatchTo> written;
     routes.answer_barriers(answers);
-    peer_batches.take(now += PeerSessions::kRetryInterval, written);
+    peer_sessions.take(now += PeerSessions::kRetryInterval, written);
     for (BatchTo& one : written) {
       other.read(std::move(one.peer_batch));
     }
   }
   void change(const records::NodeRoute& change) { routes.change(change, node, answers); }
   void read(records::PeerBatch peer_batch) {
-    if (peer_batches.hear(partner, peer_batch, now).opens) {
+    if (peer_sessions.hear(partner, peer_batch, now).opens) {
       routes.meet(partner);
     }
     if (peer_batch.node_routes.version > 0) {
@@ -53,8 +53,8 @@ struct Side {
   NodeId node;
   NodeId partner;
   Instant now{};
-  PeerSessions peer_batches;
-  NodeRoutes routes{process(static_cast<std::uint8_t>(node.value())), 2, peer_batches};
+  PeerSessions peer_sessions;
+  NodeRoutes routes{process(static_cast<std::uint8_t>(node.value())), 2, peer_sessions};
   Answers answers;
   int known = 0;  // Number of routes, summed over all fronts.
   int done = 0;   // Number of completed barriers.
@@ -106,7 +106,7 @@ TEST_F(NodeRoutesTest, are_done_when_every_front_over_there_knows_them) {
 
 TEST_F(NodeRoutesTest, wait_for_nobody_who_does_not_answer) {
   exchange();
-  here_.peer_batches.lost(kSecond);
+  here_.peer_sessions.lost(kSecond);
   here_.change({.filter = "a"});
   here_.routes.wait({});
   here_.routes.answer_barriers(here_.answers);
@@ -120,7 +120,7 @@ TEST_F(NodeRoutesTest, begin_anew_after_a_loss) {
   here_.change({.filter = "a"});
   here_.change({.filter = "b"});
   exchange();
-  here_.peer_batches.lost(kSecond);
+  here_.peer_sessions.lost(kSecond);
   here_.change({.filter = "a", .add = false});
   exchange();
   EXPECT_EQ(there_.known, 2);
@@ -167,7 +167,7 @@ TEST_F(ManyNodeRoutes, are_told_on_though_a_front_answers_late) {
   exchange(3 * kSlices);
   change(kMany, true);
   here_.write_to(there_);
-  here_.peer_batches.lost(kSecond);
+  here_.peer_sessions.lost(kSecond);
   for (int peer_batch = 0; peer_batch < 3; ++peer_batch) {
     here_.write_to(there_);
     there_.write_to(here_);
@@ -194,7 +194,7 @@ TEST_F(ManyNodeRoutes, may_change_meanwhile) {
 
 TEST_F(ManyNodeRoutes, are_news_only_where_they_differ) {
   exchange(3 * kSlices);
-  here_.peer_batches.lost(kSecond);
+  here_.peer_sessions.lost(kSecond);
   change(0, false);
   change(kMany - 1, false);
   change(kMany, true);
@@ -238,21 +238,21 @@ TEST_F(NodeRoutesTest, are_compared_with_what_their_node_says) {
 
 TEST_F(NodeRoutesTest, messages_go_while_there_is_room) {
   const std::string message(std::size_t{1} << 20U, 'x');
-  EXPECT_FALSE(here_.peer_batches.bring(kSecond, message));  // The peer does not read.
+  EXPECT_FALSE(here_.peer_sessions.bring(kSecond, message));  // The peer does not read.
   exchange();
   std::size_t brought = 0;
-  while (here_.peer_batches.bring(kSecond, message)) {
+  while (here_.peer_sessions.bring(kSecond, message)) {
     ++brought;
   }
   EXPECT_EQ(brought, PeerSessions::kUnreadBytesMax / message.size());
   std::vector<BatchTo> written;
-  here_.peer_batches.take(here_.now, written);
-  EXPECT_FALSE(here_.peer_batches.bring(kSecond, message));  // The peer batch is in flight.
+  here_.peer_sessions.take(here_.now, written);
+  EXPECT_FALSE(here_.peer_sessions.bring(kSecond, message));  // The peer batch is in flight.
   for (BatchTo& one : written) {
     there_.read(std::move(one.peer_batch));
   }
   there_.write_to(here_);  // The acknowledgement alone is reason enough for a peer batch.
-  EXPECT_TRUE(here_.peer_batches.bring(kSecond, message));
+  EXPECT_TRUE(here_.peer_sessions.bring(kSecond, message));
 }
 
 }  // namespace

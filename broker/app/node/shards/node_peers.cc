@@ -41,7 +41,8 @@ NodePeers::NodePeers(Companions companions, const Self& self, const Needs& needs
                    .entries_at_start = self.entries_at_start},
                   log_),
       grpc_log_(needs.sink, log_metrics_, clock_),
-      transport_({needs.event, clock_, metrics_, needs.sink}, {.shard_count = self.shard_count}) {}
+      transport_({needs.receiver, clock_, metrics_, needs.sink},
+                 {.shard_count = self.shard_count}) {}
 
 Result<std::unique_ptr<NodePeers>, Problems> NodePeers::listen(
     const ClusterConfig& config, const ClusterCertificate& certificate, const Self& self,

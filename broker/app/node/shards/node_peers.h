@@ -39,7 +39,7 @@ class NodePeers {
  public:
   // These objects must outlive NodePeers.
   struct Needs {
-    transport::PeerEventReceiver& event;
+    transport::PeerEventReceiver& receiver;
     LogSink& sink;
   };
   struct Self {

@@ -236,9 +236,9 @@ void NodeShards::announce_delay() {
     return;
   }
   watch_.announced_delay(is_late);
-  std::vector<transport::PeerEvent> event;
-  event.emplace_back(transport::Delayed{identity_.node});
-  hear(std::move(event));
+  std::vector<transport::PeerEvent> events;
+  events.emplace_back(transport::Delayed{identity_.node});
+  hear(std::move(events));
 }
 
 void NodeShards::finished(std::vector<shard_server::Finished> finished) {
@@ -249,9 +249,9 @@ bool NodeShards::has_room() const {
   return peer_events_waiting_.load(std::memory_order_relaxed) < kPeerEventsWaitingMax;
 }
 
-void NodeShards::hear(std::vector<transport::PeerEvent> event) {
-  peer_events_waiting_ += event.size();
-  inbox_->post_always(std::move(event));
+void NodeShards::hear(std::vector<transport::PeerEvent> events) {
+  peer_events_waiting_ += events.size();
+  inbox_->post_always(std::move(events));
 }
 
 void NodeShards::fail_with(const std::string& text) const {

@@ -108,7 +108,7 @@ class NodeShards final : private CommitReceiver,
   void finished(std::vector<shard_server::Finished> finished) override;
   // These implement PeerEventReceiver.
   [[nodiscard]] bool has_room() const override;
-  void hear(std::vector<transport::PeerEvent> event) override;
+  void hear(std::vector<transport::PeerEvent> events) override;
   // These implement TurnOutput, in node/shards/shard_ports.cc.
   void write(std::vector<replica::CommitWork> work) override;
   void send(shard_server::ToPeers to_peers) override;

@@ -82,9 +82,9 @@ class NodeShards::Here final : public front::ShardPort {
         for (const shard_server::Finished& one : *finished) {
           shards_.shard_server_.finish(one);
         }
-      } else if (auto* event = std::get_if<std::vector<transport::PeerEvent>>(&item)) {
-        shards_.peer_events_waiting_ -= event->size();
-        for (transport::PeerEvent& one : *event) {
+      } else if (auto* events = std::get_if<std::vector<transport::PeerEvent>>(&item)) {
+        shards_.peer_events_waiting_ -= events->size();
+        for (transport::PeerEvent& one : *events) {
           if (takes_part() || std::holds_alternative<transport::Met>(one)) {
             std::visit([this](auto& its) { take(its); }, one);
           }

@@ -31,7 +31,7 @@ std::uint16_t SharedSubscriptions::join(SessionSlot& slot, mqtt::TopicFilter fil
     keep(slot, share);
   }
   if (slot.connection != nullptr) {
-    ledger_->tell_lease(slot, share);
+    ledger_->tell_availability(slot, share);
   }
   return share;
 }
@@ -54,7 +54,7 @@ void SharedSubscriptions::connected(SessionSlot& slot) {
   if (slot.session.queue.empty()) {
     slot.session.shares.set_crowded(false);
   }
-  ledger_->tell_leases(slot);
+  ledger_->tell_all_groups(slot);
 }
 
 void SharedSubscriptions::authorize(SessionSlot& slot, std::uint16_t share, bool all_topics_allowed,
@@ -66,7 +66,7 @@ void SharedSubscriptions::authorize(SessionSlot& slot, std::uint16_t share, bool
     return;  // The group learns of the change when the client connects.
   }
   if (is_barred != was_barred) {
-    ledger_->tell_lease(slot, share);
+    ledger_->tell_availability(slot, share);
   } else if (!saw_all && !is_barred) {
     ledger_->tell(Kind::kRights, slot, share);
   }
