@@ -5,7 +5,7 @@ namespace godwit::transport {
 Probe::Probe(MetricSheet& sheet)
     : peer_batches_(&sheet.add({.kind = MetricKind::kCounter,
                                 .name = "godwit_cluster_letters_received_total",
-                                .help = "Letters that hosts of other nodes have written."})),
+                                .help = "Peer batches received from other nodes."})),
       unreadable_(&sheet.add({.kind = MetricKind::kCounter,
                               .name = "godwit_cluster_unreadable_total",
                               .help = "What came from other nodes and could not be read."})) {}

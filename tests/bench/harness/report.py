@@ -81,7 +81,7 @@ def row_of(name: str, cell: Cell, brokers: dict) -> list:
 
 COLUMNS = ["broker", "min", "median", "× floor", "rate", "p50 µs", "p99 µs", "load µs", "faults"]
 
-# What a scenario says besides; names of the rows, shown when there.
+# A scenario may report these further figures; each has the name of its row.
 DETAILS = (
     "store_cpu_us", "fetch_all_s", "fetch_all_cpu_us", "fetch_level_ms", "fetch_middle_ms",
     "stream_s", "stream_beside_s", "peak_growth_bytes", "others_p99_us", "others_beside_p99_us",
@@ -179,7 +179,7 @@ def markdown(scenarios: list, rows: list, about: dict, more: list | None = None)
         "", "Medians of rates and end-to-end latencies.", "",
         *markdown_table(speed_head, [markdown_speed(*each, names) for each in shown]),
         *(more or []),
-        "", "What a scenario says besides:", "",
+        "", "Further figures of each scenario:", "",
     ]
     for scenario, brokers in shown:
         lines += [f"- {scenario.title}, {name}: {details(cell)}"

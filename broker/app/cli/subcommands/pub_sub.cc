@@ -160,7 +160,7 @@ class Sub final : public Subcommand {
         ->type_name("FILTER")
         ->allow_extra_args(false);
     app_.add_option("-U,--unsubscribe", unsubscribe_,
-                    "A filter to drop from a kept session; may be given several times")
+                    "A filter to drop from a persistent session; may be given several times")
         ->type_name("FILTER")
         ->allow_extra_args(false);
     app_.add_option("-q,--qos", qos_, "The highest QoS that messages come with")

@@ -53,9 +53,9 @@ constexpr std::array kLimitRows = {
         .type = OptionType::kSeconds,
         .min = 1,
         .max = 3'600,
-        .help = "From its login on, of a client of a cluster that waits for its session, because "
-                "its shard has no leader or the node that had the session is lost; then it is "
-                "refused (0x88).",
+        .help =
+            "How long an admitted client of a cluster waits for its session, because its shard has "
+            "no leader or the node that had the session is lost; then it is refused (0x88).",
         .field = OPTION_FIELD(config.limits.session.session_deadline),
     },
     Option{

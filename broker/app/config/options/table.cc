@@ -61,7 +61,7 @@ constexpr std::array kSections = {
     Section{.name = "access", .help = "Who may connect, and what they may do: see `access.md`."},
     Section{.name = "log", .help = "Lines in logfmt on standard error, times in UTC."},
     Section{.name = "storage",
-            .help = "Where durable sessions and their messages are kept: see `storage.md`."},
+            .help = "Where persistent sessions and their messages are stored: see `storage.md`."},
     Section{.name = "cluster",
             .help = "Three nodes that keep everything together: see `docs/clustering.md`."},
     Section{.name = "limits",
