@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Switches on each planted bug of */*/mutant.h and sees that a scenario or a seed finds it.
+"""Switches on each planted bug of the rooms' mutant.h and sees that a scenario or a seed finds it.
 
   mutants.py [--build DIR] [--seeds N] [--jobs N] [name or number ...]
   mutants.py --clean DIR       sees that no program or library of a build has any
@@ -21,6 +21,7 @@ from dataclasses import dataclass
 
 TOP = pathlib.Path(__file__).resolve().parent.parent.parent
 ROW = re.compile(r"^\s*k(\w+) = (\d+),\s*// (.*)$", re.MULTILINE)
+ENUMERATOR = re.compile(r"^\s*k\w+ =", re.MULTILINE)
 SECONDS_MAX = 300
 SESSION_SECONDS_MAX = 60
 NOT_STARTED = (126, 127)  # prlimit ends with these if it cannot run the program.
@@ -50,9 +51,12 @@ class Mutant:
 
 def read_mutants(top=TOP):
     mutants = []
-    for header in sorted([*top.glob("cluster/*/mutant.h"), *top.glob("broker/*/mutant.h")]):
-        for name, number, text in ROW.findall(header.read_text(encoding="utf-8")):
-            mutants.append(Mutant(name, int(number), text))
+    for header in sorted([*top.glob("cluster/**/mutant.h"), *top.glob("broker/**/mutant.h")]):
+        source = header.read_text(encoding="utf-8")
+        rows = ROW.findall(source)
+        if len(rows) != len(ENUMERATOR.findall(source)):
+            raise ValueError(f"{header}: write each planted bug on one line: kName = 1,  // Text.")
+        mutants += [Mutant(name, int(number), text) for name, number, text in rows]
     return sorted(mutants, key=lambda mutant: mutant.number)
 
 

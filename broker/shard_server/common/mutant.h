@@ -23,31 +23,29 @@ enum class Mutant : std::uint32_t {
   kKnowsUnreadRoutes = 363,    // A route counts as known before the fronts acknowledge it.
   // These bugs need several nodes, and tests/cluster_sim finds them. RARE in tests/sim/mutants.py
   // names the few that it hardly ever triggers.
-  kLeaderImpatient = 365,      // A leader ends a lease after one second of silence.
-  kNewLeaderHurries = 366,     // The next leader does not wait for leases of the last one.
-  kLeaseWithoutQuorum = 367,   // A leader without a quorum still grants leases.
-  kRoutesKnownToNobody = 369,  // SUBACK does not wait for other nodes.
-  kReadsBehindGap = 370,       // Peer batches are read although one before them was lost.
-  kLaneNotRewound = 371,       // Unacknowledged publishes are not resent to the next leader.
-  kLaneTakesMore = 372,        // An attach reply acknowledges one message too many.
-  kFencesNobody = 373,         // The former owner of a session is not told.
-  kAnswersNewcomers = 374,     // A process that attaches again gets replies to earlier requests.
-  // Ending an attachment also drops the attach request of the node's next process.
-  kForgetsAttachRequests = 375,
-  kForgetsNodeRoutes = 376,  // A node that comes back is not told what others subscribe to.
-  // A leader replies to attach requests before it knows what was committed.
-  kRepliesToAttachTooEarly = 377,
-  kReadsBeforeOutboxes = 379,  // A read misses retained messages in transit between shards.
-  kReadsUnconfirmed = 380,     // Retained messages are read without asking the leaders.
-  kKeepsGivenUp = 381,         // Publishes of clients closed at lease expiry arrive later.
-  kKeepsOldAttachment = 378,   // A process goes on under an attachment that has ended.
-  kHearsOldStatus = 385,       // An older status of a node replaces a newer one.
-  kAcceptsOldEpochs = 386,     // A late QoS 0 message of a client that has moved is delivered.
-  kOpenDoneTooEarly = 387,     // An Open is done while its client waits for a former owner.
-  kLosesQuietTime = 388,       // A follower takes the time of the last entry as current.
-  kTakenToldOnce = 389,        // A shard acknowledges another shard's messages only once.
-  kHearsTheUnwelcome = 390,    // A leader takes a request although it skipped earlier ones.
-  kHearsFormerLeaders = 391,   // Late replies of a former leader are accepted.
+  kLeaderImpatient = 365,        // A leader ends a lease after one second of silence.
+  kNewLeaderHurries = 366,       // The next leader does not wait for leases of the last one.
+  kLeaseWithoutQuorum = 367,     // A leader without a quorum still grants leases.
+  kRoutesKnownToNobody = 369,    // SUBACK does not wait for other nodes.
+  kReadsBehindGap = 370,         // Peer batches are read although one before them was lost.
+  kLaneNotRewound = 371,         // Unacknowledged publishes are not resent to the next leader.
+  kLaneTakesMore = 372,          // An attach reply acknowledges one message too many.
+  kFencesNobody = 373,           // The former owner of a session is not told.
+  kAnswersNewcomers = 374,       // A process that attaches again gets replies to earlier requests.
+  kForgetsAttachRequests = 375,  // Ending an attachment drops the next process's attach request.
+  kForgetsNodeRoutes = 376,      // A node that comes back is not told what others subscribe to.
+  kAttachesTooEarly = 377,       // A leader attaches processes before it knows what is committed.
+  kReadsBeforeOutboxes = 379,    // A read misses retained messages in transit between shards.
+  kReadsUnconfirmed = 380,       // Retained messages are read without asking the leaders.
+  kKeepsGivenUp = 381,           // Publishes of clients closed at lease expiry arrive later.
+  kKeepsOldAttachment = 378,     // A process goes on under an attachment that has ended.
+  kHearsOldStatus = 385,         // An older status of a node replaces a newer one.
+  kAcceptsOldEpochs = 386,       // A late QoS 0 message of a client that has moved is delivered.
+  kOpenDoneTooEarly = 387,       // An Open is done while its client waits for a former owner.
+  kLosesQuietTime = 388,         // A follower takes the time of the last entry as current.
+  kTakenToldOnce = 389,          // A shard acknowledges another shard's messages only once.
+  kHearsTheUnwelcome = 390,      // A leader takes a request although it skipped earlier ones.
+  kHearsFormerLeaders = 391,     // Late replies of a former leader are accepted.
   kReleasesAgain = 392,  // A PUBREL that was repeated ends the next message with its packet id.
   kOverlooksRegistered = 393,  // A takeover leaves a registered client connected.
   kAdmitsTooEarly = 394,       // A new leader does not wait to learn the registered clients.
