@@ -2,7 +2,7 @@
 """What scripts may rely on, as lists: tests/data/interface, one item a line, sorted.
 
 The lists may grow. What is in them stays, which docs/compatibility.md promises. The events of the
-log are read in the source, here; tests/clients/interface.py asks the program for everything else.
+log are read in the source, here; tests/clients/program_interface.py asks the program for everything else.
 
   tools/interface.py --add     puts events into the list that the source has and the list lacks
 """
