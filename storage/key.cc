@@ -27,7 +27,7 @@ std::strong_ordering compare(ByteView left, ByteView right) {
 }
 
 bool KeyRange::contains(ByteView key) const {
-  return compare(first, key) <= 0 && (end.empty() || compare(key, end) < 0);
+  return std::is_lteq(compare(first, key)) && (end.empty() || std::is_lt(compare(key, end)));
 }
 
 KeyRange with_prefix(ByteView prefix) {

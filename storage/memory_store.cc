@@ -50,7 +50,7 @@ class MemorySnapshot final : public Reader {
 
 void make_change(const Change& change, MemoryStore::Rows& rows) {
   const auto first = rows.lower_bound(change.key);
-  const bool there = first != rows.end() && compare(first->first, change.key) == 0;
+  const bool there = first != rows.end() && std::is_eq(compare(first->first, change.key));
   Bytes value(change.value.begin(), change.value.end());
   switch (change.kind) {
     case ChangeKind::kPut:
@@ -66,7 +66,7 @@ void make_change(const Change& change, MemoryStore::Rows& rows) {
       }
       return;
     case ChangeKind::kRemoveRange:
-      if (compare(change.key, change.value) < 0) {
+      if (std::is_lt(compare(change.key, change.value))) {
         rows.erase(first, rows.lower_bound(change.value));
       }
       return;

@@ -54,7 +54,7 @@ class OverlayCursor final : public Cursor {
     }
     for (std::size_t number = 0; number < layers_.size(); ++number) {
       const Layer::Entry* entry = upcoming(number);
-      if (entry != nullptr && (!key || compare(entry->key, *key) < 0)) {
+      if (entry != nullptr && (!key || std::is_lt(compare(entry->key, *key)))) {
         key = entry->key;
       }
     }
@@ -64,7 +64,7 @@ class OverlayCursor final : public Cursor {
   // Advances the base and all layers past `key`. Returns nothing if the newest change removes it.
   std::optional<Row> take(ByteView key) {
     std::optional<Row> row;
-    if (base_row_ && compare(base_row_->key, key) == 0) {
+    if (base_row_ && std::is_eq(compare(base_row_->key, key))) {
       row = base_row_;
       base_row_.reset();
       base_wanted_ = true;  // The base advances later, because `row` points into its cursor.
@@ -74,7 +74,7 @@ class OverlayCursor final : public Cursor {
         row.reset();
       }
       const Layer::Entry* entry = upcoming(number);
-      if (entry != nullptr && compare(entry->key, key) == 0) {
+      if (entry != nullptr && std::is_eq(compare(entry->key, key))) {
         row = entry->value ? std::optional(Row{entry->key, *entry->value}) : std::nullopt;
         ++next_[number];
       }
@@ -91,7 +91,9 @@ class OverlayCursor final : public Cursor {
   bool base_wanted_ = true;
 };
 
-bool key_before(const Layer::Entry& entry, ByteView key) { return compare(entry.key, key) < 0; }
+bool key_before(const Layer::Entry& entry, ByteView key) {
+  return std::is_lt(compare(entry.key, key));
+}
 
 }  // namespace
 
@@ -107,7 +109,7 @@ Layer::Layer(Batch batch) : batch_(std::move(batch)) {
         rows.insert_or_assign(change.key, std::nullopt);
         return;
       case ChangeKind::kRemoveRange:
-        if (compare(change.key, change.value) < 0) {
+        if (std::is_lt(compare(change.key, change.value))) {
           rows.erase(rows.lower_bound(change.key), rows.lower_bound(change.value));
           tables_.at(place(change.table)).gone.push_back({change.key, change.value});
         }
@@ -136,13 +138,13 @@ std::size_t Layer::lower_bound(Table table, ByteView key) const {
 const Layer::Entry* Layer::find(Table table, ByteView key) const {
   const std::vector<Entry>& all = entries(table);
   const std::size_t at = lower_bound(table, key);
-  return at < all.size() && compare(all[at].key, key) == 0 ? &all[at] : nullptr;
+  return at < all.size() && std::is_eq(compare(all[at].key, key)) ? &all[at] : nullptr;
 }
 
 bool Layer::hides(Table table, ByteView key) const {
   const std::vector<Gone>& gone = tables_.at(place(table)).gone;
   return std::any_of(gone.begin(), gone.end(), [&](const Gone& range) {
-    return compare(range.first, key) <= 0 && compare(key, range.end) < 0;
+    return std::is_lteq(compare(range.first, key)) && std::is_lt(compare(key, range.end));
   });
 }
 

@@ -12,9 +12,9 @@
 
 namespace godwit::front {
 
-Front::Front(const FrontSettings& settings, std::shared_ptr<const access::Policy> policy,
+Front::Front(const FrontSettings& settings, const std::shared_ptr<const access::Policy>& policy,
              Random& random, MetricSheet& metrics, const Log& log, Instant now)
-    : parts_(std::make_unique<Parts>(settings, std::move(policy), random, metrics, log, now)) {}
+    : parts_(std::make_unique<Parts>(settings, policy, random, metrics, log, now)) {}
 
 Front::~Front() {
   // Write buffers do not know the slab that their chunks came from.

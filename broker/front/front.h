@@ -50,8 +50,8 @@ struct Turn {
 
 class Front {
  public:
-  Front(const FrontSettings& settings, std::shared_ptr<const access::Policy> policy, Random& random,
-        MetricSheet& metrics, const Log& log, Instant now);
+  Front(const FrontSettings& settings, const std::shared_ptr<const access::Policy>& policy,
+        Random& random, MetricSheet& metrics, const Log& log, Instant now);
   ~Front();
   Front(const Front&) = delete;
   Front& operator=(const Front&) = delete;

@@ -43,12 +43,12 @@ void Shard::operator()(const records::PublishBatch& batch) {
 }
 
 std::optional<MessageRecord> Shard::take_message(BigEndianReader& from) {
-  auto message = records::take_record(from);
+  const auto message = records::take_record(from);
   if (!message) {
     fail_with("a message cannot be read");
     return std::nullopt;
   }
-  return *std::move(message);
+  return *message;
 }
 
 void Shard::apply_publish(ByteView record, const MessageRecord& message) {

@@ -57,9 +57,9 @@ void ShardTurn::answer_fronts(Answers answers) {
 }
 
 void ShardTurn::post_answers() {
-  for (std::uint16_t front = 0; front < answers_.size(); ++front) {
+  for (std::size_t front = 0; front < answers_.size(); ++front) {
     if (!answers_[front].empty()) {
-      output_->answer(ThreadIndex(front), answers_[front]);
+      output_->answer(ThreadIndex(static_cast<std::uint16_t>(front)), answers_[front]);
       answers_[front].clear();
     }
   }

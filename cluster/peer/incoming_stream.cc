@@ -123,6 +123,7 @@ std::optional<std::vector<std::string>> IncomingStream::certified_names() const 
     found = context_.auth_context()->FindPropertyValues("x509_common_name");
   }
   std::vector<std::string> names;
+  names.reserve(found.size());
   for (const grpc::string_ref& name : found) {
     names.emplace_back(name.data(), name.size());
   }

@@ -17,6 +17,7 @@
 
 namespace godwit::peer {
 
+// NOLINTNEXTLINE(cppcoreguidelines-virtual-class-destructor): the class is final.
 class Link final : public OutgoingStream::Owner {
  public:
   // The link dials at the next call of look().

@@ -35,7 +35,7 @@ Chronicle tour(std::uint32_t at_first, std::uint32_t at_second) {
   chronicle.publish(10, message(1, 1, kCommon)).publish(20, message(2, 1, kCommon));
   Event reader = kRetainedReader;
   for (const std::uint32_t found : {at_first, at_second}) {
-    const std::uint64_t begin = 100 * reader.connection;
+    const std::uint64_t begin = 100ULL * reader.connection;
     chronicle.add(begin, {.what = What::kTour, .node = reader.node}).connect(begin + 1, reader);
     chronicle.subscribe(begin + 10, {.qos = 1,
                                      .node = reader.node,

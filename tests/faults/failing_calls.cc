@@ -52,7 +52,7 @@ void stand_still(std::uint64_t ms) {
 
 // Returns whether this call has to fail.
 bool is_struck(Kind kind) {
-  static Orders* const orders = mapped();
+  static Orders* orders = mapped();
   if (orders == nullptr || (orders->kind != Kind::kAny && orders->kind != kind) ||
       ++orders->calls != orders->strike) {
     return false;

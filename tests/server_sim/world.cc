@@ -53,7 +53,7 @@ class World {
     if (!cluster_.until([this] { return cluster_.agree(); })) {
       return cluster_.problem().empty() ? "they never agree" : cluster_.problem();
     }
-    const std::string difference = cluster_.compare_all();
+    std::string difference = cluster_.compare_all();
     if (!difference.empty()) {
       return difference;
     }

@@ -117,7 +117,7 @@ void Node::unreachable(NodeIndex node) {
 
 void Node::request(Request request) {
   if (alive()) {
-    process_->requests.push_back(std::move(request));
+    process_->requests.push_back(request);
     wake(microseconds(around_.chance.below(200)));
   }
 }
@@ -173,13 +173,13 @@ void Node::take_requests() {
   std::map<raft::GroupId, std::vector<Request>> batches;
   for (Request& request : std::exchange(process.requests, {})) {
     if (!request.by_read_index) {
-      batches[request.group].push_back(std::move(request));
+      batches[request.group].push_back(request);
       continue;
     }
     const raft::ReadToken token(next_token_++);
     const raft::GroupId group = request.group;
     if (process.driver->read(group, token)) {
-      process.reads.emplace(token, std::move(request));
+      process.reads.emplace(token, request);
     } else {
       around_.answer(request, false, 0);
     }
@@ -195,7 +195,7 @@ void Node::take_requests() {
       if (proposed) {
         process.proposals.insert_or_assign(
             std::pair(group, plus(proposed->first.index, number)),
-            Process::Proposed{proposed->first.term, std::move(requests[number])});
+            Process::Proposed{proposed->first.term, requests[number]});
       } else {
         around_.answer(requests[number], false, 0);
       }

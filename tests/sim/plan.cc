@@ -16,13 +16,13 @@ void choose_bounds(Plan& plan, Chance& chance) {
   raft.heartbeat_interval = milliseconds(chance.between(20, 60));
   raft.election_timeout_min = raft.heartbeat_interval * chance.between(4, 8);
   raft.election_timeout_max = raft.election_timeout_min * 2;
-  raft.append_bytes_max = chance.one_in(2) ? chance.between(64, 512) : 256 * 1024;
+  raft.append_bytes_max = chance.one_in(2) ? chance.between(64, 512) : 256UL * 1024;
   raft.append_entries_max = chance.one_in(2) ? chance.between(1, 20) : 1024;
   raft.in_flight_appends_max = chance.between(1, 16);
   raft.in_flight_bytes_max = chance.between(256, 65536);
   raft.uncommitted_bytes_max = chance.one_in(3) ? 2048 : 1024 * 1024;
   raft.apply_bytes_max = chance.one_in(3) ? 128 : 1024 * 1024;
-  raft.log_cache_bytes_max = chance.one_in(2) ? chance.between(0, 1024) : 1024 * 1024;
+  raft.log_cache_bytes_max = chance.one_in(2) ? chance.between(0, 1024) : 1024UL * 1024;
   plan.driver.log_entries_kept = chance.one_in(4) ? 1000 : chance.between(0, 6);
   plan.save_interval = chance.between(2, 15);
 }

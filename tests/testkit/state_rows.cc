@@ -9,6 +9,11 @@
 namespace godwit::shard_server {
 namespace {
 
+std::string difference_text(const std::string& key, const std::string& one,
+                            const std::string& other) {
+  return key + ": " + one + " and " + other;
+}
+
 replica::StateRow state_of(const Disk& disk, ShardId shard) {
   const Bytes key = replica::state_key(group_of(shard));
   const auto row = disk.store.get(storage::Table::kNode, key).value();
@@ -51,12 +56,12 @@ std::string difference(const StateRows& one, const StateRows& other) {
   for (const auto& [key, value] : one) {
     const auto found = other.find(key);
     if (found == other.end() || found->second != value) {
-      return key + ": " + value + " and " + (found == other.end() ? "nothing" : found->second);
+      return difference_text(key, value, found == other.end() ? "nothing" : found->second);
     }
   }
   for (const auto& [key, value] : other) {
     if (!one.contains(key)) {
-      return key + ": nothing and " + value;
+      return difference_text(key, "nothing", value);
     }
   }
   return {};

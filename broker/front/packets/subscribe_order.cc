@@ -22,16 +22,20 @@ bool SubscribeOrder::must_wait(Connection& connection, InShard& session, const m
       return false;
     }
     if (has_pending_acks) {
-      pending_acks_->then([this, id = connection.id] {
-        if (Connection* its = connections_->find(id)) {
-          resume(*its);
-        }
-      });
+      resume_after_acks(connection.id);
     }
   }
   session.is_held_in_order = true;
   connection.waits_for_shards = true;
   return true;
+}
+
+void SubscribeOrder::resume_after_acks(ConnectionId id) {
+  pending_acks_->then([this, id] {
+    if (Connection* connection = connections_->find(id)) {
+      resume(*connection);
+    }
+  });
 }
 
 void SubscribeOrder::answered(Connection& connection) {

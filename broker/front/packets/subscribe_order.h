@@ -40,6 +40,7 @@ class SubscribeOrder {
 
  private:
   [[nodiscard]] bool must_wait(Connection& connection, InShard& session, const mqtt::Frame& frame);
+  void resume_after_acks(ConnectionId id);
   // Resumes a held connection, so that its next packet is checked again.
   void resume(Connection& connection);
 

@@ -56,9 +56,9 @@ std::string to_record(const mqtt::Publish& publish, TenantId tenant, std::uint64
 
 records::MessageRecord read_record(std::string_view record) {
   BigEndianReader reader(as_bytes(record));
-  auto message = records::take_record(reader);
+  const auto message = records::take_record(reader);
   CHECK(message.has_value());
-  return *std::move(message);
+  return *message;
 }
 
 mqtt::Publish to_publish(const records::MessageRecord& record, std::chrono::milliseconds age) {

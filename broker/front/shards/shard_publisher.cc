@@ -48,7 +48,7 @@ void ShardPublisher::send(const mqtt::Publish& publish, const Source& source,
         is_itself ? record : to_record(*source.retained, source.tenant, source.publisher), waiter);
   }
   for (const ShardId shard : source.shards) {
-    std::string its = shard == source.shards.back() ? std::move(record) : record;
+    std::string its = shard == source.shards.back() ? std::exchange(record, {}) : record;
     const Bytes groups = records::groups_of(source.groups, shard, link_->shard_count());
     if (!groups.empty()) {
       its = records::with_groups(its, records::GroupList(groups));

@@ -15,7 +15,7 @@ void RetainedSweep::advance(records::ShardTime now) {
   }
   const Bytes from = next_.empty() ? keys_.prefix() : std::exchange(next_, {});
   const std::size_t seen =
-      reader_.read_some(storage::Table::kRetained, keys_.prefix(), from, looks,
+      reader_.read_some(storage::Table::kRetained, {keys_.prefix(), from, looks},
                         &records::decode_block, [&](ByteView key, const records::BlockView& row) {
                           next_.assign(key.begin(), key.end());
                           if (has_expired({row.messages, row.time}, now) &&

@@ -36,14 +36,19 @@ class StateReader {
   template <class Value, class Visit>
   void read_all(storage::Table table, ByteView prefix,
                 Result<Value, records::RecordError> (*decode)(ByteView), Visit visit) {
-    read_some(table, prefix, prefix, SIZE_MAX, decode, std::move(visit));
+    read_some(table, {prefix, prefix, SIZE_MAX}, decode, std::move(visit));
   }
-  // Works like read_all(), for up to `rows` rows from the key `first` on. Returns their number.
+  struct Part {
+    ByteView prefix;
+    ByteView first;  // The key to begin at.
+    std::size_t rows_max;
+  };
+  // Works like read_all(), for a part of the rows. Returns their number.
   template <class Value, class Visit>
-  std::size_t read_some(storage::Table table, ByteView prefix, ByteView first, std::size_t rows,
+  std::size_t read_some(storage::Table table, const Part& part,
                         Result<Value, records::RecordError> (*decode)(ByteView), Visit visit) {
-    const auto cursor = reader_.scan(table, storage::with_prefix_from(prefix, first));
-    for (std::size_t count = 0; count < rows; ++count) {
+    const auto cursor = reader_.scan(table, storage::with_prefix_from(part.prefix, part.first));
+    for (std::size_t count = 0; count < part.rows_max; ++count) {
       const auto row = next(*cursor);
       auto value = row ? take(decode(row->value), row->key) : std::nullopt;
       if (!value) {
@@ -51,7 +56,7 @@ class StateReader {
       }
       visit(row->key, *std::move(value));
     }
-    return rows;
+    return part.rows_max;
   }
 
   // Returns a decoder's value. If decoding has failed, keeps the error and returns nothing.

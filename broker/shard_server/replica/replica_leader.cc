@@ -103,6 +103,7 @@ bool ShardReplica::all_know(raft::LogIndex routes, Instant now) const {
 
 std::vector<shard::OutboxAdded> ShardReplica::news_for(const std::vector<ShardId>& groups) const {
   std::vector<shard::OutboxAdded> news;
+  news.reserve(groups.size());
   for (const ShardId group : groups) {
     news.push_back({group, shard().outboxes().last(group)});
   }

@@ -30,17 +30,16 @@ shard::ShardSetup setup_of(ShardId shard, const ServerIdentity& identity,
 
 ShardReplica::ShardReplica(ShardId shard, const ServerIdentity& identity,
                            const ServerLimits& limits, const storage::Reader& store,
-                           const raft::SnapshotMeta& applied, raft::LogIndex last,
-                           std::uint32_t generation)
+                           const Start& start)
     : identity_(identity),
       limits_(limits),
       store_(store),
-      state_(std::make_unique<State>(setup_of(shard, identity, generation), store)),
-      applied_(applied),
-      saved_(applied.last.index),
+      state_(std::make_unique<State>(setup_of(shard, identity, start.generation), store)),
+      applied_(start.applied),
+      saved_(start.applied.last.index),
       now_(identity.started),
       clock_(identity.wall_at_start, identity.started),
-      read_back_(last),
+      read_back_(start.last),
       front_routes_(identity.thread_count),
       lane_(identity.process, [this](std::string_view record) { return receivers_of(record); }) {}
 
@@ -348,7 +347,7 @@ Result<void, shard::ApplyError> ShardReplica::apply(const raft::Entry& entry,
   effects_.clear();
   applied_ = {entry.position(), configuration};
   if (entry.kind == raft::EntryKind::kCommand) {
-    const auto applied = shard().apply(entry.index.value(), entry.bytes(), effects_);
+    auto applied = shard().apply(entry.index.value(), entry.bytes(), effects_);
     if (!applied) {
       return applied;
     }

@@ -95,11 +95,14 @@ inline constexpr Duration kClientsToldMax = std::chrono::seconds(2);
 
 class ShardReplica {
  public:
-  // `applied` is the position of the stored state, and `last` is the last index of the recovered
-  // log. The store must outlive the shard replica.
+  struct Start {
+    raft::SnapshotMeta applied;  // The position of the stored state.
+    raft::LogIndex last;         // The last index of the recovered log.
+    std::uint32_t generation;
+  };
+  // The store must outlive the shard replica.
   ShardReplica(ShardId shard, const ServerIdentity& identity, const ServerLimits& limits,
-               const storage::Reader& store, const raft::SnapshotMeta& applied, raft::LogIndex last,
-               std::uint32_t generation);
+               const storage::Reader& store, const Start& start);
 
   Result<void, shard::ApplyError> load() { return state_->shard.load(); }
 
@@ -139,8 +142,7 @@ class ShardReplica {
   // Returns true if this replica leads and has applied all earlier entries, so that its view of
   // every session is current.
   [[nodiscard]] bool knows_all() const {
-    return leads_ &&
-           (applied_.last.index >= leads_from_ || planted(Mutant::kRepliesToAttachTooEarly));
+    return leads_ && (applied_.last.index >= leads_from_ || planted(Mutant::kAttachesTooEarly));
   }
   // Returns the time that an entry proposed now would carry.
   [[nodiscard]] records::ShardTime shard_time(Instant now) const { return clock_.at(now); }

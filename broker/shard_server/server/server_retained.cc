@@ -142,10 +142,11 @@ void ShardServer::answer_readers() {
 // Returns the last message to be retained in each lane between shards; earlier ones arrive first.
 std::vector<ShardServer::Promised> ShardServer::promised_by_all() {
   std::vector<Promised> promised;
-  for (const auto& [source, replica] : replicas_) {
+  for (const auto& [shard, replica] : replicas_) {
     if (replica->shard().outboxes().bytes() == 0) {
       continue;
     }
+    const ShardId source = shard;  // Clang 14 cannot capture a structured binding.
     replica->shard().outboxes().for_each([&](const records::Destination& destination,
                                              LaneSequence sequence, const records::OutboxRow& row) {
       const auto* to = std::get_if<ShardId>(&destination);

@@ -64,9 +64,9 @@ Result<void, shard::ApplyError> ShardServer::add(ShardId shard, raft::ReplicaId 
 
 Result<std::unique_ptr<ShardReplica>, shard::ApplyError> ShardServer::read(
     ShardId shard, const raft::Recovered& recovered, std::uint32_t generation) const {
-  auto replica =
-      std::make_unique<ShardReplica>(shard, identity_, limits_, ports_.store, recovered.applied,
-                                     replica::end_of(recovered).index, generation);
+  auto replica = std::make_unique<ShardReplica>(
+      shard, identity_, limits_, ports_.store,
+      ShardReplica::Start{recovered.applied, replica::end_of(recovered).index, generation});
   if (auto loaded = replica->load(); !loaded) {
     return fail(std::move(loaded.error()));
   }

@@ -28,6 +28,7 @@ constexpr peer::SendToken kNoToken;
 
 void tell_unreachable(const std::set<NodeId>& nodes, PeerEventReceiver& receiver) {
   std::vector<PeerEvent> events;
+  events.reserve(nodes.size());
   for (const NodeId node : nodes) {
     events.emplace_back(Unreachable{node});
   }
@@ -191,10 +192,11 @@ bool PeerTransport::receive(peer::Received& received) {
 bool PeerTransport::read(const peer::Received& received, std::vector<PeerEvent>& events) {
   if (received.stream == StreamKind::kRaft) {
     auto frame = peer::read_messages(received.frames);
-    if (frame) {
-      events.emplace_back(FrameFrom{received.from, *std::move(frame)});
+    if (!frame) {
+      return false;
     }
-    return frame.has_value();
+    events.emplace_back(FrameFrom{received.from, *std::move(frame)});
+    return true;
   }
   return std::ranges::all_of(received.frames, [&](const peer::Frame& frame) {
     if (received.stream == StreamKind::kData) {

@@ -14,6 +14,7 @@ class Event {
 };
 
 template <class Owner, void (Owner::*method)(bool)>
+// NOLINTNEXTLINE(cppcoreguidelines-virtual-class-destructor): the class is final.
 class EventOf final : public Event {
  public:
   explicit EventOf(Owner& owner) : owner_(&owner) {}

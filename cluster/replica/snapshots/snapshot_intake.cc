@@ -74,7 +74,7 @@ bool SnapshotIntake::is_next(const StateRowView& row) const {
   if (rows_ == 0 || row.table != last_table_) {
     return rows_ == 0 || row.table > last_table_;
   }
-  return storage::compare(row.key, last_key_) > 0;
+  return std::is_gt(storage::compare(row.key, last_key_));
 }
 
 }  // namespace godwit::replica

@@ -11,7 +11,7 @@ namespace {
 
 class PendingAcksTest : public testing::Test {
  protected:
-  ~PendingAcksTest() override {
+  void TearDown() override {
     for (Connection* connection : {&one_, &two_}) {
       wire_.drop_output(*connection);
     }

@@ -129,14 +129,14 @@ TEST(Retained, is_refused_by_the_home_of_its_topic) {
   Texts taken;
   for (const Qos qos : {Qos::kAtLeastOnce, Qos::kExactlyOnce}) {
     for (std::size_t number = 0; number < publishers.size(); ++number) {
-      const std::string topic = std::to_string(static_cast<int>(qos) * 100 + number);
+      const std::string topic = std::to_string(static_cast<std::size_t>(qos) * 100 + number);
       publishers[number]->push(make_publish(topic, topic, qos, 1, true));
     }
     world.settle();
     for (std::size_t number = 0; number < publishers.size(); ++number) {
       if (publishers[number]->expect<mqtt::PublishAck>().reason_code ==
           mqtt::ReasonCode::kSuccess) {
-        taken.push_back(std::to_string(static_cast<int>(qos) * 100 + number));
+        taken.push_back(std::to_string(static_cast<std::size_t>(qos) * 100 + number));
       }
     }
   }

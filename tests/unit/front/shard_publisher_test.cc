@@ -10,25 +10,25 @@ TEST(ShardPublisher, holds_back_who_publishes_more_than_can_be_kept) {
   FrontSettings settings;
   settings.shards.count = 1;
   ShardLink link(settings);
-  Keeps keeps;
-  ShardPublisher publisher(link, keeps);
+  PendingRetained pending;
+  ShardPublisher publisher(link, pending);
   Connection connection;
   mqtt::Publish publish;
   publish.retain = true;
   const std::string payload(std::size_t{1} << 20U, 'x');
   publish.payload = as_bytes(payload);
   std::uint64_t number = 0;  // Number of the last message in flight.
-  while (!connection.waits_for_keeps && number < 100) {
+  while (!connection.waits_for_retained && number < 100) {
     ++number;
     const std::string topic = "t/" + std::to_string(number);
     publish.topic = mqtt::TopicName::from_checked(topic);
-    publisher.publish(publish, {.retained = &publish}, 0);
+    publisher.send(publish, {.retained = &publish}, 0);
     publisher.hold_back_if_much(connection, publish);
   }
   EXPECT_EQ(number, 32U);
   EXPECT_TRUE(publisher.take_resumable().empty());
-  for (std::uint64_t kept = 1; kept <= number / 2 + 1; ++kept) {
-    publisher.kept(kept);
+  for (std::uint64_t stored = 1; stored <= number / 2 + 1; ++stored) {
+    publisher.stored(stored);
   }
   EXPECT_EQ(publisher.take_resumable(), std::vector{connection.id});
 }

@@ -50,7 +50,7 @@ class HandshakesTest : public testing::Test {
     return options;
   }
   std::int64_t ended(std::string_view how) const {
-    return loop.metric("godwit_network_handshakes_total", how);
+    return loop_.metric("godwit_network_handshakes_total", how);
   }
 
   // Begins `count` handshakes together. Each step of a handshake takes `step`.
@@ -58,24 +58,24 @@ class HandshakesTest : public testing::Test {
     std::vector<Peer> peers;
     for (std::int64_t i = 0; i < count; ++i) {
       peers.push_back(
-          loop.connect(0, stream_of(std::make_unique<SlowTransform>(loop.clock, step))));
+          loop_.connect(0, stream_of(std::make_unique<SlowTransform>(loop_.clock, step))));
     }
-    EXPECT_TRUE(loop.run_until([&] { return loop.sockets() == count; }));
+    EXPECT_TRUE(loop_.run_until([&] { return loop_.sockets() == count; }));
     for (Peer& peer : peers) {
       peer.send("x");
     }
     return peers;
   }
 
-  BrokerLoop loop{options()};
+  BrokerLoop loop_{options()};
 };
 
 TEST_F(HandshakesTest, a_connection_behind_a_header_is_served_and_counted) {
-  Peer peer = loop.connect(0, proxied());
+  Peer peer = loop_.connect(0, proxied());
   peer.send(kHeader);
   peer.send(testkit::connect_bytes("c", {}));
   Bytes received;
-  EXPECT_TRUE(loop.run_until([&] {
+  EXPECT_TRUE(loop_.run_until([&] {
     peer.poll_into(received);
     return received.size() >= 4;
   }));
@@ -83,86 +83,86 @@ TEST_F(HandshakesTest, a_connection_behind_a_header_is_served_and_counted) {
 }
 
 TEST_F(HandshakesTest, one_that_takes_too_long_is_cut) {
-  Peer silent = loop.connect(0, proxied());
-  Peer half = loop.connect(0, proxied());
+  Peer silent = loop_.connect(0, proxied());
+  Peer half = loop_.connect(0, proxied());
   half.send("PROXY TCP4");
-  EXPECT_TRUE(loop.run_until([&] { return loop.sockets() == 2; }));
-  loop.turn();
-  loop.clock.advance(std::chrono::seconds(4));
-  loop.turn();
-  EXPECT_EQ(loop.sockets(), 2);
-  loop.clock.advance(std::chrono::seconds(2));
-  EXPECT_TRUE(loop.run_until([&] { return loop.sockets() == 0; }));
+  EXPECT_TRUE(loop_.run_until([&] { return loop_.sockets() == 2; }));
+  loop_.turn();
+  loop_.clock.advance(std::chrono::seconds(4));
+  loop_.turn();
+  EXPECT_EQ(loop_.sockets(), 2);
+  loop_.clock.advance(std::chrono::seconds(2));
+  EXPECT_TRUE(loop_.run_until([&] { return loop_.sockets() == 0; }));
   EXPECT_EQ(ended("late"), 2);
 }
 
 TEST_F(HandshakesTest, one_that_is_done_in_time_is_not_cut_later) {
-  Peer peer = loop.connect(0, proxied());
+  Peer peer = loop_.connect(0, proxied());
   peer.send(kHeader);
   peer.send(testkit::connect_bytes("c", {}));
   Bytes received;
-  EXPECT_TRUE(loop.run_until([&] {
+  EXPECT_TRUE(loop_.run_until([&] {
     peer.poll_into(received);
     return !received.empty();
   }));
-  loop.clock.advance(std::chrono::seconds(6));
-  loop.turn();
+  loop_.clock.advance(std::chrono::seconds(6));
+  loop_.turn();
   EXPECT_EQ(ended("late"), 0);
-  EXPECT_EQ(loop.sockets(), 1);
+  EXPECT_EQ(loop_.sockets(), 1);
 }
 
 TEST_F(HandshakesTest, bytes_that_are_no_header_close_the_connection) {
-  Peer peer = loop.connect(0, proxied());
+  Peer peer = loop_.connect(0, proxied());
   peer.send("GET / HTTP/1.1\r\n\r\n");
-  EXPECT_TRUE(loop.run_until([&] { return ended("failed") == 1; }));
-  EXPECT_EQ(loop.metric("godwit_network_layer_failures_total", "proxy"), 1);
+  EXPECT_TRUE(loop_.run_until([&] { return ended("failed") == 1; }));
+  EXPECT_EQ(loop_.metric("godwit_network_layer_failures_total", "proxy"), 1);
   peer.shutdown_write();
-  EXPECT_TRUE(loop.run_until([&] { return loop.sockets() == 0; }));
+  EXPECT_TRUE(loop_.run_until([&] { return loop_.sockets() == 0; }));
 }
 
 TEST_F(HandshakesTest, one_too_many_cuts_the_oldest_and_not_those_that_said_nothing) {
-  Peer silent = loop.connect(0, proxied());
+  Peer silent = loop_.connect(0, proxied());
   std::vector<Peer> halves;
   for (int i = 0; i < 4; ++i) {
-    halves.push_back(loop.connect(0, proxied()));
+    halves.push_back(loop_.connect(0, proxied()));
     halves.back().send("PROXY");
-    const std::int64_t seen = (i + 1) * 5;
-    EXPECT_TRUE(
-        loop.run_until([&] { return loop.metric("godwit_network_received_bytes_total") == seen; }));
+    const std::int64_t seen = (i + 1) * 5L;
+    EXPECT_TRUE(loop_.run_until(
+        [&] { return loop_.metric("godwit_network_received_bytes_total") == seen; }));
   }
-  EXPECT_TRUE(loop.run_until([&] { return loop.sockets() == 4; }));
+  EXPECT_TRUE(loop_.run_until([&] { return loop_.sockets() == 4; }));
   EXPECT_EQ(ended("crowded_out"), 1);
   EXPECT_TRUE(halves[0].at_end() || halves[0].was_reset());
   halves[3].send(kHeader.substr(5));
-  EXPECT_TRUE(loop.run_until([&] { return ended("done") == 1; }));
+  EXPECT_TRUE(loop_.run_until([&] { return ended("done") == 1; }));
 }
 
 // A turn that spent a second on signatures would delay every message by a second.
 TEST_F(HandshakesTest, a_storm_is_spread_over_turns_in_the_order_of_its_coming) {
   std::vector<Peer> peers = storm(3, std::chrono::microseconds(700));
   // Two steps of 700 µs exceed the millisecond of a turn.
-  const std::int64_t before = loop.metric("godwit_network_received_bytes_total");
-  EXPECT_TRUE(
-      loop.run_until([&] { return loop.metric("godwit_network_received_bytes_total") > before; }));
-  EXPECT_EQ(loop.metric("godwit_network_received_bytes_total"), before + 2);
-  loop.turn();
-  EXPECT_EQ(loop.metric("godwit_network_received_bytes_total"), before + 3);
+  const std::int64_t before = loop_.metric("godwit_network_received_bytes_total");
+  EXPECT_TRUE(loop_.run_until(
+      [&] { return loop_.metric("godwit_network_received_bytes_total") > before; }));
+  EXPECT_EQ(loop_.metric("godwit_network_received_bytes_total"), before + 2);
+  loop_.turn();
+  EXPECT_EQ(loop_.metric("godwit_network_received_bytes_total"), before + 3);
   for (Peer& peer : peers) {
     peer.send("y");
   }
-  EXPECT_TRUE(loop.run_until([&] { return ended("done") == 3; }));
+  EXPECT_TRUE(loop_.run_until([&] { return ended("done") == 3; }));
 }
 
 // Otherwise each handshake would wait behind all new ones until its deadline, and none would
 // finish.
 TEST_F(HandshakesTest, those_that_have_begun_are_served_before_those_that_come) {
   std::vector<Peer> peers = storm(6, std::chrono::milliseconds(2));
-  const std::int64_t before = loop.metric("godwit_network_received_bytes_total");
-  EXPECT_TRUE(
-      loop.run_until([&] { return loop.metric("godwit_network_received_bytes_total") > before; }));
+  const std::int64_t before = loop_.metric("godwit_network_received_bytes_total");
+  EXPECT_TRUE(loop_.run_until(
+      [&] { return loop_.metric("godwit_network_received_bytes_total") > before; }));
   peers.front().send("y");
-  EXPECT_TRUE(loop.run_until([&] { return ended("done") == 1; }));
-  EXPECT_LT(loop.metric("godwit_network_received_bytes_total"), before + 7);
+  EXPECT_TRUE(loop_.run_until([&] { return ended("done") == 1; }));
+  EXPECT_LT(loop_.metric("godwit_network_received_bytes_total"), before + 7);
 }
 
 // Twelve turns of one second each are far beyond the deadline of five seconds.
@@ -170,23 +170,23 @@ TEST_F(HandshakesTest, the_deadline_of_one_that_had_to_wait_counts_from_its_turn
   std::vector<Peer> peers = storm(12, std::chrono::seconds(1));
   for (std::size_t number = 0; number < peers.size(); ++number) {
     Bytes received;
-    ASSERT_TRUE(loop.run_until([&] {
+    ASSERT_TRUE(loop_.run_until([&] {
       peers[number].poll_into(received);
       return !received.empty();
     })) << number;
     peers[number].send("y");
   }
-  EXPECT_TRUE(loop.run_until([&] { return ended("done") == 12; }));
+  EXPECT_TRUE(loop_.run_until([&] { return ended("done") == 12; }));
   EXPECT_EQ(ended("late"), 0);
 }
 
 TEST_F(HandshakesTest, one_whose_client_has_hung_up_while_it_waited_costs_nothing) {
   std::vector<Peer> peers = storm(3, std::chrono::milliseconds(2));
   EXPECT_TRUE(
-      loop.run_until([&] { return loop.metric("godwit_network_handshakes_waiting") == 2; }));
+      loop_.run_until([&] { return loop_.metric("godwit_network_handshakes_waiting") == 2; }));
   peers.back().shutdown_write();
-  EXPECT_TRUE(loop.run_until([&] { return ended("abandoned") == 1; }));
-  EXPECT_EQ(loop.metric("godwit_network_received_bytes_total"), 2);
+  EXPECT_TRUE(loop_.run_until([&] { return ended("abandoned") == 1; }));
+  EXPECT_EQ(loop_.metric("godwit_network_received_bytes_total"), 2);
 }
 
 }  // namespace

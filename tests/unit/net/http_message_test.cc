@@ -95,7 +95,7 @@ const BadRow kBad[] = {
     {"folded header", "GET / HTTP/1.1\r\nHost: a\r\n b\r\n\r\n", 400},
     {"lone CR in a value", "GET / HTTP/1.1\r\nHost: a\rb\r\n\r\n", 400},
     {"lone LF in a value", "GET / HTTP/1.1\r\nHost: a\nX: b\r\n\r\n", 400},
-    {"NUL in a value", std::string_view("GET / HTTP/1.1\r\nHost: a\0b\r\n\r\n", 30), 400},
+    {"NUL in a value", std::string_view("GET / HTTP/1.1\r\nHost: a\0b\r\n\r\n", 29), 400},
     {"a body", "GET / HTTP/1.1\r\nHost: a\r\nContent-Length: 5\r\n\r\nhello", 400},
     {"a body of nonsense length", "GET / HTTP/1.1\r\nHost: a\r\nContent-Length: 0, 5\r\n\r\n", 400},
     {"chunks", "GET / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n", 400},
@@ -120,7 +120,8 @@ TEST(HttpHead, is_bounded) {
   ASSERT_EQ(fits.size(), kMax);
   EXPECT_TRUE(parse_http_head(fits, kMax));
   // The head is also refused if it ends just beyond the limit.
-  for (const std::string& large : {fits + "x", start + std::string(kMax, 'x') + end}) {
+  const std::string endless = start + std::string(kMax, 'x') + end;
+  for (const std::string& large : {fits + "x", endless}) {
     const auto head = parse_http_head(large.substr(0, kMax + 100), kMax);
     if (large == fits + "x") {
       EXPECT_TRUE(head);

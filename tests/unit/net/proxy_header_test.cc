@@ -70,7 +70,7 @@ TEST(ProxyHeader, every_beginning_of_a_good_header_waits_for_more) {
 }
 
 TEST(ProxyHeader, bad_headers_are_refused) {
-  const std::string kRows[] = {
+  const std::string rows[] = {
       "\x10\x0C",
       "GET / HTTP/1.1\r\n",
       "PROXYTCP4 1",
@@ -95,7 +95,7 @@ TEST(ProxyHeader, bad_headers_are_refused) {
       version2("\x21\x21", kIpv4Block),
       version2("\x21\x11", std::string(kProxyHeaderBytesMax, 'x')),
   };
-  for (const std::string& row : kRows) {
+  for (const std::string& row : rows) {
     EXPECT_FALSE(parse_proxy_header(as_bytes(row))) << row;
   }
 }

@@ -36,7 +36,7 @@ TEST(SeveralThreads, a_client_that_comes_back_elsewhere_is_moved_to_its_session)
     BrokerLoop loop(two_threads());
     LoopClient watcher(loop, "watcher", 0);
     watcher.subscribe("from/#");
-    testkit::ConnectSpec kept = testkit::kept_v5();
+    testkit::ConnectSpec kept = testkit::persistent_v5();
     kept.clean_start = false;
     LoopClient first(loop, id, 0, kept);
     first.subscribe("t");

@@ -42,7 +42,9 @@ std::string replaced(std::string_view from, std::string_view to) {
 
 class WebSocketServerTest : public testing::Test {
  protected:
-  StreamEnd make_end() { return StreamEnd(stream_of(std::make_unique<WebSocketServer>(settings))); }
+  StreamEnd make_end() {
+    return StreamEnd(stream_of(std::make_unique<WebSocketServer>(settings_)));
+  }
   // Returns an end that has finished the handshake.
   StreamEnd upgraded() {
     StreamEnd end = make_end();
@@ -59,7 +61,7 @@ class WebSocketServerTest : public testing::Test {
     return std::string(as_text(end.take_unsent()));
   }
 
-  std::shared_ptr<WebSocketSettings> settings = std::make_shared<WebSocketSettings>();
+  std::shared_ptr<WebSocketSettings> settings_ = std::make_shared<WebSocketSettings>();
 };
 
 // RFC 6455, section 1.3 has this key and this answer. E-107: no extension is confirmed.
@@ -98,7 +100,7 @@ TEST_F(WebSocketServerTest, refuses_requests_by_their_status) {
   const struct {
     std::string request;
     const char* answer;
-  } kRows[] = {
+  } rows[] = {
       {replaced("GET /mqtt", "GET /other"), "HTTP/1.1 404 "},
       {replaced("GET", "POST"), "HTTP/1.1 405 "},
       {replaced("GET", "HEAD"), "HTTP/1.1 400 "},
@@ -117,7 +119,7 @@ TEST_F(WebSocketServerTest, refuses_requests_by_their_status) {
       {"garbage", "HTTP/1.1 400 "},
       {"GARBAGE\r\n\r\n", "HTTP/1.1 400 "},
   };
-  for (const auto& [request, answer] : kRows) {
+  for (const auto& [request, answer] : rows) {
     EXPECT_TRUE(answer_to(request).starts_with(answer)) << answer_to(request);
   }
   EXPECT_NE(answer_to(replaced("Version: 13", "Version: 8")).find("Sec-WebSocket-Version: 13\r\n"),
@@ -133,7 +135,7 @@ TEST_F(WebSocketServerTest, a_query_is_not_part_of_the_path) {
 }
 
 TEST_F(WebSocketServerTest, pages_of_other_origins_are_refused_and_programs_are_not) {
-  settings->origins = {"https://app.example"};
+  settings_->origins = {"https://app.example"};
   EXPECT_TRUE(answer_to(replaced("Upgrade: w", "Origin: https://evil.example\r\nUpgrade: w"))
                   .starts_with("HTTP/1.1 403 "));
   for (const char* const origin : {"Origin: https://app.example\r\n", ""}) {
@@ -190,7 +192,7 @@ TEST_F(WebSocketServerTest, what_the_standard_forbids_ends_with_its_close_code) 
     const char* what;
     Bytes bytes;
     std::uint16_t code;
-  } kRows[] = {
+  } rows[] = {
       {"text", frame(WebSocketOpcode::kText, "text"), 1003},
       {"not masked", raw("\x82\x01x"), 1002},
       {"a reserved bit", raw(std::string_view("\xC2\x80\0\0\0\0", 6)), 1002},
@@ -205,7 +207,7 @@ TEST_F(WebSocketServerTest, what_the_standard_forbids_ends_with_its_close_code) 
       {"a close of one byte", frame(WebSocketOpcode::kClose, "x"), 1002},
       {"a close with a code that is never sent", frame(WebSocketOpcode::kClose, "\x03\xED"), 1002},
   };
-  for (const auto& [what, bytes, code] : kRows) {
+  for (const auto& [what, bytes, code] : rows) {
     StreamEnd end = upgraded();
     Bytes input = bytes;
     end.feed(input);
@@ -294,7 +296,7 @@ TEST_F(WebSocketServerTest, speaks_with_our_own_client) {
   testkit::CountingRandom random;
   for (const std::size_t piece : {SIZE_MAX, std::size_t{1}}) {
     StreamPair pair(stream_of(std::make_unique<WebSocketClient>("broker:8083", "/mqtt", random)),
-                    stream_of(std::make_unique<WebSocketServer>(settings)));
+                    stream_of(std::make_unique<WebSocketServer>(settings_)));
     pair.connect(piece);
     ASSERT_TRUE(pair.client.stream().ready() && pair.server.stream().ready());
     const Bytes text = patterned_bytes(2'000);
@@ -315,7 +317,7 @@ TEST(WebSocketClient, tells_what_is_wrong_with_the_answer) {
   const struct {
     std::string_view answer;
     std::string_view what;
-  } kRows[] = {
+  } rows[] = {
       {"HTTP/1.1 404 Not Found\r\n\r\n", "the server does not speak WebSocket at this path"},
       {"HTTP/1.1 101 Switching Protocols\r\n\r\n",
        "the server's answer is not that of a WebSocket"},
@@ -323,7 +325,7 @@ TEST(WebSocketClient, tells_what_is_wrong_with_the_answer) {
        "a\r\n\r\n",
        "the server's answer belongs to another request"},
   };
-  for (const auto& [answer, what] : kRows) {
+  for (const auto& [answer, what] : rows) {
     StreamEnd end(stream_of(std::make_unique<WebSocketClient>("b", "/mqtt", random)));
     end.start();
     Bytes bytes = to_bytes(answer);

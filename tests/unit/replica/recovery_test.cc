@@ -142,7 +142,7 @@ class AcceptLossTest : public RecoveryTest {
   // Accepts the loss, and returns the state that the next start finds.
   Recovery accepted() {
     accept_loss(store_, markers_, kGroup, recovered());
-    const Recovery found = recovered();
+    Recovery found = recovered();
     EXPECT_EQ(found.damage, "");
     EXPECT_EQ(found.recovered.hard_state, (raft::HardState{Term(3), ReplicaId(9), false}));
     EXPECT_EQ(found.log_end, end_of(found.recovered).index);

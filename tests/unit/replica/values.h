@@ -6,10 +6,10 @@
 
 namespace godwit::replica {
 
-inline constexpr GroupId kGroup{7};
+inline constexpr raft::GroupId kGroup{7};
 
 inline raft::Configuration one_voter() {
-  return raft::Configuration::make({.voters = {{ReplicaId(9), NodeId(3)}}}).value();
+  return raft::Configuration::make({.voters = {{raft::ReplicaId(9), NodeId(3)}}}).value();
 }
 
 }  // namespace godwit::replica

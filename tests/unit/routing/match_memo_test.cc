@@ -20,7 +20,7 @@ class Remembered : public testing::Test {
   }
   // Asks twice; the second answer is the remembered one.
   std::vector<std::uint32_t> subscribers(std::string_view topic, TenantId tenant = kTenant) {
-    const auto first = ask(topic, tenant);
+    auto first = ask(topic, tenant);
     EXPECT_EQ(ask(topic, tenant), first);
     return first;
   }

@@ -86,7 +86,7 @@ TEST(TopicIndex, says_what_it_holds) {
     text += "/" + std::to_string(i);
   }
   const FilterId deep = index.insert(kTenant, filter(text), Subscriber{1}, {}).filter;
-  EXPECT_GT(index.bytes(), small + 100 * 60);
+  EXPECT_GT(index.bytes(), small + 100UL * 60);
   const std::size_t before_crowd = index.bytes();
   for (std::uint32_t i = 2; i < 1000; ++i) {
     index.insert(kTenant, filter("a/b"), Subscriber{i}, {});

@@ -24,11 +24,11 @@ struct Side {
     routes.answer_barriers(answers);
     peer_sessions.take(now += PeerSessions::kRetryInterval, written);
     for (BatchTo& one : written) {
-      other.read(std::move(one.peer_batch));
+      other.read(one.peer_batch);
     }
   }
   void change(const records::NodeRoute& change) { routes.change(change, node, answers); }
-  void read(records::PeerBatch peer_batch) {
+  void read(const records::PeerBatch& peer_batch) {
     if (peer_sessions.hear(partner, peer_batch, now).opens) {
       routes.meet(partner);
     }
@@ -223,8 +223,9 @@ TEST_F(NodeRoutesTest, are_compared_with_what_their_node_says) {
                                    .routes_digest = here_.routes.digest()};
   EXPECT_FALSE(there_.routes.differ(status));
   const auto tell = [&](std::uint64_t version, std::string filter) {
-    there_.routes.hear(kFirst, {version, {{true, true, {{.filter = std::move(filter)}}}}, {}},
-                       there_.answers);
+    there_.routes.hear(
+        kFirst, records::NodeRoutes{version, {{true, true, {{.filter = std::move(filter)}}}}, {}},
+        there_.answers);
   };
   tell(status.routes_version, "a");
   EXPECT_TRUE(there_.routes.differ(status));
@@ -249,7 +250,7 @@ TEST_F(NodeRoutesTest, messages_go_while_there_is_room) {
   here_.peer_sessions.take(here_.now, written);
   EXPECT_FALSE(here_.peer_sessions.bring(kSecond, message));  // The peer batch is in flight.
   for (BatchTo& one : written) {
-    there_.read(std::move(one.peer_batch));
+    there_.read(one.peer_batch);
   }
   there_.write_to(here_);  // The acknowledgement alone is reason enough for a peer batch.
   EXPECT_TRUE(here_.peer_sessions.bring(kSecond, message));

@@ -421,7 +421,7 @@ TEST_F(ShardServerTest, writes_state_a_second_later) {
 
 TEST_F(ShardServerTest, writes_the_state_of_one_shard_a_turn) {
   constexpr ShardId kOther{2};
-  const auto saved = [this] {
+  const auto saved = [&] {
     return std::array{node_.server().replica(kHostedShard).saved_index(),
                       node_.server().replica(kOther).saved_index()};
   };

@@ -8,12 +8,12 @@ namespace {
 using namespace std::string_view_literals;
 
 TEST(Key, is_compared_as_unsigned_bytes_and_then_by_length) {
-  EXPECT_TRUE(compare(as_bytes("a"), as_bytes("b")) < 0);
-  EXPECT_TRUE(compare(as_bytes("a"), as_bytes("a\0"sv)) < 0);
-  EXPECT_TRUE(compare(as_bytes("\x7f"), as_bytes("\x80")) < 0);
-  EXPECT_TRUE(compare({}, as_bytes("\0"sv)) < 0);
-  EXPECT_TRUE(compare(as_bytes("ab"), as_bytes("ab")) == 0);
-  EXPECT_TRUE(compare({}, {}) == 0);
+  EXPECT_TRUE(std::is_lt(compare(as_bytes("a"), as_bytes("b"))));
+  EXPECT_TRUE(std::is_lt(compare(as_bytes("a"), as_bytes("a\0"sv))));
+  EXPECT_TRUE(std::is_lt(compare(as_bytes("\x7f"), as_bytes("\x80"))));
+  EXPECT_TRUE(std::is_lt(compare({}, as_bytes("\0"sv))));
+  EXPECT_TRUE(std::is_eq(compare(as_bytes("ab"), as_bytes("ab"))));
+  EXPECT_TRUE(std::is_eq(compare({}, {})));
 }
 
 TEST(KeyRange, of_a_prefix_has_all_that_begin_with_it) {

@@ -83,12 +83,7 @@ class NodeShards::Here final : public front::ShardPort {
           shards_.shard_server_.finish(one);
         }
       } else if (auto* events = std::get_if<std::vector<transport::PeerEvent>>(&item)) {
-        shards_.peer_events_waiting_ -= events->size();
-        for (transport::PeerEvent& one : *events) {
-          if (takes_part() || std::holds_alternative<transport::Met>(one)) {
-            std::visit([this](auto& its) { take(its); }, one);
-          }
-        }
+        take_events(*events);
       } else if (const auto* policy = std::get_if<access::Policy>(&item)) {
         shards_.shard_server_.set_policy(*policy);
       } else {
@@ -96,6 +91,15 @@ class NodeShards::Here final : public front::ShardPort {
       }
     }
     items_.clear();
+  }
+
+  void take_events(std::vector<transport::PeerEvent>& events) {
+    shards_.peer_events_waiting_ -= events.size();
+    for (transport::PeerEvent& one : events) {
+      if (takes_part() || std::holds_alternative<transport::Met>(one)) {
+        std::visit([this](auto& its) { take(its); }, one);
+      }
+    }
   }
 
   void take(transport::FrameFrom& from) {

@@ -88,13 +88,7 @@ class AclTranslator {
     text_ = "# Translated from an ACL file of Mosquitto. The first rule that applies decides.\n";
     for (const auto& [user, entries] : sections_) {
       text_ += '\n';
-      for (const bool allows : {false, true}) {
-        for (const AclEntry& entry : entries) {
-          if (entry.allows == allows) {
-            write_entry(entry, who(user), false);
-          }
-        }
-      }
+      write_section(user, entries);
     }
     write_patterns();
     if (text_.size() > kImportedRulesBytesMax || copies_ > kPatternCopiesMax) {
@@ -107,6 +101,17 @@ class AclTranslator {
  private:
   static std::string who(std::string_view user) {
     return user.empty() ? "anonymous" : "user " + rule_word(user);
+  }
+
+  // Writes the denials first.
+  void write_section(std::string_view user, const std::vector<AclEntry>& entries) {
+    for (const bool allows : {false, true}) {
+      for (const AclEntry& entry : entries) {
+        if (entry.allows == allows) {
+          write_entry(entry, who(user), false);
+        }
+      }
+    }
   }
 
   std::optional<AclEntry> read_entry(std::string_view place, std::string_view rest) {

@@ -1,6 +1,7 @@
 #include "broker/front/connections/admission/admission_window.h"
 
 #include <algorithm>
+#include <cmath>
 
 namespace godwit::front {
 namespace {
@@ -22,7 +23,7 @@ constexpr double kWindowGain = 0.25;
 }  // namespace
 
 std::size_t AdmissionWindow::sessions() const {
-  return std::clamp<std::size_t>(static_cast<std::size_t>(messages_ / cost() + 0.5), 1,
+  return std::clamp<std::size_t>(static_cast<std::size_t>(std::lround(messages_ / cost())), 1,
                                  kSessionsMax);
 }
 

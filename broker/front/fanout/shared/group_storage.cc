@@ -135,11 +135,11 @@ void GroupStorage::opened(ShardId shard, const records::Opened& opened) {
 }
 
 void GroupStorage::tell_fronts(std::uint64_t group, Stored& stored) {
-  const GroupNamed named{.group = group,
-                         .version = stored.version,
-                         .tenant = stored.tenant,
-                         .filter = stored.filter,
-                         .from = settings_->self};
+  GroupNamed named{.group = group,
+                   .version = stored.version,
+                   .tenant = stored.tenant,
+                   .filter = stored.filter,
+                   .from = settings_->self};
   name(named);
   mailroom_->control_to_others([&] { return named; });
   stored.unconfirmed = static_cast<std::uint16_t>(settings_->thread_count - 1U);
@@ -182,11 +182,11 @@ void GroupStorage::end(std::uint64_t group) {
   stored.is_told = true;
   stored.unconfirmed = 0;
   answer_waiting(stored);
-  const GroupNamed ended{.group = group,
-                         .tenant = stored.tenant,
-                         .filter = stored.filter,
-                         .from = settings_->self,
-                         .add = false};
+  GroupNamed ended{.group = group,
+                   .tenant = stored.tenant,
+                   .filter = stored.filter,
+                   .from = settings_->self,
+                   .add = false};
   name(ended);
   mailroom_->control_to_others([&] { return ended; });
   if (stored.session.by != records::Owned()) {
