@@ -1,7 +1,7 @@
-"""Starts the broker under test, finds its ports in its log, stops it, and looks at what it left.
+"""Starts the broker under test, finds its ports in its log, stops it, and checks how it ended.
 
-GODWIT_BIN names the program; without it the builds below build/ are tried. Everything of one broker
-lives in a temporary folder, every port is chosen by the system.
+GODWIT_BIN names the program; without it the builds below build/ are tried. Each broker keeps its
+files in a temporary folder, and the system chooses every port.
 """
 
 import json
@@ -18,7 +18,8 @@ import urllib.error
 import urllib.request
 
 TOP = pathlib.Path(__file__).resolve().parent.parent.parent
-# Long, because sanitizers are slow and machines are shared; nothing waits this long when all is well.
+# The deadline is long because sanitizers are slow and machines are shared. Nothing waits this long
+# when all is well.
 DEADLINE_SECONDS = float(os.environ.get("GODWIT_TEST_DEADLINE", "30"))
 
 FIELD = re.compile(r'([a-z_]+)=("(?:\\.|[^"\\])*"|[^" ]*)(?: |$)')
@@ -41,13 +42,13 @@ def program():
 
 
 def environment(**variables):
-    """Ours without GODWIT_…: those are for tests, and the broker takes them for its options."""
+    """Returns our environment without the tests' GODWIT_…, which the broker takes for options."""
     ours = {name: value for name, value in os.environ.items() if not name.startswith("GODWIT_")}
     return ours | variables
 
 
 def run(*arguments, input_text=None, cwd=None, env=None):
-    """Runs a subcommand to its end; `env`: beyond the usual environment."""
+    """Runs a subcommand to its end. `env` adds to the usual environment."""
     return subprocess.run(
         [program(), *arguments],
         input=input_text,
@@ -73,7 +74,7 @@ def wait_until(condition, what):
 
 
 def parse_logfmt(line):
-    """The fields of a line; empty if it is not one."""
+    """Returns the fields of a log line, or no fields if the line is not logfmt."""
     fields = {}
     at = 0
     while at < len(line):
@@ -89,17 +90,17 @@ def parse_logfmt(line):
 
 
 def table(name, **options):
-    """A table of a configuration file; strings of JSON are strings of TOML."""
-    head = f"[[{name}]]\n" if "." in name else f"[{name}]\n"  # `listener.tcp`: one of several.
+    """Returns a table of a configuration file. A JSON string is also a TOML string."""
+    head = f"[[{name}]]\n" if "." in name else f"[{name}]\n"  # `listener.tcp` may repeat.
     lines = [f"{key} = {json.dumps(value)}\n" for key, value in options.items()]
     return head + "".join(lines)
 
 
-SPREAD = 'connection_placement = "spread"\n'  # By default so few clients share one thread.
+SPREAD = 'connection_placement = "spread"\n'  # By default a few clients share one thread.
 
 
 def spread_over(io_threads):
-    """The flags for so many I/O threads with clients on all of them."""
+    """Returns the flags that start `io_threads` I/O threads and spread clients over them."""
     return ["--io-threads", str(io_threads), "--set", "connection_placement=spread"]
 
 
@@ -125,13 +126,19 @@ class Broker:
         self.expected_exit_code = 0
 
     def write(self, name, text):
-        """A file in the broker's folder, for its configuration to name."""
+        """Writes a file into the broker's folder, for use in its configuration.
+
+        Returns the path.
+        """
         path = self.folder / name
         path.write_text(text, encoding="utf-8")
         return str(path)
 
     def launch(self, wrapper=()):
-        """It may not be ready yet. `wrapper` is a command that starts it."""
+        """Starts the broker and does not wait until it is ready.
+
+        `wrapper` is a command that starts it.
+        """
         config = self.configure(self._config)
         self.process = subprocess.Popen(
             [*wrapper, program(), "serve", "--config", config, *self._flags],
@@ -195,11 +202,11 @@ class Broker:
                 self._news.wait(0.1)
 
     def wait_for_count(self, name, count, **fields):
-        """Waits until there are so many events; lines of the log come when they come."""
+        """Waits until the log has `count` such events, because log lines may arrive late."""
         wait_until(lambda: len(self.events(name, **fields)) == count, f"{count} events {name}")
 
     def http(self, path):
-        """(status, body) of a GET."""
+        """Returns (status, body) of a GET request."""
         url = f"http://127.0.0.1:{self.http_port}{path}"
         try:
             with urllib.request.urlopen(url, timeout=DEADLINE_SECONDS) as answer:
@@ -222,12 +229,12 @@ class Broker:
         return total
 
     def configure(self, config):
-        """Rewrites its configuration file."""
+        """Rewrites the broker's configuration file."""
         self._config = config
         return self.write("godwit.toml", config)
 
     def reload(self):
-        """Has it read its files again (SIGHUP); whether it has taken them over."""
+        """Makes the broker read its files again (SIGHUP). Returns whether it applied them."""
 
         def count(outcome):
             return self.metric("godwit_config_reloads_total", outcome=outcome)
@@ -240,11 +247,11 @@ class Broker:
         return count("applied") > before["applied"]
 
     def sanitized(self):
-        """Built with a sanitizer, which keeps freed memory for a while."""
+        """Returns whether the build has a sanitizer, which keeps freed memory for a while."""
         return json.loads(self.http("/version")[1])["build"] not in ("release", "debug")
 
     def resident_bytes(self):
-        """Memory of the process, by the kernel."""
+        """Returns the resident memory of the process, as the kernel reports it."""
         status = pathlib.Path(f"/proc/{self.process.pid}/status").read_text(encoding="ascii")
         return int(re.search(r"VmRSS:\s+(\d+) kB", status).group(1)) * 1024
 
@@ -253,7 +260,7 @@ class Broker:
         self.process.send_signal(number)
 
     def stop(self):
-        """Stops it unless that has begun; the exit code."""
+        """Stops the broker unless it is already stopping. Returns the exit code."""
         if self.process.poll() is None and not self._told_to_stop:
             self.signal()
         return self.join()
@@ -273,7 +280,7 @@ class Broker:
         self._folder.cleanup()
 
     def faults(self):
-        """What the log says that it never should."""
+        """Returns malformed log lines, or the whole log after a crash or sanitizer report."""
         log = self.log()
         if any(mark in line for line in log for mark in BROKEN):
             return log
@@ -281,7 +288,7 @@ class Broker:
 
 
 class BrokerTest(unittest.TestCase):
-    """Tests with a broker that is stopped and looked at afterwards."""
+    """Base of tests whose brokers are stopped and checked after each test."""
 
     def start_broker(self, **settings):
         broker = self.make_broker(**settings)
@@ -289,7 +296,7 @@ class BrokerTest(unittest.TestCase):
         return broker
 
     def start_open_broker(self, **settings):
-        """Everybody may connect and do everything."""
+        """Starts a broker that allows anonymous clients to connect and do everything."""
         return self.start_broker(flags=["--allow-anonymous", *settings.pop("flags", [])], **settings)
 
     def make_broker(self, **settings):

@@ -1,8 +1,8 @@
-"""Three nodes as one broker, for tests that are written for one.
+"""Runs three nodes as one broker, for tests that are written for a single node.
 
     cluster = BrokerCluster().start()
-    cluster.ports["tcp"]      # one a node
-    cluster.stop()            # what it left that it should not have
+    cluster.ports["tcp"]      # one port for each node
+    cluster.stop()            # returns the faults found
 """
 
 import pathlib
@@ -19,7 +19,10 @@ TRANSPORTS = ("tcp", "tls", "ws", "wss")
 
 
 class BrokerCluster:
-    """`config`: of each node, beside what makes it one. `prepare(folder)`: puts stores there."""
+    """Three nodes. Each gets `config` besides its cluster settings.
+
+    `prepare(folder)` may put stores into the folder before the nodes start.
+    """
 
     def __init__(self, config="", prepare=lambda folder: None):
         self._config = config
@@ -59,11 +62,14 @@ class BrokerCluster:
         return [one for one in fields if one.get("event") == name]
 
     def end(self):
-        """In good order. Their folders are there until `stop`."""
+        """Stops the nodes in an orderly way. Their folders stay until `stop`."""
         self._cluster.stop()
 
     def stop(self):
-        """What they left that they should not have; empty if all is well."""
+        """Stops the nodes.
+
+        Returns the faults in their logs and exit codes; empty if all is well.
+        """
         self.end()
         faults = []
         for node in self._cluster.nodes:

@@ -1,7 +1,7 @@
-"""Makes certificate authorities, certificates and revocation lists, with the openssl command line.
+"""Makes certificate authorities, certificates and revocation lists with the openssl command.
 
-Everything is new in each run and lives in the test's folder. `openssl ca` is what lets a test choose
-the dates of a certificate, and revoke it.
+Everything is new in each run and lives in the test's folder. `openssl ca` lets a test choose the
+dates of a certificate, and revoke it.
 """
 
 import dataclasses
@@ -41,7 +41,7 @@ organizationName = optional
 
 
 def openssl(*arguments, cwd=None, input_text=None):
-    """Its standard output."""
+    """Runs openssl and returns its standard output."""
     done = subprocess.run(
         ["openssl", *arguments],
         cwd=cwd,
@@ -57,20 +57,20 @@ def openssl(*arguments, cwd=None, input_text=None):
 
 
 def days_from_now(days):
-    """A date as `openssl ca` wants it."""
+    """Returns a date in the format of `openssl ca`."""
     when = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(days=days)
     return when.strftime("%Y%m%d%H%M%SZ")
 
 
 @dataclasses.dataclass(frozen=True)
 class Certificate:
-    """Files in PEM, by absolute path."""
+    """The absolute paths of a certificate and its key, both in PEM."""
 
     certificate: str
     key: str
 
     def serial(self):
-        """As ssl.SSLSocket.getpeercert() tells it."""
+        """Returns the serial number in the format of ssl.SSLSocket.getpeercert()."""
         shown = openssl("x509", "-noout", "-serial", "-in", self.certificate)
         return shown.strip().partition("=")[2]
 
@@ -79,7 +79,7 @@ class Certificate:
 
 
 class Authority:
-    """A certificate authority in a folder, which has to exist; `issuer`: the one above it."""
+    """A certificate authority in an existing folder. `issuer` is its parent authority."""
 
     def __init__(self, folder, name="ca", issuer=None):
         self.folder = pathlib.Path(folder)
@@ -105,7 +105,11 @@ class Authority:
 
     def issue(self, name, subject="/CN=localhost", names=LOCAL, usage=SERVER, key=EC,
               days=(-1, 2), password=None):
-        """`name`.pem and `name`.key. `names`: alternative ones; `days`: first and last, from now."""
+        """Makes `name`.pem and `name`.key.
+
+        `names` are the alternative names. `days` are the first and last valid day, counted from
+        now.
+        """
         protection = ["-nodes"] if password is None else ["-passout", f"pass:{password}"]
         self._openssl(
             "req", "-newkey", *key, *protection, "-utf8", "-subj", subject,
@@ -118,7 +122,7 @@ class Authority:
         return Certificate(str(self.folder / f"{name}.pem"), str(self.folder / f"{name}.key"))
 
     def sign(self, name, extensions, days=(-1, 2)):
-        """Makes `name`.pem of the request in `name`.csr."""
+        """Makes `name`.pem from the request in `name`.csr."""
         (self.folder / f"{name}.ext").write_text(extensions, encoding="utf-8")
         self._openssl(
             "ca", "-batch", "-notext", "-config", f"{self.name}.cnf", "-rand_serial",
@@ -127,16 +131,16 @@ class Authority:
         )
 
     def issue_client(self, name, user=None, **settings):
-        """A client's, whose common name is `user`, or `name`."""
+        """Issues a client certificate. Its common name is `user`, or `name` by default."""
         subject = f"/CN={name if user is None else user}"
         return self.issue(name, **({"subject": subject, "names": None, "usage": CLIENT} | settings))
 
     def revoke(self, certificate):
-        """Is in the lists that are made from now on."""
+        """Adds the certificate to the revocation lists that are made from now on."""
         self._openssl("ca", "-config", f"{self.name}.cnf", "-revoke", certificate.certificate)
 
     def revocation_list(self, name="crl", days=(-1, 2)):
-        """The path of a new list; `days`: first and last, from now."""
+        """Makes a list and returns its path. `days` are its first and last day, from now."""
         path = self.folder / f"{name}.pem"
         self._openssl(
             "ca", "-config", f"{self.name}.cnf", "-gencrl", "-out", str(path),

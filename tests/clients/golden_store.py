@@ -21,22 +21,22 @@ from broker import Broker
 from broker_cluster import BrokerCluster
 from raw_client import RawClient
 
-# Nothing in it may depend on when it is opened.
+# The content of a store must not depend on when the store is opened.
 FOR_EVER = 0xFFFFFFFF
 KEPT = {"clean": False, "properties": {"session_expiry_interval": FOR_EVER}}
 DIRECTORY = "godwit-data"
 SMALL = "[storage]\nballast_bytes = 0\nshards = 4\n"
 FLAGS = ["--allow-anonymous", "--directory", DIRECTORY]
-BESIDE_STORES = (".log", ".toml")  # What lies in the folder of a cluster beside its nodes'.
+BESIDE_STORES = (".log", ".toml")  # Files beside the nodes' stores in a cluster's folder.
 
-STATE_IS_WRITTEN_SECONDS = 1.5  # Longer than a shard keeps changes to itself.
-WILL_SECONDS = 10  # Longer than the rest takes, so that a will is due after the end.
+STATE_IS_WRITTEN_SECONDS = 1.5  # Longer than a shard waits to write its state.
+WILL_SECONDS = 10  # Longer than the rest of `fill`, so that the will is due after the kill.
 PROPERTIES = {"content_type": "text/plain", "user_property": ("from", "a shop")}
-LONG = 40_000  # Two such messages are as much as a subscriber reads at once of what is retained.
+LONG = 40_000  # A subscriber reads two retained messages of this size at once.
 
 
 class Clients:
-    """Of a node alone, or of three in turn."""
+    """The clients of a single node, or of three nodes that take connections in turn."""
 
     def __init__(self, ports):
         self._ports = ports
@@ -69,7 +69,7 @@ def fill(clients):
     clients.new("old", version=mqtt.V311, clean=False).subscribe("news", qos=1)
     busy = clients.kept("busy", properties={"receive_maximum": 3})
     busy.subscribe("work", qos=2)
-    # One lamp has a job, and what comes when both are away waits for the group.
+    # One lamp has a job in flight. Jobs that arrive while both are away wait for the group.
     first = clients.kept("lamp-1")
     first.subscribe("$share/lamps/jobs", qos=1)
     publisher.publish("jobs", b"in flight", qos=1)
@@ -80,7 +80,7 @@ def fill(clients):
     for client in clients.all:
         if client not in (publisher, busy):
             client.cut()
-    # What comes now is only in the log, and what came before in the state as well.
+    # Later changes are only in the log; earlier changes are in the state as well.
     time.sleep(STATE_IS_WRITTEN_SECONDS)
 
     publisher.publish("news", b"a", qos=1, properties=PROPERTIES)
@@ -105,7 +105,7 @@ def fill(clients):
 
 
 def pack(directory, archive):
-    """Without what RocksDB and the broker make anew, and without a word of who made it."""
+    """Archives the stores without owner data and without files that are made anew at a start."""
     tops = [path for path in directory.iterdir() if path.suffix not in BESIDE_STORES]
     paths = [path for top in tops for path in (top, *top.rglob("*"))]
     with tarfile.open(archive, "w:xz", format=tarfile.USTAR_FORMAT) as tar:

@@ -1,4 +1,4 @@
-"""MQTT packets for tests: bytes out, values in, nothing checked that a test might want to break."""
+"""Encodes and decodes MQTT packets for tests. It checks no rule that a test may want to break."""
 
 import struct
 from dataclasses import dataclass, field
@@ -8,7 +8,7 @@ SUBSCRIBE, SUBACK, UNSUBSCRIBE, UNSUBACK, PINGREQ, PINGRESP, DISCONNECT, AUTH = 
 
 V31, V311, V5 = 3, 4, 5
 
-# Property identifier: name, type.
+# Each property identifier maps to its name and type.
 PROPERTIES = {
     0x01: ("payload_format_indicator", "byte"),
     0x02: ("message_expiry_interval", "four"),
@@ -209,7 +209,7 @@ class Cursor:
 
 
 def decode(first_byte, body, version):
-    """A packet of the broker."""
+    """Decodes a packet from the broker."""
     found = Packet(kind=first_byte >> 4, flags=first_byte & 0x0F)
     cursor = Cursor(body)
     v5 = version == V5

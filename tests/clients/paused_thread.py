@@ -1,4 +1,4 @@
-"""Holds one thread of a child process still, as a disk does that takes its time."""
+"""Pauses one thread of a child process, as a slow disk does."""
 
 import contextlib
 import ctypes
@@ -17,7 +17,7 @@ def _ptrace(request, thread):
 
 
 def threads(process_id, name):
-    """Its threads of that name."""
+    """Returns the ids of the process's threads with that name."""
     tasks = pathlib.Path(f"/proc/{process_id}/task").iterdir()
     return [int(task.name) for task in tasks if (task / "comm").read_text().strip() == name]
 

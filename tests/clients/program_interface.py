@@ -24,12 +24,12 @@ ADD = "tests/clients/program_interface.py --add"
 
 # --- commands ------------------------------------------------------------------------------------
 
-COLUMN = 30  # Where help puts its descriptions; in a line of their own if what is before is longer.
+COLUMN = 30  # Column of the descriptions in help; after a longer name they take the next line.
 CODE = re.compile(r"(?:^|[,;] )(\d+) (.*?)(?=[,;] \d+ |\.$)")
 
 
 def help_of(command):
-    """(what stands on the left, its description) of each line of a section, by section."""
+    """Returns the (left column, description) pairs of the command's help, by section."""
     lines = run(*command, "--help").stdout.splitlines()
     sections, rows = {}, []
     for line, following in zip(lines, lines[1:] + [""]):
@@ -45,18 +45,18 @@ def help_of(command):
 
 
 def flags(rows):
-    """One for each name; with what it takes, and the default that the description tells."""
+    """Yields a line for each flag name, with its argument and the default in its description."""
     for left, description in rows:
         names, _, takes = left.partition(" ")
         default = re.search(r"(?:^| )\[([^\]]*)\]", description)
-        # Those of the configuration are told with their options.
+        # Defaults that come from the configuration are listed with their options.
         told = f" [{default.group(1)}]" if default and ", default " not in default.group(1) else ""
         for name in names.split(","):
             yield f"{name} {takes}".rstrip() + told
 
 
 def commands_and_codes(command=()):
-    """Of this one and all below it."""
+    """Returns the command lines and exit codes of a command and all its subcommands."""
     name = " ".join(("godwit", *command))
     sections = help_of(command)
     found, codes = {name}, {f"{name}: {code} {what}" for code, what in sections.pop("Exit codes")}
@@ -73,7 +73,7 @@ def commands_and_codes(command=()):
 
 
 def tables(page):
-    """The rows of all tables, each with the title above it; cells without their marks of code."""
+    """Yields the cells of every table row, with the title above the table."""
     title = ""
     for line in page.splitlines():
         if line.startswith("## "):
@@ -86,7 +86,7 @@ PROFILES = ("development", "default", "hardened")  # In the order of their table
 
 
 def options():
-    """(the lines of the list, the default of each option as the file has it)"""
+    """Returns (the lines of the list, the default of each option in the file's syntax)."""
     lines, defaults = set(), {}
     for title, cells in tables(run("config", "reference").stdout):
         name, *rest = re.findall(r"`([^`]*)`", cells[0])
@@ -103,7 +103,7 @@ def options():
     return lines, defaults
 
 
-# What has to be set so that a configuration with every option makes sense.
+# These values make a configuration that sets every option valid.
 SENSIBLE = {
     "access.allow_anonymous": "true",
     "cluster.members": "127.0.0.1:1 127.0.0.1:2 127.0.0.1:3",
@@ -114,7 +114,7 @@ FILES = {"certificate_file": "cert.pem", "key_file": "key.pem"}
 
 
 def variables(defaults):
-    """Those by which the program says that it has taken a value."""
+    """Returns the environment variables that the program reports as used, and the JSON keys."""
     wanted = {}
     for name, default in defaults.items():
         value = SENSIBLE.get(name, default.strip('"'))
@@ -126,18 +126,18 @@ def variables(defaults):
         raise AssertionError(done.stderr)
     shown = json.loads(done.stdout)
     found = {option["origin"] for option in shown["options"]} - {"default"}
-    # What these two name is not there, and the program complains of it.
+    # These two name something that does not exist, so the program's complaint shows their use.
     for name in ("GODWIT_CONFIG", "GODWIT_PROFILE"):
         if "no such thing" in run("config", "show", env={name: "no such thing"}).stderr:
             found.add(name)
     return found, {f"godwit config show --json: {key}" for key in keys(shown)}
 
 
-# --- three nodes that run ------------------------------------------------------------------------
+# --- three running nodes -------------------------------------------------------------------------
 
 
 def keys(value, path=""):
-    """Of everything in a value of JSON, with the way there."""
+    """Yields the path of every key in a JSON value."""
     if isinstance(value, dict):
         for key, inner in value.items():
             yield f"{path}{key}"
@@ -147,7 +147,8 @@ def keys(value, path=""):
             yield from keys(inner, path.removesuffix(".") + "[].")
 
 
-OPEN_LABELS = ("build", "fingerprint", "revision", "thread", "version")  # Their values are no promise.
+# The values of these labels are not promised.
+OPEN_LABELS = ("build", "fingerprint", "revision", "thread", "version")
 
 
 def metrics(page):
@@ -165,7 +166,7 @@ def get(port, path):
 
 
 def http(port):
-    """(routes, what their JSON has)"""
+    """Returns (the routes, the keys of their JSON)."""
     routes, names = set(), set()
     with get(port, "/") as answer:
         paths = re.findall(r"^(/\S*)", answer.read().decode(), re.MULTILINE)
@@ -189,7 +190,7 @@ PROPERTIES = {
 
 
 def printed_messages(port):
-    """What `godwit sub --json` tells of messages, one of which is no text."""
+    """Returns the keys that `godwit sub --json` prints for a text and a binary message."""
     with RawClient(port) as publisher:
         publisher.connect("publisher")
         publisher.publish("printed/1", b"text", qos=1, retain=True, properties=PROPERTIES)
@@ -204,7 +205,7 @@ def sys_topics(port):
         client.connect("reader")
         client.subscribe("$SYS/#")
         topics, rounds = set(), 0
-        while rounds < 2:  # By then what is retained has come too.
+        while rounds < 2:  # By then the retained messages have arrived too.
             message = client.expect(mqtt.PUBLISH)
             topics.add(message.topic)
             rounds += message.topic == "$SYS/broker/uptime" and not message.retain
@@ -215,7 +216,7 @@ CONFIG = "sys_interval_seconds = 1\n[storage]\nballast_bytes = 4096\nshards = 4\
 
 
 def ask():
-    """What is to be in each list but that of the log's events."""
+    """Returns the current content of each list, except the list of log events."""
     commands, codes = commands_and_codes()
     option_lines, defaults = options()
     variable_names, json_names = variables(defaults)

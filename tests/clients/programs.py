@@ -13,7 +13,7 @@ EXAMPLES = TOP / "docs" / "examples"
 
 
 def paho_python():
-    """An interpreter that has Paho; the one on PATH need not be Debian's."""
+    """Returns an interpreter that has Paho; the Python on PATH need not be Debian's."""
     for candidate in (sys.executable, "/usr/bin/python3", "python3"):
         check = [candidate, "-c", "import paho.mqtt.client"]
         if subprocess.run(check, capture_output=True, check=False).returncode == 0:
@@ -22,7 +22,7 @@ def paho_python():
 
 
 def haproxy():
-    """Its path, or None; Debian puts it where not every PATH leads."""
+    """Returns the path of haproxy, or None. Debian installs it outside some users' PATH."""
     return shutil.which("haproxy") or shutil.which("haproxy", path="/usr/sbin")
 
 
@@ -70,7 +70,7 @@ class Program:
                 self._news.wait(0.1)
 
     def end(self):
-        """Waits until it ends by itself; (exit code, lines)."""
+        """Waits until the program ends by itself. Returns (exit code, lines)."""
         code = self.process.wait(DEADLINE_SECONDS)
         self._reader.join(DEADLINE_SECONDS)
         self.process.stdout.close()
@@ -82,7 +82,7 @@ class Program:
 
 
 def python(source, *arguments):
-    """A Paho program from its text; its lines come at once."""
+    """Starts a Paho program from its source text, with unbuffered output."""
     return Program([paho_python(), "-u", "-c", source, *arguments])
 
 
@@ -91,7 +91,7 @@ def shell(source, **settings):
 
 
 def mosquitto_pub(port, *arguments, host="127.0.0.1"):
-    """Runs it to its end; (exit code, output)."""
+    """Runs mosquitto_pub to its end. Returns (exit code, output)."""
     done = subprocess.run(
         ["mosquitto_pub", "-h", host, "-p", str(port), *arguments],
         capture_output=True,
@@ -103,5 +103,5 @@ def mosquitto_pub(port, *arguments, host="127.0.0.1"):
 
 
 def mosquitto_sub(port, *arguments, host="127.0.0.1"):
-    """Starts it, subscribed once this returns if it is given -d."""
+    """Starts mosquitto_sub, and does not wait until it has subscribed."""
     return Program(["mosquitto_sub", "-h", host, "-p", str(port), *arguments])

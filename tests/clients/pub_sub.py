@@ -12,7 +12,7 @@ class PubSubTest(BrokerTest):
         return ["-h", "127.0.0.1", "-p", str((broker or self.broker).port)]
 
     def pub(self, *arguments, input_text=None):
-        """Runs it to its end; (exit code, output)."""
+        """Runs `godwit pub` to its end. Returns (exit code, output)."""
         done = run("pub", *self.flags(), *arguments, input_text=input_text)
         return done.returncode, done.stdout + done.stderr
 
@@ -20,7 +20,7 @@ class PubSubTest(BrokerTest):
         self.assertEqual(self.pub(*arguments, **settings), (0, ""))
 
     def start_sub(self, *arguments):
-        """Subscribed once this returns."""
+        """Starts `godwit sub` and waits until it has subscribed."""
         before = self.broker.metric("godwit_subscriptions")
         subscriber = programs.Program([program(), "sub", *self.flags(), *arguments])
         self.addCleanup(subscriber.kill)
@@ -28,7 +28,7 @@ class PubSubTest(BrokerTest):
         return subscriber
 
     def run_sub(self, *arguments):
-        """Runs it to its end; (exit code, lines)."""
+        """Runs `godwit sub` to its end. Returns (exit code, lines)."""
         done = run("sub", *self.flags(), *arguments)
         return done.returncode, (done.stdout + done.stderr).splitlines()
 

@@ -13,7 +13,7 @@ class Closed(Exception):
 
 
 class RawClient:
-    """`wrap`: makes of the connected socket one that speaks TLS or WebSocket."""
+    """One connection. `wrap` turns the connected socket into a TLS or WebSocket socket."""
 
     def __init__(
         self, port, host="127.0.0.1", version=mqtt.V5, receive_buffer=None, wrap=lambda plain: plain
@@ -45,7 +45,7 @@ class RawClient:
         self.socket.sendall(data)
 
     def cut(self):
-        """Ends the connection without a word, as a killed process does."""
+        """Resets the connection without DISCONNECT, as a killed process does."""
         self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
         self.socket.close()
 
@@ -89,7 +89,7 @@ class RawClient:
         return found
 
     def expect_past_messages(self, kind):
-        """The next packet of that type; messages before it are kept for later."""
+        """Returns the next packet of that type, and keeps the messages before it for later."""
         while True:
             found = self._read_packet()
             if found.kind == kind:
@@ -99,7 +99,7 @@ class RawClient:
             self._set_aside.append(found)
 
     def expect_closed(self):
-        """The rest of the packets until the broker closes."""
+        """Returns the remaining packets, until the broker closes the connection."""
         packets = []
         try:
             while True:
@@ -108,14 +108,14 @@ class RawClient:
             return packets
 
     def expect_silence(self):
-        """Nothing comes before the answer to a ping, so nothing was on its way."""
+        """Checks that nothing arrives before the answer to a ping, so nothing was in flight."""
         self.send(mqtt.packet(mqtt.PINGREQ, 0, b""))
         self.expect(mqtt.PINGRESP)
 
     # --- sending ---
 
     def connect(self, client_id="", **settings):
-        """CONNECT and the CONNACK that answers it."""
+        """Sends CONNECT and returns the CONNACK."""
         connect = mqtt.Connect(client_id=client_id, version=self.version, **settings)
         self.send(connect.encode())
         return self.expect(mqtt.CONNACK)
@@ -136,7 +136,7 @@ class RawClient:
         return number
 
     def subscribe(self, *filters, qos=0, properties=None):
-        """The reason codes of the SUBACK. Only where nothing else can come first."""
+        """Returns the reason codes of the SUBACK, which must be the next packet to arrive."""
         number = self.send_subscribe(*filters, qos=qos, properties=properties)
         answer = self.expect(mqtt.SUBACK)
         if answer.packet_id != number:
@@ -146,7 +146,7 @@ class RawClient:
     def send_publish(
         self, topic, payload=b"", qos=0, retain=False, properties=None, dup=False, number=None
     ):
-        """`number`: the packet id, if it may not be the next one."""
+        """Sends a PUBLISH. `number` is its packet id; the default is the next id."""
         body = mqtt.text(topic)
         if qos:
             number = number or self.packet_id()
@@ -157,7 +157,7 @@ class RawClient:
         return number
 
     def publish(self, topic, payload=b"", qos=0, retain=False, properties=None):
-        """Publishes with the whole handshake; the reason code of its first answer."""
+        """Publishes with the whole handshake. Returns the reason code of the first answer."""
         self.send_publish(topic, payload, qos, retain, properties)
         if qos == 0:
             return None
@@ -172,7 +172,7 @@ class RawClient:
         self.send(mqtt.packet(kind, flags, struct.pack(">H", packet_id)))
 
     def receive_message(self):
-        """The next PUBLISH, acknowledged to its end."""
+        """Returns the next PUBLISH, after completing its acknowledgement."""
         message = self.expect(mqtt.PUBLISH)
         if message.qos == 1:
             self.acknowledge(mqtt.PUBACK, message.packet_id)
@@ -194,7 +194,7 @@ class RawClient:
 
 
 def eventually_refused(port, host="127.0.0.1"):
-    """Waits until nobody listens any more."""
+    """Waits until the port refuses connections. Returns False at the deadline."""
     deadline = time.monotonic() + DEADLINE_SECONDS
     while time.monotonic() < deadline:
         try:

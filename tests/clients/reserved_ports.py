@@ -19,7 +19,7 @@ def reserve_ports(count: int) -> list[int]:
 
 
 def reserve_row(count: int) -> int:
-    """Returns the first of so many ports that follow each other."""
+    """Returns the first of `count` consecutive ports."""
     for _ in range(SEARCHES_MAX):
         first = _reserve(0)
         if all(_try_to_reserve(port) for port in range(first + 1, first + count)):
@@ -39,7 +39,7 @@ def _try_to_reserve(port: int) -> bool:
 def _reserve(port: int) -> int:
     with socket.socket() as holder:
         holder.bind((HOST, port))
-        # Set before the bind, it would let this socket share a port that another test has reserved.
+        # Before the bind, this option would let the socket share a port that another test reserved.
         holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         atexit.register(holder.dup().close)
         return holder.getsockname()[1]

@@ -38,6 +38,6 @@ class Scram:
         return f"{without_proof},p={proof}".encode()
 
     def verify(self, server_final):
-        """The server knows the verifier too."""
+        """Checks the signature by which the server proves that it knows the verifier."""
         if server_final != f"v={self._signature}".encode():
             raise AssertionError(f"the server's signature is wrong: {server_final}")

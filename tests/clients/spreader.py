@@ -1,10 +1,10 @@
-"""A door that leads each connection to the next of several servers, as a load balancer does.
+"""A proxy that passes each connection to the next of several servers, as a load balancer does.
 
     spreader = Spreader([port, other_port])
     connect_to(spreader.port)
     spreader.stop()
 
-One thread moves all bytes, so what a client says on one connection and then on another reaches the
+One thread moves all bytes, so what a client sends on one connection and then on another reaches the
 servers in that order.
 """
 
@@ -18,7 +18,7 @@ CHUNK_BYTES = 1 << 16
 
 
 async def _copy(source, to):
-    """Until `source` has no more; then `to` is told so."""
+    """Copies until `source` ends, and then ends the stream of `to`."""
     while data := await source.read(CHUNK_BYTES):
         to.write(data)
         await to.drain()
@@ -36,7 +36,7 @@ class Spreader:
         self._thread.start()
 
     def stop(self):
-        """Ends the connections that are there."""
+        """Stops the proxy and ends its open connections."""
         self._stop.close()
         self._thread.join()
         self._stopped.close()
@@ -52,7 +52,7 @@ class Spreader:
             ends.append(to_server)
             await asyncio.gather(_copy(from_client, to_server), _copy(from_server, to_client))
         except OSError:
-            pass  # One of them has gone, and so the other one is let go.
+            pass  # One side has gone, so the other side is closed too.
         finally:
             for end in ends:
-                end.close()  # When it has taken what is left.
+                end.close()  # The socket closes after the remaining bytes are sent.

@@ -1,4 +1,4 @@
-"""Password file and rules, end to end: who gets in, and what they may do."""
+"""Password file and rules, end to end: which clients may connect, and what they may do."""
 
 import os
 import pathlib
@@ -77,7 +77,7 @@ class Passwords(BrokerTest):
                         self.assertEqual(answer.reason, expected)
                         if expected:
                             client.expect_closed()
-        # Passwords are in no line.
+        # No log line contains a password.
         self.assertFalse([line for line in broker.log() if "secret" in line])
 
     def test_anonymous_is_refused(self):
@@ -152,12 +152,12 @@ class Passwords(BrokerTest):
 
 class PasswordPrompt(unittest.TestCase):
     def ask(self, *answers):
-        """Runs `godwit passwd` on a terminal; (exit code, all that the terminal showed, file)."""
+        """Runs `godwit passwd` on a terminal. Returns (exit code, terminal output, file text)."""
         with tempfile.TemporaryDirectory(prefix="godwit-test-") as folder:
             file = pathlib.Path(folder) / "passwords"
             pid, terminal = os.forkpty()
             if pid == 0:
-                # Ignored, and kept ignored by exec, if the tests run in the background of a shell.
+                # SIGINT is ignored, also after exec, if the tests run in a shell's background.
                 signal.signal(signal.SIGINT, signal.SIG_DFL)
                 os.execv(program(), [program(), "passwd", str(file), "alice"])
             shown = b""
@@ -230,7 +230,7 @@ class Rules(BrokerTest):
 
     def test_subscriber_gets_what_it_may_see(self):
         watcher = self.connect("watcher")
-        # Nothing of `alarms/#`, all of its own branch, some of everything.
+        # The rules allow nothing of `alarms/#`, all of a client's own branch, and a part of `#`.
         self.assertEqual(watcher.subscribe("alarms/#"), [NOT_AUTHORIZED])
         self.assertEqual(watcher.subscribe("devices/watcher/#", qos=1), [1])
         dashboard = self.connect("d", user="dashboard")

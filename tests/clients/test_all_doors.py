@@ -1,4 +1,4 @@
-"""What holds behind every door: plain, TLS, WebSocket and both together."""
+"""Behaviour that holds on every listener: plain, TLS, WebSocket, and WebSocket over TLS."""
 
 import unittest
 
@@ -42,7 +42,7 @@ class AllDoors(TlsTest):
         return client
 
     def test_what_comes_before_the_answer_waits_and_moves_along(self):
-        """The password takes a while, and the session may be another thread's."""
+        """The password check takes a while, and the session may belong to another thread."""
         kept = {"clean": False, "properties": {"session_expiry_interval": 600}}
         for io_threads in (1, 4):
             self.start_all(io_threads)
@@ -95,7 +95,7 @@ class AllDoors(TlsTest):
             with self.subTest(kind):
                 client = self.client(kind)
                 self.assertTrue(client.connect("mover", **kept).session_present)
-                # Whoever was there before is told, and closed as its door does it.
+                # The previous connection gets DISCONNECT, and is closed as its transport requires.
                 self.assertEqual([p.reason for p in before.expect_closed()], [0x8E])
                 client.publish("news", kind.encode(), qos=1)
                 self.assertEqual(client.receive_message().payload, kind.encode())

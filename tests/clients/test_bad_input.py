@@ -1,4 +1,4 @@
-"""Bytes that are not MQTT, or not now: each closes its own connection and nothing else."""
+"""Bytes that are not MQTT, or come at the wrong time, close only their own connection."""
 
 import struct
 import unittest
@@ -16,7 +16,7 @@ def publish_body(topic, packet_id=None, properties=b"\x00", payload=b""):
     return mqtt.binary(topic) + number + properties + payload
 
 
-# What a connected 5.0 client sends, and the reasons it may be told; none: closed without a word.
+# Each case has the bytes that a connected 5.0 client sends, and the allowed DISCONNECT reasons.
 AFTER_CONNECT = {
     "type 0": (b"\x00\x00", {MALFORMED}),
     "remaining length of five bytes": (b"\x30\xff\xff\xff\xff\x01", {MALFORMED}),
@@ -78,7 +78,7 @@ AFTER_CONNECT = {
     ),
 }
 
-# Instead of a good CONNECT.
+# A client sends these bytes instead of a valid CONNECT.
 INSTEAD_OF_CONNECT = {
     "HTTP": b"GET / HTTP/1.1\r\nHost: localhost\r\n\r\n",
     "TLS": bytes.fromhex("1603010200010001fc0303") + bytes(64),
@@ -95,9 +95,9 @@ INSTEAD_OF_CONNECT = {
 
 class BadInput(BrokerTest):
     def setUp(self):
-        # Some of it looks like the beginning of something longer, and is closed when it does not come.
+        # Some inputs look like the start of a longer packet, so only the deadline closes them.
         self.broker = self.start_open_broker(flags=["--set", "limits.connect_deadline_seconds=1"])
-        # Whoever else is connected notices nothing.
+        # Other connected clients notice nothing.
         self.bystander = RawClient(self.broker.port)
         self.addCleanup(self.bystander.socket.close)
         self.bystander.connect("bystander")
@@ -114,7 +114,7 @@ class BadInput(BrokerTest):
                 self.assertIn(answers[-1].reason, reasons)
                 if name != "65 unfinished publishes":
                     self.bystander.expect_silence()
-        # The 64 that were allowed arrived.
+        # The 64 messages within the limit have arrived.
         for _ in range(64):
             self.bystander.receive_message()
         self.bystander.expect_silence()
@@ -126,7 +126,7 @@ class BadInput(BrokerTest):
                 try:
                     client.send(data)
                 except (BrokenPipeError, ConnectionResetError):
-                    pass  # Closed while it was still sending.
+                    pass  # The broker closed the connection while the client was still sending.
                 try:
                     answer = client.receive()
                 except Closed:

@@ -1,4 +1,4 @@
-"""Certificates are replaced while clients talk: nobody is dropped, new connections see the new ones."""
+"""Certificates are replaced under traffic: connections stay, and new ones see the new files."""
 
 import os
 import pathlib
@@ -25,7 +25,7 @@ class Mounted:
         self._count = 0
 
     def put(self, **files):
-        """All files at once: a new folder, then one link that moves."""
+        """Replaces all files at once: it fills a new folder, then moves one link."""
         self._count += 1
         fresh = self.folder / f"..data_{self._count}"
         fresh.mkdir()
@@ -50,7 +50,7 @@ class RotationTest(TlsTest):
         )
 
     def replace(self, source, path):
-        """By rename, as careful programs do."""
+        """Replaces the file by a rename, as careful programs do."""
         shutil.copy(source, str(path) + ".new")
         os.replace(str(path) + ".new", path)
 
@@ -59,7 +59,7 @@ class RotationTest(TlsTest):
         self.replace(certificate.certificate, self.files.certificate)
 
     def shown_serial(self, authority=None):
-        """Of the certificate that a new connection sees."""
+        """Returns the serial number of the certificate that a new connection sees."""
         tls = tls_client.context(authority or self.authority)
         with tls_client.connect(self.port, tls) as client:
             return client.socket.getpeercert()["serialNumber"]
@@ -112,7 +112,7 @@ class WithoutASignal(RotationTest):
         self.assertEqual(broker.metric("godwit_config_reload_failed"), 1)
         self.assertEqual(self.shown_serial(), first.serial())
         self.check_served(self.client())
-        # The same mistake is told once.
+        # The broker logs the same mistake only once.
         self.assertEqual(len(broker.events("certificates_refused")), 1)
         self.replace(second.key, self.files.key)
         wait_until(lambda: self.shown_serial() == second.serial(), "the new certificate")
@@ -154,7 +154,7 @@ class WithoutASignal(RotationTest):
         wait_until(lambda: self.reloads("applied") == 1, "the new CA")
         self.assertEqual(tls_client.alert_of(self.port, old), "TLSV1_ALERT_UNKNOWN_CA")
         self.check_served(self.client(tls=new))
-        stays.ping()  # Who is in stays in.
+        stays.ping()  # A connected client stays connected.
 
     def test_a_revocation_holds_for_new_connections(self):
         crl = self.secret / "crl.pem"
@@ -201,7 +201,7 @@ class WithASignal(RotationTest):
         broker.configure(config + listener(second))
         self.assertTrue(broker.reload())
         self.assertEqual(self.shown_serial(), second.serial())
-        # All or nothing, of several listeners too.
+        # A reload applies all or nothing, also with several listeners.
         mixed = certificates.Certificate(first.certificate, second.key)
         broker.configure(config + listener(mixed) + table("log", level="debug"))
         self.assertFalse(broker.reload())
@@ -244,7 +244,7 @@ class Talker(threading.Thread):
                     raise AssertionError(f"{received} is not message {payload}")
                 self.sent += 1
             self.client.expect_silence()
-        except Exception as error:  # Told by the thread that waits for this one.
+        except Exception as error:  # The thread that joins this one reports the error.
             self.problem = repr(error)
 
 
@@ -285,11 +285,11 @@ class UnderLoad(RotationTest):
                          sum(talker.sent for talker in talkers))
 
     def seen(self, authority):
-        """The serial number that a new connection sees, if it believes that authority."""
+        """Returns the serial number that a new connection sees, if it trusts that authority."""
         try:
             return self.shown_serial(authority)
         except ssl.SSLCertVerificationError:
-            return None  # Still the old one.
+            return None  # The broker still shows the old certificate.
 
 
 if __name__ == "__main__":

@@ -10,7 +10,7 @@ from lives.tell import told
 
 
 class ClientLives(unittest.TestCase):
-    """`lives/run.py` plays others, and as many as it is told to."""
+    """Plays a fixed range of seeds. `lives/run.py` plays any other seeds."""
 
     def test_a_node_without_a_store(self):
         self.check("memory", range(1, 201))
@@ -32,7 +32,7 @@ class ClientLives(unittest.TestCase):
 
 
 class Differences(unittest.TestCase):
-    """Against a broker that is known to do something else."""
+    """Tests the comparison against a broker that is known to behave differently."""
 
     LIFE = Life(0, (
         Connect(serial=1, client="a", version=mqtt.V5, clean=True),

@@ -1,4 +1,4 @@
-"""Every client that people have, over every transport it has. matrix/README.md says how."""
+"""Tries every common client over each of its transports. matrix/README.md says how."""
 
 import unittest
 
@@ -8,7 +8,7 @@ ROWS = clients.rows()
 
 
 class ClientMatrix(unittest.TestCase):
-    """One test a row; all rows have run, several at a time, before the first of them looks."""
+    """Each row has one test. All rows run, several at a time, before the first test."""
 
     server = servers.Godwit
 
@@ -39,10 +39,10 @@ class ClientMatrix(unittest.TestCase):
 
 
 class ClusterMatrix(ClientMatrix):
-    """The same with three nodes: the connections of each client are at different ones."""
+    """Runs the matrix with three nodes; each client's connections go to different nodes."""
 
     server = servers.GodwitCluster
-    test_the_page_is_that_of_this_run = None  # It is about one node.
+    test_the_page_is_that_of_this_run = None  # The page describes a single node.
 
 
 def _test_of(name):

@@ -1,4 +1,4 @@
-"""The matrix finds what is wrong: a client with one fault fails the scenario that is about it."""
+"""The matrix finds faults: a client with one fault fails the scenario that covers it."""
 
 import dataclasses
 import os
@@ -8,9 +8,9 @@ from unittest import mock
 from broker import DEADLINE_SECONDS
 from matrix import adapter, clients, matrix, page, scenarios, servers
 
-# Some faults show in nothing coming, and need not be waited for as long as a client is.
+# Some faults show only as a missing event, so the test waits less long than for a real client.
 PATIENCE_SECONDS = DEADLINE_SECONDS / 15
-# What is wrong, which scenario finds it, and how that begins.
+# Each entry has a fault, the scenario that finds it, and the start of the failure's text.
 FAULTS = (
     ("always says that there was a session", "Connect", "session present: 1"),
     ("loses QoS 0", "QoS 0", "no message"),

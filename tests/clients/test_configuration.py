@@ -1,4 +1,4 @@
-"""Whatever is wrong with the configuration stops the start with its place, and code 2."""
+"""Every mistake in the configuration stops the start, with its location and exit code 2."""
 
 import json
 import pathlib

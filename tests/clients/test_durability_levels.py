@@ -1,4 +1,4 @@
-"""listener.*.durability: what a publisher is told while the disk is busy (P-16)."""
+"""listener.*.durability: the answers that a publisher gets while the disk is busy (P-16)."""
 
 import unittest
 
@@ -18,7 +18,7 @@ class DurabilityLevels(BrokerTest):
         ]
         self.broker = self.start_open_broker(config="".join(listeners), bind=())
         self.safe, self.early = (self.client(port, f"at-{port}") for port in self.broker.ports)
-        # Somebody for whom messages have to be on disk.
+        # This persistent session makes the broker write the messages to disk.
         away = self.client(self.broker.port, "away", **KEPT)
         away.subscribe("news", qos=2)
         away.disconnect()

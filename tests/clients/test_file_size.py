@@ -1,4 +1,4 @@
-"""A file that may not grow any more ends the broker as any error of its disk does: with a word."""
+"""A file at its size limit ends the broker as any disk error does, with a log event."""
 
 import resource
 import unittest

@@ -78,7 +78,7 @@ class FirstPrograms(BrokerTest):
 
     def test_mosquitto_pub_reaches_mosquitto_sub_and_paho(self):
         """MQTT-4.2.0-1: over TCP."""
-        # MQTT311-7.0.0-2, MQTT311-7.1.1-1: over TCP, with 3.1.1 clients as everybody has them.
+        # MQTT311-7.0.0-2, MQTT311-7.1.1-1: over TCP, with common 3.1.1 clients.
         paho = self.start_subscriber()
         mosquitto = programs.shell(programs.example("subscribe.sh", self.broker.port))
         self.addCleanup(mosquitto.kill)
@@ -95,7 +95,7 @@ class FirstTls(BrokerTest):
         certificate, serve, publish = text.splitlines()
         command = shlex.split(serve)
         self.assertEqual(command[:2], ["godwit", "serve"])
-        # All as printed, but for the port.
+        # The commands run as printed, except for the port.
         broker = self.make_broker(
             flags=[*command[2:], "--set", "listener.tls.bind=127.0.0.1:0"], bind=()
         )

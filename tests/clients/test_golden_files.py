@@ -1,4 +1,4 @@
-"""Files that users have written for earlier versions (tests/data/golden) mean what they meant."""
+"""Files that users wrote for earlier versions (tests/data/golden) keep their meaning."""
 
 import shutil
 import unittest
@@ -13,7 +13,8 @@ SUCCESS, BAD_CREDENTIALS, NOT_AUTHORIZED = 0x00, 0x86, 0x87
 class GoldenFiles(BrokerTest):
     def setUp(self):
         config = (FILES / "godwit.toml").read_text(encoding="utf-8")
-        flags = ["--set", "storage.space_reserve_percent=0"]  # Else a directory is given too.
+        # Without a storage flag, Broker adds --directory.
+        flags = ["--set", "storage.space_reserve_percent=0"]
         self.broker = self.make_broker(config=config, bind=(), http_bind=None, flags=flags)
         for name in ("passwords", "rules"):
             shutil.copy(FILES / name, self.broker.folder)

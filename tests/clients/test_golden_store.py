@@ -1,7 +1,7 @@
-"""Stores of earlier versions (tests/data/golden) open, and nothing that was in them is missing.
+"""Stores of earlier versions (tests/data/golden) open, and none of their content is missing.
 
-Every client of the list beside a store comes back and gets what is there, nothing less and nothing
-twice; then the broker is started once more, and nothing of it comes again.
+Every client in the list beside a store reconnects and gets its listed messages, each exactly once.
+Then the broker restarts, and none of these messages comes again.
 """
 
 import tempfile
@@ -22,7 +22,7 @@ LAST = b"still there"
 
 
 def expected(message, identifier):
-    """As `seen` has it; whatever the list does not name must not be."""
+    """Returns a listed message in the form of `seen`. Anything not listed must be absent."""
     wanted = {"dup": False, "retain": False} | message
     wanted["payload"] = message["payload"].encode() * wanted.pop("times", 1)
     wanted["properties"] = dict(wanted.get("properties", {}))
@@ -40,12 +40,12 @@ def seen(message):
 
 
 def by_topic(messages):
-    """The order between topics is free."""
+    """Sorts messages by topic, because the order between topics is free."""
     return sorted(messages, key=lambda message: message["topic"])
 
 
 def without_repeats(messages):
-    """Each payload once; whether it came the first time is then nobody's concern."""
+    """Keeps each payload once and clears DUP, which does not matter then."""
     return list({one["payload"]: one | {"dup": False} for one in messages}.values())
 
 
@@ -76,7 +76,7 @@ class ComesBack:
             self._repeat(one)
 
     def _take(self):
-        """As many messages as it must get, each acknowledged to its end."""
+        """Receives as many messages as the list demands, and acknowledges each completely."""
         got, payloads = [], set()
         releases = self._its.get("releases", 0)
         while len(payloads) < len(self._its.get("gets", ())) or releases > 0:
@@ -106,7 +106,7 @@ class ComesBack:
                 self._client.acknowledge(next_step, number)
 
     def hears_only(self, payload):
-        """Whatever had come too often would come before it."""
+        """Expects `payload` and nothing else. A surplus message would arrive before it."""
         if "hears" in self._its:
             message = self._client.receive_message()
             self._test.assertEqual((message.topic, message.payload), (self._its["hears"], payload))
@@ -132,7 +132,7 @@ class GoldenStore(BrokerTest):
         return cluster.folder, cluster.end
 
     def come_back(self, clients):
-        """One after the other, each at the next node."""
+        """Reconnects the clients one after the other, each at the next node."""
         back = []
         for name, its in clients.items():
             back.append(ComesBack(self, self.ports[len(back) % len(self.ports)], name, its))

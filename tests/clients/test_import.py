@@ -105,7 +105,7 @@ def allowed_to_publish(client):
 
 
 def heard(client):
-    """The topics that came before the answer to a ping."""
+    """Returns the topics that arrived before the answer to a ping."""
     client.send(mqtt.packet(mqtt.PINGREQ, 0, b""))
     topics = set()
     while (packet := client.receive()).kind == mqtt.PUBLISH:
@@ -114,7 +114,7 @@ def heard(client):
 
 
 def rights(port):
-    """What each user may publish to, and what each hears of that which anybody may publish."""
+    """Returns the topics that each user may publish to, and those that each gets from root."""
     found = {}
     with contextlib.ExitStack() as stack:
         clients = {user: stack.enter_context(RawClient(port)) for user in (None, *USERS)}
@@ -151,7 +151,7 @@ class Import(BrokerTest):
         checked = run("config", "check", "--config", broker.folder / "godwit.toml")
         self.assertEqual(checked.returncode, 0, checked.stderr)
         text = (broker.folder / "godwit.toml").read_text(encoding="utf-8")
-        for port in their_ports.values():  # Mosquitto still has these.
+        for port in their_ports.values():  # Mosquitto still holds these ports.
             self.assertIn(f'"127.0.0.1:{port}"', text)
             text = text.replace(f'"127.0.0.1:{port}"', '"127.0.0.1:0"')
         broker.configure(text)

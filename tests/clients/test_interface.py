@@ -1,6 +1,6 @@
-"""What scripts rely on is as the lists of tests/data/interface have it (docs/compatibility.md).
+"""The interface for scripts matches the lists of tests/data/interface (docs/compatibility.md).
 
-The log's events are read in the source, by tests/tools/test_interface.py.
+tests/tools/test_interface.py reads the log's events from the source.
 """
 
 import unittest

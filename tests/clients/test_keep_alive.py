@@ -30,7 +30,7 @@ class KeepAlive(BrokerTest):
         with RawClient(broker.port) as talker, RawClient(broker.port) as silent:
             talker.connect("talker", keep_alive=2)
             silent.connect("silent", keep_alive=3)
-            # The other one measures the time: longer than the talker could be silent.
+            # The silent client is the timer: it lasts longer than the talker may be silent.
             silent.socket.settimeout(0.4)
             while True:
                 try:

@@ -1,4 +1,4 @@
-"""A kept session collects QoS 1 and 2 messages while its client is away, and resumes what was open."""
+"""A persistent session queues QoS 1 and 2 messages for its absent client, and resumes exchanges."""
 
 import unittest
 

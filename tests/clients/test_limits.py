@@ -31,7 +31,7 @@ class Limits(BrokerTest):
         second.connect("second")
         self.assertEqual(self.client(broker).expect_closed(), [])
         self.assertEqual(broker.metric("godwit_network_refused_total", reason="limit"), 1)
-        # The place of one that leaves is free again.
+        # A client that disconnects frees its place.
         second.disconnect()
         wait_until(lambda: broker.metric("godwit_network_sockets") == 1, "the socket to go")
         self.assertEqual(self.client(broker).connect("third").reason, 0)
@@ -70,7 +70,7 @@ class Limits(BrokerTest):
         self.assertEqual(answer.properties["session_expiry_interval"], 60)
 
     def test_retained_messages(self):
-        # Without $SYS, whose messages are retained as well.
+        # $SYS is off, because its messages are retained as well.
         flags = ["--set", "limits.retained_messages_max=2", "--set", "sys_interval_seconds=0"]
         broker = self.start_open_broker(flags=flags)
         publisher = self.client(broker)
@@ -86,7 +86,10 @@ class Limits(BrokerTest):
 
 
 class RetainedByThreeNodes(unittest.TestCase):
-    """Many publish at once at all nodes, which keep the same: what they have acknowledged."""
+    """Many clients publish at once at all nodes.
+
+    Each node stores just the acknowledged messages.
+    """
 
     LIMIT = 100
     AT_ONCE = 50
@@ -98,7 +101,7 @@ class RetainedByThreeNodes(unittest.TestCase):
         return cluster.nodes
 
     def _publish_all(self, nodes, payload):
-        """Those that were acknowledged."""
+        """Publishes to all topics, and returns those that were acknowledged with success."""
         clients = []
         for number in range(self.AT_ONCE):
             clients.append(RawClient(nodes[number % len(nodes)].ports.mqtt))
@@ -146,7 +149,7 @@ class RetainedByThreeNodes(unittest.TestCase):
     def test_bytes(self):
         nodes = self._start('retained_bytes_max = "100 KiB"')
         taken = self._publish_all(nodes, bytes(1000))
-        # Each has a topic, and what the broker notes of it.
+        # The size of a message includes its topic and the broker's metadata.
         self.assertGreater(len(taken), 85)
         self.assertLess(len(taken), 103 + len(nodes))
         self._expect_everywhere(nodes, taken)

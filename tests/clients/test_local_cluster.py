@@ -35,7 +35,7 @@ class LocalCluster(unittest.TestCase):
                         socket.create_connection((HOST, port), SECONDS_MAX)
 
     def _started_in(self, folder):
-        """The command, and the ports that it told."""
+        """Starts the command, and returns it with the ports that it printed."""
         first = reserve_row(9)
         words = [sys.executable, str(TOP / "tools" / "local_cluster.py"), "--godwit", program(),
                  "--folder", folder, "--port", str(first), "--http-port", str(first + 3),
@@ -51,12 +51,12 @@ class LocalCluster(unittest.TestCase):
 
 class Stop(unittest.TestCase):
     def test_keeps_nobody_waiting_elsewhere(self):
-        """SUBACK waits for all fronts of all nodes; of these one has nothing more to do."""
+        """SUBACK waits for all fronts of all nodes, and one of these fronts has no work left."""
         cluster = BrokerCluster("io_threads = 2\n").start()
         self.addCleanup(cluster.stop)
         first, second, _ = cluster.nodes
         with RawClient(first.ports.mqtt) as vanished, RawClient(second.ports.mqtt) as other:
-            vanished.connect("vanished")  # It never closes its socket, so the node lets it wait.
+            vanished.connect("vanished")  # The client never closes its socket, so the node waits.
             other.connect("other")
             first.stop()
             time.sleep(0.5)
@@ -71,7 +71,7 @@ class Stop(unittest.TestCase):
             vanished.connect("vanished")
             first.stop()
             first.process.wait(SECONDS_MAX)
-            # Else they would have to notice first that somebody is missing.
+            # Without a handover, the others would first have to notice that the node is missing.
             self.assertEqual(sum(node.metric("godwit_shards_led") for node in others), 64)
 
 
@@ -99,7 +99,7 @@ class ClusterPage(unittest.TestCase):
 
 class FullDisks(unittest.TestCase):
     def test_are_everybodys_affair_if_no_majority_has_space(self):
-        """P-6: refused before anything is done with it, also where there is room."""
+        """P-6: a message is refused before any processing, also at a node that has space."""
         disk = shutil.disk_usage(tempfile.gettempdir())
         if disk.free > disk.total / 2 - GIBIBYTE:
             self.skipTest("more than half of this disk is free: nobody can call that too little")
@@ -111,11 +111,11 @@ class FullDisks(unittest.TestCase):
         full = ["--set", "storage.space_reserve_percent=50",
                 "--set", f"storage.space_reserve_bytes_max={1024 * GIBIBYTE}"]
         self._restart(others[0], [*usual, *full])
-        # While the others have room, it leaves the load balancer.
+        # While the others have space, the full node leaves the load balancer.
         self._wait_until(lambda: 'godwit_not_ready{reason="disk_space"} 1' in others[0].page("metrics")
                          and not others[0].is_ready())
         self._restart(others[1], [*others[1].command, *full])
-        # When all refuse, all stay in it, so that subscribers can empty their queues.
+        # When all nodes refuse, all stay ready, so that subscribers can empty their queues.
         self._wait_until(lambda: all(node.is_ready() for node in cluster.nodes))
         self._wait_for_answer(first, QUOTA_EXCEEDED)
         self._wait_until(lambda: [node["state"] for node in json.loads(first.page("cluster"))["nodes"]]
@@ -145,7 +145,7 @@ class FullDisks(unittest.TestCase):
 
 
 def ignore_interrupts():
-    """As a shell does for what runs in the background."""
+    """Ignores SIGINT, as a shell does for a background command."""
     signal.signal(signal.SIGINT, signal.SIG_IGN)
 
 

@@ -1,4 +1,4 @@
-"""Nodes notice a store that was replaced by an older copy, and take no crash for one."""
+"""Nodes notice a store that was replaced by an older copy, and do not mistake a crash for that."""
 
 import shutil
 import time
@@ -12,7 +12,8 @@ SECONDS_MAX = 60
 SMALL = '[storage]\nshards = 4\nballast_bytes = 0\n'
 FINDINGS = ("store_is_old_copy", "peer_store_is_old_copy", "node_cast_out")
 MESSAGES = 100
-ENTRY_BYTES = 40  # The file `progress` has one for each other node (broker/app/node/shards/progress_ledger.h).
+# The file `progress` has one entry for each other node (broker/app/node/shards/progress_ledger.h).
+ENTRY_BYTES = 40
 
 
 def findings(node):
@@ -21,7 +22,7 @@ def findings(node):
 
 
 def committed_at_others(node):
-    """Returns the fewest committed entries that `node` has written down of another node."""
+    """Returns the lowest count of committed entries that `node` has recorded for another node."""
     ledger = (node.folder / "progress").read_bytes()
     return min(int.from_bytes(ledger[at + 24:at + 32], "big") for at in (0, ENTRY_BYTES))
 
@@ -38,7 +39,10 @@ class OldCopies(unittest.TestCase):
             time.sleep(0.05)
 
     def publish(self, node):
-        """Each message takes an entry of a log. Returns when `node` has written that down of both others."""
+        """Each message takes a log entry.
+
+        Returns when `node` has recorded them for both other nodes.
+        """
         with RawClient(node.ports.mqtt) as client:
             client.connect("publisher")
             for number in range(MESSAGES):

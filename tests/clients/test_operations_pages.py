@@ -18,12 +18,12 @@ def blocks(page, language):
 
 class Tls(BrokerTest):
     def shell(self, broker, script):
-        """A block, of which every command has to succeed."""
+        """Runs a block of commands, each of which has to succeed."""
         program = programs.Program(["sh", "-e", "-c", script], cwd=broker.folder)
         self.assertEqual(program.end()[0], 0, program.lines())
 
     def start(self, config, commands):
-        """With a port of the system's, and whatever `commands` make."""
+        """Runs `commands`, then starts the broker on a port that the system chooses."""
         config, count = re.subn(r'(bind = ")[^"]*"', r'\g<1>127.0.0.1:0"', config)
         self.assertEqual(count, 1)
         broker = self.make_broker(config=config, bind=())

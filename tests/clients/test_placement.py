@@ -1,4 +1,4 @@
-"""Which I/O thread gets a connection, and what operators see of that."""
+"""Tests which I/O thread gets a connection, and how the metrics show it."""
 
 import unittest
 
@@ -8,8 +8,11 @@ from raw_client import RawClient
 
 class Placement(BrokerTest):
     def connect(self, count):
-        """One after the other: of those that come together two may go to one thread, because it is
-        not known yet that the first has arrived."""
+        """Connects clients one after the other.
+
+        Two clients that connect together may go to one thread, because the first is not counted
+        yet.
+        """
         clients = []
         for _ in range(count):
             client = RawClient(self.broker.port)

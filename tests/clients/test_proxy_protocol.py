@@ -1,4 +1,4 @@
-"""Behind a load balancer: the PROXY header tells who the client is, and nothing without one gets in."""
+"""Behind a load balancer, the PROXY header names the client, and is required."""
 
 import socket
 import struct
@@ -42,7 +42,7 @@ FIELDS = (
 )
 PROXY_LINE = b"PROXY TCP4 192.0.2.7 198.51.100.1 40312 1883\r\n"
 
-# What comes in front, and the address that the log shows; None: that of the connection itself.
+# Each case has a header and the address that the log shows; None means the socket's own address.
 GOOD = {
     "1, IPv4": (PROXY_LINE, "192.0.2.7:40312"),
     "1, IPv6": (b"PROXY TCP6 2001:db8::7 2001:db8::1 40312 1883\r\n", "[2001:db8::7]:40312"),
@@ -103,7 +103,7 @@ class ProxyTest(TlsTest):
         return client
 
     def check_address(self, client, expected):
-        """That the log shows it at the end of the connection."""
+        """Disconnects, and checks that the log shows the expected address."""
         own = "%s:%d" % client.socket.getsockname()
         client.disconnect()
         self.broker.wait_for_event("connection_closed", peer=expected or own)
@@ -246,10 +246,10 @@ class OtherLayers(ProxyTest):
 
 @unittest.skipUnless(programs.haproxy(), "no haproxy")
 class BehindHaproxy(ProxyTest):
-    """A real balancer passes connections on; its front doors are sockets that it inherits."""
+    """A real balancer passes connections on. It inherits its listening sockets."""
 
     def start_haproxy(self, ports, send):
-        """One front door for each port of the broker; the doors' ports."""
+        """Starts haproxy with one listener for each broker port, and returns their ports."""
         doors = [socket.create_server(("127.0.0.1", 0)) for _ in ports]
         text = "defaults\n mode tcp\n timeout connect 10s\n timeout client 60s\n timeout server 60s\n"
         for door, port in zip(doors, ports):
@@ -284,7 +284,7 @@ class BehindHaproxy(ProxyTest):
                     self.addCleanup(client.socket.close)
                     self.check_served(client)
                     self.check_address(client, None)
-            # Its health checks come from itself, and go without a word: no mistake of anybody.
+            # The balancer's health checks come from itself and close silently. They are no error.
             wait_until(lambda: broker.metric("godwit_network_accepted_total") > 9, "health checks")
             self.assertEqual(broker.events("stream_refused"), [])
 

@@ -116,7 +116,7 @@ class Sessions(PubSubTest):
                 self.assertEqual(
                     self.run_sub(*me, "-t", "a", "-C", "2"), (0, ["missed 1", "missed 2"])
                 )
-                # What it has taken does not come again.
+                # Acknowledged messages do not come again.
                 self.assertEqual(self.run_sub(*me, "-t", "a", "-W", "1"), (27, []))
 
     def test_count_takes_no_more_than_it_prints(self):
@@ -144,7 +144,7 @@ class Sessions(PubSubTest):
             self.start_sub("-t", "a", *will, "--will-retain").kill()
             message = watcher.receive_message()
             self.assertEqual((message.topic, message.payload, message.qos), ("wills", b"gone", 1))
-        # Only one came, and it was the retained one.
+        # Only one will came, and it was the retained one.
         self.assertEqual(self.run_sub("-t", "wills", "-C", "1"), (0, ["gone"]))
 
 

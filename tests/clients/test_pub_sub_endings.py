@@ -1,4 +1,4 @@
-"""How `godwit pub` and `godwit sub` end: exit codes, and what they say about it."""
+"""Tests how `godwit pub` and `godwit sub` end: their exit codes and messages."""
 
 import signal
 import socket
@@ -130,14 +130,14 @@ class Limits(PubSubTest):
         code, text = self.pub("-q", "1", "-t", "a", "-s", input_text="x" * 1024)
         self.assertEqual(code, 1)
         self.assertIn("cannot publish 1024 bytes: it is larger than the broker takes", text)
-        # 3.1.1 has no word for the limit: the broker closes.
+        # 3.1.1 cannot announce the limit, so the broker closes the connection.
         code, text = self.pub("-V", "3.1.1", "-q", "1", "-t", "a", "-s", input_text="x" * 1024)
         self.assertEqual(code, 1)
         self.assertIn("the connection to 127.0.0.1:", text)
 
 
 class OtherServers(unittest.TestCase):
-    """A server that is none, or does just what the test says."""
+    """Tests with a server that does not speak MQTT, or does just what the test says."""
 
     def test_silence_is_filled_with_pings(self):
         with socket.create_server(("127.0.0.1", 0)) as listener:
@@ -153,7 +153,7 @@ class OtherServers(unittest.TestCase):
                 for _ in range(2):
                     self.assertEqual(connection.recv(1000), b"\xc0\x00")  # PINGREQ
                     connection.sendall(b"\xd0\x00")
-                # Once it is told to end, DISCONNECT is the last word.
+                # After the signal, DISCONNECT is the last packet.
                 sub.process.send_signal(signal.SIGINT)
                 self.assertEqual(connection.recv(1000), b"\xe0\x00")
                 self.assertEqual(connection.recv(1000), b"")

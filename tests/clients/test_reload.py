@@ -1,4 +1,4 @@
-"""SIGHUP: what changes takes effect, all or nothing, and what needs a restart is named."""
+"""SIGHUP applies all changes or none, and the log names those that need a restart."""
 
 import os
 import signal
@@ -49,7 +49,7 @@ class ReloadTest(BrokerTest):
         return client
 
     def debug_lines(self):
-        """The end of a connection is told at the level debug; how often it was."""
+        """Ends a connection, and returns how many such ends the log has at level debug."""
         self.client("debug").disconnect()
         self.client("barrier").ping()
         return len(self.broker.events("connection_closed"))
@@ -78,7 +78,7 @@ class WhatChanges(ReloadTest):
         changed = broker.wait_for_event("option_changed", option="log.level")
         self.assertEqual((changed["before"], changed["now"]), ('"info"', '"debug"'))
         self.debug_lines()
-        # One that has left, and one whose id was taken over.
+        # One client has disconnected, and another was taken over.
         broker.wait_for_count("connection_closed", 2)
         self.assertTrue(self.reload(level="error"))
         lines = len(broker.log())
@@ -91,7 +91,7 @@ class WhatChanges(ReloadTest):
         self.client("new", "bob", b"secret", BAD_CREDENTIALS)
         self.set_password("bob", "secret")
         self.set_password("alice", "new")
-        self.client("new", "bob", b"secret", BAD_CREDENTIALS)  # Files are read when told to.
+        self.client("new", "bob", b"secret", BAD_CREDENTIALS)  # Only a reload reads the files.
         self.assertTrue(broker.reload())
         self.client("new", "bob", b"secret")
         self.client("again", "alice", b"old", BAD_CREDENTIALS)
@@ -100,7 +100,7 @@ class WhatChanges(ReloadTest):
         self.assertEqual(done.returncode, 0)
         self.assertTrue(broker.reload())
         self.client("once more", "alice", b"new", BAD_CREDENTIALS)
-        stays.ping()  # Who is in stays in.
+        stays.ping()  # A connected client stays connected.
 
     def test_allow_anonymous(self):
         self.start(allow_anonymous=False)
@@ -139,13 +139,13 @@ class WhatChanges(ReloadTest):
         self.assertEqual(watcher.subscribe("secret/plan"), [NOT_AUTHORIZED])
         self.assertEqual(watcher.publish("secret/plan", b"x", qos=1), NOT_AUTHORIZED)
 
-        # Allowed again: the subscription was not taken away, and delivers again.
+        # The topic is allowed again. The subscription was not removed, so it delivers again.
         broker.write("rules", RULES)
         self.assertTrue(broker.reload())
         publish("secret/plan")
         self.assertEqual(received(watcher, everything, old), [b"secret/plan"] * 3)
 
-        # Who may not publish any more learns it with the next message.
+        # A client that may no longer publish learns this with its next message.
         broker.write("rules", "deny client publisher publish #\n" + RULES)
         self.assertTrue(broker.reload())
         self.assertEqual(publish("open/x"), NOT_AUTHORIZED)
@@ -215,7 +215,7 @@ class WhatChanges(ReloadTest):
             self.assertEqual([alice.receive_message().payload for _ in range(10)],
                              [b"%d" % number for number in range(10)])
             alice.disconnect()
-        # She is away, and Bob is there, who may not see it.
+        # Alice is away. Bob is connected, but may not see the message.
         publisher.publish("a/secret", b"waits", qos=1)
         publisher.publish("a/open", b"passes", qos=1)
         self.assertEqual(bob.receive_message().payload, b"passes")
@@ -241,7 +241,7 @@ class WhatChanges(ReloadTest):
 
 class AllOrNothing(ReloadTest):
     def check_nothing_changed(self):
-        """Neither level, nor users, nor rules, nor who may come in."""
+        """Checks that the log level, users, rules and anonymous access are unchanged."""
         self.assertEqual(self.failed(), 1)
         self.assertEqual(self.debug_lines(), 0)
         self.client("a", "alice", b"old")
@@ -270,7 +270,7 @@ class AllOrNothing(ReloadTest):
                 self.assertFalse(self.reload(rest=rest, **wanted))
                 wait_until(lambda: any(problem in line for line in self.problems()), problem)
                 self.check_nothing_changed()
-        # Repaired, all of it holds.
+        # After the repair, all changes apply.
         broker.write("rules", denies)
         broker.write("passwords", good_passwords)
         self.assertTrue(self.reload(rest="", **wanted))
@@ -320,7 +320,7 @@ class Restart(ReloadTest):
         self.assertEqual(client.subscribe("t", qos=2), [2])
         self.debug_lines()
         broker.wait_for_event("connection_closed")
-        # They are named again, until they hold or are taken back.
+        # Each reload names these options again, until they take effect or are reverted.
         self.assertTrue(self.reload())
         broker.wait_for_event("reloaded", changed="0", need_restart="3")
         self.assertTrue(self.reload(rest=""))
@@ -349,7 +349,7 @@ class Restart(ReloadTest):
         client = self.client()
         client.subscribe("t")
         for number in range(50):
-            # By a rename: an earlier signal may be reading, and half a file is another one.
+            # A rename replaces the file, because an earlier reload must not read half of it.
             os.replace(broker.write("rules.new", RULES + f"# {number}\n"), broker.folder / "rules")
             broker.process.send_signal(signal.SIGHUP)
             client.publish("t", b"%d" % number, qos=1)

@@ -1,4 +1,4 @@
-"""Retained messages reach later subscribers, through wildcards too, and can be taken back."""
+"""Retained messages reach later subscribers, through wildcards too, and can be removed."""
 
 import unittest
 

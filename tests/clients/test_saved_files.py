@@ -1,4 +1,4 @@
-"""Files as editors, shells, containers and Mosquitto leave them: read, or refused with the cause."""
+"""Files from editors, shells, containers and Mosquitto are read, or refused with the cause."""
 
 import base64
 import hashlib

@@ -1,4 +1,4 @@
-"""SCRAM-SHA-256 end to end: a password is proven and never sent, and proven again."""
+"""SCRAM-SHA-256 end to end: a client proves its password without sending it, also repeatedly."""
 
 import mqtt_packets as mqtt
 from broker import BrokerTest, run
@@ -26,7 +26,7 @@ class ScramTest(BrokerTest):
         return broker.start()
 
     def connect(self, client, scram, **settings):
-        """CONNECT with the first message, and the answer to the last one."""
+        """Runs the exchange that CONNECT begins, and returns the CONNACK."""
         connect = mqtt.Connect("c", properties=exchange(scram.first()), **settings)
         client.send(connect.encode())
         return self.go_on(client, scram, mqtt.CONNACK)
@@ -65,7 +65,7 @@ class ScramTest(BrokerTest):
         broker = self.start("--scram")
         for user, password in (
             ("alice", "bob-secret"),
-            ("bob", "bob-secret"),  # Has a hash of the other kind.
+            ("bob", "bob-secret"),  # Bob has an Argon2id hash.
             ("nobody", "alice-secret"),
         ):
             with self.subTest(user=user), RawClient(broker.port) as client:

@@ -1,4 +1,4 @@
-"""Makes two records of the same window alike where the standard leaves something open."""
+"""Normalizes two records of the same window where the standard leaves something open."""
 
 import dataclasses
 from collections import Counter
@@ -9,10 +9,10 @@ from lives.life import Connect, Publish, Step, Subscribe, Unsubscribe
 
 
 def one_copy(heard: Sequence[Heard], own: Sequence[Step]) -> Iterator[Heard]:
-    """Mosquitto's copies for several subscriptions as one (MQTT-3.3.4-2 and -4, E-042, E-064).
+    """Joins Mosquitto's copies for several subscriptions (MQTT-3.3.4-2 and -4, E-042, E-064).
 
-    Those of a shared subscription are copies of their own (E-025). So are the retained messages for
-    which the client's `own` steps ask: one for each subscription.
+    The copies of a shared subscription stay separate (E-025). The retained messages for which the
+    client's `own` steps ask also stay separate: each subscription gets one.
     """
     asks = any(isinstance(step, Subscribe) for step in own)
     copies: dict[tuple[str, str], Message] = {}
@@ -35,14 +35,14 @@ def _joined(one: Message, other: Message) -> Message:
 
 
 class RetainedInOneBreath:
-    """Retained messages for a client that says more behind its SUBSCRIBE, or resumes.
+    """Normalizes retained messages for a client that resumes, or sends more behind its SUBSCRIBE.
 
-    They come with the options that the subscription has by then (MQTT-3.8.4-8), and without those that
-    were replaced meanwhile, or whose subscription has gone (MQTT-3.10.4-3). They cannot be told from
-    messages that the same steps publish, nor after a resume from those that were forwarded as they had
-    been published. And nobody can tell how many are still to come.
+    These messages come with the options that the subscription has by then (MQTT-3.8.4-8). A message
+    is left out if it was replaced meanwhile, or if its subscription has gone (MQTT-3.10.4-3). They
+    look like messages that the same steps publish and, after a resume, like messages that were
+    forwarded with Retain As Published. The number still to come is unknown.
 
-    `late`: payloads of those that may come again, also in later windows.
+    `late` holds the payloads of the messages that may come again, also in later windows.
     """
 
     def __init__(self, own: Sequence[Step], late: set[str]) -> None:
@@ -53,7 +53,7 @@ class RetainedInOneBreath:
         self._is_open = resumes or (bool(asked) and (len(own) > 1 or is_repeated))
         published = [step for step in own if isinstance(step, Publish) and step.retain]
         self._published = {(step.topic, "" if step.empty else str(step.serial)) for step in published}
-        # What a topic has in the end: all other messages of it may have been replaced in time.
+        # This is the last payload of each topic. Earlier ones may be replaced before they are read.
         self._last = {step.topic: "" if step.empty else str(step.serial) for step in published}
         left = {one for step in own if isinstance(step, Unsubscribe) for one in step.filters}
         self._has_gone = bool(left & set(asked))
@@ -71,7 +71,7 @@ class RetainedInOneBreath:
         return expected, got
 
     def _once(self, heard: Sequence[Heard]) -> Iterator[Heard]:
-        """Each retained message, without its options."""
+        """Yields each retained message once, without its options, and other packets unchanged."""
         seen = set()
         for one in heard:
             if _is_retained(one) or self._is_published(one):
@@ -97,7 +97,10 @@ def _is_retained(one: Heard) -> bool:
 
 
 def with_identifiers_of(got: Sequence[Heard], expected: Sequence[Heard]) -> Iterator[Heard]:
-    """MQTT-3.3.4-4: all that match. Of a message that waited Mosquitto tells only those that keep it."""
+    """Accepts the identifiers of all matching subscriptions (MQTT-3.3.4-4).
+
+    For a queued message, Mosquitto sends only the identifiers of the subscriptions that queued it.
+    """
     by_rest = {_without_identifiers(one): one for one in got}
     for one in expected:
         other = by_rest.get(_without_identifiers(one), one)

@@ -1,4 +1,4 @@
-"""Makes a life of a seed: the same one each time."""
+"""Generates a life from a seed. The same seed always gives the same life."""
 
 import random
 
@@ -12,20 +12,21 @@ NEVER_REACHED_SECONDS = 900  # Longer than any life lasts.
 EXPIRIES = (None, 0, NEVER_REACHED_SECONDS, 0xFFFFFFFF)
 TOPICS = ("t/a", "t/a/x", "t/b")
 FILTERS = ("t/a", "t/a", "t/a/x", "t/b", "t/+", "t/a/+", "t/a/#", "t/+/x", "t/#")
-SHARED_TOPIC = "s/a"  # No plain filter matches it, so each copy is known to be the group's.
-SHARES = ("$share/g{}/s/a", "$share/h{}/s/+")  # Of one client each: with several, any may get a message.
+SHARED_TOPIC = "s/a"  # No plain filter matches this topic, so each copy is the group's.
+# Each group has one member: with several, any of them may get a message.
+SHARES = ("$share/g{}/s/a", "$share/h{}/s/+")
 STEPS = (6, 32)
 
 
 class Chance:
-    """What a client does next depends on whether it is connected, and on nothing that a broker says."""
+    """Chooses each step by whether its client is connected, never by a broker's answers."""
 
     def __init__(self, seed: int) -> None:
         self._random = random.Random(seed)
         self._seed = seed
         self._steps: list[Step] = []
-        self._version: dict[str, int] = {}  # Of those who are connected.
-        self._filters: dict[str, list[str]] = {}  # That a client has named.
+        self._version: dict[str, int] = {}  # Protocol version of each connected client.
+        self._filters: dict[str, list[str]] = {}  # Filters that each client has used.
         self._options: dict[tuple[str, str], tuple[bool, bool]] = {}
 
     def life(self) -> Life:
@@ -82,7 +83,7 @@ class Chance:
         while True:
             is_shared = choose.random() < 0.1
             chosen = choose.choice(SHARES).format(name) if is_shared else choose.choice(FILTERS)
-            # One SUBSCRIBE is like the other in these: of a second one Mosquitto takes only the QoS.
+            # A repeated SUBSCRIBE keeps these options, because Mosquitto updates only the QoS.
             drawn = is_new and not is_shared and choose.random() < 0.2, is_new and choose.random() < 0.3
             no_local, as_published = self._options.setdefault((name, chosen), drawn)
             if is_new or not (no_local or as_published):
@@ -102,7 +103,7 @@ class Chance:
         finishes = qos == 0 or choose.random() < 0.8
         if choose.random() < 0.12:
             return Publish(**common, topic=SHARED_TOPIC, qos=qos, finishes=finishes)
-        # When an unfinished one of QoS 2 would be kept is left open.
+        # The standard leaves open when an unfinished QoS 2 message becomes retained.
         retain = choose.random() < 0.25 and (finishes or qos < 2)
         empty = retain and choose.random() < 0.2
         topic = choose.choice(TOPICS)

@@ -1,7 +1,7 @@
-"""One client id: what it says over all its connections, what it hears, and what it remembers.
+"""One client id: the packets that it sends and receives over all connections, and its state.
 
-It answers as its life says, not as a library would. Everything is said by `say`, and heard by
-`listen`; between the two nothing is read.
+The client answers as its life prescribes, not as a library would. `say` sends the steps and
+`listen` receives; nothing is read between the two.
 """
 
 import socket
@@ -24,7 +24,7 @@ class Exchange:
     """A message of QoS 1 or 2 that this client publishes."""
 
     step: life.Publish
-    connection: int  # The number of that on which it was sent last.
+    connection: int  # Number of the connection on which the message was last sent.
     finishes: bool
     is_received: bool = False  # PUBREC has come.
 
@@ -32,21 +32,21 @@ class Exchange:
 class LifeClient:
     def __init__(self, name: str, place: str, ports: Iterator[int], seconds: float) -> None:
         self._id = f"{name}{place}"
-        self._place = f"{place}/"  # All its topics are below.
+        self._place = f"{place}/"  # Prefix of all its topics.
         self._ports = ports
         self._seconds = seconds
         self.line: Line | None = None
-        self._former: Line | None = None  # It was taken over, and has not been closed yet.
+        self._former: Line | None = None  # A connection that was taken over and is not closed yet.
         self._connect: life.Connect | None = None
         self._connections = 0
         self._heard: list[Heard] = []
-        # Answers: their type and packet id, and the serial of the step that wants them.
+        # This maps each expected answer (type, packet id) to the serial of its step.
         self._owed: dict[tuple[int, int], int] = {}
         self._exchanges: dict[int, Exchange] = {}
-        self._held: dict[int, int] = {}  # Packet ids not acknowledged yet, and what has come.
-        self._message_of: dict[int, str] = {}  # By packet id, as long as the session lasts.
+        self._held: dict[int, int] = {}  # Acknowledgements that are held back, by packet id.
+        self._message_of: dict[int, str] = {}  # Payloads by packet id, for the life of the session.
         self._acknowledges = "at once"
-        # Topics of wills that have to be published by now, for a takeover and otherwise.
+        # These are the topics of the wills that are due, by whether a takeover caused them.
         self._due_wills: dict[bool, list[str]] = {True: [], False: []}
 
     def take_heard(self) -> list[Heard]:
@@ -62,10 +62,10 @@ class LifeClient:
             if line is not None:
                 line.socket.close()
 
-    # --- saying ---
+    # --- sending ---
 
     def say(self, burst: Sequence[life.Step]) -> None:
-        """All of it in one piece. Who is not connected says nothing."""
+        """Sends the whole burst in one piece. A client that is not connected sends nothing."""
         for step in burst:
             if isinstance(step, life.Connect):
                 self._say_connect(step)
@@ -147,7 +147,7 @@ class LifeClient:
         self._held = {}
 
     def _say_cut(self, _: life.Cut) -> None:
-        """Its end of the stream says so, so that nothing said before is lost."""
+        """Sends nothing: `say` ends the stream, so that no earlier packet is lost."""
         self._leave_will()
 
     def _leave_will(self, at_takeover: bool = False) -> None:
@@ -170,7 +170,7 @@ class LifeClient:
             self._owed[mqtt.PUBCOMP, number] = self._exchanges[number].step.serial
 
     def _free_id(self) -> int:
-        """The lowest, so that ids are used again as soon as they may be."""
+        """Returns the lowest free id, so that ids are reused as soon as they may be."""
         taken = {number for _, number in self._owed} | self._exchanges.keys()
         return next(number for number in range(1, 65536) if number not in taken)
 
@@ -178,16 +178,19 @@ class LifeClient:
         return mqtt.properties(values) if self.line.version == mqtt.V5 else b""
 
     def _placed(self, topic: str) -> str:
-        """A topic or filter among those of this life."""
+        """Returns the topic or filter with the prefix of this life."""
         if topic.startswith("$share/"):
             _, share, rest = topic.split("/", 2)
             return f"$share/{share}/{self._place}{rest}"
         return self._place + topic
 
-    # --- hearing ---
+    # --- receiving ---
 
     def listen(self) -> bool:
-        """Reads until a ping is answered, and so is all else; whether there was anything else."""
+        """Reads until a ping and all requests are answered.
+
+        Returns whether more than that ping's answer came.
+        """
         before = len(self._heard)
         if self._former is not None:
             former, self._former = self._former, None
@@ -211,7 +214,7 @@ class LifeClient:
         return len(self._heard) != before
 
     def _until_closed(self, line: Line) -> None:
-        """Nobody answers there any more."""
+        """Reads until the broker closes the connection, and answers nothing."""
         try:
             while True:
                 self._note(line.receive())
@@ -247,7 +250,7 @@ class LifeClient:
             self._held[number] = answer
 
     def _begin_anew(self) -> None:
-        """There was no session: what was said before this connection is forgotten."""
+        """Forgets the exchanges of earlier connections, because the broker had no session."""
         self._message_of = {}
         self._exchanges = {number: one for number, one in self._exchanges.items()
                            if one.connection == self._connections}

@@ -1,4 +1,4 @@
-"""Holds what a broker's clients heard against Mosquitto's record of the same life."""
+"""Compares what a broker's clients received with Mosquitto's record of the same life."""
 
 import dataclasses
 from collections import Counter, defaultdict
@@ -13,12 +13,13 @@ from lives.life import (
 from lives.play import Window
 
 SESSION_TAKEN_OVER = "0x8e"
-CHANGES = (Connect, Subscribe, Unsubscribe, Cut, Disconnect)  # Of what a client gets.
+# Steps that change what a client gets.
+CHANGES = (Connect, Subscribe, Unsubscribe, Cut, Disconnect)
 IN_ORDER = ("PUBACK", "PUBREC")
 
 
 class Judge:
-    """One for each time that a life is played: it remembers what came before."""
+    """Judges one play of a life, and remembers its earlier windows."""
 
     def __init__(self, life: Life, expected: Sequence[Window]) -> None:
         self._bursts = bursts(life.steps)
@@ -31,7 +32,7 @@ class Judge:
         self._late: dict[str, set[str]] = defaultdict(set)  # Retained messages that may come again.
 
     def lacks(self, place: int, window: Window) -> bool:
-        """Whether something may still come."""
+        """Returns whether the window still lacks an expected packet."""
         return any(
             Counter(expected) - Counter(got)
             for expected, got in (self._both(place, name, heard) for name, heard in window.items())
@@ -42,7 +43,7 @@ class Judge:
         )
 
     def differences(self, place: int, window: Window) -> list[str]:
-        """In words; of windows in their order."""
+        """Returns the differences as text. Windows must be passed in their order."""
         found = []
         for name, heard in sorted(window.items()):
             found += [f"{name} {what}" for what in self._differences(place, name, heard)]
@@ -68,7 +69,7 @@ class Judge:
                     yield f"got too often: {one}"
 
     def _copies(self, name: str, payload: str) -> int:
-        """Mosquitto sends one for each subscription."""
+        """Counts Mosquitto's copies of a message; it sends one for each subscription."""
         return sum(isinstance(one, Message) and one.payload == payload
                    for window in self._expected for one in window[name])
 
@@ -76,7 +77,8 @@ class Judge:
         yield from (f"did not get: {one}" for one in self._awaited_of_left_open(place, name))
 
     def _awaited_of_left_open(self, place: int, name: str) -> Iterator[Message]:
-        """They come if they come from Mosquitto, and the client has changed nothing meanwhile."""
+        """Yields the left-open messages that Mosquitto sent, if the client changed nothing since.
+        """
         said = [step for burst in self._bursts[: place + 1] for step in burst if step.client == name]
         changed = max((step.serial for step in said if isinstance(step, CHANGES)), default=0)
         for one in self._expected[place][name]:
@@ -85,7 +87,7 @@ class Judge:
                     yield one
 
     def _both(self, place: int, name: str, heard: list[Heard]) -> tuple[list[Heard], list[Heard]]:
-        """What was expected and what came, as far as it has to be the same."""
+        """Returns the expected and the received packets, reduced to what must be equal."""
         burst = self._bursts[place]
         if burst[0].client == name and _leaves_at_once(burst):
             return [], []
@@ -109,7 +111,7 @@ class Judge:
             if isinstance(one, Answer) and one.kind == "PUBREL":
                 released.add(one)
             if isinstance(one, Answer):
-                # Of a retained one it depends on the QoS, which is open at times.
+                # The PUBREL of a retained message depends on its QoS, which may be left open.
                 if one.what == SESSION_TAKEN_OVER or one.payload in self._retained[name]:
                     continue
             elif one.payload in self._left_behind[name]:
@@ -117,7 +119,8 @@ class Judge:
             yield one
 
     def _in_order(self, heard: list[Heard]) -> dict[tuple, list]:
-        """Messages by publisher, topic and QoS (MQTT-4.6.0-5), their answers by kind (-2 and -3)."""
+        """Groups messages by publisher, topic and QoS (MQTT-4.6.0-5), answers by kind (-2 and -3).
+        """
         rows = defaultdict(list)
         for one in heard:
             if isinstance(one, Answer):
@@ -129,7 +132,7 @@ class Judge:
         return rows
 
     def _remember(self, place: int, window: Window) -> None:
-        """Of who left without waiting nobody knows what it got."""
+        """Notes the messages that a client may or may not have got, if it left without waiting."""
         burst = self._bursts[place]
         if _leaves_at_once(burst):
             name = burst[0].client

@@ -1,4 +1,4 @@
-"""Finds where a broker's answers differ from Mosquitto's, and the shortest life that still shows it."""
+"""Finds where a broker's answers differ from Mosquitto's, and the shortest life that shows it."""
 
 import dataclasses
 import re
@@ -11,14 +11,14 @@ from lives.life import Life, Step, bursts
 from lives.play import Stage, Window, record, wait_for
 from lives.servers import Served
 
-WAITS_SECONDS = DEADLINE_SECONDS / 6  # For what may still come.
-SHORTENS_SECONDS = 0.5  # The same, while a life is made shorter.
+WAITS_SECONDS = DEADLINE_SECONDS / 6  # Wait for packets that may still come.
+SHORTENS_SECONDS = 0.5  # Replaces WAITS_SECONDS while a life is shortened.
 WHAT = re.compile(r"\w+ (.+?)(?:: (\w+).*|$)()")
 
 
 @dataclass
 class Difference:
-    """The life up to the burst at which it shows."""
+    """A difference, with the life up to the burst that shows it."""
 
     life: Life
     what: list[str]
@@ -26,7 +26,7 @@ class Difference:
     got: list[Window]
 
     def kind(self) -> str:
-        """Differences of one kind have most likely one cause."""
+        """Returns the kind of the difference. Differences of one kind likely share a cause."""
         said = [
             " and at once ".join(type(step).__name__ for step in burst)
             for burst in bursts(self.life.steps)
@@ -35,7 +35,10 @@ class Difference:
 
 
 class Finder:
-    """`tries`: how often a shorter life is played, for differences that do not show each time."""
+    """Finds differences.
+
+    It plays a shorter life up to `tries` times, as some do not always show.
+    """
 
     def __init__(self, broker: Served, reference: Served, tries: int = 1) -> None:
         self._broker = broker
@@ -43,7 +46,7 @@ class Finder:
         self._reference = reference
 
     def of_seed(self, seed: int, all_wait: bool = False) -> Difference | None:
-        """`all_wait`: nobody says anything before all answers are there."""
+        """Plays the life of a seed. With `all_wait`, each step waits for all earlier answers."""
         life = Chance(seed).life()
         if all_wait:
             steps = tuple(dataclasses.replace(step, waits=True) for step in life.steps)
@@ -88,7 +91,7 @@ class Finder:
         return None
 
     def _with_answers_awaited(self, found: Difference) -> Difference:
-        """Clients wait wherever it makes no difference."""
+        """Makes each step wait for its answers, wherever the difference still shows then."""
         for place, step in enumerate(found.life.steps):
             if place < len(found.life.steps) and not step.waits:
                 steps = list(found.life.steps)
@@ -98,5 +101,5 @@ class Finder:
 
 
 def kinds(found: Difference) -> set[str]:
-    """What is said of which packet, without its particulars."""
+    """Returns each complaint with its packet type, without the details."""
     return {" ".join(filter(None, WHAT.match(what).groups())) for what in found.what}

@@ -1,4 +1,4 @@
-"""What a client hears, without what means nothing outside of its connection."""
+"""The packets that a client receives, without details that matter only to one connection."""
 
 from dataclasses import dataclass
 
@@ -7,18 +7,18 @@ NAMES = ("", "CONNECT", "CONNACK", "PUBLISH", "PUBACK", "PUBREC", "PUBREL", "PUB
 
 
 def _serial(payload: str) -> int | None:
-    """Of the step that a message comes from."""
+    """Returns the serial of the step that a message comes from."""
     return int(payload) if payload else None
 
 
 @dataclass(frozen=True, order=True)
 class Answer:
-    """Every packet but PUBLISH, and the end of the connection."""
+    """Any packet except PUBLISH, or the end of the connection."""
 
     kind: str
     what: str = ""
     to: int = 0  # The serial of the step that it answers.
-    payload: str = ""  # PUBREL: of the message that it releases.
+    payload: str = ""  # In a PUBREL, the payload of the message that it releases.
 
     @property
     def serial(self) -> int | None:
@@ -36,7 +36,7 @@ class Message:
     qos: int
     retain: bool = False
     dup: bool = False
-    has_its_id: bool = True  # A repeated one has the packet id that it had before.
+    has_its_id: bool = True  # Whether a resent message has its earlier packet id.
     identifiers: tuple[int, ...] = ()
 
     @property

@@ -1,4 +1,4 @@
-"""What the clients of a life do: its steps, how they read, and which are said in one breath."""
+"""The steps of the clients in a life, their text, and their grouping into bursts."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -10,9 +10,9 @@ VERSIONS = {mqtt.V311: "3.1.1", mqtt.V5: "5.0"}
 
 @dataclass(frozen=True, kw_only=True)
 class Step:
-    serial: int  # Its place in the whole life, which it keeps when others are taken out.
+    serial: int  # Position in the whole life; it stays when other steps are removed.
     client: str
-    waits: bool = True  # For all answers; else the client's next step is sent right behind it.
+    waits: bool = True  # Waits for all answers; if not, the client's next step follows at once.
 
     def words(self) -> str:
         raise NotImplementedError
@@ -23,7 +23,7 @@ class Step:
 
 @dataclass(frozen=True, kw_only=True)
 class Will:
-    """Its topic and payload are the serial of its CONNECT."""
+    """A will. The serial of its CONNECT is its payload and the last level of its topic."""
 
     qos: int
     retain: bool
@@ -32,13 +32,13 @@ class Will:
 
 @dataclass(frozen=True, kw_only=True)
 class Connect(Step):
-    """From a connection that is still there the client takes over."""
+    """A CONNECT. If the client is still connected, it takes over from that connection."""
 
     version: int
     clean: bool
     expiry: int | None = None  # 5.0 only; None: the property is absent.
     will: Will | None = None
-    acknowledges: str = "at once"  # "later": at an Acknowledge; "half": but for PUBCOMP.
+    acknowledges: str = "at once"  # "later": at an Acknowledge; "half": all except PUBCOMP.
 
     def session_stays(self) -> bool:
         return not self.clean if self.version == mqtt.V311 else bool(self.expiry)
@@ -91,9 +91,9 @@ class Unsubscribe(Step):
 
 @dataclass(frozen=True, kw_only=True)
 class Publish(Step):
-    """The payload is the serial, or nothing.
+    """A PUBLISH whose payload is the serial, or empty.
 
-    `finishes`: without it the client behaves as if the PUBACK had not come, and answers no PUBREC.
+    Without `finishes` the client behaves as if the PUBACK had not come, and answers no PUBREC.
     """
 
     topic: str
@@ -150,12 +150,12 @@ class Life:
         return "\n".join(map(str, self.steps))
 
 
-# They answer what has come, so nothing may be on its way.
+# These steps answer what has arrived, so nothing may be in flight before them.
 AFTER_ANSWERS = (Connect, Repeat, Release, Acknowledge)
 
 
 def bursts(steps: Sequence[Step]) -> list[list[Step]]:
-    """Steps that are sent in one piece, each behind the answers to all before."""
+    """Groups steps into bursts. A burst is sent in one piece, after all earlier answers."""
     found: list[list[Step]] = []
     for step in steps:
         if not found or not _goes_on(found[-1], step):
@@ -171,8 +171,8 @@ def _goes_on(burst: Sequence[Step], step: Step) -> bool:
     if isinstance(before, (Cut, Disconnect)) or isinstance(step, AFTER_ANSWERS):
         return False
     if isinstance(before, Publish) and before.qos == 2 and before.retain:
-        return False  # Mosquitto keeps it at its PUBREL, which comes behind the whole burst.
+        return False  # Mosquitto stores it at its PUBREL, which follows the whole burst.
     if isinstance(step, (Cut, Disconnect)):
-        # Without a SUBACK or UNSUBACK nobody can tell whether it is subscribed.
+        # Without a SUBACK or UNSUBACK it is unknown whether the client is subscribed.
         return not any(isinstance(one, (Subscribe, Unsubscribe)) for one in burst)
     return True

@@ -4,7 +4,7 @@ from raw_client import RawClient
 
 
 class Line(RawClient):
-    """A connection on which what was said goes out in one piece."""
+    """A connection that buffers its packets and sends them in one piece."""
 
     def __init__(self, port: int, version: int, seconds: float) -> None:
         super().__init__(port, version=version)
@@ -19,4 +19,4 @@ class Line(RawClient):
         try:
             self.socket.sendall(data)
         except (ConnectionResetError, BrokenPipeError):
-            pass  # The next read says so.
+            pass  # The next read reports the closed connection.

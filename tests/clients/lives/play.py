@@ -1,4 +1,4 @@
-"""Plays a life to a broker, burst by burst, and tells what everybody heard."""
+"""Plays a life to a broker, burst by burst, and records what each client received."""
 
 import time
 from collections.abc import Callable, Sequence
@@ -9,7 +9,7 @@ from lives.heard import Answer, Heard
 from lives.life import Life, Step, Subscribe, bursts
 from lives.servers import Served
 
-Window = dict[str, list[Heard]]  # By client: what came between a burst and the next.
+Window = dict[str, list[Heard]]  # Packets between one burst and the next, by client.
 ROUNDS_MAX = 1000
 ANSWER_SECONDS = DEADLINE_SECONDS / 3
 
@@ -49,7 +49,7 @@ class Stage:
         return wills + (at_takeover if self._server.publishes_wills_at_takeover else [])
 
     def listen(self) -> Window:
-        """Until nobody hears anything but the answers to pings, so nobody has anything to answer."""
+        """Reads until all clients receive only PINGRESP, so that none has anything to answer."""
         for _ in range(ROUNDS_MAX):
             self._server.flush()
             if not any([client.listen() for client in self._clients.values()]):
@@ -58,7 +58,7 @@ class Stage:
 
 
 def wait_for(stage: Stage, window: Window, lacks: Callable[[Window], bool], seconds: float) -> None:
-    """Listens on until the window has all that it should, but no longer than that."""
+    """Keeps reading until the window is complete, for at most `seconds`."""
     deadline = time.monotonic() + seconds
     while lacks(window) and time.monotonic() < deadline:
         for name, heard in stage.listen().items():

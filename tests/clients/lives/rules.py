@@ -1,6 +1,7 @@
-"""What may differ from Mosquitto's record, and by which statement of the standard.
+"""The allowed differences from Mosquitto's record, each with its statement of the standard.
 
-Messages that a rule of `LEFT_OPEN` names are compared in one thing only: nobody gets them twice.
+Messages that a rule of `LEFT_OPEN` names get a weaker check: no client gets them twice, and a
+client that changed nothing meanwhile gets them if it does from Mosquitto.
 """
 
 from collections.abc import Callable, Iterator
@@ -24,7 +25,7 @@ def forwarded_at_publish_or_at_pubrel(life: Life) -> Iterator[int]:
 
 
 def will_of_who_was_taken_over(life: Life) -> Iterator[int]:
-    """MQTT-3.1.2-8, E-016: it is published; Mosquitto does not."""
+    """MQTT-3.1.2-8, E-016: a takeover publishes the will; Mosquitto does not publish it."""
     connected: dict[str, Connect] = {}
     for step in life.steps:
         if isinstance(step, Connect):
@@ -36,7 +37,7 @@ def will_of_who_was_taken_over(life: Life) -> Iterator[int]:
 
 
 def delayed_will_of_a_session_that_ended(life: Life) -> Iterator[int]:
-    """MQTT-3.1.2-8, E-015, E-018: it is published at once; Mosquitto waits for the delay."""
+    """MQTT-3.1.2-8, E-015, E-018: the will is published at once; Mosquitto waits for the delay."""
     for step in life.steps:
         if isinstance(step, Connect) and step.will is not None and step.will.delay:
             yield step.serial

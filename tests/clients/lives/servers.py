@@ -19,18 +19,18 @@ SETTINGS = "allow_duplicate_messages true\nmax_inflight_messages 0\nsys_interval
 
 
 class Served:
-    """A broker, and a witness at each of its nodes: a client that hears what has got around.
+    """A broker with a witness at each node: a client that observes which messages have arrived.
 
-    Between two nodes everything goes one way, so a marker that has come says that all before has too.
+    All messages between two nodes take one path, so a marker arrives after all earlier messages.
     """
 
     publishes_wills_at_takeover = True
 
     def __init__(self, ports: list[int]) -> None:
         self._ports = ports
-        self.faults: list[str] = []  # What it left that it should not have, once it is stopped.
+        self.faults: list[str] = []  # Faults in the broker's log and exit code; `stop` sets them.
         self._places = itertools.count(1)
-        self._wills: set[str] = set()  # Topics of those that were published.
+        self._wills: set[str] = set()  # Topics of the wills that were published.
         self._witnesses = [RawClient(port) for port in ports]
         for number, witness in enumerate(self._witnesses):
             witness.connect(f"witness{number}", keep_alive=0)
@@ -41,11 +41,11 @@ class Served:
         return f"L{next(self._places)}"
 
     def ports(self) -> Iterator[int]:
-        """Each connection goes to the next."""
+        """Returns the nodes' ports in a cycle, so that each connection goes to the next node."""
         return itertools.cycle(self._ports)
 
     def flush(self) -> None:
-        """Waits until what was said is where its receivers are."""
+        """Waits until all messages sent so far have reached the nodes of their receivers."""
         for witness in self._witnesses:
             witness.send_publish(MARKERS)
         for witness in self._witnesses:
@@ -56,7 +56,7 @@ class Served:
         """Waits until no subscription reads retained messages. Mosquitto reads them at once."""
 
     def has_published_will(self, topic: str, seconds: float) -> bool:
-        """Waits for it, but no longer than that."""
+        """Waits at most `seconds` for the will. Returns whether it was published."""
         deadline = time.monotonic() + seconds
         while topic not in self._wills and time.monotonic() < deadline:
             self.flush()
@@ -107,9 +107,12 @@ class Cluster(Served):
 
 
 class Mosquitto(Served):
-    """It sends a copy for each subscription that matches, so that the record says what each of them got.
+    """The reference broker.
 
-    `settings`: further lines of its configuration.
+    It sends a copy for each matching subscription, so that the record shows what each subscription
+    got.
+
+    `settings` are further lines of its configuration.
     """
 
     publishes_wills_at_takeover = False
@@ -141,7 +144,7 @@ BROKERS = {
 
 @contextlib.contextmanager
 def running(name: str) -> Iterator[tuple[Served, Served]]:
-    """The broker of that name, and Mosquitto."""
+    """Runs the broker of that name and Mosquitto, and yields both."""
     with contextlib.ExitStack() as stack:
         reference = Mosquitto()
         stack.callback(reference.stop)

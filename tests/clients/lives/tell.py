@@ -1,4 +1,4 @@
-"""A difference as text: the life, and what was heard at both brokers side by side."""
+"""Formats a difference: the life, and the packets from both brokers side by side."""
 
 from collections.abc import Sequence
 from itertools import zip_longest

@@ -1,7 +1,7 @@
-"""One client program under the runner's command: lines to it, events back. README.md has both.
+"""Drives one client program: sends commands and reads events. README.md lists both.
 
 An Adapter speaks the line protocol over a channel: a process (here) or a page in Chromium
-(chromium.py). Its methods block until the answer is there, and raise ClientError if there is none.
+(chromium.py). Its methods block until the answer arrives, and raise ClientError if there is none.
 """
 
 import collections
@@ -11,7 +11,7 @@ import time
 
 from broker import DEADLINE_SECONDS
 
-# Longer than an adapter waits for its library (20 s), so that its own words arrive.
+# This is longer than an adapter waits for its library (20 s), so that the adapter's error arrives.
 ANSWER_SECONDS = max(DEADLINE_SECONDS, 25.0)
 ERROR_OUTPUT_BYTES_MAX = 4000
 
@@ -23,11 +23,11 @@ Message = collections.namedtuple("Message", "topic qos retain size checksum")
 
 
 class ClientError(Exception):
-    """The client said that something failed, or said nothing."""
+    """The client reported a failure, or did not answer."""
 
 
 def payload(size, seed):
-    """What adapters publish and compare: bytes that count up from `seed`."""
+    """Returns the payload that adapters publish and compare: bytes that count up from `seed`."""
     period = bytes(range(PAYLOAD_PERIOD))
     start = seed % PAYLOAD_PERIOD
     return (period * (size // PAYLOAD_PERIOD + 2))[start : start + size]
@@ -65,12 +65,12 @@ class ProcessChannel:
     def _read_events(self, deliver):
         for line in self._process.stdout:
             deliver(line.rstrip("\n"))
-        # Why it ended is among its last words, and in its exit code.
+        # The last error output and the exit code tell why the process ended.
         self._threads[0].join(DEADLINE_SECONDS)
         try:
             self._process.wait(DEADLINE_SECONDS)
         except subprocess.TimeoutExpired:
-            pass  # It closed its output and lives on; close() ends it.
+            pass  # The process closed its output but still runs; close() ends it.
         deliver(None)
 
     def _read_errors(self):
@@ -84,7 +84,7 @@ class ProcessChannel:
             raise ClientError(f"the adapter has ended: {self.said()}") from error
 
     def said(self):
-        """How it ended, if it did, and the end of its standard error, for a failure's text."""
+        """Returns the exit code, if any, and the end of standard error, for a failure's text."""
         code = self._process.poll()
         ended = "" if code is None else f"exit code {code} "
         return ended + "".join(self._errors)[-ERROR_OUTPUT_BYTES_MAX:]
@@ -114,10 +114,13 @@ class ProcessChannel:
 
 
 class Adapter:
-    """Several connections of one library, by name. Thread: the row's; events come from another."""
+    """Several connections of one library, by name.
+
+    The row's thread calls the methods; events come from another thread.
+    """
 
     def __init__(self, open_channel):
-        """`open_channel(deliver)`: a channel that hands each line to `deliver`, None at its end."""
+        """`open_channel(deliver)` opens a channel that hands `deliver` each line, then None."""
         self._news = threading.Condition()
         self._answers = collections.defaultdict(collections.deque)
         self._messages = collections.defaultdict(collections.deque)
@@ -176,17 +179,18 @@ class Adapter:
         self._channel.send(" ".join([verb, name, *(str(word) for word in words)]))
         return self._answer(name, wanted)
 
-    # --- what scenarios say ---
+    # --- commands for scenarios ---
 
     def connect(self, name, client_id, clean=True, will=None):
-        """Whether the broker had a session: "0", "1", or "unknown" if the library does not tell.
+        """Returns whether the broker had a session: "0", "1", or "unknown" if the library hides it.
 
-        `will`: (topic, qos, seed), 16 bytes."""
+        `will` is (topic, qos, seed); its payload has 16 bytes.
+        """
         self._lost.discard(name)
         return self._command("connected", "connect", name, client_id, int(clean), *(will or ()))[0]
 
     def subscribe(self, name, topic_filter, qos, count=None):
-        """`count`: that many filters, `topic_filter`/0, /1 and so on."""
+        """With `count`, subscribes to that many filters: `topic_filter`/0, /1 and so on."""
         extra = () if count is None else (count,)
         self._command("subscribed", "subscribe", name, topic_filter, qos, *extra)
 
@@ -205,7 +209,7 @@ class Adapter:
         self._wait(f"end of {name}", lambda: True if name in self._lost else None)
 
     def kill(self):
-        """Ends all its connections as a crash does."""
+        """Ends all connections of the adapter as a crash does."""
         self._channel.kill()
 
     def close(self):

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Builds the client programs into build/client-matrix; what is up to date is left alone.
+"""Builds the client programs into build/client-matrix, except those that are up to date.
 
-./dev calls it before the client tests, and it is the only step that may load npm packages: exactly
-those of package-lock.json. What the programs are built with is in deploy/packages.txt.
+./dev calls this script before the client tests. It is the only step that may load npm packages:
+exactly those of package-lock.json. deploy/packages.txt lists the packages that the build needs.
 """
 
 import glob
@@ -30,7 +30,7 @@ NODE_FILES = ("package.json", "package-lock.json", ".npmrc")
 
 
 def paho_java_jar():
-    """Its jar if somebody has it; Debian does not."""
+    """Returns the path of Paho Java's jar, or None. Debian has no package of it."""
     named = os.environ.get("GODWIT_PAHO_JAVA_JAR")
     found = [named] if named else sorted(glob.glob(f"{JARS}/org.eclipse.paho.client.mqttv3*.jar"))
     return found[-1] if found else None
@@ -38,7 +38,7 @@ def paho_java_jar():
 
 @dataclass(frozen=True)
 class Target:
-    """One program. `inputs`: what it is made of; `output`: what is there afterwards."""
+    """One program. `inputs` are its source files; `output` is the path that the build makes."""
 
     name: str
     inputs: tuple
@@ -98,7 +98,7 @@ def targets():
 
 
 def build(target):
-    """False if it was up to date."""
+    """Builds the target. Returns False if it was up to date."""
     stamp = OUT / f"{target.name}.stamp"
     digest = target.digest()
     is_there = (OUT / target.output).exists() and stamp.exists()
@@ -126,7 +126,7 @@ def build(target):
 
 
 def build_all():
-    """Builds what has changed, two at a time; the names of what was built."""
+    """Builds the changed targets, two at a time, and returns their names."""
     OUT.mkdir(parents=True, exist_ok=True)
     with futures.ThreadPoolExecutor(max_workers=2) as pool:
         jobs = {target.name: pool.submit(build, target) for target in targets()}

@@ -1,4 +1,4 @@
-"""Certificates for the broker's encrypted doors, made anew for each run with openssl."""
+"""Certificates for the broker's TLS listeners, made anew for each run with openssl."""
 
 import base64
 import hashlib
@@ -26,7 +26,7 @@ def openssl(*arguments, cwd, data=None):
 
 
 def make(folder):
-    """ca.pem, server.pem and server.key in that folder, which has to exist."""
+    """Makes ca.pem, server.pem and server.key in `folder`, which has to exist."""
     authority = ["-subj", "/CN=Client matrix CA", "-keyout", "ca.key", "-out", "ca.pem"]
     authority += ["-addext", "keyUsage=critical,keyCertSign,cRLSign"]
     openssl("req", "-x509", *NEW_KEY, "-days", DAYS, *authority, cwd=folder)
@@ -39,7 +39,7 @@ def make(folder):
 
 
 def key_hash(folder):
-    """SHA-256 of the server's public key in base64, by which Chromium is told to trust it."""
+    """Returns the base64 SHA-256 of the server's public key, which Chromium is told to trust."""
     public = openssl("x509", "-in", "server.pem", "-pubkey", "-noout", cwd=folder)
     der = openssl("pkey", "-pubin", "-outform", "der", cwd=folder, data=public)
     return base64.b64encode(hashlib.sha256(der).digest()).decode()

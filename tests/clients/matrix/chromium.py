@@ -44,7 +44,7 @@ SERVED = {"/node_modules/": build.OUT / "node" / "node_modules"}
 
 
 class _Files(http.server.SimpleHTTPRequestHandler):
-    """The adapters' pages, and the packages of the matrix below /node_modules."""
+    """Serves the adapters' pages, and the packages of the matrix below /node_modules."""
 
     extensions_map = {"": "application/octet-stream", ".html": "text/html",
                       ".js": "text/javascript", ".mjs": "text/javascript",
@@ -83,7 +83,7 @@ class _Page:
 
 
 class Chromium:
-    """One browser. Threads: commands from any; a thread of its own reads answers and events."""
+    """One browser. Any thread may send commands; its own thread reads answers and events."""
 
     def __init__(self, key_hash):
         self._key_hash = key_hash
@@ -91,10 +91,10 @@ class Chromium:
         self._process = None
         self._writing = threading.Lock()
         self._news = threading.Condition()
-        # Guarded by _news.
+        # _news guards these fields.
         self._serials = itertools.count(1)
         self._answers = {}
-        self._listeners = {}  # by session: who hears what the page says
+        self._listeners = {}  # Callbacks for the lines of each page, by session.
         self._ended = False
 
     # --- starting and stopping ---
@@ -168,7 +168,7 @@ class Chromium:
             self._listeners[session](line)
 
     def command(self, method, parameters=None, session=None):
-        """Its answer."""
+        """Sends a DevTools command and returns its result."""
         with self._news:
             serial = next(self._serials)
         message = {"id": serial, "method": method, "params": parameters or {}}
@@ -190,7 +190,7 @@ class Chromium:
     # --- pages ---
 
     def open_page(self, name, door, deliver):
-        """A channel to a new page of the adapter `name`; `deliver` hears what the page says."""
+        """Opens a page of the adapter `name` and returns its channel. `deliver` gets its lines."""
         with self._starting:
             if self._process is None:
                 self._start()
@@ -208,7 +208,7 @@ class Chromium:
         return _Page(self, session, target)
 
     def close_page(self, session, target):
-        """Ends the page and its connections, as somebody does who closes the tab."""
+        """Ends the page and its connections, as closing the tab does."""
         with self._news:
             deliver = self._listeners.pop(session, None)
         self.command("Target.closeTarget", {"targetId": target})

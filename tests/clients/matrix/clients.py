@@ -1,4 +1,4 @@
-"""The clients of the matrix: how each is started, what it can do, and what its users should know."""
+"""The clients of the matrix: how each starts, what it can do, and what its users should know."""
 
 import pathlib
 from dataclasses import dataclass, field
@@ -10,8 +10,8 @@ HERE = pathlib.Path(__file__).resolve().parent
 NO_WEBSOCKET = "it has no WebSocket in this version"
 ONLY_WEBSOCKET = "it has WebSocket only"
 ONLY_WEBSOCKET_IN_PAGES = "pages have WebSocket only"
-# Seen with several servers: in one of five tries the library takes its own partial writes for a
-# failure, or does not notice the acknowledgement after them.
+# In one of five tries the library takes its own partial writes for a failure, or does not notice
+# the acknowledgement after them. This happens with several servers.
 LARGE_OVER_WEBSOCKET = {
     "1 MiB": "over WebSocket Paho C 1.3 now and then fails to send what takes several writes, with "
     "every server"
@@ -25,16 +25,16 @@ class Client:
     """One library. A row of the table is one client over one transport in one version."""
 
     name: str
-    key: str  # of its tests and of --only
+    key: str  # Name in its tests and in --only.
     comes_from: str
-    advice: str  # what its users should know
+    advice: str  # Notes for its users.
     transports: tuple = ALL_TRANSPORTS
     levels: tuple = (4,)
-    command: tuple = ()  # the program, to which the door's arguments are added
-    page: str = ""  # instead of a program: the script of its page in Chromium
-    will_at_leave_levels: tuple = ()  # versions in which its leave asks for the will (code 0x04)
-    missing: str = ""  # why it cannot be tried here; its rows are skipped
-    optional: str = ""  # why not every machine can try it
+    command: tuple = ()  # The program; the listener's arguments are added to it.
+    page: str = ""  # Script of its page in Chromium, instead of a program.
+    will_at_leave_levels: tuple = ()  # Versions in which its DISCONNECT asks for the will (0x04).
+    missing: str = ""  # Reason why it cannot run here; its rows are skipped.
+    optional: str = ""  # Reason why only some machines can run it.
     cannot: dict = field(default_factory=dict, hash=False)  # transport -> {scenario: why}
     lacks: dict = field(default_factory=dict, hash=False)  # transport -> why it has none
 
@@ -80,7 +80,7 @@ def _paho_java():
 
 
 def clients():
-    """All of them, in the order of the table."""
+    """Returns all clients, in the order of the table."""
     return [
         Client(
             name="mosquitto_sub, mosquitto_pub",
@@ -199,7 +199,7 @@ def clients():
 
 
 def rows(only=""):
-    """Every row; with `only`, those whose name begins so."""
+    """Returns the rows whose names begin with `only`; by default all rows."""
     return [
         row
         for client in clients()

@@ -1,4 +1,4 @@
-"""Runs rows of the matrix, several at a time, and says what became of every cell."""
+"""Runs rows of the matrix, several at a time, and reports the outcome of every cell."""
 
 import traceback
 from concurrent import futures
@@ -8,10 +8,10 @@ from matrix import chromium
 from matrix.adapter import Adapter, ClientError, ProcessChannel
 from matrix.scenarios import SCENARIOS, Visit
 
-# More than processors: most of a row's time is a library's waiting. Paho C looks at its sockets ten
-# times a second, and Paho C++ takes a second or two to part with one connection of several.
+# More rows run than there are processors, because a library mostly waits. Paho C polls its sockets
+# ten times a second, and Paho C++ takes a second or two to close one connection of several.
 ROWS_AT_ONCE = 8
-# After so many failures one after the other the rest of a row would only wait for its deadlines.
+# After this many consecutive failures the rest of a row would only wait for its deadlines.
 FAILURES_IN_A_ROW_MAX = 2
 
 NO_DOOR = "this broker has no such door"
@@ -28,7 +28,7 @@ class Cell:
 @dataclass(frozen=True)
 class Result:
     row: object
-    cells: dict  # by the title of the scenario
+    cells: dict  # Cells by the title of the scenario.
     library_version: str = ""
 
     def failures(self):
@@ -36,7 +36,7 @@ class Result:
 
 
 def open_adapter(row, doors, browser):
-    """Another program, or page, of the row's client."""
+    """Starts another program, or page, of the row's client."""
     port = doors.ports[row.transport]
     door = [row.transport, doors.host, str(port), str(row.level), doors.ca_file]
     if row.client.page:
@@ -45,7 +45,7 @@ def open_adapter(row, doors, browser):
 
 
 class _RowRun:
-    """Thread: one of the pool's."""
+    """Runs the scenarios of one row, on a thread of the pool."""
 
     def __init__(self, row, doors, browser):
         self._row = row
@@ -67,7 +67,7 @@ class _RowRun:
             scenario(Visit(self._row, self._open, self._shared))
         except (ClientError, AssertionError, OSError, ValueError) as error:
             self._failures_in_a_row += 1
-            self._close()  # Who knows what state it is in.
+            self._close()  # The adapter's state is unknown now.
             return Cell(FAILED, str(error) or repr(error))
         self._failures_in_a_row = 0
         return Cell(PASSED)
@@ -80,7 +80,7 @@ class _RowRun:
     def run(self):
         try:
             cells = {title: self._try(title, scenario) for title, scenario in SCENARIOS.items()}
-        except Exception:  # Ours; every other row still gets its turn.
+        except Exception:  # This is a bug of the runner; the other rows still run.
             why = traceback.format_exc()
             return Result(self._row, {title: Cell(FAILED, why) for title in SCENARIOS})
         finally:
@@ -93,7 +93,7 @@ def _skipped(row, why):
 
 
 def run(rows, doors, told=lambda result: None):
-    """The result of every row, in their order. `told` hears of each as it ends."""
+    """Returns the result of every row, in their order. `told` gets each result as its row ends."""
     needs_browser = any(row.client.page and not row.client.missing for row in rows)
     browser = chromium.Chromium(doors.key_hash) if needs_browser else None
 

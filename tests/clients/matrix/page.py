@@ -1,7 +1,7 @@
-"""Makes docs/clients.md of a run: the table, and what users of each client should know.
+"""Makes docs/clients.md from a run: the table, and what users of each client should know.
 
-What stands above the mark is written by hand and stays. run.py --write writes the rest, and
-test_client_matrix.py fails if the page is not that of its run.
+The text above the mark is written by hand and stays. run.py --write writes the rest, and
+test_client_matrix.py fails if the page does not match its run.
 """
 
 from broker import TOP
@@ -47,7 +47,7 @@ def _header(*titles):
 
 
 def _as_published(result):
-    """A client that only some machines have is on the page as on those that have not."""
+    """Marks an optional client as skipped, so that the page is the same on every machine."""
     why = result.row.client.optional
     if not why:
         return result
@@ -55,7 +55,7 @@ def _as_published(result):
 
 
 def _cells(cells, notes):
-    """Each with its note, unless that is the one of the cell before it."""
+    """Yields each cell with its footnote, unless the cell before it has the same one."""
     before = None
     for title in SCENARIOS:
         cell = cells[title]
@@ -80,7 +80,7 @@ def _table(results):
 
 
 def _lacks(client, notes):
-    """What this client is not able to do over any broker."""
+    """Yields a line for each transport that the client lacks with any broker."""
     for transport, why in client.lacks.items():
         cells = [NO + notes.mark(why)] + [NO] * (len(SCENARIOS) - 1)
         yield _line(client.name, NO, TRANSPORT_NAMES[transport], *cells)
@@ -99,7 +99,7 @@ def _advice(results):
 
 
 def render(results):
-    """The made part of the page."""
+    """Returns the generated part of the page."""
     published = [_as_published(result) for result in results]
     lines = ["## What was tried", "", *_table(published)]
     lines += ["", "## What to know of each", "", *_advice(published)]
@@ -120,7 +120,7 @@ def write(results):
 
 
 def differences(results):
-    """Lines of the page and of this run that are not in both."""
+    """Returns the lines that are only in the page or only in this run."""
     page, made = _parts()[1].splitlines(), render(results).splitlines()
     gone = [f"page: {line}" for line in page if line not in made]
     new = [f"run: {line}" for line in made if line not in page]

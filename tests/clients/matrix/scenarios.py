@@ -1,6 +1,6 @@
-"""What each client has to do, written once. A scenario gets a Visit and raises if it is not so.
+"""The scenarios that every client has to pass. A scenario gets a Visit and raises on failure.
 
-That nothing more comes is never shown by waiting, but by a later message on the same way.
+A scenario never waits to show that nothing more comes: it sends a later message on the same path.
 """
 
 import functools
@@ -14,12 +14,12 @@ SUBSCRIPTIONS = 1000
 
 
 class Visit:
-    """One scenario of one row: names of its own, and adapters that are closed afterwards."""
+    """One scenario of one row, with its own client ids and topics, and the row's adapters."""
 
     _serials = itertools.count(1)
 
     def __init__(self, row, open_adapter, shared):
-        """`open_adapter()`: another program of the row's client; `shared`: the row's own."""
+        """`open_adapter()` starts another program of the client; `shared` is the row's adapter."""
         self.row = row
         self.clients = shared
         self._open_adapter = open_adapter
@@ -32,7 +32,7 @@ class Visit:
         return f"matrix/{self._serial}/{name}"
 
     def connect(self, name, **settings):
-        """A connection named for this scenario; its name for the adapter."""
+        """Opens a connection named for this scenario, and returns its name in the adapter."""
         full = self.id(name)
         self.clients.connect(full, full, **settings)
         return full
@@ -47,7 +47,7 @@ class Visit:
             raise ClientError(f"expected {wanted}, got {tuple(found)}")
 
 
-@functools.lru_cache(maxsize=None)  # Of a handful of sizes and seeds.
+@functools.lru_cache(maxsize=None)  # There are only a few sizes and seeds.
 def expected_checksum(size, seed):
     return checksum(payload(size, seed))
 
@@ -58,7 +58,7 @@ def require_session(found, wanted):
 
 
 def connect(visit):
-    """A clean connection, and its end."""
+    """A client connects with a clean session and disconnects."""
     name = visit.id("client")
     require_session(visit.clients.connect(name, name), "0")
     visit.clients.disconnect(name)
@@ -92,7 +92,7 @@ def qos_2(visit):
 
 
 def retained(visit):
-    """A late subscriber gets the retained message as such; after its removal, none."""
+    """A late subscriber gets the retained message with RETAIN, and none after its removal."""
     topic = visit.topic("state")
     sender = visit.connect("sender")
     visit.clients.publish(sender, topic, 1, seed=1, retain=True)
@@ -110,7 +110,7 @@ def retained(visit):
 
 
 def will(visit):
-    """A client that takes its leave has no will published; one that is killed has."""
+    """The will is published when a client is killed, and not when it disconnects."""
     topic = visit.topic("will")
     watcher = visit.connect("watcher")
     visit.clients.subscribe(watcher, topic, 1)
@@ -129,7 +129,7 @@ def will(visit):
 
 
 def resume(visit):
-    """What was published while a client was away waits for it, without a new SUBSCRIBE."""
+    """Messages published while a client is away wait for it, without a new SUBSCRIBE."""
     topic = visit.topic("queue")
     sender = visit.connect("sender")
     name = visit.id("traveller")
@@ -148,7 +148,7 @@ def resume(visit):
 
 
 def one_mebibyte(visit):
-    """A payload of 1 MiB arrives as it was."""
+    """A payload of 1 MiB arrives unchanged."""
     topic = visit.topic("large")
     receiver = visit.connect("receiver")
     visit.clients.subscribe(receiver, topic, 1)
@@ -160,7 +160,7 @@ def one_mebibyte(visit):
 
 
 def thousand_subscriptions(visit):
-    """1,000 filters of one connection, of which the first, one amid and the last are tried."""
+    """One connection subscribes to 1,000 filters; the first, middle and last are tried."""
     receiver = visit.connect("receiver")
     visit.clients.subscribe(receiver, visit.topic("many"), 1, count=SUBSCRIPTIONS)
     sender = visit.connect("sender")
@@ -185,7 +185,7 @@ def takeover(visit):
     visit.clients.disconnect(second)
 
 
-# Title of the column, and what it asks.
+# Each column title maps to its scenario.
 SCENARIOS = {
     "Connect": connect,
     "QoS 0": qos_0,

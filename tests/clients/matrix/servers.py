@@ -1,4 +1,4 @@
-"""The brokers that the clients are tried with. Each has doors: where a transport is served."""
+"""The brokers that the clients are tried with. A door is the port that serves a transport."""
 
 import os
 import pathlib
@@ -33,11 +33,11 @@ max_queued_messages 0
 
 @dataclass(frozen=True)
 class Doors:
-    """What clients need to know of a broker."""
+    """The data that clients need to connect to a broker."""
 
-    ports: dict  # by transport; a transport that is not there is not served
+    ports: dict  # Ports by transport; a missing transport is not served.
     ca_file: str
-    key_hash: str  # of the server's public key
+    key_hash: str  # Hash of the server's public key.
     host: str = HOST
 
 
@@ -78,7 +78,7 @@ class Godwit(Server):
         return self.doors(ports)
 
     def stop(self):
-        """What it left that it should not have; empty if all is well."""
+        """Stops the broker. Returns the faults in its log and exit code; empty if all is well."""
         code = self._broker.stop()
         faults = self._broker.faults()
         self._broker.remove()
@@ -87,7 +87,7 @@ class Godwit(Server):
 
 
 class GodwitCluster(Godwit):
-    """Three nodes behind one door for each transport; each connection goes to the next."""
+    """Three nodes behind one port for each transport; each connection goes to the next node."""
 
     name = "Godwit, three nodes"
 
@@ -105,7 +105,7 @@ class GodwitCluster(Godwit):
 
 
 class Mosquitto(Server):
-    """Debian's, to see whether a failure is the client's."""
+    """Debian's Mosquitto, which shows whether a failure is the client's."""
 
     name = "Mosquitto"
 
@@ -116,7 +116,7 @@ class Mosquitto(Server):
         raise AssertionError("mosquitto does not start")
 
     def _config(self, ports):
-        # Started as root it would become a user who cannot read our key.
+        # Started as root, Mosquitto would switch to a user who cannot read our key.
         text = MOSQUITTO_CONFIG + ("user root\n" if os.getuid() == 0 else "")
         for kind, port in ports.items():
             text += f"listener {port} {HOST}\n"

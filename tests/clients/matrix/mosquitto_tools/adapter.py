@@ -19,13 +19,13 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "python"
 import lines  # noqa: E402
 
 PR_SET_PDEATHSIG = 1
-# mosquitto_sub waits a second before it connects again; in that time the loss has to be seen.
+# mosquitto_sub waits a second before it reconnects; the loss must be noticed in that time.
 WATCH_SECONDS = 0.02
 SUBACK_FAILURE = re.compile(r"Subscribed \(mid: \d+\):.*\b(12[89]|1[3-9]\d|2\d\d)\b")
 
 
 def die_with_parent():
-    """Between fork and exec: a killed adapter takes its programs along."""
+    """Runs between fork and exec, so that the child dies when the adapter is killed."""
     ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
 
 
@@ -82,7 +82,7 @@ class Subscriber:
             seen.append(line)
 
     def _watch(self):
-        """mosquitto_sub does not say that its connection ended, and connects again."""
+        """Watches the sockets, because mosquitto_sub reconnects without reporting the loss."""
         before = sockets(self._process.pid)
         while not self._leaving.wait(WATCH_SECONDS):
             if not before <= sockets(self._process.pid):
@@ -93,7 +93,7 @@ class Subscriber:
 
     def stop(self):
         self._leaving.set()
-        self._process.terminate()  # It says DISCONNECT.
+        self._process.terminate()  # mosquitto_sub then sends DISCONNECT.
         self._process.wait(lines.OPERATION_SECONDS)
 
 

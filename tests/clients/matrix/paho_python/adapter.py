@@ -1,4 +1,4 @@
-"""Paho Python: a connection has a thread of the library's; operations wait for its callbacks."""
+"""Paho Python: each connection has a library thread, and operations wait for its callbacks."""
 
 import pathlib
 import queue
@@ -16,7 +16,7 @@ import lines  # noqa: E402
 
 
 def number(code):
-    """3.1.1 has numbers, 5.0 objects."""
+    """Returns a reason code as a number. Paho uses numbers for 3.1.1 and objects for 5.0."""
     return int(getattr(code, "value", code))
 
 

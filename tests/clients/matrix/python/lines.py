@@ -1,4 +1,4 @@
-"""The common part of the adapters written in Python: reads commands, has them done, writes events.
+"""The common part of the Python adapters: reads commands, runs them, and writes events.
 
 The commands and events are in ../README.md.
 """
@@ -19,7 +19,7 @@ _output = threading.Lock()
 
 
 class Door:
-    """Where the broker is and how to talk to it; the same for all connections of a process."""
+    """The broker's address, transport and version, shared by all connections of a process."""
 
     def __init__(self, transport, host, port, level, ca_file):
         self.transport = transport
@@ -32,7 +32,7 @@ class Door:
 
 
 def say(*words):
-    """One event; from any thread."""
+    """Writes one event. Any thread may call this function."""
     with _output:
         print(*words, flush=True)
 
@@ -83,8 +83,9 @@ def _disconnect(connections, name):
 def run(version, make_connection):
     """Serves commands until `quit` or the end of standard input.
 
-    `make_connection(door, name, client_id, clean, will)` gives something with connect(), which says
-    whether the broker had a session, subscribe(), publish() and disconnect()."""
+    `make_connection(door, name, client_id, clean, will)` returns an object with connect(),
+    subscribe(), publish() and disconnect(). connect() returns whether the broker had a session.
+    """
     door = Door(*sys.argv[1:])
     connections = {}
 
@@ -104,5 +105,5 @@ def run(version, make_connection):
             break
         try:
             verbs[verb](words[0], words[1:])
-        except Exception as error:  # Whatever it is, the runner has to hear of it.
+        except Exception as error:  # The runner must learn of every error.
             say("error", words[0], f"{verb}: {error!r}".replace("\n", " "))
