@@ -135,10 +135,7 @@ class Broker:
         return str(path)
 
     def launch(self, wrapper=()):
-        """Starts the broker and does not wait until it is ready.
-
-        `wrapper` is a command that starts it.
-        """
+        """Starts the broker without waiting until it is ready. `wrapper` is a command prefix."""
         config = self.configure(self._config)
         self.process = subprocess.Popen(
             [*wrapper, program(), "serve", "--config", config, *self._flags],

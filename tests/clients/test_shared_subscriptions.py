@@ -1,4 +1,4 @@
-"""Messages of a shared group, with the clients that people use, over one and several I/O threads."""
+"""Shared subscriptions with common clients, over one and several I/O threads."""
 
 import programs
 from broker import BrokerTest, spread_over, wait_until

@@ -1,4 +1,4 @@
-"""What godwit writes for a shell and for man: bash completes with it, groff renders it."""
+"""Checks godwit's completion script with bash, and its man page with groff."""
 
 import pathlib
 import shlex
@@ -28,7 +28,7 @@ class Completion(unittest.TestCase):
         cls.script.write_text(run("completion", "bash").stdout, encoding="utf-8")
 
     def complete(self, *words):
-        """What bash offers for the last word."""
+        """Returns the completions that bash offers for the last word."""
         done = subprocess.run(
             ["bash", "--norc", "-c", COMPLETE, "bash", str(self.script), "godwit", *words],
             cwd=self.folder,

@@ -1,4 +1,4 @@
-"""A client that stops reading costs bounded memory and holds nobody up."""
+"""A client that stops reading costs bounded memory and delays no other client."""
 
 import unittest
 
@@ -13,7 +13,7 @@ COUNT = 8 * 1024  # 128 MiB in all.
 
 class SlowReader(BrokerTest):
     def flood(self, broker, qos):
-        """Sends COUNT messages to a client that reads nothing; how much the memory grew."""
+        """Sends COUNT messages to a client that reads nothing. Returns it and the memory growth."""
         stuck = RawClient(broker.port, receive_buffer=4096)
         self.addCleanup(stuck.socket.close)
         stuck.connect("stuck")
@@ -26,7 +26,7 @@ class SlowReader(BrokerTest):
                     publisher.send_publish("flood", PAYLOAD)
                 else:
                     publisher.publish("flood", PAYLOAD, qos=qos)
-            publisher.ping()  # All has been handled, and the publisher was not held up.
+            publisher.ping()  # The broker has handled all, and did not block the publisher.
         return stuck, 0 if broker.sanitized() else broker.resident_bytes() - before
 
     def test_qos_0_is_dropped_and_counted(self):
@@ -35,7 +35,7 @@ class SlowReader(BrokerTest):
         self.assertLess(grown, 24 * MIB)
         dropped = broker.metric("godwit_messages_dropped_total", reason="write_buffer_full")
         self.assertGreater(dropped, COUNT / 2)
-        # Once it reads again it gets what was kept, and whatever comes then.
+        # When the client reads again, it gets the buffered messages and then new ones.
         for _ in range(COUNT - int(dropped)):
             stuck.receive_message()
         with RawClient(broker.port) as publisher:
@@ -46,7 +46,7 @@ class SlowReader(BrokerTest):
     def test_qos_1_waits_up_to_the_queue_limit(self):
         broker = self.start_open_broker(flags=["--set", "limits.queue_bytes_max=8MiB"])
         stuck, grown = self.flood(broker, qos=1)
-        # The window, the queue, and what the allocator keeps.
+        # The bound covers the window, the queue, and the memory that the allocator keeps.
         self.assertLess(grown, 64 * MIB)
         dropped = broker.metric("godwit_messages_dropped_total", reason="queue_full")
         self.assertGreater(dropped, COUNT / 2)

@@ -1,4 +1,4 @@
-"""A stop tells clients, sends what it owes them, and ends with 0."""
+"""A stop notifies clients, sends their pending messages, and ends with exit code 0."""
 
 import signal
 import unittest
@@ -54,7 +54,7 @@ class Stop(BrokerTest):
                 fast.publish("bulk", bytes(4000), qos=1)
             broker.signal()
             fast.expect_closed()
-            # Everything that had been acknowledged was on its way before the farewell.
+            # Every acknowledged message is sent before the DISCONNECT.
             packets = slow.expect_closed()
             self.assertEqual(packets[-1].reason, SERVER_SHUTTING_DOWN)
             self.assertEqual(sum(p.kind == mqtt.PUBLISH for p in packets), count)
@@ -85,7 +85,7 @@ class Stop(BrokerTest):
             self.assertTrue(eventually_refused(broker.port))
             self.assertEqual(broker.http("/readyz"), (503, "not ready: stopping\n"))
             self.assertEqual(broker.http("/livez")[0], 200)
-            # A second signal is the end.
+            # A second signal ends the broker at once.
             broker.expected_exit_code = 1
             broker.signal()
             self.assertEqual(broker.join(), 1)
@@ -105,7 +105,7 @@ class Stop(BrokerTest):
 class StopOfTwoThreads(Stop):
     io_threads = 2
 
-    # Each thread tells its own clients; who has been told already does not hear the other's wills.
+    # Each thread disconnects its own clients, which may then miss the wills of the other thread.
     test_wills_reach_those_who_are_connected = None
 
 

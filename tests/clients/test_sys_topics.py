@@ -22,7 +22,8 @@ class Counts(BrokerTest):
                 client.publish("a", qos=2)
                 client.ping()
                 client.disconnect()
-        # CONNECT, PUBLISH, PUBREL, PINGREQ and DISCONNECT, and the reader's CONNECT and SUBSCRIBE.
+        # The 7 are CONNECT, PUBLISH, PUBREL, PINGREQ and DISCONNECT, and the reader's CONNECT and
+        # SUBSCRIBE.
         wanted = {"messages/received": b"7", "publish/messages/received": b"1",
                   "clients/connected": b"1", "clients/disconnected": b"1", "clients/total": b"2"}
         for broker in brokers:
@@ -35,7 +36,7 @@ class Counts(BrokerTest):
                     self.assertLess(time.monotonic(), deadline, found)
                     message = reader.receive_message()
                     found[message.topic.removeprefix("$SYS/broker/")] = message.payload
-            # Two CONNACK, PUBREC, PUBCOMP, PINGRESP and SUBACK.
+            # The 6 are two CONNACK, and PUBREC, PUBCOMP, PINGRESP and SUBACK.
             self.assertEqual(broker.metric("godwit_other_packets_sent_total"), 6)
 
     def test_the_nodes_of_a_cluster_count_each_absent_client_once(self):

@@ -1,4 +1,4 @@
-"""The message about a port that is taken shows a way out, and that way works."""
+"""The message about a port that is in use suggests a remedy, and that remedy works."""
 
 import re
 import socket

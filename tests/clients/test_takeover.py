@@ -34,7 +34,7 @@ class Takeover(BrokerTest):
 
     def test_the_session_goes_on_at_the_new_connection(self):
         settings = {"clean": False, "properties": {"session_expiry_interval": 600}}
-        # Enough of them that two threads surely meet each other.
+        # With this many clients, some takeovers are sure to cross threads.
         for number in range(8):
             with self.subTest(number=number):
                 client_id = f"moving-{number}"

@@ -1,4 +1,4 @@
-"""TLS: which versions and ciphers, which certificate is shown, and what flows through."""
+"""TLS: protocol versions, ciphers, the choice of certificate, and data transfer."""
 
 import contextlib
 import ssl
@@ -28,7 +28,7 @@ class VersionsAndCiphers(TlsTest):
         self.any_port, self.new_port, self.rsa_port = self.broker.ports_of("tls")
 
     def context(self, **choices):
-        with warnings.catch_warnings():  # That TLS 1.1 is old is what this is about.
+        with warnings.catch_warnings():  # These tests use the deprecated TLS 1.1 on purpose.
             warnings.simplefilter("ignore", DeprecationWarning)
             return tls_client.context(self.authority, **choices)
 
@@ -63,13 +63,13 @@ class VersionsAndCiphers(TlsTest):
             (self.rsa_port, "AES128-GCM-SHA256", False),  # The RSA key encrypts: no forward secrecy.
             (self.rsa_port, "DHE-RSA-AES128-GCM-SHA256", False),
             (self.rsa_port, "AES256-SHA", False),
-            (self.any_port, "AECDH-AES128-SHA", False),  # Nobody is authenticated.
+            (self.any_port, "AECDH-AES128-SHA", False),  # This cipher authenticates neither side.
         ):
             with self.subTest(cipher):
                 try:
                     tls = self.context(version=TLS_1_2, ciphers=f"{cipher}:@SECLEVEL=0")
                 except ssl.SSLError:
-                    # This OpenSSL has it no more: no client can ask for it, nor the broker agree.
+                    # This OpenSSL lacks the cipher, so neither side can use it.
                     self.assertFalse(good)
                     continue
                 if good:
@@ -81,7 +81,10 @@ class VersionsAndCiphers(TlsTest):
                     self.assertEqual(alert, "SSLV3_ALERT_HANDSHAKE_FAILURE")
 
     def s_client(self, *arguments, data=b""):
-        """What openssl says; it ends with its input, or with -ign_eof when the broker closes."""
+        """Returns the output of s_client.
+
+        The program ends with its input or, with -ign_eof, when the broker closes.
+        """
         done = subprocess.run(
             ["openssl", "s_client", "-connect", f"127.0.0.1:{self.any_port}",
              "-CAfile", self.authority.certificate, *arguments],
@@ -98,7 +101,7 @@ class VersionsAndCiphers(TlsTest):
         self.assertIn("Compression: NONE", self.s_client("-tls1_2", "-comp"))
 
     def test_early_data_is_not_taken(self):
-        # It can be replayed: a CONNECT, or a whole publish, could be repeated by anybody.
+        # Early data can be replayed: anybody could repeat a CONNECT or a whole publish.
         file = self.folder / "session.pem"
         served = mqtt.Connect("early").encode() + mqtt.packet(mqtt.DISCONNECT, 0, b"")
         self.s_client("-tls1_3", "-sess_out", str(file), "-ign_eof", data=served)
@@ -111,7 +114,7 @@ class VersionsAndCiphers(TlsTest):
 class Names(TlsTest):
     def setUp(self):
         self.other = self.authority.issue("other", subject="/CN=o", names="DNS:other.example")
-        # Of another kind than the listener's, which OpenSSL would keep beside it.
+        # This key has another type than the listener's, so OpenSSL would keep both.
         self.many = self.authority.issue("many", subject="/CN=m", names="DNS:*.many.example",
                                          key=certificates.RSA)
         self.start_tls(
@@ -166,7 +169,7 @@ class Data(TlsTest):
         self.start_tls()
         client = self.client()
         client.connect()
-        # Many packets in one record, then one packet in many records.
+        # The client sends many packets in one record, then one packet in many records.
         client.send(b"".join(bytes([0xC0, 0x00]) for _ in range(100)))
         for _ in range(100):
             client.expect(mqtt.PINGRESP)
@@ -176,7 +179,7 @@ class Data(TlsTest):
         self.assertEqual(client.receive_message().payload, b"in pieces")
 
     def test_the_end_is_told_with_close_notify(self):
-        # An end without one looks to the client like an attacker's cut.
+        # An end without close_notify looks to the client like a truncation attack.
         for version in (TLS_1_2, TLS_1_3):
             with self.subTest(version=version):
                 broker = self.start_tls()
@@ -252,7 +255,7 @@ class Threads(TlsTest):
         clients[0].publish("all", bytes(100_000), qos=1)
         for client in clients:
             self.assertEqual(len(client.receive_message().payload), 100_000)
-        # A client id moves with its connection to the thread that has its session.
+        # A connection moves to the thread that has the session of its client id.
         again = [self.client() for _ in range(8)]
         for number, client in enumerate(again):
             self.assertEqual(client.connect(f"client-{number}").reason, 0)

@@ -1,4 +1,4 @@
-"""Certificates of clients: who is let in, and under which name."""
+"""Client certificates: which clients are accepted, and under which user name."""
 
 import pathlib
 import unittest
@@ -20,7 +20,7 @@ class WhoIsLetIn(TlsTest):
         issue = cls.authority.issue_client
         stranger = certificates.Authority(cls.folder, "stranger")
         cls.good = issue("good")
-        # Name: the certificate, the alert, and what the log says.
+        # Each case has the certificate, the alert, and the text in the log.
         cls.wrong = {
             "another CA": (stranger.issue_client("foreign"), "TLSV1_ALERT_UNKNOWN_CA",
                            "unable to get local issuer certificate"),
@@ -187,8 +187,8 @@ class Identity(TlsTest):
             ("seven", None, 0),
             ("seven", b"whatever", 0),
             ("eight", None, BAD_CREDENTIALS),
-            ("eight", b"secret", BAD_CREDENTIALS),  # Though the password is right.
-            ("", None, 0),  # As good as left out.
+            ("eight", b"secret", BAD_CREDENTIALS),  # The password is right, but the name differs.
+            ("", None, 0),  # An empty name counts as absent.
             ("SEVEN", None, BAD_CREDENTIALS),
         ):
             with self.subTest(user=user, password=password):
@@ -224,7 +224,7 @@ class Identity(TlsTest):
             tls = tls_client.context(self.authority, certificate)
             for port in ports:
                 with self.subTest(certificate=certificate.certificate, port=port):
-                    # The end of the stream in good order, and nothing before it.
+                    # The stream ends in an orderly way, with no data before the end.
                     self.assertEqual(self.client(port, tls=tls).socket.recv(1), b"")
         broker.wait_for_event("stream_refused", layer="tls")
         refused = broker.events("stream_refused", layer="tls")

@@ -1,4 +1,4 @@
-"""Handshakes that are slow, cut, wrong, too many, or taken up again."""
+"""Handshakes that are slow, cut, wrong, too many, or resumed."""
 
 import os
 import select
@@ -22,12 +22,12 @@ class Bounds(TlsTest):
         self.bystander.connect("bystander")
 
     def begin(self, count=None):
-        """A connection that has sent the first `count` bytes of its handshake, and the rest."""
+        """Returns a socket that has sent `count` bytes of its ClientHello, and the rest."""
         hello = tls_client.ByHand(tls_client.context(self.authority)).begin()
         plain = tls_client.plain_socket(self.port)
         self.addCleanup(plain.close)
         plain.sendall(hello[:count])
-        self.bystander.ping()  # What was sent before has been read.
+        self.bystander.ping()  # The broker has read the earlier bytes.
         return plain, hello[count:]
 
     def outcome(self, name):
@@ -38,7 +38,7 @@ class Bounds(TlsTest):
 
     @staticmethod
     def closed(plain):
-        """The broker has closed it, whatever it said before."""
+        """Reads until the broker closes the socket, and discards the data."""
         try:
             while plain.recv(65536):
                 pass
@@ -125,17 +125,17 @@ class Bounds(TlsTest):
         last, _ = self.begin(50)
         wait_until(lambda: self.outcome("crowded_out") == 1, "one that was cut")
         self.assertTrue(self.closed(begun[0][0]))
-        # The others are still at it: they are answered once they have said all.
+        # The other handshakes go on: the broker answers once their ClientHello is complete.
         for plain, rest in begun[1:]:
             plain.sendall(rest)
             self.assertEqual(plain.recv(1), b"\x16")
-        # Whoever answers at once gets in, however many hold theirs open.
+        # A client that answers at once gets in, however many handshakes others hold open.
         self.check_served(self.client())
         self.assertEqual(self.outcome("crowded_out"), 2)
         last.close()
 
     def test_a_stop_does_not_wait_for_them(self):
-        # A broker that waited for them would stay until the grace or the drain is over.
+        # A broker that waited for handshakes would run until the grace or drain time is over.
         grace_seconds = 8  # The drain takes 10.
         self.start(handshake_deadline_seconds=3600, close_grace_seconds=grace_seconds)
         silent, half = self.begin(0), self.begin(50)
@@ -185,7 +185,7 @@ class Tickets(TlsTest):
         return broker
 
     def visit(self, tls, session=None, port=None):
-        """(was the session resumed, the session to come back with)."""
+        """Connects once. Returns (whether TLS resumed, the TLS session for the next time)."""
         client = self.client(port, tls=tls, session=session)
         self.check_served(client)
         found = client.socket.session_reused, client.socket.session
@@ -213,7 +213,7 @@ class Tickets(TlsTest):
                 with tls_client.connect(self.port, tls, session=session) as client:
                     self.assertTrue(client.socket.session_reused)
                     self.assertEqual(client.connect(user_name="bob").reason, 0x86)
-                # A ticket of a listener that asks for nobody opens none that does.
+                # A listener that requires certificates refuses tickets of one that does not.
                 _, anonymous = self.visit(tls, port=self.open_port)
                 resumed, _ = self.visit(tls, anonymous)
                 self.assertFalse(resumed)
@@ -230,17 +230,17 @@ class Tickets(TlsTest):
                 _, session = self.visit(alice)
                 resumed, session = self.visit(alice, session)
                 self.assertTrue(resumed)
-                # Another certificate of the server changes nothing about its clients.
+                # A new server certificate leaves the clients' tickets valid.
                 self.authority.issue("server")
                 self.assertTrue(broker.reload())
                 resumed, session = self.visit(alice, session)
                 self.assertTrue(resumed)
-                # A new list, the same CA.
+                # A new revocation list of the same CA invalidates the tickets.
                 self.authority.revocation_list()
                 self.assertTrue(broker.reload())
                 resumed, session = self.visit(alice, session)
                 self.assertFalse(resumed)
-                # One CA more.
+                # One more CA also invalidates the tickets.
                 with open(self.ca, "a", encoding="ascii") as file:
                     file.write(self.authority_text())
                 self.assertTrue(broker.reload())
@@ -250,7 +250,7 @@ class Tickets(TlsTest):
 
     def test_a_client_does_not_come_back_with_its_ticket_after_its_last_day(self):
         self.start_mutual()
-        life_seconds = 10  # Enough for four visits on a slow machine.
+        life_seconds = 10  # Enough for four connections on a slow machine.
         brief = self.authority.issue_client("brief", days=(-1, life_seconds / 86_400))
         ends = time.time() + life_seconds
         visits = []

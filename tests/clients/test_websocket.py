@@ -16,7 +16,7 @@ NORMAL = 1000
 
 
 class Handshake(WebSocketTest):
-    # Status, request.
+    # GOOD maps each name to a request; BAD maps each name to (status, request).
     GOOD = {
         "as browsers do": request(fields=[
             ("Origin", "https://app.example"), ("User-Agent", "x"), ("Cookie", "a=b"),
@@ -93,7 +93,7 @@ class Handshake(WebSocketTest):
         broker.wait_for_count("stream_refused", len(self.BAD), layer="websocket")
 
     def test_a_protocol_in_other_letters_is_another_one(self):
-        self.start_ws()  # RFC 6455, section 4.2.2: one of those the client has named.
+        self.start_ws()  # RFC 6455, section 4.2.2: the server picks a protocol the client named.
         status, _ = self.socket().shake_hands(request(Sec_WebSocket_Protocol="MQTT"))
         self.assertEqual(status, 400)
 
@@ -240,7 +240,7 @@ class OverTls(TlsTest):
         first.socket.plain.sendall(frame(PING, b"?"))
         self.assertEqual(first.socket.receive_frame(), (PONG, b"?"))
         first.send(mqtt.packet(mqtt.DISCONNECT, 0, b""))
-        self.assertEqual(first.expect_closed(), [])  # Close frame, then close_notify.
+        self.assertEqual(first.expect_closed(), [])  # A close frame comes, then close_notify.
         self.assertEqual(first.socket.close_code, NORMAL)
         with self.assertRaises(AssertionError) as refused:
             client(request(fields=[("Origin", "https://evil.example")]))

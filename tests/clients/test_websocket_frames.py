@@ -1,4 +1,4 @@
-"""MQTT in WebSocket frames, right ones and wrong ones (RFC 6455, section 5)."""
+"""MQTT in valid and invalid WebSocket frames (RFC 6455, section 5)."""
 
 import unittest
 
@@ -30,7 +30,7 @@ class Frames(WebSocketTest):
         publish = mqtt.packet(mqtt.PUBLISH, 0, mqtt.text("t") + b"\x00" + b"in pieces")
         for byte in publish:
             client.send(bytes([byte]))
-        client.send(b"")  # An empty frame is none too few.
+        client.send(b"")  # An empty frame is allowed.
         client.send(publish[:5])
         client.send(publish[5:] + PINGREQ[:1])
         client.send(PINGREQ[1:])
@@ -93,7 +93,7 @@ class Frames(WebSocketTest):
             with self.subTest(name):
                 before = self.failures()
                 client = self.open()
-                # What comes behind it is not looked at.
+                # The broker ignores the data behind the bad frame.
                 client.socket.plain.sendall(data + good)
                 self.assertEqual(client.expect_closed(), [])
                 self.assertEqual(client.socket.close_code, code)

@@ -8,7 +8,7 @@ from broker import BrokerTest
 from mqtt_packets import Will
 from raw_client import RawClient
 
-# Connects with a will, says so, and stays until it is killed.
+# This program connects with a will, prints a line, and stays until it is killed.
 DOOMED = """
 import sys
 import paho.mqtt.client as mqtt
@@ -44,7 +44,7 @@ class Wills(BrokerTest):
         doomed.kill()
         will = self.watcher.receive_message()
         self.assertEqual((will.topic, will.payload, will.qos), ("wills/doomed", b"gone", 2))
-        # It was to be retained: a later subscriber sees it too.
+        # The will has RETAIN, so a later subscriber sees it too.
         with RawClient(self.broker.port) as late:
             late.connect()
             late.subscribe("wills/doomed")

@@ -1,4 +1,4 @@
-"""A broker whose doors speak TLS, and tests that begin with one."""
+"""Helpers for tests that start a broker with TLS listeners."""
 
 import pathlib
 import ssl
@@ -19,7 +19,7 @@ def listener(certificate, kind="tls", **options):
 
 
 class TlsTest(BrokerTest):
-    """An authority and a server's certificate, and a broker that anybody may talk to."""
+    """Provides a certificate authority, a server certificate, and a broker open to all clients."""
 
     @classmethod
     def setUpClass(cls):
@@ -30,7 +30,7 @@ class TlsTest(BrokerTest):
         cls.server = cls.authority.issue("server")
 
     def start_tls(self, *listeners, config="", **settings):
-        """`listeners`: their tables; one with the server's certificate if there is none."""
+        """Starts a broker with these listener tables; the default is one with `self.server`."""
         text = OPEN + config + "".join(listeners or [listener(self.server)])
         broker = self.start_broker(config=text, bind=settings.pop("bind", ()), **settings)
         self.port = broker.ports_of("tls")[0]

@@ -1,4 +1,4 @@
-"""TLS for the raw client, with every choice in the test's hands."""
+"""TLS for the raw client. The test chooses every setting."""
 
 import os
 import socket
@@ -9,7 +9,7 @@ from raw_client import RawClient
 
 
 def context(authority, certificate=None, version=None, ciphers=None, protocols=None):
-    """Of a client that believes `authority`; `version`: the only one it speaks."""
+    """Returns a client context that trusts `authority`. `version` limits it to one version."""
     made = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     made.load_verify_locations(authority.certificate)
     if certificate is not None:
@@ -24,7 +24,7 @@ def context(authority, certificate=None, version=None, ciphers=None, protocols=N
 
 
 def wrap(tls, name="localhost", session=None):
-    """For RawClient(wrap=…): does the handshake."""
+    """Returns a function for RawClient(wrap=…) that does the handshake."""
 
     def wrapped(plain):
         return tls.wrap_socket(
@@ -40,10 +40,10 @@ def connect(port, tls, name="localhost", session=None, **settings):
 
 
 def alert_of(port, tls, name="localhost"):
-    """The alert with which the broker ends the connection, in the words of OpenSSL.
+    """Returns the alert with which the broker ends the connection, by its OpenSSL name.
 
-    A TLS 1.3 client takes itself for connected before the server has judged its certificate, so the
-    alert is read after the handshake. Nothing is sent: on its way to a closed socket it would
+    A TLS 1.3 client counts as connected before the server has checked its certificate, so
+    the alert is read after the handshake. Nothing is sent: data sent to a closed socket would
     destroy the alert.
     """
     try:
@@ -55,7 +55,7 @@ def alert_of(port, tls, name="localhost"):
 
 
 class ByHand:
-    """A TLS client without a socket: shows the bytes that it would send."""
+    """A TLS client without a socket, which returns the bytes that it would send."""
 
     def __init__(self, tls, name="localhost"):
         self._input = ssl.MemoryBIO()
@@ -68,7 +68,7 @@ class ByHand:
         return self.step(b"")
 
     def step(self, received):
-        """Takes what came, and gives what is to be sent; goes on with the handshake."""
+        """Continues the handshake with the received bytes, and returns the bytes to send."""
         if received:
             self._input.write(received)
         try:
@@ -80,12 +80,12 @@ class ByHand:
 
 
 def plain_socket(port):
-    """For what is no client at all."""
+    """Returns a bare TCP socket, for tests that send their own bytes."""
     made = socket.create_connection(("127.0.0.1", port), timeout=DEADLINE_SECONDS)
     made.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
     return made
 
 
 def socket_below(encrypted):
-    """The TCP connection of a TLS one, to write into past it."""
+    """Returns the TCP socket below a TLS socket, for writing bytes that bypass TLS."""
     return socket.socket(fileno=os.dup(encrypted.fileno()))

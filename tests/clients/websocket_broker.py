@@ -1,4 +1,4 @@
-"""A broker whose doors speak WebSocket, and tests that begin with one."""
+"""Helpers for tests that start a broker with a WebSocket listener."""
 
 import tls_client
 import websocket_client as ws

@@ -1,4 +1,4 @@
-"""WebSocket for the raw client: the handshake and the frames, right or as wrong as a test wants."""
+"""WebSocket for the raw client: handshakes and frames, valid or as wrong as a test wants."""
 
 import base64
 import hashlib
@@ -14,7 +14,10 @@ ACCEPT = base64.b64encode(
 
 
 def request(first="GET /mqtt HTTP/1.1", fields=(), **changes):
-    """The head of a request. `changes`: of the usual fields, None leaves one out; `fields`: more."""
+    """Returns the head of a request.
+
+    `changes` replace the usual fields, and None leaves one out. `fields` adds further fields.
+    """
     usual = {
         "Host": "localhost",
         "Upgrade": "websocket",
@@ -32,7 +35,10 @@ def request(first="GET /mqtt HTTP/1.1", fields=(), **changes):
 
 
 def frame(opcode, payload=b"", last=True, mask=b"\x01\x02\x03\x04", reserved=0, length_bytes=None):
-    """A frame. `mask`: None leaves it unmasked; `length_bytes`: 0, 2 or 8, by default the least."""
+    """Returns a frame. A `mask` of None leaves it unmasked.
+
+    `length_bytes` is 0, 2 or 8; the default is the smallest that fits.
+    """
     size = len(payload)
     if length_bytes is None:
         length_bytes = 0 if size < 126 else 2 if size < 65536 else 8
@@ -54,12 +60,12 @@ def masked(payload, mask):
 
 
 class WebSocket:
-    """What a RawClient needs of a socket; payloads in binary frames, as they are in `sendall`."""
+    """A socket for RawClient. Each `sendall` sends its data as one binary frame."""
 
     def __init__(self, plain):
         self.plain = plain
         self._input = b""
-        self.close_code = None  # Of the broker's close frame; 0: it has none.
+        self.close_code = None  # Code of the broker's close frame; 0 if the frame has none.
         self.controls = []  # Other control frames that came.
 
     def __getattr__(self, name):
@@ -68,7 +74,7 @@ class WebSocket:
     # --- the handshake ---
 
     def shake_hands(self, data=None):
-        """Sends a request; (status, fields by lower-case name) of the answer."""
+        """Sends a request. Returns the answer's (status, fields by lower-case name)."""
         self.plain.sendall(request() if data is None else data)
         return self.answer()
 
@@ -95,7 +101,7 @@ class WebSocket:
         return taken
 
     def receive_frame(self):
-        """(opcode, payload) of the next frame, which has to be whole and unmasked."""
+        """Returns (opcode, payload) of the next frame, which has to be whole and unmasked."""
         first, second = self._take(2)
         if first & 0xF0 != 0x80 or second & 0x80:
             raise AssertionError(f"a frame that begins with {first:#x} {second:#x}")
@@ -108,7 +114,7 @@ class WebSocket:
         self.plain.sendall(frame(BINARY, data, mask=os.urandom(4)))
 
     def recv(self, _):
-        """The payload of the next data frame; nothing once the broker has closed."""
+        """Returns the payload of the next data frame, or b"" once the broker has closed."""
         while True:
             opcode, payload = self.receive_frame()
             if opcode == BINARY:
@@ -122,7 +128,10 @@ class WebSocket:
 
 
 def wrap(data=None, below=lambda plain: plain):
-    """For RawClient(wrap=…): asks with `data` and expects to be let in. `below`: such as TLS."""
+    """Returns a function for RawClient(wrap=…) that sends the request `data` and expects 101.
+
+    `below` wraps the socket first, for example in TLS.
+    """
 
     def wrapped(plain):
         made = WebSocket(below(plain))

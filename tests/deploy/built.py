@@ -1,4 +1,4 @@
-"""Finds the build and the released program that the tests of installing take, and runs tools."""
+"""Finds the build and the released program for the installation tests, and runs tools."""
 
 import lzma
 import pathlib
@@ -28,7 +28,7 @@ def first_release():
 
 
 def output_of(*command, **variables):
-    """Returns what a command prints, and fails with that if the command does."""
+    """Returns the output of a command. Fails with that output if the command fails."""
     done = subprocess.run(command, env=environment(**variables), stdout=subprocess.PIPE,
                           stderr=subprocess.STDOUT, text=True, check=False)
     if done.returncode != 0:

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Builds the image of deploy/Dockerfile, and runs the pods of test_manifest.py with what is in it.
+"""Builds the image of deploy/Dockerfile, and runs the pods of test_manifest.py from it.
 
     ./dev image                      compiles in the image, as `docker build` does for a user
     tests/deploy/image.py PROGRAM    takes a program of this machine, as `./dev release` does

@@ -17,8 +17,8 @@ sys.path.insert(0, str(HERE.parent.parent / "tools"))
 
 import source_tree  # noqa: E402
 
-# The mounts and whatever a package starts end with the namespaces. Packages cannot tell that this is
-# a chroot, and some would change the kernel's settings, so these cannot be written.
+# The mounts, and the processes that packages start, end with the namespaces. Packages cannot tell
+# that this is a chroot, and some would change the kernel's settings, so /proc/sys is read-only.
 ENTER = """
 set -e
 mount -t proc proc "$0/proc"

@@ -1,10 +1,10 @@
-"""Network namespaces in the place of pods: each has an address, a resolver, and its own volumes.
+"""Network namespaces stand in for pods: each has an address, a resolver, and its own volumes.
 
     with Pods(manifest, folder, program, secrets) as pods:
         pods.start(0)
         pods.probe(0, "readinessProbe")
 
-The machine's own network has no way there. Everything is gone afterwards.
+The machine's own network has no route to the pods. Everything is removed afterwards.
 """
 
 import os
@@ -17,13 +17,13 @@ import yaml
 
 ZONE = "mq.svc.cluster.local"
 NETWORK = "198.18.5"
-# As in deploy/Dockerfile.
+# This is the entry point of deploy/Dockerfile.
 ENTRYPOINT = "/usr/bin/godwit"
-# With a line of its own for the resolver, in a mount namespace of its own; the process stays the one
-# that was started.
+# This script runs a command with its own resolv.conf, in its own mount namespace. The command keeps
+# the process that was started.
 WITH_RESOLVER = 'mount --bind "$0" /etc/resolv.conf && exec "$@"'
-# The same in the root of an image, which cannot be written, as the user and with the volumes that
-# the manifest says: $0 resolver, $1 root, $2 user, $3 volumes ("FROM TO" in lines).
+# This script runs a command in the read-only root of an image, with the manifest's user and
+# volumes: $0 resolver, $1 root, $2 user, $3 volumes ("FROM TO" in lines).
 IN_IMAGE = """
 set -e
 root=$1 user=$2 volumes=$3 && shift 3
@@ -41,8 +41,10 @@ def run(*command):
 
 
 def give_to_group(folder: pathlib.Path, group: int):
-    """As the kubelet does when a volume comes to a pod with an fsGroup (OnRootMismatch). Only secrets
-    have files by then."""
+    """Gives a volume to a group, as the kubelet does for an fsGroup (OnRootMismatch).
+
+    Only secrets have files by then.
+    """
     if folder.stat().st_gid == group:
         return
     for path in [folder, *folder.rglob("*")]:
@@ -51,7 +53,7 @@ def give_to_group(folder: pathlib.Path, group: int):
 
 
 class Manifest:
-    """What is needed of kubernetes.yaml."""
+    """The parts of kubernetes.yaml that the tests need."""
 
     def __init__(self, path: pathlib.Path):
         self.documents = list(yaml.safe_load_all(path.read_text()))
@@ -62,7 +64,7 @@ class Manifest:
         return next(one for one in self.documents if one["kind"] == kind)
 
     def environment(self, pod: str, secrets: dict) -> dict:
-        """As the kubelet makes it."""
+        """Returns a pod's environment as the kubelet makes it."""
         values = {}
         for one in self.container["env"]:
             if "value" in one:
@@ -77,11 +79,11 @@ class Manifest:
 
 
 class Pods:
-    """As many as the set has replicas."""
+    """One pod for each replica of the StatefulSet."""
 
     def __init__(self, manifest: Manifest, folder: pathlib.Path, program: str, secrets: dict,
                  image_root: str = ""):
-        """With the root of an image they run what is in it, else `program`."""
+        """The pods run the program in `image_root` if that is given, and else `program`."""
         self.manifest = manifest
         self._image_root = image_root
         self._folder = folder
@@ -137,7 +139,7 @@ class Pods:
         self.move(number)
 
     def move(self, number: int):
-        """It gets another address, as a pod does that is made anew."""
+        """Gives the pod another address, as a recreated pod gets."""
         if number in self._addresses:
             self._ip(number, "addr", "flush", "dev", "eth0")
         self._addresses[number] = f"{NETWORK}.{self._next_address}"
@@ -175,7 +177,7 @@ class Pods:
                 "-c", WITH_RESOLVER, str(self._folder / "resolv.conf"), *map(str, command)]
 
     def _volumes(self, number: int) -> dict:
-        """The folders here, by their paths in the pod. The data of a pod is its own."""
+        """Returns the local folders by their paths in the pod. Each pod has its own data."""
         folders = {}
         for mount in self.manifest.container["volumeMounts"]:
             own = self.name(number) if mount["name"] == "data" else mount["name"]
@@ -184,7 +186,7 @@ class Pods:
         return folders
 
     def _placed(self, number: int, value: str) -> str:
-        """A path in a volume, where that volume is here."""
+        """Translates a path in a volume to its local path; other values stay unchanged."""
         for path, folder in self._volumes(number).items():
             if value.startswith(path + "/"):
                 return str(folder) + value[len(path):]
@@ -228,7 +230,7 @@ class Pods:
         process.wait()
 
     def stop(self, number: int) -> int:
-        """As the kubelet does: preStop, SIGTERM, and the patience that the pod asks for."""
+        """Stops a pod as the kubelet does: preStop, SIGTERM, and the pod's grace period."""
         hook = self.manifest.container["lifecycle"]["preStop"]["exec"]["command"]
         subprocess.run(hook, check=True)
         process = self.processes.pop(number)

@@ -1,4 +1,4 @@
-"""promtool plays made-up metrics to the alert rules, and each story says which alerts ring when."""
+"""promtool feeds made-up metrics to the alert rules. Each test says which alerts fire when."""
 
 import pathlib
 import shutil
@@ -10,7 +10,7 @@ import yaml
 
 ALERTS = pathlib.Path(__file__).resolve().parents[2] / "deploy" / "prometheus" / "alerts.yaml"
 MINUTES = 40
-# The metrics of a node that is well, with the labels that they have beside those of the target.
+# A healthy node has these metrics, with these labels besides the target's labels.
 WELL = {
     "godwit_shards": 64,
     "godwit_peers_up": 2,

@@ -1,4 +1,4 @@
-"""CMake installs Godwit, and other projects take it. Only from_outside.sh compiles it for that."""
+"""CMake installs Godwit, and other projects use it. Only from_outside.sh compiles it for that."""
 
 import json
 import pathlib

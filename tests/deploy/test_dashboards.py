@@ -1,4 +1,4 @@
-"""Prometheus scrapes three nodes, and what is asked of it has answers."""
+"""Prometheus scrapes three nodes, and the queries of panels and alerts have answers."""
 
 import json
 import pathlib
@@ -23,12 +23,12 @@ from local_cluster import LocalCluster, Ports  # noqa: E402
 ALERTS = TOP / "deploy" / "prometheus" / "alerts.yaml"
 DASHBOARD = TOP / "deploy" / "grafana" / "godwit.json"
 ANSWER_SECONDS = 30
-# Panels leave out what is 0. That nothing is left does not show that the metric exists.
+# Panels leave out values of 0. With that filter, an empty answer could hide a missing metric.
 ONLY_POSITIVE = " > 0"
 
 
 class Prometheus:
-    """Scrapes every second."""
+    """A Prometheus server that scrapes every second."""
 
     def __init__(self, folder: pathlib.Path, port: int, targets: list):
         config = {
@@ -53,14 +53,14 @@ class Prometheus:
             return json.load(answer)["data"]["result"]
 
     def wait_for(self, expression: str) -> list:
-        """An answer that is not empty."""
+        """Waits for an answer that is not empty, and returns it."""
         deadline = time.monotonic() + ANSWER_SECONDS
         while time.monotonic() < deadline:
             try:
                 if found := self.ask(expression):
                     return found
             except OSError:
-                pass  # It is starting.
+                pass  # Prometheus is still starting.
             time.sleep(0.2)
         raise AssertionError(f"no answer: {expression}")
 
@@ -88,7 +88,7 @@ class Dashboards(unittest.TestCase):
         self.prometheus.wait_for("sum(up) == 3")
         self.publish()
         panels = json.loads(DASHBOARD.read_text())["panels"]
-        asked = [one["expr"].replace("$__rate_interval", "1m")  # Grafana's: four scrapes.
+        asked = [one["expr"].replace("$__rate_interval", "1m")  # Grafana uses four scrapes.
                  for panel in panels for one in panel.get("targets", [])]
         self.assertGreater(len(asked), 15)
         for expression in asked:

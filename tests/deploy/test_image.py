@@ -1,4 +1,4 @@
-"""The image, where it can be built without more ado. `./dev image` does it anywhere."""
+"""Tests the image where docker or podman works. `./dev image` tests it anywhere."""
 
 import os
 import pathlib

@@ -1,4 +1,4 @@
-"""Three pods as the manifest wants them, on one machine."""
+"""Runs three pods on one machine, as the manifest describes them."""
 
 import os
 import pathlib
@@ -30,7 +30,7 @@ def why_not() -> str:
 
 
 def make_certificates(folder: pathlib.Path, names: list):
-    """An authority of the cluster's own, and one certificate for all its nodes."""
+    """Makes an authority for the cluster, and one certificate for all its nodes."""
     folder.mkdir()
     names = ",".join(f"DNS:{name}" for name in names)
     Authority(folder).issue("node", names=names, usage=f"{SERVER},{CLIENT}")
@@ -65,7 +65,7 @@ class StatefulSet(unittest.TestCase):
                                 "secret", *options)
 
     def hears(self, subscriber: int, publisher: int):
-        """A message goes from one pod to another."""
+        """Checks that a message goes from one pod to another."""
         listening = subprocess.Popen(
             self.client(subscriber, "sub", "-t", "test", "-q", "1", "-C", "1", "-W", "20"),
             stdout=subprocess.PIPE, text=True)
@@ -77,7 +77,7 @@ class StatefulSet(unittest.TestCase):
         self.assertIn("hello", listening.communicate(timeout=30)[0])
 
     def test_pods_find_each_other_lose_one_and_find_it_again(self):
-        # Alone it is alive, so that nobody restarts it, and not ready.
+        # A pod alone is alive, so that it is not restarted, but it is not ready.
         self.pods.start(0)
         while not self.pods.probe(0, "livenessProbe"):
             self.assertIsNone(self.pods.processes[0].poll(), self.pods.log(0))
@@ -88,7 +88,7 @@ class StatefulSet(unittest.TestCase):
         self.wait_until_ready(range(3))
         self.hears(0, 2)
 
-        # Its machine is gone; the others go on.
+        # One pod's machine is gone; the other pods go on.
         self.pods.kill(1)
         self.hears(0, 2)
         self.pods.move(1)
@@ -96,7 +96,7 @@ class StatefulSet(unittest.TestCase):
         self.wait_until_ready([1])
         self.hears(1, 0)
 
-        # A rollout takes one after the other.
+        # A rollout stops one pod after the other.
         self.assertEqual(self.pods.stop(2), 0, self.pods.log(2))
         self.hears(1, 0)
 

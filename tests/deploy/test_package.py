@@ -40,7 +40,7 @@ def package():
 
 
 def package_of_first_release():
-    """That version had no package, and its program does not speak to systemd."""
+    """Builds a package of 0.1.0, which had none, and whose program does not notify systemd."""
     root = scratch() / "root"
     output_of("dpkg-deb", "--raw-extract", package(), root)
     (root / "usr/bin/godwit").write_bytes(first_release())
@@ -175,7 +175,8 @@ class Installed(unittest.TestCase):
         self.install(package())
         self.wait_for("systemctl kill --signal=STOP godwit")
         self.wait_for("journalctl --unit=godwit | grep 'Watchdog timeout'")
-        # On a busy machine so short a watchdog bites by itself, and a successor may have been stopped.
+        # On a busy machine this short watchdog also fires by itself, so the test may have stopped
+        # the restarted broker.
         self.wait_for("systemctl kill --signal=CONT godwit; curl -sf http://127.0.0.1:9883/livez")
 
 

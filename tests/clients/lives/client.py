@@ -187,10 +187,7 @@ class LifeClient:
     # --- receiving ---
 
     def listen(self) -> bool:
-        """Reads until a ping and all requests are answered.
-
-        Returns whether more than that ping's answer came.
-        """
+        """Reads until a ping and all requests are answered. Returns whether anything else came."""
         before = len(self._heard)
         if self._former is not None:
             former, self._former = self._former, None

@@ -35,10 +35,7 @@ class Difference:
 
 
 class Finder:
-    """Finds differences.
-
-    It plays a shorter life up to `tries` times, as some do not always show.
-    """
+    """Finds differences. A shorter life is played up to `tries` times, for rare differences."""
 
     def __init__(self, broker: Served, reference: Served, tries: int = 1) -> None:
         self._broker = broker

@@ -1,4 +1,4 @@
-"""Packets byte by byte, right ones and wrong ones."""
+"""Builds valid and invalid packets byte by byte."""
 
 import struct
 
@@ -19,9 +19,9 @@ from mqtt_packets import (
 )
 
 PING = b"\xc0\x00"
-NONE = b""  # Properties: there are none.
+NONE = b""  # An empty list of properties.
 
-# Strings that are none, and why.
+# These bytes are invalid as MQTT strings; each key gives the reason.
 BAD_STRINGS = {
     "surrogate": b"\xed\xa0\x80",
     "overlong": b"\xc0\xaf",
@@ -46,7 +46,7 @@ def with_length(data):
 
 
 def section(version, properties):
-    """The length of properties and the properties, where the version has them."""
+    """Returns the properties with their length, or nothing before version 5.0."""
     return with_length(properties) if version == V5 else b""
 
 
@@ -55,20 +55,20 @@ def data_of(value):
 
 
 def connect(*fields, name="MQTT", version=V5, flags=0x02, keep_alive=60, properties=NONE):
-    """CONNECT with these fields in its payload, each with all its bytes."""
+    """Returns a CONNECT whose payload is these fields, which are already encoded."""
     body = data_of(name) + bytes([version, flags]) + struct.pack(">H", keep_alive)
     return packet(CONNECT, 0, body + section(version, properties) + b"".join(fields))
 
 
 def publish(topic, payload=b"", qos=0, id_=None, properties=NONE, version=V5, more_flags=0):
-    """`id_`: if there is to be one, whatever the QoS. `more_flags`: RETAIN 1, DUP 8."""
+    """Returns a PUBLISH. `id_` is written if given, at any QoS. `more_flags`: RETAIN 1, DUP 8."""
     number = b"" if id_ is None else struct.pack(">H", id_)
     body = data_of(topic) + number + section(version, properties) + payload
     return packet(PUBLISH, qos << 1 | more_flags, body)
 
 
 def subscribe(id_, *requests, properties=NONE, version=V5, flags=2):
-    """`requests`: pairs of filter and option byte."""
+    """Returns a SUBSCRIBE. `requests` are pairs of filter and option byte."""
     body = struct.pack(">H", id_) + section(version, properties)
     for topic_filter, options in requests:
         body += data_of(topic_filter) + bytes([options])
@@ -81,7 +81,7 @@ def unsubscribe(id_, *filters, properties=NONE, version=V5, flags=2):
 
 
 def ack(kind, id_, reason=None, properties=None):
-    """PUBACK, PUBREC, PUBREL or PUBCOMP, as short as what is given allows."""
+    """Returns the shortest PUBACK, PUBREC, PUBREL or PUBCOMP that holds the arguments."""
     body = struct.pack(">H", id_)
     if reason is not None:
         body += bytes([reason])

@@ -13,17 +13,17 @@ from raw_client import Closed
 Row = collections.namedtuple("Row", "name ids run cases mute only alone")
 REGISTERED = {}
 
-# What a server may do to a row. Everything else that a row raises is a fault of the row.
+# A server's fault raises one of these. Any other exception is a bug in the row.
 NOT_CONFORMING = (AssertionError, Closed, TimeoutError, ConnectionError)
 
 
 def row(*ids, cases=None, mute=None, only=None, alone=False):
     """Registers a row.
 
-    ids: the statements that it holds, as a test cites them.
-    mute: why it cannot fail on a server that never answers.
-    alone: it hears what other rows say, so none may run beside it.
-    only: why only Godwit has to pass: a decision of ours where the standard leaves several.
+    ids: the statements that the row checks, cited as in a test.
+    mute: the reason why the row cannot fail on a server that never answers.
+    alone: the row receives the messages of other rows, so none may run beside it.
+    only: the reason why only Godwit has to pass: our choice where the standard allows several.
     """
 
     def register(function):
@@ -37,19 +37,19 @@ def row(*ids, cases=None, mute=None, only=None, alone=False):
 
 
 def all_rows():
-    """Of all files beside this one."""
+    """Imports all rows_*.py beside this file, and returns their rows."""
     for path in sorted(pathlib.Path(__file__).parent.glob("rows_*.py")):
         importlib.import_module(path.stem)
     return REGISTERED
 
 
 def cases_of(item):
-    """The names of its cases; one without a name if it has no table."""
+    """Returns the names of the row's cases, or [None] if it has no table."""
     return list(item.cases) if item.cases else [None]
 
 
 def fault(item, case, visit):
-    """Runs one case: None, or what the server did wrong."""
+    """Runs one case. Returns None, or the server's fault as text."""
     with visit:
         try:
             if case is None:

@@ -1,4 +1,4 @@
-"""Acknowledgements of nothing, of the wrong kind, and in their short forms."""
+"""Acknowledgements with an unknown id, of the wrong kind, and in their short forms."""
 
 from mqtt_packets import PUBACK, PUBCOMP, PUBLISH, PUBREC, PUBREL, V5, V311
 from packets import ack, publish

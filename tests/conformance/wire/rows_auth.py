@@ -1,4 +1,4 @@
-"""AUTH, where no method was agreed on or none is known."""
+"""AUTH when no method was agreed, or the method is unknown."""
 
 from mqtt_packets import AUTH, V5, Connect, packet, properties
 from rows import row

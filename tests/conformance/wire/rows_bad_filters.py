@@ -1,4 +1,4 @@
-"""Filters that are none: the packet is refused, or the filter in the acknowledgement."""
+"""Invalid filters: the server refuses the packet, or the filter in the acknowledgement."""
 
 from mqtt_packets import DISCONNECT, SUBACK, UNSUBACK, V5, V311
 from packets import subscribe, unsubscribe
@@ -13,7 +13,7 @@ BAD_SHARES = ("$share//t", "$share/g", "$share/g/", "$share/+/t", "$share/g#/t",
 
 
 def expect_refused(client, kind, at):
-    """The connection ends, or the code of the filter at this place says that it is wrong."""
+    """Expects the connection to end, or a failure code for the filter at index `at`."""
     try:
         answer = client.receive()
     except Closed:

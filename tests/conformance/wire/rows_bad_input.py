@@ -1,4 +1,4 @@
-"""Packets that are wrong or come at the wrong time: each ends its own connection and nothing else."""
+"""Packets that are wrong or come at the wrong time end only their own connection."""
 
 from mqtt_packets import (
     PUBACK, PUBCOMP, PUBREC, PUBREL, V5, V31, V311, Connect, Will, binary, packet, text,
@@ -11,9 +11,9 @@ BY_VERSION = {"5.0": V5, "3.1.1": V311}
 
 
 def ends(server, data, version, *codes):
-    """What a connected client sends ends its connection; its will is published, nobody else is disturbed.
+    """Checks that `data` ends the connection, publishes its will, and disturbs no other client.
 
-    The first code is Godwit's, the others are as good.
+    Godwit has to send the first code; other servers may send any of the codes.
     """
     watcher = server.subscriber("#")
     will = Will(server.topic("will"), b"gone")
@@ -25,7 +25,7 @@ def ends(server, data, version, *codes):
 
 
 def in_versions(table, versions=BY_VERSION):
-    """{name: (version, value)} of a table by name for each version."""
+    """Returns {name: (version, value)} with each entry of the table in each version."""
     return {
         f"{what} in {label}": (version, value)
         for label, version in versions.items()
@@ -84,7 +84,7 @@ def packets_of_no_type_end_the_connection(server, case):
 
 # --- the fixed header ---
 
-# The packets that a client sends, by the flags that they have to have.
+# Each packet that a client sends has its type, its required flags and a body.
 BODIES = {
     "PUBACK": (4, 0, b"\0\1"),
     "PUBREC": (5, 0, b"\0\1"),
@@ -165,7 +165,7 @@ def packet_id_0_ends_the_connection(server, case):
 def a_topic_name_has_no_wildcard_and_is_not_empty(server, case):
     version, topic, qos = case
     codes = [MALFORMED, PROTOCOL_ERROR, TOPIC_NAME_INVALID]
-    if not topic:  # As if there were no alias.
+    if not topic:  # An empty topic counts as a missing alias.
         codes = [PROTOCOL_ERROR]
     ends(server, publish(topic, b"x", qos, qos or None, version=version), version, *codes)
 

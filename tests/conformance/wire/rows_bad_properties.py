@@ -1,4 +1,4 @@
-"""Every property in every packet that a client sends: where it does not belong, twice, cut short."""
+"""Every property in every client packet: in the wrong packet, twice, or cut short."""
 
 from mqtt_packets import (
     PROPERTIES, PUBACK, PUBCOMP, PUBREC, PUBREL, V5, binary, text, variable,
@@ -9,7 +9,8 @@ from rows_bad_input import ends
 
 MALFORMED, PROTOCOL_ERROR = 0x81, 0x82
 
-# Where a client may send which: annex A of the list of statements, 2.2.2.2 of the standard.
+# A client may send these properties in each packet: annex A of the list of statements, 2.2.2.2 of
+# the standard.
 OF_MESSAGES = {0x01, 0x02, 0x03, 0x08, 0x09, 0x26}
 BELONGS = {
     "CONNECT": {0x11, 0x15, 0x16, 0x17, 0x19, 0x21, 0x22, 0x26, 0x27},
@@ -23,11 +24,12 @@ BELONGS = {
     "UNSUBSCRIBE": {0x26},
     "DISCONNECT": {0x11, 0x1F, 0x26},
 }
-# Of DISCONNECT, but the server's alone: the standard does not say which of the two errors that is.
+# Only a server may send this property in DISCONNECT. The standard does not say which of the two
+# errors a client's use of it is.
 NOT_TRIED = ("DISCONNECT", 0x1C)
 USER_PROPERTY, SUBSCRIPTION_IDENTIFIER = 0x26, 0x0B
 
-# A value of each type that is in the range of every property of that type.
+# Each type has a value here that is in range for every property of that type.
 VALUES = {
     "byte": b"\x01",
     "two": b"\x00\x01",
@@ -38,7 +40,7 @@ VALUES = {
     "pair": text("name") + text("value"),
 }
 
-# The packet with these properties.
+# Each function builds its packet with the given properties.
 PACKETS = {
     "CONNECT": lambda own: connect(text("refused"), properties=own),
     "will": lambda own: connect(

@@ -1,4 +1,4 @@
-"""CONNECT and CONNACK: who is let in, and under which name."""
+"""CONNECT and CONNACK: which clients are accepted, and under which client id."""
 
 import string
 
@@ -170,7 +170,7 @@ def of_many_connections_with_one_client_id_one_survives(server, version):
     for client in crowd:
         client.send(Connect(server.id("crowd"), version).encode())
     for client in crowd:
-        # One whose successor is at another node may hear of that first.
+        # A connection may learn of its successor at another node before it is accepted.
         busy = {V5: 0x89, V311: 3}.get(version) if server.is_spread else 0
         check(client.expect(CONNACK).reason in (0, busy), "refused")
     # All but one are closed or about to be.

@@ -1,4 +1,4 @@
-"""Messages with a lifetime, by the real clock: as few as can be, for each waits."""
+"""Message expiry by the real clock. The rows are few, because each of them waits."""
 
 from mqtt_packets import PUBACK, PUBCOMP, PUBLISH, PUBREC, PUBREL
 from packets import ack, prop, publish
@@ -9,10 +9,10 @@ BRIEF = {"message_expiry_interval": 1}
 
 
 def wait_for_the_end_of_brief_messages(server):
-    """What was published with BRIEF before has expired."""
+    """Waits until the messages that were published with BRIEF have expired."""
     publisher = server.connect("brief")
     topic = f"$brief/{server.id()}"
-    # Twice, since a server that counts whole seconds may be one late.
+    # The wait runs twice, since a server that counts whole seconds may be a second late.
     for _ in range(2):
         publisher.publish(topic, b"brief", 1, True, BRIEF)
         server.until(lambda: not server.at_subscribe(server.connect("finder"), topic), "the end of a message")

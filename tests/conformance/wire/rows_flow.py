@@ -44,7 +44,7 @@ def finish(client, message, how):
     else:
         client.acknowledge(PUBREC, message.packet_id)
         client.expect(PUBREL)
-        client.expect_silence()  # PUBREC below 0x80 makes no room.
+        client.expect_silence()  # A PUBREC below 0x80 frees no quota.
         client.acknowledge(PUBCOMP, message.packet_id)
 
 
@@ -140,7 +140,7 @@ def more_than_the_servers_receive_maximum_ends_the_connection(server):
     for number in range(1, maximum + 1):
         client.send(publish(topic, b"fine", 2, number))
         check_equal(client.expect(PUBREC).reason < 0x80, True, "accepted")
-    client.send(publish(topic, b"fine", 2, 1, more_flags=8))  # A repeat is not one more.
+    client.send(publish(topic, b"fine", 2, 1, more_flags=8))  # A resend takes no quota.
     client.expect(PUBREC)
     client.send(publish(topic, b"too many", 2, maximum + 1) + PING)
     client.expect_disconnect(0x93)
@@ -171,7 +171,7 @@ def an_answer_of_the_server_makes_room(server):
 def padded(server, size):
     """The payload that makes a QoS 0 PUBLISH to topic a this long."""
     payload = b"x" * (size - len(publish(server.topic("a"))))
-    excess = len(publish(server.topic("a"), payload)) - size  # Of a longer length field.
+    excess = len(publish(server.topic("a"), payload)) - size  # The length field may have grown.
     return payload[excess:]
 
 

@@ -1,4 +1,4 @@
-"""PUBLISH: what is answered, what reaches whom, and what of it stays as it was."""
+"""PUBLISH: its acknowledgements, its receivers, and the parts that are passed on unchanged."""
 
 import unicodedata
 
@@ -79,7 +79,7 @@ def dup_of_the_publisher_is_not_passed_on(server, qos):
 def ids_of_unacknowledged_messages_are_different_and_not_0(server, version):
     subscriber = server.subscriber("a", version=version)
     publisher = server.connect("publisher")
-    for number in range(20):  # As many as Mosquitto has under way.
+    for number in range(20):  # Mosquitto has at most this many in flight.
         publisher.publish(server.topic("a"), b"x", qos=1 + number % 2)
     found = {subscriber.expect(PUBLISH).packet_id for _ in range(20)}
     check_equal((len(found), 0 in found), (20, False), "ids, and whether 0 is one")
@@ -100,7 +100,7 @@ def messages_keep_their_order(server, case):
     check_in_order([subscriber.message() for _ in range(60)], range(60))
 
 
-# --- passed on as it came ---
+# --- passed on unchanged ---
 
 PASSED_ON = {
     "no property": {},

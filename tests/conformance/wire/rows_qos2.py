@@ -1,4 +1,4 @@
-"""QoS 2 in both directions: each step of the exchange, and what is left of it after a resume."""
+"""QoS 2 in both directions: each step of the exchange, and its state after a resume."""
 
 from mqtt_packets import PUBACK, PUBCOMP, PUBLISH, PUBREC, PUBREL, V5, V311
 from packets import ack, publish
@@ -15,7 +15,7 @@ WITH_DUP_OR_NOT = {
 
 
 def begun(server, version, count=1):
-    """(client with a kept session, the QoS 2 messages it has been sent)."""
+    """Returns (a client with a persistent session, the QoS 2 messages that it has received)."""
     client = server.connect("kept", version, **server.KEPT)
     client.subscribe(server.topic("#"), qos=2)
     publisher = server.connect("publisher")

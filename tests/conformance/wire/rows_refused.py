@@ -1,4 +1,4 @@
-"""CONNECTs that are refused: wrong in one thing each, and closed."""
+"""CONNECTs with one mistake each: the server refuses them and closes the connection."""
 
 from mqtt_packets import V5, V31, V311, Connect, Will, binary, packet, text
 from packets import BAD_STRINGS, NONE, connect, prop, publish, with_length
@@ -12,7 +12,10 @@ BY_VERSION = {"5.0": V5, "3.1.1": V311}
 
 
 def refused(server, data, version, *codes):
-    """5.0: at most a CONNACK of these; 3.1.1: closed without a word (MQTT311-3.1.4-1)."""
+    """Expects a close: in 5.0 after at most a CONNACK with one of `codes`.
+
+    In 3.1.1 no packet comes before the close (MQTT311-3.1.4-1).
+    """
     client = server.raw(version)
     client.send(data)
     if version == V5:
@@ -53,7 +56,7 @@ def another_protocol_level_is_refused(server, case):
 
 # --- flags and fields ---
 
-# Flags, fields, and the version whose own rule it is, if it is one's alone.
+# Each case of FLAGS has flags, fields, and a version if the rule belongs to only one.
 WILL = [text("t"), binary(b"payload")]
 FLAGS = {
     "reserved flag": (0x03, [], None),
@@ -132,7 +135,7 @@ def full_connect(version):
 
 
 def resized(whole, size):
-    """The packet with a body of `size` bytes and a length that says so."""
+    """Returns the packet with a body of `size` bytes and a matching length field."""
     return packet(whole[0] >> 4, whole[0] & 15, (whole[2:] + b"\0")[:size])
 
 
@@ -149,7 +152,7 @@ def a_connect_of_another_length_is_refused(server, case):
     version, size = case
     client = server.raw(version)
     client.send(resized(full_connect(version), size))
-    if version == V5 or size < 8:  # Before the level it is of no version yet.
+    if version == V5 or size < 8:  # A packet cut before the level has no version yet.
         client.expect_refused(MALFORMED, PROTOCOL_ERROR, UNSUPPORTED_VERSION, 1)
     else:
         client.expect_bare_close()
@@ -239,7 +242,7 @@ def values_out_of_range_in_connect_are_refused(server, case):
     refused(server, data, V5, PROTOCOL_ERROR)
 
 
-# --- what a refusal leaves alone ---
+# --- a refusal changes nothing else ---
 
 
 @row("MQTT-3.1.4-6", "MQTT-3.2.2-7", "MQTT311-3.1.4-5", cases={**BY_VERSION, "3.1": V31})

@@ -1,4 +1,4 @@
-"""Retained messages: what is stored, and who is sent what is stored."""
+"""Retained messages: which are stored, and which subscribers get them."""
 
 from mqtt_packets import PUBLISH, SUBACK, V5, V311
 from rows import row

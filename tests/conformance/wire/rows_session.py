@@ -1,4 +1,4 @@
-"""What a session keeps when its connection ends, and for how long."""
+"""The state that a session keeps when its connection ends, and for how long."""
 
 import struct
 
@@ -12,7 +12,7 @@ NO_LOCAL, IF_NEW = 0x04, 0x10  # Options of a subscription.
 
 
 def present(server, name="client", version=V5, **settings):
-    """Whether this CONNECT finds a session, which it then ends."""
+    """Returns whether this CONNECT finds a session, and then disconnects (5.0: with expiry 0)."""
     client = server.connect(name, version, **(settings or server.KEPT))
     found = client.connack.session_present
     client.send(disconnect(0, prop("session_expiry_interval", 0)) if version == V5 else disconnect())
@@ -171,7 +171,7 @@ def options_of_subscriptions_are_part_of_the_session(server):
     check_equal(found.properties.get("subscription_identifier"), 77, "subscription identifier")
 
 
-# --- order of what waits ---
+# --- order of queued messages ---
 
 
 @row("MQTT-4.6.0-5", "MQTT311-4.6.0-6", cases=VERSIONS)

@@ -1,4 +1,4 @@
-"""Shared subscriptions: who gets a message, and what becomes of it when that client goes."""
+"""Shared subscriptions: which member gets a message, and what happens if that member leaves."""
 
 import collections
 
@@ -27,7 +27,7 @@ def publisher(server, version=V5):
 
 
 def all_of(client):
-    """What is on its way to a client, acknowledged."""
+    """Returns the payloads that are in flight to a client, and acknowledges those of QoS 1."""
     found = []
     for packet in client.until_ping():
         found.append(packet.payload)

@@ -1,4 +1,4 @@
-"""SUBSCRIBE and UNSUBSCRIBE: what is answered, and what is in force afterwards."""
+"""SUBSCRIBE and UNSUBSCRIBE: their answers, and the subscriptions in force afterwards."""
 
 import struct
 
@@ -52,7 +52,7 @@ def requests_are_answered_with_their_ids_in_order(server, version):
     wanted = [suback(9, [1], version), suback(65535, [2], version),
               unsuback(3, [0, 0x11, 0], version), unsuback(1, [0x11], version)]
     found = [client.receive().raw for _ in wanted]
-    if server.is_spread:  # What changes nothing waits for nobody.
+    if server.is_spread:  # A request that changes nothing is answered without waiting.
         wanted, found = sorted(wanted), sorted(found)
     check_equal(found, wanted, "answers")
 
@@ -86,7 +86,7 @@ def an_id_in_use_is_said_to_be_or_served(server, case):
     client.ping()
 
 
-# --- what is in force ---
+# --- subscriptions in force ---
 
 
 @row("MQTT-3.8.4-3", "MQTT-3.8.4-5", "MQTT311-3.8.4-3", "MQTT311-3.8.4-4", cases={
@@ -217,7 +217,7 @@ def overlapping_subscriptions_bring_the_highest_qos_and_all_identifiers(server):
     copies.pop()
     check_equal(max(copy.qos for copy in copies), 2, "highest QoS")
     ids = [subscription_ids(copy) for copy in copies]
-    # One copy with all of them, or one for each subscription with its own.
+    # The server sends one copy with all identifiers, or one copy for each subscription.
     check(sorted(ids) in ([[1, 7, 7]], [[], [1], [7], [7]]), f"subscription identifiers {ids}")
 
 
@@ -268,7 +268,7 @@ MATCHES = {
 def wildcards_take_what_they_should(server, case):
     matching, others = case
     filter_ = next(name for name, value in MATCHES.items() if value is case)
-    # Below a level of its own, since `#` would find everything.
+    # The filter lies below the row's own level, since `#` would match every topic.
     client = server.subscriber(filter_)
     publisher = server.connect("publisher")
     for rest in [*others, *matching]:
@@ -289,7 +289,7 @@ def wildcards_at_the_beginning_do_not_take_dollar_topics(server, version):
     wild.expect_past_messages(SUBACK)
     named = server.connect("named", version)
     named.subscribe(f"{top}/#", own)
-    named.receive_message()  # The retained one.
+    named.receive_message()  # This is the retained message.
     publisher.publish(f"{top}/x", b"live", qos=1)
     publisher.publish(own, b"marker", qos=1)
     for client, wanted in ((wild, []), (named, [f"{top}/x"])):

@@ -1,4 +1,4 @@
-"""What is different for clients of 3.1, and what 3.x never sees of 5.0."""
+"""The differences for clients of 3.1, and the parts of 5.0 that 3.x clients never see."""
 
 import struct
 
@@ -47,7 +47,7 @@ def login_fields_of_3_1_may_be_missing(server, flags):
     fields = [text(server.id())] + ([text("")] if flags == 0xC2 else [])
     client = server.raw(V31)
     client.send(connect(*fields, name="MQIsdp", version=V31, flags=flags))
-    # Without a user name it is anonymous; an empty one need not be let in, but it is understood.
+    # A client without a user name is anonymous. An empty name may be refused, but must be parsed.
     check(client.receive().reason in ((0,) if flags == 0x82 else (0, 4, 5)), "not understood")
 
 

@@ -65,7 +65,7 @@ def disconnect_takes_a_delayed_will_back(server):
     watcher.expect_silence()
 
 
-# What a client may say in DISCONNECT (annex B) and what leaves the will in force.
+# A client may send these codes in DISCONNECT (annex B), and they leave the will in force.
 CODES = (0x04, 0x80, 0x81, 0x82, 0x83, 0x90, 0x93, 0x94, 0x95, 0x96, 0x97, 0x98, 0x99)
 
 
@@ -107,7 +107,7 @@ def a_client_that_is_back_in_time_has_its_delayed_will_dropped(server):
     server.connect("other will", will=delayed(server, 600, b"new"), **server.KEPT)
     server.connect("same will", will=delayed(server, 1, b"old"), **server.KEPT)
     server.connect("no will", **server.KEPT)
-    # A delay that began later is over, so the first ones would be as well.
+    # When a delay that began later is over, the earlier delays would be over as well.
     server.connect("doomed", will=delayed(server, 1, b"marker"), **server.KEPT).cut()
     watcher.message(b"marker")
     watcher.expect_silence()
@@ -121,7 +121,7 @@ def a_clean_start_within_the_delay_publishes_the_will(server):
     watcher.message(b"delayed")
 
 
-# Delay and CONNECT of the second connection; whether the will of the first is published.
+# Each case has the will delay, the second CONNECT, and whether the first will is published.
 TAKEOVERS = {
     "no delay": (0, Visit.KEPT, True),
     "delay, session goes on": (600, Visit.KEPT, False),
@@ -171,7 +171,7 @@ def the_end_of_a_session_publishes_its_will(server):
     watcher.message(b"still there")
 
 
-# --- what ---
+# --- content ---
 
 
 @row("MQTT-3.1.2-12", "MQTT-3.1.2-14", "MQTT-3.1.2-15", "MQTT311-3.1.2-14", "MQTT311-3.1.2-16",

@@ -1,4 +1,4 @@
-"""The servers that the rows run against, and a row's visit to one of them."""
+"""The servers that the rows run against, and the Visit through which a row uses one."""
 
 import itertools
 import pathlib
@@ -30,25 +30,27 @@ set_tcp_nodelay true
 max_packet_size 4194304
 """
 
-# It never answers, so waiting longer shows nothing more.
+# The mute server never answers, so waiting longer shows nothing more.
 MUTE_DEADLINE_SECONDS = 0.2
 
 
 class Visit:
-    """One row's stay at a server: its own names, its connections closed at the end.
+    """One row's use of a server. It has its own names, and closes its connections at the end.
 
-    `strict`: a courtesy that the standard asks for with "should" is a must.
-    `is_spread`: the connections are at several nodes, so the answer to a ping does not say that nothing else
-    is on its way, and a request that others have to hear of is answered behind later ones.
+    With `strict`, a "should" of the standard counts as a "must".
+
+    With `is_spread`, the connections are at several nodes. Packets may then still be in flight
+    after the answer to a ping, and a request that involves other nodes is answered after later
+    requests.
     """
 
-    # A session that stays behind when its connection ends, of 5.0 and of 3.1.1.
+    # These settings make a persistent session, in 5.0 and in 3.1.1.
     KEPT = {"clean": False, "properties": {"session_expiry_interval": 300}}
     _serials = itertools.count(1)
 
     def __init__(self, ports, deadline, strict, is_spread=False):
         self.host = "127.0.0.1"
-        self._ports = ports  # Those of a cluster take turns.
+        self._ports = ports  # The ports of a cluster take turns.
         self.deadline = deadline
         self.strict = strict
         self.is_spread = is_spread
@@ -64,7 +66,7 @@ class Visit:
 
     @property
     def port(self):
-        """For the next connection."""
+        """The port for the next connection."""
         return next(self._ports)
 
     def id(self, name="client"):
@@ -76,13 +78,13 @@ class Visit:
         return f"row{self._serial}/{rest}"
 
     def raw(self, version=mqtt.V5):
-        """A connection on which nothing was said yet."""
+        """Returns a connection on which nothing was sent yet."""
         client = WireClient(self, version)
         self._clients.append(client)
         return client
 
     def connect(self, name="client", version=mqtt.V5, **settings):
-        """A client that was let in; `connack` is what it was told."""
+        """Returns a connected client. Its `connack` holds the server's answer."""
         client = self.raw(version)
         client.connack = client.connect(self.id(name), **settings)
         if client.connack.reason:
@@ -90,7 +92,7 @@ class Visit:
         return client
 
     def subscriber(self, *filters, name="subscriber", version=mqtt.V5, qos=2, **settings):
-        """A client that is subscribed to these below the row's own level."""
+        """Returns a client that is subscribed to these filters below the row's own level."""
         client = self.connect(name, version, **settings)
         for code in client.subscribe(*map(self.topic, filters), qos=qos):
             if code > 2:
@@ -98,22 +100,22 @@ class Visit:
         return client
 
     def at_subscribe(self, client, *filters, options=2, properties=None):
-        """The messages that SUBSCRIBE brings: those before a retained one that was asked for later.
+        """Returns the messages that SUBSCRIBE brings, up to a retained marker requested after it.
 
-        They are few: a server may send many in portions, with others in between.
+        The messages must be few: a server may send many in portions, with others in between.
         """
         marker = f"$marker{self._serial}/{next(self._serials)}"
         self.connect("marker").publish(marker, b"marker", qos=1, retain=True)
         return client.at_subscribe(filters, marker, options, properties)
 
     def retained(self, filter_):
-        """{topic: payload} of what a new subscriber finds."""
+        """Returns {topic: payload} of the retained messages that a new subscriber gets."""
         found = self.at_subscribe(self.connect("finder"), self.topic(filter_))
         return {message.topic: message.payload for message in found}
 
     @staticmethod
     def until(condition, what):
-        """Asks until it is so; for what the clock of the server has to do."""
+        """Polls until the condition holds, for events that depend on the server's clock."""
         deadline = time.monotonic() + DEADLINE_SECONDS
         while not condition():
             if time.monotonic() > deadline:
@@ -134,7 +136,7 @@ class Godwit:
         return Visit(itertools.repeat(self.port), deadline or self.deadline, self.strict)
 
     def stop(self):
-        """What it left that it should not have; empty if all is well."""
+        """Stops the broker. Returns the faults in its log and exit code; empty if all is well."""
         code = self._broker.stop()
         faults = self._broker.faults()
         self._broker.remove()
@@ -142,7 +144,7 @@ class Godwit:
 
 
 class GodwitCluster:
-    """Three nodes, and each connection goes to the next."""
+    """Three nodes; each connection goes to the next node."""
 
     strict = True
     deadline = DEADLINE_SECONDS
@@ -204,7 +206,7 @@ class Mosquitto:
 
 
 class Mute:
-    """Accepts and reads; never answers, never closes."""
+    """A server that accepts and reads, but never answers and never closes."""
 
     strict = True
     deadline = MUTE_DEADLINE_SECONDS

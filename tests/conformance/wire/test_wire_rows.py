@@ -1,8 +1,9 @@
-"""Runs the rows against Godwit, three nodes of it, a server that never answers, and Debian's Mosquitto.
+"""Runs the rows against Godwit, a cluster of three, a mute server, and Debian's Mosquitto.
 
-On Godwit every row passes, on a cluster too, where a row's connections are at different nodes. On the mute server every row fails, or it would prove nothing. On Mosquitto
-the rows fail that mosquitto.toml lists, and no others: what is listed is a fact about Mosquitto, and
-what is not shows that the row asks no more than the standard does.
+On Godwit every row passes, also on a cluster, where a row's connections are at different nodes. On
+the mute server, which never answers, every row fails, or it would prove nothing. On Mosquitto
+exactly the rows fail that mosquitto.toml lists. A listed row is a fact about Mosquitto; a row that
+passes shows that it asks no more than the standard does.
 """
 
 import collections
@@ -26,7 +27,7 @@ ROWS = rows.all_rows()
 KNOWN = tomllib.loads((HERE.parent / "mosquitto.toml").read_text(encoding="utf-8"))
 DEVIATIONS = KNOWN.get("deviation", [])
 
-# A row that is known to fail there may fail by waiting in vain.
+# A row that is known to fail on Mosquitto may fail by a timeout, so its deadline is short.
 DEVIATION_DEADLINE_SECONDS = 0.25
 
 
@@ -99,7 +100,10 @@ class OnMosquitto(OnServer):
 
 
 class AllAtOnce(OnServer):
-    """Since they mostly wait. The cases of a row come one after the other: they share names."""
+    """Runs the rows in parallel, since they mostly wait.
+
+    The cases of a row run one after the other, because they share names.
+    """
 
     @classmethod
     def setUpClass(cls):
@@ -113,7 +117,7 @@ class AllAtOnce(OnServer):
 
     @classmethod
     def faults_of(cls, item):
-        """By case; None: it passed."""
+        """Returns the fault of each case, or None for a case that passed."""
         return {case: rows.fault(item, case, cls.running.visit()) for case in rows.cases_of(item)}
 
     @classmethod
@@ -164,7 +168,7 @@ class Lists(unittest.TestCase):
 
 
 def add_methods(name, base, wanted):
-    """A class whose tests are the rows, each by its own name."""
+    """Defines a class with one test for each wanted row, named after the row."""
     methods = {
         f"test_{item.name}": lambda self, item=item: self.run_row(item)
         for item in ROWS.values()

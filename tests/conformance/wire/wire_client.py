@@ -4,7 +4,7 @@ import mqtt_packets as mqtt
 from raw_client import Closed, RawClient
 
 
-# What a cluster still has for a client comes within that time, unless it never does.
+# Packets that a cluster still has for a client arrive within this time, or never.
 QUIET_SECONDS = 0.5
 
 
@@ -36,11 +36,11 @@ class WireClient(RawClient):
         return packet
 
     def send_all(self, *packets):
-        """In one segment."""
+        """Sends the packets in one segment."""
         self.send(b"".join(packets))
 
     def expect_bytes(self, data):
-        """The next packet is exactly this."""
+        """Expects the next packet to be exactly these bytes."""
         found = self.receive()
         if found.raw != data:
             raise AssertionError(f"expected {data.hex(' ')}, got {found.raw.hex(' ')}")
@@ -49,7 +49,7 @@ class WireClient(RawClient):
     # --- the end of a connection ---
 
     def _until_closed(self, sign_of_life):
-        """The packets before the close; fails at once on one that shows that there will be none."""
+        """Returns the packets before the close. Fails at once if one is a `sign_of_life`."""
         packets = []
         try:
             while True:
@@ -60,10 +60,11 @@ class WireClient(RawClient):
             return packets
 
     def expect_disconnect(self, *codes):
-        """After what was sent the server closes, for one of these reasons.
+        """Expects the server to close the connection for one of these reasons.
 
-        5.0: it should say one of them in a DISCONNECT, and says no other; of Godwit the first is
-        expected. 3.x: it says nothing. A ping that was sent behind is not answered.
+        In 5.0 the server should send one of the codes in a DISCONNECT, and sends no other; Godwit
+        has to send the first. In 3.x it sends nothing. A ping behind the bad packet is not
+        answered.
         """
         packets = self._until_closed(lambda packet: packet.kind == mqtt.PINGRESP)
         packets = [packet for packet in packets if packet.kind != mqtt.PUBLISH]
@@ -82,7 +83,7 @@ class WireClient(RawClient):
             raise AssertionError(f"a server's DISCONNECT with an expiry: {said}")
 
     def expect_refused(self, *codes):
-        """A CONNECT that was sent gets CONNACK with one of these codes, or nothing, and is closed."""
+        """Expects a CONNACK with one of these codes, or no packet, and then the close."""
         packets = self._until_closed(lambda packet: packet.kind == mqtt.CONNACK and not packet.reason)
         if not packets:
             return
@@ -100,7 +101,7 @@ class WireClient(RawClient):
             raise AssertionError(f"expected not a byte before the close, got {packets} {self._input}")
 
     def still_open(self):
-        """Whether a ping is answered rather than the connection closed."""
+        """Returns True if a ping is answered, and False if the connection is closed."""
         try:
             self.send(mqtt.packet(mqtt.PINGREQ, 0, b""))
             self.expect_past_messages(mqtt.PINGRESP)
@@ -118,7 +119,7 @@ class WireClient(RawClient):
         return number
 
     def unsubscribe(self, *filters):
-        """The UNSUBACK. Only where nothing else can come first."""
+        """Returns the UNSUBACK, which must be the next packet to arrive."""
         number = self.send_unsubscribe(*filters)
         answer = self.expect(mqtt.UNSUBACK)
         if answer.packet_id != number:
@@ -128,15 +129,15 @@ class WireClient(RawClient):
     # --- messages ---
 
     def exactly(self, count):
-        """So many packets, messages in full, and no more."""
+        """Returns the next `count` packets, and checks that no more arrive."""
         packets = [self.receive() for _ in range(count)]
         self.expect_silence()
         return packets
 
     def until_ping(self):
-        """All packets that are on their way, messages in full: what comes before the answer to a ping.
+        """Returns all packets that are in flight: those that arrive before the answer to a ping.
 
-        Where it is known how many there must be, `exactly` does not depend on how fast they come.
+        If their number is known, `exactly` is better: it does not depend on how fast they arrive.
         """
         self.send(mqtt.packet(mqtt.PINGREQ, 0, b""))
         packets = []
@@ -147,7 +148,7 @@ class WireClient(RawClient):
             packets.append(packet)
 
     def _until_quiet(self):
-        """What a cluster has for it although it has answered a ping."""
+        """Returns the packets that a cluster still sends after it has answered a ping."""
         packets = []
         timeout = self.socket.gettimeout()
         self.socket.settimeout(QUIET_SECONDS)
@@ -166,7 +167,7 @@ class WireClient(RawClient):
             raise AssertionError(f"expected silence, got {found}")
 
     def message(self, payload=None):
-        """The next message, acknowledged; with this payload if one is given."""
+        """Returns the next message, acknowledged. Checks its payload if one is given."""
         found = self.receive_message()
         if payload is not None and found.payload != payload:
             raise AssertionError(f"expected the message {payload}, got {found}")
@@ -176,7 +177,10 @@ class WireClient(RawClient):
         return [self.message(payload) for payload in payloads]
 
     def at_subscribe(self, filters, marker, options, properties):
-        """Subscribes to the filters, then to a retained marker: the messages before it, acknowledged."""
+        """Subscribes to the filters, then to a retained marker.
+
+        Returns the messages before the marker, acknowledged.
+        """
         self.send_subscribe(*filters, qos=options, properties=properties)
         found, open_, asked, seen = [], 0, False, False
         while not seen or open_:
@@ -198,7 +202,7 @@ class WireClient(RawClient):
 
 
 def all_properties(packet):
-    """[(name, value)] of a PUBLISH or CONNACK, repeated ones too."""
+    """Returns [(name, value)] of a PUBLISH or CONNACK, including repeated properties."""
     cursor = mqtt.Cursor(packet.raw[1:])
     cursor.variable()
     if packet.kind == mqtt.PUBLISH:
@@ -228,7 +232,7 @@ def subscription_ids(packet):
 
 
 def check_in_order(messages, numbers):
-    """The messages, whose payloads are these numbers, are complete, and in order by topic and QoS."""
+    """Checks that the payloads are exactly these numbers, in order for each topic and QoS."""
     found = [int(message.payload) for message in messages]
     check_equal(sorted(found), list(numbers), "numbers")
     streams = {}
@@ -245,14 +249,14 @@ def property_of(packet, name):
 
 
 def only(found):
-    """The one thing in a list."""
+    """Returns the only element of a list, or fails."""
     if len(found) != 1:
         raise AssertionError(f"expected one, found {found}")
     return found[0]
 
 
 def check(condition, said):
-    """As assert, also where Python leaves those out."""
+    """Works like assert, but also when Python leaves assert statements out."""
     if not condition:
         raise AssertionError(said)
 
