@@ -1,4 +1,4 @@
-"""Reads CHANGELOG.md, and holds its version numbers against that of CMakeLists.txt."""
+"""Reads CHANGELOG.md, and checks its version numbers against the version in CMakeLists.txt."""
 
 import dataclasses
 import pathlib
@@ -8,7 +8,7 @@ HEADING = re.compile(r"Unreleased|(\d+\.\d+\.\d+) - \d{4}-\d\d-\d\d")
 
 
 class VersionError(Exception):
-    """The text says what to change."""
+    """A version number or the changelog is wrong. The message says what to change."""
 
 
 @dataclasses.dataclass(frozen=True)

@@ -2,7 +2,7 @@
 """Checks that every header compiles alone, with far fewer runs of the compiler than headers.
 
 If header B includes header A, a source that includes A and then B shows that both compile alone:
-nothing stands in front of A, and in front of B stands only what B includes anyway. So the headers
+nothing comes before A, and only headers that B includes anyway come before B. So the headers
 are divided into as few such chains as possible, and each chain is one run.
 """
 
@@ -24,7 +24,7 @@ FLAGS = ("-std=c++20", "-fsyntax-only", "-I.", "-DASIO_STANDALONE", "-DASIO_NO_D
 
 
 def included_by_each(top: pathlib.Path) -> dict[str, set[str]]:
-    """Maps each header to those that it includes, directly or through others."""
+    """Maps each header to the headers that it includes, directly or indirectly."""
     direct = {
         file.relative_to(top).as_posix(): set(INCLUDE.findall(file.read_text(encoding="utf-8")))
         for folder in FOLDERS for file in sorted((top / folder).rglob("*.h"))
@@ -47,7 +47,7 @@ def chains(included: dict[str, set[str]]) -> list[list[str]]:
     def place(header: str, tried: set[str]) -> bool:
         # Large predecessors come first, because each saves a long run.
         for other in sorted(included[header], key=lambda name: (-len(included[name]), name)):
-            # Headers that include each other say nothing about each other.
+            # Two headers that include each other cannot prove that either compiles alone.
             if other not in tried and header not in included[other]:
                 tried.add(other)
                 if other not in successor or place(successor[other], tried):

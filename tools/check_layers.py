@@ -21,12 +21,12 @@ SCANNED = ("base", "broker", "cluster", "storage")
 @dataclass(frozen=True)
 class Room:
     folder: str
-    may_use: tuple = ()  # besides base, which everyone may use
-    libraries: tuple = ()  # third party, in headers and sources
-    pure: bool = True  # knows no thread, socket, clock, file or chance
+    may_use: tuple = ()  # Rooms besides base, which every room may use.
+    libraries: tuple = ()  # Third-party libraries, allowed in headers and sources.
+    pure: bool = True  # A pure room has no thread, socket, clock, file or random numbers.
 
 
-# In build order: a room may only use rooms above it.
+# The rooms are in build order: a room may use only the rooms that are listed before it.
 ROOMS = {
     "base": Room("base", libraries=("fmt", "expected")),
     "mqtt": Room("broker/mqtt"),
@@ -61,7 +61,7 @@ ROOMS = {
     ),
 }
 
-# The sub-rooms of each folder, from the bottom up: one may use only those before it.
+# The sub-rooms of each folder, from the bottom up. A sub-room may use only earlier ones.
 SUB_ROOMS = {
     "base": "containers encoding threads telemetry",
     "broker/access": "passwords rules authentication",
@@ -87,7 +87,7 @@ SUB_ROOMS = {
     "storage/rocksdb": "files engine",
 }
 
-# Third-party libraries: how their headers begin, and the targets PACKAGES names them by.
+# Each third-party library has the prefixes of its headers and of its targets in PACKAGES.
 LIBRARIES = {
     "asio": (("asio.hpp", "asio/"), ("asio::",)),
     "openssl": (("openssl/",), ("OpenSSL::",)),
@@ -105,7 +105,7 @@ LIBRARIES = {
 }
 EVERYWHERE_IN_SOURCES = ("fmt",)
 
-# Headers of the system that a pure room must not see, and what to use instead.
+# A pure room must not include these system headers. Each value names the replacement.
 IMPURE_HEADERS = {
     "thread": "base/threads/runner.h",
     "mutex": "base/threads/mailbox.h",
@@ -135,7 +135,7 @@ IMPURE_CALLS = (
     (re.compile(r"\b(getenv|secure_getenv)\s*\("), "a setting passed in"),
 )
 
-# Files of pure rooms that stand for the outside world, each with what it may do and why.
+# These files of pure rooms may use the operating system. Each value gives the reason.
 PURE_EXCEPTIONS = {
     "base/containers/huge_pages.cc": "asks for memory, of which nobody sees more than the time it takes",
     "base/threads/mailbox.h": "the one place where threads meet",
@@ -147,7 +147,8 @@ PURE_EXCEPTIONS = {
 ONE_FILE = {"sys/epoll.h": "broker/net/sockets/poller.cc"}
 
 INCLUDE = re.compile(r'^[ \t]*#[ \t]*include[ \t]*(?:<([^>\n]+)>|"([^"\n]+)")', re.MULTILINE)
-# Comments, literals; the alternatives before them keep a quote in a comment from opening a string.
+# Matches comments and literals. Comments come first, so that a quote in a comment does not open a
+# string.
 NOISE = re.compile(
     r'//[^\n]*|/\*.*?\*/|R"([^(\s]*)\(.*?\)\1"|"(?:\\.|[^"\\\n])*"|(?<![0-9a-fA-F])\'(?:\\.|[^\'\\\n])+\'',
     re.DOTALL,
@@ -157,7 +158,7 @@ SYSTEM = re.compile(r"^([a-z0-9_]+|(sys|netinet|arpa|net|linux|asm|sanitizer)/[a
 
 
 def without_comments(text, keep_literals=False):
-    """The code with comments (and literals) blanked, lines kept."""
+    """Replaces comments, and literals unless `keep_literals`, by spaces. Line breaks stay."""
 
     def blank(match):
         found = match.group(0)
@@ -172,7 +173,7 @@ def without_comments(text, keep_literals=False):
 
 
 def room_of(path):
-    """The room a path inside the tree belongs to: the one with the longest folder."""
+    """Returns the room of a path in the tree. The room with the longest matching folder wins."""
     best = None
     for name, room in ROOMS.items():
         if path.startswith(room.folder + "/"):
@@ -199,7 +200,7 @@ def arrows(user):
 
 
 def check_own_header(path, room, header, top):
-    """An include in quotes: a header of this tree."""
+    """Checks an include in quotes, which names a header of this tree."""
     used = room_of(header)
     if used is None:
         return f'"{header}" is in no room; include by full path from the top of the tree'
@@ -216,7 +217,7 @@ def check_own_header(path, room, header, top):
 
 
 def check_foreign_header(path, room, header):
-    """An include in angle brackets: the standard library, the system, or third party."""
+    """Checks an include in angle brackets: a standard, system or third-party header."""
     if header in ONE_FILE and path != ONE_FILE[header]:
         return f"<{header}> belongs to {ONE_FILE[header]} only"
     library = library_of(header)
@@ -271,7 +272,7 @@ KEYWORDS = ("SOURCES", "HEADERS", "MAY_USE", "PACKAGES", "PUBLIC_PACKAGES")
 
 
 def check_build_list(path, text):
-    """The arrows in a room's CMakeLists.txt must be a part of the table's."""
+    """Checks that a room's CMakeLists.txt has only arrows that the table allows."""
     problems = []
     text = re.sub(r"#[^\n]*", "", text)
     for match in ADD_ROOM.finditer(text):
@@ -303,7 +304,7 @@ def check_package(where, room, target):
 
 
 def check_table():
-    """The table itself: every arrow points to a room above."""
+    """Checks that every arrow of the table points to a room that is listed earlier."""
     problems = []
     seen = set()
     for name, room in ROOMS.items():

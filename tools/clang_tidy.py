@@ -110,7 +110,7 @@ def check(top: pathlib.Path, batch: Batch) -> tuple[set[str], dict[str, str]]:
         main.write_text("".join(f'#include "{top / path}"\n' for path in batch.paths))
         done = subprocess.run(
             ["clang-tidy", "--quiet", f"--checks={CHECKS_LEFT_OUT}", str(main),
-             "--", *batch.flags, "-w"],  # The builds hold the warnings of the compiler.
+             "--", *batch.flags, "-w"],  # The builds check the compiler's warnings.
             capture_output=True, text=True, check=False)
     found = {match.group(0).removeprefix(f"{top}/"): os.path.relpath(match.group(1), top)
              for match in FINDING.finditer(done.stdout)}

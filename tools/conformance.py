@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Which statement of the standard is held by which test, and what became of it.
+"""Reports which tests cover each statement of the standard, and their results.
 
   conformance.py [--write FILE | --check FILE] [--gaps]
 
@@ -12,7 +12,7 @@ is missing.
 A test cites a statement by its id, in its body or in the comment above it: MQTT-3.1.2-24 and E-012
 of 5.0, MQTT311-3.1.4-2 of 3.1.1; "MQTT-3.3.4-3 to -5" and "MQTT-3.3.4-3, -5" name several. An id
 outside every test of a file counts for all tests of that file. A wire row (tests/conformance/wire)
-cites in its decorator too, and counts as it ended on Godwit.
+may also cite in its decorator. Only its result on Godwit counts.
 """
 
 import argparse
@@ -29,12 +29,12 @@ LISTS = {
     "MQTT 3.1.1": "mqtt311.tsv",
     "Beyond the numbered statements": "edge-cases.tsv",
 }
-# A duty of the client that the server cannot see.
+# This mark means a duty of the client that the server cannot observe.
 NOT_OURS = "C"
 CITATION = re.compile(
     r"(?:MQTT(?:311)?-\d+(?:\.\d+)+-\d+|E-\d{3}(?!\w))(?:(?:,| and| to)\s+(?://\s*|#\s*)?-\d+)*"
 )
-# How the run of a wire row on Godwit is called in the log.
+# The log names the run of a wire row on Godwit with this prefix.
 WIRE_ON_GODWIT = "test_wire_rows.GodwitRows.test_"
 
 Statement = collections.namedtuple("Statement", "id who duty section")
@@ -50,19 +50,19 @@ def read_list(name, folder=TOP / "tests" / "conformance"):
 
 
 def read_exceptions(path=TOP / "tests" / "conformance" / "exceptions.toml"):
-    """Statements without a test of their own, and why."""
+    """Maps each statement that has no test of its own to the reason."""
     table = tomllib.loads(path.read_text(encoding="utf-8"))
     return {item: entry["why"] for entry in table.get("exception", []) for item in entry["ids"]}
 
 
 def read_deviations(path=TOP / "tests" / "conformance" / "mosquitto.toml"):
-    """(version of Mosquitto, what it does otherwise)."""
+    """Returns the version of Mosquitto and the list of its deviations."""
     table = tomllib.loads(path.read_text(encoding="utf-8"))
     return table["version"], table.get("deviation", [])
 
 
 def ids_in(text):
-    """All ids that a text cites, lists and ranges written out."""
+    """Yields all ids that a text cites, with lists and ranges expanded."""
     for match in CITATION.finditer(text):
         cited = match.group(0)
         prefix, first = re.match(r"(.*?-(?:[\d.]+-)?)(\d+)", cited).groups()
@@ -76,7 +76,8 @@ def ids_in(text):
 
 
 def cpp_tests(text):
-    """(name or None, text) of each stretch of a C++ file: a test with the comment above it."""
+    """Yields (name, text) for each test of a C++ file, including the comment above the test. Text
+    outside the tests has the name None."""
     start = re.compile(r"(?:^//[^\n]*\n)*^TEST(?:_F|_P)?\((\w+),\s*(\w+)\)", re.MULTILINE)
     found = list(start.finditer(text))
     yield None, text[: found[0].start()] if found else text
@@ -105,7 +106,7 @@ def python_tests(text, module):
 
 
 def wire_rows(text):
-    """As cpp_tests, of the rows in a file of tests/conformance/wire."""
+    """Splits a file of tests/conformance/wire into its rows, as cpp_tests does with tests."""
     start = re.compile(r"(?:^#[^\n]*\n)*^@row\(", re.MULTILINE)
     found = [match.start() for match in start.finditer(text)]
     yield None, text[: found[0]] if found else text
@@ -116,12 +117,12 @@ def wire_rows(text):
 
 
 def citations(folder=TOP / "tests"):
-    """{id: set of test names}."""
+    """Maps each cited id to the set of names of the tests that cite it."""
     cited = collections.defaultdict(set)
     patterns = ("*_test.cc", "test_*.py", "rows_*.py")
     for path in sorted(path for pattern in patterns for path in folder.rglob(pattern)):
         if "tools" in path.relative_to(folder).parts:
-            continue  # Tests of this tool.
+            continue  # The tests of this tool cite ids only as examples.
         text = path.read_text(encoding="utf-8")
         if path.suffix == ".cc":
             parts = list(cpp_tests(text))
@@ -137,11 +138,11 @@ def citations(folder=TOP / "tests"):
 
 
 def results(build=TOP / "build"):
-    """{test name: "passed" | "failed" | "skipped"} of the last run."""
+    """Maps each test name to its result in the last run: "passed", "failed" or "skipped"."""
     found = {}
     for report in sorted((build / "asan" / "gtest").glob("*.xml")):
         for case in xml.parse(report).getroot().findall(".//testcase"):
-            # "Threads/Suite" and "name/0" are instances of Suite.name: the worst counts.
+            # "Threads/Suite" and "name/0" are instances of Suite.name. One failure fails it.
             suite = case.get("classname").split("/")[-1]
             name = f"{suite}.{case.get('name').split('/')[0]}"
             outcome = "failed" if case.find("failure") is not None else "passed"
@@ -158,7 +159,7 @@ def results(build=TOP / "build"):
 
 
 def judge(statement, tests, outcomes, exceptions):
-    """(result, what to print beside it)."""
+    """Returns the result of a statement, and the text to print beside it."""
     if statement.who == NOT_OURS:
         return "client", "the client's duty, which a server does not see"
     if statement.id in exceptions:

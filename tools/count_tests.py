@@ -12,7 +12,7 @@ import xml.etree.ElementTree as xml
 
 
 def count_gtest(report):
-    """(passed, failed) of one GoogleTest program, or None without a report to believe."""
+    """Returns (passed, failed) for one GoogleTest program, or None if its report is unreadable."""
     try:
         root = xml.parse(report).getroot()
     except (OSError, xml.ParseError):
@@ -26,7 +26,7 @@ def count_gtest(report):
 
 
 def count_ctest(build):
-    """One line a CTest test; a GoogleTest program counts as the tests it ran."""
+    """Yields the counts of each CTest test. A GoogleTest program counts as the tests it ran."""
     for case in xml.parse(build / "ctest.xml").getroot().findall("testcase"):
         name = case.get("name")
         succeeded = case.get("status") == "run" and case.find("failure") is None
@@ -34,7 +34,8 @@ def count_ctest(build):
         if counted is None:
             counted = (1, 0) if succeeded else (0, 1)
         elif not succeeded and counted[1] == 0:
-            counted = (counted[0], 1)  # for example a leak, reported when the program ended
+            # The program failed after its tests, for example with a leak.
+            counted = (counted[0], 1)
         yield counted, name
 
 

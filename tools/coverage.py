@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Which lines of a room have run, from what a build with --coverage has counted.
+"""Reports which lines of a room have run, from the counters of a build with --coverage.
 
   coverage.py BUILD [--least PERCENT] [--lines] FOLDER ...
 
@@ -19,7 +19,7 @@ TOP = pathlib.Path(__file__).resolve().parent.parent
 
 
 def counted(build):
-    """What gcov says of each object of the build, one JSON text each."""
+    """Yields gcov's JSON report for each object file of the build."""
     notes = sorted(path.resolve() for path in pathlib.Path(build).rglob("*.gcda"))
     for start in range(0, len(notes), 50):
         done = subprocess.run(
@@ -35,7 +35,7 @@ def counted(build):
 
 
 def merge(reports, top=TOP):
-    """{file below top: {line: how often it ran}}."""
+    """Returns {file below `top`: {line: how often it ran}}."""
     lines = collections.defaultdict(collections.Counter)
     for report in reports:
         folder = pathlib.Path(report["current_working_directory"])
@@ -50,7 +50,7 @@ def merge(reports, top=TOP):
 
 
 def of_folder(lines, folder):
-    """(lines that ran, lines, ["file:line" that did not])."""
+    """Returns the number of lines that ran, of all lines, and "file:line" for each missed line."""
     ran = total = 0
     missed = []
     for name, counts in sorted(lines.items()):

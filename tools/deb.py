@@ -17,7 +17,8 @@ from source_tree import TOP
 
 
 def package_version() -> str:
-    """Names the system too, so that the package for Debian 13 replaces that for Debian 12."""
+    """Returns the version with the name of the system, so that the package for Debian 13 replaces
+    the package for Debian 12."""
     system = platform.freedesktop_os_release()
     name = "deb" if system["ID"] == "debian" else system["ID"]
     return f"{source_tree.version()}+" + re.sub(r"[^a-z0-9.]", "", name + system.get("VERSION_ID", ""))
@@ -37,7 +38,7 @@ def write_changelog(debian: pathlib.Path) -> None:
 def build(output: pathlib.Path, prebuilt: pathlib.Path | None) -> pathlib.Path:
     """Returns the package. Without a build folder it compiles, and makes a source package too."""
     version = package_version()
-    # The name stays the same, so that the compiler's cache serves the next build.
+    # The folder has a fixed name, so that the next build can use the compiler's cache.
     work = output / "godwit-packaging"
     shutil.rmtree(work, ignore_errors=True)
     if prebuilt is None:

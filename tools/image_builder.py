@@ -22,13 +22,13 @@ def run(*command: object, env: dict[str, str] | None = None) -> str:
 
 
 def find_engine() -> str:
-    """Returns the program that builds and runs images here, or nothing."""
+    """Returns the program that builds and runs images here, or an empty string."""
     return next((name for name in ("docker", "podman") if shutil.which(name) and subprocess.run(
         [name, "info"], capture_output=True, check=False).returncode == 0), "")
 
 
 def host_release() -> str:
-    """Returns the Debian release of this machine, or nothing if no base has its libraries."""
+    """Returns this machine's Debian release, or "" if no base image has its libraries."""
     system = platform.freedesktop_os_release()
     release = system.get("VERSION_ID", "")
     return release if system["ID"] == "debian" and release in SUITES else ""
@@ -88,7 +88,7 @@ class Buildah:
             root = pathlib.Path(folder)
             run("unshare", "--mount", "debootstrap", "--variant=minbase", SUITES[release], root)
             run("chroot", root, "sh", "-c", "apt-get clean && rm -rf /var/lib/apt/lists/*")
-            # debootstrap copies these from the machine, and an image is given to others.
+            # debootstrap copies these files from this machine, but the image goes to other people.
             for name in ("hostname", "resolv.conf"):
                 (root / "etc" / name).write_text("")
             container = self._buildah("from", "scratch")

@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""What scripts may rely on, as lists: tests/data/interface, one item a line, sorted.
+"""Checks the lists of what scripts may rely on: tests/data/interface, one item a line, sorted.
 
-The lists may grow. What is in them stays, which docs/compatibility.md promises. The events of the
-log are read in the source, here; tests/clients/program_interface.py asks the program for everything else.
+The lists may grow. docs/compatibility.md promises that no item is removed. This tool reads the log
+events from the source; tests/clients/program_interface.py asks the program for everything else.
 
-  tools/interface.py --add     puts events into the list that the source has and the list lacks
+  tools/interface.py --add     adds the new events of the source to the list
 """
 
 import argparse
@@ -28,7 +28,7 @@ PROMISE = (
 
 
 class Difference:
-    """Between a list and what the program says now."""
+    """The difference between a list and the program's current interface."""
 
     def __init__(self, kind: str, said: set[str], lists: pathlib.Path = LISTS) -> None:
         self.file = lists / f"{kind}.txt"
@@ -39,7 +39,7 @@ class Difference:
         self.new = sorted(said - self._listed)
 
     def text(self, command: str) -> str:
-        """For whoever made it; empty if there is none. `command`: adds what is new."""
+        """Describes the difference, or returns "" if there is none. `command` adds new items."""
         parts = []
         if self.gone:
             parts += [PROMISE, *(f"  - {line}" for line in self.gone)]
@@ -52,7 +52,7 @@ class Difference:
         return "\n".join([f"{self.file}:", *parts]) if parts else ""
 
     def add(self) -> str:
-        """Grows the list, unless something is gone; the text of what is left to do."""
+        """Adds the new items, unless an item is gone. Returns a text of what is left to do."""
         if self.gone:
             return self.text("")
         lines = sorted(self._listed | set(self.new))
@@ -71,7 +71,7 @@ LITERAL_OR_PARENTHESIS = re.compile(r'"(?:\\.|[^"\\])*"|[()]')
 
 
 def arguments(code: str, start: int) -> str:
-    """What is between a call's parentheses; `start` is behind the first."""
+    """Returns the text between a call's parentheses. `start` is just after the opening one."""
     depth = 1
     for token in LITERAL_OR_PARENTHESIS.finditer(code, start):
         depth += {"(": 1, ")": -1}.get(token.group(0), 0)
@@ -81,7 +81,7 @@ def arguments(code: str, start: int) -> str:
 
 
 def events_of(code: str) -> Iterator[str]:
-    """`event field` for each field, and `event` alone; `*` is every event."""
+    """Yields `event` for each event and `event field` for each field. `*` means every event."""
     for call in CALL.finditer(code):
         inside = arguments(code, call.end())
         name = NAME.match(inside)
@@ -97,7 +97,7 @@ def events_of(code: str) -> Iterator[str]:
 
 
 def log_events(top: pathlib.Path = TOP) -> set[str]:
-    """Of all rooms."""
+    """Returns the log events of all rooms."""
     found: set[str] = set()
     for folder in check_layers.SCANNED:
         for path in (top / folder).rglob("*.cc"):

@@ -1,12 +1,12 @@
 #!/usr/bin/python3
-"""Three nodes of Godwit on this machine, as one cluster: `./dev cluster` runs this, tests use it.
+"""Runs a cluster of three Godwit nodes on this machine, for `./dev cluster` and for tests.
 
     cluster = LocalCluster(godwit, folder)
     cluster.start()
     cluster.wait_until_ready()
     cluster.nodes[1].kill()
 
-Every node has a folder, a log and ports of its own. Data stays there: the next start goes on with it.
+Every node has its own folder, log and ports. The data stays in the folder for the next start.
 """
 
 import argparse
@@ -27,21 +27,21 @@ READY_SECONDS = 60
 
 @dataclasses.dataclass
 class Ports:
-    """Of one node."""
+    """The ports of one node."""
 
     mqtt: int = 1883
     http: int = 9883
-    cluster: int = 7000  # Where the other nodes find it.
-    cluster_bind: int | None = None  # Where it listens, if a test has put something in between.
+    cluster: int = 7000  # The other nodes connect to this port.
+    cluster_bind: int | None = None  # The node listens here if a test puts a relay in between.
 
 
 def in_a_row(first=Ports()):
-    """For all nodes, each next to those of the one before."""
+    """Returns consecutive ports for all nodes, beginning with `first`."""
     return [Ports(first.mqtt + i, first.http + i, first.cluster + i) for i in range(NODES)]
 
 
 class Node:
-    """One process, started and ended any number of times."""
+    """One node, whose process can be started and stopped any number of times."""
 
     def __init__(self, number, command, folder, ports):
         self.number = number
@@ -53,7 +53,7 @@ class Node:
 
     def start(self):
         self.folder.mkdir(parents=True, exist_ok=True)
-        # Godwit would take GODWIT_… for its own options.
+        # Godwit would read the GODWIT_… variables as options.
         environment = {k: v for k, v in os.environ.items() if not k.startswith("GODWIT_")}
         with open(self.log, "ab") as log:
             self.process = subprocess.Popen(
@@ -65,7 +65,7 @@ class Node:
         return self.process is not None and self.process.poll() is None
 
     def page(self, name):
-        """Of its HTTP server; empty if it does not answer, or with an error."""
+        """Returns a page of the node's HTTP server, or "" after an error or a timeout."""
         try:
             url = f"http://127.0.0.1:{self.ports.http}/{name}"
             with urllib.request.urlopen(url, timeout=2) as answer:
@@ -77,7 +77,7 @@ class Node:
         return self.page("readyz") == "ok\n"
 
     def metric(self, name, label_value=""):
-        """The sum over all labels, or over the rows that have this value."""
+        """Returns the sum of a metric over all rows, or over the rows with this label value."""
         lines = [line.split() for line in self.page("metrics").splitlines()]
         return sum(
             float(line[1])
@@ -88,7 +88,7 @@ class Node:
         )
 
     def kill(self):
-        """With -9."""
+        """Kills the process with SIGKILL and waits for it."""
         self.process.kill()
         self.process.wait()
 
@@ -102,7 +102,7 @@ class Node:
 
 
 class LocalCluster:
-    """Nodes on loopback addresses that let every client of this machine in."""
+    """Nodes on loopback addresses that accept every client of this machine."""
 
     def __init__(self, godwit, folder, ports=None, arguments=()):
         folder = pathlib.Path(folder)
@@ -138,11 +138,11 @@ class LocalCluster:
             node.start()
 
     def wait_until_ready(self, seconds=READY_SECONDS):
-        """Raises if a node ends, or does not let clients in by then."""
+        """Raises an error if a node exits, or does not accept clients within `seconds`."""
         deadline = time.monotonic() + seconds
         waiting = list(self.nodes)
         while waiting:
-            # None is ready without the others.
+            # No node becomes ready without the others.
             for one in self.nodes:
                 if not one.runs:
                     raise RuntimeError(f"node {one.number} has ended; see {one.log}")
@@ -155,7 +155,7 @@ class LocalCluster:
                 time.sleep(0.05)
 
     def stop(self):
-        """All at once, in good order."""
+        """Stops all nodes gracefully and at the same time."""
         for node in self.nodes:
             node.stop()
         for node in self.nodes:
@@ -175,7 +175,8 @@ def main():
                         help="the same, for the other nodes")
     arguments = parser.parse_args()
 
-    # Whatever ends this, nodes do not stay behind; a shell ignores SIGINT for what runs in the background.
+    # Each of these signals must stop the nodes too. SIGINT needs a handler because a shell ignores
+    # it for background jobs.
     for ending in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(ending, signal.default_int_handler)
     ports = in_a_row(Ports(arguments.port, arguments.http_port, arguments.cluster_port))

@@ -23,7 +23,7 @@ OUTPUT = TOP / "build" / "dist"
 
 
 class Refusal(Exception):
-    """The text says what to do."""
+    """The release cannot be made. The message says what to do."""
 
 
 def check(with_image: bool) -> None:

@@ -39,7 +39,7 @@ def version() -> str:
 
 
 def copy(to: pathlib.Path) -> None:
-    """Copies the source with what is not committed yet. The copy knows its commit."""
+    """Copies the source, including uncommitted changes, and records the commit in the copy."""
     if not is_checkout():
         shutil.copytree(TOP, to, symlinks=True, ignore=shutil.ignore_patterns(*NOT_SOURCE))
         return

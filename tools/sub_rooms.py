@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 BOXES_MAX = 12
 
-# Maps each box of one folder to the boxes that it uses, and these to one include that does so.
+# Maps each box of a folder to the boxes that it uses, with one example include for each.
 Arrows = dict[str, dict[str, tuple[str, str]]]
 
 
@@ -21,7 +21,7 @@ def boxes_of(path: str) -> dict[str, str]:
 
 
 def circle_through(start: str, arrows: Arrows) -> list[str]:
-    """Returns a shortest circle, or nothing."""
+    """Returns a shortest cycle through `start`, or an empty list."""
     ways = collections.deque([[start]])
     seen = set()
     while ways:

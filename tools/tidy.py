@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Holds the habits of docs/STYLE.md that a script can see.
+"""Checks the rules of docs/STYLE.md that a script can check.
 
 Prints one line a finding, `file:line: what`, and fails when there is one. Warnings do not fail.
 """
@@ -27,7 +27,7 @@ FUNCTION_LINES_MAX = 70
 # Files that may be longer, with their limit and the reason. Limits only ever go down.
 LONGER_FILES: dict[str, tuple[int, str]] = {}
 
-# Not written by hand, or bytes that must stay as they are.
+# These files are not written by hand, or their bytes must not change.
 UNCHECKED = ("LICENSE", "tests/data/", "build/")
 
 IN_TESTS = ("tests/",)
@@ -52,7 +52,7 @@ BANNED = tuple((where, ends, re.compile(what), instead)
 TODO = re.compile(r"\b(TODO|FIXME|XXX)\b(?!\(#\d+\))")
 METRIC_IN_CODE = re.compile(r'"(godwit_[a-z0-9_]+)"')
 METRIC_IN_PAGE = re.compile(r"`(godwit_[a-z0-9_]+)")
-# Three digits are a curve, as in P-256.
+# A name with three digits is an elliptic curve, as in P-256.
 RULE_CITED = re.compile(r"\bP-\d{1,2}\b")
 RULE_DEFINED = re.compile(r"^#+ (P-\d+):", re.MULTILINE)
 MUTANT_CITED = re.compile(r"`(k[A-Z]\w+)`")
@@ -61,7 +61,7 @@ CODE_ENDINGS = (".h", ".cc", ".py", ".cmake", ".sh", ".proto")
 
 
 def files_of(top):
-    """Paths of the tree, tracked or about to be, without what git ignores."""
+    """Returns the tracked and untracked paths of the tree, except those that git ignores."""
     command = ["git", "-C", str(top), "ls-files", "-coz", "--exclude-standard"]
     if (top / ".git").exists():
         listed = subprocess.run(command, capture_output=True, check=True, text=True).stdout
@@ -74,7 +74,7 @@ def files_of(top):
 
 
 def read(file):
-    """The text of a file, or None if it is not text."""
+    """Returns the text of a file, or None if it is not text."""
     data = file.read_bytes()
     if b"\0" in data:
         return None
@@ -87,12 +87,12 @@ def read(file):
 # --- functions -----------------------------------------------------------------------------------
 
 PREPROCESSOR = re.compile(r"^[ \t]*#(?:[^\n\\]|\\\n|\\.)*", re.MULTILINE)
-# What stands before the brace of a function body: a parameter list and what may follow one.
+# Matches the text before the brace of a function body: a parameter list and its qualifiers.
 FUNCTION_HEAD = re.compile(
     r"\)\s*(?:(?:const|mutable|override|final|try|&&?|noexcept(?:\s*\([^()]*\))?)\s*)*"
     r"(?:->[^;{}()]*)?$"
 )
-# The same with a constructor's initializers.
+# Matches the head of a constructor that has initializers.
 CONSTRUCTOR_HEAD = re.compile(r"\)\s*(?:noexcept\s*)?:(?!:)[^;]*$", re.DOTALL)
 TYPE_HEAD = re.compile(
     r"^\s*(?:template\s*<.*>\s*)?(?:inline\s+)?(class|struct|union|enum|namespace)\b", re.DOTALL
@@ -100,7 +100,7 @@ TYPE_HEAD = re.compile(
 
 
 def functions(code):
-    """(first line, number of lines) of every function body; `code` has no comments or literals."""
+    """Returns (first line, length) of each function body. `code` has no comments or literals."""
     code = PREPROCESSOR.sub(lambda match: re.sub(r"[^\n]", " ", match.group(0)), code)
     found = []
     stack = []  # (kind, line of the brace, head): kind is function, initializer or other
@@ -168,7 +168,7 @@ def check_size(path, text, warn):
 
 
 def check_code(path, code):
-    """`code` is without comments and literals."""
+    """Checks C++ code whose comments and literals are already blanked."""
     for where, endings, pattern, instead in BANNED:
         if path.startswith(where) and path.endswith(endings):
             for match in pattern.finditer(code):
@@ -246,7 +246,7 @@ def check_rules(texts: dict[str, str]) -> Iterator[str]:
 
 
 def check_rooms(texts):
-    """Every room has a README.md, and its build list names all of its files."""
+    """Checks that every room has a README.md, and that its build list names all of its files."""
     by_room = {}
     for path in texts:
         room = check_layers.room_of(path)
@@ -267,7 +267,7 @@ def check_rooms(texts):
 
 
 def check_tree(top):
-    """(number of files, problems, warnings)"""
+    """Returns the number of files, the problems and the warnings."""
     problems = []
     warnings = []
     texts = {}

@@ -50,7 +50,7 @@ def fail(text: str):
 
 
 def choose_brokers(names: list, specs: dict, godwit) -> list:
-    """The specs of the brokers that are there; says which are not."""
+    """Returns the specs of the installed brokers, and prints which brokers are missing."""
     chosen = []
     for name in names:
         if name not in specs:
@@ -74,7 +74,7 @@ def version_of(spec, places: dict) -> str:
 
 
 def raise_descriptor_limit() -> int:
-    """One broker holds all idle connections; children inherit the limit."""
+    """Raises the limit of open files. A broker inherits it, and holds all idle connections."""
     _, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (hard, hard))
     return hard
@@ -90,7 +90,7 @@ def describe(about: dict):
 
 
 def extra_words(arguments) -> list:
-    """The options that decide what was measured, for the line that says how to repeat it."""
+    """Returns the options that select the measurements, for the command that repeats the run."""
     words = []
     for name in ("brokers", "scenarios", "reps"):
         value = getattr(arguments, name)
@@ -100,7 +100,7 @@ def extra_words(arguments) -> list:
 
 
 def judge(rows: list, judged: set) -> list:
-    """The runs that must not be: faults or failures of judged brokers."""
+    """Returns the runs in which a judged broker had faults or failed."""
     return [row for row in rows if row["broker"] in judged and (row["faults"] or "error" in row)]
 
 
@@ -114,7 +114,7 @@ def show(about: dict, chosen: list, rows: list, verdicts: list):
 
 def main() -> int:
     arguments = parse_arguments()
-    # An end by signal also stops the broker that is running.
+    # SIGTERM also stops the running broker.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(130))
     if arguments.scenarios == "list":
         print("\n".join(f"{each.name:23} {each.title}" for each in scenarios.SCENARIOS))
@@ -163,7 +163,7 @@ def main() -> int:
 
     verdicts = targets.judge(configured.targets, scenarios.SCENARIOS, rows,
                              targets.load_reasons(HERE / "explained.toml"))
-    if arguments.depth != "smoke":  # Whose figures mean nothing.
+    if arguments.depth != "smoke":  # The figures of a smoke run mean nothing.
         show(about, chosen, rows, verdicts)
     if arguments.markdown:
         more = [*targets.markdown(verdicts), *differences.markdown(rows)]

@@ -174,7 +174,7 @@ def main() -> int:
     if godwit is None or raise_descriptor_limit() < SIZES[-1] + 2000:
         print(f"storm: it needs a release build and {SIZES[-1] + 2000} open files", file=sys.stderr)
         return 2
-    # An end by signal also stops the brokers that are running.
+    # SIGTERM also stops the running brokers.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(130))
     bench = Bench(godwit, arguments.users)
     for part in arguments.parts:

@@ -1,4 +1,4 @@
-"""The parts of the instruction counts that decide whether something got worse."""
+"""Tests the code that decides whether an instruction count got worse."""
 
 import contextlib
 import io
@@ -16,8 +16,8 @@ sys.path.insert(0, str(HERE / "micro"))
 import counts as tool  # noqa: E402
 from harness import callgrind, counts  # noqa: E402
 
-# As callgrind writes it: names are told once, inlined code has the file of another function, and
-# what a call costs inside is in the line after `calls=`.
+# This profile has callgrind's format: each name appears once, inlined code has the file of another
+# function, and the line after `calls=` has the cost of the called function.
 PROFILE = """version: 1
 creator: callgrind-3.19.0
 cmd: godwit_micro --counted=decode_puback
@@ -68,7 +68,7 @@ class Profiles(unittest.TestCase):
         self.assertIsNone(callgrind.parse(""))
 
     def test_gives_each_function_its_own_cost(self):
-        # 100 + 20 + 30 + 50 + 200; the 700 of the call are the other's.
+        # outer() costs 100 + 20 + 30 + 50 + 200. The 700 of the call belong to inner().
         self.assertEqual(callgrind.self_costs(PROFILE), {"outer(int)": 400, "inner(int)": 600})
 
     def test_own_costs_add_up_to_the_total(self):
@@ -137,7 +137,7 @@ class TheReference(unittest.TestCase):
 
 
 class TheTool(unittest.TestCase):
-    """With counts that are made up."""
+    """Tests the tool with invented counts."""
 
     def setUp(self):
         folder = tempfile.TemporaryDirectory(prefix="bench-test-")

@@ -1,4 +1,4 @@
-"""Brokers that die and come back, and what is made of their figures."""
+"""Tests restarts of brokers, and the figures of the durability scenarios."""
 
 import os
 import pathlib
@@ -12,7 +12,7 @@ sys.path.insert(0, str(HERE))
 
 from harness import broker, durable, procfs, settings  # noqa: E402
 
-# Listens, and notes each of its starts in its directory.
+# This program listens on its port, and records each start in its directory.
 PROGRAM = """
 import pathlib, socket
 with open("starts", "a") as file:
@@ -68,7 +68,7 @@ class Disk(unittest.TestCase):
 
 
 class FakeLoad:
-    """Answers each call with the results of its mode, and remembers it."""
+    """Records each call, and returns the results that are given for its mode."""
 
     def __init__(self, **results):
         self.asked = []

@@ -1,4 +1,4 @@
-"""The parts of the harness that decide what a table says."""
+"""Tests the parts of the harness that decide the contents of the tables."""
 
 import pathlib
 import shutil

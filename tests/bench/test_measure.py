@@ -1,4 +1,4 @@
-"""What is measured is what it is called."""
+"""Tests that each measurement measures what its name says."""
 
 import os
 import pathlib
@@ -31,7 +31,7 @@ class ConnectRate(unittest.TestCase):
 
 
 class Threads(unittest.TestCase):
-    """Measurements that make sure that they measure what they are named for."""
+    """Tests the measurements that verify their own preconditions."""
 
     def spend(self, seconds: list, count: int):
         spent = iter([dict.fromkeys(range(len(seconds)), 0.0), dict(enumerate(seconds))])
@@ -74,7 +74,7 @@ class Peak(unittest.TestCase):
 
 
 class RetainedStream(unittest.TestCase):
-    """The order of its steps, and what it makes of their results."""
+    """Tests the order of the steps of retained_stream(), and the figures that it computes."""
 
     class FakeLoad:
         def __init__(self):

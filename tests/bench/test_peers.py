@@ -1,4 +1,4 @@
-"""--peer: another broker takes part, or a sentence says why it cannot."""
+"""Tests --peer: another broker takes part, or an error message says why it cannot."""
 
 import os
 import pathlib

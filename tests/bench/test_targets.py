@@ -1,4 +1,4 @@
-"""What the table of targets says."""
+"""Tests the table of targets."""
 
 import pathlib
 import sys

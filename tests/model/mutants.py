@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Puts each fault of mutants.toml into the broker and sees that the model checker finds it.
+"""Puts each fault of mutants.toml into the broker and checks that the model checker finds it.
 
   mutants.py [--build DIR] [--traces N] [--jobs N] [name ...]
 
@@ -22,7 +22,7 @@ import tomllib
 
 TOP = pathlib.Path(__file__).resolve().parent.parent.parent
 LIST = pathlib.Path(__file__).resolve().with_name("mutants.toml")
-# The programs that find them: the option that says how many traces, and how many are enough.
+# Each checker program has an option for the number of traces, and a number that is enough.
 PROGRAMS = {"model_check": ("--traces", 200_000), "model_check_store": ("--count", 20_000)}
 
 
@@ -35,7 +35,7 @@ def read_list(path=LIST):
 
 
 def mutate(mutant, top=TOP):
-    """The changed text of the mutant's file."""
+    """Returns the changed text of the mutant's file."""
     text = (top / mutant["file"]).read_text(encoding="utf-8")
     found = text.count(mutant["find"])
     if found != 1:
@@ -44,7 +44,7 @@ def mutate(mutant, top=TOP):
 
 
 def compile_command(build, file):
-    """(arguments without input and output, working directory) of a source file."""
+    """Returns a source file's compiler arguments, without the output, and working directory."""
     for entry in json.loads((build / "compile_commands.json").read_text(encoding="utf-8")):
         if entry["file"] == str(TOP / file):
             words = shlex.split(entry["command"])
@@ -62,10 +62,10 @@ def program_of(mutant):
 
 
 def link_command(build, program):
-    """The command that links a program of PROGRAMS."""
+    """Returns the command that links a program of PROGRAMS."""
     said = run(["ninja", "-C", str(build), "-t", "commands", "-s", f"bin/{program}"]).stdout
     command = said.strip().splitlines()[-1]
-    # ": && c++ ... && :"
+    # Ninja's command has the form ": && c++ ... && :".
     return next(part for part in command.split("&&") if " -o " in part).strip()
 
 
@@ -92,7 +92,7 @@ def build_mutant(mutant, build, link, folder):
 
 
 def try_mutant(mutant, options, links, folder):
-    """What became of it, in a word or two; None if it was found."""
+    """Returns None if the checker finds the mutant, and otherwise a description of the failure."""
     try:
         program = build_mutant(mutant, options.build, links[program_of(mutant)], folder)
     except Broken as error:

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Switches on each planted bug of the rooms' mutant.h and sees that a scenario or a seed finds it.
+"""Switches on each planted bug of the rooms' mutant.h and checks that a scenario or seed finds it.
 
   mutants.py [--build DIR] [--seeds N] [--jobs N] [name or number ...]
-  mutants.py --clean DIR       sees that no program or library of a build has any
+  mutants.py --clean DIR       checks that no program or library of a build has a planted bug
 
 A bug is found when a scenario (build/mutants/bin/raft_scenarios) or a simulator (godwit_sim,
 godwit_session_sim, godwit_server_sim, godwit_node_sim, godwit_cluster_sim, godwit_storm_sim,
@@ -25,21 +25,25 @@ ENUMERATOR = re.compile(r"^\s*k\w+ =", re.MULTILINE)
 SECONDS_MAX = 300
 SESSION_SECONDS_MAX = 60
 NOT_STARTED = (126, 127)  # prlimit ends with these if it cannot run the program.
-OF_THE_BROKER = 300  # Numbers from here on: consensus is not concerned.
-OF_SNAPSHOTS = {211, 359, 360, 361}  # Of states; only godwit_server_sim has replicas of them.
-OF_THE_CLUSTER = {*range(332, 337), 340, 341, *range(362, 400), *range(412, 430)}  # They take several brokers.
-OF_THE_MODEL = {*range(382, 385), *range(417, 421)}  # Found without any fault.
-OF_STORMS = {395, 427}  # They take a load that makes a node slow.
-OF_THE_STORE = {422, 423}  # The same, of a node alone with its store.
-# Found by tens of thousands of seeds or not at all, because another rule makes up for them, or no
-# client here is another user (342: tests/checker/planted.py): only on demand, by name.
+OF_THE_BROKER = 300  # Bugs from this number on do not concern consensus.
+# These bugs concern state snapshots; only godwit_server_sim has replicas of such states.
+OF_SNAPSHOTS = {211, 359, 360, 361}
+# These bugs need several brokers.
+OF_THE_CLUSTER = {*range(332, 337), 340, 341, *range(362, 400), *range(412, 430)}
+OF_THE_MODEL = {*range(382, 385), *range(417, 421)}  # These bugs show without any fault.
+OF_STORMS = {395, 427}  # These bugs need a load that makes a node slow.
+OF_THE_STORE = {422, 423}  # These bugs show without any fault, in a single node with its store.
+# These bugs run only when they are named. They take tens of thousands of seeds or are never found,
+# because another rule compensates for them, or because all clients here are the same user (342:
+# tests/checker/planted.py).
 RARE = {336, 341, 342, 343, 363, 367, 370, 375, 377, 378, 379, 380, 381, 386, 387, 388, 389, 390, 391, 392, 394, 413, 414, 421}
-# A search for these begins at the seed that is known to find them, which saves minutes. If a change
-# of the broker makes that seed miss, the search goes on from there.
+# A search for these bugs begins at a seed that is known to find them, which saves minutes. If a
+# change of the broker makes that seed miss, the search goes on from there.
 FIRST_SEEDS = {208: 669, 340: 623, 369: 1218, 411: 1376, 416: 513, 418: 1135, 420: 2803}
-OF_THE_COMMIT_CYCLE = {210}  # Scenarios and godwit_sim have a disk of their own.
-OF_THE_GROUPS = range(330, 340)  # Shared ones, whose homes are fronts.
-OF_THE_FRONTS = 400  # Shards are not concerned; godwit_session_sim has no fronts.
+OF_THE_COMMIT_CYCLE = {210}  # Scenarios and godwit_sim have their own disk.
+OF_THE_GROUPS = range(330, 340)  # These bugs concern shared groups, whose homes are fronts.
+# Bugs from this number on do not concern shards, and godwit_session_sim has no fronts.
+OF_THE_FRONTS = 400
 
 
 @dataclass(frozen=True)
@@ -61,7 +65,7 @@ def read_mutants(top=TOP):
 
 
 def run(words, seconds_max=SECONDS_MAX):
-    """(found nothing, output). A search that uses up its processor time has found nothing."""
+    """Returns (found nothing, output). A search that uses up its CPU time has found nothing."""
     done = subprocess.run(["prlimit", f"--cpu={seconds_max}", "--core=0", *words],
                           capture_output=True, text=True, check=False, cwd=TOP)
     if done.returncode == -signal.SIGKILL:
@@ -77,7 +81,7 @@ def first_match(pattern, text, otherwise):
 
 
 def find_by_seed(program, mutant, options, seconds_max):
-    """What the simulator said when it failed, or None."""
+    """Returns the simulator's failure message, or None if it did not fail."""
     fine, said = run([str(options.build / "bin" / program), "--mutant", str(mutant.number),
                       "--first", str(FIRST_SEEDS.get(mutant.number, 1)),
                       "--count", str(options.seeds)], seconds_max)
@@ -96,7 +100,7 @@ def find_by_scenario(mutant, options):
 
 
 def find(mutant, options):
-    """What found it, or None."""
+    """Returns the scenario or seed that found the bug, or None."""
     found = None
     if mutant.number in OF_SNAPSHOTS:
         return find_by_seed("godwit_server_sim", mutant, options, SECONDS_MAX)
@@ -117,7 +121,7 @@ def find(mutant, options):
 
 
 def planted_symbols(build):
-    """Programs and libraries of a build that could switch a planted bug on."""
+    """Returns the number of a build's programs and libraries, and those with planted bugs."""
     found = []
     files = list((build / "bin").glob("*")) + list(build.rglob("lib*.a"))
     for file in files:

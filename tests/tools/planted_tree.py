@@ -21,7 +21,7 @@ class PlantedTree(unittest.TestCase):
         file.write_text(textwrap.dedent(text), encoding="utf-8")
 
     def assert_found(self, problems, *parts):
-        """Exactly one finding, and it says all of `parts`."""
+        """Asserts that there is exactly one finding, and that it contains all of `parts`."""
         self.assertEqual(len(problems), 1, problems)
         for part in parts:
             self.assertIn(part, problems[0])

@@ -1,4 +1,4 @@
-"""The tool that finds which test holds which statement."""
+"""Tests the tool that finds which tests cover each statement of the standard."""
 
 import pathlib
 import sys

@@ -1,4 +1,5 @@
-"""./dev has the verbs of its help, judges its stages rightly, and explains a bad machine."""
+"""./dev has the verbs that its help lists, judges its stages correctly, and explains problems of
+the machine."""
 
 import os
 import pathlib

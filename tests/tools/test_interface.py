@@ -1,6 +1,6 @@
-"""The events of the log are those of tests/data/interface, and a difference says what to do.
+"""The log events match tests/data/interface, and a report of a difference says what to do.
 
-What else scripts rely on is asked of the program, by tests/clients/test_interface.py.
+tests/clients/test_interface.py asks the program for everything else that scripts rely on.
 """
 
 import pathlib

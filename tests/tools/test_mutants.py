@@ -1,4 +1,4 @@
-"""The list of mutants fits the source: each can be put in, at one place."""
+"""The list of mutants matches the source: each mutant applies at exactly one place."""
 
 import pathlib
 import sys

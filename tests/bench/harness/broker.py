@@ -1,4 +1,4 @@
-"""One broker process: fresh directory and ports, started, watched, stopped by pid."""
+"""Starts one broker process with a fresh directory and ports, watches it, and stops it by pid."""
 
 import os
 import pathlib
@@ -15,9 +15,10 @@ READY_SECONDS = 20
 STOP_SECONDS = 15
 # After the port answers, a broker may still be finishing its start.
 SETTLE_SECONDS = 0.15
-# What a client may come through, and what stands for its port in commands and files.
+# Maps each transport to the placeholder for its port in commands and files.
 PORT_PLACES = {"tcp": "@PORT@", "tls": "@PORT_TLS@", "ws": "@PORT_WS@", "wss": "@PORT_WSS@"}
-# Below the range the kernel gives to outgoing connections, of which there are thousands here.
+# These ports are below the kernel's range for outgoing connections, because a run opens thousands
+# of those.
 PORTS = range(21000, 30000)
 
 
@@ -26,12 +27,13 @@ class BrokerFailed(Exception):
 
 
 def environment() -> dict:
-    """Ours without GODWIT_…: those are of the tests, and Godwit takes them for its options."""
+    """Returns the environment without the tests' GODWIT_… variables, which Godwit would read as
+    options."""
     return {name: value for name, value in os.environ.items() if not name.startswith("GODWIT_")}
 
 
 class PortSource:
-    """Free ports, never the same twice in a row: the last run's may be in TIME_WAIT."""
+    """Hands out free ports, never the same twice in a row: the last may be in TIME_WAIT."""
 
     def __init__(self):
         self._next = PORTS.start + os.getpid() * 997 % len(PORTS)
@@ -48,25 +50,25 @@ class PortSource:
 
 
 class Broker:
-    """Use as a context: starts on entry, stops and removes its directory on exit. In between it may
-    end or be killed, and start again with what it has left there."""
+    """A context manager that starts a broker on entry, and stops it and removes its directory on
+    exit. In between, the broker may exit or be killed, and restart in the same directory."""
 
     def __init__(self, spec, programs: dict, ports: PortSource, wrapper=(), place=None,
                  settle_seconds=SETTLE_SECONDS):
         self.spec = spec
-        self.bad_end = ""  # What was wrong with the way it stopped.
+        self.bad_end = ""  # Describes an unclean stop; empty after a clean one.
         self._ports = ports
         self._programs = programs
         self._wrapper = list(wrapper)
-        self._place = place  # The folder in which its directory is made.
+        self._place = place  # The parent folder of the broker's directory.
         self._settle_seconds = settle_seconds
         self._process = None
         self._command = []
         self.directory = None
-        self.start_seconds = 0.0  # From the last start to the answer of all ports.
+        self.start_seconds = 0.0  # Time from the last start until all ports answered.
         self.pids = []
-        self.ports = {}  # By transport; only those that the broker listens for.
-        self.other_port = 0  # Of HTTP, where there is any.
+        self.ports = {}  # Port of each transport that the broker listens on.
+        self.other_port = 0  # The HTTP port, if the broker has one.
         self.ca_file = programs.get("@CA@")
 
     def __enter__(self):
@@ -94,7 +96,8 @@ class Broker:
         self.stop()
 
     def start(self, ready_seconds=READY_SECONDS, through=()):
-        """Also again, in the same directory and on the same ports; through another program if told."""
+        """Starts or restarts the broker with the same directory and ports, and waits for the ports.
+        `through` is an optional command prefix."""
         began = time.monotonic()
         self.launch(through)
         for port in self.ports.values():
@@ -105,7 +108,7 @@ class Broker:
         self.pids = procfs.descendants(self._process.pid)[1 if self._wrapper else 0:]
 
     def launch(self, through=()):
-        """Starts it and does not wait: whoever calls this wants to strike while it recovers."""
+        """Starts the broker without waiting, so that the caller can kill it during recovery."""
         with open(self.directory / "output", "ab") as output:
             self._process = subprocess.Popen(
                 [*through, *self._command], cwd=self.directory, env=environment(), stdin=subprocess.DEVNULL,
@@ -124,7 +127,7 @@ class Broker:
 
     @property
     def subscriber_ports(self) -> dict:
-        """Those of a cluster's subscribers are of another node."""
+        """Returns the ports for subscribers. In a cluster, they belong to another node."""
         return self.ports
 
     @property
@@ -136,7 +139,7 @@ class Broker:
             raise BrokerFailed(f"died with {self._process.returncode}: {self.output_tail()}")
 
     def wait_for_end(self, seconds: float) -> int:
-        """The exit status of one that ends by itself, as it does when its disk fails."""
+        """Waits for the broker to exit by itself, as after a disk error, and returns the status."""
         process = self._process
         try:
             process.wait(seconds)
@@ -154,7 +157,7 @@ class Broker:
         shutil.rmtree(self.directory, ignore_errors=True)
 
     def kill(self):
-        """As a crash: nothing is told, nothing is written any more."""
+        """Kills the broker as in a crash: it sends nothing and writes nothing more."""
         if self._process is None:
             return
         mine = self._mine()
@@ -168,17 +171,17 @@ class Broker:
         self._forget()
 
     def _forget(self):
-        """The pids may soon be those of strangers."""
+        """Forgets the pids, because other processes may soon reuse them."""
         self._process = None
         self.pids = []
 
     def _mine(self) -> dict:
-        """Exactly the processes that were started, by pid and start time."""
+        """Maps the pid of each process that was started to its start time."""
         pids = procfs.descendants(self._process.pid)[1 if self._wrapper else 0:]
         return {pid: procfs.start_time(pid) for pid in {*pids, *self.pids}}
 
     def end(self):
-        """Asks it to stop, and waits; its directory stays."""
+        """Asks the broker to stop, and waits. Its directory stays."""
         if self._process is None:
             return
         mine = self._mine()
@@ -213,7 +216,7 @@ class Broker:
 
 
 def write_synced(path: pathlib.Path, text: str):
-    """What the harness writes must outlast a loss of power that is meant for the broker."""
+    """Writes and syncs a file, so that it survives a power loss that is meant for the broker."""
     with open(path, "w") as file:
         file.write(text)
         file.flush()
@@ -221,7 +224,7 @@ def write_synced(path: pathlib.Path, text: str):
 
 
 def transports_of(spec) -> list:
-    """Those whose port the broker is told."""
+    """Returns the transports whose port placeholder is in the broker's command or files."""
     told = " ".join([*spec.command, *spec.files.values()])
     return [transport for transport, place in PORT_PLACES.items() if place in told]
 

@@ -13,10 +13,10 @@ import tempfile
 from concurrent import futures
 from dataclasses import dataclass
 
-SECONDS_MAX = 120  # Of one benchmark; the longest takes a few seconds.
+SECONDS_MAX = 120  # Limit for one benchmark; the longest takes a few seconds.
 
-# The C library chooses its memcpy by the processor. Here it takes the plain one everywhere, so that
-# two machines count the same.
+# The C library chooses its memcpy by processor. This setting selects the plain version, so that all
+# machines give the same count.
 PLAIN_FUNCTIONS = "glibc.cpu.hwcaps=" + ",".join(
     f"-{feature}" for feature in ("AVX2", "AVX_Fast_Unaligned_Load", "AVX512F", "BMI2", "ERMS",
                                   "FSRM", "SSE4_1", "SSE4_2", "SSSE3"))
@@ -28,7 +28,7 @@ COST = re.compile(r"^[+*\d-]\S* (\d+)$")
 
 
 class Failed(Exception):
-    """There is no count; the text says why."""
+    """Counting failed. The message says why."""
 
 
 @dataclass(frozen=True)
@@ -36,7 +36,7 @@ class Profile:
     name: str
     operations: int
     total: int  # Instructions of all operations together.
-    functions: dict  # From the name of a function to its own instructions.
+    functions: dict  # Maps the name of a function to its own instructions.
 
     @property
     def each(self) -> float:
@@ -44,7 +44,7 @@ class Profile:
 
 
 def self_costs(text: str) -> dict:
-    """What each function costs without those that it calls."""
+    """Returns the cost of each function without the functions that it calls."""
     names, costs = {}, {}
     current, of_call = None, False
     for line in text.splitlines():
@@ -55,7 +55,7 @@ def self_costs(text: str) -> dict:
             if not called:
                 current = names[number]
         elif line.startswith("calls="):
-            of_call = True  # The next line has the cost of what was called.
+            of_call = True  # The next line has the cost of the called function.
         elif current is not None and (cost := COST.match(line)):
             if not of_call:
                 costs[current] = costs.get(current, 0) + int(cost.group(1))
@@ -64,7 +64,7 @@ def self_costs(text: str) -> dict:
 
 
 def parse(text: str) -> Profile | None:
-    """The profile of a benchmark, or None: the one of the program's end has another trigger."""
+    """Returns the profile of a benchmark, or None for the profile written at program exit."""
     trigger, totals = TRIGGER.search(text), TOTALS.search(text)
     if not trigger or not totals:
         return None

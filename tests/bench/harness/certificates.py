@@ -1,4 +1,4 @@
-"""A certificate for the brokers of one call, and the CA that signed it, made by openssl."""
+"""Makes a CA and a certificate with openssl, for the brokers of one call of run.py."""
 
 import contextlib
 import pathlib
@@ -6,13 +6,13 @@ import shutil
 import subprocess
 import tempfile
 
-# More than a call of run.py can take, and nothing that could be of use later.
+# The certificates outlast a call of run.py, but expire too soon to be of use later.
 VALID_DAYS = "2"
 NEW_KEY = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"]
 
 
 class Failed(Exception):
-    """There is no openssl, or it could not do its work."""
+    """openssl is missing or has failed."""
 
 
 def needed(specs: list) -> bool:
@@ -22,7 +22,7 @@ def needed(specs: list) -> bool:
 
 @contextlib.contextmanager
 def made(specs: list):
-    """What stands for @CA@, @CERT@ and @KEY@ in the files of the brokers, where they ask for it."""
+    """Yields the files for @CA@, @CERT@ and @KEY@, if a broker's configuration uses them."""
     if not needed(specs):
         yield {}
         return
@@ -37,7 +37,7 @@ def made(specs: list):
 
 
 def make(folder: pathlib.Path, places: dict):
-    """ECDSA on P-256, which is what a broker of today is given; signed by a CA, as in the field."""
+    """Makes a certificate as current deployments have it: ECDSA on P-256, signed by a CA."""
     ca_key, request, extensions = folder / "ca.key", folder / "cert.csr", folder / "extensions"
     extensions.write_text("subjectAltName=IP:127.0.0.1,DNS:localhost\n")
     openssl("req", "-x509", *NEW_KEY, "-keyout", ca_key, "-out", places["@CA@"],

@@ -1,4 +1,4 @@
-"""Three nodes that are one broker, with the interface that a single one has."""
+"""Runs three nodes as one broker, with the same interface as a single broker."""
 
 import pathlib
 import shutil
@@ -14,12 +14,12 @@ from local_cluster import LocalCluster, Ports  # noqa: E402
 
 READY_SECONDS = 60
 LOG_LINES_SHOWN = 12
-# The limit of retained messages is that of bench.toml.
+# The limit of retained messages is the same as in bench.toml.
 SETTINGS = ["--set", "limits.retained_messages_max=2000000"]
 
 
 def _state_of(node) -> str:
-    """Says why a node is not ready, and has the end of its log."""
+    """Returns the reasons why a node is not ready, and the end of its log."""
     reasons = [line for line in node.page("metrics").splitlines()
                if line.startswith("godwit_not_ready{") and line.endswith(" 1")]
     state = " ".join(reasons) or ("runs" if node.runs else "has ended")
@@ -28,7 +28,7 @@ def _state_of(node) -> str:
 
 
 class Cluster:
-    """Clients publish at `home` and, unless told otherwise, subscribe at the node behind it."""
+    """Clients publish at the node `home`. By default they subscribe at the next node."""
 
     bad_end = ""
     ca_file = None
@@ -76,11 +76,11 @@ class Cluster:
             raise BrokerFailed(f"node {self.home.number} has ended: {' | '.join(tail)}")
 
     def metric(self, name: str) -> float:
-        """The sum over all nodes and labels."""
+        """Returns the sum of a metric over all nodes and labels."""
         return sum(node.metric(name) for node in self.nodes)
 
     def wait_until_ready(self, nodes) -> float:
-        """The seconds that it took."""
+        """Waits until the nodes are ready, and returns the seconds that this took."""
         began = time.monotonic()
         while not all(node.is_ready() for node in nodes):
             if time.monotonic() > began + READY_SECONDS:

@@ -1,23 +1,23 @@
-"""What three nodes cost that one does not: at rest, and for a message to everybody."""
+"""Measures the extra costs of three nodes: when idle, for a broadcast, and when a node dies."""
 
 import statistics
 import time
 
 from harness import durable, measure, procfs
 
-# After a start leaders still move to where they belong.
+# After a start, leadership still moves to the preferred nodes for a while.
 CALM_SECONDS = 15
 IDLE_SECONDS = 4
 LOOKS = 5
 BROADCASTS = 20
-# A node is away for so long while clients of the others publish.
+# A node is down for this long while clients of the other nodes publish.
 AWAY_SECONDS = 6
-DEATH_RATE = 5000  # At QoS 1, and as much at QoS 2.
+DEATH_RATE = 5000  # Messages per second at QoS 1, and as many at QoS 2.
 BROADCAST_BYTES = 65536
 
 
 def idle(load, cluster, depth):
-    """Without a client. Of some looks the least: what else the machine does only adds."""
+    """Measures CPU use without clients. The lowest sample counts, because noise only adds."""
     del load, depth
     time.sleep(CALM_SECONDS)
     shares = []
@@ -31,8 +31,8 @@ def idle(load, cluster, depth):
 
 
 def broadcast(load, cluster, depth):
-    """Messages to kept sessions that are away; the figure is how often each is written to a disk,
-    of the bytes that the nodes count."""
+    """Publishes to offline persistent sessions. The figure is how often each message is written to
+    a disk for each shard and node, according to the nodes' byte counters."""
     sessions = load.run(mode="connrate", count=depth.connects, kept="subscribers", subscriptions=1,
                         filter="bench/#", qos=1)
     before = cluster.metric("godwit_commit_bytes_total")
@@ -50,8 +50,8 @@ def broadcast(load, cluster, depth):
 
 
 def death(load, cluster, depth):
-    """Nodes die while clients of the others publish at a steady rate; the figure is the longest that
-    any of them has waited for an answer, from when its message was due."""
+    """Kills a node while clients of the other nodes publish at a steady rate. The figure is the
+    longest wait for an acknowledgement, counted from the time when the message was due."""
     waits, results = [], []
     for number in range(depth.deaths):
         *_, victim = cluster.nodes
@@ -70,7 +70,7 @@ def death(load, cluster, depth):
         cluster.wait_until_ready(cluster.nodes)
         time.sleep(CALM_SECONDS)
     for result in results:
-        # A new leader does not know what has gone out.
+        # A new leader does not know which messages were already sent.
         result["faults"].pop("duplicate_flags", None)
     answered = sum(each["answered"] for each in results)
     return {"key": max(waits), "size": depth.deaths, "rate": answered / sum(waits),

@@ -1,10 +1,11 @@
-"""The reference of the small benchmarks' instruction counts, and what has changed against it."""
+"""Reads and writes the reference instruction counts, and compares new counts with them."""
 
 import pathlib
 import tomllib
 from dataclasses import dataclass, field
 
-# So much a count may grow before it is a loss, and shrink before the reference is out of date.
+# A count that grows by more than this share is a regression. If it shrinks by more, the reference
+# is out of date.
 TOLERANCE = 0.05
 
 HEADER = """\
@@ -16,14 +17,14 @@ HEADER = """\
 
 
 class Unreadable(Exception):
-    """The reference cannot be used; the text says why."""
+    """The reference cannot be used. The message says why."""
 
 
 @dataclass(frozen=True)
 class Reference:
     built_with: str  # Compiler, C library and processor family.
-    about: dict  # What else is good to know: flags, version of valgrind.
-    instructions: dict  # From a benchmark's name to instructions of an operation.
+    about: dict  # Further information: flags, version of valgrind.
+    instructions: dict  # Maps a benchmark's name to its instructions per operation.
 
 
 def quoted(text: str) -> str:
@@ -74,7 +75,7 @@ class Row:
             return "new"
         if self.now is None:
             return "gone"
-        # A hair more, because the reference is rounded.
+        # The small margin allows for the rounding of the reference.
         if self.change > TOLERANCE + 1e-9:
             return "WORSE"
         return "better" if self.change < -TOLERANCE - 1e-9 else ""
@@ -99,7 +100,7 @@ def compare(before: dict, now: dict) -> Comparison:
 
 
 def table(comparison: Comparison) -> str:
-    """One line a benchmark."""
+    """Returns a table with one line for each benchmark."""
     def number(value):
         return "-" if value is None else f"{value:,.1f}"
 
@@ -116,7 +117,7 @@ def table(comparison: Comparison) -> str:
 
 
 def sentences(comparison: Comparison) -> list:
-    """What is to be done about it, one sentence a finding."""
+    """Returns one sentence for each finding, and advice on what to do."""
     said = [f"{row.name} takes {row.change:.1%} more instructions than the reference: "
             f"{row.before:,.1f} became {row.now:,.1f}" for row in comparison.those("WORSE")]
     said += [f"{row.name} is not in the reference" for row in comparison.those("new")]

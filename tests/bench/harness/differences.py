@@ -1,7 +1,7 @@
-"""What TLS and WebSocket add: a scenario less its plain twin, of the same session.
+"""Computes the cost of TLS and WebSocket: a scenario minus its plain version in the same session.
 
-Both runs differ in one thing only, so the difference of their figures is the cost of that thing. It
-is small beside either, so it is known no better than the noise of both together.
+The two runs differ in one thing only, so the difference of their figures is the cost of that thing.
+The difference is small compared with either figure, and it has the noise of both.
 """
 
 import dataclasses
@@ -21,7 +21,8 @@ class Difference:
 
 
 DIFFERENCES = (
-    # Only the publisher speaks TLS, with a record for each message; only the subscriber does.
+    # In the first row only the publisher uses TLS, with one record for each message. In the second
+    # row only the subscriber uses TLS.
     Difference("TLS, per record received (256 B)", "1to1-q0-256-tls-in", "1to1-q0-256",
                PER_MESSAGE),
     Difference("TLS, per message sent (256 B)", "1to1-q0-256-tls-out", "1to1-q0-256", PER_MESSAGE),
@@ -41,7 +42,7 @@ HEAD = ["what is added", "broker", "unit", "of the minima", "of the medians"]
 
 
 def table(rows: list) -> list:
-    """[title, broker, unit, difference of minima, of medians] wherever both were measured."""
+    """Returns [title, broker, unit, difference of minima, of medians] for each measured pair."""
     found = report.cells(rows)
     lines = []
     for each in DIFFERENCES:
@@ -68,7 +69,7 @@ def text(rows: list) -> str:
 
 
 def markdown(rows: list) -> list:
-    """Lines, none when nothing was measured both ways."""
+    """Returns the table as lines of Markdown, or no lines if no pair was measured."""
     lines = table(rows)
     if not lines:
         return []

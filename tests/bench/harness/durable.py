@@ -1,7 +1,7 @@
-"""What it costs to keep messages for those who are away, and how soon everything is there again.
+"""Measures the cost of storing messages for offline clients, and the time of recovery.
 
-The clients' journal lies in memory where that can be: on the disk that is measured it would be
-synced together with the broker's own files.
+The clients' journal is in memory if possible. On the measured disk, it would be synced together
+with the broker's own files.
 """
 
 import contextlib
@@ -16,30 +16,30 @@ from harness.measure import SETTLE_SECONDS, sum_of_faults
 
 MEMORY = pathlib.Path("/dev/shm")
 FSYNCS = 60
-# What a message one by one may take beside the disk.
+# A single message may take this long in addition to the disk's time.
 BESIDE_FSYNC_US = 200
-# Files that have not changed for so long are compacted, as far as they will be.
+# Compaction counts as finished when the size of the files has not changed for this long.
 STILL_SECONDS = 3.0
 COMPACTION_SECONDS = 60
-# Messages by the million, and the brokers that write each into a file of its own.
+# These limits allow for millions of messages, and for brokers that write a file for each.
 LIMIT_SECONDS = 900
 READY_SECONDS = 300
-# A store may pause, and so may a queue that grows (2.8 s were seen at four million messages): only
-# what has not come after so much silence is lost.
+# A store may pause, and so may a growing queue (2.8 s were seen at four million messages). A
+# message counts as lost only after this many seconds of silence.
 PATIENT = {"drain": 10}
 ASKED_SESSIONS = 1000
 
 
 @contextlib.contextmanager
 def journal():
-    """The path of a file that godwit_load may begin."""
+    """Yields the path at which godwit_load may create its journal."""
     place = MEMORY if os.access(MEMORY, os.W_OK) else None
     with tempfile.TemporaryDirectory(prefix="bench-journal-", dir=place) as folder:
         yield str(pathlib.Path(folder) / "journal")
 
 
 def fsync_times_us(folder: pathlib.Path) -> list:
-    """What the disk takes to make small writes durable."""
+    """Returns the times that the disk takes to make small writes durable."""
     path = folder / "fsync-probe"
     times = []
     file = os.open(path, os.O_CREAT | os.O_WRONLY, 0o600)
@@ -56,7 +56,7 @@ def fsync_times_us(folder: pathlib.Path) -> list:
 
 
 def disk_bytes(folder: pathlib.Path) -> int:
-    """What all files below take, without those that vanish meanwhile."""
+    """Returns the disk space of all files below `folder`. Skips files that vanish meanwhile."""
     total = 0
     for path in folder.rglob("*"):
         with contextlib.suppress(FileNotFoundError):
@@ -65,7 +65,7 @@ def disk_bytes(folder: pathlib.Path) -> int:
 
 
 def disk_bytes_when_still(folder: pathlib.Path) -> int:
-    """The same after background work has ended."""
+    """Returns disk_bytes() after background work has ended."""
     deadline = time.monotonic() + COMPACTION_SECONDS
     size, since = disk_bytes(folder), time.monotonic()
     while time.monotonic() < min(deadline, since + STILL_SECONDS):
@@ -77,16 +77,16 @@ def disk_bytes_when_still(folder: pathlib.Path) -> int:
 
 
 def fetch(load, broker, **options) -> list:
-    """The results of bringing everybody back, for whoever keeps anything."""
+    """Reconnects all clients and returns the results, if the broker has persistent sessions."""
     return [load.run(mode="drain", **options)] if "kept" not in broker.spec.lacks else []
 
 
 def to_one_away(window: int, key: str, beside_us=BESIDE_FSYNC_US):
-    """QoS 1 to a subscriber who is away and fetches everything afterwards. `answer_in_fsyncs` is
-    the median answer without `beside_us`."""
+    """Publishes at QoS 1 to an offline subscriber, which fetches everything afterwards.
+    `answer_in_fsyncs` is the median time to an acknowledgement minus `beside_us`, in fsyncs."""
 
     def run(load, broker, depth):
-        # Before and after: the disk has other users, and is ten times slower from time to time.
+        # The disk is timed before and after: it has other users, and is sometimes ten times slower.
         fsyncs = fsync_times_us(broker.directory)
         with journal() as file:
             options = {"qos": 1, "window": window, "kept": "subscribers", "journal": file,
@@ -113,8 +113,11 @@ def weigh(broker) -> dict:
 
 
 def queue(load, broker, depth):
-    """What a waiting message weighs: the slope between a long and a longer queue, so that what
-    does not grow (caches, buffers, a log's first file) is not counted. Then all are fetched."""
+    """Measures the size of a queued message, then fetches all messages.
+
+    The size is the slope between a long and a longer queue, so that fixed costs (caches, buffers, a
+    log's first file) do not count.
+    """
     few, many = depth.offline
     weights, results = [], []
     with journal() as file:
@@ -140,8 +143,8 @@ def queue(load, broker, depth):
 
 
 def start(load, broker, depth):
-    """How long a start takes after a crash, with so many sessions and retained messages; all of the
-    messages and some of the sessions are asked for."""
+    """Measures the start after a crash, with `depth.kept` sessions and as many retained messages.
+    Afterwards it checks all of the messages and some of the sessions."""
     count = depth.kept
     sessions = {"mode": "connrate", "kept": "subscribers", "subscriptions": 1, "qos": 1}
     made = load.run(count=count, concurrency=1000, limit=LIMIT_SECONDS, **sessions)

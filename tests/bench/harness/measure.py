@@ -1,7 +1,7 @@
-"""How one run of one scenario is measured against a running broker.
+"""Measures one run of one scenario against a running broker.
 
 A measurement returns a dictionary: `key`, the figure that is compared (lower is better), `faults`,
-and whatever the load generator said.
+and all results of the load generator.
 """
 
 import json
@@ -10,7 +10,7 @@ import time
 
 from harness import procfs
 
-# Whatever is counted here must be zero in a run of a correct broker.
+# These counters must be zero in a run of a correct broker.
 FAULTS = (
     "lost", "duplicates", "reordered", "misrouted", "damaged", "refused", "unknown_answers",
     "unanswered", "duplicate_flags", "connect_errors", "refused_filters", "disconnects",
@@ -21,9 +21,9 @@ LIMIT_SECONDS = 120
 # A broker that writes a file for each retained message needs a minute or two for a million.
 STORE_LIMIT_SECONDS = 400
 SETTLE_SECONDS = 1.0
-# A thread with less of the CPU time than this is not on the way of the messages.
+# A thread with a smaller share of the CPU time does not count as handling messages.
 BUSY_SHARE = 0.1
-# Those who must not suffer while somebody gets all retained messages.
+# These clients must not slow down while another client fetches all retained messages.
 OTHERS = {"prefix": "others", "client_id": "others", "publishers": 10, "rate": 2000}
 
 
@@ -32,7 +32,7 @@ class LoadFailed(Exception):
 
 
 class Load:
-    """godwit_load against one broker."""
+    """Runs godwit_load against one broker."""
 
     def __init__(self, program: str, broker):
         self._program = program
@@ -52,7 +52,7 @@ class Load:
         return words
 
     def run(self, behind=False, **options) -> dict:
-        """One run to its end. `behind` others it gets the CPU time that they leave."""
+        """Runs the load to its end. With `behind`, it runs at the lowest CPU priority."""
         command = [*(["nice", "-n", "19"] if behind else []), *self.command(options)]
         done = subprocess.run(command, capture_output=True, text=True,
                               timeout=options.get("limit", LIMIT_SECONDS) * 2, check=False)
@@ -70,7 +70,7 @@ class Load:
                                 stdout=subprocess.PIPE, text=True)
 
     def during(self, work, **options) -> dict:
-        """Traffic that is measured from the begin of `work` to its end."""
+        """Runs and measures traffic from the start of `work` to its end."""
         traffic = self.start(**{"until_input_ends": 1, "seconds": LIMIT_SECONDS} | options)
         try:
             if not json.loads(traffic.stdout.readline() or "{}").get("measuring"):
@@ -90,7 +90,7 @@ class Load:
 
 
 def end(process: subprocess.Popen):
-    """Whatever it is doing, and whichever of its pipes are open."""
+    """Kills the process if it still runs, and closes its pipes."""
     if process.poll() is None:
         process.kill()
         process.wait()
@@ -111,7 +111,7 @@ def sum_of_faults(results: list) -> dict:
 
 
 def pubsub(seconds_from="seconds", key="broker_cpu_us_per_delivery", **options):
-    """Traffic for a fixed time; the figure is CPU time of the broker per delivered message."""
+    """Runs traffic for a fixed time. The figure is the broker's CPU time per delivered message."""
 
     def measure(load, broker, depth):
         del broker
@@ -129,7 +129,7 @@ def pubsub(seconds_from="seconds", key="broker_cpu_us_per_delivery", **options):
 
 
 def on_threads(count: int, traffic):
-    """The same, and fails unless the work was shared by so many threads of the broker."""
+    """Runs `traffic`, and fails unless at least `count` threads of the broker shared the work."""
 
     def measure(load, broker, depth):
         before = procfs.thread_cpu_seconds(broker.pids)
@@ -145,8 +145,8 @@ def on_threads(count: int, traffic):
 
 
 def with_asking_rules(traffic):
-    """The same, and fails unless the rules let a subscription to `bench/#` have only some topics:
-    with others the policy would not be asked at each delivery."""
+    """Runs `traffic`, and fails unless the rules hide some topics from a subscription to `bench/#`.
+    With other rules, the broker would not ask the policy at each delivery."""
 
     def measure(load, broker, depth):
         result = traffic(load, broker, depth)
@@ -161,7 +161,7 @@ def with_asking_rules(traffic):
 
 
 def held(load, broker, cpu_seconds: float, connections: int, **options) -> dict:
-    """Connects, lets things settle, weighs, and lets go."""
+    """Connects the clients, waits for the broker to settle, measures memory, and disconnects."""
     before = procfs.pss_bytes(broker.pids)
     client = load.start(mode="idle", concurrency=200, connections=connections, **options)
     try:
@@ -189,7 +189,7 @@ def held(load, broker, cpu_seconds: float, connections: int, **options) -> dict:
 
 
 def idle(transport="tcp"):
-    """Connections that do nothing; the figure is what each weighs."""
+    """Opens idle connections. The figure is the memory per connection."""
 
     def measure(load, broker, depth):
         result = held(load, broker, cpu_seconds=1.0, connections=depth.idle_connections,
@@ -212,7 +212,7 @@ def subscriptions(load, broker, depth):
 
 
 def connect_rate(transport="tcp"):
-    """Connects that end at once; no session of TLS is resumed."""
+    """Opens connections and closes them at once. No TLS session is resumed."""
 
     def measure(load, broker, depth):
         del broker
@@ -250,10 +250,11 @@ def retained(load, broker, depth):
 
 
 def retained_stream(load, broker, depth):
-    """All retained messages for one new subscriber: alone, and beside others with little traffic.
+    """Sends all retained messages to one new subscriber: first alone, then beside light traffic.
 
-    The figure is the broker's CPU time alone. The reader beside the others runs `behind` them, so
-    that their times say what the broker does to them, not what a busy machine does.
+    The figure is the broker's CPU time in the first case. In the second case the subscriber runs at
+    a low priority, so that the other clients' latency shows the effect of the broker and not of a
+    busy machine.
     """
     count = depth.retained
     stored = load.run(mode="retain", count=count, qos=1, window=50, limit=STORE_LIMIT_SECONDS)
@@ -264,7 +265,7 @@ def retained_stream(load, broker, depth):
     streams = []
 
     def stream():
-        # Not `#`, which would also bring what the others publish.
+        # The filter `#` would also match the other clients' messages.
         streams.append(load.run(behind=True, mode="fetch", filter="bench/#", expect=count,
                                 drain=10))
 

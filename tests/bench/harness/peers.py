@@ -1,4 +1,4 @@
-"""Brokers that the command line names: --peer NAME=PROGRAM,FILE."""
+"""Reads the brokers that the command line names: --peer NAME=PROGRAM,FILE."""
 
 import dataclasses
 import os
@@ -22,11 +22,11 @@ NEED_OF_TRANSPORT = {"tls": "tls", "ws": "websocket", "wss": "wss"}
 
 
 class Invalid(Exception):
-    """The text says what is wrong with a --peer."""
+    """A --peer option is wrong. The message says why."""
 
 
 def specs(options: Sequence[str], taken: Collection[str]) -> dict[str, BrokerSpec]:
-    """The peers by name. `taken` has the names of the other brokers."""
+    """Returns the peers by name. `taken` has the names of the other brokers."""
     found: dict[str, BrokerSpec] = {}
     for option in options:
         try:
@@ -47,7 +47,7 @@ def spec_of(option: str) -> BrokerSpec:
     if not NAME.fullmatch(name):
         raise Invalid("a name begins with a letter or digit, and may also have . _ and -")
     path = pathlib.Path(os.path.expanduser(file))
-    copy = f"peer{path.suffix}"  # Some brokers tell the format by the suffix.
+    copy = f"peer{path.suffix}"  # Some brokers detect the format by the suffix.
     command = [word.replace(FILE_PLACE, f"@DIR@/{copy}") for word in command_of(program)]
     text = text_of(path)
     for place in PLACE.findall(" ".join([*command[1:], text])):
@@ -62,7 +62,7 @@ def spec_of(option: str) -> BrokerSpec:
 
 
 def command_of(program: str) -> list[str]:
-    """The path becomes absolute, because a broker runs in a directory of its own."""
+    """Returns the command with an absolute path, because a broker runs in its own directory."""
     try:
         first, *arguments = [program] if os.path.isfile(program) else shlex.split(program)
     except ValueError as fault:
@@ -85,7 +85,7 @@ def text_of(path: pathlib.Path) -> str:
 
 
 def try_start(spec: BrokerSpec, places: dict[str, str]) -> None:
-    """Starts and stops it once, so that a wrong configuration shows before anything is measured."""
+    """Starts and stops the broker once, to find a wrong configuration before any measurement."""
     try:
         with broker.Broker(spec, places, broker.PortSource()) as started:
             started.check_alive()

@@ -1,4 +1,4 @@
-"""What /proc tells of processes and of the machine."""
+"""Reads data about processes and the machine from /proc."""
 
 import os
 import pathlib
@@ -8,8 +8,8 @@ TICKS_PER_SECOND = os.sysconf("SC_CLK_TCK")
 
 
 def stat_fields(pid: int | str) -> list | None:
-    """The fields of /proc/PID/stat from the state on, or None when the process is gone; of a
-    thread, for `PID/task/TID`."""
+    """Returns the fields of /proc/PID/stat from the state on, or None if the process is gone. For a
+    thread, pass `PID/task/TID`."""
     try:
         text = pathlib.Path(f"/proc/{pid}/stat").read_text()
     except OSError:
@@ -19,13 +19,13 @@ def stat_fields(pid: int | str) -> list | None:
 
 
 def start_time(pid: int) -> str | None:
-    """With the pid, tells a process from a later one that got the same pid."""
+    """Returns the start time, which distinguishes a process from a later one with the same pid."""
     fields = stat_fields(pid)
     return fields[19] if fields else None
 
 
 def descendants(root: int) -> list:
-    """The process and all its children, parents first."""
+    """Returns the process and all its descendants, parents first."""
     children = {}
     for name in os.listdir("/proc"):
         fields = stat_fields(int(name)) if name.isdigit() else None
@@ -40,7 +40,7 @@ def descendants(root: int) -> list:
 
 
 def cpu_seconds(pids) -> float:
-    """User and system time of all threads."""
+    """Returns the user and system time of all threads."""
     ticks = 0
     for pid in pids:
         fields = stat_fields(pid)
@@ -50,15 +50,15 @@ def cpu_seconds(pids) -> float:
 
 
 def exact_cpu_seconds(pids) -> float:
-    """The same of threads that live, to the nanosecond: work that is done in short bursts meets the
-    clock tick always or never."""
+    """Returns the CPU time of the live threads, to the nanosecond. Clock ticks are too coarse for
+    work in short bursts, which they hit either always or never."""
     times = [path.read_text().split()[0] for pid in pids
              for path in pathlib.Path(f"/proc/{pid}/task").glob("*/schedstat")]
     return sum(map(int, times)) / 1e9
 
 
 def thread_cpu_seconds(pids) -> dict:
-    """User and system time of each thread, by its id."""
+    """Maps the id of each thread to its user and system time."""
     times = {}
     for pid in pids:
         for task in pathlib.Path(f"/proc/{pid}/task").glob("*"):
@@ -69,7 +69,7 @@ def thread_cpu_seconds(pids) -> dict:
 
 
 def forget_peak(pids):
-    """From here on peak_rss_bytes() is of what comes."""
+    """Resets the peak that peak_rss_bytes() returns."""
     for pid in pids:
         pathlib.Path(f"/proc/{pid}/clear_refs").write_text("5")
 
@@ -87,7 +87,7 @@ def status_bytes(pid: int, name: str) -> int:
 
 
 def pss_bytes(pids) -> int:
-    """Memory, with pages shared between processes divided among them."""
+    """Returns the memory in use. A shared page is divided among the processes that share it."""
     total = 0
     for pid in pids:
         try:

@@ -9,12 +9,12 @@ TOP = BENCH.parent.parent
 OWN_BUILD = TOP / "build" / "bench"
 RELEASE = TOP / "build" / "release" / "bin"
 OWN_SOURCES = {"godwit_load": "load", "floor_relay": "floor"}
-# As in CMakeLists.txt.
+# These options are the same as in CMakeLists.txt.
 OWN_OPTIONS = {"godwit_load": ["-lssl", "-lcrypto"], "floor_relay": ["-flto", "-lrocksdb"]}
 
 
 class Missing(Exception):
-    """A program is not there and cannot be made."""
+    """A program is missing and cannot be built."""
 
 
 def newest(files) -> float:
@@ -22,7 +22,7 @@ def newest(files) -> float:
 
 
 def compile_own(name: str) -> pathlib.Path:
-    """Builds one of the bench's programs with plain g++: they need Linux and libraries, no room."""
+    """Builds one of the bench's programs with plain g++. They need only Linux and libraries."""
     sources = sorted((BENCH / OWN_SOURCES[name]).glob("*.cc"))
     headers = (BENCH / OWN_SOURCES[name]).glob("*.h")
     program = OWN_BUILD / name
@@ -39,7 +39,7 @@ def compile_own(name: str) -> pathlib.Path:
 
 
 def find_own(name: str, godwit: pathlib.Path | None) -> pathlib.Path:
-    """Beside the broker under test, in the release build, or freshly compiled."""
+    """Finds a program beside the broker under test or in the release build, or compiles it."""
     folders = [godwit.parent] if godwit else []
     sources = (BENCH / OWN_SOURCES[name]).iterdir()
     needed = newest(sources)

@@ -1,4 +1,4 @@
-"""Tables of the results, as plain text and as Markdown."""
+"""Formats the results as tables, in plain text and in Markdown."""
 
 import statistics
 
@@ -36,7 +36,7 @@ class Cell:
 
 
 def cells(rows: list) -> dict:
-    """{scenario: {broker: Cell}} in the order of the runs."""
+    """Returns {scenario: {broker: Cell}} in the order of the runs."""
     grouped = {}
     for row in rows:
         grouped.setdefault(row["scenario"], {}).setdefault(row["broker"], []).append(row)
@@ -47,13 +47,13 @@ def cells(rows: list) -> dict:
 
 
 def of_floor(cell: Cell, brokers: dict) -> float | None:
-    """Minimum over minimum of the same session: what noise there is only adds."""
+    """Divides the cell's minimum by the floor's. It uses minima because noise only adds."""
     floor = brokers.get(FLOOR)
     return cell.minimum / floor.minimum if cell and floor and floor.minimum > 0 else None
 
 
 def number(value) -> str:
-    """Three digits that mean something."""
+    """Formats a number with three significant digits, or all digits before the point."""
     if value is None:
         return "-"
     if abs(value) >= 1000:
@@ -89,7 +89,7 @@ DETAILS = (
     "fsync_us", "answer_in_fsyncs", "disk_bytes_at_once", "disk_bytes", "stored_per_s",
     "fetch_cpu_us", "fetch_us", "sessions_made_per_s", "written_bytes", "median_wait_s", "ram_bytes_after", "stalls", "missed_slots",
 )
-# Shown only when it differs from what is healthy.
+# These figures are shown only when they differ from these healthy values.
 QUIET = {"stalls": 0, "missed_slots": 0, "idle_cores": 0}
 
 
@@ -134,7 +134,7 @@ def markdown_table(head: list, rows: list) -> list:
 
 
 def markdown_cost(scenario, brokers: dict, names: list) -> list:
-    """The row of one scenario in the table of costs."""
+    """Returns the row of one scenario in the table of costs."""
     row = [scenario.title, scenario.unit]
     for name in names:
         cell = brokers.get(name)
@@ -147,7 +147,7 @@ def markdown_cost(scenario, brokers: dict, names: list) -> list:
 
 
 def markdown_speed(scenario, brokers: dict, names: list) -> list:
-    """The row of one scenario in the table of rates and latencies."""
+    """Returns the row of one scenario in the table of rates and latencies."""
     row = [scenario.title]
     for name in names:
         cell = brokers.get(name)
@@ -160,8 +160,8 @@ def markdown_speed(scenario, brokers: dict, names: list) -> list:
 
 
 def markdown(scenarios: list, rows: list, about: dict, more: list | None = None) -> str:
-    """The tables of docs/performance.md, with the machine and the settings; `more` are lines of
-    other tables, between them."""
+    """Returns the tables of docs/performance.md, with the machine and the settings. `more` has the
+    lines of further tables, which follow the main tables."""
     found = cells(rows)
     shown = [(each, found[each.name]) for each in scenarios if each.name in found]
     names = list(dict.fromkeys(row["broker"] for row in rows))

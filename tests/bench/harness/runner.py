@@ -1,4 +1,4 @@
-"""The order of the runs, and what is said while they run."""
+"""Decides the order of the runs, and prints their progress."""
 
 import json
 import os
@@ -13,8 +13,8 @@ FAILURES = (BrokerFailed, measure.LoadFailed, OSError, ValueError, subprocess.Su
 
 
 class Runner:
-    """Runs scenario × repetition × broker: A B C A B C, so that a busy moment of the machine does
-    not meet always the same broker."""
+    """Runs scenario × repetition × broker in the order A B C A B C, so that a busy moment of the
+    machine does not always hit the same broker."""
 
     def __init__(self, depth, programs: dict, out=None):
         self._depth = depth
@@ -72,7 +72,7 @@ class Runner:
 
 
 def taking_part(scenario, specs: list) -> list:
-    """The brokers that can do what the scenario needs, configured as it wants them."""
+    """Returns the brokers that have what the scenario needs, configured for the scenario."""
     able = [spec for spec in specs if not set(scenario.needs) & set(spec.lacks)]
     configured = [spec.configured(scenario.variant) for spec in able]
     return [spec for spec in configured if spec is not None]

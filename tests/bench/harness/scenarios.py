@@ -1,4 +1,4 @@
-"""What is measured. One row a scenario; its name is what --scenarios takes."""
+"""Defines the scenarios, one in each row. The option --scenarios takes their names."""
 
 import dataclasses
 from collections.abc import Callable
@@ -20,12 +20,12 @@ class Scenario:
     rate_unit: str = "msg/s"
     depths: tuple = THOROUGH
     needs: tuple = ()
-    variant: str = ""     # Only brokers that have it in bench.toml take part, configured so.
-    once: bool = False    # Memory and counts do not vary: one run says it.
-    traced: bool = False  # Runs its own brokers, under strace.
+    variant: str = ""     # Only brokers with this variant in bench.toml take part.
+    once: bool = False    # Memory and counts do not vary, so one run is enough.
+    traced: bool = False  # The scenario starts its own brokers, under strace.
 
 
-# What a transport asks of a broker, and what it adds to a title. To a name it adds its own.
+# Each transport needs features of a broker, and adds a suffix to a scenario's title and name.
 NEEDS = {"tcp": (), "tls": ("tls",), "ws": ("websocket",), "wss": ("tls", "websocket", "wss")}
 IN_TITLE = {"tcp": "", "tls": ", TLS", "ws": ", WebSocket", "wss": ", WebSocket over TLS"}
 
@@ -49,15 +49,15 @@ def one_to_one(qos: int, size: int, depths=THOROUGH, transport="tcp") -> Scenari
 
 
 def tls_apart(name: str, title: str, depths=FULL, **options) -> Scenario:
-    """1to1-q0-256-tls with something else about its records or its sides."""
+    """Returns a variant of 1to1-q0-256-tls with other records, or with TLS on one side only."""
     return Scenario(
         f"1to1-q0-256-tls-{name}", f"1→1 QoS 0, 256 B, 100 in flight, TLS{title}",
         measure.pubsub(qos=0, size=256, window=100, **options), depths=depths, needs=NEEDS["tls"])
 
 
 def paced(qos: int) -> Scenario:
-    # Without `singly` a busy machine makes late messages leave together, which is cheaper, and the
-    # minimum over the runs would find just that one.
+    # Without `singly`, a busy machine sends late messages together. That is cheaper, so the minimum
+    # would pick exactly such a run.
     return Scenario(
         f"paced-q{qos}", f"1→1 QoS {qos}, 64 B, one by one, at most 10,000 a second",
         measure.pubsub(seconds_from="paced_seconds", qos=qos, rate=10000, singly=1), depths=ALL)
@@ -70,7 +70,7 @@ def fanout(qos: int, depths=THOROUGH, transport="tcp") -> Scenario:
                        transport=transport), depths=depths, needs=NEEDS[transport])
 
 
-# As fanout(0), but each of the 1,000 subscribes to `bench/#`: there is only one publisher.
+# This load is like fanout(0), with one publisher, but all 1,000 clients subscribe to `bench/#`.
 FANOUT_BY_WILDCARD = measure.pubsub(topology="fanin", subscribers=1000, window=10)
 
 
@@ -110,12 +110,12 @@ def calls(qos: int) -> Scenario:
 
 
 def kept(name: str, title: str, what: Callable, **more) -> Scenario:
-    """With brokers that promise to keep what they acknowledge, or come as near as they can."""
+    """Returns a scenario in which each broker stores what it acknowledges, as far as it can."""
     return Scenario(name, title, what, depths=ALL, variant="durable", **more)
 
 
 def of_three(name: str, title: str, what: Callable, depths=ALL, **more) -> Scenario:
-    """Through three nodes; CPU times are the sum of theirs."""
+    """Returns a scenario for three nodes. CPU times are the sum over the nodes."""
     return Scenario(f"cluster-{name}", f"three nodes: {title}", what, depths=depths,
                     variant="cluster", **more)
 
@@ -125,7 +125,7 @@ SCENARIOS = (
     Scenario("1to1-q0-16-placed", "1→1 QoS 0, 16 B, 100 in flight, sides on two I/O threads",
              measure.on_threads(2, measure.pubsub(size=16, window=100)), depths=ALL,
              variant="placed"),
-    # Right behind their plain twin, for differences.py subtracts it.
+    # The TLS and WebSocket rows directly follow the plain row that differences.py subtracts.
     one_to_one(0, 256),
     one_to_one(0, 256, FULL, "tls"),
     tls_apart("records", ", each message in a record of its own", THOROUGH,
@@ -142,7 +142,7 @@ SCENARIOS = (
     one_to_one(1, 4096),
     one_to_one(2, 16),
     one_to_one(2, 256),
-    # As many as the QoS 1 rows have, to be compared with them.
+    # This row has as many messages in flight as the QoS 1 rows, so that they are comparable.
     Scenario("1to1-q2-256-wide", "1→1 QoS 2, 256 B, 100 in flight",
              measure.pubsub(qos=2, size=256, window=100), depths=ALL,
              needs=("qos2", "qos2-wide")),
@@ -193,7 +193,7 @@ SCENARIOS = (
          durable.to_one_away(1, "answer_p50_us"), unit="µs until the answer, median"),
     kept("durable-online-1x500", "1→1 QoS 1 to a kept session, 64 B, 500 in flight",
          measure.pubsub(qos=1, window=500, kept="subscribers", **durable.PATIENT)),
-    # Here the publisher's session counts too: without it nothing would be exactly once.
+    # The publisher's session is persistent too, because exactly-once delivery depends on it.
     kept("durable-online-q2", "1→1 QoS 2 between kept sessions, 64 B, 500 in flight",
          measure.pubsub(qos=2, window=500, kept="all", **durable.PATIENT),
          needs=("qos2", "qos2-wide")),

@@ -1,4 +1,4 @@
-"""bench.toml as values."""
+"""Loads bench.toml into data classes."""
 
 import dataclasses
 import pathlib
@@ -7,7 +7,7 @@ import tomllib
 
 @dataclasses.dataclass(frozen=True)
 class Depth:
-    """How long and how often is measured."""
+    """The duration and number of the measurements."""
 
     name: str
     repetitions: int
@@ -31,16 +31,16 @@ class Depth:
 
 @dataclasses.dataclass(frozen=True)
 class Variant:
-    """What another configuration of the same broker adds to the usual one."""
+    """The additions that a variant makes to a broker's usual configuration."""
 
     arguments: list = dataclasses.field(default_factory=list)
     files: dict = dataclasses.field(default_factory=dict)
-    is_cluster: bool = False  # Then three nodes are started as `./dev cluster` does it.
+    is_cluster: bool = False  # If true, three nodes start as with `./dev cluster`.
 
 
 @dataclasses.dataclass(frozen=True)
 class BrokerSpec:
-    """How one broker is started."""
+    """The command and files that start one broker."""
 
     name: str
     command: list
@@ -49,12 +49,12 @@ class BrokerSpec:
     lacks: list = dataclasses.field(default_factory=list)
     files: dict = dataclasses.field(default_factory=dict)
     note: str = ""
-    stopped_status: int = 0  # Its exit status after SIGTERM.
+    stopped_status: int = 0  # The broker's exit status after SIGTERM.
     variants: dict = dataclasses.field(default_factory=dict)
     is_cluster: bool = False
 
     def configured(self, variant: str):
-        """The spec as a scenario wants it, or None if this broker has no such variant."""
+        """Returns the spec with a variant applied, or None if this broker has no such variant."""
         if not variant:
             return self
         if variant not in self.variants:
@@ -65,7 +65,7 @@ class BrokerSpec:
                                    is_cluster=change.is_cluster)
 
     def with_settings(self, settings: dict):
-        """The spec with these options of Godwit; other brokers have none of them."""
+        """Returns the spec with these Godwit options. Other brokers stay unchanged."""
         if self.command[0] != "@GODWIT@" or not settings:
             return self
         words = [word for name, value in settings.items() for word in ("--set", f"{name}={value}")]
@@ -80,7 +80,7 @@ class Target:
     at_most: float
     of: dict = dataclasses.field(default_factory=dict)
     field: str = "key"
-    unit: str = ""  # Of a field; of `key` it is that of the scenario.
+    unit: str = ""  # The unit of `field`; `key` has the unit of the scenario.
     size: int | None = None
 
 
@@ -110,7 +110,7 @@ def shown_files(files: dict) -> list:
 
 
 def shown(depth: Depth, specs: list) -> str:
-    """What decided the figures of one run: the depth and the brokers that took part."""
+    """Returns the settings of one run as text: the depth and the brokers that took part."""
     lines = [f"[depth.{depth.name}]"]
     lines += [f"{name} = {value!r}" for name, value in dataclasses.asdict(depth).items()
               if name != "name"]

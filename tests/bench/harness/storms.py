@@ -1,4 +1,4 @@
-"""Loads that must not move a leader: everybody comes back at once, or large messages pile up."""
+"""Runs loads that must not change a leader: mass reconnects, and a backlog of large messages."""
 
 import contextlib
 import json
@@ -18,7 +18,7 @@ LIMIT_SECONDS = 600
 BYSTANDERS = {"prefix": "others", "client_id": "others", "publishers": 10, "rate": 200, "qos": 1,
               "warmup": 0.5, **durable.PATIENT}
 QUIET_SECONDS = 4
-# Leaders are at their homes when they are spread evenly and none has moved for this long.
+# Leadership is stable when the leaders are spread evenly and none has moved for this long.
 CALM_SECONDS = 4
 LARGE_BYTES = 4_000_000
 # A message goes to the leader of its shard, from there to two followers, and to its subscriber's
@@ -71,7 +71,7 @@ def fill(load: measure.Load, cluster: Cluster, clients: int) -> dict:
 
 def beside_bystanders(load: measure.Load, cluster: Cluster, work: Callable[[], dict],
                       survivors: list) -> dict:
-    """Adds to the result of `work` what the bystanders and the leaders saw of it."""
+    """Runs `work`, and adds its effects on the bystanders and the leaders to its result."""
     def lost() -> float:
         return sum(node.metric("godwit_raft_quorum_lost_total") for node in survivors)
 
@@ -86,7 +86,7 @@ def beside_bystanders(load: measure.Load, cluster: Cluster, work: Callable[[], d
     beside = load.during(lambda: result.update(work()), limit=LIMIT_SECONDS, seconds=LIMIT_SECONDS,
                          **BYSTANDERS)
     if len(survivors) < len(cluster.nodes):
-        beside["faults"].pop("duplicate_flags", None)  # A new leader does not know what went out.
+        beside["faults"].pop("duplicate_flags", None)  # A new leader does not know what was sent.
     return result | {
         "quorums_lost": int(lost() - lost_before),
         "needless_elections": int(elected() - elected_before - led_by_others),
@@ -117,7 +117,7 @@ def come_back(load: measure.Load, cluster: Cluster, clients: int, rate: float = 
         crowd = load.start(mode="storm", ports=ports, connections=clients, kept="subscribers",
                            client_id="storm", expect=WAITING_MESSAGES, rate=rate, protocol=5,
                            until_input_ends=1, limit=LIMIT_SECONDS, **options)
-        # The clients stay until the bystanders are done, so that their leaving is not measured.
+        # The clients stay until the bystanders are done, so that no disconnect is measured.
         stack.callback(leave, crowd)
         if kill_after:
             time.sleep(kill_after)
@@ -126,7 +126,7 @@ def come_back(load: measure.Load, cluster: Cluster, clients: int, rate: float = 
         if not result:
             raise measure.LoadFailed(f"the storm ended with {crowd.wait()}")
         result["faults"] = measure.faults_of(result)
-        if kill_after:  # The node takes its clients with it, and they try it again.
+        if kill_after:  # The dead node's clients lose their connections and try it again.
             result["faults"].pop("disconnects", None)
             result["faults"].pop("connect_errors", None)
         return result
@@ -134,7 +134,7 @@ def come_back(load: measure.Load, cluster: Cluster, clients: int, rate: float = 
     survivors = cluster.nodes[:-1] if kill_after else cluster.nodes
 
     def cut_off() -> float:
-        """Counts refused CONNECTs too."""
+        """Counts the connections that the nodes closed, including refused CONNECTs."""
         return sum(node.metric("godwit_connections_closed_total", reason)
                    for node in survivors for reason in ("server_busy", "server_unavailable"))
 
@@ -169,7 +169,7 @@ def with_leaders_as_faults(result: dict) -> dict:
 
 
 def storm(load: measure.Load, cluster: Cluster, depth) -> dict:
-    """The figure is the time until everybody has all messages."""
+    """Runs a reconnect storm. The figure is the time until every client has all messages."""
     clients = depth.storm_clients
     prepared = [subscribe(load, clients), fill(load, cluster, clients)]
     result = with_leaders_as_faults(come_back(load, cluster, clients))
@@ -179,7 +179,7 @@ def storm(load: measure.Load, cluster: Cluster, depth) -> dict:
 
 
 def large(load: measure.Load, cluster: Cluster, depth) -> dict:
-    """The figure is the time in which 99 of 100 small publishes are answered meanwhile."""
+    """Sends large messages. The figure is the p99 time to acknowledge a small publish meanwhile."""
     wait_until_calm(cluster)
     result = with_leaders_as_faults(large_messages(load, cluster, depth.large_publishers, 5))
     return result | {"key": result["others_answer_p99_us"] / 1000, "size": result["messages"],

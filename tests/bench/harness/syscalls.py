@@ -1,6 +1,6 @@
-"""System calls per message, counted by strace while single messages are sent.
+"""Counts system calls per message with strace, while messages are sent one at a time.
 
-Two runs that differ only in the number of messages: their difference holds neither the start of the
+Two runs differ only in the number of messages. Their difference includes neither the start of the
 broker nor the connects.
 """
 
@@ -20,7 +20,7 @@ def available() -> bool:
 
 
 def parse(summary: str) -> dict:
-    """The calls of each kind in the table that `strace -c` writes."""
+    """Returns the number of calls of each kind, from the table that `strace -c` writes."""
     calls = {}
     for line in summary.splitlines():
         words = line.split()
@@ -30,14 +30,14 @@ def parse(summary: str) -> dict:
 
 
 def per_message(few: dict, many: dict, messages: int) -> dict:
-    """What each further message costs; kinds that are not per message fall out."""
+    """Returns the calls per additional message. Omits kinds that do not grow with the messages."""
     kinds = sorted({*few, *many})
     differences = {kind: (many.get(kind, 0) - few.get(kind, 0)) / messages for kind in kinds}
     return {kind: value for kind, value in differences.items() if value >= SHOWN_FROM}
 
 
 class Traced:
-    """A broker spec under strace, with the same interface for a scenario as the others have."""
+    """A measurement that starts its own broker under strace, from the broker's spec."""
 
     def __init__(self, qos: int):
         self._qos = qos

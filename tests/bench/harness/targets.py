@@ -1,4 +1,4 @@
-"""The table of targets: what was to be reached, what was seen, and why it was missed.
+"""Makes the table of targets: each target, the measured figure, and the reason for a miss.
 
 The targets are in bench.toml, the reasons in explained.toml. Figures are compared as they are
 shown, with three digits.
@@ -31,11 +31,11 @@ class Verdict:
 
 
 class Unknown(Exception):
-    """The figure was not measured; the text says why."""
+    """The figure was not measured. The message says why."""
 
 
 def load_reasons(path: pathlib.Path) -> dict:
-    """{scenario: why its target is not met}"""
+    """Maps each scenario to the reason why its target is not met."""
     return tomllib.loads(path.read_text())["not_met"]
 
 
@@ -93,7 +93,7 @@ def judge_one(target, found: dict, units: dict, reasons: dict) -> Verdict:
 
 
 def judge(targets: list, scenarios: list, rows: list, reasons: dict) -> list:
-    """A verdict for every target; `scenarios` are all there are, for their units."""
+    """Returns a verdict for every target. `scenarios` lists all scenarios, for their units."""
     found = report.cells(rows)
     units = {each.name: each.unit for each in scenarios}
     return [judge_one(target, found, units, reasons) for target in targets]
@@ -106,7 +106,8 @@ def summary(verdicts: list) -> str:
 
 
 def text(verdicts: list) -> str:
-    """The reasons of those not met are sentences, so they stand below their line."""
+    """Returns the table as text. The reason for a missed target is long, so it gets its own
+    line."""
     lines = [HEAD[:-1], *(each.words()[:-1] for each in verdicts)]
     for line, each in zip(lines[1:], verdicts):
         if each.verdict == NOT_MEASURED:

@@ -1,4 +1,4 @@
-"""A wall clock of its own for a broker, by tests/faults/wall_clock.cc."""
+"""Gives a broker its own wall clock, with tests/faults/wall_clock.cc."""
 
 import mmap
 import pathlib
@@ -7,13 +7,13 @@ import tempfile
 import time
 
 HOUR, DAY = 3600, 86_400
-# Seconds ahead, and how many more in each second.
+# Each value has the offset in seconds, and the seconds that the clock gains each second.
 TIMES = {"+1h": (HOUR, 0), "-1h": (-HOUR, 0), "+1d": (DAY, 0), "-1d": (-DAY, 0),
          "+1y": (365 * DAY, 0), "-1y": (-365 * DAY, 0), "x10": (0, 9)}
 
 
 class WallClock:
-    """True until it is set. Its file is needed until the broker has begun."""
+    """A clock that shows the real time until set(). Its file must exist until the broker starts."""
 
     LIBRARY = "wall_clock.so"
     LAYOUT = struct.Struct("=3q")
@@ -24,7 +24,7 @@ class WallClock:
         self._memory = mmap.mmap(self._file.fileno(), self.LAYOUT.size)
 
     def believed_by(self, programs: pathlib.Path) -> list:
-        """What a command has to begin with; the library is in the folder of `programs`."""
+        """Returns the command prefix that installs this clock. The library is in `programs`."""
         return ["env", f"LD_PRELOAD={programs / self.LIBRARY}", f"WALL_CLOCK={self._file.name}"]
 
     def set(self, ahead_seconds: int, gains: int):

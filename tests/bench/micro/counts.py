@@ -3,10 +3,10 @@
 
   counts.py check        fails if one got worse by more than 5 %, or is new or gone
   counts.py accept       writes what is counted now as the reference, counts.toml
-  counts.py where NAME   which functions a benchmark's instructions are in
+  counts.py where NAME   lists the instructions of a benchmark by function
 
-Counts do not move with the load of the machine, but with the compiler and the C library: under
-others than those of the reference, `check` prints and does not judge. Exit status: 0 fine; 1 worse,
+Counts depend on the compiler and the C library, but not on the load of the machine. If either
+differs from the reference, `check` prints and does not judge. Exit status: 0 fine; 1 worse,
 new or gone; 2 it could not count.
 """
 
@@ -25,7 +25,7 @@ from harness import callgrind, counts  # noqa: E402
 REFERENCE = HERE / "counts.toml"
 PROGRAM = HERE.parents[2] / "build" / "release" / "bin" / "godwit_micro_counted"
 FUNCTIONS_SHOWN = 25
-# Types as the source names them.
+# These replacements shorten types to the names that the source uses.
 SHORTER = (("std::span<std::byte const, 18446744073709551615ul>", "ByteView"),
            ("std::basic_string_view<char, std::char_traits<char> >", "std::string_view"),
            ("(anonymous namespace)::", ""), ("godwit::", ""))
@@ -46,7 +46,7 @@ def parse_arguments():
 
 
 def built_with(program: pathlib.Path) -> tuple:
-    """(what the counts depend on, the flags), as the program says."""
+    """Asks the program for its toolchain, on which the counts depend, and for its flags."""
     if not program.exists():
         raise callgrind.Failed(f"there is no {program}; ./dev build release makes it")
     done = subprocess.run([str(program), "--toolchain"], capture_output=True, text=True, check=True)
@@ -97,7 +97,7 @@ def shortened(function: str) -> str:
 
 
 def where(arguments) -> int:
-    signal.signal(signal.SIGPIPE, signal.SIG_DFL)  # So that `| head` ends it quietly.
+    signal.signal(signal.SIGPIPE, signal.SIG_DFL)  # `| head` then ends the tool quietly.
     built_with(arguments.program)
     if arguments.name not in callgrind.names_of(arguments.program):
         raise callgrind.Failed(f"there is no benchmark {arguments.name}")
