@@ -1,4 +1,4 @@
-"""A run: three nodes, their clients, faults one after the other, and the judgement."""
+"""Performs one run: starts three nodes and their clients, injects faults in turn, and judges."""
 
 import contextlib
 import dataclasses
@@ -21,13 +21,15 @@ sys.path.append(str(TOP / "tools"))
 from local_cluster import LocalCluster, Ports  # noqa: E402
 
 EVIDENCE = TOP / "build" / "checker"
-# What waits for a session that is away must not be dropped: the judge would miss it.
+# The queues of offline sessions must not drop messages, because the judge would count them as lost.
 SETTINGS = ["--set", "limits.queue_messages_max=10000000", "--set", "limits.queue_bytes_max=4 GiB"]
 THIEF = "of sessions"  # The password of clients/thief.h.
 CALM_SECONDS = (1.0, 3.0)
-# As fast as they are answered, so that a fault meets many publishes without an answer.
+# Before a fault, clients publish as fast as they are acknowledged for this long, so that the fault
+# hits many unacknowledged publishes.
 HURRY_SECONDS = (0.1, 0.6)
-# So often the next fault waits until clients and rates are as before, which the judge has to see.
+# After this share of the faults, the run waits until clients and rates are back to normal, because
+# the judge must see a recovery.
 CALM_SHARE = 0.5
 HEAD = ("row", "fault", "in flight", "answered after s", "acknowledged", "lost", "again", "with cause",
         "elections")
@@ -43,8 +45,8 @@ class Programs:
 class Plan:
     seed: int
     faults: list
-    seconds: float  # New faults begin until then,
-    strikes_max: int = 10**9  # and not more than so many.
+    seconds: float  # New faults begin only during this time.
+    strikes_max: int = 10**9  # The largest number of faults.
     rate: int = 1500
 
 
@@ -58,15 +60,15 @@ class Struck:
 
     @property
     def elected_nobody(self) -> bool:
-        """Though somebody had to be."""
+        """Returns whether the fault required an election and none took place."""
         return self.fault.elects and self.elections == 0
 
 
 class Found:
-    """What became of a run."""
+    """The result of a run."""
 
     def __init__(self, struck: list, judgement: Judgement, trouble: str = ""):
-        """`trouble`: why it ended early, or what was left of it."""
+        """`trouble` says why the run ended early, or what it left behind in the nodes."""
         self.struck = struck
         self.trouble = trouble
         self.judgement = judgement
@@ -101,7 +103,7 @@ class Found:
 
 
 def user_file(godwit: pathlib.Path, folder: pathlib.Path) -> pathlib.Path:
-    """One user has a password; all others are anonymous."""
+    """Writes a password file with one user. All other clients are anonymous."""
     file = folder / "passwords"
     subprocess.run([godwit, "passwd", "--scram", "--stdin", file, "thief"], check=True,
                    input=THIEF.encode(), capture_output=True)
@@ -109,7 +111,7 @@ def user_file(godwit: pathlib.Path, folder: pathlib.Path) -> pathlib.Path:
 
 
 def make_cluster(godwit: pathlib.Path, folder: pathlib.Path, users: pathlib.Path) -> LocalCluster:
-    """Whose nodes know each other by ports that Links listens at."""
+    """Returns a cluster whose nodes reach each other through the ports of Links."""
     source = PortSource()
     ports = [Ports(source.take(), source.take(), source.take(), source.take()) for _ in range(3)]
     settings = [*SETTINGS, "--password-file", str(users)]
@@ -117,7 +119,7 @@ def make_cluster(godwit: pathlib.Path, folder: pathlib.Path, users: pathlib.Path
 
 
 def elections(cluster) -> dict:
-    """Won since its start, by process."""
+    """Maps each node's pid to the number of elections that it has won since its start."""
     return {node.process.pid: node.metric("godwit_raft_leaderships_total") for node in cluster.nodes}
 
 
@@ -138,10 +140,10 @@ def strike(struck: Struck, cluster, harm: Nemesis, crowd: Crowd):
 
 
 def attack(plan: Plan, programs: Programs, folder: pathlib.Path) -> Found:
-    """Leaves its history, the nodes' data and their logs in `folder`."""
+    """Runs the plan. The history, the nodes' data and their logs stay in `folder`."""
     folder.mkdir(parents=True)
     history = folder / "history"
-    history.touch()  # Of a cluster that never let anybody in.
+    history.touch()  # The judge needs the file even if the cluster never accepts a client.
     cluster = make_cluster(programs.godwit, folder, user_file(programs.godwit, folder))
     struck = []
     trouble = ""
@@ -167,14 +169,14 @@ def attack(plan: Plan, programs: Programs, folder: pathlib.Path) -> Found:
 
 
 def ground_of(plan: Plan, cluster, programs: Programs):
-    """Disks that can break, if one of the faults needs them."""
+    """Returns a context with faulty disks, if one of the faults needs them."""
     if any(fault.on_disks for fault in plan.faults):
         return Ground(cluster.nodes, programs.godwit.parent, plan.seed)
     return contextlib.nullcontext()
 
 
 def faults_of(plan: Plan, harm: Nemesis):
-    """All in turn, each time in another order, until the time is over."""
+    """Yields all faults in rounds, each round in a new order, until the time is over."""
     order = random.Random(plan.seed)
     deadline = time.monotonic() + plan.seconds
     rounds = iter(lambda: order.sample(plan.faults, len(plan.faults)), None)

@@ -1,4 +1,4 @@
-"""The clients of a run (godwit_checker clients), and what their judge says."""
+"""Runs the clients of a run (godwit_checker clients), and the judge of their history."""
 
 import json
 import subprocess
@@ -9,11 +9,11 @@ ARRIVAL_SECONDS = 60
 
 
 class CrowdFailed(Exception):
-    """They did not come up, or ended before they were asked to."""
+    """The clients did not start or exited too early, or the judge failed."""
 
 
 class Crowd:
-    """As a context: they are there. After finish() their history is complete."""
+    """A context manager that runs the clients. Their history is complete after finish()."""
 
     def __init__(self, program: str, history, ports: list, **options):
         self._command = [program, "clients", "--history", str(history),
@@ -41,20 +41,20 @@ class Crowd:
             raise CrowdFailed(f"the clients said `{heard}` instead of `{word}`")
 
     def tell(self, words: str):
-        """Returns when it is in the history."""
+        """Sends a command to the clients, and returns when it is in the history."""
         self._process.stdin.write(words + "\n")
         self._process.stdin.flush()
         self._hear(words.split()[0])
 
     def finish(self):
-        """Until everybody has what is owed to him, or waited long enough."""
+        """Waits until every client has the messages that it is owed, or has timed out."""
         self.tell("finish")
         if self._process.wait() != 0:
             raise CrowdFailed(f"the clients ended with {self._process.returncode}")
 
 
 class Judgement:
-    """Of a history."""
+    """The judge's verdict on a history."""
 
     def __init__(self, program: str, history):
         done = subprocess.run([program, "judge", "--history", str(history)], check=False,
@@ -65,7 +65,8 @@ class Judgement:
         said = [line for line in lines if not line.startswith("{")]
         self.weaknesses = [line for line in said if line.startswith("INVALID: ")]
         self.violations = [line for line in said if line not in self.weaknesses]
-        # What happened before the first fault, and from each one to the next.
+        # The first part covers the time before any fault. Each other part runs from one fault to
+        # the next.
         self.parts = [json.loads(line) for line in lines if line.startswith("{")]
 
     def sum(self, name: str) -> int:
@@ -76,7 +77,7 @@ class Judgement:
 
 
 def judged(program, ports: list, live: Callable) -> Judgement:
-    """Of clients among whom `live(crowd)` happens."""
+    """Runs clients during `live(crowd)`, and returns the judgement of their history."""
     with tempfile.NamedTemporaryFile(prefix="checker-") as history:
         with Crowd(str(program), history.name, ports, seed=1, rate=3000, patience=5) as crowd:
             live(crowd)

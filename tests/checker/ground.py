@@ -1,4 +1,4 @@
-"""What nodes stand on when it is to break: a disk for each, and a library that strikes at calls."""
+"""Gives each node a faulty disk, and a library that injects faults into its system calls."""
 
 import contextlib
 import pathlib
@@ -8,12 +8,13 @@ from disks import Ext4, FaultyDisk, NoDisk
 from failing_calls import Orders
 
 DISK_MIB = 2048
-# Small, so that nodes need new files all the time; the rest is for a full disk.
+# The store's memory is small, so that nodes need new files all the time. The ballast is for a full
+# disk.
 SETTINGS = ["--set", "storage.memory_bytes=8 MiB", "--set", "storage.ballast_bytes=32 MiB"]
 
 
 def why_not() -> str:
-    """This machine has no such disks; or nothing."""
+    """Returns the reason why this machine cannot have faulty disks, or "" if it can."""
     try:
         with FaultyDisk(seed=0, size_mib=16) as device, Ext4(device=device):
             return ""
@@ -22,7 +23,7 @@ def why_not() -> str:
 
 
 class Place:
-    """Of one node."""
+    """The folder, disk and injected call faults of one node."""
 
     def __init__(self, folder: pathlib.Path, disk: FaultyDisk, files: Ext4):
         self.folder = folder
@@ -31,15 +32,15 @@ class Place:
         self.calls = Orders()
 
     def restore(self):
-        """The disk works again, and its file system recovers. The node does not run."""
+        """Restores the disk and recovers its file system. The node must not be running."""
         self.files.detach()
         self.disk.tell("restore")
         self.files.attach()
 
 
 class Ground:
-    """Use as a context around the life of a cluster; `places`: by the number of the node. What was
-    on the disks is in the nodes' folders in the end."""
+    """A context manager around the life of a cluster. `places` maps each node number to its Place.
+    On exit, the contents of the disks are copied to the nodes' folders."""
 
     def __init__(self, nodes: list, programs: pathlib.Path, seed: int):
         self.places = {}
@@ -50,7 +51,8 @@ class Ground:
 
     def __enter__(self):
         with contextlib.ExitStack() as cleaned:
-            # All of them first: each holds on to what is mounted when it begins.
+            # All disks start before any mount, because each holds the mounts that exist at its
+            # start.
             disks = [FaultyDisk(self._seed + node.number, DISK_MIB) for node in self._nodes]
             devices = [cleaned.enter_context(disk) for disk in disks]
             for node, disk, device in zip(self._nodes, disks, devices):

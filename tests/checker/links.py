@@ -1,9 +1,11 @@
-"""The ways between nodes. They can be cut: nothing that was said arrives before they are healed. They
-can be slow, and their connections can end, for both sides or for one.
+"""Simulates the network links between nodes.
 
-That is what TCP makes of a bad network, so it needs neither root nor a firewall. A connection does
-not end by a cut; the nodes have to notice by themselves. What a real network also does, a connect
-without an answer, is here a connection over which nothing comes.
+A link can be cut, so that no data arrives until it is healed. It can be slow, and its connections
+can end for both sides or for one.
+
+TCP shows a bad network in these ways, so the simulation needs neither root nor a firewall. A cut
+does not end a connection; the nodes must notice it themselves. An unanswered connect in a real
+network appears here as a connection that delivers nothing.
 """
 
 import asyncio
@@ -22,13 +24,13 @@ from relay import Joint, Relay
 
 TAPE_BYTES = 1 << 16
 TAPES = 8
-# Of sock_diag(7).
+# These constants come from sock_diag(7).
 NETLINK_SOCK_DIAG, SOCK_DIAG_BY_FAMILY, NLM_F_REQUEST = 4, 20, 1
 INODE_AT = 84
 
 
 def sockets_of(pid: int) -> set:
-    """Their inodes."""
+    """Returns the inodes of the sockets of a process."""
     found = set()
     with contextlib.suppress(OSError):
         for file in os.scandir(f"/proc/{pid}/fd"):
@@ -38,10 +40,12 @@ def sockets_of(pid: int) -> set:
 
 
 def socket_between(port: int, to: int) -> str:
-    """The same of the one at `port` whose other end is at `to`; empty: there is none.
+    """Returns the inode of the socket at `port` whose peer is at `to`, or "" if there is none.
 
-    Asked of the kernel by its name (sock_diag(7)): /proc/net/tcp has ten thousands of lines when many
-    clients have gone, and nodes that all dial at once would wait for it longer than they have."""
+    The function asks the kernel directly (sock_diag(7)). /proc/net/tcp has tens of thousands of
+    lines after many clients have left, and nodes that all connect at once would time out while it
+    is read.
+    """
     host = socket.inet_aton("127.0.0.1") + bytes(12)
     no_cookie = bytes([255] * 8)
     question = (struct.pack("=BBBxI", socket.AF_INET, socket.IPPROTO_TCP, 0, 0xFFFFFFFF)
@@ -56,13 +60,13 @@ def socket_between(port: int, to: int) -> str:
 
 @dataclasses.dataclass(frozen=True)
 class Weather:
-    """What becomes of each piece that passes. TCP keeps their order, so a lost packet is a stall."""
+    """The conditions for each chunk of data on a link. TCP keeps order, so a loss is a stall."""
 
     delay_seconds: tuple = (0, 0)
-    losses: float = 0  # So many of all pieces wait for a repetition,
-    repetition_seconds: float = 0.2  # and longer if that is lost too.
+    losses: float = 0  # This share of the chunks waits for a retransmission.
+    repetition_seconds: float = 0.2  # The wait doubles with each further loss.
     bytes_per_second: float = math.inf
-    piece_bytes_max: float = math.inf  # A larger one never arrives, nor does anything behind it.
+    piece_bytes_max: float = math.inf  # A larger chunk never arrives, nor does any later data.
 
     def delay(self) -> float:
         seconds = random.uniform(*self.delay_seconds)
@@ -77,7 +81,7 @@ CLEAR = Weather()
 
 
 class Way:
-    """From one node to another."""
+    """One direction of the link between two nodes."""
 
     def __init__(self):
         self.is_open = asyncio.Event()
@@ -102,13 +106,13 @@ class Way:
         return data
 
     async def _until_clear(self, seconds: float):
-        """Or for so long."""
+        """Waits until the link is clear, but at most `seconds`."""
         with contextlib.suppress(asyncio.TimeoutError):
             await asyncio.wait_for(self._is_clear.wait(), None if seconds == math.inf else seconds)
 
 
 class Taped:
-    """The same way, and how a connection over it began."""
+    """Wraps a Way, and records the first bytes of a connection over it."""
 
     def __init__(self, way: Way, tapes: collections.deque):
         self._way = way
@@ -121,13 +125,13 @@ class Taped:
 
 
 class Links(Relay):
-    """Of a cluster whose nodes listen at `cluster_bind` and are known by `cluster`."""
+    """The links of a cluster whose nodes listen at `cluster_bind` and are reached at `cluster`."""
 
     def __init__(self, nodes: list):
         super().__init__({node.ports.cluster: node.ports.cluster_bind for node in nodes})
         self._nodes = nodes
         self._ways = {(a.number, b.number): Way() for a in nodes for b in nodes}
-        # What was said to a node at the begin of its last connections.
+        # Each node's tapes hold the first bytes that it received on its latest connections.
         self.tapes = {node.number: collections.deque(maxlen=TAPES) for node in nodes}
 
     def ways(self, from_port: int, to: int) -> tuple:
@@ -138,10 +142,10 @@ class Links(Relay):
             if inode and node.process and inode in sockets_of(node.process.pid):
                 return (Taped(self._ways[node.number, there], self.tapes[there]),
                         self._ways[there, node.number])
-        return Way(), Way()  # It has died since.
+        return Way(), Way()  # The connecting node has died meanwhile.
 
     def cut(self, ways):
-        """`ways`: pairs of node numbers, from and to."""
+        """Cuts `ways`, which are pairs of node numbers: (from, to)."""
         self._do(self._set(ways, False))
 
     def heal(self):
@@ -161,11 +165,11 @@ class Links(Relay):
         self._do(change())
 
     def reset(self):
-        """One connection, for both sides."""
+        """Resets one random connection on both sides."""
         self._do(self._end_one(Joint.reset))
 
     def forget(self):
-        """One connection, for one side: the other one never hears of it."""
+        """Ends one random connection on one side. The other side is never told."""
         self._do(self._end_one(lambda joint: joint.forget(random.randrange(2))))
 
     async def _end_one(self, end):

@@ -1,5 +1,8 @@
-"""What is done to the nodes, by name. Each fault begins and ends; in between the clients do what they
-can. Times are drawn, so that faults meet leases, elections and snapshots at any moment."""
+"""Injects faults into nodes.
+
+Each fault begins and ends, and the clients continue as well as they can in between. Times are
+random, so that faults hit leases, elections and snapshots at any moment.
+"""
 
 import dataclasses
 import random
@@ -7,23 +10,24 @@ import signal
 import time
 from collections.abc import Callable
 
-# Longer than a node may speak for its clients without a leader's word (5 s).
+# This time is longer than a node's lease (5 s), for which it may serve its clients without hearing
+# from a leader.
 BEYOND_LEASE_SECONDS = (6.5, 9)
 AWAY_SECONDS = (0.3, 7)
-# From nothing done yet to clients being let in.
+# This range covers a start from its first moment until the node accepts clients.
 STARTING_SECONDS = (0.05, 1.5)
 EVENT_SECONDS_MAX = 30
 
 
 class NodeFailed(Exception):
-    """It did not do what it had to, or not in time."""
+    """A node did not do what it must, or not in time."""
 
 
 class Nemesis:
-    """Strikes nodes, and puts them right."""
+    """Injects faults into nodes, and repairs the nodes afterwards."""
 
     def __init__(self, cluster, links, crowd, seed: int, ground=None):
-        """`ground`: only if disks have to break."""
+        """`ground` is needed only for disk faults."""
         self.nodes = cluster.nodes
         self.links = links
         self.crowd = crowd
@@ -35,7 +39,7 @@ class Nemesis:
         return self.chance.sample(self.nodes, count)
 
     def place(self, node):
-        """Its disk, and its calls to it (ground.py)."""
+        """Returns the node's disk and its injected call faults (ground.py)."""
         return self._ground.places[node.number]
 
     def wait(self, seconds: tuple):
@@ -49,13 +53,13 @@ class Nemesis:
         self.bring_back(victims)
 
     def bring_back(self, victims: list):
-        """After a while, in any order."""
+        """Restarts the nodes after a while, in random order."""
         self.wait(AWAY_SECONDS)
         for node in self.chance.sample(victims, len(victims)):
             node.start()
 
     def kill_again(self, victims: list):
-        """Also while they start and fetch what they lack."""
+        """Kills the nodes repeatedly, also while they start and catch up."""
         for _ in range(self.chance.randint(3, 6)):
             for node in victims:
                 node.process.kill()
@@ -64,7 +68,7 @@ class Nemesis:
             self.wait(STARTING_SECONDS)
 
     def stop(self, victims: list):
-        """One after the other, each when the one before is back."""
+        """Restarts the nodes gracefully in turn. Each stops when the previous node is ready."""
         for node in victims:
             node.stop()
             self.wait_for_end(node, 0)
@@ -81,14 +85,14 @@ class Nemesis:
 
     @staticmethod
     def lasts(node, seconds: float) -> bool:
-        """Whether it runs still when so much time is over."""
+        """Returns whether the node still runs after `seconds`."""
         deadline = time.monotonic() + seconds
         while node.runs and time.monotonic() < deadline:
             time.sleep(0.02)
         return node.runs
 
     def wait_for_end(self, node, *statuses):
-        """Of one that was asked to, or cannot go on; with one of these."""
+        """Waits for a node to exit, and checks that its exit status is one of `statuses`."""
         self.wait_until(lambda: not node.runs, f"node {node.number} to end")
         if node.process.returncode not in statuses:
             raise NodeFailed(f"node {node.number} ended with {node.process.returncode}")
@@ -113,7 +117,7 @@ class Nemesis:
 
 @dataclasses.dataclass(frozen=True)
 class Fault:
-    """`row`: of the catalogue of faults. `kind`: as the history names it."""
+    """A fault. `row` is its row in the catalogue of faults; `kind` is its name in the history."""
 
     name: str
     row: str
@@ -121,18 +125,18 @@ class Fault:
     told: str
     victims: int
     strike: Callable
-    elects: bool = True  # Somebody else has to lead afterwards.
-    on_disks: bool = False  # Needs disks that can break (ground.py), and so root.
+    elects: bool = True  # The fault must cause an election.
+    on_disks: bool = False  # The fault needs faulty disks (ground.py), and therefore root.
 
 
 @dataclasses.dataclass(frozen=True)
 class Gap:
-    """A row of the catalogue that is not done here, or only in part."""
+    """A row of the catalogue that is not tested here, or only in part."""
 
     row: str
     fault: str
     reason: str
-    state: str = "reduced"  # Or `not done`, or `done` elsewhere.
+    state: str = "reduced"  # The other states are `not done`, and `done` (elsewhere).
 
     @property
     def told(self) -> str:

@@ -24,7 +24,8 @@ import strikes  # noqa: E402
 from mutants import read_mutants  # noqa: E402
 
 SECONDS = 8
-# Under which faults each shows. Most of the others need states that only a simulator reaches.
+# Maps a fault to the planted bugs that it reveals. Most other bugs need states that only a
+# simulator reaches.
 SHOWS = {
     "kill": ["PublishesRepeats", "WillLostWithOwner", "NewIdsOnReconnect", "AsksOnlyOnce",
              "OutboxNotResent", "TakesLaneGaps"],
@@ -36,7 +37,7 @@ SHOWS = {
                  "RetainedNotWritten", "LaneNotWritten", "StateNotRead", "OutboxNotWritten",
                  "StateOvertakesLog", "RoutesUnknownAtStart", "RetainedUnknownAtStart"],
     "cut": ["AppliesUncommitted"],
-    "forget-all": ["NeverSyncs"],  # Needs root.
+    "forget-all": ["NeverSyncs"],  # This fault needs root.
 }
 
 
@@ -49,10 +50,10 @@ def parse_arguments():
 
 
 def noticed(number: int, fault: str, attacks: int) -> str:
-    """What the first attack that met it found, or nothing."""
+    """Returns the finding of the first attack that noticed the bug, or ""."""
     programs = attack.Programs(TOP / "build" / "mutants" / "bin" / "godwit",
                                TOP / "build" / "release" / "bin" / "godwit_checker")
-    # Nodes inherit it.
+    # The nodes inherit this variable.
     os.environ["PLANTED_BUG"] = str(number)
     for seed in range(1, attacks + 1):
         folder = TOP / "build" / "checker" / f"planted-{number}-{seed}"
@@ -63,14 +64,14 @@ def noticed(number: int, fault: str, attacks: int) -> str:
         finally:
             shutil.rmtree(folder, ignore_errors=True)
         if found.wrong:
-            # Clients that wait for ever leave things behind; that is not what was wrong.
+            # Violations come first: leftovers of clients that wait forever are only a consequence.
             return f"seed {seed}: {(found.judgement.violations or found.wrong)[0][:160]}"
     return ""
 
 
 def main() -> int:
     arguments = parse_arguments()
-    # An end by signal also stops the nodes.
+    # SIGTERM also stops the nodes.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(130))
     numbers = {mutant.name: mutant.number for mutant in read_mutants(TOP)}
     wanted = {name.removeprefix("k") for name in arguments.names}

@@ -1,4 +1,4 @@
-"""What all attacks so far have come to: sums in a file, and a table of docs/durability.md."""
+"""Records the totals of all attacks, in a file and in a table of docs/durability.md."""
 
 import math
 import pathlib
@@ -21,22 +21,25 @@ COLUMNS = ("struck", "in_flight", "acknowledged", "lost", "with_cause", "without
 
 
 def of(part: dict) -> dict:
-    """What a fault adds; `part`: of the history, from it to the next one."""
+    """Returns the counts of one fault. `part` is the history from this fault to the next."""
     after = part["answered_after"]
     return {
         "struck": 1, "in_flight": part["in_flight"], "acknowledged": part["acknowledged"],
         "lost": part["lost"], "with_cause": part["again"] - part["duplicated"],
         "without": part["duplicated"],
-        # How often it took so many seconds; for ever, if it never came.
+        # This histogram counts faults by seconds until all answers came; "inf" means never.
         "answered_after": {"inf" if after < 0 else f"{after:.1f}": 1},
-        # Nobody knows if the next fault came first.
+        # The healing time is unknown if the next fault came first.
         **{name: {f"{part[name]:.1f}": 1} for name in HEALING if part[name] >= 0},
     }
 
 
 def add(path: pathlib.Path, found):
-    """The faults of a run. One that met too little proves nothing, unless it did harm; and nobody
-    knows what was lost if the run did not come to its end."""
+    """Adds the faults of a run to the totals.
+
+    A fault with too little in flight proves nothing, and counts only if it did harm. A run that did
+    not finish does not count, because its losses are unknown.
+    """
     if found.trouble:
         return
     for each, part in zip(found.struck, found.judgement.parts[1:]):
@@ -46,7 +49,7 @@ def add(path: pathlib.Path, found):
 
 
 def seconds(times: dict) -> list:
-    """The median and the longest."""
+    """Returns the median and the longest time, as text."""
     ordered = sorted(float(time) for time, count in times.items() for _ in range(count))
     return ["never" if math.isinf(time) else f"{time:.1f} s"
             for time in (statistics.median_low(ordered), ordered[-1])] if ordered else ["", ""]
@@ -64,11 +67,11 @@ def table(sums: dict) -> list:
 
 
 def rest() -> list:
-    """What the table does not say."""
+    """Returns lines for the rows that the table does not cover."""
     return [f"- {gap.told}" for gap in strikes.GAPS]
 
 
 def write(path: pathlib.Path):
-    """Moves the sums of a file to those of the tree, and all of these to the page."""
+    """Moves the totals of a file into the repository's totals, and writes those to the page."""
     lines = [*table(counts.move(path, COUNTS)), "", "Done elsewhere, in part or not at all:", "", *rest()]
     PAGE.write_text(replaced(PAGE.read_text(), BEGIN, lines))

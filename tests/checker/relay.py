@@ -1,4 +1,4 @@
-"""Something between two sides of TCP connections: it can hold back what they say, or change it."""
+"""Relays TCP connections, and can delay or change their data."""
 
 import asyncio
 import contextlib
@@ -7,21 +7,21 @@ import struct
 import threading
 
 CHUNK_BYTES = 1 << 16
-# Linger for no time: the end of a connection is an error to its peer.
+# A linger time of zero makes a close reset the connection, which the peer sees as an error.
 AT_ONCE = struct.pack("ii", 1, 0)
 
 
 class Joint:
-    """Two connections that are one to their far ends."""
+    """Two joined connections, which look like one connection to their remote ends."""
 
     def __init__(self, near: tuple, far: tuple, ways: tuple):
-        """`near`, `far`: reader and writer of each."""
+        """`near` and `far` are each a pair of reader and writer."""
         self._sides = (near, far)
         self._ways = ways
         self._is_half = False
 
     async def serve(self):
-        """Until one side ends; then the other one hears of it."""
+        """Relays data until one side ends, then closes the other side."""
         (near_reader, near_writer), (far_reader, far_writer) = self._sides
         pumps = [asyncio.ensure_future(self._pump(near_reader, far_writer, self._ways[0])),
                  asyncio.ensure_future(self._pump(far_reader, near_writer, self._ways[1]))]
@@ -36,7 +36,7 @@ class Joint:
                 writer.close()
 
     async def _pump(self, reader, writer, way):
-        """An end is passed on by the same way as everything before it."""
+        """Copies data through `way`. The end of the stream passes through `way` too."""
         try:
             while data := await reader.read(CHUNK_BYTES):
                 data = await way.passed(data)
@@ -56,7 +56,7 @@ class Joint:
             self._abort(writer)
 
     def forget(self, side: int):
-        """That one ends. The other one may go on talking, and gets no answer."""
+        """Aborts one side. The other side may continue to send, and gets no reply."""
         self._is_half = True
         self._abort(self._sides[side][1])
 
@@ -67,11 +67,11 @@ class Joint:
 
 
 class Relay:
-    """Listens at ports, and passes on. What passes is decided by subclasses. Has a thread of its own,
-    in which all of its connections live."""
+    """Listens on ports and forwards connections. Subclasses decide which data passes. All
+    connections run in the relay's own thread."""
 
     def __init__(self, ports: dict):
-        """`ports`: from where it listens to where that leads."""
+        """`ports` maps each listening port to its target port."""
         self.joints = set()
         self._ports = ports
         self._servers = []
@@ -95,7 +95,8 @@ class Relay:
 
     async def _listen(self, port: int, to: int):
         async def accepted(reader, writer):
-            with contextlib.suppress(asyncio.CancelledError):  # When everything ends.
+            # The relay cancels all tasks when it ends.
+            with contextlib.suppress(asyncio.CancelledError):
                 await self._connect(reader, writer, to)
 
         self._servers.append(await asyncio.start_server(accepted, "127.0.0.1", port))
@@ -122,5 +123,5 @@ class Relay:
             self.joints.discard(joint)
 
     def ways(self, from_port: int, to: int) -> tuple:
-        """Of a new connection, there and back: each has `async passed(data)`."""
+        """Returns both directions of a new connection. Each has `async passed(data)`."""
         raise NotImplementedError

@@ -58,7 +58,7 @@ def fail(text: str):
 
 
 def chosen(arguments) -> list:
-    """The faults that are wanted."""
+    """Returns the faults that the command line selects."""
     names = [name for name in arguments.faults.split(",") if name]
     unknown = [name for name in names if name not in strikes.BY_NAME]
     if unknown or not names:
@@ -67,7 +67,7 @@ def chosen(arguments) -> list:
 
 
 def possible(faults: list) -> list:
-    """Without root there are no disks that could break."""
+    """Returns the faults that this machine can inject. Faulty disks need root."""
     skipped = [fault.name for fault in faults if fault.on_disks]
     reason = ground.why_not() if skipped else ""
     if not reason:
@@ -96,7 +96,7 @@ def main() -> int:
         list_faults()
         return 0
     faults, programs = chosen(arguments), find_programs(arguments)
-    # An end by signal also stops the nodes.
+    # SIGTERM also stops the nodes.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(130))
     seed = arguments.seed if arguments.seed is not None else random.randrange(10**6)
     folder = attack.EVIDENCE / f"seed-{seed}"

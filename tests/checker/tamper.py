@@ -1,5 +1,5 @@
-"""A broker with faults, made of a good one: now and then something is done to a message on its way to
-a subscriber. The judge has to find each kind."""
+"""Makes a correct broker look faulty, by tampering with some messages on their way to a subscriber.
+The judge must find each kind of tampering."""
 
 import random
 import struct
@@ -7,14 +7,14 @@ import struct
 from relay import Relay
 
 PUBLISH, PUBACK = 3, 4
-# Of message.h: publisher, kind and number of the topic, QoS.
+# The stamp (message.h) has the publisher, the kind and number of the topic, and the QoS.
 STAMP = struct.Struct("<HHHB")
 STAMP_AT = 24
 LIVE = 1
 
 
 def packets(data: bytes) -> tuple:
-    """(whole packets, the rest)"""
+    """Splits data into a list of complete packets and the remaining bytes."""
     found = []
     while len(data) >= 2:
         length, at = 0, 1
@@ -33,7 +33,7 @@ def packets(data: bytes) -> tuple:
 
 
 class Message:
-    """A PUBLISH of the checker's clients, by the version of MQTT that it was sent in."""
+    """A PUBLISH of the checker's clients, parsed according to its MQTT version."""
 
     def __init__(self, packet: bytes, protocol: int):
         self.packet = packet
@@ -46,7 +46,7 @@ class Message:
         self.packet_id = packet[at:at + 2] if self.qos else b""
         at += len(self.packet_id)
         if protocol == 5:
-            at += 1 + packet[at]  # There are never many properties.
+            at += 1 + packet[at]  # The length of the properties always fits in one byte here.
         self.payload = at
         stamp = packet[at + STAMP_AT:at + STAMP_AT + STAMP.size]
         self.stream = STAMP.unpack(stamp) if len(stamp) == STAMP.size else None
@@ -57,7 +57,7 @@ class Message:
 
 
 class Upwards:
-    """From a client to the broker. What the tamperer answers in the client's place goes with it."""
+    """The direction from a client to the broker. It adds the tamperer's acknowledgements."""
 
     def __init__(self):
         self.protocol = 0
@@ -72,13 +72,13 @@ class Upwards:
 
 
 class Downwards:
-    """From the broker to a client."""
+    """The direction from the broker to a client."""
 
     def __init__(self, tamper, upwards: Upwards):
         self._tamper = tamper
         self._upwards = upwards
         self._rest = b""
-        self._held = {}  # By stream: a message that waits for the next one.
+        self._held = {}  # For each stream, a message that is held until the next one.
 
     async def passed(self, data: bytes) -> bytes:
         whole, self._rest = packets(self._rest + data)
@@ -95,14 +95,14 @@ class Downwards:
         return getattr(self, self._tamper.trick)(message) if self._tamper.strikes() else packet
 
     def drop(self, message: Message) -> bytes:
-        """The broker believes that it came."""
+        """Drops a QoS 1 message and acknowledges it, so that the broker believes it arrived."""
         if message.qos != 1:
             return message.packet
         self._upwards.answers += bytes([PUBACK << 4, 2]) + message.packet_id
         return self._tamper.did(b"")
 
     def repeat(self, message: Message) -> bytes:
-        # At QoS 2 the client would know the packet id.
+        # At QoS 2 the client would recognize the packet id and ignore the copy.
         return message.packet if message.qos == 2 else self._tamper.did(message.packet * 2)
 
     def swap(self, message: Message) -> bytes:
@@ -116,14 +116,14 @@ class Downwards:
 
     def retopic(self, message: Message) -> bytes:
         packet = bytearray(message.packet)
-        packet[message.topic_ends - 1] ^= 1  # Of "check/live/4" the last digit.
+        packet[message.topic_ends - 1] ^= 1  # This changes the last digit of "check/live/4".
         return self._tamper.did(bytes(packet))
 
 
 class Tamper(Relay):
-    """One trick, with one of so many messages."""
+    """Applies one trick to one message in `one_in`."""
 
-    # And by which invariant it is found.
+    # Maps each trick to the invariant that detects it.
     TRICKS = {"drop": "I1", "repeat": "I3", "swap": "I4", "corrupt": "I2", "retopic": "I2"}
 
     def __init__(self, ports: dict, trick: str, one_in: int, seed: int):

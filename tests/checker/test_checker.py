@@ -1,4 +1,4 @@
-"""A cluster under attack in every test run, and whether the judge would notice what is wrong."""
+"""Attacks a cluster in every test run, and tests that the judge notices violations."""
 
 import os
 import pathlib
@@ -25,15 +25,15 @@ BROKERS = settings.load(programs.BENCH / "bench.toml").brokers
 SECONDS_MAX = 60
 NO_DISKS = ground.why_not()
 NO_GODWIT = "there is no godwit: build the release, or set GODWIT_BIN"
-# One in which too little was in flight proves nothing, and another one is run.
+# An attack with too little in flight proves nothing, so the test tries up to this many.
 ATTACKS_MAX = 3
 TRICK_SECONDS = 1.5
 
 
 @unittest.skipIf(GODWIT is None, NO_GODWIT)
 class Cluster(unittest.TestCase):
-    """The same attacks each time, as far as a machine repeats itself; ./dev check-cluster has all
-    others."""
+    """Runs the same attacks each time, as far as timing allows. ./dev check-cluster runs all other
+    attacks."""
 
     def test_keeps_its_word_without_a_node(self):
         self.attack("kill", "cut")
@@ -50,7 +50,7 @@ class Cluster(unittest.TestCase):
         for seed in range(1, ATTACKS_MAX + 1):
             plan = attack.Plan(seed, faults, SECONDS_MAX, strikes_max=len(faults))
             folder = attack.EVIDENCE / f"test-{names[0]}-{seed}"
-            shutil.rmtree(folder, ignore_errors=True)  # Of a run that failed.
+            shutil.rmtree(folder, ignore_errors=True)  # A failed run leaves its folder.
             found = attack.attack(plan, attack.Programs(GODWIT, CHECKER), folder)
             told = f"{folder}: --seed {seed} --faults {','.join(names)}\n{found.table()}"
             self.assertEqual(found.wrong, [], told)
@@ -62,7 +62,7 @@ class Cluster(unittest.TestCase):
 
 @unittest.skipIf(GODWIT is None, NO_GODWIT)
 class Judge(unittest.TestCase):
-    """One that never complains would be worth nothing."""
+    """Tests that the judge reports real violations."""
 
     def test_finds_every_trick(self):
         for trick, invariant in Tamper.TRICKS.items():
@@ -78,7 +78,7 @@ class Judge(unittest.TestCase):
     @unittest.skipUnless(shutil.which(BROKERS["mosquitto"].command[0]), "there is no Mosquitto")
     def test_convicts_a_broker_that_writes_only_when_it_stops(self):
         found = set()
-        for _ in range(ATTACKS_MAX):  # Now and then nobody is away whom a message waits for.
+        for _ in range(ATTACKS_MAX):  # Sometimes no offline session has a queued message.
             with Broker(BROKERS["mosquitto"].configured("durable"), {}, PortSource()) as broker:
                 def dies(crowd, broker=broker):
                     time.sleep(TRICK_SECONDS)

@@ -1,4 +1,4 @@
-"""Ways between nodes that can be cut."""
+"""Tests the links between nodes."""
 
 import os
 import pathlib
@@ -18,7 +18,7 @@ class LinksTest(unittest.TestCase):
     def test_end_no_connection_twice(self):
         source = PortSource()
         ports = types.SimpleNamespace(cluster=source.take(), cluster_bind=source.take())
-        # It speaks with itself.
+        # The node connects to itself.
         node = types.SimpleNamespace(number=1, ports=ports,
                                      process=types.SimpleNamespace(pid=os.getpid()))
         with socket.create_server(("127.0.0.1", ports.cluster_bind)) as server, Links([node]) as links:
@@ -28,7 +28,7 @@ class LinksTest(unittest.TestCase):
                     near.sendall(b"x")
                     self.assertEqual(far.recv(1), b"x")
                     self.assertEqual([bytes(tape) for tape in links.tapes[1]], [b"x"])
-                    # One side hears of it, and the connection is still there for the other.
+                    # Only one side sees the end; the connection stays open for the other.
                     for _ in range(3):
                         links.forget()
 

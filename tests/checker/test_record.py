@@ -1,4 +1,4 @@
-"""What many attacks come to."""
+"""Tests the totals over many attacks."""
 
 import pathlib
 import sys
@@ -21,7 +21,7 @@ def part(in_flight=200, after=1.25, lost=0, healed=-1) -> dict:
 
 
 def run(*parts, elections=1):
-    """Of as many deaths."""
+    """Returns the result of a run with one kill for each part."""
     struck = [attack.Struck(strikes.BY_NAME["kill"], [], elections) for _ in parts]
     return types.SimpleNamespace(struck=struck, trouble="",
                                  judgement=types.SimpleNamespace(parts=[part(), *parts]))

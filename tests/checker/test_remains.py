@@ -1,4 +1,4 @@
-"""Whether anything that stays behind would be noticed."""
+"""Tests that leftovers in the nodes are noticed."""
 
 import pathlib
 import sys
@@ -14,7 +14,7 @@ NODES = 3
 
 
 def holding(name: str, values: list) -> dict:
-    """Of three nodes that have nothing else."""
+    """Returns the metrics of three nodes, all zero except `name`."""
     return {**{each: [0] * NODES for each in remains.measured([])}, name: values}
 
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Whether the judge finds one message among many that was changed on its way from a sound broker.
+"""Checks that the judge finds one tampered message among many from a correct broker.
 
   tricks.py                    one in 100,000, each trick once: some minutes
   tricks.py --one-in 500 drop
@@ -23,7 +23,7 @@ SECONDS_MAX = 300
 
 
 def attempt(godwit: pathlib.Path, trick: str, one_in: int, seconds_max: float, times=1) -> tuple:
-    """Until it was done so often: (how often it was, the judgement)."""
+    """Runs until the trick was applied `times` times. Returns that count and the judgement."""
     source = PortSource()
     spec = settings.load(programs.BENCH / "bench.toml").brokers["godwit"].configured("durable")
     port = source.take()

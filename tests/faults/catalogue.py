@@ -1,4 +1,4 @@
-"""The faults that are done to a node, by their number, and how well each of them is covered."""
+"""Lists the faults of a node by number, and says how well the tests cover each."""
 
 import dataclasses
 
@@ -25,24 +25,24 @@ import three_nodes
 
 @dataclasses.dataclass(frozen=True)
 class Row:
-    """`story` does it, or `by` tells who does, or nobody."""
+    """One fault. `story` injects it, or `by` names the test that does, or no test covers it."""
 
     number: str
     fault: str
     story: type | None = None
-    cycles: int = 0  # Of a usual run.
-    short: int = 0  # Of every test run.
-    short_story: type | None = None  # What is done there, if it is less.
-    long: int = 0  # With --long, if that is more than the usual run.
+    cycles: int = 0  # Number of cycles in a usual run.
+    short: int = 0  # Number of cycles in every test run.
+    short_story: type | None = None  # A smaller story for every test run, if there is one.
+    long: int = 0  # Number of cycles with --long, if that does more than the usual run.
     long_story: type | None = None
     by: str = ""
-    state: str = "done"  # Or `reduced`, or `not done`; both with a reason.
+    state: str = "done"  # The other states are `reduced` and `not done`; both need a reason.
     reason: str = ""
-    measures: bool = False  # Times are judged, so nothing may run beside it.
-    others: bool = False  # Whether it is also done to other brokers.
+    measures: bool = False  # The row judges times, so nothing may run beside it.
+    others: bool = False  # Whether the row also runs against other brokers.
 
     def run_in(self, depth: str) -> tuple:
-        """The story, and how many of its cycles: `short`, `usual` or `long`."""
+        """Returns the story and its number of cycles for a depth: `short`, `usual` or `long`."""
         if depth == "short":
             return self.short_story or self.story, self.short
         if depth == "long" and self.long:

@@ -1,5 +1,5 @@
-"""The wall clock jumps by an hour, a day and a year, both ways, and runs ten times too fast. What the
-broker asks of the monotonic clock stays true."""
+"""The wall clock jumps forward and back by an hour, a day and a year, and runs ten times too fast.
+The monotonic clock stays correct."""
 
 import dataclasses
 import pathlib
@@ -11,12 +11,12 @@ from kill9 import LOAD_LASTS
 from scene import Scene
 from story import READY_SECONDS, Story
 
-# How long the broker lives with each of them.
+# The broker runs this long with each setting of the clock.
 EACH_SECONDS = 0.5
 
 
 class ClockJumps(Story):
-    """Sessions last a day here: a clock that is set for a year must not end them, neither now nor
+    """Sessions last a day here. A clock that jumps by a year must not end them, neither at once nor
     at the next start."""
 
     def __init__(self, spec, programs, *arguments, **more):
@@ -28,7 +28,7 @@ class ClockJumps(Story):
     def cycle(self, stage: Scene, number: int) -> Cycle:
         times = self.chance.sample(sorted(TIMES), 4)
         result = stage.struck(lambda: self._jump(stage, times), LOAD_LASTS)
-        stage.broker.kill()  # Also what it finds at a start was written in other times.
+        stage.broker.kill()  # The next start also reads data that was written under other clocks.
         stage.broker.start(READY_SECONDS)
         found = judged([result, stage.everybody_back()], stage.broker.start_seconds)
         found.injected, found.note = len(times), " ".join(times)
@@ -39,7 +39,7 @@ class ClockJumps(Story):
         for each in times:
             self._clock.set(*TIMES[each])
             time.sleep(EACH_SECONDS)
-        # What time it was is kept once a second.
+        # The broker stores the current time once a second.
         kept = stage.broker.directory / "data" / "clock"
         before = kept.read_bytes()
         stage.wait_until(lambda: kept.read_bytes() != before, "the time to be kept")

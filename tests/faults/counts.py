@@ -1,4 +1,4 @@
-"""Counts that add up over runs: nothing lost in ten faults says little, in thousands a lot."""
+"""Adds up counts over runs. No loss in ten faults proves little; in thousands it proves much."""
 
 import contextlib
 import fcntl
@@ -18,7 +18,7 @@ def write(path: pathlib.Path, table: dict):
 
 
 def add_to(sums: dict, found: dict):
-    """Of numbers, and of further sums in there."""
+    """Adds the numbers of `found` to `sums`, including those in nested dictionaries."""
     for name, count in found.items():
         if isinstance(count, dict):
             add_to(sums.setdefault(name, {}), count)
@@ -28,7 +28,7 @@ def add_to(sums: dict, found: dict):
 
 @contextlib.contextmanager
 def alone(path: pathlib.Path):
-    """Several runs may add to the same file."""
+    """Locks the file, because several runs may add to it."""
     path.parent.mkdir(parents=True, exist_ok=True)
     with open(path.with_name(path.name + ".lock"), "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
@@ -36,7 +36,7 @@ def alone(path: pathlib.Path):
 
 
 def add(path: pathlib.Path, story: str, found: dict) -> dict:
-    """Adds to what the file has of this story, and returns the sums."""
+    """Adds `found` to the file's counts for this story, and returns the sums."""
     with alone(path):
         table = load(path)
         sums = table.setdefault(story, {})
@@ -46,7 +46,7 @@ def add(path: pathlib.Path, story: str, found: dict) -> dict:
 
 
 def move(source: pathlib.Path, target: pathlib.Path) -> dict:
-    """Adds all that `source` has to `target`, empties it, and returns the sums."""
+    """Adds all counts of `source` to `target`, removes `source`, and returns the sums."""
     with alone(source):
         table = load(target)
         add_to(table, load(source))
@@ -56,7 +56,7 @@ def move(source: pathlib.Path, target: pathlib.Path) -> dict:
 
 
 def of(found: list) -> dict:
-    """What the cycles of one run come to. Those that were invalid count as nothing else."""
+    """Returns the totals of one run. An invalid cycle adds only its failures and losses."""
     valid = [cycle for cycle in found if cycle.valid]
     return {
         "cycles": len(valid), "failed": sum(cycle.failed for cycle in found),
@@ -71,7 +71,7 @@ def of(found: list) -> dict:
 
 
 def bound(sums: dict) -> str:
-    """What the counts allow to say (the rule of three: 95 % sure)."""
+    """Describes the failure rate that the counts support (rule of three, 95 % confidence)."""
     tried, failed = sums["cycles"], sums["failed"]
     text = f"{tried:,} cycles so far, {failed:,} failed"
     return text if failed or not tried else f"{text}: fewer than one in {max(1, tried // 3):,} does"

@@ -1,11 +1,11 @@
-"""What one fault did, and how many of them are enough."""
+"""Records the result of one fault, and decides how many faults are enough."""
 
 import contextlib
 import dataclasses
 
 from harness import measure
 
-# With fewer publishes unanswered a fault says nothing.
+# A fault proves nothing if fewer publishes are unacknowledged.
 IN_FLIGHT_LEAST = 100
 
 
@@ -14,13 +14,13 @@ class Cycle:
     """One fault under load, sometimes with others on top, and what was found after it."""
 
     in_flight: int
-    accepted: int  # Taken over by the broker, before the fault or after it.
+    accepted: int  # Messages that the broker accepted, before or after the fault.
     repeats: int
     restart_seconds: float
     injected: int = 1
     faults: dict = dataclasses.field(default_factory=dict)
-    forgiven: tuple = ()  # Names of faults that are shown and change nothing.
-    note: str = ""  # What a reader of the table wants to know beside.
+    forgiven: tuple = ()  # Names of faults that are shown but do not fail the cycle.
+    note: str = ""  # A remark for the table.
 
     @property
     def failed(self) -> bool:
@@ -31,7 +31,7 @@ class Cycle:
         return self.in_flight >= IN_FLIGHT_LEAST
 
     def words(self) -> list:
-        """For the columns of HEAD."""
+        """Returns the cells for the columns of HEAD."""
         shown = {"lost", "duplicates"}
         others = [f"{name} {count}" for name, count in self.faults.items() if name not in shown]
         others += [self.note] if self.note else []
@@ -47,7 +47,7 @@ HEAD = ["cycle", "in flight", "accepted", "lost", "again, with cause", "without"
 
 
 def judged(results: list, restart_seconds: float) -> Cycle:
-    """The first result is of the run in which the fault struck, the last one of the end."""
+    """Combines results into a cycle. The first is from the fault's run, the last from the end."""
     return Cycle(
         in_flight=results[0]["in_flight"],
         accepted=sum(each["accepted"] for each in results),
@@ -57,7 +57,7 @@ def judged(results: list, restart_seconds: float) -> Cycle:
 
 
 def run(story, wanted: int, say=lambda number, cycle: None) -> list:
-    """So many valid cycles, at most as many invalid ones beside them; ends with the first fault."""
+    """Runs until `wanted` cycles are valid, twice as many have run, or a cycle fails."""
     found = []
     with contextlib.closing(story.cycles()) as cycles:
         for number, cycle in enumerate(cycles, 1):

@@ -1,5 +1,8 @@
-"""Files of a stopped node are damaged. It has to refuse them with a sentence that helps, or to have
-everything all the same; `godwit recover --accept-loss` has to go on, or to say that it cannot."""
+"""Damages the files of a stopped node.
+
+The node must refuse them with a helpful message, or still have all data. `godwit recover
+--accept-loss` must succeed, or say that it cannot.
+"""
 
 import contextlib
 import itertools
@@ -24,14 +27,14 @@ KINDS = {"log": "rows/*.log", "table": "rows/*.sst", "manifest": "rows/MANIFEST-
 
 
 def flip(path: pathlib.Path, chance):
-    """One bit."""
+    """Flips one bit."""
     data = bytearray(path.read_bytes())
     data[chance.randrange(len(data))] ^= 1 << chance.randrange(8)
     path.write_bytes(data)
 
 
 def zero(path: pathlib.Path, chance):
-    """One block."""
+    """Overwrites one block with zeros."""
     data = bytearray(path.read_bytes())
     begin = chance.randrange(0, len(data), BLOCK)
     end = min(begin + BLOCK, len(data))
@@ -51,16 +54,16 @@ HARMS = (flip, zero, cut, remove)
 
 
 class Damage(Story):
-    """After a death under load, each kind of file once in each way."""
+    """Kills the broker under load, then damages each kind of file once in each way."""
 
-    SETTINGS = {"storage.memory_bytes": "8 MiB"}  # So that there are tables.
+    SETTINGS = {"storage.memory_bytes": "8 MiB"}  # Little memory forces the store to write tables.
     HARMS_EACH = len(HARMS)
 
     def cycle(self, stage: Scene, number: int) -> Cycle:
         broker = stage.broker
         result = stage.struck(broker.kill, LOAD_LASTS)
         broker.start(READY_SECONDS)
-        broker.end()  # Now everything is covered by the markers.
+        broker.end()  # After a graceful stop, the end markers cover all data.
         outcomes = []
         with tempfile.TemporaryDirectory(prefix="faults-backup-") as backup:
             self._copy(stage, backup)
@@ -91,7 +94,7 @@ class Damage(Story):
         shutil.copy(f"{backup}/journal", stage.journal)
 
     def _damaged(self, stage: Scene, kind: str, harm) -> str:
-        """What became of it, in a word."""
+        """Damages one file, starts the broker, and returns the outcome in a few words."""
         data = stage.broker.directory / "data"
         files = [path for path in data.glob(KINDS[kind]) if path.stat().st_size]
         if not files:
@@ -109,7 +112,7 @@ class Damage(Story):
 
     @staticmethod
     def _served(stage: Scene) -> str:
-        """It has started: then nothing may be missing, or it ends where it reads the damage."""
+        """Checks a broker that started: it loses nothing, or it exits when it reads the damage."""
         try:
             faults = stage.everybody_back()["faults"]
         except BrokerFailed:
@@ -135,6 +138,6 @@ class Damage(Story):
 
 
 class SomeDamage(Damage):
-    """Each kind of file once."""
+    """Damages each kind of file only once."""
 
     HARMS_EACH = 1

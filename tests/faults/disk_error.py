@@ -1,4 +1,4 @@
-"""The disk says no. Nobody knows then what is on it, so the broker has to end, and at once."""
+"""The disk returns errors. Its contents are then unknown, so the broker must exit at once."""
 
 import os
 import pathlib
@@ -10,15 +10,15 @@ from harness.broker import BrokerFailed
 from kill9 import NEVER
 from power import ForgetfulDisk, PowerLoss
 
-# What the manual says that the broker ends with.
+# The manual documents these exit statuses.
 EXIT_REFUSED = 2
 EXIT_DISK = 3
 ENDS_SECONDS = 1.0
-ENDS_LATER_SECONDS = 20  # When it needs the next file, or a longer one.
+ENDS_LATER_SECONDS = 20  # The broker exits only when it needs a new or a longer file.
 
 
 def ended_by_disk(broker, seconds: float = ENDS_SECONDS) -> str:
-    """Waits for the end that has to come. How long it took."""
+    """Waits for the broker to exit with EXIT_DISK, and returns a note on how long that took."""
     since = time.monotonic()
     status = broker.wait_for_end(seconds)
     if status != EXIT_DISK:
@@ -27,21 +27,21 @@ def ended_by_disk(broker, seconds: float = ENDS_SECONDS) -> str:
 
 
 def take_files(pid: int):
-    """It may open no more of them."""
+    """Limits the process to its current number of open files."""
     limit = len(os.listdir(f"/proc/{pid}/fd"))
     resource.prlimit(pid, resource.RLIMIT_NOFILE, (limit, limit))
 
 
 def take_length(pid: int, data: pathlib.Path):
-    """No file may grow beyond a little more than the log in this directory has."""
+    """Limits the size of the process's files to a little more than the newest log in `data`."""
     log = max((data / "rows").glob("*.log"))
     limit = log.stat().st_size + 100_000
     resource.prlimit(pid, resource.RLIMIT_FSIZE, (limit, limit))
 
 
 class FailedSync(PowerLoss):
-    """A single fsync fails, and nothing was synced by it. What it was for is lost with the power
-    that goes next, so it must not have been acknowledged."""
+    """One fsync fails and syncs nothing. The power loss that follows discards its data, so the
+    broker must not have acknowledged that data."""
 
     AGAIN_EVERY = NEVER
     CALLS = "fsync,fdatasync"
@@ -62,10 +62,11 @@ class FailedSync(PowerLoss):
 
 
 class FailedDisk(ForgetfulDisk):
-    """The disk takes nothing any more, whatever the file system tries; or the system allows no more
-    open files, or no longer ones. Later all is as before."""
+    """All writes to the disk fail, or the broker reaches a limit on the number or the size of its
+    files. Later everything works again."""
 
-    SETTINGS = {"storage.memory_bytes": "8 MiB"}  # So that it needs new files all the time.
+    # With little memory, the store needs new files all the time.
+    SETTINGS = {"storage.memory_bytes": "8 MiB"}
     AGAIN_EVERY = NEVER
 
     def fell(self, broker):

@@ -1,7 +1,6 @@
-"""Small disks that are ours to break: a file, a loop device, ext4 on it.
+"""Provides small disks for fault injection: ext4 on a loop device on a file.
 
-They are mounted where only this process and its children see them, so nothing is left of them when
-it ends, whatever ends it.
+Only this process and its children see the mounts, so the mounts vanish however the process ends.
 """
 
 import contextlib
@@ -20,7 +19,7 @@ from harness.durable import MEMORY
 
 CLONE_NEWNS = 0x00020000
 MS_REC, MS_PRIVATE = 0x4000, 0x40000
-# _IOR('X', 125, __u32) of the kernel, and what it takes: nothing more is written, also no log.
+# The ioctl is the kernel's _IOR('X', 125, __u32). Its flag stops all writes, even of the journal.
 FS_IOC_SHUTDOWN = 0x8004587D
 NO_LOG_FLUSH = 2
 MIB = 1024 * 1024
@@ -28,7 +27,7 @@ BUSY_SECONDS = 20
 
 
 class NoDisk(Exception):
-    """This machine does not let us mount anything."""
+    """This machine does not allow the tests to mount a disk."""
 
 
 def called(*command):
@@ -39,15 +38,16 @@ def called(*command):
 
 @functools.cache
 def hide_mounts():
-    """From here on what this process mounts is seen by nobody else, and goes when it ends."""
+    """Makes later mounts private to this process, so that they vanish when it ends."""
     libc = ctypes.CDLL(None, use_errno=True)
     if libc.unshare(CLONE_NEWNS) or libc.mount(b"none", b"/", None, MS_REC | MS_PRIVATE, None):
         raise NoDisk(f"mounts of our own: {os.strerror(ctypes.get_errno())}")
 
 
 class Ext4:
-    """Use as a context, which gives the folder. `device`: a file to use instead of a new one;
-    `allocated`: its memory is taken now and by us, not by whoever writes there."""
+    """A context manager that yields the folder of a new file system. `device` is a file to use
+    instead of a new one. With `allocated`, this process takes the disk's memory now, so that the
+    memory is not charged to the process that writes there."""
 
     def __init__(self, size_mib: int = 4096, device: pathlib.Path | None = None, allocated=False):
         self._size = size_mib * MIB
@@ -83,7 +83,7 @@ class Ext4:
         called("mount", "-o", "loop", self._device, self.folder)
 
     def detach(self):
-        """Threads of a killed process may still be letting go of their files."""
+        """Unmounts with retries: threads of a killed process may still be closing their files."""
         deadline = time.monotonic() + BUSY_SECONDS
         while True:
             try:
@@ -94,7 +94,7 @@ class Ext4:
                 time.sleep(0.01)
 
     def cut_power(self):
-        """What was not synced is gone, and nothing more gets there."""
+        """Discards all data that was not synced, and stops all further writes."""
         top = os.open(self.folder, os.O_RDONLY)
         try:
             fcntl.ioctl(top, FS_IOC_SHUTDOWN, struct.pack("I", NO_LOG_FLUSH))
@@ -102,13 +102,13 @@ class Ext4:
             os.close(top)
 
     def restore_power(self):
-        """Nobody may have a file open. The file system recovers as after any loss of power."""
+        """Remounts the file system, which recovers as after a power loss. No file may be open."""
         self.detach()
         self.attach()
 
 
 class FaultyDisk:
-    """Use as a context, which gives the file that `Ext4` goes on. See faulty_disk.py."""
+    """A context manager that yields a device file for `Ext4`. See faulty_disk.py."""
 
     PROGRAM = pathlib.Path(__file__).resolve().parent / "faulty_disk.py"
 
@@ -139,7 +139,7 @@ class FaultyDisk:
         self._folder.cleanup()
 
     def tell(self, order: str):
-        """`cut`, `restore`, `errors`, `hang` or `delay MS`; returns when it is so."""
+        """Sends `cut`, `restore`, `errors`, `hang` or `delay MS`, and waits until it applies."""
         with contextlib.suppress(BrokenPipeError):
             self._process.stdin.write(order + "\n")
             self._process.stdin.flush()

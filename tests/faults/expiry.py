@@ -1,5 +1,5 @@
-"""Thousands of sessions end in the same second, and as many messages that wait for somebody or are
-retained. Nobody else waits for that, and sessions that last longer are whole."""
+"""Thousands of sessions expire in the same second, and so do as many queued and retained messages.
+Other clients must not wait for this, and sessions that last longer must stay intact."""
 
 import math
 import time
@@ -11,15 +11,15 @@ from scene import Scene
 from steps import connected
 from story import READY_SECONDS, Story
 
-# A second is enough for so many sessions, with their messages.
+# The test can create this many sessions in a second, with their messages.
 MADE_EACH_SECOND = 2000
 STALL_MS_MAX = 200
 AFTERWARDS_SECONDS = 3
 
 
 class MassExpiry(Story):
-    """In the first directory the broker serves others when the moment comes, in the next one it is
-    dead, and finds everything ended at its start. The clients that are judged speak 3.1.1."""
+    """In the first directory, the broker serves other clients at the moment of expiry. In the next,
+    it is down then and finds everything expired at its start. The judged clients use MQTT 3.1.1."""
 
     CYCLES_PER_DIRECTORY = 1
     PROTOCOL = 4
@@ -49,7 +49,7 @@ class MassExpiry(Story):
         return found
 
     def _made(self, stage: Scene, ends: float) -> list:
-        """Messages that are retained and wait for somebody who is away, and sessions."""
+        """Creates sessions, and retained messages that are also queued for an offline client."""
         def left() -> int:
             return math.ceil(ends - time.monotonic())
 
@@ -64,14 +64,14 @@ class MassExpiry(Story):
 
     @staticmethod
     def _live_on(port: int, ends: float):
-        """Then the one who was away asks for messages of which none is left."""
+        """Waits past the expiry, then reconnects the offline client, which must get no message."""
         time.sleep(max(0, ends - time.monotonic()) + AFTERWARDS_SECONDS)
         with connected(port, "away") as peer:
             time.sleep(1)
             peer.ping()
 
     def _left(self, stage: Scene) -> int:
-        """Sessions, of some of them, and retained messages."""
+        """Counts the retained messages that are left, and the sessions left in a sample."""
         again = stage.beside(**self._sessions(), count=self.COUNT // 10, protocol=5, qos=1)
         return (again["sessions_present"]
                 + stage.beside(mode="fetch", prefix="old", drain=0.5)["received"])

@@ -1,6 +1,8 @@
-"""The broker dies, is told of an error, or stands still, exactly at one of its calls to the disk or
-to a client: under load, and then at each call of the start that follows. Between two of them nothing
-happens that anybody else could ever see."""
+"""The broker dies, gets an error or pauses at exactly one of its calls to the disk or to a client.
+
+The fault hits first under load, and then at each call of the following start. Nothing that is
+visible from outside happens between two such calls.
+"""
 
 import dataclasses
 import mmap
@@ -20,18 +22,18 @@ from scene import Scene
 from story import READY_SECONDS
 
 LIBRARY = "failing_calls.so"
-KINDS = ("any", "write", "sync", "name", "send")  # As in failing_calls.cc.
+KINDS = ("any", "write", "sync", "name", "send")  # The order is that of failing_calls.cc.
 ACTIONS = ("kill", "error", "pause")
-# What the broker may end with.
+# Maps each action to the exit statuses that the broker may have after it.
 ENDS = {"kill": (-9,), "error": (EXIT_REFUSED, EXIT_DISK), "pause": ()}
-# So many calls of a kind may pass under load before the one that is struck.
+# Under load, up to this many calls of a kind pass before the fault hits.
 PASSES = {"write": 300, "sync": 100, "name": 3, "send": 3000}
 STRUCK_SECONDS = 20
 AFTERWARDS_SECONDS = 0.2
 
 
 class Orders:
-    """What failing_calls.cc reads while the broker runs."""
+    """The shared memory from which failing_calls.cc reads its orders while the broker runs."""
 
     LAYOUT = struct.Struct("=5Q")
 
@@ -43,13 +45,13 @@ class Orders:
         self.path = self._file.name
 
     def strike(self, call: int, action: str, kind: str = "any", pause_seconds: float = 0):
-        """The `call`th of that kind from now on; 0: none."""
+        """Injects a fault at the `call`th call of this kind from now on; 0 means no fault."""
         self.LAYOUT.pack_into(self._memory, 0, KINDS.index(kind), ACTIONS.index(action),
                               int(pause_seconds * 1000), call, 0)
         self._call = call
 
     def obeyed_by(self, programs: pathlib.Path) -> list:
-        """What a command has to begin with; the library is in the folder of `programs`."""
+        """Returns the command prefix that loads the library, which is in `programs`."""
         return ["env", f"LD_PRELOAD={programs / LIBRARY}", f"FAILING_CALLS={self.path}"]
 
     @property
@@ -58,12 +60,12 @@ class Orders:
 
 
 class FailingCalls(PowerLoss):
-    """Each kind of call is had with each action in twelve cycles. Whatever has become of the broker,
-    then the power goes."""
+    """Twelve cycles combine each kind of call with each action. A power loss follows each fault,
+    whether or not the broker survived it."""
 
-    SETTINGS = {"storage.memory_bytes": "8 MiB"}  # So that it needs new files.
+    SETTINGS = {"storage.memory_bytes": "8 MiB"}  # With little memory, the store needs new files.
     PAUSE_SECONDS = 5
-    EVERY = 10  # Of the calls of a start one in so many.
+    EVERY = 10  # During a start, the fault hits one call in this many.
 
     def __init__(self, spec, programs, *arguments, **more):
         super().__init__(spec, programs, *arguments, **more)
@@ -98,7 +100,8 @@ class FailingCalls(PowerLoss):
         self.fell(broker)
 
     def _strike_starts(self, broker, action: str) -> int:
-        """One start for each of its calls, until it does not make so many. How many were struck."""
+        """Starts the broker repeatedly, with the fault at a later call each time, until the start
+        makes fewer calls. Returns the number of faults."""
         count = 0
         for call in range(self.chance.randint(1, self.EVERY), 10**6, self.EVERY):
             self._orders.strike(call, action)
@@ -116,7 +119,7 @@ class FailingCalls(PowerLoss):
 
     @staticmethod
     def _check_end(broker, action: str):
-        """If it has ended, then as it should."""
+        """Checks the exit status, if the broker has exited."""
         if not broker.has_ended:
             return
         tail = broker.output_tail()

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A disk with a cache of its own, and with faults on demand: a file that a loop device goes on.
+"""Simulates a disk with a write cache and faults on demand, as the file behind a loop device.
 
   faulty_disk.py SIZE SEED MOUNTPOINT     MOUNTPOINT: an empty file, which becomes the disk
 
@@ -7,14 +7,14 @@ Like a real disk it may forget what was written since the last flush. Speaks the
 protocol (linux/fuse.h) for one file, and obeys lines of its standard input, each answered by
 `done`:
 
-  cut          the power goes: some sectors of what was not flushed stay old, and nothing works
-  restore      it comes back
+  cut          the power fails: some sectors of what was not flushed stay old, and nothing works
+  restore      the power returns
   errors       writes and flushes fail
   hang         nothing is answered any more
-  delay MS     each write and flush takes so much longer
+  delay MS     each write and flush takes MS milliseconds longer
 
-`restore` also ends errors and hanging. The disk ends with its input: then everything fails, so that
-nobody waits for it for ever.
+`restore` also ends errors and hanging. The program exits when its input ends. Then all requests
+fail, so that no process waits for the disk forever.
 """
 
 import ctypes
@@ -33,7 +33,7 @@ UNANSWERED = {FORGET, INTERRUPT, BATCH_FORGET}
 BIG_WRITES = 1 << 5
 REQUEST = struct.Struct("=IIQQIIII")
 ANSWER = struct.Struct("=IiQ")
-TRANSFER = struct.Struct("=QQIIQII")  # Of reads and writes alike.
+TRANSFER = struct.Struct("=QQIIQII")  # Reads and writes have the same header.
 ATTRIBUTES = struct.Struct("=QIIQQQQQQIIIIIIIIII")
 WRITE_MAX = 128 * 1024
 SECTOR = 512
@@ -41,8 +41,7 @@ CLONE_NEWNS = 0x00020000
 
 
 class Cache:
-    """What a disk has been told and could forget: each write since the last flush with what was
-    there before."""
+    """The disk's data, with an undo record for each write since the last flush."""
 
     def __init__(self, size: int, chance: random.Random):
         self._file = os.memfd_create("disk")
@@ -61,7 +60,7 @@ class Cache:
         self._undo.clear()
 
     def forget(self):
-        """All of it, all but the first writes, or any sectors: whatever a disk may do."""
+        """Loses unflushed data as a disk may: all writes, all but the first, or random sectors."""
         kept = self._chance.choice((0, self._chance.random()))
         first = self._chance.choice((0, self._chance.randrange(len(self._undo) + 1)))
         for offset, old in reversed(self._undo[first:]):
@@ -72,7 +71,7 @@ class Cache:
 
 
 class Disk:
-    """Answers the kernel."""
+    """Answers the kernel's FUSE requests."""
 
     def __init__(self, size: int, seed: int):
         self._size = size
@@ -145,13 +144,13 @@ class Disk:
 
 
 def mounted(mountpoint: str) -> int:
-    """The file by which the kernel asks."""
+    """Mounts the disk, and returns the descriptor on which the kernel sends its requests."""
     device = os.open("/dev/fuse", os.O_RDWR)
     options = f"fd={device},rootmode=100600,user_id=0,group_id=0"
     libc = ctypes.CDLL(None, use_errno=True)
     if libc.mount(b"faulty_disk", os.fsencode(mountpoint), b"fuse", 0, options.encode()):
         raise OSError(ctypes.get_errno(), "mount")
-    # What is mounted on this disk later must not be ours to unmount: it would wait for ourselves.
+    # This process must not hold later mounts on this disk: unmounting them would wait for itself.
     if libc.unshare(CLONE_NEWNS):
         raise OSError(ctypes.get_errno(), "unshare")
     return device

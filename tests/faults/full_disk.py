@@ -1,5 +1,8 @@
-"""A neighbour takes the space. Publishes are refused while a little is left; a write that finds none
-ends the broker, which starts again on the full disk; all goes on when there is room."""
+"""Another program fills the disk.
+
+The broker refuses publishes while little space is left. It exits when a write finds no space, and
+starts again on the full disk. It resumes its work when space is free.
+"""
 
 import contextlib
 import os
@@ -13,12 +16,12 @@ from story import READY_SECONDS, Story
 
 MIB = 1024 * 1024
 LOAD_LASTS = (0.2, 0.5)
-# Less than the broker's reserve of 10 %, which it looks at once a second.
+# This share is below the broker's reserve of 10 %, which the broker checks once a second.
 LEFT_SHARE = 0.06
 
 
 def take_space(file: pathlib.Path, left: float):
-    """All that its disk has, but for this share of it."""
+    """Grows `file` until only the share `left` of its disk is free."""
     with open(file, "wb") as taken:
         disk = os.fstatvfs(taken.fileno())
         size = disk.f_bavail * disk.f_frsize - int(left * disk.f_blocks * disk.f_frsize)
@@ -27,10 +30,10 @@ def take_space(file: pathlib.Path, left: float):
 
 
 class FullDisk(Story):
-    """Every other time nothing at all is left."""
+    """Every second cycle leaves no space at all."""
 
     SETTINGS = {"storage.ballast_bytes": "32 MiB"}
-    PROTOCOL = 5  # 3.1.1 has no word for a refusal: the connection ends.
+    PROTOCOL = 5  # MQTT 3.1.1 cannot refuse a publish; it closes the connection.
 
     @contextlib.contextmanager
     def place(self):
@@ -41,13 +44,13 @@ class FullDisk(Story):
     def cycle(self, stage: Scene, number: int) -> Cycle:
         left = 0 if number % 2 == 0 else LEFT_SHARE
         if left == 0:
-            # After the last full disk it is taken again as soon as there is room.
+            # After a full disk, the broker recreates the ballast as soon as there is space.
             ballast = stage.broker.directory / "data" / "ballast"
             stage.wait_until(ballast.exists, "the ballast")
         result = stage.struck(lambda: self._crowd(stage, left), LOAD_LASTS)
         broker = stage.broker
         if result["died"]:
-            broker.start(READY_SECONDS)  # Nobody has made room yet.
+            broker.start(READY_SECONDS)  # The disk is still full.
         self._file.unlink(missing_ok=True)
         found = judged([result, stage.everybody_back()], broker.start_seconds)
         refused = found.faults.pop("refused", 0)
@@ -55,7 +58,7 @@ class FullDisk(Story):
         return found
 
     def _crowd(self, stage: Scene, left: float) -> int:
-        """How many publishes were in flight when the space went."""
+        """Fills the disk, and returns how many publishes were in flight at that moment."""
         before = stage.publishes()
         take_space(self._file, left)
         broker = stage.broker

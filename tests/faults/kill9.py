@@ -1,4 +1,4 @@
-"""A broker is killed under load and starts again: what had it promised, and what came of it?"""
+"""Kills a broker under load, restarts it, and checks that it has what it acknowledged."""
 
 import time
 
@@ -6,8 +6,8 @@ from cycle import Cycle, judged
 from scene import Scene
 from story import READY_SECONDS, Story
 
-# Seconds from the first publish to the death. Everything that publishers make happen has happened
-# many times by then; only the state of sessions is written later, about once a second.
+# These ranges are the seconds from the first publish to the kill. By then, every effect of a
+# publish has occurred many times. Only the state of sessions is written later, about once a second.
 LOAD_LASTS = (0.05, 0.35)
 LONGER = (0.35, 1.2)
 AGAIN_AFTER = (0.0, 0.25)
@@ -15,14 +15,14 @@ NEVER = 10**9
 
 
 class Kill9(Story):
-    """Every so many cycles it lives longer, and also dies while it starts, and while it gives out
-    what it kept."""
+    """In every AGAIN_EVERY-th cycle the broker runs longer, and is also killed while it starts and
+    while it delivers its stored messages."""
 
     AGAIN_EVERY = 3
     LASTS, LONGER = LOAD_LASTS, LONGER
 
     def fell(self, broker):
-        """Ends the broker and whatever goes with it; it can be started afterwards."""
+        """Injects the fault that ends the broker. The broker can be started again afterwards."""
         broker.kill()
 
     def cycle(self, stage: Scene, number: int) -> Cycle:
@@ -47,12 +47,12 @@ class Kill9(Story):
 
 
 class ManyIds(Kill9):
-    """One client publishes to one other until the packet ids begin anew."""
+    """One client publishes to another until the packet ids wrap around."""
 
     AGAIN_EVERY = 2
     LASTS = LONGER = (6, 8)
     CLIENTS = {"publishers": 1, "subscribers": 1, "mixed_qos": 0, "window": 1000}
-    PROTOCOL = 4  # 5.0 tells the client to have fewer in flight.
+    PROTOCOL = 4  # MQTT 5.0 would limit the client to fewer messages in flight.
 
     def cycle(self, stage: Scene, number: int) -> Cycle:
         found = super().cycle(stage, number)

@@ -1,10 +1,10 @@
-"""Parts of a page that a command writes, between marks."""
+"""Replaces the generated parts of a page, which stand between marks."""
 
 END = "<!-- end -->"
 
 
 def line(cells) -> str:
-    """Of a table."""
+    """Returns one row of a Markdown table."""
     return f"| {' | '.join(cells)} |"
 
 

@@ -1,4 +1,4 @@
-"""The process gets no more memory, or is killed for want of it."""
+"""The process gets no more memory, or is killed for lack of memory."""
 
 import resource
 import time
@@ -11,14 +11,13 @@ ENDS_SECONDS = 20
 
 
 def take_memory(pid: int):
-    """From here on the process gets none."""
+    """Limits the process to the memory that it has now."""
     data = procfs.status_bytes(pid, "VmData")
     resource.prlimit(pid, resource.RLIMIT_DATA, (data, data))
 
 
 class NoMoreMemory(Kill9):
-    """An allocation fails somewhere in the next moments, and the broker must not go on with half of
-    what it was doing."""
+    """An allocation fails at some point soon. The broker must not continue with half-done work."""
 
     AGAIN_EVERY = NEVER
 

@@ -1,15 +1,15 @@
-"""Clients who have nothing to do with a fault. They must hardly notice it."""
+"""Measures clients that a fault does not concern. They must hardly notice the fault."""
 
 from harness import measure
 from scene import Scene
 
 P99_TIMES_MAX = 2
-# Whatever else a machine does only adds to a time: the best of some tells what the broker does.
+# Other work on the machine only adds time, so the best of several tries shows the broker's share.
 TRIES = 3
 
 
 def p99_us(stage: Scene) -> float:
-    """Of clients that ask nothing of the disk."""
+    """Returns the p99 latency of clients that do not need the disk."""
     result = stage.beside(mode="pubsub", seconds=1, warmup=0.1, rate=1000, prefix="beside",
                           client_id="beside")
     if result["faults"]:
@@ -18,13 +18,13 @@ def p99_us(stage: Scene) -> float:
 
 
 def usual(meet) -> tuple:
-    """(their p99, the results) of what they `meet()` before the fault."""
+    """Calls `meet()` several times before the fault. Returns the lowest p99 and the results."""
     results = [meet() for _ in range(TRIES)]
     return min(each["latency_p99_us"] for each in results), results
 
 
 def compared(before_us: float, meet, times_max=P99_TIMES_MAX) -> tuple:
-    """(how many times that it is now, the results), if that is not too much."""
+    """Returns the p99 as a multiple of `before_us`, and the results. Fails above `times_max`."""
     results = []
     while len(results) < TRIES:
         results.append(meet())

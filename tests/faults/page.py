@@ -1,4 +1,4 @@
-"""The catalogue as people read it: on a terminal, and as a table of docs/durability.md."""
+"""Formats the catalogue for a terminal, and as a table of docs/durability.md."""
 
 import pathlib
 
@@ -16,13 +16,13 @@ BROKERS = {"godwit": "", "mosquitto": "Mosquitto with persistence: ", "nats": "n
 
 
 def told(row) -> str:
-    """With who does it, and what is missing."""
+    """Describes a row, with the test that covers it and what is missing."""
     state = " by ".join(filter(None, (row.state, row.by)))
     return f"{row.number}: {row.fault} ({'; '.join(filter(None, (state, row.reason)))})"
 
 
 def table(sums: dict) -> list:
-    """A line for every fault that was done to Godwit, then for those done to others."""
+    """Returns a line for each fault that ran against Godwit, then against the other brokers."""
     lines = [line(HEAD), line(["---"] * 2 + ["---:"] * len(COLUMNS))]
     for broker, title in BROKERS.items():
         for row in catalogue.ROWS:
@@ -34,7 +34,7 @@ def table(sums: dict) -> list:
 
 
 def rest() -> list:
-    """What the table does not say: rows that others do, and what is missing."""
+    """Returns lines for the rows that other tests cover, and for the incomplete rows."""
     return [f"- {told(row)}" for row in catalogue.ROWS if row.by or row.state != "done"]
 
 

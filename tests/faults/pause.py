@@ -1,5 +1,5 @@
-"""The process stands still for a while, as when its machine is moved or has no memory left. Its
-clients wait, and miss nothing."""
+"""The process pauses for a while, as when its machine migrates or runs out of memory. Its clients
+wait, and lose nothing."""
 
 import os
 import signal
@@ -12,7 +12,7 @@ from story import Story
 
 
 class Pause(Story):
-    """Half a second, then longer than the lease of an owner, then a minute."""
+    """Pauses for half a second, then for longer than an owner's lease, then for a minute."""
 
     SECONDS = (0.5, 6, 60)
 

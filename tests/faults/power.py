@@ -1,4 +1,4 @@
-"""The power goes under load: what was not synced is gone, whatever the kernel had been told."""
+"""The power fails under load. All data that was not synced is lost, even if it was written."""
 
 import contextlib
 import os
@@ -14,11 +14,12 @@ STOPPED_OR_IN_THE_KERNEL = "TtD"
 
 
 def stand_still(pids):
-    """Returns when no thread can do anything more, except end the system call that it is in.
+    """Stops the processes, and returns when each thread can at most finish its current system call.
 
-    Power takes the processor with the disk. A file system that is merely shut down lets an fdatasync
-    that is under way return 0 for data that is not there (once in thirty times, seen with a program
-    of twenty lines): a process that still ran would acknowledge it."""
+    A real power loss stops the processor together with the disk. A file system that is only shut
+    down lets a running fdatasync return 0 for lost data (once in thirty times, seen with a program
+    of twenty lines). A process that still ran would acknowledge that data.
+    """
     for pid in pids:
         os.kill(pid, signal.SIGSTOP)
     while any(fields and fields[0] not in STOPPED_OR_IN_THE_KERNEL
@@ -28,7 +29,7 @@ def stand_still(pids):
 
 
 class PowerLoss(Kill9):
-    """Deaths as in `kill9`, with the file system of the broker: it forgets what was not synced."""
+    """Kills the broker as `kill9` does, and its file system loses all data that was not synced."""
 
     @contextlib.contextmanager
     def place(self):
@@ -44,8 +45,8 @@ class PowerLoss(Kill9):
 
 
 class ForgetfulDisk(Kill9):
-    """The file system wrote what it wanted, and the disk has lost any part of what it was not told
-    to flush: writes are torn, and later ones are there without earlier ones."""
+    """The disk loses any part of the writes that the file system has not flushed. Writes are torn,
+    and later writes survive without earlier ones."""
 
     @contextlib.contextmanager
     def place(self):

@@ -1,5 +1,5 @@
-"""The queues of thousands of sessions are full. Each keeps exactly the newest messages, in their
-order, also when the broker dies meanwhile; what had to go is counted to the message."""
+"""The queues of thousands of sessions are full. Each must hold exactly the newest messages, in
+order, even if the broker dies meanwhile. The count of dropped messages must be exact."""
 
 import concurrent.futures
 import urllib.request
@@ -10,13 +10,13 @@ from steps import MESSAGES, STEPS, Publisher, connected, mqtt
 from story import READY_SECONDS, Story
 
 DROPPED = 'godwit_messages_dropped_total{reason="queue_full"}'
-LIMIT = 50  # Fewer than the messages of one publisher.
+LIMIT = 50  # The limit is below the number of messages of one publisher.
 LATER = 20
 READERS = 8
 
 
 class FullQueues(Story):
-    """A hundred messages, in whose middle the broker dies, and some more."""
+    """Publishes a hundred messages, kills the broker in the middle, and publishes some more."""
 
     CYCLES_PER_DIRECTORY = 1
     SETTINGS = {"limits.queue_messages_max": LIMIT}
@@ -47,7 +47,7 @@ class FullQueues(Story):
                      faults={name: count for name, count in faults.items() if count})
 
     def _wrong(self, port: int, wanted: list) -> int:
-        """How many sessions have anything else."""
+        """Returns the number of sessions whose messages differ from `wanted`."""
         def is_wrong(number: int) -> bool:
             with connected(port, f"full-i{number}") as peer:
                 came = [peer.receive().payload for _ in wanted]
@@ -63,7 +63,7 @@ class TenThousandFullQueues(FullQueues):
 
 
 def dropped(broker) -> int:
-    """The broker's own count."""
+    """Returns the broker's own count of messages dropped from full queues."""
     with urllib.request.urlopen(f"http://127.0.0.1:{broker.other_port}/metrics") as page:
         lines = page.read().decode().splitlines()
     return sum(int(float(line.split()[-1])) for line in lines if line.startswith(DROPPED))

@@ -1,5 +1,5 @@
-"""Queues of those who are away grow to hundreds of megabytes, the broker dies, and everything is
-fetched. Then the disk has to be free again."""
+"""The queues of offline sessions grow to hundreds of megabytes, the broker dies, and the clients
+fetch everything. Then the disk space must be free again."""
 
 import time
 
@@ -10,12 +10,12 @@ from story import READY_SECONDS, Story
 
 LOAD_LASTS = (8, 9)
 LEFT_SHARE_MAX = 0.1
-# The store is compacted when nobody has written for some time.
+# The store is compacted after some time without writes.
 FREE_SECONDS = 90
 
 
 class LongQueues(Story):
-    """Nobody listens while the messages are published."""
+    """All subscribers are offline while the messages are published."""
 
     CYCLES_PER_DIRECTORY = 1
     CLIENTS = {"size": 4000}

@@ -1,5 +1,5 @@
-"""A broker dies again and again while it starts. In the end it starts, has everything, and its
-directory has not grown with every death."""
+"""A broker is killed repeatedly while it starts. In the end it must start and have all data, and
+its directory must not have grown with every kill."""
 
 import time
 
@@ -9,14 +9,14 @@ from kill9 import LOAD_LASTS
 from scene import Scene
 from story import READY_SECONDS, Story
 
-# Of the time that a start takes, so that some deaths come after it.
+# The kill comes after this share of a start's duration, so some kills come after the start.
 AFTER_SHARE = (0.0, 1.3)
 GROWS_TIMES = 1.5
-GROWS_BYTES = 64 * 1024 * 1024  # A write-ahead log more or less.
+GROWS_BYTES = 64 * 1024 * 1024  # This margin allows for one more write-ahead log.
 
 
 class DeathsInRecovery(Story):
-    """After a death under load, so many in a row."""
+    """Kills the broker under load, and then DEATHS times in a row while it starts."""
 
     CYCLES_PER_DIRECTORY = 1
     DEATHS = 200

@@ -1,5 +1,5 @@
-"""Everybody wants all retained messages at once: they come to each, the others hardly notice, and
-the broker needs little memory for it."""
+"""Many subscribers fetch all retained messages at once. Each must get them all, other clients must
+hardly notice, and the broker must need little memory."""
 
 import others
 from cycle import Cycle, judged
@@ -9,12 +9,12 @@ from scene import Scene
 from story import READY_SECONDS, Story
 
 MIB = 1024 * 1024
-GROWS_BYTES_EACH_MAX = 2 * MIB  # Of a subscriber: what may wait for its socket, and as much again.
+GROWS_BYTES_EACH_MAX = 2 * MIB  # Limit per subscriber: twice what may wait for its socket.
 STORE_SECONDS = 400
 
 
 class AllRetained(Story):
-    """After a death, which they have to survive."""
+    """Fetches the retained messages after a kill, which they must survive."""
 
     CYCLES_PER_DIRECTORY = 1
     MESSAGES = 100_000
@@ -43,7 +43,7 @@ class AllRetained(Story):
         return found
 
     def _fetch(self, stage: Scene) -> dict:
-        """With the lowest priority: two cores are too few for broker, readers and others."""
+        """Fetches at the lowest priority: two cores are too few for broker, readers and others."""
         return stage.beside(behind=True, mode="fetch", filter="kept/#", expect=self.MESSAGES,
                             subscribers=self.SUBSCRIBERS, drain=10, limit=STORE_SECONDS)
 

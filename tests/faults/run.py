@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""Does harm to a running broker and says what became of its promises.
+"""Injects faults into a running broker and checks that it keeps its guarantees.
 
   run.py                  every row of the catalogue with its usual number of cycles
   run.py --short          as in every test run
-  run.py --long           what grows with time or numbers in its full size: an hour
+  run.py --long           the long and large rows at their full size; takes an hour
   run.py --row R12,R14    only these; --list names all
   run.py --hours 8        all of them again and again
 
@@ -62,7 +62,7 @@ def fail(text: str):
 
 
 def find(arguments) -> tuple:
-    """(the broker's spec, the programs), or the end."""
+    """Returns the broker's spec and the programs, or exits if one is missing."""
     godwit = programs.find_godwit(arguments.godwit)
     specs = settings.load(programs.BENCH / "bench.toml").brokers
     spec = specs[arguments.broker].configured("durable") if arguments.broker in specs else None
@@ -78,7 +78,7 @@ def find(arguments) -> tuple:
 
 
 def chosen(arguments) -> list:
-    """The rows that are to be run."""
+    """Returns the rows that the command line selects."""
     wanted = [number for number in arguments.row.split(",") if number]
     for number in wanted:
         if number not in catalogue.BY_NUMBER:
@@ -97,7 +97,7 @@ def say(number: int, found):
 
 
 def run_row(row, spec, places: dict, arguments) -> bool:
-    """Whether all was well."""
+    """Runs one row, and returns whether it passed."""
     story_class, wanted = row.run_in(arguments.depth)
     wanted = arguments.cycles or wanted
     seed = arguments.seed if arguments.seed is not None else random.randrange(10**6)
@@ -121,7 +121,7 @@ def run_row(row, spec, places: dict, arguments) -> bool:
 
 
 def run_all(rows: list, spec, places: dict, arguments) -> list:
-    """The numbers of the rows that failed. One that does is not run again."""
+    """Returns the numbers of the rows that failed. A failed row does not run again."""
     failed = []
     deadline = time.monotonic() + (arguments.hours or 0) * 3600
     while True:
@@ -137,7 +137,7 @@ def main() -> int:
     if arguments.list:
         print("\n".join(page.told(row) for row in catalogue.ROWS))
         return 0
-    # An end by signal also stops the broker that is running.
+    # SIGTERM also stops the running broker.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(130))
     rows = chosen(arguments)
     spec, places = find(arguments)

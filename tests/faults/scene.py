@@ -1,8 +1,8 @@
-"""A broker, and clients that outlive it.
+"""Runs a broker with clients that outlive it.
 
-Ten publishers, every other one at QoS 1, the others at QoS 2; four subscribers who hear all of
-them, two there when it happens and two away. After each fault everybody comes back as the standard
-demands, and godwit_load judges by the journal of all that its clients were told.
+Five publishers use QoS 1 and five use QoS 2. Four subscribers receive from all of them; two are
+online during the fault and two are offline. After each fault all clients reconnect as the standard
+demands, and godwit_load judges by the journal of everything that its clients received.
 """
 
 import contextlib
@@ -16,13 +16,13 @@ from harness import durable, measure
 LOAD_SECONDS_MAX = 30
 EVENT_SECONDS = 20
 CLIENTS = {"topology": "fanin", "publishers": 10, "subscribers": 4, "size": 64}
-# Of the journal: a record begins with its event (tests/bench/load/journal.h).
+# Each record of the journal begins with its event (tests/bench/load/journal.h).
 RECORD_BYTES = 16
 PUBLISHED, ANSWERED, REFUSED = 1, 4, 5
 
 
 def clients_of(spec, protocol: int) -> dict:
-    """What this broker can stand."""
+    """Returns the client options that this broker supports."""
     lacks = set(spec.lacks)
     options = {"protocol": 4 if "mqtt5" in lacks else protocol,
                "window": 20 if "qos2-wide" in lacks else 50}
@@ -31,10 +31,10 @@ def clients_of(spec, protocol: int) -> dict:
 
 @dataclasses.dataclass
 class Publishes:
-    """What became of them until now."""
+    """The counts of the publishes so far, by state."""
 
     begun: int
-    answered: int  # To the end.
+    answered: int  # Publishes whose acknowledgement is complete.
     refused: int
 
     @property
@@ -43,7 +43,7 @@ class Publishes:
 
 
 def publishes(journal: str) -> Publishes:
-    """As the clients have noted it."""
+    """Counts the publishes in the clients' journal."""
     with open(journal, "rb") as file:
         data = file.read()
     events = data[:len(data) // RECORD_BYTES * RECORD_BYTES:RECORD_BYTES]
@@ -51,7 +51,7 @@ def publishes(journal: str) -> Publishes:
 
 
 class Scene:
-    """The same clients in every run, thanks to their journal."""
+    """A broker and its clients. The journal carries the clients' state from run to run."""
 
     def __init__(self, broker, load, journal: str, chance: random.Random, clients: dict):
         self.broker = broker
@@ -61,8 +61,8 @@ class Scene:
         self._clients = {**clients, "journal": journal}
 
     def struck(self, blow, lasts: tuple, **options) -> dict:
-        """The result of a run in which `blow()` fell, so many seconds after its begin. Publishers
-        go on until it is done."""
+        """Runs the clients, calls `blow()` after a random time in the range `lasts`, and returns
+        the result. The publishers continue until `blow()` returns."""
         wanted = {"mode": "durable", "online": 2, "seconds": LOAD_SECONDS_MAX,
                   "until_input_ends": 1} | options
         traffic = self._load.start(**self._clients | wanted)
@@ -70,9 +70,10 @@ class Scene:
             if not json.loads(traffic.stdout.readline() or "{}").get("measuring"):
                 raise measure.LoadFailed("the clients did not come up")
             time.sleep(self.chance.uniform(*lasts))
-            self.broker.check_alive()  # A death of its own must not pass for ours.
+            self.broker.check_alive()  # A crash must not be mistaken for the injected fault.
             in_flight = blow()
-            # A death ends it by itself; told at the same time, clients could take it for their end.
+            # The broker's death ends the run by itself. If the clients were told to stop at the
+            # same time, they could mistake the death for a normal end.
             if not self.broker.has_ended:
                 traffic.stdin.close()
             line = traffic.stdout.readline()
@@ -83,22 +84,22 @@ class Scene:
             raise measure.LoadFailed(f"ended with {traffic.returncode}")
         result = json.loads(line)
         if self.broker.has_ended:
-            # Some clients may have said goodbye before, so that they do not take it for a death.
+            # Some clients may have disconnected just before, so they do not recognize the death.
             return result | {"disconnects": 0}
-        # They also do not know when a broker was struck that lives on.
+        # The clients do not know when the fault hit a broker that survives it.
         return result | {"in_flight": in_flight or 0}
 
     def beside(self, **options) -> dict:
-        """A run of other clients, with sessions that end with their connections."""
+        """Runs other clients, whose sessions by default end with their connections."""
         return self._load.run(**options)
 
     def others_during(self, work, **options) -> dict:
-        """What clients with little traffic of their own meet from the begin of `work()` to its end."""
+        """Measures clients with light traffic from the start of `work()` to its end."""
         return self._load.during(work, **measure.OTHERS | options)
 
     @contextlib.contextmanager
     def listening(self, topic_filter: str, count: int, **options):
-        """The process of so many clients that only hear."""
+        """Yields the process of `count` clients that only subscribe."""
         clients = self._load.start(mode="idle", filter=topic_filter, connections=count,
                                    client_id="listening", **options)
         try:
@@ -112,7 +113,7 @@ class Scene:
         return publishes(self.journal)
 
     def wait_until(self, condition, what: str, seconds: float = EVENT_SECONDS):
-        """`condition()` has to become true soon."""
+        """Waits until `condition()` is true, and fails after `seconds`."""
         deadline = time.monotonic() + seconds
         while not condition():
             if time.monotonic() > deadline:
@@ -120,5 +121,5 @@ class Scene:
             time.sleep(0.02)
 
     def everybody_back(self, **options) -> dict:
-        """Repeats what was open, fetches what waits, and judges."""
+        """Reconnects all clients, resends open publishes, fetches queued messages, and judges."""
         return self._load.run(**durable.PATIENT | self._clients | {"mode": "drain"} | options)

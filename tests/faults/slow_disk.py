@@ -1,5 +1,5 @@
-"""The disk takes its time, or does not answer at all. Publishers wait for it, and whoever does not
-need it is served as ever."""
+"""The disk is slow, or does not answer at all. Publishers wait for it, and clients that do not need
+the disk are served as usual."""
 
 import contextlib
 import time
@@ -13,14 +13,14 @@ from scene import Scene
 from story import Story
 
 MIB = 1024 * 1024
-# Publishers are much faster than this disk; what they say must not pile up in memory.
+# Publishers are much faster than this disk, but their messages must not pile up in memory.
 GROWS_BYTES_MAX = 64 * MIB
-# On a busy machine one answer may take longer than the bad times are meant to last.
+# On a busy machine, one acknowledgement may take longer than the fault is meant to last.
 ANSWER_SECONDS_MAX = 10
 
 
 class SlowDisk(Story):
-    """Fifty writes or flushes a second."""
+    """The disk does fifty writes or flushes a second."""
 
     ORDER = "delay 20"
     SECONDS = 4
@@ -66,7 +66,7 @@ class SlowDisk(Story):
         return found
 
     def judge(self, answered: int):
-        """So many publishes, a second after the bad times had begun."""
+        """Judges the number of publishes acknowledged after the first second of the fault."""
         if not answered:
             raise measure.LoadFailed("a slow disk is no reason to answer nobody")
 
@@ -76,7 +76,7 @@ class ShortSlowDisk(SlowDisk):
 
 
 class HangingDisk(SlowDisk):
-    """No answer for some seconds, and so none for publishers."""
+    """The disk does not answer for some seconds, so publishers get no acknowledgement."""
 
     ORDER = "hang"
 

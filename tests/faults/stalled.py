@@ -1,6 +1,6 @@
-"""Ten publishers speak to a hundred subscribers, half of whom stop reading, and the process may have
-256 MB, whatever comes. What waits for them must not cost the others anything, nor the broker its
-life."""
+"""Ten publishers send to a hundred subscribers, half of which stop reading. The process has a hard
+limit of 256 MB. The waiting messages must neither slow the other subscribers nor kill the
+broker."""
 
 import contextlib
 import dataclasses
@@ -26,13 +26,13 @@ TRAFFIC = {"prefix": "others", "client_id": "others", "topology": "fanin", "publ
 
 
 class StalledSubscribers(Story):
-    """The sessions of those who stop are kept, and get everything that the others get."""
+    """The stalled subscribers have persistent sessions, which get the same messages as the rest."""
 
     TIMES_MAX = others.P99_TIMES_MAX
     CYCLES_PER_DIRECTORY = 1
     SETTINGS = {"limits.memory_budget_bytes": "96 MiB", "storage.memory_bytes": "32 MiB",
                 "limits.queue_messages_max": 100000, "limits.queue_bytes_max": "64 MiB"}
-    PROTOCOL = 5  # At the budget publishes are refused, and 3.1.1 has no word for that.
+    PROTOCOL = 5  # The broker refuses publishes at its budget, which MQTT 3.1.1 cannot express.
     BEFORE_SECONDS = 2
     SECONDS = 10
     DISK_MIB = 512
@@ -83,7 +83,7 @@ class StalledSubscribers(Story):
 
 
 class ShortStall(StalledSubscribers):
-    """As in every test run, where times are shown and not judged."""
+    """The form for every test run, which shows times but does not judge them."""
 
     TIMES_MAX = math.inf
     BEFORE_SECONDS = 0.5

@@ -1,5 +1,5 @@
-"""The broker dies between two steps of the QoS 2 exchange, on either side of it, for a hundred
-messages at once. Each of them comes once."""
+"""The broker dies between two steps of the QoS 2 exchange, with the publisher or the subscriber,
+for a hundred messages at once. Each message must arrive exactly once."""
 
 import sys
 
@@ -11,22 +11,22 @@ sys.path.append(str(TOP / "tests" / "clients"))
 import mqtt_packets as mqtt  # noqa: E402
 from raw_client import RawClient  # noqa: E402
 
-MESSAGES = range(1, 101)  # Their packet ids and what is in them.
+MESSAGES = range(1, 101)  # Each number is a message's packet id and its payload.
 STEPS = ("PUBLISH", "PUBREC", "PUBREL", "PUBCOMP")
 
 
 class Publisher:
-    """Its half of the session: how far each message has come."""
+    """The publisher's session state: the step that each message has reached."""
 
     NAME = "publisher"
 
     def __init__(self, topic: str):
         self._topic = topic
-        self._received = set()  # PUBREC has come.
+        self._received = set()  # Packet ids whose PUBREC has arrived.
         self._done = set()
 
     def go(self, peer: RawClient, steps: int, repeat=False):
-        """So many steps for everything that is open."""
+        """Performs the first `steps` steps for every unfinished message."""
         opened = [number for number in MESSAGES if number not in self._done]
         unknown = [number for number in opened if number not in self._received]
         for number in unknown:
@@ -41,7 +41,7 @@ class Publisher:
 
 
 class Subscriber:
-    """Its half: the ids that stand for a message until PUBREL, and what came."""
+    """The subscriber's session state: the ids that wait for PUBREL, and the received messages."""
 
     NAME = "subscriber"
 
@@ -49,15 +49,15 @@ class Subscriber:
         self._held = {}
         self.came = []
         self.repeats = 0
-        self.wrong = 0  # Another message under an id that was not released.
+        self.wrong = 0  # Counts new messages that reused an id before its release.
 
     def go(self, peer: RawClient, steps: int):
-        """So many steps for all messages."""
+        """Performs the first `steps` steps for all messages."""
         while len(self.came) < len(MESSAGES) or (steps > 2 and self._held):
             self._answer(peer, peer.receive(), steps)
 
     def finish(self, peer: RawClient):
-        """All steps of whatever is still open, until nothing comes any more."""
+        """Completes all unfinished exchanges, until no more packets arrive."""
         is_quiet = False
         while self._held or not is_quiet:
             peer.send(mqtt.packet(mqtt.PINGREQ, 0, b""))
@@ -86,7 +86,7 @@ class Subscriber:
 
 
 class Steps(Story):
-    """Eight deaths: after each step of the publisher, then of the subscriber."""
+    """Kills the broker eight times: after each step of the publisher, then of the subscriber."""
 
     CYCLES_PER_DIRECTORY = 2 * len(STEPS)
 
@@ -124,7 +124,7 @@ class Steps(Story):
 
 
 def connected(port: int, name: str) -> RawClient:
-    """Of a session that is kept."""
+    """Returns a connected client with a persistent session."""
     client = RawClient(port, version=mqtt.V311)
     client.connect(name, clean=False)
     return client

@@ -1,4 +1,4 @@
-"""The broker is asked to stop under load, as by every upgrade."""
+"""The broker is asked to stop under load, as in every upgrade."""
 
 import time
 
@@ -9,7 +9,7 @@ STOPS_SECONDS = 10
 
 
 class Stop(Kill9):
-    """Also nothing comes twice that need not."""
+    """A graceful stop must also cause no unnecessary duplicates."""
 
     AGAIN_EVERY = NEVER
 

@@ -1,7 +1,7 @@
-"""One way to do harm, again and again.
+"""Defines a story, which injects one kind of fault repeatedly.
 
-A story is a class with a `cycle()`; what it shares with the others is here: brokers that come and
-go with their directories, clients, and what is left behind when something went wrong.
+A story is a class with a `cycle()`. This file has what all stories share: brokers with their
+directories, clients, and the evidence that a failed cycle leaves.
 """
 
 import contextlib
@@ -23,14 +23,14 @@ READY_SECONDS = 120
 
 
 class Story:
-    """`spec` keeps what it acknowledges, or is to be convicted of not doing so."""
+    """The base of all stories. It checks that the broker of `spec` keeps what it acknowledges."""
 
-    # So often the same directory is used: a recovery also has to cope with what the last one left.
+    # This many cycles share a directory, because a recovery must cope with what the last one left.
     CYCLES_PER_DIRECTORY = 10
-    # Options of Godwit beside the usual ones.
+    # These Godwit options are added to the usual options.
     SETTINGS = {}
-    PROTOCOL = 0  # Of MQTT: 4 or 5; 0: both in turn.
-    CLIENTS = {}  # Options of godwit_load that are not the usual ones.
+    PROTOCOL = 0  # The MQTT protocol level, 4 or 5; 0 means both in turn.
+    CLIENTS = {}  # Options of godwit_load that override the usual options.
 
     def __init__(self, spec, programs: dict, seed: int, evidence: pathlib.Path | None = None,
                  forgiven=()):
@@ -38,19 +38,20 @@ class Story:
         self.programs = programs
         self.chance = random.Random(seed)
         self._ports = PortSource()
-        self._evidence = evidence  # Where a failed cycle leaves directory and journal.
+        self._evidence = evidence  # A failed cycle leaves its directory and journal here.
         self._forgiven = tuple(forgiven)
         self._directories = 0
-        self.note = ""  # What the last fault has to say beside its figures.
+        self.note = ""  # A remark on the last fault, for the table.
 
     def cycle(self, stage: scene.Scene, number: int) -> Cycle:
-        """The `number`th fault in this directory, from 1. The broker runs before it and after."""
+        """Injects fault `number` (from 1) in this directory. The broker runs before and after."""
         raise NotImplementedError
 
     @contextlib.contextmanager
     def place(self):
-        """The folder in which the broker's directory is made; None: the usual one. On a disk in
-        memory where that can be: others may keep the machine's busy for seconds."""
+        """Yields the parent folder of the broker's directory, or None for the default. The folder
+        is on a disk in memory if possible, because other programs may block the real disk for
+        seconds."""
         with contextlib.ExitStack() as disk:
             folder = None
             with contextlib.suppress(NoDisk):
@@ -58,11 +59,11 @@ class Story:
             yield folder
 
     def cycles(self):
-        """Without end. A directory in which something went wrong is not used again."""
+        """Yields cycles forever. A directory is not used again after a failed cycle."""
         while True:
             self._directories += 1
             with self.place() as place, durable.journal() as journal:
-                # Clients come as soon as they can, not when it suits the broker.
+                # Clients connect as soon as they can, without waiting for the broker to settle.
                 broker = Broker(self.spec, self.programs, self._ports, place=place,
                                 settle_seconds=0)
                 with broker:

@@ -1,4 +1,4 @@
-"""What is made of the figures: cycles, sums, and the page."""
+"""Tests the handling of the figures: cycles, sums, and the page."""
 
 import concurrent.futures
 import pathlib

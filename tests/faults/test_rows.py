@@ -1,4 +1,4 @@
-"""A few faults of each row in every test run, and whether the judge would notice."""
+"""Runs a few faults of each row in every test run, and tests that the judge notices losses."""
 
 import concurrent.futures
 import os
@@ -24,11 +24,12 @@ from harness.broker import Broker, PortSource  # noqa: E402
 
 BROKERS = settings.load(programs.BENCH / "bench.toml").brokers
 GODWIT = programs.find_godwit(os.environ.get("GODWIT_BIN"))
-# So much of the clients' journal means that they are in the middle of it.
+# The clients are in full flow when their journal has grown by this many bytes.
 JOURNAL_GROWS = 200_000
 DEADLINE_SECONDS = 30
 AT_A_TIME = 2
-# Most cycles lose something when answers do not wait for the disk; the first that does is the last.
+# Most cycles lose a message when acknowledgements do not wait for the disk. The first loss ends the
+# test.
 EARLY_CYCLES = 10
 
 
@@ -45,7 +46,7 @@ def wait_for_growth(path: str, size: int):
 
 
 def run_row(number: str, seed: int):
-    """The cycles of its short form, or why there are none."""
+    """Returns the cycles of the row's short form, or the reason why it cannot run."""
     story_class, wanted = catalogue.BY_NUMBER[number].run_in("short")
     harm = story_class(BROKERS["godwit"].configured("durable"), places(), seed)
     try:
@@ -56,10 +57,10 @@ def run_row(number: str, seed: int):
 
 @unittest.skipIf(GODWIT is None, "there is no godwit: build the release, or set GODWIT_BIN")
 class Godwit(unittest.TestCase):
-    """With a test for each row of the catalogue that has a short form. They wait for disks and
-    clients most of the time, so some run beside each other."""
+    """Has a test for each row of the catalogue that has a short form. The tests mostly wait for
+    disks and clients, so some run in parallel."""
 
-    wanted = []  # Numbers of rows whose tests will come.
+    wanted = []  # Numbers of the rows whose tests are selected.
 
     @classmethod
     def setUpClass(cls):
@@ -83,7 +84,7 @@ class Godwit(unittest.TestCase):
         self.assertEqual(sum(each.valid for each in found), row.short, f"seed {seed}")
 
     def test_gives_clients_that_were_killed_what_they_missed(self):
-        # The broker lives, so this also shows that the clients repeat and count as they should.
+        # The broker stays up, so this also shows that the clients resend and count correctly.
         spec = BROKERS["godwit"].configured("durable")
         clients = scene.clients_of(spec, protocol=5)
         broker = Broker(spec, places(), PortSource(), settle_seconds=0)
@@ -110,7 +111,7 @@ for each_row in catalogue.ROWS:
 
 
 def load_tests(_, tests, __):
-    """Called by unittest with those that were asked for."""
+    """Notes which rows are selected. unittest calls this function with the selected tests."""
     names = " ".join(str(test) for suite in tests for test in suite)
     Godwit.wanted = [row.number for row in catalogue.ROWS
                      if row.short and not row.measures and f"test_{row.number}_" in names]
@@ -118,7 +119,7 @@ def load_tests(_, tests, __):
 
 
 class Killed(kill9.Kill9):
-    CLIENTS = {"drain": 1}  # What is lost here need not be waited for.
+    CLIENTS = {"drain": 1}  # The test expects losses, so it waits only briefly for messages.
 
 
 class WithoutPower(power.PowerLoss):
@@ -126,7 +127,7 @@ class WithoutPower(power.PowerLoss):
 
 
 class Judge(unittest.TestCase):
-    """One that never complains would be worth nothing."""
+    """Tests that the judge reports real losses."""
 
     @unittest.skipUnless(shutil.which(BROKERS["mosquitto"].command[0]), "there is no Mosquitto")
     def test_convicts_a_broker_that_writes_only_when_it_stops(self):

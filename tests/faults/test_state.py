@@ -1,4 +1,4 @@
-"""What a session is made of is the same after a death: everything that a client can see of it."""
+"""Tests that all session state that a client can see is the same after a kill."""
 
 import os
 import pathlib
@@ -61,7 +61,7 @@ class State(unittest.TestCase):
 
     def test_subscriptions_keep_their_options(self):
         reader, _ = self.client("reader")
-        # No Local, Retain As Published, QoS 1.
+        # The option bits are No Local, Retain As Published and QoS 1.
         reader.subscribe("own/#", qos=0b0000_1101)
         reader.disconnect()
         self.die()

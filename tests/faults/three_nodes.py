@@ -1,4 +1,4 @@
-"""One of three nodes is gone: clients go on with the others, and find everything there."""
+"""One of three nodes dies. Clients continue with the other nodes, and find all their data there."""
 
 import contextlib
 import time
@@ -9,19 +9,19 @@ from scene import Scene
 from story import Story, durable
 from harness.cluster import Cluster
 
-# A lost node's sessions belong to it until its lease has ended, and an election may come first.
+# A lost node owns its sessions until its lease expires, and an election may come first.
 BACK_SECONDS = 10
 SILENCE_SECONDS = 15
 
 
 class AllAtOne(Cluster):
-    """To the clients the node that they speak to is the broker."""
+    """A cluster in which publishers and subscribers all connect to the same node."""
 
     subscriber_ports = Cluster.ports
 
 
 class OneOfThree(Story):
-    """In turn that of the clients, who come back at another one, and one that they do not know."""
+    """Kills in turn the clients' node, so that they reconnect elsewhere, and another node."""
 
     def cycles(self):
         while True:
@@ -52,7 +52,8 @@ class OneOfThree(Story):
         return found
 
     def _strike(self, stage: Scene, victim) -> int:
-        """How many were in flight. Those who are connected elsewhere only pause."""
+        """Kills the node, and returns the publishes in flight. Clients of other nodes only
+        pause."""
         victim.kill()
         if victim is stage.broker.home:
             return 0

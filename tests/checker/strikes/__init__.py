@@ -1,9 +1,10 @@
-"""All faults of the nemesis, a file for each kind."""
+"""Collects all faults of the nemesis. Each kind has its own file."""
 
 import pathlib
 import sys
 
-# They do what tests/faults does to a node alone. Who looks for tests comes here before anywhere else.
+# The faults reuse the code of tests/faults for a single node. The path is set here because test
+# discovery imports this package first.
 TESTS = pathlib.Path(__file__).resolve().parents[2]
 sys.path += [str(TESTS / "bench"), str(TESTS / "faults")]
 

@@ -1,4 +1,5 @@
-"""What happens to clients in every run, whatever strikes. One in which it did not proves nothing."""
+"""Lists the client events that every run has, whatever the fault. A run without them proves
+nothing."""
 
 from nemesis import Gap
 

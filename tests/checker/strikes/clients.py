@@ -1,10 +1,10 @@
-"""What clients do to a cluster in which nothing is wrong."""
+"""Faults that clients cause in a healthy cluster."""
 
 import functools
 
 from nemesis import Fault, Gap, Nemesis
 
-# Longer than wills are delayed.
+# This time is longer than the delay of the wills.
 UNREST_SECONDS = (4, 7)
 
 

@@ -9,11 +9,11 @@ EACH_SECONDS = (1, 2)
 
 
 def give_clock(nemesis: Nemesis, node) -> WallClock:
-    """Until its next start."""
+    """Restarts the node with an adjustable wall clock, which lasts until its next start."""
     clock = WallClock()
     usual = node.command
     node.command = [*clock.believed_by(pathlib.Path(usual[0]).parent), *usual]
-    nemesis.stop([node])  # And start it.
+    nemesis.stop([node])  # stop() also starts the node again.
     node.command = usual
     return clock
 

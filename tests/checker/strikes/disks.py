@@ -1,4 +1,4 @@
-"""Disks that lose power, fail, fill up, or take their time."""
+"""Disks that lose power, fail, fill up, or are slow."""
 
 import time
 
@@ -15,7 +15,7 @@ SLOW_SECONDS = (4, 8)
 
 
 def fall(nemesis: Nemesis, victims: list, cut):
-    """All at once, as if they hung on one fuse. `cut(place)` takes the power."""
+    """Cuts the power of all victims at the same moment. `cut(place)` cuts it for one node."""
     stand_still([node.process.pid for node in victims])
     for node in victims:
         cut(nemesis.place(node))
@@ -34,7 +34,7 @@ def forget(nemesis: Nemesis, victims: list):
 
 
 def fail_sync(nemesis: Nemesis, victims: list):
-    """What it was for is lost with the power that goes next."""
+    """Fails one fsync. The power loss that follows discards the data that it should have synced."""
     [victim] = victims
     place = nemesis.place(victim)
     place.calls.strike(nemesis.chance.randint(1, PASSES["sync"]), "error", "sync")
@@ -45,8 +45,8 @@ def fail_sync(nemesis: Nemesis, victims: list):
 
 
 def fail_disk(nemesis: Nemesis, victims: list):
-    """It takes nothing any more; or the system allows no more open files, or no longer ones. Whoever needs
-    none for a while has the first."""
+    """Fails all writes, or limits the number or the size of the node's files. If the node does not
+    reach the limit for a while, its writes fail instead."""
     [victim] = victims
     place, pid = nemesis.place(victim), victim.process.pid
     nemesis.chance.choice((lambda: place.disk.tell("errors"), lambda: take_files(pid),
@@ -59,7 +59,7 @@ def fail_disk(nemesis: Nemesis, victims: list):
 
 
 def fail_call(nemesis: Nemesis, victims: list):
-    """The node dies there, is told of an error, or stands still."""
+    """Makes the node die, get an error or pause at one of its system calls."""
     [victim] = victims
     calls = nemesis.place(victim).calls
     kind, action = nemesis.chance.choice(KINDS[1:]), nemesis.chance.choice(ACTIONS)
@@ -73,7 +73,8 @@ def fail_call(nemesis: Nemesis, victims: list):
 
 
 def fill(nemesis: Nemesis, victims: list):
-    """Almost or wholly. There is room again before the node is, if it has ended."""
+    """Fills the disk almost or completely. Frees the space before it restarts a node that
+    exited."""
     [victim] = victims
     neighbour = nemesis.place(victim).folder / "neighbour"
     take_space(neighbour, nemesis.chance.choice((0, 0.06)))

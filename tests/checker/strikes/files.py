@@ -10,14 +10,14 @@ import damage
 from disk_error import EXIT_DISK, EXIT_REFUSED
 from nemesis import Fault, Gap, Nemesis, NodeFailed
 
-# Without tables: what is wrong with one may be found when the node has long been serving.
+# Tables are left out, because a node may find a damaged table only long after its start.
 KINDS = {kind: files for kind, files in damage.KINDS.items() if kind != "table"}
 KINDS["companions"] = "companions"
 
 
 @contextlib.contextmanager
 def copy_of(folder: pathlib.Path):
-    """As it is now; gives what brings it back."""
+    """Copies the folder, and yields a function that restores the copy."""
     with tempfile.TemporaryDirectory(prefix="checker-copy-") as copy:
         shutil.copytree(folder, copy, dirs_exist_ok=True)
 
@@ -25,14 +25,14 @@ def copy_of(folder: pathlib.Path):
             for entry in folder.iterdir():  # The folder itself is a mounted disk.
                 shutil.rmtree(entry) if entry.is_dir() else entry.unlink()
             shutil.copytree(copy, folder, dirs_exist_ok=True)
-            # It must outlast a loss of power that is meant for the node.
+            # The restored files must survive a power loss that is meant for the node.
             subprocess.run(["sync", "--file-system", folder], check=True)
 
         yield bring_back
 
 
 def damage_one(nemesis: Nemesis, victim):
-    """It has to refuse the damage, with a word on where it is, or to have everything all the same."""
+    """Damages one file. The node must refuse to start and say where, or still have all data."""
     chance, folder = nemesis.chance, nemesis.place(victim).folder
     kind, harm = chance.choice(list(KINDS)), chance.choice(damage.HARMS)
     with copy_of(folder) as bring_back:
@@ -51,7 +51,8 @@ def damage_one(nemesis: Nemesis, victim):
 
 
 def damage_all(nemesis: Nemesis, victims: list):
-    """Each in another way. They are asked to stop, so that everything is covered by their markers."""
+    """Damages each node in a random way. The nodes stop gracefully first, so that their end markers
+    cover all data."""
     for victim in victims:
         victim.stop()
     for victim in victims:

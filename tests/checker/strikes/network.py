@@ -1,4 +1,4 @@
-"""Ways between nodes that nothing passes, or not well."""
+"""Links between nodes that are cut, slow or unreliable."""
 
 import functools
 import time
@@ -8,7 +8,7 @@ from nemesis import BEYOND_LEASE_SECONDS, Fault, Gap, Nemesis
 
 FLAP_SECONDS = (0.3, 2)
 RESET_SECONDS = (0.2, 0.8)
-# Of connections between nodes, until each has found four new ones.
+# The fault half-closes this many connections between nodes, one after the other.
 HALF_OPEN = 4
 BLACK_HOLE = Weather(piece_bytes_max=1400)
 DELAYED = Weather(delay_seconds=(0.005, 0.1))
@@ -17,7 +17,7 @@ NARROW = Weather(bytes_per_second=125_000)
 
 
 def ways_of(nemesis: Nemesis, victim) -> list:
-    """To and from all others."""
+    """Returns the links between the victim and all other nodes, in both directions."""
     others = nemesis.others(victim)
     return ([(victim.number, node.number) for node in others]
             + [(node.number, victim.number) for node in others])

@@ -1,4 +1,4 @@
-"""Nodes that die, stop or stand still."""
+"""Nodes that die, stop or pause."""
 
 import signal
 
@@ -10,8 +10,8 @@ BY_SIGNAL = [-number for number in signal.valid_signals()]
 
 
 def kill_beside_pause(nemesis: Nemesis, victims: list):
-    """For some seconds there is no majority; then one that slept has to decide with one that reads
-    its log."""
+    """Leaves the cluster without a majority for some seconds. Then a node that was paused must
+    decide together with a node that is reading its log."""
     paused, killed = victims
     killed.process.kill()
     killed.process.wait()
@@ -20,8 +20,8 @@ def kill_beside_pause(nemesis: Nemesis, victims: list):
 
 
 def starve(nemesis: Nemesis, victims: list):
-    """An allocation fails somewhere in the next moments. Whoever can do with what he has is killed for
-    want of memory, as the kernel does it."""
+    """Makes an allocation fail soon. A node that needs no more memory is killed, as the kernel does
+    when memory runs out."""
     [victim] = victims
     take_memory(victim.process.pid)
     if nemesis.lasts(victim, STARVES_SECONDS):

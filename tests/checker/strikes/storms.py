@@ -1,4 +1,4 @@
-"""Thousands of further clients come back at once, while the judged ones go on."""
+"""Thousands of further clients reconnect at once, while the judged clients continue."""
 
 import json
 import pathlib
@@ -35,7 +35,8 @@ def storm(nemesis: Nemesis, _: list) -> None:
     load(nemesis, mode="connrate", count=CLIENTS, filter="storm/device/0", qos=1, **SESSIONS)
     load(nemesis, prefix="storm", client_id="filler", qos=1, count=MESSAGES, drain=60)
     seen = load(nemesis, mode="storm", connections=CLIENTS, expect=MESSAGES, **SESSIONS)
-    load(nemesis, mode="connrate", count=CLIENTS, client_id="storm")  # A clean start ends them.
+    # A clean start ends the sessions.
+    load(nemesis, mode="connrate", count=CLIENTS, client_id="storm")
     seen["leaders_lost"] = leaders_lost(nemesis) - lost_before
     wrong = {name: seen[name] for name in ("leaders_lost", "lost", "repeats", "damaged",
                                            "sessions_lost", "connect_errors", "disconnects")
@@ -44,7 +45,7 @@ def storm(nemesis: Nemesis, _: list) -> None:
         raise NodeFailed(f"storm: {wrong}")
 
 
-# Judged clients that connect again wait with the others, so messages may be late as on a slow network.
+# Judged clients that reconnect wait with the others, so messages may be late as on a slow network.
 FAULTS = [
     Fault("storm", "R40", "slow",
           f"{CLIENTS:,} more clients come back at once, to {MESSAGES} messages each", 3, storm,

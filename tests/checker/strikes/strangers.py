@@ -1,6 +1,9 @@
-"""Somebody at the port for nodes who is none. He has heard what nodes say when they connect, and
-repeats it: as it was, with its old terms, or as if he were of another cluster or version. Nodes have no
-certificates here, so he comes as far as the thief of one would."""
+"""A stranger connects to the cluster port of a node.
+
+The stranger replays the recorded start of a connection between nodes: unchanged, with its old
+terms, or with another cluster id or version. Nodes have no certificates here, so the stranger gets
+as far as someone with a stolen certificate would.
+"""
 
 import contextlib
 import re
@@ -11,7 +14,7 @@ from nemesis import BEYOND_LEASE_SECONDS, Fault, Gap, Nemesis
 
 REFUSED = "godwit_peer_refused_total"
 ANSWER_SECONDS = 0.3
-# Of the first message, Hello: the id of the cluster, and the range of versions.
+# These patterns match the cluster id and the range of versions in the first message, Hello.
 CLUSTER_ID = re.compile(rb"(?<=\x0a\x10).{16}(?=\x11)", re.DOTALL)
 VERSIONS = re.compile(rb"\x28.\x30.(?=\x3a)", re.DOTALL)
 
@@ -40,7 +43,7 @@ TRICKS = (as_it_was, of_another_cluster, of_another_version, cut_short, garbage)
 
 
 def say(port: int, words: bytes):
-    """Until the node ends it, or has nothing more to say."""
+    """Sends `words`, and reads until the node closes the connection or falls silent."""
     with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", port)) as peer:
         peer.settimeout(ANSWER_SECONDS)
         peer.sendall(words)
