@@ -96,7 +96,7 @@ TEST(Connect, announces_a_receive_maximum_that_is_enforced_to_the_message) {
 }
 
 // MQTT-3.1.3-5.
-TEST(Connect, takes_client_ids_of_peer_batches_and_digits) {
+TEST(Connect, takes_client_ids_of_letters_and_digits) {
   FrontWorld world;
   world.connect("a", ConnectSpec{});
   world.connect("0123456789ABCDEFGHIJKLM", ConnectSpec{});

@@ -52,7 +52,7 @@ TEST(V311, publishes_a_will_with_or_without_retain_as_it_says) {
 }
 
 // MQTT311-3.1.3-5.
-TEST(V311, takes_client_ids_of_peer_batches_and_digits) {
+TEST(V311, takes_client_ids_of_letters_and_digits) {
   FrontWorld world;
   const std::string all = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
   for (std::size_t at = 0; at < all.size(); ++at) {
