@@ -85,8 +85,8 @@ TEST(Threads, answer_subscribe_when_every_publish_from_then_on_will_arrive) {
     for (std::size_t i = 0; i < threads; ++i) {
       publishers.push_back(&world.connect("p" + std::to_string(i), ConnectSpec{}, i));
     }
-    // The same filter is subscribed several times, sometimes on a new connection, so that some
-    // subscriptions are not new.
+    // The client subscribes to one filter several times, sometimes on a new connection, so some
+    // SUBSCRIBEs replace an existing subscription.
     for (std::uint16_t i = 1; i <= 3; ++i) {
       Bytes raw;
       subscriber->push(testkit::make_subscribe(raw, "t", {.qos = Qos::kAtLeastOnce}, i));

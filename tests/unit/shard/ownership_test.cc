@@ -121,7 +121,7 @@ TEST_F(OwnershipTest, of_another_tenant_is_another_session) {
 TEST_F(OwnershipTest, ends_with_the_process) {
   const Owned by = kit_.open("a");
   subscribe(by);
-  // The same node starts again.
+  // Node 1 restarts, and its new process attaches. This ends the old attachment (P-7).
   EXPECT_THAT(kit_.apply(records::Attach{NodeId(1), ShardKit::lane(2)}),
               ElementsAre("attached 4 last 0"));
   EXPECT_THAT(kit_.apply(Close{.by = by}), IsEmpty());
