@@ -1,7 +1,6 @@
 #include "tests/bench/load/storm.h"
 
 #include <algorithm>
-#include <utility>
 
 #include "tests/bench/load/json_line.h"
 #include "tests/bench/load/process_cpu.h"
@@ -30,8 +29,6 @@ void Storm::on_up(Connection& connection) {
   sessions_lost_ += options_.expect > 0 && !connection.session_present ? 1 : 0;
   last_up_ = std::max(last_up_, connection.index);
   overtaken_max_ = std::max(overtaken_max_, last_up_ - connection.index);
-  clients_[connection.index].is_up = true;
-  ++up_;
   note_if_served(clients_[connection.index]);
 }
 
@@ -57,7 +54,6 @@ void Storm::note_if_served(Client& client) {
 }
 
 void Storm::on_lost(Connection& connection) {
-  up_ -= std::exchange(clients_[connection.index].is_up, false) ? 1 : 0;
   retries_.push_back({now_ns() + kStormRetryNs, connection.index});
 }
 
@@ -78,6 +74,10 @@ std::uint64_t Storm::start_due(std::uint64_t began_ns) {
   return 0;
 }
 
+bool Storm::are_all_connected() const {
+  return fleet_.counters().connected - fleet_.counters().disconnects == clients_.size();
+}
+
 bool Storm::run() {
   const double cpu_before = process_cpu_seconds(options_.broker_pids);
   const std::uint64_t began = now_ns();
@@ -90,11 +90,11 @@ bool Storm::run() {
   const double broker_cpu_seconds = process_cpu_seconds(options_.broker_pids) - cpu_before;
   // Served clients of a dead node may still wait at another one. If they hung up there, the node
   // would take them for impatient and refuse those behind them.
-  while (up_ < clients_.size() && now_ns() < deadline) {
+  while (!are_all_connected() && now_ns() < deadline) {
     fleet_.poll(start_due(began));
     fleet_.flush();
   }
-  const bool is_complete = served_ == clients_.size() && up_ == clients_.size();
+  const bool is_complete = served_ == clients_.size() && are_all_connected();
   report(seconds, broker_cpu_seconds);
   while (options_.until_input_ends != 0 && now_ns() < deadline && !input_ended()) {
     fleet_.poll(kStormTurnNs);

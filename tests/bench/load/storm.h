@@ -23,7 +23,6 @@ class Storm final : public FleetListener {
     std::uint64_t received = 0;  // Repeats do not count.
     std::vector<bool> has;       // The index is the message's sequence number.
     bool is_served = false;
-    bool is_up = false;
   };
   struct Retry {
     std::uint64_t at_ns;
@@ -37,6 +36,7 @@ class Storm final : public FleetListener {
 
   // Starts the clients whose time has come, and returns how long the network may be waited for.
   std::uint64_t start_due(std::uint64_t began_ns);
+  [[nodiscard]] bool are_all_connected() const;
   void note_if_served(Client& client);
   void report(double seconds, double broker_cpu_seconds) const;
 
@@ -46,7 +46,6 @@ class Storm final : public FleetListener {
   std::deque<Retry> retries_;
   std::uint32_t started_ = 0;
   std::uint32_t served_ = 0;
-  std::uint32_t up_ = 0;
   std::uint32_t last_up_ = 0;  // This is the highest number among the clients that got in.
   std::uint32_t overtaken_max_ = 0;
   std::uint64_t repeats_ = 0;
