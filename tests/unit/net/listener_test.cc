@@ -8,6 +8,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <future>
 #include <memory>
 #include <semaphore>
 #include <thread>
@@ -71,8 +72,13 @@ class ListenerTest : public testing::Test {
     taken_.erase(taken_.begin());
     return first;
   }
-  [[nodiscard]] std::int64_t metric(std::string_view name, std::string_view label = {}) const {
-    return metric_of(metrics_, name, label);
+  // Reads a metric on the service thread. A listener counts a socket after it has handed it over,
+  // so the test's thread could have the socket before it is counted.
+  [[nodiscard]] std::int64_t metric(std::string_view name, std::string_view label = {}) {
+    std::promise<std::int64_t> value;
+    std::future<std::int64_t> read = value.get_future();
+    service_.post([&] { value.set_value(metric_of(metrics_, name, label)); });
+    return read.get();
   }
 
   NullLogSink sink_;
