@@ -10,6 +10,8 @@ import re
 import sys
 import xml.etree.ElementTree as xml
 
+NAMES_MAX = 5
+
 
 def count_gtest(report):
     """Returns (passed, failed) for one GoogleTest program, or None if its report is unreadable."""
@@ -25,17 +27,29 @@ def count_gtest(report):
     return len(cases) - failed - skipped, failed
 
 
+def failed_cases(report: pathlib.Path) -> list[str]:
+    """Returns the names of the first few tests that failed in a readable GoogleTest report."""
+    cases = xml.parse(report).getroot().findall(".//testcase[failure]")
+    return [f"{case.get('classname')}.{case.get('name')}" for case in cases[:NAMES_MAX]]
+
+
 def count_ctest(build):
-    """Yields the counts of each CTest test. A GoogleTest program counts as the tests it ran."""
+    """Yields the counts of each CTest test. A GoogleTest program counts as the tests it ran.
+
+    The name of a program is followed by its failed tests, because a long log may be cut.
+    """
     for case in xml.parse(build / "ctest.xml").getroot().findall("testcase"):
         name = case.get("name")
         succeeded = case.get("status") == "run" and case.find("failure") is None
-        counted = count_gtest(build / "gtest" / f"{name}.xml")
+        report = build / "gtest" / f"{name}.xml"
+        counted = count_gtest(report)
         if counted is None:
             counted = (1, 0) if succeeded else (0, 1)
         elif not succeeded and counted[1] == 0:
             # The program failed after its tests, for example with a leak.
             counted = (counted[0], 1)
+        elif counted[1] > 0:
+            name = f"{name} ({', '.join(failed_cases(report))})"
         yield counted, name
 
 
