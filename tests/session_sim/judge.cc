@@ -96,7 +96,8 @@ std::string judge_messages(const std::vector<Client>& clients, Words said) {
 std::string judge_retained(const std::vector<Client>& clients, ShardServer& server) {
   std::map<std::string, std::string, std::less<>> found;
   for (std::uint16_t shard = 0; shard < kShards; ++shard) {
-    const auto read = server.replica(ShardId(shard))
+    const auto read = server.shards()
+                          .replica(ShardId(shard))
                           .shard()
                           .for_each_retained([&](records::ShardTime /*time*/, ByteView record) {
                             BigEndianReader reader(record);

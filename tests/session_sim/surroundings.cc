@@ -16,7 +16,7 @@ records::LaneId far_lane() {
 
 void Routes::begin(ShardServer& server) {
   filters_ = {};
-  server.for_each_route([&](const RouteTold& route) { hear(route); });
+  server.shards().for_each_route([&](const RouteTold& route) { hear(route); });
 }
 
 void Routes::hear(const RouteTold& route) {
@@ -44,7 +44,7 @@ std::vector<ShardId> Routes::shards_of(std::string_view topic) const {
 
 void FarNode::attach(ShardServer& server) const {
   for (std::uint16_t shard = 0; shard < kShards; ++shard) {
-    server.replica(ShardId(shard)).propose(records::Attach{NodeId(2), far_lane()});
+    server.shards().leadership(ShardId(shard))->propose(records::Attach{NodeId(2), far_lane()});
   }
 }
 
@@ -69,7 +69,7 @@ void FarNode::send(ShardServer& server, ShardId shard, std::size_t from, std::si
     batch.messages += make_record("t/far", said[place], mqtt::Qos::kExactlyOnce);
   }
   if (!batch.messages.empty()) {
-    server.replica(shard).take_from_lane(std::move(batch));
+    server.shards().leadership(shard)->propose(std::move(batch));
   }
 }
 

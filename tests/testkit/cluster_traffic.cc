@@ -79,7 +79,8 @@ records::Owned ClusterTraffic::owned(ShardId shard, std::size_t client) const {
 std::string ClusterTraffic::missing(ShardServer& server) const {
   std::set<std::uint64_t> left = acknowledged_;
   for (std::uint16_t shard = 0; shard < kShards; ++shard) {
-    const auto read = server.replica(ShardId(shard))
+    const auto read = server.shards()
+                          .replica(ShardId(shard))
                           .shard()
                           .for_each_retained([&](records::ShardTime /*time*/, ByteView record) {
                             left.erase(std::stoull(payload_of(as_text(record))));

@@ -108,8 +108,13 @@ void NodeKit::start(Disk& disk, std::uint8_t life, const ServerLimits& limits,
       recovered.applied.configuration = raft::Configuration::make(members).value();
       commit_cycle_->create(group_of(shard), replica, recovered.applied.configuration);
     }
-    const auto added = server_->add(shard, replica, std::move(recovered), generation);
-    problem_ += added ? "" : added.error().text;
+    auto read = server_->shards().read(shard, recovered, generation);
+    const auto added =
+        read ? server_->add(*std::move(read), replica, std::move(recovered)) : fail(read.error());
+    if (!added) {
+      problem_ += added.error().text;
+      return;
+    }
   }
   for (const NodeId node : disk.members) {
     if (node != disk.node) {
@@ -162,7 +167,7 @@ std::vector<Answers::One> NodeKit::answers() {
 Instant NodeKit::now() const {
   for (std::uint16_t shard = 0; shard < kShards && message_time_ > Duration::zero(); ++shard) {
     const std::int64_t queued =
-        server_->replica(ShardId(shard)).shard().sessions().queued().messages;
+        server_->shards().replica(ShardId(shard)).shard().sessions().queued().messages;
     time_spent_ += message_time_ * std::abs(queued - std::exchange(queued_.at(shard), queued));
   }
   return now_ + time_spent_;

@@ -42,7 +42,8 @@ void ServerCluster::crash(std::size_t node, std::size_t kept) {
 
 std::optional<std::size_t> ServerCluster::leader(ShardId shard) const {
   for (std::size_t node = 0; node < kNodes; ++node) {
-    if (runs(node) && !network_.is_cut_off(node) && kits_[node]->server().replica(shard).leads()) {
+    if (runs(node) && !network_.is_cut_off(node) &&
+        kits_[node]->server().shards().leadership(shard) != nullptr) {
       return node;
     }
   }
@@ -53,15 +54,15 @@ bool ServerCluster::agree() const {
   for (std::uint16_t number = 0; number < kShards; ++number) {
     const ShardId shard(number);
     const auto leading = leader(shard);
-    if (!leading ||
-        kits_[*leading]->server().replica(shard).attachment() == records::Attachment()) {
+    if (!leading || kits_[*leading]->server().shards().leadership(shard)->attachment() ==
+                        records::Attachment()) {
       return false;
     }
-    const raft::LogIndex last = kits_[*leading]->server().core(shard).log().last().index;
+    const raft::LogIndex last = kits_[*leading]->server().shards().core(shard).log().last().index;
     for (std::size_t node = 0; node < kNodes; ++node) {
       // A core reports a snapshot as applied while it still waits for the installation.
-      if (!runs(node) || kits_[node]->server().core(shard).log().applied() != last ||
-          kits_[node]->server().core(shard).log().durable() != last) {
+      if (!runs(node) || kits_[node]->server().shards().core(shard).log().applied() != last ||
+          kits_[node]->server().shards().core(shard).log().durable() != last) {
         return false;
       }
     }
@@ -129,7 +130,8 @@ void ServerCluster::turn(std::size_t node) {
 void ServerCluster::hear(std::size_t node, const Answers::One& answer) {
   const auto* route = std::get_if<RouteTold>(&answer.answer);
   if (const auto* told = std::get_if<records::RoutesTold>(&answer.answer)) {
-    server(node).heard(*told);
+    records::ShardMail mail{.routes_heard = {*told}};
+    server(node).take(mail);
   } else if (route == nullptr) {
     hear_(answer.answer);
   } else if (answer.to == ThreadIndex(0)) {
@@ -143,7 +145,7 @@ void ServerCluster::hear(std::size_t node, const Answers::One& answer) {
 
 ServerCluster::Routes ServerCluster::routes_of(std::size_t node) {
   Routes routes;
-  server(node).for_each_route([&](const RouteTold& route) {
+  server(node).shards().for_each_route([&](const RouteTold& route) {
     ++routes[{route.shard, route.filter}];
   });
   return routes;
@@ -156,8 +158,9 @@ std::string ServerCluster::compare_all() {
       server(node).save_all();
       for (std::uint16_t number = 0; number < kShards; ++number) {
         const ShardId shard(number);
-        all = all && !server(node).replica(shard).saving() &&
-              server(node).replica(shard).saved_index() == server(node).core(shard).log().applied();
+        all = all && !server(node).shards().replica(shard).saving() &&
+              server(node).shards().replica(shard).saved_index() ==
+                  server(node).shards().core(shard).log().applied();
       }
     }
     return all && !network_.moves_snapshots() && agree();

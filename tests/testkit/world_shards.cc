@@ -25,7 +25,7 @@ WorldShards::WorldShards(const WorldProcess* process, std::uint16_t thread_count
   }
   // As in broker/app/node/shards/node_shards.cc, no client is admitted before every shard has
   // attached this process.
-  while (!node_->server().has_settled()) {
+  while (!node_->server().shards().have_settled()) {
     node_->turn_alone();
     node_->cycle();
   }
@@ -33,11 +33,12 @@ WorldShards::WorldShards(const WorldProcess* process, std::uint16_t thread_count
 }
 
 void WorldShards::introduce(front::Front& front) {
-  node_->server().for_each_route([&](const records::RouteTold& route) { front.know_route(route); });
-  node_->server().for_each_group(
+  node_->server().shards().for_each_route(
+      [&](const records::RouteTold& route) { front.know_route(route); });
+  node_->server().shards().for_each_group(
       [&](TenantId tenant, records::GroupId group) { front.know_group(tenant, group); });
   for (std::uint16_t number = 0; number < kCount; ++number) {
-    shard::Shard& shard = node_->server().replica(ShardId(number)).shard();
+    shard::Shard& shard = node_->server().shards().replica(ShardId(number)).shard();
     const auto read = shard.for_each_retained([&](records::ShardTime time, ByteView record) {
       front.know_retained(as_text(record), shard.time() - time, now_);
     });
@@ -52,7 +53,7 @@ Instant WorldShards::next_deadline() const {
   // The heartbeats of replicas without peers are left out, because tests skip long times.
   Instant soonest = kNever;
   for (std::uint16_t number = 0; number < kCount; ++number) {
-    soonest = std::min(soonest, node_->server().replica(ShardId(number)).next_deadline(false));
+    soonest = std::min(soonest, node_->server().shards().at(ShardId(number)).next_deadline(false));
   }
   return soonest;
 }

@@ -9,7 +9,7 @@
 #include "broker/access/crypto/kernel_random.h"
 #include "broker/app/store/companions.h"
 #include "broker/app/store/stored_shards.h"
-#include "broker/shard_server/replica/shard_replica.h"
+#include "broker/shard_server/common/settings.h"
 #include "cluster/replica/disk/end_marker.h"
 
 namespace godwit::app {

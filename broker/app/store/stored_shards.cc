@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "base/encoding/big_endian.h"
-#include "broker/shard_server/replica/shard_replica.h"
+#include "broker/shard_server/common/settings.h"
 #include "storage/rocksdb/files/synced_end.h"
 #include "storage/seal.h"
 

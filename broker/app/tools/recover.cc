@@ -14,7 +14,7 @@
 #include "broker/app/store/stored_shards.h"
 #include "broker/app/system/exit_code.h"
 #include "broker/app/system/file.h"
-#include "broker/shard_server/replica/shard_replica.h"
+#include "broker/shard_server/common/settings.h"
 #include "storage/rocksdb/node_directory.h"
 
 namespace godwit::app {

@@ -91,7 +91,7 @@ std::size_t weight_of(const PeerBatch& peer_batch) {
 
 void cut(PeerBatch peer_batch, std::size_t bytes_max, std::deque<PeerBatch>& pieces) {
   if (weight_of(peer_batch) > bytes_max) {
-    // The lists are added in the order in which a peer batch is read (server/server_batches.cc).
+    // The lists are added in the order in which a peer batch is read (server/batch_exchange.cc).
     auto relayed = std::exchange(peer_batch.relayed, {});
     auto answers = std::exchange(peer_batch.answers, {});
     auto attach_requests = std::exchange(peer_batch.attach_requests, {});

@@ -25,7 +25,7 @@ using Id = std::array<std::byte, 16>;
 inline constexpr std::uint32_t kPulseLevel = 2;
 inline constexpr std::uint32_t kProgressLevel = 2;
 // From this level on, replicas apply the leader's verdicts in an entry
-// (broker/shard_server/replica/shard_replica.h).
+// (broker/shard_server/leader/leader_rules.h).
 inline constexpr std::uint32_t kVerdictLevel = 3;
 // From this level on, a node whose heartbeats are late sends delay notes on the status stream
 // (broker/shard_server/transport).

@@ -14,7 +14,7 @@ struct Frame {
   std::vector<raft::Message> messages;
 };
 
-// The shard thread calls this port. ShardServer (broker/shard_server) and the simulator implement
+// The shard thread calls this port. RaftSender (broker/shard_server) and the simulator implement
 // it.
 class Transport {
  public:

@@ -26,7 +26,14 @@ class ClusterClean : public Cluster {
   std::uint64_t entries() {
     std::uint64_t all = 0;
     for (std::uint16_t shard = 0; shard < shard_server::kShards; ++shard) {
-      all += cluster_.node(0).shards().server().core(ShardId(shard)).log().last().index.value();
+      all += cluster_.node(0)
+                 .shards()
+                 .server()
+                 .shards()
+                 .core(ShardId(shard))
+                 .log()
+                 .last()
+                 .index.value();
     }
     return all;
   }

@@ -28,7 +28,8 @@ TEST(ClusterStart, is_over_when_the_node_has_what_the_others_have) {
   const auto applied = [&](std::size_t node) {
     std::vector<raft::LogIndex> all;
     for (std::uint16_t shard = 0; shard < shard_server::kShards; ++shard) {
-      all.push_back(cluster.node(node).shards().server().core(ShardId(shard)).log().applied());
+      all.push_back(
+          cluster.node(node).shards().server().shards().core(ShardId(shard)).log().applied());
     }
     return all;
   };

@@ -1,4 +1,4 @@
-#include "broker/shard_server/replica/attached_processes.h"
+#include "broker/shard_server/leader/attached_processes.h"
 
 #include <gtest/gtest.h>
 #include "tests/unit/shard_server/values.h"

@@ -1,4 +1,4 @@
-#include "broker/shard_server/replica/lane.h"
+#include "broker/shard_server/client/lane.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

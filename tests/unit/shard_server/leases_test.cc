@@ -1,4 +1,4 @@
-#include "broker/shard_server/replica/leases.h"
+#include "broker/shard_server/common/leases.h"
 
 #include <gtest/gtest.h>
 #include "tests/unit/shard_server/values.h"

@@ -1,10 +1,14 @@
-#include "broker/shard_server/shard_client.h"
+#include "broker/shard_server/client/shard_client.h"
 
 #include <gtest/gtest.h>
 #include "tests/unit/shard_server/values.h"
 
 namespace godwit::shard_server {
 namespace {
+
+Lane make_lane() {
+  return {records::LaneId{}, [](std::string_view /*record*/) { return 1; }};
+}
 
 class ShardClientTest : public testing::Test {
  protected:
@@ -14,7 +18,7 @@ class ShardClientTest : public testing::Test {
   }
   records::PeerBatch written(Duration after = {}) {
     records::PeerBatch peer_batch;
-    shard_client_.write(peer_batch, lane_, kStart + after, true, answers_);
+    shard_client_.write(peer_batch, kStart + after, true, answers_);
     return peer_batch;
   }
   void attach_reply(std::uint64_t attachment) {
@@ -22,8 +26,7 @@ class ShardClientTest : public testing::Test {
   }
 
   const ServerLimits limits_;
-  ShardClient shard_client_{kShard, limits_};
-  Lane lane_{records::LaneId{}, [](std::string_view /*record*/) { return 1; }};
+  ShardClient shard_client_{kShard, limits_, make_lane()};
   Answers answers_;
 };
 
@@ -153,7 +156,7 @@ TEST_F(ShardClientTest, asks_for_no_publish_whose_destinations_are_old) {
 // A request that ends something is never refused, because it would not be resent.
 TEST_F(ShardClientTest, takes_the_end_of_something_however_much_waits) {
   const ServerLimits none{.waiting_requests_max = 0};
-  ShardClient shard_client(kShard, none);
+  ShardClient shard_client(kShard, none, make_lane());
   shard_client.ask({ThreadIndex(0), kShard, Token(2), records::Open{}}, answers_);
   ASSERT_EQ(answers_.all.size(), 1U);
   EXPECT_EQ(std::get<Refused>(answers_.all[0].answer).reason, Refusal::kBusy);

@@ -47,7 +47,7 @@ class ShardServerTest : public testing::Test {
     node_.turn();
     node_.cycle();
     node_.turn();
-    return node_.server().replica(kHostedShard).saved_index();
+    return node_.server().shards().replica(kHostedShard).saved_index();
   }
   // Returns "thread +filter" or "thread -filter" for each route in the answers.
   static std::vector<std::string> routes_in(const std::vector<Answers::One>& answers) {
@@ -140,7 +140,7 @@ TEST_F(ShardServerTest, knows_its_routes_after_a_start) {
   static_cast<void>(node_.round());
   NodeKit again(disk_, 2, node_.now() + std::chrono::seconds(5));
   std::vector<std::string> routes;
-  again.server().for_each_route([&](const RouteTold& route) {
+  again.server().shards().for_each_route([&](const RouteTold& route) {
     EXPECT_EQ(route.shard, kHostedShard);
     EXPECT_TRUE(route.add);
     routes.push_back(route.filter);
@@ -303,6 +303,7 @@ TEST_F(ShardServerTest, passes_on_qos_2_to_other_shards_and_completes_when_they_
   EXPECT_THAT(told, ElementsAre("pubrec", "pubcomp"));
   bool left = false;
   node_.server()
+      .shards()
       .replica(kHostedShard)
       .shard()
       .outboxes()
@@ -315,9 +316,11 @@ TEST_F(ShardServerTest, closes_a_gap_between_shards_once) {
   const Owned by = opened(open("a"));
   for (std::uint64_t early = 10; early < 30; ++early) {
     node_.server()
-        .replica(ShardId(2))
-        .take_from_lane({records::lane_of(kHostedShard), records::LaneSequence(early),
-                         make_record("t", "early", mqtt::Qos::kAtLeastOnce)});
+        .shards()
+        .leadership(ShardId(2))
+        ->propose(records::PublishBatch{records::lane_of(kHostedShard),
+                                        records::LaneSequence(early),
+                                        make_record("t", "early", mqtt::Qos::kAtLeastOnce)});
   }
   request(records::Qos2Receive{by,
                                mqtt::PacketId(9),
@@ -326,7 +329,7 @@ TEST_F(ShardServerTest, closes_a_gap_between_shards_once) {
   static_cast<void>(node_.round());
   static_cast<void>(node_.round());
   // The events are the message and one resend.
-  EXPECT_THAT(node_.server().replica(ShardId(2)).effects().events, SizeIs(2));
+  EXPECT_THAT(node_.server().shards().replica(ShardId(2)).effects().events, SizeIs(2));
 }
 
 TEST_F(ShardServerTest, asks_for_a_match_of_a_will_and_brings_it_to_clean_sessions) {
@@ -347,7 +350,7 @@ TEST_F(ShardServerTest, asks_for_a_match_of_a_will_and_brings_it_to_clean_sessio
   EXPECT_EQ(payload_of(message.record), "gone");
   request(records::OutboxDone{records::Destination(NodeId(1)), message.sequence});
   static_cast<void>(node_.round());
-  EXPECT_EQ(node_.server().replica(kHostedShard).shard().outboxes().bytes(), 0);
+  EXPECT_EQ(node_.server().shards().replica(kHostedShard).shard().outboxes().bytes(), 0);
 }
 
 TEST_F(ShardServerTest, writes_an_entry_when_a_session_expires) {
@@ -356,11 +359,11 @@ TEST_F(ShardServerTest, writes_an_entry_when_a_session_expires) {
   static_cast<void>(node_.round());
   node_.pass(std::chrono::seconds(99));
   settle();
-  EXPECT_EQ(node_.server().replica(kHostedShard).shard().sessions().size(), 1);
+  EXPECT_EQ(node_.server().shards().replica(kHostedShard).shard().sessions().size(), 1);
   EXPECT_LE(node_.server().next_deadline(), node_.now() + std::chrono::seconds(1));
   node_.pass(std::chrono::seconds(1));
   settle();
-  EXPECT_EQ(node_.server().replica(kHostedShard).shard().sessions().size(), 0);
+  EXPECT_EQ(node_.server().shards().replica(kHostedShard).shard().sessions().size(), 0);
 }
 
 // A new process starts on the disk of the previous one, whose connections had the same numbers.
@@ -374,7 +377,7 @@ TEST_F(ShardServerTest, tells_nobody_what_it_reads_back_from_the_log) {
   for (const Answers::One& one : again.answers()) {
     EXPECT_TRUE(std::holds_alternative<RouteTold>(one.answer));
   }
-  EXPECT_EQ(again.server().replica(kHostedShard).shard().sessions().size(), 1);
+  EXPECT_EQ(again.server().shards().replica(kHostedShard).shard().sessions().size(), 1);
 }
 
 // The message is in the saved state, so no replayed entry would send it.
@@ -385,14 +388,14 @@ TEST_F(ShardServerTest, sends_on_after_a_start_what_other_shards_do_not_have) {
                                make_record("t", "x", mqtt::Qos::kExactlyOnce),
                                {{ShardId(2)}, {}, {}}});
   static_cast<void>(node_.round());
-  ASSERT_GT(node_.server().replica(kHostedShard).shard().outboxes().bytes(), 0);
+  ASSERT_GT(node_.server().shards().replica(kHostedShard).shard().outboxes().bytes(), 0);
   node_.server().save_all();
   node_.turn();
   node_.cycle();
   NodeKit again(disk_, 2, node_.now() + std::chrono::seconds(5));
   EXPECT_EQ(again.problem(), "");
   again.settle();
-  EXPECT_EQ(again.server().replica(kHostedShard).shard().outboxes().bytes(), 0);
+  EXPECT_EQ(again.server().shards().replica(kHostedShard).shard().outboxes().bytes(), 0);
 }
 
 // P-10: otherwise a new subscriber could read an older value than the acknowledged one.
@@ -402,28 +405,28 @@ TEST_F(ShardServerTest, has_settled_when_every_shard_has_what_is_retained) {
                                make_record("t", "x", mqtt::Qos::kExactlyOnce),
                                {.retained = ShardId(2)}});
   static_cast<void>(node_.round());
-  EXPECT_FALSE(node_.server().has_settled());
+  EXPECT_FALSE(node_.server().shards().have_settled());
   settle();
-  EXPECT_TRUE(node_.server().has_settled());
+  EXPECT_TRUE(node_.server().shards().have_settled());
 }
 
 // P-15: the state lags by a second, and is written with other data or without a sync.
 TEST_F(ShardServerTest, writes_state_a_second_later) {
   subscriber();
   static_cast<void>(node_.round());
-  const raft::LogIndex before = node_.server().replica(kHostedShard).saved_index();
+  const raft::LogIndex before = node_.server().shards().replica(kHostedShard).saved_index();
   node_.pass(std::chrono::seconds(1));
   node_.turn();
   node_.cycle();
   node_.turn();
-  EXPECT_GT(node_.server().replica(kHostedShard).saved_index(), before);
+  EXPECT_GT(node_.server().shards().replica(kHostedShard).saved_index(), before);
 }
 
 TEST_F(ShardServerTest, writes_the_state_of_one_shard_a_turn) {
   constexpr ShardId kOther{2};
   const auto saved = [&] {
-    return std::array{node_.server().replica(kHostedShard).saved_index(),
-                      node_.server().replica(kOther).saved_index()};
+    return std::array{node_.server().shards().replica(kHostedShard).saved_index(),
+                      node_.server().shards().replica(kOther).saved_index()};
   };
   subscriber();
   node_.server().submit(

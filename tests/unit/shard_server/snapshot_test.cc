@@ -151,7 +151,7 @@ class ArrivalTest : public SnapshotTest {
   // Returns a message from the shard's leader about a state that is newer than the follower's.
   raft::Message message() {
     const std::size_t leader = cluster_.leader(kCopiedShard).value();
-    const raft::Raft& core = cluster_.server(leader).core(kCopiedShard);
+    const raft::Raft& core = cluster_.server(leader).shards().core(kCopiedShard);
     return {group_of(kCopiedShard), raft::ReplicaId(leader + 1), raft::ReplicaId(away_ + 1),
             core.term(), raft::InstallSnapshot{.meta = {core.log().last(), core.configuration()}}};
   }
@@ -180,7 +180,7 @@ TEST_F(ArrivalTest, refuses_what_is_older_than_what_is_here) {
   EXPECT_EQ(receive(beginning(old)), "not_needed");
   old = message();
   std::get<raft::InstallSnapshot>(old.body).meta.last.index =
-      cluster_.server(away_).core(kCopiedShard).commit();
+      cluster_.server(away_).shards().core(kCopiedShard).commit();
   EXPECT_EQ(receive(beginning(old)), "not_needed");
 }
 

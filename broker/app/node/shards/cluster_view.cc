@@ -52,8 +52,7 @@ void ClusterView::exchange(shard_server::ShardServer& shard_server, Instant now)
     return;
   }
   next_ = now + kInterval;
-  shard_server.set_client_count(clients_);
-  shard_server.set_lacks_space(lacks_space_);
+  shard_server.set_load({.clients = clients_, .lacks_space = lacks_space_});
   is_full_ = shard_server.gossip().is_full(now);
   others_have_space_ = shard_server.gossip().others_have_space(now);
   std::vector<admin::ClusterNode> nodes = describe_nodes(shard_server.gossip(), addresses_, now);

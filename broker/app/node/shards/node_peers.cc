@@ -5,7 +5,7 @@
 
 #include "broker/app/config/address.h"
 #include "broker/app/system/exit_code.h"
-#include "broker/shard_server/replica/shard_replica.h"
+#include "broker/shard_server/common/settings.h"
 
 namespace godwit::app {
 namespace {
@@ -98,7 +98,7 @@ void NodePeers::tell_progress(const shard_server::ShardServer& shard_server, Ins
   next_progress_ = now + kProgressInterval;
   std::uint64_t committed = 0;
   for (std::uint16_t shard = 0; shard < shard_count_; ++shard) {
-    const raft::Raft& core = shard_server.core(ShardId(shard));
+    const raft::Raft& core = shard_server.shards().core(ShardId(shard));
     committed += std::min(core.commit(), core.log().durable()).value();
     if (core.hard_state().amnesiac) {
       old_copies_.was_cast_out();

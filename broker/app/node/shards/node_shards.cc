@@ -112,17 +112,18 @@ Result<void, Problems> NodeShards::add_shards() {
   using ShardReplica = Result<std::unique_ptr<shard_server::ShardReplica>, shard::ApplyError>;
   std::vector<ShardReplica> replicas(found.size());
   on_all_processors(found.size(), [&](std::size_t i) {
-    replicas[i] = shard_server_.read(found[i].shard, found[i].recovered, found[i].generation);
+    replicas[i] =
+        shard_server_.shards().read(found[i].shard, found[i].recovered, found[i].generation);
   });
   Problems problems;
   for (std::size_t i = 0; i < found.size(); ++i) {
     shards_.push_back(found[i].shard);
     Result<void, shard::ApplyError> added;
-    if (replicas[i]) {
+    if (!replicas[i]) {
+      added = fail(std::move(replicas[i].error()));
+    } else if (problems.empty()) {  // After a problem, the shards are only checked.
       added = shard_server_.add(*std::move(replicas[i]), found[i].replica,
                                 std::move(found[i].recovered));
-    } else {
-      added = fail(std::move(replicas[i].error()));
     }
     if (!added) {
       problems.push_back(
@@ -136,7 +137,7 @@ Result<void, Problems> NodeShards::add_shards() {
 }
 
 void NodeShards::settle() {
-  while (!shard_server_.has_settled()) {
+  while (!shard_server_.shards().have_settled()) {
     shard_server_.turn();
     if (!shard_server_.failure().empty()) {
       fail_with(shard_server_.failure());
@@ -172,12 +173,13 @@ void NodeShards::connect(std::vector<net::IoMailbox*> mailboxes, Waker& waker) {
 }
 
 void NodeShards::introduce(front::Front& front) {
-  shard_server_.for_each_route([&](const records::RouteTold& route) { front.know_route(route); });
-  shard_server_.for_each_group(
+  shard_server_.shards().for_each_route(
+      [&](const records::RouteTold& route) { front.know_route(route); });
+  shard_server_.shards().for_each_group(
       [&](TenantId tenant, records::GroupId group) { front.know_group(tenant, group); });
   const Instant now = clock_.now();
   for (const ShardId id : shards_) {
-    shard::Shard& shard = shard_server_.replica(id).shard();
+    shard::Shard& shard = shard_server_.shards().replica(id).shard();
     const auto read = shard.for_each_retained([&](records::ShardTime time, ByteView record) {
       front.know_retained(as_text(record), shard.time() - time, now);
     });

@@ -1,10 +1,11 @@
-#include "broker/shard_server/replica/queue_guard.h"
+#include "broker/shard_server/leader/queue_guard.h"
 
 #include <algorithm>
 #include <utility>
 #include <variant>
 
 #include "broker/records/message_record.h"
+#include "broker/shard_server/common/settings.h"
 
 namespace godwit::shard_server {
 namespace {
@@ -26,10 +27,6 @@ std::string_view messages_in(const records::Command& command, const shard::Shard
 
 void QueueGuard::set_policy(const access::Policy& policy) {
   policy_ = policy.allows_all() ? std::nullopt : std::optional(policy);
-  forget();
-}
-
-void QueueGuard::forget() {
   restricted_.clear();
   knows_restricted_ = false;
 }

@@ -2,12 +2,13 @@
 // process sends an attach request. A log entry attaches it, unless it is attached already (P-7).
 // Then the leader sends the attach reply.
 //
-// Owned by a shard replica, used on its thread.
+// Owned by a leadership, used on its thread.
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -61,7 +62,11 @@ class AttachedProcesses {
       return attached_process.attachment == attachment;
     });
   }
-  void clear() { all_.clear(); }
+  // Notes that the end of an attachment is proposed. Returns false if that was noted before.
+  bool mark_lost(records::Attachment attachment) { return lost_.insert(attachment).second; }
+  [[nodiscard]] bool is_lost(records::Attachment attachment) const {
+    return lost_.contains(attachment);
+  }
 
   // Each `find` returns null if there is no such process.
   [[nodiscard]] AttachedProcess* find(const records::LaneId& process) {
@@ -109,6 +114,7 @@ class AttachedProcesses {
 
   Registration registrations_ = 0;
   std::vector<AttachedProcess> all_;
+  std::set<records::Attachment> lost_;
 };
 
 }  // namespace godwit::shard_server

@@ -1,4 +1,4 @@
-#include "broker/shard_server/replica/lane.h"
+#include "broker/shard_server/client/lane.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,9 +1,11 @@
 // A ShardClient is this process's client of a replicated shard, whichever node leads it. Requests
-// of the fronts wait here until a leader is known and has sent its attach reply. Then they are sent
-// in order. Unanswered requests are resent when the connection is lost or the leader changes.
+// and publishes of the fronts wait here until a leader is known and has sent its attach reply. Then
+// they are sent in order, and resent when the connection is lost or the leader changes. The client
+// needs no replica of the shard on this node.
 //
-// A shard can therefore get a request twice, always in order, and the second copy changes nothing.
-// Requests for which that does not hold are not resent (forget_repeats).
+// Publishes wait in the lane, whose numbers let the shard skip repeats. Requests have no such
+// numbers, so a shard can get a request twice, always in order, and the second copy changes
+// nothing. Requests for which that does not hold are not resent (forget_repeats).
 //
 // Owned by the shard server, used on its thread. Pure.
 #pragma once
@@ -14,18 +16,23 @@
 #include <vector>
 
 #include "broker/records/peers/peer_batch.h"
-#include "broker/shard_server/replica/lane.h"
-#include "broker/shard_server/replica/refused_publishers.h"
-#include "broker/shard_server/replica/shard_replica.h"
+#include "broker/shard_server/client/lane.h"
+#include "broker/shard_server/common/refused_publishers.h"
+#include "broker/shard_server/common/settings.h"
 
 namespace godwit::shard_server {
 
 class ShardClient {
  public:
   // `limits` outlives this object.
-  ShardClient(ShardId shard, const ServerLimits& limits) : shard_(shard), limits_(limits) {}
+  ShardClient(ShardId shard, const ServerLimits& limits, Lane lane)
+      : shard_(shard), limits_(limits), lane_(std::move(lane)) {}
 
   void ask(Request request, Answers& answers);
+  // Adds a publish to the lane, or refuses it.
+  void append_to_lane(Publish publish, Instant now, Answers& answers);
+  // A leader in this process takes the batches from the lane itself.
+  [[nodiscard]] Lane& lane() { return lane_; }
 
   // Sets the current leader, which may be this node. Empty means that no leader is known.
   void serve(std::optional<NodeId> leader, Answers& answers);
@@ -56,21 +63,22 @@ class ShardClient {
   // Marks the packet id as known if its PUBREL was resent: the first copy may have released it.
   void forgive(records::Qos2Completed& completed) const;
   // Returns whether there is something to send to the leader.
-  [[nodiscard]] bool has_news(const Lane& lane) const {
-    return !has_sent_attach_ || lane.has_unsent() || has_requests() || !left_.empty();
+  [[nodiscard]] bool has_news() const {
+    return !has_sent_attach_ || lane_.has_unsent() || has_requests() || !left_.empty();
   }
   [[nodiscard]] bool has_requests() const {
     return !asked_.empty() && asked_.rbegin()->first > sent_;
   }
   // Appends everything that is due for the leader.
   // `may_own` says whether this process has the lease to keep the sessions that it opens.
-  void write(records::PeerBatch& peer_batch, Lane& lane, Instant now, bool may_own,
-             Answers& answers);
+  void write(records::PeerBatch& peer_batch, Instant now, bool may_own, Answers& answers);
   // Appends only the requests, which is all that a leader in this process needs. An expired request
   // is refused instead (is_too_late).
   void write_requests(std::vector<Request>& requests, Instant now, bool may_own, Answers& answers);
 
-  [[nodiscard]] bool is_idle() const { return asked_.empty() && left_.empty(); }
+  [[nodiscard]] bool is_idle() const {
+    return asked_.empty() && left_.empty() && lane_.bytes() == 0;
+  }
 
  private:
   struct Asked {
@@ -95,6 +103,8 @@ class ShardClient {
 
   const ShardId shard_;
   const ServerLimits& limits_;
+  Lane lane_;
+  bool has_begun_ = false;  // `serve` has been called.
   std::optional<NodeId> leader_;
   std::optional<NodeId> believed_;  // Stays set while no leader is known.
   bool has_sent_attach_ = false;

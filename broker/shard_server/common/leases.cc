@@ -1,4 +1,4 @@
-#include "broker/shard_server/replica/leases.h"
+#include "broker/shard_server/common/leases.h"
 
 #include <algorithm>
 #include <utility>
@@ -91,10 +91,8 @@ std::vector<records::LeaseState> Leases::take_news() {
 
 // --- granting leases -----------------------------------------------------------------------------
 
-void GrantedLeases::begin(Instant now) {
-  begin_ = planted(Mutant::kNewLeaderHurries) ? Instant::min() : now;
-  nodes_.clear();
-}
+GrantedLeases::GrantedLeases(Instant begin)
+    : begin_(planted(Mutant::kNewLeaderHurries) ? Instant::min() : begin) {}
 
 void GrantedLeases::allow(NodeId node, Instant now, bool routes) {
   Allowed& allowed = nodes_.try_emplace(node, of(node)).first->second;
@@ -123,22 +121,6 @@ bool GrantedLeases::knows_routes(NodeId node, LogIndex index, Instant now) const
   const Allowed allowed = of(node);
   return allowed.known >= index || planted(Mutant::kRoutesKnownToNobody) ||
          now >= allowed.routes + with_margin(kRoutesValidity);
-}
-
-// --- fronts --------------------------------------------------------------------------------------
-
-bool FrontRoutes::heard(const records::RoutesTold& told) {
-  const LogIndex before = least();
-  heard_.at(told.to.value()) = LogIndex(told.index);
-  return least() > before;
-}
-
-LogIndex FrontRoutes::known(LogIndex applied) const {
-  return least() < told_ && !planted(Mutant::kKnowsUnreadRoutes) ? least() : applied;
-}
-
-LogIndex FrontRoutes::least() const {
-  return heard_.empty() ? told_ : *std::ranges::min_element(heard_);
 }
 
 }  // namespace godwit::shard_server

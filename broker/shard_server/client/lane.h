@@ -1,7 +1,7 @@
 // A Lane is this process's stream to one shard (P-2). Its messages are numbered in order and kept
 // until the shard has taken them. A message that is lost on the way is resent under its number.
 //
-// Owned by a shard replica, used on its thread. Pure.
+// Owned by a shard client, used on its thread. Pure.
 #pragma once
 
 #include <deque>

@@ -4,7 +4,7 @@
 //
 // The guard has no cost per message while all subscriptions of the shard are fully allowed.
 //
-// Owned by a shard replica, used on its thread. Pure.
+// Owned by a leadership, used on its thread. Pure.
 #pragma once
 
 #include <cstddef>
@@ -21,13 +21,7 @@ namespace godwit::shard_server {
 
 class QueueGuard {
  public:
-  // This bounds the denials of one entry. Further messages are queued, and the rules are checked
-  // when they are delivered.
-  static constexpr std::size_t kDenialBytesMax = std::size_t{4} << 20U;
-
   void set_policy(const access::Policy& policy);
-  // Stops tracking the subscriptions, for example because the shard replica no longer leads.
-  void forget();
   // Tracks the sessions and subscriptions that an applied entry has changed.
   void follow(const shard::Effects& effects, shard::Sessions& sessions);
   // Adds the denials to an entry that is about to be proposed.

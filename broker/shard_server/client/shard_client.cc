@@ -1,4 +1,4 @@
-#include "broker/shard_server/shard_client.h"
+#include "broker/shard_server/client/shard_client.h"
 
 #include <algorithm>
 #include <set>
@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "broker/shard_server/common/command_size.h"
+#include "broker/shard_server/common/leases.h"
 #include "broker/shard_server/common/mutant.h"
 
 namespace godwit::shard_server {
@@ -51,7 +52,21 @@ void ShardClient::ask(Request request, Answers& answers) {
   }
 }
 
+void ShardClient::append_to_lane(Publish publish, Instant now, Answers& answers) {
+  if (!has_begun_ || lane_.is_lost()) {
+    answers.tell(publish.from, Refused{publish.token, Refusal::kUnavailable});
+  } else if (publish.record.size() > limits_.record_bytes_max) {
+    answers.tell(publish.from, Refused{publish.token, Refusal::kTooLarge});
+  } else if (lane_.bytes() + publish.record.size() > limits_.waiting_bytes_max &&
+             lane_.bytes() > 0) {
+    answers.tell(publish.from, Refused{publish.token, Refusal::kBusy});
+  } else {
+    lane_.add(std::move(publish), now);
+  }
+}
+
 void ShardClient::serve(std::optional<NodeId> leader, Answers& answers) {
+  has_begun_ = true;
   leader_ = leader;
   if (leader && leader != believed_) {
     believed_.reset();
@@ -121,6 +136,7 @@ void ShardClient::take_attach_reply(const records::AttachReply& attach_reply, An
   if (is_first) {
     attachment_ = attach_reply.attachment;
   }
+  lane_.take_attach_reply(attach_reply.taken, answers);
 }
 
 void ShardClient::set_attachment(records::Attachment attachment, Answers& answers) {
@@ -229,7 +245,7 @@ void ShardClient::attach_again_if_late(Instant now, Answers& answers) {
   }
 }
 
-void ShardClient::write(records::PeerBatch& peer_batch, Lane& lane, Instant now, bool may_own,
+void ShardClient::write(records::PeerBatch& peer_batch, Instant now, bool may_own,
                         Answers& answers) {
   if (!std::exchange(has_sent_attach_, true)) {
     attach_sent_at_ = now;
@@ -243,7 +259,7 @@ void ShardClient::write(records::PeerBatch& peer_batch, Lane& lane, Instant now,
     peer_batch.unregistered.push_back(client);
   }
   for (; batches_out_ < limits_.entries_in_flight_max; ++batches_out_) {
-    auto batch = lane.next_batch(limits_.entry_bytes_max, now);
+    auto batch = lane_.next_batch(limits_.entry_bytes_max, now);
     if (!batch) {
       break;
     }

@@ -2,7 +2,7 @@
 // refused too until the connection ends, because they would overtake the publish that the client
 // resends (P-22).
 //
-// Part of a shard replica or a shard client; used on its thread. Pure.
+// Part of a leadership or a shard client; used on its thread. Pure.
 #pragma once
 
 #include <set>
@@ -29,7 +29,6 @@ class RefusedPublishers {
       all_.erase(key_of(close->by));
     }
   }
-  void clear() { all_.clear(); }
 
  private:
   using Key = std::pair<records::SessionNumber, records::Epoch>;

@@ -9,14 +9,13 @@
 //   process ── request 7 ──► leader: waits until a quorum confirms its leadership
 //   process ◄── lease 7 ──── leader; the lease on sessions ends 5 s after request 7 was sent
 //
-// The shard server owns `Leases`, and each shard replica owns a `GrantedLeases` and a
-// `FrontRoutes`. All are used on the shard server's thread. Pure.
+// The shard server has one `Leases`, and each leadership has a `GrantedLeases`. Both are used on
+// the shard server's thread. Pure.
 #pragma once
 
 #include <deque>
 #include <map>
 #include <optional>
-#include <set>
 #include <vector>
 
 #include "base/time.h"
@@ -78,8 +77,9 @@ class Leases {
 // The leases that a shard's leader has granted. The leader has to wait until they expire.
 class GrantedLeases {
  public:
-  // Starts a leadership. The former leader may have granted any lease until `now`.
-  void begin(Instant now);
+  // The former leader may have granted any lease until `begin`.
+  explicit GrantedLeases(Instant begin);
+
   // Records a grant. If `routes` is true, the node may also rely on the routes that it has.
   void allow(NodeId node, Instant now, bool routes);
   void confirm(NodeId node, raft::LogIndex routes);
@@ -97,34 +97,8 @@ class GrantedLeases {
   };
   [[nodiscard]] Allowed of(NodeId node) const;
 
-  Instant begin_ = Instant::min();
+  const Instant begin_;
   std::map<NodeId, Allowed> nodes_;
-};
-
-// Tracks how far the fronts of this process know the routes of a shard.
-class FrontRoutes {
- public:
-  explicit FrontRoutes(std::uint16_t thread_count) : heard_(thread_count) {}
-
-  // Records that all fronts were sent the routes up to this entry. Each front will acknowledge.
-  void told(raft::LogIndex index) { told_ = index; }
-  // Records a front's acknowledgement. Returns true if the index that all fronts know has risen.
-  bool heard(const records::RoutesTold& told);
-  // Returns the entry up to which all fronts know every route. `applied` is the last applied entry.
-  [[nodiscard]] raft::LogIndex known(raft::LogIndex applied) const;
-
- private:
-  [[nodiscard]] raft::LogIndex least() const;
-
-  raft::LogIndex told_;
-  std::vector<raft::LogIndex> heard_;  // Last acknowledged entry, by thread.
-};
-
-// A lease request of another process. It is open until every shard that is led here has replied.
-struct LeaseRequest {
-  std::uint64_t number = 0;
-  Instant received;
-  std::set<ShardId> answered;
 };
 
 }  // namespace godwit::shard_server

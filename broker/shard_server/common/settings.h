@@ -1,0 +1,73 @@
+// The limits and the identity of a shard server. Neither changes while the process runs.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+#include "base/encoding/siphash.h"
+#include "base/time.h"
+#include "broker/records/shard_mail.h"
+#include "cluster/raft/types/ids.h"
+#include "cluster/replica/snapshots/snapshot_chunk.h"
+
+namespace godwit::shard_server {
+
+// This bounds the denials of one entry (leader/queue_guard.h). Further messages are queued, and the
+// rules are checked when they are delivered.
+inline constexpr std::size_t kDenialBytesMax = std::size_t{4} << 20U;
+// An entry holds the largest record, the commands in front of it, and its denials.
+inline constexpr std::size_t kEntryBytesMax =
+    records::kRecordBytesMax + kDenialBytesMax + (std::size_t{4} << 20U);
+
+struct ServerLimits {
+  // Limit on the entries of a shard that are on their way to the disk: one is being written, and
+  // one fills meanwhile.
+  std::size_t entries_in_flight_max = 2;
+  std::size_t entry_bytes_max = std::size_t{512} << 10U;
+  // An entry takes no more commands when applying it is this much work (common/command_size.h).
+  std::size_t entry_work_max = 4'096;
+  // While the unapplied entries of all shards have this many bytes, a shard with a full entry
+  // waits. This bounds the data in front of a heartbeat, and the size of one write to the disk.
+  std::size_t bytes_in_flight_max = std::size_t{8} << 20U;
+  // Limit on the bytes that wait for the log, counted separately for the lane and for requests.
+  // Anything beyond it is refused (kBusy).
+  std::size_t waiting_bytes_max = std::size_t{8} << 20U;
+  // A larger message or command is refused (kTooLarge).
+  std::size_t record_bytes_max = records::kRecordBytesMax;
+  std::size_t waiting_requests_max = 100'000;
+  // Limit on the memory for sessions, subscriptions and delayed wills in all shards. Beyond it, new
+  // persistent sessions are refused (kNoRoom).
+  std::size_t session_bytes_max = SIZE_MAX;
+  // P-3: limit on the QoS 2 messages that a shard still has to forward, counting one copy for each
+  // destination. A new QoS 2 publish is accepted as long as the limit is not exceeded.
+  std::size_t outbox_bytes_max = std::size_t{32} << 20U;
+  // P-15: the state of a shard is written when this many bytes have changed, or after this time.
+  std::size_t unwritten_bytes_max = std::size_t{8} << 20U;
+  Duration unwritten_time_max = std::chrono::seconds(1);
+  // A snapshot travels in chunks of this size; one row may make a chunk longer.
+  std::size_t snapshot_chunk_bytes = replica::kChunkBytes;
+  // The expiry interval of sessions without a connection is lowered to this value whenever a
+  // process attaches to a shard led here.
+  std::uint32_t session_expiry_seconds_max = UINT32_MAX;
+};
+
+struct ServerIdentity {
+  NodeId node;
+  std::uint16_t thread_count = 1;  // Number of fronts in this process.
+  records::LaneId process;         // Random, drawn at the start (P-2).
+  HashKey hash_key;                // Also random and drawn at the start.
+  bool is_clustered = false;       // If true, fronts get retained messages from shards.
+  std::uint16_t shard_count = 1;   // Number of shards in the cluster.
+  // Shard time starts from this pair: Unix time and the node's clock at the start (P-14).
+  records::ShardTime wall_at_start;
+  Instant started;
+};
+
+[[nodiscard]] constexpr raft::GroupId group_of(ShardId shard) {
+  return raft::GroupId(shard.value() + 1U);  // Group 0 is the meta group.
+}
+[[nodiscard]] constexpr ShardId shard_of(raft::GroupId group) {
+  return ShardId(static_cast<std::uint16_t>(group.value() - 1U));
+}
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,26 @@
+// LeaderRules are the facts of this node that all its leaders decide by. They change while the
+// process runs, and no follower needs them: the log carries the decisions.
+#pragma once
+
+#include <optional>
+
+#include "broker/access/authentication/logins.h"
+#include "broker/access/rules/policy.h"
+
+namespace godwit::shard_server {
+
+struct LeaderRules {
+  const access::Logins* logins = nullptr;  // If it is null, every session's user can log in.
+  std::optional<access::Policy> policy;    // If it is empty, every message is queued.
+  bool has_room = true;                    // There is memory for another persistent session.
+  // Verdicts are decisions that the leader writes into entries: denials, users who can no longer
+  // log in, and a lower session expiry. A replica of an earlier version would ignore them and end
+  // up with another state, so no entry gets a verdict while there is such a replica.
+  bool writes_verdicts = true;
+  // A replica of an earlier version would also ignore Acks::count_until_fenced. Any client can
+  // cause the case in which the flag matters, so it stays off until every other node has reported
+  // its version.
+  bool counts_late_acks = false;
+};
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,215 @@
+#include "broker/shard_server/leader/leadership.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/records/commands/command_codec.h"
+#include "broker/shard_server/common/command_size.h"
+
+namespace godwit::shard_server {
+
+Leadership::Leadership(const Needs& needs, raft::LogIndex last, Instant now)
+    : needs_(needs),
+      leads_from_(last),
+      since_(now),
+      knows_clients_(!needs.identity.is_clustered),
+      granted_leases_(now),
+      proposals_(needs.limits, needs.lane),
+      registrar_(needs.identity, needs.rules, needs.replica, processes_, proposals_),
+      replies_(needs.identity.node, needs.replica, processes_, granted_leases_) {
+  processes_.add(needs.identity.node, needs.identity.process, {});
+  if (needs.rules.policy) {
+    guard_.set_policy(*needs.rules.policy);
+  }
+}
+
+void Leadership::end(Answers& answers) {
+  proposals_.abandon(answers);
+  replies_.abandon(answers);
+}
+
+// --- requests ------------------------------------------------------------------------------------
+
+void Leadership::request(Request request, NodeId asker, bool has_lease, Answers& answers) {
+  const auto* opens = std::get_if<records::Open>(&request.command);
+  if (opens == nullptr) {
+    take(std::move(request), asker, false, answers);
+  } else if (asker != NodeId() && !registrar_.may_open(opens->attachment)) {
+    answers.tell(request.from, Refused{request.token, Refusal::kUnavailable}, asker);
+  } else if (knows_clients_) {
+    open(std::move(request), asker, has_lease, answers);
+  } else if (early_.size() < needs_.limits.waiting_requests_max) {
+    early_.push_back({std::move(request), asker});
+  } else {
+    answers.tell(request.from, Refused{request.token, Refusal::kBusy}, asker);
+  }
+}
+
+void Leadership::open(Request request, NodeId asker, bool has_lease, Answers& answers) {
+  auto& command = std::get<records::Open>(request.command);
+  const shard::DurableSession* there = shard().sessions().find(command.tenant, command.client_id);
+  if (auto event = registrar_.answer_of(command, there, asker, has_lease)) {
+    answers.tell(request.from, Told{shard().id(), *std::move(event)}, asker);
+    if (request.token != Token()) {
+      answers.tell(request.from, Done{request.token}, asker);
+    }
+    return;
+  }
+  // A resent Open that is already applied is not refused for a full queue. The front may not know
+  // that the session is open, and could not close it after a refusal.
+  const bool is_asked_again = there != nullptr && is_open(command, *there);
+  command.gone_user_name = registrar_.gone_user_of(command, there);
+  take(std::move(request), asker, is_asked_again, answers);
+}
+
+void Leadership::take(Request request, NodeId asker, bool is_asked_again, Answers& answers) {
+  const std::size_t bytes = bytes_of(request.command);
+  const auto refuse = [&](Refusal reason) {
+    refused_publishers_.refused(request.command);
+    answers.tell(request.from, Refused{request.token, reason}, asker);
+  };
+  if (bytes > needs_.limits.record_bytes_max) {
+    refuse(Refusal::kTooLarge);
+    return;
+  }
+  if (refused_publishers_.includes(request.command) ||
+      (can_be_refused(request.command) && !is_asked_again && is_full_for(request.command, bytes))) {
+    refuse(Refusal::kBusy);
+    return;
+  }
+  refused_publishers_.taken(request.command);
+  PendingRequest pending{.node = asker,
+                         .thread = request.from,
+                         .registration = processes_.registration_of(asker),
+                         .token = request.token,
+                         .goal = goal_of(request.command, asker)};
+  if (const auto* opens = std::get_if<records::Open>(&request.command)) {
+    registrar_.begin_open(*opens);
+    pending.client_hash = opens->client_hash;
+  }
+  proposals_.add(std::move(request.command), std::move(pending));
+}
+
+bool Leadership::is_full_for(const records::Command& command, std::size_t bytes) const {
+  return proposals_.is_full_for(bytes) ||
+         (std::holds_alternative<records::Qos2Receive>(command) &&
+          shard().outboxes().bytes() > needs_.limits.outbox_bytes_max);
+}
+
+void Leadership::admit(const std::function<bool(NodeId)>& is_reached, bool has_lease, Instant now,
+                       Answers& answers) {
+  const auto has_spoken = [&](const auto& attached) {
+    const NodeId node = attached.second.node;
+    return processes_.attachment_of(node) != records::Attachment() || !is_reached(node);
+  };
+  if (now < since_ + kClientsToldMax && !planted(Mutant::kAdmitsTooEarly) &&
+      !std::ranges::all_of(shard().lanes().attachments(), has_spoken)) {
+    return;
+  }
+  knows_clients_ = true;
+  for (Early& early : std::exchange(early_, {})) {
+    request(std::move(early.request), early.asker, has_lease, answers);
+  }
+}
+
+// --- the log -------------------------------------------------------------------------------------
+
+std::optional<raft::Payload> Leadership::next_entry(Instant now) {
+  if (proposals_.entries_in_flight() >= needs_.limits.entries_in_flight_max) {
+    return std::nullopt;
+  }
+  records::Entry entry{.time = needs_.replica.clock().at(now)};
+  // An entry has at most one Attach, because the entry's index is the attachment.
+  if (AttachedProcess* process = processes_.next_new()) {
+    process->is_attaching = true;
+    records::Attach attach{process->node, process->process};
+    if (needs_.rules.writes_verdicts && needs_.limits.session_expiry_seconds_max != UINT32_MAX) {
+      attach.expiry_seconds_max = needs_.limits.session_expiry_seconds_max;
+    }
+    entry.commands.emplace_back(attach);
+  }
+  // No waiting command enters the log before this process is attached.
+  if (attachment_ != records::Attachment() && (proposals_.has_waiting() || is_due(now))) {
+    proposals_.fill(entry, now);
+    complete(entry);
+  } else if (entry.commands.empty()) {
+    return std::nullopt;
+  }
+  return std::make_shared<const Bytes>(records::encode(std::move(entry)));
+}
+
+bool Leadership::is_due(Instant now) const {
+  const auto due = shard().next_deadline();
+  return due && *due <= needs_.replica.clock().at(now);
+}
+
+void Leadership::complete(records::Entry& entry) {
+  for (records::Command& command : entry.commands) {
+    auto* opens = std::get_if<records::Open>(&command);
+    if (opens != nullptr && opens->attachment == records::Attachment()) {
+      opens->attachment = attachment_;
+    } else if (auto* acks = std::get_if<records::Acks>(&command)) {
+      acks->count_until_fenced = needs_.rules.counts_late_acks;
+    }
+  }
+  if (needs_.rules.writes_verdicts) {
+    guard_.judge(entry, shard());
+  }
+}
+
+void Leadership::applied(raft::LogPosition at, Instant now, Answers& answers) {
+  guard_.follow(needs_.replica.effects(), shard().sessions());
+  if (auto entry = proposals_.take_applied(at.index)) {
+    for (PendingRequest& request : entry->requests) {
+      if (request.client_hash) {
+        registrar_.end_open(*request.client_hash);
+      }
+      if (entry->at == at) {
+        replies_.add(std::move(request), now, answers);
+      } else {
+        request.abandon(answers);  // The entry of another leader has replaced this one.
+      }
+    }
+  }
+  replies_.answer_reached(answers);
+}
+
+Instant Leadership::next_deadline(bool is_held) const {
+  const Instant admits = early_.empty() ? kNever : since_ + kClientsToldMax;
+  // While an entry is in flight, its commit causes the next turn.
+  const bool can_propose =
+      !is_held && attachment_ != records::Attachment() && proposals_.entries_in_flight() == 0;
+  const auto due = shard().next_deadline();
+  return due && can_propose ? std::min(admits, needs_.replica.clock().when(*due)) : admits;
+}
+
+// --- processes that own sessions -----------------------------------------------------------------
+
+AttachedProcess* Leadership::attach(const shard::Attached& attached) {
+  AttachedProcess* process = processes_.find(attached.process);
+  if (process == nullptr) {
+    return nullptr;
+  }
+  process->attachment = attached.attachment;
+  process->first_message = attached.first_message;
+  if (process->process == needs_.identity.process) {
+    attachment_ = attached.attachment;
+  }
+  return process;
+}
+
+void Leadership::dismiss_lost_owners(Instant now) {
+  for (const auto& [attachment, row] : shard().lanes().attachments()) {
+    if (row.node != needs_.identity.node && granted_leases_.has_lost_sessions(row.node, now) &&
+        processes_.mark_lost(attachment)) {
+      propose(records::OwnerLost{attachment});
+      if (planted(Mutant::kForgetsAttachRequests)) {
+        processes_.leave(row.node);
+      }
+      processes_.leave(attachment);
+      registrar_.leave(row.node);
+    }
+  }
+}
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,46 @@
+// A PendingRequest is what a leader remembers about a request from its arrival to its reply.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "broker/shard_server/common/request.h"
+#include "broker/shard_server/leader/attached_processes.h"
+
+namespace godwit::shard_server {
+
+// The conditions that must hold, after a command is applied, before its requester gets Done.
+struct Goal {
+  // A batch of retained messages is done when this session's queue is empty again, so that the
+  // reader of those messages is no faster than the client.
+  std::optional<records::SessionNumber> fills;
+  // A PUBREL from a shard client is done when its exchange is complete, because a shard client
+  // resends only requests that are not done.
+  std::optional<records::Qos2Release> releases;
+  // An Open from a shard client is done when this connection has been told the result, for the
+  // same reason (AttachedProcess::pending_opens).
+  std::optional<records::ConnectionNumber> opens;
+  // A SUBSCRIBE or UNSUBSCRIBE of this session is done when every node knows the change and the
+  // session's earlier ones are done.
+  std::optional<records::SessionNumber> routes;
+  std::vector<ShardId> groups;  // These shards must also know their group's new member.
+};
+
+struct PendingRequest {
+  NodeId node;  // 0 means that a front of this process asked directly.
+  ThreadIndex thread;
+  Registration registration = 0;
+  Token token;                               // 0 if no requester waits for a reply.
+  std::optional<std::uint64_t> client_hash;  // Set if the request is an Open.
+  Goal goal;
+
+  // Reports that the outcome is unknown. A shard client gets no reply: it asks the next leader.
+  void abandon(Answers& answers) const {
+    if (token != Token() && node == NodeId()) {
+      answers.tell(thread, Refused{token, Refusal::kUnavailable});
+    }
+  }
+};
+
+}  // namespace godwit::shard_server

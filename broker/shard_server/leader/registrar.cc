@@ -1,0 +1,163 @@
+#include "broker/shard_server/leader/registrar.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/records/group_list.h"
+#include "broker/shard_server/common/mutant.h"
+
+namespace godwit::shard_server {
+
+namespace {
+
+using records::Epoch;
+using records::Open;
+using records::OpenRefusal;
+
+[[nodiscard]] bool is_same(const Open& one, const Open& other) {
+  return one.attachment == other.attachment && one.connection == other.connection;
+}
+
+// Returns true if the connection leaves neither a session nor a will behind.
+[[nodiscard]] bool is_clean(const Open& open) {
+  return open.clean_start && open.expiry_interval_seconds == 0 && !open.will;
+}
+
+}  // namespace
+
+bool is_open(const Open& open, const shard::DurableSession& there) {
+  return there.connected() && there.row.attachment == open.attachment &&
+         there.row.connection == open.connection;
+}
+
+// --- Opens ---------------------------------------------------------------------------------------
+
+std::optional<records::SessionEvent> Registrar::answer_of(const Open& open,
+                                                          const shard::DurableSession* there,
+                                                          NodeId asker, bool has_lease) {
+  // A pending will of this client must come first, so its Open goes through the log (P-22).
+  if (is_clean(open) && there == nullptr && open.registered == Epoch() &&
+      !opening_.contains(open.client_hash) &&
+      !replica_.shard().wills().has_any_of(open.tenant, open.client_id)) {
+    if (replica_.configuration().members().size() == 1) {
+      return records::Opened{
+          .owner = {processes_.attachment_of(identity_.node), open.connection, {}, {}}};
+    }
+    if (const Epoch epoch = register_client(open, asker, has_lease); epoch != Epoch()) {
+      return records::Opened{.owner = {open.attachment, open.connection, {}, epoch},
+                             .client_hash = open.client_hash};
+    }
+  }
+  if (!rules_.has_room && open.expiry_interval_seconds != 0 && !records::group_of(open.client_id) &&
+      (there == nullptr || there->row.expiry_interval_seconds == 0)) {
+    return records::OpenRefused{open.attachment, open.connection, OpenRefusal::kNoRoom};
+  }
+  return std::nullopt;
+}
+
+Epoch Registrar::register_client(const Open& open, NodeId node, bool has_lease) {
+  if (const Client* known = find(open.client_hash)) {
+    return is_same(known->open, open) ? known->open.registered : Epoch();
+  }
+  if (!identity_.is_clustered || !has_lease) {
+    return {};
+  }
+  const std::uint64_t index = replica_.applied().value();
+  const Epoch epoch = records::after(
+      std::max({last_epoch_, replica_.shard().last_epoch(), Epoch(index * shard::kEpochsAnEntry)}));
+  if (epoch >= Epoch((index + 1) * shard::kEpochsAnEntry)) {
+    return {};  // The epochs of this entry are used up, so the Open goes through the log.
+  }
+  last_epoch_ = epoch;
+  Open registered = open;
+  registered.number = 0;  // This Open may reach the log after Opens with higher numbers.
+  registered.registered = epoch;
+  add(node, std::move(registered));
+  return epoch;
+}
+
+// P-17: only the leader checks the logins, and the log carries the result to the other replicas.
+std::optional<std::string> Registrar::gone_user_of(const Open& open,
+                                                   const shard::DurableSession* there) const {
+  if (rules_.logins == nullptr || !rules_.writes_verdicts) {
+    return std::nullopt;
+  }
+  access::SessionOwner owner{open.user_name, {}};
+  if (there != nullptr) {
+    owner = {there->row.user_name, there->row.by_certificate};
+  } else if (const Client* client = find(open.client_hash)) {
+    owner = {client->open.user_name, client->open.by_certificate};
+  }
+  if (owner.user_name == open.user_name || rules_.logins->can_log_in(owner)) {
+    return std::nullopt;
+  }
+  return std::string(owner.user_name);
+}
+
+// P-9: the registered client gets a session first, and the new connection takes it over as usual.
+void Registrar::begin_open(const Open& open) {
+  if (auto there = clients_.extract(open.client_hash);
+      there && !is_same(there.mapped().open, open) && !planted(Mutant::kOverlooksRegistered)) {
+    proposals_.add(std::move(there.mapped().open));
+  }
+  opening_.insert(open.client_hash);
+}
+
+// --- registered clients --------------------------------------------------------------------------
+
+const Registrar::Client* Registrar::find(std::uint64_t client_hash) const {
+  const auto found = clients_.find(client_hash);
+  return found == clients_.end() ? nullptr : &found->second;
+}
+
+void Registrar::add(NodeId node, Open open) {
+  const std::uint64_t client_hash = open.client_hash;
+  clients_.insert_or_assign(client_hash, Client{node, std::move(open)});
+}
+
+void Registrar::leave(const records::Unregistered& client) {
+  if (const Client* known = find(client.client_hash);
+      known != nullptr && known->open.registered == client.epoch) {
+    clients_.erase(client.client_hash);
+  }
+}
+
+void Registrar::leave(NodeId node) {
+  std::erase_if(clients_, [&](const auto& one) { return one.second.node == node; });
+}
+
+void Registrar::take_over(NodeId node, std::vector<Open> clients, Answers& answers) {
+  leave(node);
+  for (Open& open : clients) {
+    if (opening_.contains(open.client_hash)) {
+      proposals_.add(std::move(open));  // The log decides which connection gets the session.
+      continue;
+    }
+    const auto* there = replica_.shard().sessions().find(open.tenant, open.client_id);
+    const Client* other = find(open.client_hash);
+    if (there != nullptr || !may_open(open.attachment) ||
+        (other != nullptr && other->open.registered > open.registered)) {
+      displace(node, open, answers);
+      continue;
+    }
+    if (other != nullptr) {
+      displace(other->node, other->open, answers);
+    }
+    add(node, std::move(open));
+  }
+}
+
+void Registrar::displace(NodeId node, const Open& open, Answers& answers) const {
+  const auto* there = replica_.shard().sessions().find(open.tenant, open.client_id);
+  records::SessionEvent event =
+      records::OpenRefused{open.attachment, open.connection, OpenRefusal::kTakenOver};
+  if (there != nullptr && is_open(open, *there)) {
+    if (!there->deliverable()) {
+      return;  // The node is told when the session becomes deliverable.
+    }
+    event = records::Opened{.owner = there->owner(), .client_hash = open.client_hash};
+  }
+  answers.tell(thread_of(open.connection), Told{replica_.shard().id(), std::move(event)}, node);
+}
+
+}  // namespace godwit::shard_server

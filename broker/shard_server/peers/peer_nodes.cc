@@ -1,0 +1,95 @@
+#include "broker/shard_server/peers/peer_nodes.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+namespace godwit::shard_server {
+
+PeerNodes::PeerNodes(const ServerIdentity& identity, const ServerLimits& limits, Random& random,
+                     Probe& probe)
+    : identity_(identity),
+      probe_(probe),
+      sessions_(identity.process),
+      routes_(identity.process, identity.thread_count, sessions_),
+      gossip_(identity.node),
+      raft_sender_(output_, random, limits.snapshot_chunk_bytes) {}
+
+void PeerNodes::add(const raft::Configuration& configuration) {
+  for (const raft::Member& member : configuration.members()) {
+    if (member.node != identity_.node) {
+      sessions_.add(member.node);
+      gossip_.add(member.node);
+    }
+  }
+}
+
+bool PeerNodes::reaches_majority() const {
+  const std::vector<NodeId> partners = sessions_.partners();
+  const auto reached = static_cast<std::size_t>(
+      std::ranges::count_if(partners, [&](NodeId node) { return sessions_.is_open(node); }));
+  return 2 * (reached + 1) > partners.size() + 1;
+}
+
+// --- statuses ------------------------------------------------------------------------------------
+
+void PeerNodes::look(Instant now) {
+  for (const NodeId node : sessions_.partners()) {
+    gossip_.see(node, sessions_.is_open(node), now);
+  }
+}
+
+void PeerNodes::say(records::NodeStatus status) {
+  status.lacks_space = load_.lacks_space;
+  status.clients = load_.clients;
+  status.routes_version = routes_.version();
+  status.routes_digest = routes_.digest();
+  std::ranges::copy_if(sessions_.partners(), std::back_inserter(status.reached),
+                       [&](NodeId one) { return sessions_.is_open(one); });
+  gossip_.say(std::move(status));
+}
+
+void PeerNodes::hear(const std::vector<records::NodeStatus>& statuses, Instant now) {
+  for (const records::NodeStatus& status : statuses) {
+    if (gossip_.hear(status, now) && routes_.differ(status)) {
+      // A new peer session makes the two nodes exchange all their routes again.
+      probe_.node_routes_differed();
+      sessions_.lost(status.node);
+    }
+  }
+}
+
+// --- messages at QoS 0 ---------------------------------------------------------------------------
+
+void PeerNodes::bring(const records::NodePublish& message) {
+  for (const NodeId node : message.nodes) {
+    if (!sessions_.bring(node, message.record) && !bring_around(node, message.record)) {
+      probe_.node_message_dropped();
+    }
+  }
+}
+
+bool PeerNodes::bring_around(NodeId to, const std::string& record) {
+  const auto way = sessions_.is_open(to) ? std::nullopt : gossip_.way_to(to);
+  return way && sessions_.bring(*way, {identity_.node, to, identity_.process,
+                                       sessions_.peer_epoch_with(to), record});
+}
+
+// A message is relayed only once: a node passes it on only if it came directly from its writer.
+std::optional<records::ForNode> PeerNodes::hear(NodeId from, records::Relayed message) {
+  const NodeId to = message.to;
+  if (to == identity_.node) {
+    if (sessions_.hear(message)) {
+      return records::ForNode{.record = std::move(message.record), .age = message.age};
+    }
+  } else if (message.from == from) {
+    if (sessions_.bring(to, std::move(message))) {
+      probe_.node_message_relayed();
+    } else {
+      probe_.node_message_dropped();
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,47 @@
+#include "broker/shard_server/peers/raft_sender.h"
+
+#include <iterator>
+
+#include "base/check.h"
+#include "broker/shard_server/peers/incoming_snapshots.h"
+
+namespace godwit::shard_server {
+
+void RaftSender::send(NodeId to, replica::Frame frame) {
+  std::vector<raft::Message>& messages = output_.frames[to].messages;
+  messages.insert(messages.end(), std::make_move_iterator(frame.messages.begin()),
+                  std::make_move_iterator(frame.messages.end()));
+}
+
+Result<std::optional<raft::InstallSnapshot>, storage::StorageError> RaftSender::open_snapshot(
+    const storage::Store& store, raft::GroupId group) {
+  auto stored = replica::open_state(store, group);
+  if (!stored) {
+    return fail(std::move(stored.error()));
+  }
+  opened_ = *std::move(stored);
+  return opened_ ? std::optional(raft::InstallSnapshot{.meta = opened_->state.applied})
+                 : std::nullopt;
+}
+
+void RaftSender::send_snapshot(NodeId to, raft::Message message) {
+  const replica::SnapshotId id(random_.next_u64());
+  const auto last = std::get<raft::InstallSnapshot>(message.body).meta.last;
+  CHECK(opened_);
+  sending_[{message.group, message.to}] = id;
+  output_.snapshots.push_back(
+      {id, to, message.group, message.to, last,
+       std::make_unique<replica::SnapshotSource>(id, message, *std::exchange(opened_, {}),
+                                                 &prefix_of, chunk_bytes_)});
+}
+
+bool RaftSender::end_snapshot(replica::SnapshotId id, raft::GroupId group, raft::ReplicaId to) {
+  const auto newest = sending_.find({group, to});
+  if (newest == sending_.end() || newest->second != id) {
+    return false;
+  }
+  sending_.erase(newest);
+  return true;
+}
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,88 @@
+#include "broker/shard_server/replica/front_feed.h"
+
+#include <cstdlib>
+
+#include "broker/records/message_record.h"
+#include "broker/shard_server/common/mutant.h"
+
+namespace godwit::shard_server {
+
+void for_each_route_of(shard::Shard& shard, const std::function<void(const RouteTold&)>& visit) {
+  shard.sessions().for_each([&](const shard::DurableSession& session) {
+    for (const records::Subscribe::One& one : shard.sessions().subscriptions(session)) {
+      if (shard::brings_messages(one)) {
+        visit({shard.id(), session.row.tenant, one.filter, true});
+      }
+    }
+  });
+}
+
+void tell_routes(ShardId shard, const shard::Effects& effects, std::uint16_t thread_count,
+                 Answers& answers) {
+  for (const shard::Event& event : effects.events) {
+    if (const auto* changed = std::get_if<shard::RouteChanged>(&event)) {
+      answers.tell_every(thread_count,
+                         RouteTold{shard, changed->tenant, changed->filter, changed->add});
+    }
+  }
+}
+
+void tell_retained(ShardId shard, const shard::Effects& effects, std::uint16_t thread_count,
+                   Answers& answers) {
+  for (const shard::Event& event : effects.events) {
+    if (const auto* stored = std::get_if<shard::RetainedStored>(&event)) {
+      answers.tell(records::home_of(shard, thread_count),
+                   records::RetainedTold{shard, stored->record, {}});
+    }
+  }
+}
+
+Result<FrontCopy, shard::ApplyError> front_copy_of(shard::Shard& shard) {
+  FrontCopy copy;
+  for_each_route_of(shard, [&](const RouteTold& one) { ++copy.routes[{one.tenant, one.filter}]; });
+  auto read = shard.for_each_retained([&](records::ShardTime /*time*/, ByteView record) {
+    BigEndianReader reader(record);
+    if (const auto message = records::take_record(reader)) {
+      copy.retained.emplace(message->tenant, message->topic.text());
+    }
+  });
+  if (!read) {
+    return fail(std::move(read.error()));
+  }
+  return copy;
+}
+
+Result<void, shard::ApplyError> replace_front_copy(FrontCopy before, shard::Shard& shard,
+                                                   std::uint16_t thread_count, Answers& answers) {
+  for_each_route_of(shard, [&](const RouteTold& one) {
+    --before.routes[{one.tenant, one.filter}];
+  });
+  for (const auto& [route, surplus] : before.routes) {
+    for (std::int64_t left = std::abs(surplus); left > 0; --left) {
+      if (!planted(Mutant::kKeepsReplacedRoutes)) {
+        answers.tell_every(thread_count,
+                           RouteTold{shard.id(), route.first, route.second, surplus < 0});
+      }
+    }
+  }
+  const auto tell = [&](ByteView record, std::chrono::milliseconds age) {
+    answers.tell(records::home_of(shard.id(), thread_count),
+                 records::RetainedTold{shard.id(), std::string(as_text(record)), age});
+  };
+  auto read = shard.for_each_retained([&](records::ShardTime time, ByteView record) {
+    BigEndianReader reader(record);
+    if (const auto message = records::take_record(reader)) {
+      before.retained.erase({message->tenant, std::string(message->topic.text())});
+      tell(record, shard.time() - time);
+    }
+  });
+  for (const auto& [tenant, topic] : before.retained) {
+    Bytes gone;
+    records::append_record(
+        gone, {.tenant = tenant, .topic = mqtt::TopicName::from_checked(topic), .to_retain = true});
+    tell(gone, {});
+  }
+  return read;
+}
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,41 @@
+// The fronts of a process hold copies of its replicas' routes and retained messages (P-1, P-10).
+// These functions keep the copies current, on leaders and followers alike.
+//
+// Used on the shard server's thread. Pure.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "broker/shard/shard.h"
+#include "broker/shard_server/common/request.h"
+
+namespace godwit::shard_server {
+
+// Visits one route for each subscription that brings messages to the shard.
+void for_each_route_of(shard::Shard& shard, const std::function<void(const RouteTold&)>& visit);
+
+// These two functions pass on the changes that an applied entry has made.
+void tell_routes(ShardId shard, const shard::Effects& effects, std::uint16_t thread_count,
+                 Answers& answers);
+void tell_retained(ShardId shard, const shard::Effects& effects, std::uint16_t thread_count,
+                   Answers& answers);
+
+// A FrontCopy describes what the fronts hold of a state that a snapshot is about to replace.
+struct FrontCopy {
+  using Name = std::pair<TenantId, std::string>;
+  std::map<Name, std::int64_t> routes;  // Number of subscriptions, by filter.
+  std::set<Name> retained;              // Topics.
+};
+[[nodiscard]] Result<FrontCopy, shard::ApplyError> front_copy_of(shard::Shard& shard);
+// Tells the fronts, which hold `before`, the routes and retained messages that the shard has now.
+[[nodiscard]] Result<void, shard::ApplyError> replace_front_copy(FrontCopy before,
+                                                                 shard::Shard& shard,
+                                                                 std::uint16_t thread_count,
+                                                                 Answers& answers);
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,75 @@
+#include "broker/shard_server/server/answer_router.h"
+
+#include <utility>
+
+#include "broker/records/message_record.h"
+#include "broker/shard_server/common/mutant.h"
+
+namespace godwit::shard_server {
+
+void AnswerRouter::send(Answers& answers) {
+  for (Answers::One& one : answers.all) {
+    if (one.node == NodeId()) {
+      to_fronts_.all.push_back(std::move(one));  // The front has asked without a shard client.
+    } else {
+      send(one.node, one.to, std::move(one.answer));
+    }
+  }
+}
+
+void AnswerRouter::send(NodeId node, ThreadIndex to, Answer answer) {
+  if (node == shards_.identity().node) {
+    receive({to, std::move(answer)});
+  } else {
+    peer_sessions_.to(node).answers.push_back({to, std::move(answer)});
+  }
+}
+
+void AnswerRouter::receive(Answers::One one) {
+  const auto* done = std::get_if<Done>(&one.answer);
+  const auto* refused = std::get_if<Refused>(&one.answer);
+  if (done != nullptr || refused != nullptr) {
+    const Token token = done != nullptr ? done->token : refused->token;
+    if (LocalShard* local = shards_.find(shard_of(token))) {
+      local->client.answered(one.answer, to_fronts_);
+    }
+    return;
+  }
+  if (auto* message = std::get_if<records::ForNode>(&one.answer);
+      message != nullptr && message->sequence == records::LaneSequence()) {
+    receive(std::move(*message));
+    return;
+  }
+  if (auto* told = std::get_if<Told>(&one.answer)) {
+    note(*told);
+  }
+  to_fronts_.tell(one.to, std::move(one.answer));
+}
+
+void AnswerRouter::note(Told& told) {
+  if (LocalShard* local = shards_.find(told.shard)) {
+    local->client.hear(told.event);
+    if (auto* completed = std::get_if<records::Qos2Completed>(&told.event)) {
+      local->client.forgive(*completed);
+    }
+  }
+  if (const auto* opened = std::get_if<records::Opened>(&told.event);
+      opened != nullptr && peer_sessions_.has_partners()) {
+    publisher_epochs_.hear(opened->client_hash, opened->owner.epoch, shards_.now());
+  }
+}
+
+void AnswerRouter::receive(records::ForNode message) {
+  BigEndianReader reader(as_bytes(message.record));
+  const auto record = records::take_record(reader);
+  if (record && record->epoch != records::Epoch() &&
+      !publisher_epochs_.hear(record->publisher, record->epoch, shards_.now()) &&
+      !planted(Mutant::kAcceptsOldEpochs)) {
+    probe_.message_overtaken();
+    return;
+  }
+  // The first front passes the message on to the other fronts.
+  to_fronts_.tell(ThreadIndex(0), std::move(message));
+}
+
+}  // namespace godwit::shard_server

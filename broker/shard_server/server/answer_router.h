@@ -1,0 +1,45 @@
+// The AnswerRouter takes each answer of a leader to the front that it is for.
+//
+//   a leader here ──► send ──┬──► peer batch for another node
+//                            ▼
+//   a leader elsewhere ──► receive ──► shard client ──► the fronts of this process
+//
+// Owned by the shard server, used on its thread. Pure.
+#pragma once
+
+#include "broker/shard_server/peers/peer_sessions.h"
+#include "broker/shard_server/peers/publisher_epochs.h"
+#include "broker/shard_server/server/local_shards.h"
+
+namespace godwit::shard_server {
+
+class AnswerRouter {
+ public:
+  AnswerRouter(LocalShards& shards, PeerSessions& peer_sessions, Probe& probe)
+      : shards_(shards), peer_sessions_(peer_sessions), probe_(probe) {}
+
+  // Returns the answers of this turn for the fronts of this process.
+  [[nodiscard]] Answers& to_fronts() { return to_fronts_; }
+
+  // Sends each answer to the node that it names.
+  void send(Answers& answers);
+  void send(NodeId node, ThreadIndex to, Answer answer);
+  void send(NodeId node, const records::AttachReply& reply) {
+    peer_sessions_.to(node).attach_replies.push_back(reply);
+  }
+  // Takes a leader's answer for this process. The shard's client sees it before the front does.
+  void receive(Answers::One one);
+  // Passes a QoS 0 message of another node to the fronts, unless it comes too late (P-22).
+  void receive(records::ForNode message);
+
+ private:
+  void note(Told& told);
+
+  LocalShards& shards_;
+  PeerSessions& peer_sessions_;
+  Probe& probe_;
+  PublisherEpochs publisher_epochs_;
+  Answers to_fronts_;
+};
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,212 @@
+#include "broker/shard_server/server/batch_exchange.h"
+
+#include <utility>
+
+#include "broker/shard_server/common/mutant.h"
+
+namespace godwit::shard_server {
+
+using records::PeerBatch;
+
+namespace {
+
+// Adds the peer batch's delay to the age of its messages. They may arrive after newer messages that
+// their receiver got at another node.
+void grow_older(PeerBatch& peer_batch, std::chrono::milliseconds age) {
+  for (Answers::One& one : peer_batch.answers) {
+    if (auto* message = std::get_if<records::ForNode>(&one.answer)) {
+      message->age += age;
+    }
+  }
+  for (records::Relayed& message : peer_batch.relayed) {
+    message.age += age;
+  }
+}
+
+// Returns the shard whose leader alone may send this answer, or nothing if any node may send it.
+std::optional<ShardId> said_by_leader_of(const Answer& answer) {
+  if (const auto* told = std::get_if<Told>(&answer)) {
+    return told->shard;
+  }
+  if (const auto* delivered = std::get_if<records::Delivered>(&answer)) {
+    return delivered->shard;
+  }
+  if (const auto* done = std::get_if<Done>(&answer)) {
+    return shard_of(done->token);
+  }
+  const auto* refused = std::get_if<Refused>(&answer);
+  return refused != nullptr ? std::optional(shard_of(refused->token)) : std::nullopt;
+}
+
+}  // namespace
+
+// --- out -----------------------------------------------------------------------------------------
+
+void BatchExchange::ask_own_leaders() {
+  const NodeId self = needs_.shards.identity().node;
+  for (LocalShard& local : needs_.shards) {
+    if (local.client.leader() != self) {
+      continue;
+    }
+    for (const records::Unregistered& client : local.client.take_left()) {
+      if (local.leadership) {
+        local.leadership->registrar().leave(client);
+      }
+    }
+    if (!local.client.has_requests()) {
+      continue;
+    }
+    std::vector<Request> requests;
+    const Instant now = needs_.shards.now();
+    local.client.write_requests(requests, now, needs_.leases.may_own(local.id, now),
+                                needs_.router.to_fronts());
+    for (Request& request : requests) {
+      needs_.proposer.ask(local, std::move(request), self);
+    }
+  }
+}
+
+void BatchExchange::write(Instant now) {
+  PeerSessions& sessions = needs_.peers.sessions();
+  needs_.peers.routes().answer_barriers(needs_.router.to_fronts());
+  needs_.leases.ask(now);
+  for (LocalShard& local : needs_.shards) {
+    // A node has no peer session with itself.
+    if (const auto leader = local.client.leader();
+        leader && local.client.has_news() && sessions.is_open(*leader)) {
+      local.client.write(sessions.to(*leader), now, needs_.leases.may_own(local.id, now),
+                         needs_.router.to_fronts());
+    }
+  }
+  sessions.take(now, needs_.peers.output().peer_batches);
+}
+
+// --- in ------------------------------------------------------------------------------------------
+
+void BatchExchange::receive(NodeId from, PeerBatch peer_batch) {
+  const auto heard = needs_.peers.sessions().hear(from, peer_batch, needs_.shards.now());
+  if (heard.opens) {
+    meet(from);
+  }
+  if (!heard.in_order) {
+    return;
+  }
+  if (heard.age > std::chrono::milliseconds(0)) {
+    grow_older(peer_batch, heard.age);
+  }
+  read_as_node(from, peer_batch);
+  read_as_owner(from, peer_batch);
+  read_as_leader(from, peer_batch);
+}
+
+void BatchExchange::meet(NodeId node) {
+  needs_.lanes.forget_gaps();
+  needs_.leases.meet(node);
+  needs_.peers.routes().meet(node);
+  for (LocalShard& local : needs_.shards) {
+    if (local.leadership) {
+      local.leadership->processes().leave(node);  // The node will ask to attach again.
+    }
+    if (local.client.leader() == node) {
+      local.client.attach_again(needs_.router.to_fronts());
+      needs_.lanes.resend_to(local.id);
+    }
+  }
+}
+
+// Reads the parts that concern no single shard.
+void BatchExchange::read_as_node(NodeId from, PeerBatch& peer_batch) {
+  if (peer_batch.lease_request > 0) {
+    needs_.leases.hear_request(from, peer_batch.lease_request);
+  }
+  if (peer_batch.node_routes.version > 0) {
+    needs_.peers.routes().hear(from, peer_batch.node_routes, needs_.router.to_fronts());
+  }
+  needs_.peers.routes().known(from, peer_batch.knows_version);
+  needs_.peers.hear(peer_batch.statuses, needs_.shards.now());
+  for (records::Relayed& relayed : peer_batch.relayed) {
+    if (auto message = needs_.peers.hear(from, std::move(relayed))) {
+      needs_.router.receive(*std::move(message));
+    }
+  }
+}
+
+// Reads what the leaders of shards send to this process as an owner of their sessions.
+void BatchExchange::read_as_owner(NodeId from, PeerBatch& peer_batch) {
+  for (const records::Lease& lease : peer_batch.leases) {
+    needs_.leases.hear(from, lease);
+  }
+  for (const records::AttachReply& reply : peer_batch.attach_replies) {
+    if (LocalShard* local = needs_.shards.find(reply.shard);
+        local != nullptr && local->client.leader() == from) {
+      local->client.take_attach_reply(reply, needs_.router.to_fronts());
+    }
+  }
+  for (const records::LaneStatus& status : peer_batch.lanes) {
+    needs_.lanes.hear(status);
+  }
+  for (const records::ReadIndex& index : peer_batch.read_indexes) {
+    needs_.barriers.answered(index);
+  }
+  for (Answers::One& one : peer_batch.answers) {
+    const auto shard = said_by_leader_of(one.answer);
+    const LocalShard* local = shard ? needs_.shards.find(*shard) : nullptr;
+    // Ignore a former leader: the new leader gets all requests again, and packet ids may be reused.
+    const bool is_late =
+        local != nullptr && !local->client.believes(from) && !planted(Mutant::kHearsFormerLeaders);
+    if (one.to.value() < needs_.shards.identity().thread_count && !is_late) {
+      needs_.router.receive(std::move(one));
+    }
+  }
+}
+
+// Reads what owners and other shards send to the shards that are led here.
+void BatchExchange::read_as_leader(NodeId from, PeerBatch& peer_batch) {
+  for (const records::RoutesKnown& known : peer_batch.routes_known) {
+    if (Leadership* leadership = needs_.shards.leadership(known.shard)) {
+      leadership->granted_leases().confirm(from, raft::LogIndex(known.index));
+    }
+  }
+  for (records::AttachRequest& request : peer_batch.attach_requests) {
+    if (Leadership* leadership = needs_.shards.leadership(request.shard)) {
+      leadership->processes().add(from, peer_batch.from, std::move(request.clients));
+      if (leadership->knows_all()) {
+        // The process's registered clients must be known before its later requests are read.
+        needs_.performer.reply_to_attached(needs_.shards.at(request.shard));
+      }
+    }
+  }
+  for (const records::Unregistered& client : peer_batch.unregistered) {
+    if (Leadership* leadership = listening_to(from, client.shard)) {
+      leadership->registrar().leave(client);
+    }
+  }
+  for (records::LaneBatch& batch : peer_batch.batches) {
+    if (Leadership* leadership = records::is_shard_lane(batch.batch.lane)
+                                     ? needs_.shards.leadership(batch.to)
+                                     : listening_to(from, batch.to)) {
+      leadership->propose(std::move(batch.batch));
+    }
+  }
+  for (Request& request : peer_batch.requests) {
+    if (listening_to(from, request.shard) != nullptr) {
+      LocalShard& local = needs_.shards.at(request.shard);
+      needs_.proposer.ask(local, std::move(request), from);
+    }
+  }
+  for (const records::ReadQuery& query : peer_batch.read_queries) {
+    needs_.barriers.read_index(query, from);
+  }
+}
+
+// A leader ignores a process that has not asked to attach since the leadership began, or whose
+// attachment has ended. The process does not know that yet, and some of its messages may have been
+// skipped. It will ask to attach and resend everything in order.
+Leadership* BatchExchange::listening_to(NodeId node, ShardId shard) {
+  Leadership* leadership = needs_.shards.leadership(shard);
+  const bool listens = leadership != nullptr && (leadership->processes().find(node) != nullptr ||
+                                                 planted(Mutant::kHearsTheUnwelcome));
+  return listens ? leadership : nullptr;
+}
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,131 @@
+#include "broker/shard_server/server/lane_exchange.h"
+
+#include <algorithm>
+
+#include "broker/shard_server/common/mutant.h"
+
+namespace godwit::shard_server {
+
+using records::Destination;
+using records::LaneSequence;
+
+// --- outboxes ------------------------------------------------------------------------------------
+
+void LaneExchange::send(LocalShard& source, const Destination& to, LaneSequence sequence,
+                        const records::OutboxRow& row) {
+  const auto age =
+      std::max(source.replica->clock().at(shards_.now()) - row.time, std::chrono::milliseconds(0));
+  if (const auto* node = std::get_if<NodeId>(&to)) {
+    if (const AttachedProcess* process = source.leadership->processes().find(*node);
+        process != nullptr && process->attachment != records::Attachment()) {
+      router_.send(*node, kRouter,
+                   ForNode{source.id, sequence, records::aged(row.message, age),
+                           sequence < process->first_message, age});
+    }
+    return;
+  }
+  const auto shard = std::get<ShardId>(to);
+  records::PublishBatch batch{records::lane_of(source.id), sequence,
+                              records::aged(row.message, age)};
+  if (Leadership* leadership = shards_.leadership(shard)) {
+    leadership->propose(std::move(batch));
+  } else if (const auto leader = shards_.leader_of(shard)) {
+    peer_sessions_.to(*leader).batches.push_back({shard, std::move(batch)});
+  }  // Otherwise the batch is resent when the shard has a leader.
+}
+
+void LaneExchange::resend(LocalShard& source, const Destination& to, LaneSequence from) {
+  source.replica->shard().outboxes().for_each(
+      [&](const Destination& destination, LaneSequence sequence, const records::OutboxRow& row) {
+        if (destination == to && sequence >= from) {
+          send(source, to, sequence, row);
+        }
+      });
+}
+
+void LaneExchange::resend_to(ShardId to) {
+  for (LocalShard& source : shards_) {
+    if (source.leadership && !planted(Mutant::kOutboxNotResent)) {
+      resend(source, to);
+    }
+  }
+}
+
+// Destinations recognise the messages that they already have. Nodes get theirs when they attach.
+void LaneExchange::leads(LocalShard& local) {
+  forget_gaps();
+  if (planted(Mutant::kOutboxNotResent)) {
+    return;
+  }
+  for (LocalShard& other : shards_) {
+    resend(local, other.id);
+    if (other.id != local.id && other.leadership) {
+      resend(other, local.id);
+    }
+  }
+}
+
+void LaneExchange::follows(ShardId shard) {
+  resend_to(shard);
+  // An acknowledgement may have gone to the previous leader, or nowhere if no leader was known.
+  const records::LaneId lane = records::lane_of(shard);
+  for (const LocalShard& by : shards_) {
+    const auto taken = by.leadership ? by.replica->shard().lanes().last(lane) : std::nullopt;
+    if (taken && *taken > LaneSequence() && !planted(Mutant::kTakenToldOnce)) {
+      tell({by.id, lane, *taken, true});
+    }
+  }
+}
+
+// --- acknowledgements ----------------------------------------------------------------------------
+
+void LaneExchange::tell(const records::LaneStatus& status) {
+  LocalShard& by = shards_.at(status.of);
+  if (status.lane == shards_.identity().process) {
+    hear_of_own_lane(by.client.lane(), status);
+  } else if (!records::is_shard_lane(status.lane)) {
+    if (const AttachedProcess* process = by.leadership->processes().find(status.lane)) {
+      peer_sessions_.to(process->node).lanes.push_back(status);
+    }
+  } else if (shards_.leadership(records::shard_of(status.lane)) != nullptr) {
+    hear_of_outbox(status);
+  } else if (const auto leader = shards_.leader_of(records::shard_of(status.lane))) {
+    peer_sessions_.to(*leader).lanes.push_back(status);
+  }
+}
+
+void LaneExchange::hear(const records::LaneStatus& status) {
+  if (records::is_shard_lane(status.lane)) {
+    hear_of_outbox(status);
+  } else if (LocalShard* by = shards_.find(status.of);
+             by != nullptr && status.lane == shards_.identity().process) {
+    by->client.lane_answered();
+    hear_of_own_lane(by->client.lane(), status);
+  }
+}
+
+void LaneExchange::hear_of_own_lane(Lane& lane, const records::LaneStatus& status) {
+  if (status.is_taken) {
+    lane.taken(status.sequence, router_.to_fronts());
+  } else if (lane.rewind(status.sequence, router_.to_fronts())) {
+    probe_.lane_lost();
+  }
+}
+
+void LaneExchange::hear_of_outbox(const records::LaneStatus& status) {
+  LocalShard* source = shards_.find(records::shard_of(status.lane));
+  if (source == nullptr || !source->leadership) {
+    return;
+  }
+  if (status.is_taken) {
+    if (source->replica->shard().outboxes().waits(status.of, status.sequence)) {
+      source->leadership->propose(records::OutboxDone{Destination(status.of), status.sequence});
+    }
+  } else if (LaneSequence& last = gaps_[{source->id, status.of}]; status.sequence > last) {
+    // Each batch after a gap gets its own refusal. Only the first refusal needs to cause a resend.
+    last = status.sequence;
+    resend(*source, status.of, status.sequence);
+  }
+}
+
+}  // namespace godwit::shard_server

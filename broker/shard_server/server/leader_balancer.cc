@@ -1,0 +1,115 @@
+#include "broker/shard_server/server/leader_balancer.h"
+
+#include <algorithm>
+
+namespace godwit::shard_server {
+namespace {
+
+// Transfers pause this long after this node becomes a shard's leader, so that the cluster settles.
+constexpr Duration kCalm = std::chrono::seconds(3);
+// Transfers are this far apart, because each one briefly pauses the clients of its shard.
+constexpr Duration kHandOverInterval = std::chrono::milliseconds(100);
+// A disk counts as stalled after this time, which is more than a write to a busy disk takes.
+constexpr Duration kDiskPatience = std::chrono::seconds(3);
+// A successor may lag by this many entries: sending so few causes no noticeable delay.
+constexpr std::uint64_t kLagMax = 1'000;
+
+}  // namespace
+
+void LeaderBalancer::role_changed(ShardId shard, const raft::RoleChange& change) {
+  const Instant now = shards_.now();
+  if (const auto loss = terms_.end(shard, change.term, now)) {
+    probe_.leader_lost(*loss);
+  }
+  if (change.role == raft::RoleName::kLeader) {
+    terms_.begin(shard, change.term);
+    next_hand_over_ = std::max(next_hand_over_, now + kCalm);
+  }
+}
+
+void LeaderBalancer::look(Instant now) {
+  if (now < next_look_) {
+    return;
+  }
+  next_look_ = now + kHandOverInterval;
+  peers_.look(now);
+  say_status(now);
+  for (LocalShard& local : shards_) {
+    if (now < next_hand_over_ && !leaving_) {
+      return;
+    }
+    const auto to = local.ready_leadership() != nullptr ? successor(local) : std::nullopt;
+    if (to && shards_.driver().transfer_leadership(group_of(local.id), *to)) {
+      next_hand_over_ = now + kHandOverInterval;
+      terms_.hand_over(local.id, now + kCalm);
+    }
+  }
+}
+
+void LeaderBalancer::leave() {
+  leaving_ = true;
+  say_status(shards_.now());
+}
+
+bool LeaderBalancer::has_to_hand_over() const {
+  return std::ranges::any_of(
+      shards_, [&](LocalShard& local) { return local.leadership && successor(local); });
+}
+
+void LeaderBalancer::say_status(Instant now) {
+  const auto led = std::ranges::count_if(
+      shards_, [](const LocalShard& local) { return local.leadership.has_value(); });
+  peers_.say({.is_leaving = leaving_,
+              .waits_for_disk = waits_for_disk(now),
+              .shards_led = static_cast<std::uint64_t>(led)});
+}
+
+std::optional<raft::ReplicaId> LeaderBalancer::successor(LocalShard& local) const {
+  const std::vector<raft::Member> members = shards_.core(local.id).configuration().members();
+  const Gossip& gossip = peers_.gossip();
+  const NodeId self = shards_.identity().node;
+  const Instant now = shards_.now();
+  const auto is_fit = [&](const raft::Member& member) {
+    return member.node != self && gossip.may_lead(member.node) && keeps_up(local, member);
+  };
+  const auto find = [&](const auto& is_it) {
+    const auto found = std::ranges::find_if(members, is_it);
+    return found == members.end() ? std::nullopt : std::optional(found->replica);
+  };
+  if (leaving_) {
+    return find(is_fit);
+  }
+  if (waits_for_disk(now) || gossip.misses_somebody(now)) {
+    return find([&](const raft::Member& member) {
+      return is_fit(member) && gossip.is_complete(member.node, now);
+    });
+  }
+  // Rebalance only while all nodes are up: a new leader would have to wait all over again for the
+  // lease of a dead node to expire.
+  const raft::Member& home = members[local.id.value() % members.size()];
+  const bool is_whole = std::ranges::all_of(
+      members, [&](const raft::Member& member) { return member.node == self || is_fit(member); });
+  const bool can_go = home.node != self && gossip.is_complete(home.node, now);
+  return is_whole && can_go ? std::optional(home.replica) : std::nullopt;
+}
+
+// A leader must write to its own disk before it answers, however fast the followers are.
+bool LeaderBalancer::waits_for_disk(Instant now) const {
+  const auto since = shards_.driver().writes_since();
+  return since && now >= *since + kDiskPatience;
+}
+
+// Returns whether the member runs and has nearly all of this node's log.
+bool LeaderBalancer::keeps_up(LocalShard& local, const raft::Member& member) const {
+  const raft::Raft& core = shards_.core(local.id);
+  const raft::Leader* leader = core.leader();
+  if (leader == nullptr) {
+    return false;  // The core has stopped leading; the leadership ends later in this turn.
+  }
+  const auto peer = std::ranges::find(leader->peers(), member.replica, &raft::Progress::replica);
+  return peer != leader->peers().end() && peer->state() == raft::ProgressState::kReplicate &&
+         peer->match().value() + kLagMax >= core.log().last().index.value() &&
+         local.leadership->processes().attachment_of(member.node) != records::Attachment();
+}
+
+}  // namespace godwit::shard_server

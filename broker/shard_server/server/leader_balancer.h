@@ -1,0 +1,46 @@
+// The LeaderBalancer decides which node leads which shard. Leadership is spread over all nodes,
+// transferred before a node stops, and kept on nodes that reach all others (P-20).
+//
+// Owned by the shard server, used on its thread. Pure.
+#pragma once
+
+#include <optional>
+
+#include "broker/shard_server/leader/terms.h"
+#include "broker/shard_server/peers/peer_nodes.h"
+#include "broker/shard_server/server/local_shards.h"
+
+namespace godwit::shard_server {
+
+class LeaderBalancer {
+ public:
+  LeaderBalancer(LocalShards& shards, PeerNodes& peers, Probe& probe)
+      : shards_(shards), peers_(peers), probe_(probe) {}
+
+  // Counts a leadership that has ended, with its reason, and notes one that begins.
+  void role_changed(ShardId shard, const raft::RoleChange& change);
+  // Publishes this node's status, and transfers the leaderships that another node should have.
+  // Call it in each turn; it acts ten times a second.
+  void look(Instant now);
+  // Makes this node give up all its leaderships.
+  void leave();
+  // Returns whether a shard that is led here has a successor that should lead it.
+  [[nodiscard]] bool has_to_hand_over() const;
+
+ private:
+  void say_status(Instant now);
+  // Returns the replica that should lead the shard instead of this node, if any.
+  [[nodiscard]] std::optional<raft::ReplicaId> successor(LocalShard& local) const;
+  [[nodiscard]] bool waits_for_disk(Instant now) const;
+  [[nodiscard]] bool keeps_up(LocalShard& local, const raft::Member& member) const;
+
+  LocalShards& shards_;
+  PeerNodes& peers_;
+  Probe& probe_;
+  Terms terms_;
+  Instant next_look_ = Instant::min();
+  Instant next_hand_over_ = Instant::min();
+  bool leaving_ = false;
+};
+
+}  // namespace godwit::shard_server

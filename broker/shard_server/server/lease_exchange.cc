@@ -1,0 +1,182 @@
+#include "broker/shard_server/server/lease_exchange.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/shard_server/common/mutant.h"
+
+namespace godwit::shard_server {
+namespace {
+
+// Leases are checked for expiry at this interval. That is enough, because they last for seconds.
+constexpr Duration kLookInterval = std::chrono::milliseconds(100);
+
+}  // namespace
+
+void LeaseExchange::keep(Instant now) {
+  for (auto& [node, requests] : requests_) {
+    for (LeaseRequest& request : requests) {
+      if (request.answered.size() < shards_.size() && peers_.sessions().is_open(node)) {
+        grant(node, request, now);
+      }
+    }
+  }
+  const bool looks = now >= next_look_;
+  Answers done;
+  for (LocalShard& local : shards_) {
+    if (local.leadership) {
+      local.leadership->replies().answer_subscribed(now, done);
+    }
+    if (looks) {
+      look(local, now);
+    }
+  }
+  router_.send(done);
+  if (looks) {
+    next_look_ = now + kLookInterval;
+    look_at_readiness(now);
+  }
+  tell_fronts();
+}
+
+void LeaseExchange::grant(NodeId node, LeaseRequest& request, Instant now) {
+  for (LocalShard& local : shards_) {
+    if (!local.leadership) {
+      request.answered.insert(local.id);  // Another node replies, or the next request gets it.
+      continue;
+    }
+    Leadership& leadership = *local.leadership;
+    const auto confirmed = shards_.core(local.id).quorum_confirmed_at();
+    const bool is_leader =
+        (confirmed && *confirmed >= request.received) || planted(Mutant::kLeaseWithoutQuorum);
+    if (!is_leader || !leadership.knows_all() || !request.answered.insert(local.id).second) {
+      continue;
+    }
+    const bool routes = !leadership.replies().waits_for(node, now);
+    leadership.granted_leases().allow(node, now, routes);
+    peers_.sessions().to(node).leases.push_back({local.id, request.number,
+                                                 routes ? local.replica->applied().value() : 0,
+                                                 leadership.processes().attachment_of(node)});
+  }
+}
+
+void LeaseExchange::look(LocalShard& local, Instant now) {
+  if (Leadership* leadership = local.ready_leadership()) {
+    confirm(local.id);
+    leadership->dismiss_lost_owners(now);
+  } else if (!local.leadership && !held_.may_own(local.id, now)) {
+    local.client.attach_again_if_late(now, router_.to_fronts());
+  }
+}
+
+// After a start, this node is not ready until it has caught up with the other nodes once. Only then
+// may another node be stopped.
+void LeaseExchange::look_at_readiness(Instant now) {
+  has_caught_up_ = has_caught_up_ || std::ranges::all_of(shards_, [&](const LocalShard& local) {
+                     return held_.knows_routes(local.id, now);
+                   });
+  is_ready_ =
+      has_caught_up_ && std::ranges::all_of(shards_, [&](const LocalShard& local) {
+        return held_.may_own(local.id, now) && (local.leadership || shards_.leader_of(local.id));
+      });
+}
+
+void LeaseExchange::confirm(ShardId shard) {
+  if (const auto confirmed = shards_.core(shard).quorum_confirmed_at()) {
+    held_.leads(shard, *confirmed);
+  }
+}
+
+void LeaseExchange::tell_fronts() {
+  for (const records::LeaseState& lease : held_.take_news()) {
+    router_.to_fronts().tell_every(shards_.identity().thread_count, lease);
+  }
+}
+
+// --- other nodes ---------------------------------------------------------------------------------
+
+void LeaseExchange::ask(Instant now) {
+  for (const NodeId node : peers_.sessions().partners()) {
+    const std::uint64_t request = peers_.sessions().is_open(node) ? held_.ask(node, now) : 0;
+    if (request == 0) {
+      continue;  // The previous request may still be in the draft, and must stay.
+    }
+    records::PeerBatch& draft = peers_.sessions().to(node);
+    draft.lease_request = request;
+    draft.statuses = peers_.gossip().told();
+    for (const LocalShard& local : shards_) {
+      if (local.client.leader() == node) {
+        draft.routes_known.push_back({local.id, local.replica->known_routes().value()});
+      }
+    }
+  }
+}
+
+void LeaseExchange::ask_again() {
+  for (const NodeId node : peers_.sessions().partners()) {
+    held_.ask_again(node);
+  }
+}
+
+void LeaseExchange::meet(NodeId node) {
+  requests_.erase(node);
+  held_.ask_again(node);
+}
+
+void LeaseExchange::hear_request(NodeId from, std::uint64_t number) {
+  std::deque<LeaseRequest>& requests = requests_[from];
+  requests.push_back({number, shards_.now(), {}});
+  if (requests.size() > kLeaseRequestsMax) {
+    requests.pop_front();
+  }
+}
+
+void LeaseExchange::hear(NodeId from, const records::Lease& lease) {
+  LocalShard* local = shards_.find(lease.shard);
+  if (local == nullptr) {
+    return;
+  }
+  held_.renewed(from, lease);
+  // The next entry may not come soon, so check now whether the lease on routes is valid.
+  held_.knows(lease.shard, local->replica->applied());
+  if (local->client.leader() == from) {
+    local->client.set_attachment(lease.attachment, router_.to_fronts());
+  }
+}
+
+// --- routes --------------------------------------------------------------------------------------
+
+void LeaseExchange::applied(LocalShard& local) {
+  const raft::LogIndex index = local.replica->applied();
+  if (local.replica->routes_changed_at() == index) {
+    local.replica->front_routes().told(index);
+    router_.to_fronts().tell_every(shards_.identity().thread_count,
+                                   records::RoutesTold{{}, local.id, index.value()});
+    if (local.leadership) {
+      with_new_routes_.push_back(local.id);
+    }
+  }
+  if (!local.leadership) {
+    held_.knows(local.id, index);
+  } else if (local.leadership->knows_all()) {
+    confirm(local.id);
+  }
+  tell_fronts();  // A front needs the lease, or it would close the clients that it accepts.
+}
+
+void LeaseExchange::heard(ShardId shard, const records::RoutesTold& routes) {
+  ShardReplica& replica = shards_.replica(shard);
+  const auto leader = shards_.leader_of(shard);
+  // A leader on this node needs no message: it checks the known routes in each turn.
+  if (replica.front_routes().heard(routes) && leader) {
+    peers_.sessions().to(*leader).routes_known.push_back({shard, replica.known_routes().value()});
+  }
+}
+
+void LeaseExchange::hurry_routes() {
+  for (const ShardId shard : std::exchange(with_new_routes_, {})) {
+    shards_.driver().tell_commit(group_of(shard));
+  }
+}
+
+}  // namespace godwit::shard_server

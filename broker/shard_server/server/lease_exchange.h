@@ -1,0 +1,78 @@
+// The LeaseExchange requests the leases of this process and grants those of other processes. Leases
+// limit how long a process may own sessions and rely on routes without hearing from their leaders,
+// and how long a leader waits for a silent node (P-1, P-7; common/leases.h).
+//
+// Owned by the shard server, used on its thread. A node that is alone does not use it. Pure.
+#pragma once
+
+#include <deque>
+#include <map>
+#include <set>
+#include <vector>
+
+#include "broker/shard_server/common/leases.h"
+#include "broker/shard_server/peers/peer_nodes.h"
+#include "broker/shard_server/server/answer_router.h"
+
+namespace godwit::shard_server {
+
+class LeaseExchange {
+ public:
+  LeaseExchange(LocalShards& shards, PeerNodes& peers, AnswerRouter& router)
+      : shards_(shards), peers_(peers), router_(router) {}
+
+  // Grants the requested leases, acts on expired ones, and tells the fronts. Call it in each turn.
+  void keep(Instant now);
+  // Returns whether clients of this node can have sessions in every shard.
+  [[nodiscard]] bool is_ready() const { return is_ready_; }
+  [[nodiscard]] bool may_own(ShardId shard, Instant now) const { return held_.may_own(shard, now); }
+
+  // --- other nodes -----------------------------------------------------------------------------
+
+  // Adds a lease request to the peer batch for each node to which one is due.
+  void ask(Instant now);
+  // Makes a request to each node due at once.
+  void ask_again();
+  // Drops the requests to and from a node, because a new peer session has opened.
+  void meet(NodeId node);
+  void hear_request(NodeId from, std::uint64_t number);
+  void hear(NodeId from, const records::Lease& lease);
+
+  // --- routes ----------------------------------------------------------------------------------
+
+  // Notes that the replica has applied an entry or a snapshot, whose routes the fronts were sent.
+  void applied(LocalShard& local);
+  // Takes a front's acknowledgement of a shard's routes.
+  void heard(ShardId shard, const records::RoutesTold& routes);
+  // Tells followers at once of this turn's commits that change routes, because a SUBACK waits until
+  // every node knows the new route.
+  void hurry_routes();
+
+ private:
+  // A lease request of another process. It is open until every shard that is led here has replied.
+  struct LeaseRequest {
+    std::uint64_t number = 0;
+    Instant received;
+    std::set<ShardId> answered;
+  };
+
+  void grant(NodeId node, LeaseRequest& request, Instant now);
+  void look(LocalShard& local, Instant now);
+  void look_at_readiness(Instant now);
+  // Renews this process's lease for a shard led here, from the time of a quorum's last
+  // confirmation.
+  void confirm(ShardId shard);
+  void tell_fronts();
+
+  LocalShards& shards_;
+  PeerNodes& peers_;
+  AnswerRouter& router_;
+  Leases held_;
+  std::map<NodeId, std::deque<LeaseRequest>> requests_;  // Each node's latest requests.
+  Instant next_look_ = Instant::min();                   // Next check for expired leases.
+  bool has_caught_up_ = false;
+  bool is_ready_ = false;                 // Result of the last check.
+  std::vector<ShardId> with_new_routes_;  // Shards led here whose routes changed in this turn.
+};
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,139 @@
+#include "broker/shard_server/server/local_shards.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/check.h"
+#include "broker/shard_server/common/mutant.h"
+#include "broker/shard_server/replica/front_feed.h"
+#include "cluster/replica/disk/end_marker.h"
+
+namespace godwit::shard_server {
+
+namespace {
+
+// Raft must accept the largest entry that a leader makes, and a second one while the first is
+// uncommitted.
+replica::DriverOptions with_room_for_entries(replica::DriverOptions options) {
+  options.raft.entry_bytes_max = kEntryBytesMax;
+  options.raft.uncommitted_bytes_max = 2 * kEntryBytesMax;
+  return options;
+}
+
+}  // namespace
+
+LocalShard::LocalShard(std::unique_ptr<ShardReplica> its_replica, const ServerIdentity& identity,
+                       const ServerLimits& limits)
+    : id(its_replica->shard().id()),
+      replica(std::move(its_replica)),
+      client(id, limits, Lane(identity.process, [of = replica.get()](std::string_view record) {
+               return of->receivers_of(record);
+             })) {}
+
+void LocalShard::step_down(Answers& answers) {
+  if (leadership) {
+    leadership->end(answers);
+    leadership.reset();
+  }
+  replica->follow();
+}
+
+LocalShards::LocalShards(const ServerPorts& ports, const ServerIdentity& identity,
+                         const ServerLimits& limits, const replica::DriverOptions& options,
+                         const Listeners& listeners)
+    : identity_(identity),
+      limits_(limits),
+      store_(ports.store),
+      clock_(ports.clock),
+      queue_(ports.store),
+      driver_({listeners.transport, queue_, listeners.state_machine, listeners.observer,
+               ports.clock, ports.random, ports.probe},
+              with_room_for_entries(options)) {}
+
+Result<std::unique_ptr<ShardReplica>, shard::ApplyError> LocalShards::read(
+    ShardId shard, const raft::Recovered& recovered, std::uint32_t generation) const {
+  auto replica = std::make_unique<ShardReplica>(
+      shard, identity_, limits_, store_,
+      ShardReplica::Start{recovered.applied, replica::end_of(recovered).index, generation});
+  if (auto loaded = replica->load(); !loaded) {
+    return fail(std::move(loaded.error()));
+  }
+  return replica;
+}
+
+void LocalShards::add(std::unique_ptr<ShardReplica> replica, raft::ReplicaId id,
+                      raft::Recovered recovered) {
+  const LocalShard& added = all_.emplace_back(std::move(replica), identity_, limits_);
+  CHECK(added.id.value() + 1U == all_.size());
+  driver_.add({group_of(added.id), id}, std::move(recovered));
+}
+
+Leadership* LocalShards::leadership(ShardId shard) {
+  LocalShard* local = find(shard);
+  return local != nullptr && local->leadership ? &*local->leadership : nullptr;
+}
+
+std::optional<NodeId> LocalShards::leader_of(ShardId shard) const {
+  const raft::Raft* raft = driver_.find(group_of(shard));
+  if (raft == nullptr) {
+    return std::nullopt;  // The shard does not exist; messages for it wait forever.
+  }
+  const auto leader = raft->configuration().node_of(raft->role().leader);
+  // The Raft core may already lead while the leadership begins only later in this turn.
+  return leader == identity_.node ? std::nullopt : leader;
+}
+
+Holdings LocalShards::holdings() const {
+  Holdings all{.shards = static_cast<std::int64_t>(all_.size())};
+  for (const LocalShard& local : all_) {
+    all.session_bytes += static_cast<std::int64_t>(local.replica->shard().session_bytes());
+    if (!local.leadership) {
+      continue;  // The shard's leader counts its sessions and messages.
+    }
+    ++all.shards_led;
+    shard::Sessions& sessions = local.replica->shard().sessions();
+    all.sessions += static_cast<std::int64_t>(sessions.size());
+    all.sessions_absent += static_cast<std::int64_t>(sessions.absent_count());
+    all.subscriptions += static_cast<std::int64_t>(sessions.subscription_count());
+    all.queued_messages += sessions.queued().messages;
+    all.queued_bytes += sessions.queued().bytes;
+  }
+  return all;
+}
+
+void LocalShards::for_each_route(const std::function<void(const RouteTold&)>& visit) const {
+  for (const LocalShard& local : all_) {
+    if (!planted(Mutant::kRoutesForgotten)) {
+      for_each_route_of(local.replica->shard(), visit);
+    }
+  }
+}
+
+void LocalShards::for_each_group(
+    const std::function<void(TenantId, records::GroupId)>& visit) const {
+  for (const LocalShard& local : all_) {
+    local.replica->shard().sessions().for_each([&](const shard::DurableSession& session) {
+      if (const auto group = records::group_of(session.row.client_id);
+          group && !session.row.ended) {
+        visit(session.row.tenant, *group);
+      }
+    });
+  }
+}
+
+bool LocalShards::have_settled() const {
+  return std::ranges::all_of(all_, [](const LocalShard& local) {
+    return local.leadership && local.leadership->attachment() != records::Attachment() &&
+           !local.replica->shard().outboxes().wait_for_shards();
+  });
+}
+
+void LocalShards::fail_with(ShardId shard, const std::string& text) {
+  if (failure_.empty()) {
+    failure_ = fmt::format("shard {} cannot go on: {}", shard.value(), text);
+  }
+}
+
+}  // namespace godwit::shard_server

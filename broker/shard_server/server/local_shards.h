@@ -1,0 +1,131 @@
+// LocalShards is the table of this process's shards, with the driver of their Raft groups. Every
+// role of the shard server finds the shards here.
+//
+// Owned by the shard server, used on its thread. Pure.
+#pragma once
+
+#include <algorithm>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "broker/records/group_list.h"
+#include "broker/shard_server/client/shard_client.h"
+#include "broker/shard_server/common/probe.h"
+#include "broker/shard_server/leader/leadership.h"
+#include "cluster/replica/disk/commit_queue.h"
+#include "cluster/replica/driver.h"
+
+namespace godwit::shard_server {
+
+struct ServerPorts {
+  const storage::Store& store;  // Read only.
+  Clock& clock;
+  Random& random;
+  raft::Probe& probe;
+  MetricSheet& metrics;
+};
+
+// This process has three roles in a shard: it has a replica, it is a client, and it may lead.
+struct LocalShard {
+  LocalShard(std::unique_ptr<ShardReplica> its_replica, const ServerIdentity& identity,
+             const ServerLimits& limits);
+
+  // Returns the leadership if it is ready to decide (Leadership::knows_all), or else null.
+  [[nodiscard]] Leadership* ready_leadership() {
+    return leadership && leadership->knows_all() ? &*leadership : nullptr;
+  }
+  // Ends the leadership, if there is one.
+  void step_down(Answers& answers);
+  // Returns when work is next due without new input (Leadership::next_deadline).
+  [[nodiscard]] Instant next_deadline(bool is_held) const {
+    return std::min(replica->next_save(), leadership ? leadership->next_deadline(is_held) : kNever);
+  }
+
+  const ShardId id;
+  const std::unique_ptr<ShardReplica> replica;
+  ShardClient client;
+  std::optional<Leadership> leadership;
+};
+
+class LocalShards {
+ public:
+  // The driver reports to these objects.
+  struct Listeners {
+    replica::Transport& transport;
+    replica::StateMachine& state_machine;
+    replica::Observer& observer;
+  };
+  LocalShards(const ServerPorts& ports, const ServerIdentity& identity, const ServerLimits& limits,
+              const replica::DriverOptions& options, const Listeners& listeners);
+
+  // Reads the stored state of a shard. This is slow, and several threads may each read a shard.
+  [[nodiscard]] Result<std::unique_ptr<ShardReplica>, shard::ApplyError> read(
+      ShardId shard, const raft::Recovered& recovered, std::uint32_t generation) const;
+  // Shards are added in the order of their numbers.
+  void add(std::unique_ptr<ShardReplica> replica, raft::ReplicaId id, raft::Recovered recovered);
+
+  [[nodiscard]] const ServerIdentity& identity() const { return identity_; }
+  [[nodiscard]] const ServerLimits& limits() const { return limits_; }
+  [[nodiscard]] Instant now() const { return clock_.now(); }
+  [[nodiscard]] replica::Driver& driver() { return driver_; }
+  [[nodiscard]] const replica::Driver& driver() const { return driver_; }
+  [[nodiscard]] replica::CommitQueue& queue() { return queue_; }
+
+  // --- one shard -------------------------------------------------------------------------------
+
+  [[nodiscard]] LocalShard& at(ShardId shard) { return all_.at(shard.value()); }
+  // Returns null if there is no such shard. Use it for every number that another node has sent.
+  [[nodiscard]] LocalShard* find(ShardId shard) {
+    return shard.value() < all_.size() ? &all_[shard.value()] : nullptr;
+  }
+  [[nodiscard]] ShardReplica& replica(ShardId shard) { return *at(shard).replica; }
+  // Returns null if the shard is not led here.
+  [[nodiscard]] Leadership* leadership(ShardId shard);
+  [[nodiscard]] const raft::Raft& core(ShardId shard) const {
+    return *driver_.find(group_of(shard));
+  }
+  // Returns the node that leads the shard, or nothing if that is this node or is unknown.
+  [[nodiscard]] std::optional<NodeId> leader_of(ShardId shard) const;
+
+  // --- all shards ------------------------------------------------------------------------------
+
+  [[nodiscard]] std::size_t size() const { return all_.size(); }
+  // Returns the next shard in a ring of all shards.
+  [[nodiscard]] ShardId after(ShardId shard) const {
+    const auto next = static_cast<std::uint16_t>(shard.value() + 1U);
+    return next < all_.size() ? ShardId(next) : ShardId();
+  }
+  [[nodiscard]] auto begin() { return all_.begin(); }
+  [[nodiscard]] auto end() { return all_.end(); }
+  [[nodiscard]] auto begin() const { return all_.begin(); }
+  [[nodiscard]] auto end() const { return all_.end(); }
+  [[nodiscard]] Holdings holdings() const;
+  // Visits the routes of the loaded subscriptions, which fronts must know before their first
+  // publish. Later changes come as RouteTold answers.
+  void for_each_route(const std::function<void(const RouteTold&)>& visit) const;
+  // Visits the shared groups that have a session.
+  void for_each_group(const std::function<void(TenantId, records::GroupId)>& visit) const;
+  // On a single node, returns whether every shard has attached this process and has taken the
+  // messages that other shards had for it at the start. From then on, no client reads a retained
+  // message while a newer one is on its way to replace it.
+  [[nodiscard]] bool have_settled() const;
+
+  // Records that a replica cannot continue. Only the first failure is kept.
+  void fail_with(ShardId shard, const std::string& text);
+  [[nodiscard]] const std::string& failure() const { return failure_; }
+
+ private:
+  const ServerIdentity identity_;
+  const ServerLimits limits_;
+  const storage::Store& store_;
+  Clock& clock_;
+  replica::CommitQueue queue_;
+  replica::Driver driver_;
+  std::deque<LocalShard> all_;
+  std::string failure_;
+};
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,144 @@
+#include "broker/shard_server/server/proposer.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "base/check.h"
+#include "broker/shard_server/common/mutant.h"
+
+namespace godwit::shard_server {
+
+void Proposer::set_policy(const access::Policy& policy) {
+  rules_.policy = policy;
+  for (LocalShard& local : shards_) {
+    if (local.leadership) {
+      local.leadership->set_policy(policy);
+    }
+  }
+}
+
+void Proposer::met(NodeId node, bool knows_verdicts) {
+  if (knows_verdicts) {
+    earlier_nodes_.erase(node);
+  } else {
+    earlier_nodes_.insert(node);
+  }
+  met_nodes_.insert(node);
+  rules_.writes_verdicts = earlier_nodes_.empty();
+  rules_.counts_late_acks =
+      earlier_nodes_.empty() && met_nodes_.size() >= peer_sessions_.partners().size();
+}
+
+void Proposer::lead(LocalShard& local) {
+  local.step_down(router_.to_fronts());  // The core may have led in an earlier term as well.
+  const raft::LogIndex last = shards_.core(local.id).log().last().index;
+  const Instant now = shards_.now();
+  local.replica->lead(last, now);
+  local.leadership.emplace(Leadership::Needs{shards_.identity(), shards_.limits(), rules_,
+                                             *local.replica, local.client.lane()},
+                           last, now);
+}
+
+// --- requests ------------------------------------------------------------------------------------
+
+void Proposer::ask(LocalShard& local, Request request, NodeId asker) {
+  // A front that asks directly gets its answers directly.
+  Answers routed;
+  Answers& answers = asker == NodeId() ? router_.to_fronts() : routed;
+  if (local.leadership) {
+    const bool may_register = asker != NodeId() &&
+                              std::holds_alternative<records::Open>(request.command) &&
+                              has_lease(local.id);
+    local.leadership->request(std::move(request), asker, may_register, answers);
+  } else {
+    answers.tell(request.from, Refused{request.token, Refusal::kUnavailable}, asker);
+  }
+  router_.send(routed);
+}
+
+void Proposer::admit(LocalShard& local, Instant now) {
+  const auto is_reached = [&](NodeId node) {
+    return node == shards_.identity().node || peer_sessions_.is_open(node);
+  };
+  Answers answers;
+  local.leadership->admit(is_reached, has_lease(local.id), now, answers);
+  router_.send(answers);
+}
+
+bool Proposer::has_lease(ShardId shard) const {
+  const auto until = shards_.core(shard).lease_until();
+  return until && shards_.now() < *until;
+}
+
+// --- entries -------------------------------------------------------------------------------------
+
+void Proposer::propose() {
+  const Instant now = shards_.now();
+  std::size_t bytes_in_flight = 0;
+  for (const LocalShard& local : shards_) {
+    bytes_in_flight += local.leadership ? local.leadership->proposals().bytes_in_flight() : 0;
+  }
+  ShardId next = std::exchange(first_, std::nullopt).value_or(ShardId());
+  for (std::size_t left = shards_.size(); left > 0; --left, next = shards_.after(next)) {
+    const std::size_t before = bytes_in_flight;
+    if (!propose(shards_.at(next), bytes_in_flight, now) && !first_) {
+      // A shard that has just proposed an entry waits behind all others.
+      first_ = bytes_in_flight > before ? shards_.after(next) : next;
+    }
+  }
+}
+
+bool Proposer::propose(LocalShard& local, std::size_t& bytes_in_flight, Instant now) {
+  Leadership* leadership = local.ready_leadership();
+  if (leadership == nullptr) {
+    return true;
+  }
+  performer_.reply_to_attached(local);
+  if (!leadership->knows_clients()) {
+    admit(local, now);
+  }
+  while (!is_handed_over(local.id)) {
+    if (bytes_in_flight >= shards_.limits().bytes_in_flight_max &&
+        leadership->proposals().has_much_waiting()) {
+      return false;
+    }
+    auto entry = leadership->next_entry(now);
+    if (!entry) {
+      break;
+    }
+    const std::size_t bytes = (*entry)->size();
+    const auto proposed =
+        shards_.driver().propose(group_of(local.id), std::array{*std::move(entry)});
+    if (!proposed) {
+      // The core has just stopped leading. No other error is possible: the leader's limits are
+      // within those of Raft.
+      CHECK(proposed.error() == raft::ProposeError::kNotLeader);
+      local.step_down(router_.to_fronts());
+      break;
+    }
+    leadership->proposed(proposed->first, bytes);
+    bytes_in_flight += bytes;
+    if (planted(Mutant::kAnswersBeforeCommit)) {
+      local.client.lane().taken(records::LaneSequence(UINT64_MAX), router_.to_fronts());
+    }
+  }
+  return true;
+}
+
+bool Proposer::is_handed_over(ShardId shard) const {
+  return shards_.core(shard).refuses_proposals() == raft::ProposeError::kTransferring;
+}
+
+Instant Proposer::next_deadline() const {
+  Instant soonest = kNever;
+  for (const LocalShard& local : shards_) {
+    const bool is_held =
+        local.leadership &&
+        (is_handed_over(local.id) || (first_ && local.leadership->proposals().has_much_waiting()));
+    soonest = std::min(soonest, local.next_deadline(is_held));
+  }
+  return soonest;
+}
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,59 @@
+// The Proposer begins the leaderships of this node, passes requests to them, and proposes their
+// entries. All shards share one bound on the bytes in flight, and take turns when it is reached.
+//
+// Owned by the shard server, used on its thread. Pure.
+#pragma once
+
+#include <optional>
+#include <set>
+
+#include "broker/shard_server/server/performer.h"
+
+namespace godwit::shard_server {
+
+class Proposer {
+ public:
+  Proposer(LocalShards& shards, const PeerSessions& peer_sessions, AnswerRouter& router,
+           Performer& performer)
+      : shards_(shards),
+        peer_sessions_(peer_sessions),
+        router_(router),
+        performer_(performer),
+        rules_{.counts_late_acks = !shards.identity().is_clustered} {}
+
+  // These functions set the LeaderRules; ShardServer describes the first three.
+  void use(const access::Logins* logins) { rules_.logins = logins; }
+  void set_policy(const access::Policy& policy);
+  void met(NodeId node, bool knows_verdicts);
+  void set_has_room(bool has_room) { rules_.has_room = has_room; }
+
+  // Begins a new leadership, because the shard's Raft core has become the leader.
+  void lead(LocalShard& local);
+  // Passes a request of node `asker` to the shard's leadership, or refuses it if there is none.
+  // `asker` is 0 for a front that asks without a shard client.
+  void ask(LocalShard& local, Request request, NodeId asker);
+  // Proposes the entries of all shards.
+  void propose();
+  // Returns when a shard next has work without new input.
+  [[nodiscard]] Instant next_deadline() const;
+
+ private:
+  // `bytes_in_flight` counts the entries of all shards. Returns false if a large entry has to wait.
+  bool propose(LocalShard& local, std::size_t& bytes_in_flight, Instant now);
+  void admit(LocalShard& local, Instant now);
+  // Returns whether the Raft lease holds, so that no other node can lead.
+  [[nodiscard]] bool has_lease(ShardId shard) const;
+  // Returns whether a leadership transfer is in progress. Requests then wait for the next leader.
+  [[nodiscard]] bool is_handed_over(ShardId shard) const;
+
+  LocalShards& shards_;
+  const PeerSessions& peer_sessions_;
+  AnswerRouter& router_;
+  Performer& performer_;
+  LeaderRules rules_;
+  std::set<NodeId> earlier_nodes_;  // Nodes that last connected without support for verdicts.
+  std::set<NodeId> met_nodes_;      // Nodes that have connected since this process began.
+  std::optional<ShardId> first_;    // The shard that proposes first; set while a full entry waits.
+};
+
+}  // namespace godwit::shard_server

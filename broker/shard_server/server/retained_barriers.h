@@ -1,0 +1,67 @@
+// RetainedBarriers makes a front wait before a client reads retained messages, until every
+// acknowledged retained message has arrived on this node (P-10). It asks the leaders for the rounds
+// of peers/reads.h, and answers such queries for the shards that are led here.
+//
+// Owned by the shard server, used on its thread. A node that is alone does not use it. Pure.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <vector>
+
+#include "broker/shard_server/peers/reads.h"
+#include "broker/shard_server/server/answer_router.h"
+
+namespace godwit::shard_server {
+
+class RetainedBarriers {
+ public:
+  RetainedBarriers(LocalShards& shards, PeerSessions& peer_sessions, AnswerRouter& router)
+      : shards_(shards), peer_sessions_(peer_sessions), router_(router) {}
+
+  // --- the readers of this process ---------------------------------------------------------------
+
+  void wait(const records::RetainedBarrier& barrier) { reads_.wait({barrier}); }
+  void ask_leaders(Instant now);
+  void answered(const records::ReadIndex& index) { reads_.answered(index); }
+  void answer_readers();
+  [[nodiscard]] Instant next_deadline() const { return reads_.next_deadline(); }
+
+  // --- queries to the leaders here ---------------------------------------------------------------
+
+  // Starts a Raft read (ReadIndex), if the shard is led here.
+  void read_index(const records::ReadQuery& query, NodeId asker);
+  void read_ready(ShardId shard, raft::ReadToken token);
+  // A lost read needs no reply, because the node that asked repeats its query.
+  void read_lost(raft::ReadToken token) { queries_.erase(token); }
+
+ private:
+  struct Query {
+    NodeId node;
+    std::uint64_t number = 0;  // ReadQuery::number.
+  };
+  // Identifies a message in transit from one shard to another, which stores it as a retained
+  // message.
+  struct Promised {
+    ShardId from;
+    ShardId to;
+    records::LaneSequence sequence;
+  };
+  struct BehindOutboxes {
+    Reads::Reader reader;  // The reader as it enters its second round.
+    std::vector<Promised> promised;
+  };
+
+  [[nodiscard]] std::vector<Promised> promised_by_all() const;
+  void look_at_outboxes();
+
+  LocalShards& shards_;
+  PeerSessions& peer_sessions_;
+  AnswerRouter& router_;
+  Reads reads_;
+  std::vector<BehindOutboxes> behind_outboxes_;
+  std::map<raft::ReadToken, Query> queries_;
+  std::uint64_t last_read_ = 0;
+};
+
+}  // namespace godwit::shard_server
