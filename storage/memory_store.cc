@@ -1,6 +1,7 @@
 #include "storage/memory_store.h"
 
-#include "base/check.h"
+#include <iterator>
+#include <numeric>
 
 namespace godwit::storage {
 namespace {
@@ -48,43 +49,7 @@ class MemorySnapshot final : public Reader {
   std::shared_ptr<const Tables> tables_;
 };
 
-void make_change(const Change& change, MemoryStore::Rows& rows) {
-  const auto first = rows.lower_bound(change.key);
-  const bool there = first != rows.end() && std::is_eq(compare(first->first, change.key));
-  Bytes value(change.value.begin(), change.value.end());
-  switch (change.kind) {
-    case ChangeKind::kPut:
-      if (there) {
-        first->second = std::move(value);
-      } else {
-        rows.emplace_hint(first, Bytes(change.key.begin(), change.key.end()), std::move(value));
-      }
-      return;
-    case ChangeKind::kRemove:
-      if (there) {
-        rows.erase(first);
-      }
-      return;
-    case ChangeKind::kRemoveRange:
-      if (std::is_lt(compare(change.key, change.value))) {
-        rows.erase(first, rows.lower_bound(change.value));
-      }
-      return;
-  }
-}
-
-void make_changes(const Batch& batch, std::shared_ptr<Tables>& tables) {
-  if (tables.use_count() > 1) {
-    tables = std::make_shared<Tables>(*tables);
-  }
-  batch.for_each(
-      [&](const Change& change) { make_change(change, tables->at(place(change.table))); });
-}
-
 }  // namespace
-
-MemoryStore::MemoryStore()
-    : tables_(std::make_shared<Tables>()), synced_(std::make_shared<Tables>()) {}
 
 Result<std::optional<Bytes>, StorageError> MemoryStore::get(Table table, ByteView key) const {
   return MemorySnapshot(tables_).get(table, key);
@@ -94,37 +59,51 @@ std::unique_ptr<Cursor> MemoryStore::scan(Table table, KeyRange range) const {
   return std::make_unique<MemoryCursor>(tables_, table, std::move(range));
 }
 
-void MemoryStore::write(const Batch& batch, Sync sync) {
-  make_changes(batch, tables_);
-  unsynced_.push_back(batch);
-  if (sync == Sync::kYes) {
-    while (!unsynced_.empty()) {
-      make_changes(unsynced_.front(), synced_);
-      unsynced_.pop_front();
-    }
-  }
-}
-
 std::unique_ptr<Reader> MemoryStore::snapshot() const {
   return std::make_unique<MemorySnapshot>(tables_);
 }
 
-void MemoryStore::lose_power(std::size_t kept) {
-  CHECK(kept <= unsynced_.size());
-  for (; kept > 0; --kept) {
-    make_changes(unsynced_.front(), synced_);
-    unsynced_.pop_front();
+void MemoryStore::write(const Batch& batch, Sync /*sync*/) {
+  if (tables_.use_count() > 1) {
+    tables_ = std::make_shared<Tables>(*tables_);
   }
-  unsynced_.clear();
-  tables_ = std::make_shared<Tables>(*synced_);
+  batch.for_each([&](const Change& one) { change(one); });
+}
+
+void MemoryStore::change(const Change& change) {
+  Rows& rows = tables_->at(place(change.table));
+  std::size_t& bytes = size_bytes_.at(place(change.table));
+  const auto first = rows.lower_bound(change.key);
+  auto end = first;  // The rows from `first` to `end` are removed or replaced.
+  if (change.kind == ChangeKind::kRemoveRange) {
+    end = std::is_lt(compare(change.key, change.value)) ? rows.lower_bound(change.value) : first;
+  } else if (first != rows.end() && std::is_eq(compare(first->first, change.key))) {
+    end = std::next(first);
+  }
+  for (auto row = first; row != end; row = rows.erase(row)) {
+    bytes -= row->first.size() + row->second.size();
+  }
+  if (change.kind == ChangeKind::kPut) {
+    rows.emplace_hint(end, Bytes(change.key.begin(), change.key.end()),
+                      Bytes(change.value.begin(), change.value.end()));
+    bytes += change.key.size() + change.value.size();
+  }
 }
 
 std::size_t MemoryStore::size_bytes() const {
+  return std::accumulate(size_bytes_.begin(), size_bytes_.end(), std::size_t{0});
+}
+
+std::size_t MemoryStore::memory_bytes(Table table) const {
+  // A row has a node of the tree, and its key and value are rounded up by the allocator.
+  constexpr std::size_t kRowOverheadBytes = 112;
+  return size_bytes_.at(place(table)) + tables_->at(place(table)).size() * kRowOverheadBytes;
+}
+
+std::size_t MemoryStore::memory_bytes() const {
   std::size_t bytes = 0;
-  for (const Rows& rows : *tables_) {
-    for (const auto& [key, value] : rows) {
-      bytes += key.size() + value.size();
-    }
+  for (std::size_t table = 0; table < kTables; ++table) {
+    bytes += memory_bytes(static_cast<Table>(table));
   }
   return bytes;
 }

@@ -1,5 +1,5 @@
-// The interface to a store of ordered rows. A node uses RocksDB (storage/rocksdb); tests and the
-// simulator use memory.
+// The interface to a store of ordered rows. A node uses RocksDB (storage/rocksdb), or memory if it
+// has no disk.
 #pragma once
 
 #include <memory>

@@ -20,7 +20,7 @@ namespace godwit {
 // The wheel returns this token when the timer fires. The owner defines its meaning.
 struct TimerToken {
   std::uint32_t index;
-  std::uint32_t kind_and_generation;
+  std::uint32_t generation;
 };
 
 class TimerWheel {

@@ -35,7 +35,8 @@ add_room(app
           pub_sub/publish.cc pub_sub/session.cc pub_sub/stream.cc pub_sub/subscribe.cc
           pub_sub/url.cc
           store/commit_thread.cc store/companions.cc store/disk_failure.cc store/node_store.cc
-          store/node_time.cc store/storage_probe.cc store/stored_shards.cc
+          store/node_time.cc store/shard_store.cc store/volatile_store.cc
+          store/storage_probe.cc store/stored_shards.cc
           system/clocks.cc system/early_signals.cc system/file.cc system/open_files.cc
           system/pem_file.cc system/text_decode.cc system/version.cc
           tools/ask_password.cc tools/passwd.cc tools/recover.cc
@@ -64,7 +65,8 @@ add_room(app
           pub_sub/debug.h pub_sub/format.h pub_sub/json.h pub_sub/lines.h pub_sub/properties.h
           pub_sub/pub_sub.h pub_sub/session.h pub_sub/stream.h pub_sub/url.h
           store/commit_thread.h store/companions.h store/disk_failure.h store/node_store.h
-          store/node_time.h store/storage_probe.h store/stored_shards.h
+          store/node_time.h store/shard_store.h store/volatile_store.h
+          store/storage_probe.h store/stored_shards.h
           system/clocks.h system/early_signals.h system/exit_code.h system/file.h
           system/open_files.h system/password_limits.h system/pem_file.h system/text_decode.h
           system/version.h

@@ -24,55 +24,54 @@ void on_publish(Parts& parts, Connection& connection, const mqtt::Frame& frame, 
 }
 
 void on_acknowledge(Parts& parts, Connection& connection, const mqtt::Frame& frame, Instant now) {
-  parts.publish_flow.acknowledge(connection, frame, now);
+  parts.ack_flow.acknowledge(connection, frame, now);
 }
 
-void on_subscribe(Parts& parts, Connection& connection, const mqtt::Frame& frame, Instant now) {
-  parts.subscribe_flow.subscribe(connection, frame, now);
+void on_subscribe(Parts& parts, Connection& connection, const mqtt::Frame& frame, Instant) {
+  parts.subscribe_flow.subscribe(connection, frame);
 }
 
-void on_unsubscribe(Parts& parts, Connection& connection, const mqtt::Frame& frame, Instant now) {
-  parts.subscribe_flow.unsubscribe(connection, frame, now);
+void on_unsubscribe(Parts& parts, Connection& connection, const mqtt::Frame& frame, Instant) {
+  parts.subscribe_flow.unsubscribe(connection, frame);
 }
 
-void on_pingreq(Parts& parts, Connection& connection, const mqtt::Frame& frame, Instant now) {
+void on_pingreq(Parts& parts, Connection& connection, const mqtt::Frame& frame, Instant) {
   const auto packet =
       mqtt::decode_packet(frame, decode_context(connection, parts.settings.limits.codec));
   if (!packet) {
-    parts.lifecycle.malformed(connection, packet.error(), now);
+    parts.lifecycle.malformed(connection, packet.error());
     return;
   }
   parts.wire.send(connection, mqtt::Pingresp{});  // MQTT-3.12.4-1
 }
 
-void on_disconnect(Parts& parts, Connection& connection, const mqtt::Frame& frame, Instant now) {
+void on_disconnect(Parts& parts, Connection& connection, const mqtt::Frame& frame, Instant) {
   const auto packet =
       mqtt::decode_disconnect(frame, decode_context(connection, parts.settings.limits.codec));
   if (!packet) {
-    parts.lifecycle.malformed(connection, packet.error(), now);
+    parts.lifecycle.malformed(connection, packet.error());
     return;
   }
   session::Session& session = connection.slot()->session;
   const auto expiry = packet->properties.number(mqtt::PropertyId::kSessionExpiryInterval);
   if (expiry) {
     if (*expiry != 0 && !session.is_persistent()) {
-      parts.lifecycle.disconnect(connection, ReasonCode::kProtocolError, now);  // E-005
+      parts.lifecycle.disconnect(connection, ReasonCode::kProtocolError);  // E-005
       return;
     }
     session.expiry_interval_seconds =
         std::min(*expiry, parts.settings.limits.session_expiry_seconds_max);  // E-004
   }
-  parts.lifecycle.client_left(connection, packet->reason_code,
-                              packet->reason_code == ReasonCode::kSuccess, now);
+  parts.lifecycle.client_left(connection, packet->reason_code);
 }
 
-void on_auth(Parts& parts, Connection& connection, const mqtt::Frame& frame, Instant now) {
-  parts.auth_flow.authenticate_again(connection, frame, now);
+void on_auth(Parts& parts, Connection& connection, const mqtt::Frame& frame, Instant) {
+  parts.auth_flow.authenticate_again(connection, frame);
 }
 
 // E-111: handles a packet that only a server may send.
-void on_misplaced(Parts& parts, Connection& connection, const mqtt::Frame&, Instant now) {
-  parts.lifecycle.disconnect(connection, ReasonCode::kProtocolError, now);
+void on_misplaced(Parts& parts, Connection& connection, const mqtt::Frame&, Instant) {
+  parts.lifecycle.disconnect(connection, ReasonCode::kProtocolError);
 }
 
 constexpr std::array<Handler, 16> kHandlers{
@@ -106,14 +105,7 @@ struct TakeControl {
   void operator()(const OpenRequest& mail) const {
     parts.mailroom.control(mail.from, parts.registry.open(mail));
   }
-  void operator()(const OpenAnswer& mail) const {
-    Connection* connection = parts.connections.find(mail.connection);
-    if (connection != nullptr && connection->is<AwaitOpen>()) {
-      parts.connect_flow.opened(*connection, mail, now);
-    } else {
-      parts.connect_flow.open_unwanted(mail);
-    }
-  }
+  void operator()(const OpenAnswer& mail) const { parts.connect_flow.hear_owner(mail, now); }
   void operator()(const ClientGone& mail) const { parts.registry.gone(mail); }
   void operator()(const RouteChange& mail) const {
     change_route(parts, mail, routing::Destination::of(mail.from));
@@ -125,9 +117,9 @@ struct TakeControl {
     });
   }
   void operator()(const RouteConfirmed& mail) const {
-    parts.subscribe_flow.route_confirmed(mail.barrier);
+    parts.subscribe_replies.route_confirmed(mail.barrier);
   }
-  void operator()(const RetainedQuery& mail) const { parts.retained.answer(mail, now); }
+  void operator()(const RetainedQuery& mail) const { parts.retained_home.answer(mail, now); }
   void operator()(const RetainedSlice& mail) const { parts.retained.take(mail); }
   void operator()(const PlaceQuery& mail) const { parts.places.answer(mail, now); }
   void operator()(const PlaceAnswer& mail) const { parts.places.hear(mail, now); }
@@ -154,31 +146,31 @@ void dispatch(Parts& parts, Connection& connection, const mqtt::Frame& frame, In
   if (connection.is<Open>()) {
     connection.last_packet = now;
   } else if (connection.is<Exchanging>()) {
-    parts.auth_flow.go_on(connection, frame, now);
+    parts.auth_flow.go_on(connection, frame);
     return;
   } else if (frame.type != PacketType::kConnect) {
     // MQTT-3.1.0-1: the first packet must be CONNECT. The connection closes without a reply.
-    parts.lifecycle.close_silently(connection, ReasonCode::kProtocolError, now);
+    parts.lifecycle.close_silently(connection, ReasonCode::kProtocolError);
     return;
   }
   kHandlers[static_cast<std::size_t>(frame.type)](parts, connection, frame, now);
 }
 
 void refuse_frame(Parts& parts, Connection& connection, PacketType type,
-                  const mqtt::DecodeError& error, Instant now) {
+                  const mqtt::DecodeError& error) {
   // MQTT-3.1.0-1: an invalid first frame gets no reply, except an oversized CONNECT (E-059).
   const bool answered = type == PacketType::kConnect && error.reason == ReasonCode::kPacketTooLarge;
   if (connection.is<AwaitConnect>() && !answered) {
-    parts.lifecycle.close_silently(connection, error.reason, now);
+    parts.lifecycle.close_silently(connection, error.reason);
     return;
   }
-  parts.lifecycle.malformed(connection, error, now);
+  parts.lifecycle.malformed(connection, error);
 }
 
 void take_authentication(Parts& parts, Connection& connection, access::AuthenticationResult result,
                          Instant now) {
   if (connection.is<Open>()) {
-    parts.auth_flow.authenticated_again(connection, std::move(result), now);
+    parts.auth_flow.authenticated_again(connection, std::move(result));
     return;
   }
   if (!connection.is<Authenticating>()) {
@@ -186,7 +178,7 @@ void take_authentication(Parts& parts, Connection& connection, access::Authentic
   }
   if (result.verdict == access::AuthenticationVerdict::kContinue) {
     // E-120: the connect deadline keeps running during the exchange.
-    parts.auth_flow.ask_for_more(connection, std::move(result), now);
+    parts.auth_flow.ask_for_more(connection, std::move(result));
   } else {
     connection.last_packet = now;  // Opening the session has its own deadline.
     parts.connect_flow.authenticated(connection, std::move(result), now);
@@ -219,10 +211,10 @@ void connection_due(Parts& parts, Connection& connection, Instant now) {
       parts.timers.arm(connection, due);
     } else if (waits_for_shard) {
       parts.lifecycle.forget_open(connection);
-      parts.connect_flow.refused_by_shard(number_of(parts.settings.self, connection.id),
-                                          ReasonCode::kServerUnavailable);
+      parts.session_opens.refused(number_of(parts.settings.self, connection.id),
+                                  ReasonCode::kServerUnavailable);
     } else {
-      parts.lifecycle.close_silently(connection, ReasonCode::kMaximumConnectTime, now);
+      parts.lifecycle.close_silently(connection, ReasonCode::kMaximumConnectTime);
     }
     return;
   }
@@ -231,7 +223,7 @@ void connection_due(Parts& parts, Connection& connection, Instant now) {
   }
   const Instant due = keep_alive_deadline(connection);
   if (now >= due) {
-    parts.lifecycle.disconnect(connection, ReasonCode::kKeepAliveTimeout, now);  // MQTT-3.1.2-22
+    parts.lifecycle.disconnect(connection, ReasonCode::kKeepAliveTimeout);  // MQTT-3.1.2-22
   } else if (due != kNever) {
     parts.timers.arm(connection, due);
   }

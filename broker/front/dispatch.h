@@ -15,7 +15,7 @@ namespace godwit::front {
 void dispatch(Front::Parts& parts, Connection& connection, const mqtt::Frame& frame, Instant now);
 // Handles bytes that are not the start of a valid packet, or that start too large a packet.
 void refuse_frame(Front::Parts& parts, Connection& connection, mqtt::PacketType type,
-                  const mqtt::DecodeError& error, Instant now);
+                  const mqtt::DecodeError& error);
 // Handles the result of an Authenticate effect.
 void take_authentication(Front::Parts& parts, Connection& connection,
                          access::AuthenticationResult result, Instant now);

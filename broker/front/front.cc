@@ -76,7 +76,7 @@ std::size_t Front::receive(ConnectionIndex index, std::span<const std::byte> inp
         mqtt::next_frame(input.subspan(used), packet_size_max(connection, parts_->settings));
     if (!frame) {
       const auto type = static_cast<mqtt::PacketType>(std::to_integer<unsigned>(input[used]) >> 4U);
-      refuse_frame(*parts_, connection, type, frame.error(), turn.now);
+      refuse_frame(*parts_, connection, type, frame.error());
       parts_->take_own_mail(turn.now);
       return input.size();
     }
@@ -87,7 +87,7 @@ std::size_t Front::receive(ConnectionIndex index, std::span<const std::byte> inp
       parts_->end_turn_of(connection);
       break;
     }
-    if (parts_->link.exists() && parts_->holds(connection, **frame, turn.now)) {
+    if (parts_->holds(connection, **frame, turn.now)) {
       break;
     }
     // Large publishes are checked last: a publish that was let through must not be held again.
@@ -135,7 +135,7 @@ void Front::written(ConnectionIndex index, std::size_t count, Turn& turn) {
     parts_->wire.effect(ResumeInput{index});
   }
   parts_->retained.room_has_grown(*slot);
-  if (!slot->session.queue.empty() || slot->session.window.has_resend()) {
+  if (!slot->session.queue.empty()) {
     parts_->delivery.pump(*slot, turn.now);
     parts_->take_own_mail(turn.now);
   }
@@ -146,7 +146,7 @@ void Front::lost(ConnectionIndex index, Turn& turn) {
   if (connection.is<AwaitShard>()) {
     parts_->admission.hung_up(connection.id, turn.now);
   }
-  parts_->lifecycle.lost(connection, turn.now);
+  parts_->lifecycle.lost(connection);
   parts_->take_own_mail(turn.now);
 }
 
@@ -209,9 +209,9 @@ void Front::know_group(TenantId tenant, records::GroupId group) {
 void Front::know_retained(std::string_view bytes, std::chrono::milliseconds age, Instant now) {
   const records::MessageRecord record = read_record(bytes);
   const bool is_over = record.lifetime && *record.lifetime <= age;
-  if (!is_over && parts_->retained.is_home(record.tenant, record.topic) &&
+  if (!is_over && parts_->retained_home.is_home(record.tenant, record.topic) &&
       !planted(Mutant::kRetainedUnknownAtStart)) {
-    parts_->retained.load(record.tenant, to_publish(record, age), now);
+    parts_->retained_home.load(record.tenant, to_publish(record, age), now);
   }
 }
 
@@ -228,24 +228,16 @@ void Front::mail(MailBatch& batch, Turn& turn) {
 bool Front::wants_mail() const { return !parts_->mail_waits; }
 
 void Front::tick(Turn& turn) {
-  const auto on_connection = [&](const ConnectionId& id) {
-    Connection* connection = parts_->connections.find(id);
-    if (connection != nullptr) {
+  parts_->timers.advance(turn.begun, [&](const ConnectionId& id) {
+    if (Connection* connection = parts_->connections.find(id)) {
       connection_due(*parts_, *connection, turn.begun);
     }
-  };
-  const auto on_session = [&](routing::Subscriber subscriber, std::uint32_t generation) {
-    SessionSlot* slot = parts_->sessions.find(subscriber, generation);
-    if (slot != nullptr) {
-      parts_->lifecycle.session_due(*slot, turn.begun);
-    }
-  };
-  parts_->timers.advance(turn.begun, on_connection, on_session);
+  });
   parts_->give_up_lost_sessions(turn.now);
   parts_->connect_flow.take_over_waiting(turn.now);
-  parts_->connect_flow.admit_waiting(turn.now);
+  parts_->session_opens.admit_waiting(turn.now);
   parts_->large_publishes.advance(turn.now);
-  parts_->takeovers.advance(turn.now);
+  parts_->takeovers.advance();
   parts_->route_wait.advance(turn.now);
   parts_->places.advance(turn.now);
   parts_->group_storage.tick(turn.now);
@@ -286,7 +278,7 @@ void Front::publish_internal(std::string_view topic, std::string_view payload, T
   parts_->take_own_mail(turn.now);
 }
 
-void Front::stop(Turn& turn) {
+void Front::stop(std::span<const records::WillToMatch> waiting_wills, Turn& turn) {
   if (std::exchange(parts_->stopping, true)) {
     return;
   }
@@ -294,14 +286,13 @@ void Front::stop(Turn& turn) {
   while (parts_->long_fanouts.has_work()) {
     parts_->advance_fanouts(turn.now);
   }
-  // Wills go out first, so that subscribers receive them before they are disconnected. Delayed
-  // wills go out too, unless their session outlives the process.
-  parts_->lifecycle.publish_all_wills(turn.now);
+  // Wills go out first, so that subscribers receive them before they are disconnected.
+  parts_->wills.publish_at_stop(waiting_wills, turn.now);
   parts_->connections.for_each([&](Connection& connection) {
     if (connection.is<Closed>() || connection.is<HandedOver>()) {
       return;
     }
-    parts_->lifecycle.disconnect(connection, mqtt::ReasonCode::kServerShuttingDown, turn.now);
+    parts_->lifecycle.disconnect(connection, mqtt::ReasonCode::kServerShuttingDown);
   });
   parts_->take_own_mail(turn.now);
 }

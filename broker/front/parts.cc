@@ -16,10 +16,8 @@ Front::Parts::Parts(const FrontSettings& its_settings,
       probe(metrics),
       index(settings.hash_key),
       routes(settings.hash_key),
-      sessions(settings.hash_key),
-      registry(settings.hash_key),
-      pending_opens(settings.hash_key),
       mailroom(settings.self, settings.thread_count),
+      client_ids(settings, sessions, registry, mailroom),
       timers(now),
       wire(probe),
       leases(settings.shards),
@@ -31,33 +29,41 @@ Front::Parts::Parts(const FrontSettings& its_settings,
       large_publishes(connections, pending_acks, wire, metrics),
       ledger(settings, mailroom),
       delivery(settings, policy, ledger, wire, probe),
-      retained(settings, sessions, delivery, mailroom, link, probe),
-      places({settings, connections, retained, pending_retained, link, mailroom, wire}),
+      retained_home(settings, mailroom, link, probe),
+      retained(settings, sessions, delivery, retained_home, mailroom, link, probe),
+      places({settings, connections, retained_home, pending_retained, link, mailroom, wire}),
       shared(settings, sessions, delivery, ledger, mailroom),
       group_storage(settings, link, mailroom, routes, probe),
       groups({settings, shared, group_storage, mailroom, index, probe}),
       long_fanouts(settings.turn.fanout_receivers_max, sessions, delivery, retained, probe),
-      fanout({settings, connections, sessions, retained, groups, shared, long_fanouts, mailroom,
-              index, routes, leases, group_nodes, link, shards, pending_acks}),
+      forwarding({settings, connections, routes, leases, group_nodes, shared, long_fanouts, shards,
+                  pending_acks}),
+      fanout({settings, sessions, retained_home, groups, shared, long_fanouts, mailroom, index,
+              forwarding, shards}),
+      wills({settings, policy, sessions, fanout, shards, link, probe}),
       subscriptions(settings, policy, index, shared, mailroom, link, probe),
       on_demand(settings, subscriptions, link, wire, probe),
       subscribe_order(connections, pending_acks, wire),
-      lifecycle({settings, policy, connections, sessions, subscriptions, delivery, shared, retained,
-                 fanout, mailroom, registry, pending_opens, timers, wire, link, pending_acks, probe,
-                 log}),
-      connect_flow({settings,  policy,    connections,  sessions, subscriptions, delivery,
-                    shared,    retained,  long_fanouts, registry, pending_opens, on_demand,
-                    admission, lifecycle, mailroom,     timers,   wire,          link,
-                    random,    probe,     log}),
-      takeovers({connections, lifecycle, connect_flow, pending_acks, link}),
+      session_end({sessions, client_ids, subscriptions, delivery, shared, retained, link,
+                   pending_acks, probe}),
+      lifecycle({settings, connections, client_ids, session_end, wire, link, probe, log}),
+      session_start({settings, policy, sessions, subscriptions, shared, retained, long_fanouts,
+                     lifecycle, timers, wire, probe}),
+      session_opens({settings, connections, sessions, client_ids, admission, on_demand,
+                     session_start, session_end, lifecycle, link}),
+      connect_flow({settings, policy, connections, sessions, client_ids, admission, session_opens,
+                    lifecycle, wire, random, probe, log}),
+      takeovers({connections, lifecycle, session_opens, session_end, pending_acks, link}),
       auth_flow({settings, lifecycle, wire, log}),
-      subscribe_flow({settings, policy, connections, subscriptions, delivery, retained,
-                      long_fanouts, pending_retained, mailroom, lifecycle, link, subscribe_order,
-                      wire, probe}),
-      durable({settings, connections, delivery, ledger, retained, fanout, lifecycle, link, shards,
-               leases, subscribe_order, admission, wire}),
-      publish_flow({settings, policy, connections, delivery, ledger, fanout, retained, places,
-                    durable, shards, pending_acks, lifecycle, wire, probe}) {}
+      subscribe_replies({settings, connections, retained, long_fanouts, pending_retained, mailroom,
+                         lifecycle, link, subscribe_order, wire}),
+      subscribe_flow(
+          {settings, policy, subscriptions, retained, subscribe_replies, lifecycle, link, probe}),
+      durable({settings, connections, delivery, ledger, fanout, lifecycle, link, shards, leases,
+               subscribe_order, admission, wire}),
+      publish_flow({settings, policy, fanout, retained, places, durable, shards, pending_acks,
+                    lifecycle, probe}),
+      ack_flow({settings, delivery, ledger, retained, durable, lifecycle, wire, probe}) {}
 
 Connection& Front::Parts::add_connection(PeerInfo peer, Instant now) {
   Connection& connection = connections.add(now);
@@ -85,7 +91,7 @@ void Front::Parts::advance_fanouts(Instant now) {
   }
   retained.fanouts_done(long_fanouts.last_done());
   if (done->whom == FanoutTicket::For::kClient) {
-    publish_flow.fanned_out(*done);
+    pending_acks.fanned_out(done->connection, done->qos, done->packet_id);
   } else if (done->whom == FanoutTicket::For::kMail) {
     mail_waits = false;
     take_mail(now);
@@ -145,14 +151,13 @@ void Front::Parts::give_up_lost_sessions(Instant now) {
   }
   std::vector<Connection*> lost;
   sessions.for_each([&](SessionSlot& slot) {
-    if (slot.in_shard != nullptr && slot.connection != nullptr &&
-        is_lost[slot.in_shard->shard.value()]) {
+    if (slot.in_shard != nullptr && is_lost[slot.in_shard->shard.value()]) {
       lost.push_back(slot.connection);
     }
   });
   for (Connection* connection : lost) {
     wire.drop_output(*connection);  // Another owner may have sent this output by now.
-    lifecycle.close_silently(*connection, mqtt::ReasonCode::kServerBusy, now);
+    lifecycle.close_silently(*connection, mqtt::ReasonCode::kServerBusy);
   }
 }
 

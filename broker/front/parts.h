@@ -11,7 +11,9 @@
 #include "broker/front/connections/connect_flow.h"
 #include "broker/front/connections/takeovers.h"
 #include "broker/front/fanout/shared/group_nodes.h"
+#include "broker/front/fanout/wills.h"
 #include "broker/front/front.h"
+#include "broker/front/packets/ack_flow.h"
 #include "broker/front/packets/large_publishes.h"
 #include "broker/front/packets/publish_flow.h"
 #include "broker/front/packets/route_wait.h"
@@ -29,6 +31,10 @@ struct Front::Parts {
   void take_own_mail(Instant now);
   // Returns true if the packet must wait for a ResumeInput, because shards have to reply first.
   [[nodiscard]] bool holds(Connection& connection, const mqtt::Frame& frame, Instant now) {
+    const SessionSlot* slot = connection.slot();
+    if (slot == nullptr || slot->in_shard == nullptr) {
+      return false;  // In a cluster every session has a shard.
+    }
     const bool is_clustered = settings.shards.is_clustered;
     return (is_clustered && on_demand.holds(connection, frame)) ||
            subscribe_order.holds(connection, frame) ||
@@ -72,8 +78,8 @@ struct Front::Parts {
   ConnectionTable connections;
   SessionTable sessions;
   ClientRegistry registry;
-  PendingOpens pending_opens;
   Mailroom mailroom;
+  ClientIds client_ids;
   Timers timers;
   Wire wire;
   HeldLeases leases;
@@ -87,6 +93,7 @@ struct Front::Parts {
 
   ShareLedger ledger;
   Delivery delivery;
+  RetainedHome retained_home;
   Retained retained;
   Places places;
   SharedSubscriptions shared;
@@ -94,17 +101,24 @@ struct Front::Parts {
   GroupStorage group_storage;
   SharedGroups groups;
   LongFanouts long_fanouts;
+  Forwarding forwarding;
   Fanout fanout;
+  Wills wills;
   Subscriptions subscriptions;
   SessionOnDemand on_demand;
   SubscribeOrder subscribe_order;
+  SessionEnd session_end;
   Lifecycle lifecycle;
+  SessionStart session_start;
+  SessionOpens session_opens;
   ConnectFlow connect_flow;
   Takeovers takeovers;
   AuthFlow auth_flow;
+  SubscribeReplies subscribe_replies;
   SubscribeFlow subscribe_flow;
   DurableExchange durable;
   PublishFlow publish_flow;
+  AckFlow ack_flow;
 
   // The mail batch in progress, and the number of bytes of its publishes that are processed.
   MailBatch mail;

@@ -39,7 +39,7 @@ struct TakeEvent {
     if (GroupStorage::is_of_group(opened.owner.connection)) {
       parts.groups.opened(shard, opened, now);
     } else if (parts.leases.may_own(shard, now)) {
-      parts.connect_flow.opened_in_shard(shard, opened, now);
+      parts.session_opens.opened(shard, opened, now);
     } else {
       if (opened.owner.session == records::SessionNumber()) {
         parts.link.leave(shard, opened.owner.connection);
@@ -47,28 +47,28 @@ struct TakeEvent {
         parts.link.request(shard, records::Close{.by = {opened.owner.session, opened.owner.epoch},
                                                  .keeps_will = true});
       }
-      parts.connect_flow.refused_by_shard(opened.owner.connection, ReasonCode::kServerUnavailable);
+      parts.session_opens.refused(opened.owner.connection, ReasonCode::kServerUnavailable);
     }
   }
   void operator()(const records::OpenRefused& refused) const {
     Connection* connection = parts.connections.find(refused.connection);
     SessionSlot* slot = connection == nullptr ? nullptr : connection->slot();
     if (slot != nullptr && slot->is_registered()) {
-      parts.lifecycle.fence(*slot, now);  // The client has connected elsewhere by now.
+      parts.lifecycle.fence(*slot);  // The client has connected elsewhere by now.
     } else {
-      parts.connect_flow.refused_by_shard(refused.connection, reason_of(refused.reason));
+      parts.session_opens.refused(refused.connection, reason_of(refused.reason));
     }
   }
   void operator()(const records::Fence& fence) const { parts.takeovers.hear(shard, fence); }
   template <class Event>
   void operator()(const Event& event) const {
-    parts.durable(event, now);
+    parts.durable(event);
   }
 };
 
-void disconnect(Parts& parts, Connection* connection, Instant now) {
+void disconnect(Parts& parts, Connection* connection) {
   if (connection != nullptr && connection->is<Open>()) {
-    parts.lifecycle.disconnect(*connection, ReasonCode::kServerBusy, now);
+    parts.lifecycle.disconnect(*connection, ReasonCode::kServerBusy);
   }
 }
 
@@ -80,7 +80,7 @@ void stored(Parts& parts, const PendingRetained::Write& write, Instant now) {
     return;
   }
   if (!parts.leases.knew_all_since(write.routed, now)) {
-    disconnect(parts, parts.pending_acks.connection_of(write.waiter.number), now);
+    disconnect(parts, parts.pending_acks.connection_of(write.waiter.number));
   }
   parts.pending_acks.part_done(write.waiter.number);
 }
@@ -92,10 +92,10 @@ void done(Parts& parts, ShardWaiter waiter, Instant now) {
       parts.pending_acks.part_done(waiter.number);
       break;
     case ShardWaiter::Kind::kSubscribe:
-      parts.subscribe_flow.committed(waiter.number);
+      parts.subscribe_replies.committed(waiter.number);
       break;
     case ShardWaiter::Kind::kRoutes:
-      parts.subscribe_flow.route_confirmed(waiter.number);
+      parts.subscribe_replies.route_confirmed(waiter.number);
       break;
     case ShardWaiter::Kind::kRetained:
       parts.retained.taken_by_shard(waiter.number);
@@ -122,7 +122,7 @@ void done(Parts& parts, ShardWaiter waiter, Instant now) {
       parts.lifecycle.farewell(records::ConnectionNumber(waiter.number));
       break;
     case ShardWaiter::Kind::kFenced:
-      parts.lifecycle.forget_goodbye(records::ConnectionNumber(waiter.number));
+      parts.session_end.forget_goodbye(records::ConnectionNumber(waiter.number));
       break;
     case ShardWaiter::Kind::kClaim:
       parts.groups.claim_done(waiter.number, now);
@@ -135,9 +135,9 @@ void done(Parts& parts, ShardWaiter waiter, Instant now) {
   }
 }
 
-void publish_refused(Parts& parts, std::uint64_t pending_ack, Instant now) {
+void publish_refused(Parts& parts, std::uint64_t pending_ack) {
   if (pending_ack != 0) {
-    disconnect(parts, parts.pending_acks.connection_of(pending_ack), now);
+    disconnect(parts, parts.pending_acks.connection_of(pending_ack));
     parts.pending_acks.part_done(pending_ack);
   }
 }
@@ -147,25 +147,25 @@ void publish_refused(Parts& parts, std::uint64_t pending_ack, Instant now) {
 void refused(Parts& parts, ShardWaiter waiter, Instant now) {
   switch (waiter.kind) {
     case ShardWaiter::Kind::kPublish:
-      publish_refused(parts, waiter.number, now);
+      publish_refused(parts, waiter.number);
       break;
     case ShardWaiter::Kind::kRetainedStored:
       refused(parts, parts.pending_retained.end(waiter.number).waiter, now);
       break;
     case ShardWaiter::Kind::kOpen:
-      parts.connect_flow.refused_by_shard(records::ConnectionNumber(waiter.number),
-                                          ReasonCode::kServerUnavailable);
+      parts.session_opens.refused(records::ConnectionNumber(waiter.number),
+                                  ReasonCode::kServerUnavailable);
       break;
     case ShardWaiter::Kind::kSubscribe:
-      parts.subscribe_flow.not_committed(waiter.number, now);
+      parts.subscribe_replies.not_committed(waiter.number);
       break;
     case ShardWaiter::Kind::kSession:
-      disconnect(parts, parts.connections.find(records::ConnectionNumber(waiter.number)), now);
+      disconnect(parts, parts.connections.find(records::ConnectionNumber(waiter.number)));
       break;
     case ShardWaiter::Kind::kRetained: {
       // The client's next connection resumes after the last message that the session's shard has.
       const SessionSlot* slot = parts.retained.reader_of(waiter.number);
-      disconnect(parts, slot == nullptr ? nullptr : slot->connection, now);
+      disconnect(parts, slot == nullptr ? nullptr : slot->connection);
       done(parts, waiter, now);
       break;
     }
@@ -305,7 +305,7 @@ struct TakeAnswer {
     if (record.lifetime && *record.lifetime <= told.age) {
       publish.payload = {};  // An expired message still replaces the previous one (E-076).
     }
-    parts.retained.set(record.tenant, publish, now);
+    parts.retained_home.set(record.tenant, publish, now);
   }
   // Confirms the routes only after all retained messages routed without them are committed.
   void operator()(const records::RoutesTold& told) const {
@@ -330,29 +330,7 @@ struct TakeAnswer {
       parts.for_node.push_back({message, published});
     }
   }
-  void operator()(const records::WillToMatch& will) const {
-    const records::MessageRecord record = read_record(will.record);
-    const mqtt::Publish publish = to_publish(record, std::chrono::milliseconds(0));
-    const access::Principal principal{record.tenant, will.user_name};
-    records::WillFire fire{.session = will.session, .will = will.will};
-    // E-021: the will is authorized again, because the rules may have changed since CONNECT.
-    if (parts.policy.authorize({principal, will.client_id}, access::Action::kPublish,
-                               publish.topic)) {
-      parts.probe.will_published();
-      fire.destinations = parts.fanout.destinations(
-          publish, {.tenant = record.tenant,
-                    .publisher_hash = static_cast<std::uint32_t>(record.publisher),
-                    .received = now});
-    } else {
-      parts.probe.denied(DeniedAction::kWill);
-    }
-    if (planted(Mutant::kWillsMatchNobody)) {
-      fire.destinations = {};
-    }
-    const ShardWaiter waiter =
-        fire.destinations.retained ? parts.shards.until_stored({}, now) : ShardWaiter();
-    parts.link.request(will.shard, std::move(fire), waiter);
-  }
+  void operator()(const records::WillToMatch& will) const { parts.wills.match(will, now); }
 };
 
 }  // namespace

@@ -10,7 +10,7 @@
 namespace godwit::session {
 
 struct OutgoingMessage {
-  // The reference may be empty while the message is in flight; the message is then never resent.
+  // The reference may be empty for a message in flight that is not from a shared group.
   mqtt::MessageRef message;
   mqtt::Qos qos = mqtt::Qos::kAtLeastOnce;  // The lower of published and granted QoS.
   bool retain = false;                      // RETAIN as it is to be sent.

@@ -1,33 +1,12 @@
 #include "broker/session/send_window.h"
 
-#include <algorithm>
 #include <utility>
-#include <vector>
 
 #include "base/check.h"
 
 namespace godwit::session {
 
-void SendWindow::begin_connection(std::uint16_t limit) {
-  limit_ = limit;
-  used_ = 0;
-  std::vector<InFlight*> left;
-  for (InFlight& entry : table_) {
-    if (entry.state == SendState::kFree) {
-      continue;
-    }
-    entry.uses_quota = false;
-    left.push_back(&entry);
-  }
-  std::sort(left.begin(), left.end(),
-            [](const InFlight* a, const InFlight* b) { return a->order > b->order; });
-  resend_.clear();
-  for (const InFlight* entry : left) {
-    resend_.push_back(entry->packet_id);
-  }
-}
-
-mqtt::PacketId SendWindow::add(OutgoingMessage outgoing) {
+mqtt::PacketId SendWindow::add(const OutgoingMessage& outgoing) {
   DCHECK(has_room() && outgoing.qos != mqtt::Qos::kAtMostOnce);
   // The table stays at most half full, so a free slot is near. 65,536 slots hold every id.
   if (std::size_t{count_} * 2 >= table_.size() && table_.size() < 65'536) {
@@ -40,45 +19,18 @@ mqtt::PacketId SendWindow::add(OutgoingMessage outgoing) {
   } while (last_id_ == 0 || table_[last_id_ & mask].state != SendState::kFree);
 
   InFlight& entry = table_[last_id_ & mask];
-  if (outgoing.message) {
-    bytes_ += outgoing.message->size_bytes();
+  if (outgoing.share != 0) {
+    entry.message = outgoing.message;
+    bytes_ += entry.message->size_bytes();
   }
-  entry.message = std::move(outgoing.message);
-  entry.identifiers = std::move(outgoing.identifiers);
-  entry.order = next_order_++;
   entry.packet_id = mqtt::PacketId(last_id_);
   entry.state =
       outgoing.qos == mqtt::Qos::kAtLeastOnce ? SendState::kAwaitPuback : SendState::kAwaitPubrec;
-  entry.uses_quota = true;
-  entry.retain = outgoing.retain;
   entry.share = outgoing.share;
   entry.publisher = outgoing.publisher;
   entry.kept = outgoing.kept;
-  ++used_;
   ++count_;
   return entry.packet_id;
-}
-
-const InFlight* SendWindow::next_resend() {
-  while (!resend_.empty()) {
-    InFlight* entry = find(resend_.back());
-    // An acknowledgement has arrived in the meantime, so the entry needs no resend.
-    if (entry == nullptr || entry->uses_quota) {
-      resend_.pop_back();
-      continue;
-    }
-    // A repeated PUBREL uses no quota (E-052).
-    if (entry->state != SendState::kAwaitPubcomp) {
-      if (used_ >= limit_) {
-        return nullptr;
-      }
-      entry->uses_quota = true;
-      ++used_;
-    }
-    resend_.pop_back();
-    return entry;
-  }
-  return nullptr;
 }
 
 AckOutcome SendWindow::puback(mqtt::PacketId id) {
@@ -107,10 +59,9 @@ AckOutcome SendWindow::pubrec(mqtt::PacketId id, bool error) {
     return AckOutcome::kFinished;
   }
   if (entry->state == SendState::kAwaitPubrec) {
-    // MQTT-4.3.3-6: from now on only PUBREL is resent, so the message is released.
+    // MQTT-4.3.3-6: the client has the message, so it is not sent again.
     release_message(*entry);
     entry->state = SendState::kAwaitPubcomp;
-    entry->order = next_order_++;
   }
   return AckOutcome::kSendPubrel;
 }
@@ -149,17 +100,12 @@ void SendWindow::release_message(InFlight& entry) {
     bytes_ -= entry.message->size_bytes();
   }
   entry.message = {};
-  entry.identifiers = {};
 }
 
 void SendWindow::finish(InFlight& entry) {
-  if (entry.uses_quota) {
-    --used_;
-  }
   --count_;
   release_message(entry);
   entry.state = SendState::kFree;
-  entry.uses_quota = false;
 }
 
 void SendWindow::grow() {

@@ -4,12 +4,11 @@
 // The window is a table indexed by packet id. It assigns the ids itself, and picks ids whose slot
 // is free. It needs no hashing, and allocates only when it grows.
 //
-// A message in the window never expires and is never dropped. On a new connection it is resent, in
-// the original order and with its original id (MQTT-4.4.0-1, E-070).
+// The window belongs to a session that ends with its connection, so it resends nothing. A session
+// in a shard has its window there (broker/shard/delivery/session_delivery.h).
 #pragma once
 
 #include <cstdint>
-#include <optional>
 
 #include "base/containers/thin_vector.h"
 #include "broker/mqtt/types/types.h"
@@ -20,16 +19,12 @@ namespace godwit::session {
 enum class SendState : std::uint8_t { kFree, kAwaitPuback, kAwaitPubrec, kAwaitPubcomp };
 
 struct InFlight {
-  mqtt::MessageRef message;  // Empty for a clean session, which never resends.
-  std::uint64_t order = 0;   // Resend order; set at the first send and again at PUBREC.
+  mqtt::MessageRef message;  // Empty unless the message may return to a shared group.
   mqtt::PacketId packet_id;
   SendState state = SendState::kFree;
-  bool uses_quota = false;  // Counts against the receiver's Receive Maximum on this connection.
-  bool retain = false;      // RETAIN as it was first sent.
-  std::uint16_t share = 0;  // See OutgoingMessage, also for `publisher`.
+  std::uint16_t share = 0;  // See OutgoingMessage, also for `kept` and `publisher`.
+  mqtt::PacketId kept = mqtt::kNoPacketId;
   std::uint32_t publisher = 0;
-  mqtt::PacketId kept = mqtt::kNoPacketId;  // See OutgoingMessage.
-  SubscriptionIdentifiers identifiers;
 };
 
 // The result of processing an acknowledgement.
@@ -42,23 +37,12 @@ enum class AckOutcome : std::uint8_t {
 
 class SendWindow {
  public:
-  // Starts a connection that allows at most `limit` unacknowledged messages. Messages left from
-  // earlier connections must be resent; next_resend returns them (E-051).
-  void begin_connection(std::uint16_t limit);
-
-  // Returns whether one more message fits and nothing waits to be resent. Ids may run out before
-  // the quota does: an exchange that lacks only its PUBCOMP uses no quota on later connections
-  // (E-052).
-  [[nodiscard]] bool has_room() const {
-    return used_ < limit_ && count_ < kPacketIdsMax && resend_.empty();
-  }
+  // Sets how many messages may be unacknowledged.
+  void set_limit(std::uint16_t limit) { limit_ = limit; }
+  [[nodiscard]] bool has_room() const { return count_ < limit_; }
 
   // Puts a message in flight and returns its packet id. Requires has_room() and QoS 1 or 2.
-  mqtt::PacketId add(OutgoingMessage outgoing);
-
-  [[nodiscard]] bool has_resend() const { return !resend_.empty(); }
-  // Returns the next message or PUBREL to resend; null if there is none, or no quota for it.
-  [[nodiscard]] const InFlight* next_resend();
+  mqtt::PacketId add(const OutgoingMessage& outgoing);
 
   AckOutcome puback(mqtt::PacketId id);
   AckOutcome pubrec(mqtt::PacketId id, bool error);
@@ -83,24 +67,19 @@ class SendWindow {
   // Returns the maximum number of unacknowledged messages on this connection.
   [[nodiscard]] std::uint16_t limit() const { return limit_; }
   [[nodiscard]] std::size_t size() const { return count_; }
-  // Returns the total size of the messages that are stored for resending.
+  // Returns the total size of the messages that the window holds.
   [[nodiscard]] std::size_t bytes() const { return bytes_; }
 
  private:
-  static constexpr std::uint16_t kPacketIdsMax = 65'535;
-
   [[nodiscard]] InFlight* find(mqtt::PacketId id);
   void release_message(InFlight& entry);
   void finish(InFlight& entry);
   void grow();
 
-  ThinVector<InFlight> table_;         // The size is a power of two; id i is at i modulo the size.
-  ThinVector<mqtt::PacketId> resend_;  // Ids to resend, newest first; taken from the back.
-  std::uint64_t next_order_ = 0;       // 32 bits would wrap within a day of a busy session.
+  ThinVector<InFlight> table_;  // The size is a power of two; id i is at i modulo the size.
   std::size_t bytes_ = 0;
   std::uint16_t last_id_ = 0;
   std::uint16_t limit_ = 0;
-  std::uint16_t used_ = 0;
   std::uint16_t count_ = 0;
 };
 

@@ -1,9 +1,9 @@
-// The state that MQTT calls a session (section 4.1). It outlives a connection if the client
-// requests that.
+// The state that MQTT calls a session (section 4.1), as a front holds it while the client is
+// connected.
 //
 // The expiry interval alone decides the kind of a session. A *clean* session (interval 0) ends with
-// its connection, so it stores nothing that only a resume would need. A *persistent* session waits
-// for its client. This struct lives only in memory.
+// its connection. A *persistent* session lives in a shard, which has its window and its queue; this
+// struct then holds copies of the subscriptions.
 //
 // The session table of one front owns the session and uses it on its I/O thread. It is pure.
 #pragma once

@@ -124,7 +124,7 @@ class World {
 
   void start(std::size_t place) {
     const testkit::WorldProcess process{disks_.at(place), ++lives_.at(place), now_, limits_};
-    testkit::WorldOptions options{.has_shards = true};
+    testkit::WorldOptions options;
     options.policy = policies_.at(place);
     options.process = &process;
     options.seed = chance_.next_u64();

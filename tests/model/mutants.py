@@ -4,9 +4,8 @@
   mutants.py [--build DIR] [--traces N] [--jobs N] [name ...]
 
 A mutant is one source file changed in one place, compiled as the build DIR (build/mutants) compiles
-it and linked before the room's archive, so nothing else is built. Fails if a mutant survives its traces
-(200,000 at a front, 20,000 at a node with a store, or N), if its text is no longer in the source, or if
-it does not compile.
+it and linked before the room's archive, so nothing else is built. Fails if a mutant survives N traces
+(200,000) of model_check_store, if its text is no longer in the source, or if it does not compile.
 """
 
 import argparse
@@ -22,8 +21,7 @@ import tomllib
 
 TOP = pathlib.Path(__file__).resolve().parent.parent.parent
 LIST = pathlib.Path(__file__).resolve().with_name("mutants.toml")
-# Each checker program has an option for the number of traces, and a number that is enough.
-PROGRAMS = {"model_check": ("--traces", 200_000), "model_check_store": ("--count", 20_000)}
+PROGRAM = "model_check_store"
 
 
 class Broken(Exception):
@@ -57,13 +55,9 @@ def run(words, **settings):
     return subprocess.run(words, capture_output=True, text=True, check=False, **settings)
 
 
-def program_of(mutant):
-    return mutant.get("program", "model_check")
-
-
-def link_command(build, program):
-    """Returns the command that links a program of PROGRAMS."""
-    said = run(["ninja", "-C", str(build), "-t", "commands", "-s", f"bin/{program}"]).stdout
+def link_command(build):
+    """Returns the command that links the model checker."""
+    said = run(["ninja", "-C", str(build), "-t", "commands", "-s", f"bin/{PROGRAM}"]).stdout
     command = said.strip().splitlines()[-1]
     # Ninja's command has the form ": && c++ ... && :".
     return next(part for part in command.split("&&") if " -o " in part).strip()
@@ -91,14 +85,13 @@ def build_mutant(mutant, build, link, folder):
     return program
 
 
-def try_mutant(mutant, options, links, folder):
+def try_mutant(mutant, options, link, folder):
     """Returns None if the checker finds the mutant, and otherwise a description of the failure."""
     try:
-        program = build_mutant(mutant, options.build, links[program_of(mutant)], folder)
+        program = build_mutant(mutant, options.build, link, folder)
     except Broken as error:
         return str(error)
-    option, enough = PROGRAMS[program_of(mutant)]
-    done = run([str(program), option, str(options.traces or enough), "--jobs", "1"])
+    done = run([str(program), "--count", str(options.traces), "--jobs", "1"])
     program.unlink()
     return "survives" if done.returncode == 0 else None
 
@@ -106,7 +99,7 @@ def try_mutant(mutant, options, links, folder):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("--build", type=pathlib.Path, default=TOP / "build" / "mutants")
-    parser.add_argument("--traces", type=int)
+    parser.add_argument("--traces", type=int, default=200_000)
     parser.add_argument("--jobs", type=int, default=os.cpu_count())
     parser.add_argument("names", nargs="*", metavar="name")
     options = parser.parse_args()
@@ -114,10 +107,10 @@ def main():
     mutants = [m for m in read_list() if not options.names or m["name"] in options.names]
     folder = options.build / "mutants"
     folder.mkdir(exist_ok=True)
-    links = {program: link_command(options.build, program) for program in PROGRAMS}
+    link = link_command(options.build)
     failed = 0
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
-        tried = pool.map(lambda mutant: try_mutant(mutant, options, links, folder), mutants)
+        tried = pool.map(lambda mutant: try_mutant(mutant, options, link, folder), mutants)
         for number, (mutant, fault) in enumerate(zip(mutants, tried), 1):
             failed += fault is not None
             print(f"[{number}/{len(mutants)}] {mutant['name']}: {fault or 'found'}", flush=True)

@@ -21,12 +21,12 @@
 
 namespace godwit::model {
 
-// The kind of broker to predict: one thread with all state in memory, one thread with shards and a
-// store, or three nodes between which clients move.
-enum class Under : std::uint8_t { kOneFront, kNodeWithStore, kThreeNodes };
+// The kind of broker to predict: one thread with shards and a store, or three nodes between which
+// clients move.
+enum class Under : std::uint8_t { kNodeWithStore, kThreeNodes };
 
 struct ReferenceLimits {
-  Under under = Under::kOneFront;
+  Under under = Under::kNodeWithStore;
   std::uint16_t receive_maximum = 64;
   std::uint16_t send_window_max = 1'000;
   std::uint32_t queue_messages_max = 10'000;
@@ -38,8 +38,6 @@ struct ReferenceLimits {
   Duration lateness{};
 
   [[nodiscard]] bool has_nodes() const { return under == Under::kThreeNodes; }
-  // Returns whether some sessions live in shards.
-  [[nodiscard]] bool has_shards() const { return under != Under::kOneFront; }
 };
 
 class Reference {
@@ -104,13 +102,17 @@ class Reference {
   [[nodiscard]] const std::set<std::uint16_t>& received_qos2(std::size_t client) const {
     return sessions_[client].received_qos2;
   }
-  // Returns whether this QoS 2 publish exceeds the client's quota (MQTT-3.3.4-7). For a session in
-  // a shard the front counts only this connection; otherwise it knows the last one's open ids too.
+  // Returns whether this QoS 2 publish exceeds the client's quota (MQTT-3.3.4-7). The front
+  // counts only the ids that this connection has used.
   [[nodiscard]] bool is_too_many(std::size_t client, std::uint16_t qos2_id) const;
   // A publish is refused by the rules, or at the retained limit if the client can be told.
   [[nodiscard]] mqtt::ReasonCode refusal_of(std::size_t client, const PublishAction& publish);
   [[nodiscard]] bool may_publish(std::size_t client, TopicIndex topic) const {
     return !rules_.publish.contains({client, topic});
+  }
+  // Returns whether the rules hide the topic from some client.
+  [[nodiscard]] bool is_hidden(TopicIndex topic) const {
+    return std::ranges::any_of(sessions_, [&](const Session& one) { return !may_see(one, topic); });
   }
   // Retains an acknowledged message, regardless of the limits.
   void keep(const PublishAction& publish);
@@ -160,8 +162,8 @@ class Reference {
   };
   struct Session {
     bool exists = false;
-    // The session lives in a shard, from its first connection to its end. The shard then decides
-    // what is resent, how retained messages are read, and which QoS 2 ids count against the client.
+    // The session lives in a shard, from its first connection to its end. Any other session
+    // lives in its front and ends with its connection.
     bool in_shard = false;
     mqtt::ProtocolVersion version = mqtt::ProtocolVersion::k5_0;
     bool v5 = true;

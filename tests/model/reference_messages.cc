@@ -20,9 +20,7 @@ void Reference::publish(std::size_t client, const PublishAction& publish) {
       publish.qos == Qos::kExactlyOnce && session.received_qos2.contains(publish.packet_id);
   if (publish.qos == Qos::kExactlyOnce) {
     session.received_qos2.insert(publish.packet_id);
-    if (session.in_shard) {
-      session.qos2_left.erase(publish.packet_id);
-    }
+    session.qos2_left.erase(publish.packet_id);
   }
   for (Read& read : session.reads) {
     if (publish.retain && (!repeated || session.in_shard)) {
@@ -66,10 +64,9 @@ void Reference::spread(const Message& message, const Session* publisher) {
     }
     if (wanted && message.retain) {
       for (Read& read : session.reads) {
-        read.seen_live.insert(message.topic);
-        if (session.in_shard && copy.qos != Qos::kAtMostOnce) {
-          read.seen_in_shard.insert(message.topic);
-        }
+        // The front does not note a message that comes through the shard.
+        const bool is_from_shard = session.in_shard && copy.qos != Qos::kAtMostOnce;
+        (is_from_shard ? read.seen_in_shard : read.seen_live).insert(message.topic);
       }
     }
     if (wanted && may_see(session, message.topic)) {
@@ -79,7 +76,7 @@ void Reference::spread(const Message& message, const Session* publisher) {
   if (!message.retain) {
     return;
   }
-  if (message.number == 0 || message.expiry_seconds == 0U) {
+  if (message.number == 0) {
     retained_.erase(message.topic);
   } else if (can_retain(message.topic)) {
     retained_[message.topic] = message;
@@ -108,7 +105,7 @@ ReasonCode Reference::refusal_of(std::size_t client, const PublishAction& publis
   if (!may_publish(client, publish.topic) && (session.in_shard || !is_repeat)) {
     return ReasonCode::kNotAuthorized;
   }
-  const bool is_one_more = publish.retain && publish.number != 0 && publish.expiry_seconds != 0U;
+  const bool is_one_more = publish.retain && publish.number != 0;
   return is_one_more && publish.qos != Qos::kAtMostOnce && !is_repeat && !can_retain(publish.topic)
              ? ReasonCode::kQuotaExceeded
              : ReasonCode::kSuccess;
@@ -141,7 +138,7 @@ void Reference::deliver(Session& session, const Message& message) {
     }
   } else if (online && session.queue.empty() && has_room(session)) {
     send(session, message);
-  } else if (message.expiry_seconds != 0U) {
+  } else {
     session.queue.push_back(message);
     if (session.queue.size() > limits_.queue_messages_max) {
       session.queue.pop_front();  // The oldest message is dropped.
@@ -190,16 +187,13 @@ bool Reference::has_room(const Session& session) {
   const bool repeats_first =
       std::ranges::any_of(session.window, [](const Sent& sent) { return sent.repeat_due; });
   // Messages of the last connection that lack their PUBCOMP use no quota, but a shard bounds them.
-  const bool is_crowded =
-      session.in_shard && session.window.size() >= 2 * std::size_t{session.limit};
+  const bool is_crowded = session.window.size() >= 2 * std::size_t{session.limit};
   return !repeats_first && !is_crowded && quota_used(session) < session.limit;
 }
 
 // Packets are resent in the order of their last steps; a shard sends PUBRELs before any PUBLISH.
 Reference::Sent* Reference::next_to_repeat(Session& session) {
-  const auto place = [&](const Sent& sent) {
-    return std::pair(session.in_shard && !sent.released, sent.order);
-  };
+  const auto place = [&](const Sent& sent) { return std::pair(!sent.released, sent.order); };
   Sent* next = nullptr;
   for (Sent& sent : session.window) {
     if (sent.repeat_due && (next == nullptr || place(sent) < place(*next))) {
@@ -225,7 +219,7 @@ void Reference::pump(Session& session) {
       if (quota_used(session) >= session.limit) {
         return;
       }
-      if (session.in_shard && !may_see(session, oldest->message.topic)) {
+      if (!may_see(session, oldest->message.topic)) {
         session.window.erase(session.window.begin() + (oldest - session.window.data()));
         continue;
       }
@@ -252,9 +246,7 @@ void Reference::acknowledge(std::size_t client, PacketType type, std::uint16_t i
   constexpr auto kNotFound = static_cast<std::uint8_t>(ReasonCode::kPacketIdentifierNotFound);
   if (type == PacketType::kPubrel) {
     const bool known = session.received_qos2.erase(id) != 0;
-    if (session.in_shard) {
-      session.qos2_left.erase(id);
-    }
+    session.qos2_left.erase(id);
     say(session, {.type = PacketType::kPubcomp,
                   .packet_id = id,
                   .reason = known || !session.v5 ? std::uint8_t{0} : kNotFound});
@@ -301,7 +293,7 @@ std::vector<Reference::InFlight> Reference::in_flight(std::size_t client) const 
 
 bool Reference::is_too_many(std::size_t client, std::uint16_t qos2_id) const {
   const Session& session = sessions_[client];
-  const bool counts_again = session.in_shard && session.qos2_left.contains(qos2_id);
+  const bool counts_again = session.qos2_left.contains(qos2_id);
   return session.v5 && (counts_again || !session.received_qos2.contains(qos2_id)) &&
          session.received_qos2.size() >= limits_.receive_maximum + session.qos2_left.size();
 }

@@ -23,15 +23,12 @@ std::uint32_t Reference::take_over(Session& session, bool goes_on) {
   // The will is due now, unless it has a delay and the session continues (MQTT-3.1.3-9).
   const bool is_due = goes_on && session.will && session.will->delay_seconds == 0;
   const std::uint32_t number = is_due ? session.will->message.number : 0;
-  if (is_due && !session.in_shard) {
-    publish_will(session);
-  }
   if (session.v5) {
     say(session, {.type = PacketType::kDisconnect,
                   .reason = static_cast<std::uint8_t>(ReasonCode::kSessionTakenOver)});
   }
   close(session);
-  if (is_due && session.in_shard) {
+  if (is_due) {
     publish_will(session);  // The next connection begins after all subscribers have the will.
   }
   return number;
@@ -79,8 +76,7 @@ void Reference::connect(const ConnectAction& connect) {
   }
   begin(session, connect);
   session.exists = true;
-  session.in_shard =
-      limits_.has_nodes() || (limits_.has_shards() && (goes_on || session.expiry != 0));
+  session.in_shard = limits_.has_nodes() || goes_on || session.expiry != 0;
   const bool can_be_told = connect.version != mqtt::ProtocolVersion::k3_1;  // E-095
   say(session, {.type = PacketType::kConnack, .session_present = goes_on && can_be_told});
   if (will_of_former != 0) {
@@ -91,10 +87,8 @@ void Reference::connect(const ConnectAction& connect) {
 
 void Reference::resume(Session& session) {
   session.qos2_left = session.received_qos2;
-  session.takes_retained = session.in_shard && !session.reads.empty();  // Until the queue is empty.
-  if (session.in_shard) {
-    read_again(session);
-  }
+  session.takes_retained = !session.reads.empty();  // Until the queue is empty.
+  read_again(session);
   for (Sent& sent : session.window) {
     sent.repeat_due = true;
     sent.uses_quota = false;
@@ -191,7 +185,7 @@ void Reference::spread(const Will& will, const Session& session) {
   Message message = will.message;
   message.received = now_;
   spread(message, &session);
-  if (message.retain && message.number != 0 && message.expiry_seconds != 0U) {
+  if (message.retain && message.number != 0) {
     retained_[message.topic] = message;  // Even beyond the limit: there is no client to refuse.
   }
 }

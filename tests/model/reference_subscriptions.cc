@@ -95,12 +95,13 @@ void Reference::end_talk(std::size_t client) {
 }
 
 // The next connection's front knows only what the shard remembers: the filters that are not fully
-// read, each once, in sorted order.
+// read, each once and at the position of its newest read, in sorted order.
 void Reference::read_again(Session& session) {
   std::map<std::string_view, Read> again;
   for (Read& read : session.reads) {
     read.seen_live.clear();
-    again.try_emplace(kFilters[read.filter], std::move(read));
+    const std::string_view filter = kFilters[read.filter];
+    again.insert_or_assign(filter, std::move(read));
   }
   session.reads.clear();
   for (auto& [filter, read] : again) {

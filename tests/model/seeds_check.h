@@ -10,7 +10,7 @@ namespace godwit::model {
 struct SeedsCheck {
   std::string name;  // The program's name.
   std::string about;
-  Under under = Under::kOneFront;
+  Under under = Under::kNodeWithStore;
 };
 
 [[nodiscard]] int check_seeds(int count, char** values, const SeedsCheck& check);

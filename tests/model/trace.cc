@@ -6,7 +6,6 @@
 #include <stdexcept>
 
 #include "tests/model/bytes.h"
-#include "tests/model/core.h"
 #include "tests/model/nodes.h"
 #include "tests/model/store_node.h"
 
@@ -19,7 +18,6 @@ using std::chrono::seconds;
 
 // A step is one tick of the timer wheel, so deadlines fall on steps and actions stay apart.
 constexpr Duration kStep = TimerWheel::kTick;
-constexpr Instant kStart = Instant(std::chrono::hours(1));
 constexpr std::uint32_t kActions = 24;
 
 ReferenceLimits draw_limits(std::minstd_rand& random, Under under) {
@@ -48,19 +46,11 @@ std::unique_ptr<Broker> make_broker(const ReferenceLimits& limits) {
   of_sessions.queue_messages_max = limits.queue_messages_max;
   routing::RetainedLimits of_retained{.messages_max = limits.retained_messages_max};
   of_retained.bytes_max = limits.retained_bytes_max.value_or(of_retained.bytes_max);
-  const testkit::WorldOptions options{
-      .has_shards = true, .limits = of_sessions, .retained = of_retained};
+  const testkit::WorldOptions options{.limits = of_sessions, .retained = of_retained};
   if (limits.under == Under::kThreeNodes) {
     return std::make_unique<Nodes>(options);
   }
-  if (limits.under == Under::kNodeWithStore) {
-    return std::make_unique<StoreNode>(options);
-  }
-  front::FrontSettings settings;
-  settings.hash_key = {1, 2};
-  settings.limits = of_sessions;
-  settings.retained = of_retained;
-  return std::make_unique<Core>(settings, kStart);
+  return std::make_unique<StoreNode>(options);
 }
 
 }  // namespace
@@ -123,6 +113,11 @@ void Trace::act_online(std::size_t client) {
                                         {5, &Trace::leave},       {4, &Trace::repeat_qos2},
                                         {4, &Trace::unsubscribe}, {2, &Trace::acknowledge_wrongly},
                                         {1, &Trace::ping}};
+  // Only a single node has sessions in its front, and times exact enough for a backlog to expire.
+  if (!limits_.has_nodes() && chance(40) == 0) {
+    fall_behind(client);
+    return;
+  }
   std::uint32_t point = chance(100);
   for (const Choice& choice : kChoices) {
     if (point < choice.weight) {
@@ -230,6 +225,10 @@ void Trace::subscribe(std::size_t client) {
     subscribe.retain_handling = static_cast<mqtt::RetainHandling>(chance(3));
     subscribe.identifier = static_cast<std::uint8_t>(chance(2) == 0 ? 0 : 1 + chance(7));
   }
+  if (talk_ != nullptr && !talk_->filters.insert(subscribe.filter).second &&
+      reference_.has_retained(subscribe.filter)) {
+    return;  // The result would depend on whether the filter's first read has ended.
+  }
   this->subscribe(client, subscribe);
 }
 
@@ -244,10 +243,9 @@ void Trace::subscribe(std::size_t client, const SubscribeAction& subscribe) {
   write(subscribe, clients_[client].version, bytes_);
   send(client);
   if (talk_ != nullptr) {
-    // The client's next publish may be retained before the subscription reads. Where sessions live
-    // in shards, it may also arrive before the retained messages.
-    talk_->is_over =
-        subscribe.no_local || (limits_.has_shards() && reference_.has_retained(subscribe.filter));
+    // The client's next publish may be retained before the subscription reads. It may also
+    // arrive before the retained messages.
+    talk_->is_over = subscribe.no_local || reference_.has_retained(subscribe.filter);
   }
   reference_.subscribe(client, subscribe);
   compare();

@@ -42,11 +42,12 @@ class Trace {
   // Packets that a client sends at once.
   struct Talk {
     Bytes said;
-    // The QoS of all its publishes if sessions live in shards: messages of another QoS may take
-    // another path there, and their order is not guaranteed (MQTT-4.6.0-6).
+    // All its publishes have this QoS: messages of another QoS may take another path through the
+    // shards, and their order is not guaranteed (MQTT-4.6.0-6).
     mqtt::Qos qos{};
     bool is_over = false;  // Further packets would have no guaranteed order.
     std::set<std::uint16_t> qos2_ids;
+    std::set<FilterIndex> filters;  // The talk has subscribed to these.
   };
 
   void act();
@@ -65,6 +66,7 @@ class Trace {
   void unsubscribe(std::size_t client);
   void ping(std::size_t client);
   void talk(std::size_t client);
+  void fall_behind(std::size_t client);
   void wait(Duration duration);
   void change_rules();
   void set_rules(const Rules& rules);
@@ -92,16 +94,19 @@ class Trace {
   }
   [[nodiscard]] mqtt::Qos draw_qos() { return mqtt::Qos(chance(3)); }
   [[nodiscard]] mqtt::Qos draw_qos_of_publish() {
-    return talk_ != nullptr && limits_.has_shards() ? talk_->qos : draw_qos();
+    if (talk_ != nullptr) {
+      return talk_->qos;
+    }
+    return is_behind_ ? mqtt::Qos(1 + chance(2)) : draw_qos();
   }
-  // With shards the lifetime is at least 1: a message without time to live expires in the log.
+  // The lifetime is at least 1: a message without time to live expires in the log.
   [[nodiscard]] std::uint32_t draw_lifetime(std::uint32_t below) {
-    return std::max(chance(below), limits_.has_shards() ? 1U : 0U);
+    return std::max(chance(below), 1U);
   }
   // A retained message counts only when it reaches its shard, so several at once may exceed the
   // limit. rush() tests that case.
   [[nodiscard]] bool is_retaining_bounded() const {
-    return limits_.has_shards() && limits_.retained_messages_max < kTopics.size();
+    return limits_.retained_messages_max < kTopics.size();
   }
   [[nodiscard]] TopicIndex draw_topic() { return static_cast<TopicIndex>(chance(kTopics.size())); }
 
@@ -115,8 +120,9 @@ class Trace {
   std::uint16_t next_id_ = 1'000;
   std::size_t packet_count_ = 0;
   Bytes bytes_;
-  Talk* talk_ = nullptr;  // Null: each packet is sent by itself.
-  bool is_open_ = false;  // Two deadlines coincided in no defined order; the trace ends.
+  Talk* talk_ = nullptr;    // Null: each packet is sent by itself.
+  bool is_behind_ = false;  // Publishes have QoS 1 or 2, and most of them expire.
+  bool is_open_ = false;    // Two deadlines coincided in no defined order; the trace ends.
   std::optional<std::string> difference_;
 };
 

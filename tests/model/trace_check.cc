@@ -82,11 +82,9 @@ void Trace::compare() {
 void Trace::compare(std::size_t connection) {
   std::vector<Heard> foretold = reference_.take_heard(connection);
   std::vector<Heard> heard = broker_->take_heard(connection);
-  if (limits_.has_shards()) {
-    for (std::vector<Heard>* all : {&foretold, &heard}) {
-      std::erase_if(*all, [&](const Heard& one) { return reference_.may_miss(connection, one); });
-      std::ranges::stable_sort(*all, {}, way_of);
-    }
+  for (std::vector<Heard>* all : {&foretold, &heard}) {
+    std::erase_if(*all, [&](const Heard& one) { return reference_.may_miss(connection, one); });
+    std::ranges::stable_sort(*all, {}, way_of);
   }
   for (const Heard& one : heard) {
     say(fmt::format("    connection {} hears {}", connection, describe(one)));

@@ -28,7 +28,7 @@ void Trace::publish(std::size_t client) {
   publish.retain = chance(3) == 0 && !limits_.retained_bytes_max &&
                    !(talk_ != nullptr && is_retaining_bounded());
   publish.number = publish.retain && chance(4) == 0 ? 0 : next_number_++;
-  if (v5 && chance(4) == 0) {
+  if (v5 && chance(4) < (is_behind_ ? 3U : 1U)) {
     publish.expiry_seconds = draw_lifetime(8);
   }
   if (ends_connection(client, publish)) {
@@ -98,6 +98,13 @@ void Trace::send_publish(std::size_t client, const PublishAction& publish) {
   const bool too_many = !refused && publish.qos == Qos::kExactlyOnce &&
                         reference_.is_too_many(client, publish.packet_id);
   send(client);
+  // A hidden message holds a place in a shard's window until the front has refused it. Messages
+  // that directly follow it wait meanwhile, and a short queue may drop one of them.
+  const bool has_short_queues = limits_.queue_messages_max < ReferenceLimits().queue_messages_max;
+  if (talk_ != nullptr && has_short_queues && publish.qos != Qos::kAtMostOnce &&
+      reference_.is_hidden(publish.topic)) {
+    talk_->is_over = true;
+  }
   if ((refused && reference_.is_v5(client)) || too_many) {
     clients_[client].opened.erase(publish.packet_id);
   }

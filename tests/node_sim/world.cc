@@ -302,7 +302,7 @@ class World {
   std::deque<SimClient> clients_;
   shard_server::Disk disk_;
   shard_server::ServerLimits limits_;
-  testkit::WorldOptions options_{.has_shards = true};
+  testkit::WorldOptions options_;
   std::unique_ptr<testkit::FrontWorld> node_;
   std::uint8_t life_ = 0;
   const bool has_group_ = chance_.one_in(2);

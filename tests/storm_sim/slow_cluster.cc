@@ -19,8 +19,7 @@ SlowCluster::SlowCluster(std::uint64_t seed, Duration message_time)
                                         .begins = now_,
                                         .limits = {},
                                         .options = shard_server::driver_options(true)};
-    one.world = std::make_unique<testkit::FrontWorld>(
-        testkit::WorldOptions{.has_shards = true, .process = &process});
+    one.world = std::make_unique<testkit::FrontWorld>(testkit::WorldOptions{.process = &process});
     one.world->shards().kit().slow_down(message_time);
     for (const char* name :
          {"godwit_publish_received_total", "godwit_publish_sent_total",

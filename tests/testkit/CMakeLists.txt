@@ -16,7 +16,7 @@ add_testkit(testkit
 
 add_testkit(store_testkit
   SOURCES store_files.cc store_script.cc
-  HEADERS store_files.h store_script.h
+  HEADERS lossy_store.h store_files.h store_script.h
   MAY_USE base storage
   PACKAGES fmt::fmt)
 target_compile_definitions(store_testkit PRIVATE

@@ -30,7 +30,6 @@ BrokerCluster::BrokerCluster(const WorldOptions& options, const shard_server::Se
 void BrokerCluster::start(std::size_t place) {
   const WorldProcess process{disks_.at(place), ++lives_.at(place), now_, limits_};
   WorldOptions options = options_;
-  options.has_shards = true;
   options.process = &process;
   nodes_.at(place) = std::make_unique<FrontWorld>(options);
 }

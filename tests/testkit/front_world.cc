@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdlib>
 #include <limits>
 #include <stdexcept>
 
@@ -12,17 +11,13 @@
 
 namespace godwit::testkit {
 
-bool worlds_have_shards() {
-  const char* wanted = std::getenv("GODWIT_WORLD_SHARDS");
-  return wanted == nullptr || std::string_view(wanted) != "0";
-}
-
 FrontWorld::~FrontWorld() = default;
 
 FrontWorld::FrontWorld(const WorldOptions& options)
     : chance_(options.seed.value_or(0)),
       in_order_(!options.seed.has_value()),
       now_(options.process == nullptr ? Instant(std::chrono::hours(1)) : options.process->begins),
+      is_in_memory_(options.is_in_memory),
       threads_(options.thread_count) {
   authenticate = [](const access::Credentials& credentials) {
     return access::AuthenticationResult{
@@ -32,9 +27,10 @@ FrontWorld::FrontWorld(const WorldOptions& options)
   const auto policy = options.policy != nullptr ? options.policy : access::Policy::allow_all();
   for (std::uint16_t i = 0; i < options.thread_count; ++i) {
     const front::ShardSettings shards{
-        .count = options.has_shards ? WorldShards::kCount : std::uint16_t{0},
+        .count = WorldShards::kCount,
         .node = options.process == nullptr ? NodeId(1) : options.process->disk.node,
         .is_clustered = options.process != nullptr && options.process->disk.members.size() > 1,
+        .is_in_memory = options.is_in_memory,
         .placement_key = {3, 4},
         .space_is_low = options.space_is_low};
     const front::FrontSettings settings{.self = ThreadIndex(i),
@@ -52,15 +48,13 @@ FrontWorld::FrontWorld(const WorldOptions& options)
     thread.front = std::make_unique<front::Front>(settings, policy, random_, *thread.metrics,
                                                   Log(log_sink), now_);
   }
-  if (options.has_shards) {
-    shards_ = std::make_unique<WorldShards>(options.process, options.thread_count, now_);
-    shards_->server().use(options.logins);
-    shards_->server().set_policy(*policy);
-    for (Thread& thread : threads_) {
-      shards_->introduce(*thread.front);
-    }
-    settle();
+  shards_ = std::make_unique<WorldShards>(options.process, options.thread_count, now_);
+  shards_->server().use(options.logins);
+  shards_->server().set_policy(*policy);
+  for (Thread& thread : threads_) {
+    shards_->introduce(*thread.front);
   }
+  settle();
 }
 
 TestClient& FrontWorld::open(std::size_t thread) {
@@ -120,9 +114,7 @@ void FrontWorld::advance(Duration duration) {
   const Instant end = now_ + duration;
   settle();
   while (now_ < end) {
-    Instant next = shards_ == nullptr
-                       ? end
-                       : std::min(end, std::max(shards_->next_deadline(), now_ + Duration(1)));
+    Instant next = std::min(end, std::max(shards_->next_deadline(), now_ + Duration(1)));
     for (const Thread& thread : threads_) {
       next = std::min(next, std::max(thread.front->next_deadline(), now_ + Duration(1)));
     }
@@ -146,9 +138,7 @@ void FrontWorld::identify(TestClient& client, front::PeerIdentity identity) {
 }
 
 void FrontWorld::set_policy(const access::Policy& policy) {
-  if (shards_ != nullptr) {
-    shards_->server().set_policy(policy);
-  }
+  shards_->server().set_policy(policy);
   for (Thread& thread : threads_) {
     front::Turn turn{now_};
     thread.front->set_policy(policy, turn);
@@ -200,9 +190,7 @@ std::vector<const MetricSheet*> FrontWorld::sheets() const {
   for (const Thread& thread : threads_) {
     all.push_back(thread.metrics.get());
   }
-  if (shards_ != nullptr) {
-    all.push_back(&shards_->metrics());
-  }
+  all.push_back(&shards_->metrics());
   return all;
 }
 

@@ -44,15 +44,10 @@ class QuietLogSink : public LogSink {
   std::string last_line;
 };
 
-// Returns whether worlds have shards by default. The tests of fronts run both ways
-// (GODWIT_WORLD_SHARDS=0 or 1).
-[[nodiscard]] bool worlds_have_shards();
-
 struct WorldProcess;
 
 struct WorldOptions {
-  // If true, persistent sessions live in shards; otherwise in the fronts' memory.
-  bool has_shards = worlds_have_shards();
+  bool is_in_memory = false;  // As in front::ShardSettings.
   std::uint16_t thread_count = 1;
   session::SessionLimits limits = {};
   front::TurnLimits turn = {};
@@ -108,7 +103,6 @@ class FrontWorld {
 
   [[nodiscard]] Instant now() const { return now_; }
   [[nodiscard]] WorldShards& shards() { return *shards_; }
-  [[nodiscard]] bool has_shards() const { return shards_ != nullptr; }
   [[nodiscard]] std::size_t thread_count() const { return threads_.size(); }
   [[nodiscard]] front::Front& front(std::size_t thread) { return *threads_[thread].front; }
   // Returns the number of open connections of all fronts.
@@ -197,7 +191,8 @@ class FrontWorld {
   std::mt19937_64 chance_;
   bool in_order_ = true;
   Instant now_;
-  std::unique_ptr<WorldShards> shards_;  // Null if the world has no shards.
+  std::unique_ptr<WorldShards> shards_;
+  bool is_in_memory_ = false;
   std::vector<Thread> threads_;
   std::size_t next_thread_ = 0;
   std::size_t mail_batches_ = 0;

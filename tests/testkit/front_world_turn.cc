@@ -38,7 +38,7 @@ bool FrontWorld::step() {
       candidates.push_back(&thread);
     }
   }
-  const bool shards_due = shards_ != nullptr && shards_->due();
+  const bool shards_due = shards_->due();
   if (candidates.empty() && !shards_due) {
     return false;
   }
@@ -119,7 +119,10 @@ void FrontWorld::take_mail(Thread& thread, front::Turn& turn) {
     thread.clients[client.index_] = &client;
   }
   if (std::exchange(thread.stop_asked, false)) {
-    thread.front->stop(turn);
+    const bool takes_wills = is_in_memory_ && &thread == threads_.data();
+    thread.front->stop(takes_wills ? shards_->server().shards().waiting_wills()
+                                   : std::vector<records::WillToMatch>(),
+                       turn);
   }
 }
 
@@ -160,9 +163,7 @@ void FrontWorld::flush_turn(Thread& thread, front::Turn& turn) {
       post(thread);
     }
   }
-  if (shards_ != nullptr) {
-    shards_->take(thread.front->shard_mail());
-  }
+  shards_->take(thread.front->shard_mail());
 }
 
 void FrontWorld::post(Thread& thread) {

@@ -12,7 +12,7 @@
 
 #include "broker/shard_server/shard_turn.h"
 #include "storage/memory_marker_store.h"
-#include "storage/memory_store.h"
+#include "tests/testkit/lossy_store.h"
 
 namespace godwit::shard_server {
 
@@ -23,7 +23,7 @@ inline constexpr std::uint16_t kThreads = 2;  // Threads that are told of routes
 struct Disk {
   NodeId node{1};
   std::vector<NodeId> members{NodeId(1)};  // The nodes that have a replica of every shard.
-  storage::MemoryStore store;
+  storage::LossyStore store;
   storage::MemoryMarkerStore markers;
   // Index of the first unreadable row among those that the state is read from; empty means none.
   std::optional<std::size_t> unreadable_row;

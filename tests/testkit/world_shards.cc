@@ -79,6 +79,14 @@ void WorldShards::step(bool commits) {
   CHECK(node_->server().failure().empty());
 }
 
+std::vector<records::Answers::One> WorldShards::run(records::ShardMail& mail) {
+  take(mail);
+  while (due()) {
+    step(true);
+  }
+  return take_answers();
+}
+
 void WorldShards::finish() {
   node_->turn();
   node_->server().save_all();

@@ -42,6 +42,8 @@ class WorldShards final {
   // Runs a turn of the shard server or of the commit thread. If both have work, `commits` decides
   // which of them runs.
   void step(bool commits);
+  // Takes the mail, runs until nothing is due, and returns the answers.
+  [[nodiscard]] std::vector<records::Answers::One> run(records::ShardMail& mail);
   [[nodiscard]] std::vector<records::Answers::One> take_answers() { return node_->answers(); }
   [[nodiscard]] Instant next_deadline() const;
   [[nodiscard]] const MetricSheet& metrics() const { return node_->metrics(); }

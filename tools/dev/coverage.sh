@@ -21,7 +21,7 @@ report_coverage() {
 
 run_all_for_coverage() {
   ctest --test-dir build/coverage -j "$(jobs_max)" --output-on-failure -L unit &&
-    build/coverage/bin/model_check --traces 5000
+    build/coverage/bin/model_check_store --count 5000
 }
 
 readonly COVERAGE_HINT="tools/coverage.py build/coverage --lines broker/mqtt names the lines"
@@ -29,7 +29,7 @@ readonly COVERAGE_HINT="tools/coverage.py build/coverage --lines broker/mqtt nam
 verb_coverage() {
   STEPS=7
   step "packages" "$PACKAGES_HINT" packages build test
-  configure_and_compile coverage unit_tests fuzz_targets model_check
+  configure_and_compile coverage unit_tests fuzz_targets model_check_store
   step "replay the fuzzers' inputs" "run the program of that name on the input" replay_corpora
   step "lines that the fuzzers reach" "$COVERAGE_HINT" report_coverage
   step "unit tests and model checker" "./dev test asan says more" run_all_for_coverage

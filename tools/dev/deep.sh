@@ -25,7 +25,8 @@ deep_fuzz() {
 
 # These two search with the release build, whose objects are those of the program itself.
 deep_model() {
-  build/release/bin/model_check --first $((MODEL_TRACES + 1)) --traces $((10 * MODEL_TRACES))
+  build/release/bin/model_check_store --first $((MODEL_TRACES + 1)) --count $((10 * MODEL_TRACES)) \
+    --jobs "$(jobs_max)"
 }
 
 deep_sim() {
@@ -42,10 +43,10 @@ verb_deep() {
   step "client tests under TSan" "the report above names both threads" deep_tsan_clients
   configure_and_compile fuzz fuzz_targets
   step "fuzz every target: 10000000 runs" "$FUZZ_HINT" deep_fuzz
-  configure_and_compile release model_check godwit_sim godwit godwit_load failing_calls wall_clock \
-    godwit_checker
+  configure_and_compile release model_check_store godwit_sim godwit godwit_load failing_calls \
+    wall_clock godwit_checker
   step "model checker: $((10 * MODEL_TRACES)) traces" \
-    "build/release/bin/model_check --show SEED tells the trace" deep_model
+    "build/release/bin/model_check_store --seed N tells the trace" deep_model
   step "simulator: an hour" "./dev sim --seed N tells the run" deep_sim
   step "faults: half an hour" "$FAULTS_HINT" faults --hours 0.5
   step "a cluster under attack: half an hour" "$CHECKER_HINT" check_cluster --seconds 1800

@@ -2,7 +2,7 @@
 # The stages of `./dev test`. Each is a function stage_<name> that builds what it needs.
 
 readonly SIMULATORS=(raft_scenarios godwit_sim godwit_session_sim godwit_server_sim godwit_node_sim
-  godwit_cluster_sim godwit_storm_sim model_check model_check_store model_check_nodes)
+  godwit_cluster_sim godwit_storm_sim model_check_store model_check_nodes)
 # The simulators are built once, with planted bugs that are all off until a flag names one.
 readonly SIMULATORS_BIN=build/mutants/bin
 
@@ -84,12 +84,11 @@ stage_conformance() {
 searched() { checked "$1" "$SIMULATORS_BIN/$2" "${@:3}" --jobs "$(jobs_max)"; }
 
 # The model checker plays this many traces; `deep` plays ten times as many others.
-readonly MODEL_TRACES=2000000
+readonly MODEL_TRACES=200000
 
 stage_model() {
   built mutants "${SIMULATORS[@]}"
-  searched "model checker: one front" model_check --traces "$MODEL_TRACES"
-  searched "model checker: a node with a store" model_check_store --count 40000
+  searched "model checker: a node with a store" model_check_store --count "$MODEL_TRACES"
   searched "model checker: three nodes" model_check_nodes --count 4000
   checked "model checker: mutants" "$PYTHON" tests/model/mutants.py --jobs "$(jobs_max)"
 }

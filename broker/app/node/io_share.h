@@ -25,7 +25,7 @@ class IoShare {
   struct Needs {
     std::shared_ptr<const access::Policy> policy;
     net::AuthenticationService& authentication;
-    front::ShardPort* shards;  // Null if the node has no shards.
+    front::ShardPort& shards;
     const Clock& clock;
     const Log& log;
   };

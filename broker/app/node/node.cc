@@ -7,6 +7,8 @@
 
 #include "broker/app/config/address.h"
 #include "broker/app/node/listen_problem.h"
+#include "broker/app/store/node_store.h"
+#include "broker/app/store/volatile_store.h"
 #include "broker/app/system/exit_code.h"
 #include "broker/app/system/open_files.h"
 #include "storage/rocksdb/engine/rocks_store.h"
@@ -71,6 +73,18 @@ std::uint64_t files_of_others(const Config& config) {
   return config.http.connections_max + (config.storage.enabled ? of_store : 0);
 }
 
+Result<std::unique_ptr<ShardStore>, Problems> open_store(const Config& config, const Log& log) {
+  if (!config.storage.enabled) {
+    return std::make_unique<VolatileStore>(config.io_threads, config.limits.memory_budget_bytes,
+                                           log);
+  }
+  auto opened = NodeStore::open(config.storage, log, plan_of(config.cluster));
+  if (!opened) {
+    return fail(std::move(opened.error()));
+  }
+  return *std::move(opened);
+}
+
 std::string_view signal_name(int signal) {
   switch (signal) {
     case SIGTERM:
@@ -86,7 +100,7 @@ std::string_view signal_name(int signal) {
 
 }  // namespace
 
-Node::Node(Loaded loaded, const Needs& needs, std::unique_ptr<NodeStore> store,
+Node::Node(Loaded loaded, const Needs& needs, std::unique_ptr<ShardStore> store,
            std::unique_ptr<NodeShards> shards)
     : config_(std::move(loaded.config)),
       files_(std::move(loaded.files)),
@@ -111,31 +125,24 @@ Node::Node(Loaded loaded, const Needs& needs, std::unique_ptr<NodeStore> store,
 }
 
 Result<std::unique_ptr<Node>, Problems> Node::build(Loaded loaded, const Needs& needs) {
-  std::unique_ptr<NodeStore> store;
-  std::unique_ptr<NodeShards> shards;
-  if (loaded.config.storage.enabled) {
-    auto opened =
-        NodeStore::open(loaded.config.storage, Log(needs.sink), plan_of(loaded.config.cluster));
-    if (!opened) {
-      return fail(std::move(opened.error()));
-    }
-    store = std::move(*opened);
-    auto found =
-        NodeShards::load(*store, loaded.config, *loaded.files.access.policy, Log(needs.sink));
-    if (!found) {
-      return fail(std::move(found.error()));
-    }
-    shards = std::move(*found);
-    if (!store->plan().is_alone()) {
-      if (auto listens =
-              shards->listen(loaded.config.cluster, loaded.files.certificates.cluster, needs.sink);
-          !listens) {
-        return fail(std::move(listens.error()));
-      }
+  auto store = open_store(loaded.config, Log(needs.sink));
+  if (!store) {
+    return fail(std::move(store.error()));
+  }
+  auto shards =
+      NodeShards::load(**store, loaded.config, *loaded.files.access.policy, Log(needs.sink));
+  if (!shards) {
+    return fail(std::move(shards.error()));
+  }
+  if (!(*store)->plan().is_alone()) {
+    if (auto listens =
+            (*shards)->listen(loaded.config.cluster, loaded.files.certificates.cluster, needs.sink);
+        !listens) {
+      return fail(std::move(listens.error()));
     }
   }
   std::unique_ptr<Node> node(
-      new Node(std::move(loaded), needs, std::move(store), std::move(shards)));
+      new Node(std::move(loaded), needs, *std::move(store), *std::move(shards)));
   Problems problems;
   node->listeners_.bind(node->config_, node->files_.certificates.listeners,
                         {.service = node->service_,
@@ -156,26 +163,21 @@ void Node::build_io_shares() {
   IoShareSettings settings{.front = front_settings(config_, crypto::make_hash_key()),
                            .thread = thread_settings(config_)};
   settings.front.logins = &logins_;
-  if (shards_ != nullptr) {
-    settings.front.shards = shards_->settings();
-    shards_->use(logins_);
-  }
+  settings.front.shards = shards_->settings();
+  shards_->use(logins_);
   for (std::uint16_t index = 0; index < config_.io_threads; ++index) {
     settings.front.self = ThreadIndex(index);
     settings.thread.self = ThreadIndex(index);
     shares_.push_back(std::make_unique<IoShare>(
-        settings,
-        IoShare::Needs{.policy = files_.access.policy,
-                       .authentication = pool_,
-                       .shards = shards_ == nullptr ? nullptr : &shards_->port(ThreadIndex(index)),
-                       .clock = needs_.clock,
-                       .log = log_}));
+        settings, IoShare::Needs{.policy = files_.access.policy,
+                                 .authentication = pool_,
+                                 .shards = shards_->port(ThreadIndex(index)),
+                                 .clock = needs_.clock,
+                                 .log = log_}));
   }
-  if (shards_ != nullptr) {
-    shards_->connect(mailboxes(), shares_.front()->thread().waker());
-    for (const std::unique_ptr<IoShare>& share : shares_) {
-      shards_->introduce(share->front());
-    }
+  shards_->connect(mailboxes(), shares_.front()->thread().waker());
+  for (const std::unique_ptr<IoShare>& share : shares_) {
+    shards_->introduce(share->front());
   }
   for (const std::unique_ptr<IoShare>& share : shares_) {
     share->thread().connect(mailboxes());
@@ -213,7 +215,7 @@ void Node::build_reload() {
                                                    .logins = logins_,
                                                    .mailboxes = mailboxes(),
                                                    .listeners = listeners_,
-                                                   .shards = shards_.get(),
+                                                   .shards = *shards_,
                                                    .metrics = service_metrics_});
   if (config_.tls.reload_check_seconds > 0 && first_expiry_seconds(files_.certificates) != 0) {
     service_.every(std::chrono::seconds(config_.tls.reload_check_seconds),
@@ -227,28 +229,24 @@ std::vector<const MetricSheet*> Node::sheets() const {
   for (const std::unique_ptr<IoShare>& share : shares_) {
     all.push_back(&share->metrics());
   }
-  if (shards_ != nullptr) {
-    all.push_back(&store_->metrics());
-    for (const MetricSheet* sheet : shards_->sheets()) {
-      all.push_back(sheet);
-    }
+  all.push_back(&store_->metrics());
+  for (const MetricSheet* sheet : shards_->sheets()) {
+    all.push_back(sheet);
   }
   return all;
 }
 
 NodeOperations::Health Node::health() const {
-  if (shards_ == nullptr) {
-    return {};
-  }
   NodePeers* peers = shards_->peers();
+  const NodeStore* disk = store_->on_disk();
   return {.shards = shards_->readiness(),
           .is_old_copy = peers != nullptr && peers->old_copies().is_old_copy(),
-          .lacks_space = store_->lacks_space(),
+          .lacks_space = disk != nullptr && disk->lacks_space(),
           .others_have_space = shards_->cluster().others_have_space()};
 }
 
 void Node::keep_progress() {
-  if (shards_ != nullptr && shards_->peers() != nullptr) {
+  if (shards_->peers() != nullptr) {
     shards_->peers()->old_copies().keep();
   }
 }
@@ -259,10 +257,7 @@ void Node::build_service() {
             "The option limits.memory_budget_bytes."})
       .set(static_cast<std::int64_t>(config_.limits.memory_budget_bytes));
   operations_ = std::make_unique<NodeOperations>(
-      sheets(), [this] { return health(); },
-      [this] {
-        return shards_ == nullptr ? std::vector<admin::ClusterNode>() : shards_->cluster().nodes();
-      });
+      sheets(), [this] { return health(); }, [this] { return shards_->cluster().nodes(); });
   handlers_ = std::make_unique<admin::Handlers>(*operations_);
   sys_topics_ = std::make_unique<SysTopics>(sheets(), built_at_,
                                             config_.storage.enabled ? "quorum-fsync" : "memory");
@@ -271,16 +266,16 @@ void Node::build_service() {
     needs_.sink.report_suppressed();
     distributor_->look(needs_.clock.now());
     sys_topics_->sample();
-    if (store_ != nullptr) {
+    if (NodeStore* disk = store_->on_disk()) {
       ClusterView& cluster = shards_->cluster();
-      store_->look(cluster.is_full());
-      cluster.set_lacks_space(store_->lacks_space());
+      disk->look(cluster.is_full());
+      cluster.set_lacks_space(disk->lacks_space());
       cluster.set_client_count(connection_limit_.taken());
       shards_->watch().report();
     }
     keep_progress();
   });
-  if (shards_ != nullptr && shards_->peers() != nullptr) {
+  if (shards_->peers() != nullptr) {
     service_.every(shard_server::ShardTurn::kWatchInterval, [this] { shards_->announce_delay(); });
   }
   if (config_.sys_interval_seconds > 0) {

@@ -27,7 +27,7 @@
 #include "broker/app/node/shards/node_shards.h"
 #include "broker/app/node/status/operations.h"
 #include "broker/app/node/status/sys_topics.h"
-#include "broker/app/store/node_store.h"
+#include "broker/app/store/shard_store.h"
 #include "broker/net/accept/distributor.h"
 #include "broker/net/accept/service_thread.h"
 #include "broker/net/authentication_pool.h"
@@ -64,7 +64,7 @@ class Node {
   [[nodiscard]] std::uint32_t connections_max() const { return connections_max_; }
 
  private:
-  Node(Loaded loaded, const Needs& needs, std::unique_ptr<NodeStore> store,
+  Node(Loaded loaded, const Needs& needs, std::unique_ptr<ShardStore> store,
        std::unique_ptr<NodeShards> shards);
 
   void build_io_shares();
@@ -90,8 +90,7 @@ class Node {
   std::vector<BoundAddress> bound_;
   bool started_ = false;
 
-  // Both are null if sessions are kept in memory only.
-  const std::unique_ptr<NodeStore> store_;
+  const std::unique_ptr<ShardStore> store_;
   const std::unique_ptr<NodeShards> shards_;
 
   crypto::Argon2PasswordHasher hasher_;

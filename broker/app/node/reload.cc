@@ -153,9 +153,7 @@ void Reload::apply(const Config& wanted, const LoadedFiles& files) {
   // The policy is sent only if the rules have changed, because it makes the fronts and shards check
   // every subscription again.
   if (std::exchange(rules_, files.access.rules) != files.access.rules) {
-    if (needs_.shards != nullptr) {
-      needs_.shards->set_policy(*files.access.policy);
-    }
+    needs_.shards.set_policy(*files.access.policy);
     for (net::IoMailbox* mailbox : needs_.mailboxes) {
       mailbox->post_always(net::PolicyChanged{*files.access.policy});
     }
@@ -166,8 +164,8 @@ void Reload::apply(const Config& wanted, const LoadedFiles& files) {
 
 void Reload::take(const Certificates& certificates) {
   needs_.listeners.set_tls(certificates.listeners);
-  if (needs_.shards != nullptr && certificates.cluster.judged != nullptr) {
-    needs_.shards->renew(certificates.cluster.texts);
+  if (certificates.cluster.judged != nullptr) {
+    needs_.shards.renew(certificates.cluster.texts);
   }
   probe_.first_expiry(first_expiry_seconds(certificates));
   log_warnings(needs_.log, certificates);

@@ -63,7 +63,7 @@ class Reload {
     CurrentLogins& logins;
     std::vector<net::IoMailbox*> mailboxes;
     Listeners& listeners;
-    NodeShards* shards;  // Null if the node has no store.
+    NodeShards& shards;
     MetricSheet& metrics;
   };
   // `running` and `files` are what the broker was started with.

@@ -10,9 +10,7 @@ void Node::start() {
   started_ = true;
   // Each part starts before the parts that send requests to it.
   pool_.start();
-  if (shards_ != nullptr) {
-    shards_->start();
-  }
+  shards_->start();
   for (const std::unique_ptr<IoShare>& share : shares_) {
     share->thread().start();
   }
@@ -43,9 +41,7 @@ void Node::stop() {
     share->thread().join();
   }
   // 3. The shards write their in-memory state to disk, so that the next start is fast.
-  if (shards_ != nullptr) {
-    shards_->stop();
-  }
+  shards_->stop();
   // 4. No more password checks are requested; late answers go to mailboxes that still exist.
   pool_.stop();
   // 5. The service thread stops last, so health requests and a second signal are served until here.

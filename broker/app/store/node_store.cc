@@ -154,7 +154,7 @@ Result<void, Problems> NodeStore::load_shards(const StorageConfig& config) {
                          loss_text(config.directory, plan_.is_alone())});
   }
   if (!*count && !opened_.rows.recovery.dropped) {
-    create_shards(config.shards);
+    create(config.shards);
     return {};
   }
   shard_count_ = count->value_or(0);
@@ -189,19 +189,10 @@ Result<void, Problems> NodeStore::check_members(const std::string& directory) co
   return {};
 }
 
-void NodeStore::create_shards(std::uint16_t count) {
-  const raft::Configuration members = plan_.replicas();
-  const raft::ReplicaId self(plan_.self.value());
-  std::vector<replica::NewReplica> replicas;
-  for (std::uint16_t number = 0; number < count; ++number) {
-    const ShardId shard(number);
-    replicas.push_back({shard_server::group_of(shard), self, members});
-    FoundShard& found = shards_.emplace_back(FoundShard{shard, self, {}, 0});
-    found.recovered.applied.configuration = members;
-  }
+void NodeStore::create(std::uint16_t count) {
   storage::Batch rows_beside;
   put_shard_count(count, rows_beside);
-  cycle_.create(replicas, rows_beside);
+  shards_ = create_shards(plan_, count, cycle_, rows_beside);
   sync_and_keep_end();
   shard_count_ = count;
   ground_->log.info("store_made", {{"shards", std::to_string(count)}});

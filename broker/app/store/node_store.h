@@ -1,4 +1,4 @@
-// NodeStore is the opened store of a node: its rows, its end markers, the commit cycle that writes
+// NodeStore is the store of a node on disk: its rows, its end markers, the commit cycle that writes
 // both, and the shards that were found or created.
 //
 //   NodeStore::open ──► take_shards ──► ShardServer::add …
@@ -22,21 +22,14 @@
 #include "broker/app/store/commit_thread.h"
 #include "broker/app/store/disk_failure.h"
 #include "broker/app/store/node_time.h"
+#include "broker/app/store/shard_store.h"
 #include "broker/app/store/storage_probe.h"
 #include "cluster/replica/disk/commit_cycle.h"
 #include "storage/rocksdb/node_directory.h"
 
 namespace godwit::app {
 
-// A FoundShard holds what ShardServer::add needs to know about one shard.
-struct FoundShard {
-  ShardId shard;
-  raft::ReplicaId replica;
-  raft::Recovered recovered;
-  std::uint32_t generation = 0;
-};
-
-class NodeStore final : public EndKeeper {
+class NodeStore final : public ShardStore, public EndKeeper {
  public:
   // Opens the store in the directory, or creates one. It fails, with advice, if the directory has
   // another owner or is in use, or if the store is damaged, lacks acknowledged data, or was created
@@ -44,24 +37,24 @@ class NodeStore final : public EndKeeper {
   [[nodiscard]] static Result<std::unique_ptr<NodeStore>, Problems> open(
       const StorageConfig& config, const Log& log, ClusterPlan plan = {});
 
-  // Hands the shards over to the shard server. Call this once.
-  [[nodiscard]] std::vector<FoundShard> take_shards() { return std::move(shards_); }
-  [[nodiscard]] std::uint16_t shard_count() const { return shard_count_; }
+  [[nodiscard]] NodeStore* on_disk() override { return this; }
+  [[nodiscard]] std::vector<FoundShard> take_shards() override { return std::move(shards_); }
+  [[nodiscard]] std::uint16_t shard_count() const override { return shard_count_; }
   // Returns the sum of the last log indexes of all shards, as they were found.
   [[nodiscard]] std::uint64_t entries_at_start() const { return entries_at_start_; }
-  [[nodiscard]] const ClusterPlan& plan() const { return plan_; }
+  [[nodiscard]] const ClusterPlan& plan() const override { return plan_; }
   [[nodiscard]] const std::string& directory() const { return path_; }
   [[nodiscard]] const storage::rocks::Identity& identity() const { return *directory_.identity(); }
-  // Any thread may read the rows.
-  [[nodiscard]] const storage::Store& rows() const { return *opened_.rows.store; }
+  [[nodiscard]] const storage::rocks::Id& cluster_id() const override { return identity().cluster; }
+  [[nodiscard]] const storage::Store& rows() const override { return *opened_.rows.store; }
+  void write(std::span<const replica::CommitWork> works) override { cycle_.run(works); }
   // The commit thread uses these three functions.
   [[nodiscard]] replica::CommitCycle& cycle() { return cycle_; }
 
   void keep_synced_end() override;
   void sync_and_keep_end() override;
 
-  // Returns the time that is used for the expiry of sessions and messages.
-  [[nodiscard]] const NodeTime& time() const { return time_; }
+  [[nodiscard]] std::uint64_t time() const override { return time_.now(); }
 
   // Saves the node's time and measures the free space. Some calls also update the other metrics and
   // restore a released ballast if there is space. `cluster_is_full` means that no majority of the
@@ -72,8 +65,8 @@ class NodeStore final : public EndKeeper {
   // Returns true if this node or the cluster lacks space. Requests that would make the store grow
   // are then refused (P-6). Thread: any.
   [[nodiscard]] bool space_is_low() const { return space_is_low_.load(std::memory_order_relaxed); }
-  [[nodiscard]] const std::atomic<bool>& space_word() const { return space_is_low_; }
-  [[nodiscard]] const MetricSheet& metrics() const { return metrics_; }
+  [[nodiscard]] const std::atomic<bool>& space_word() const override { return space_is_low_; }
+  [[nodiscard]] const MetricSheet& metrics() const override { return metrics_; }
 
  private:
   // RocksDB keeps references into this struct, so it must not move.
@@ -91,7 +84,7 @@ class NodeStore final : public EndKeeper {
   [[nodiscard]] Result<void, Problems> load_found_shards(const std::string& directory);
   // Checks that the stored shards were created for this many nodes, and for this node's number.
   [[nodiscard]] Result<void, Problems> check_members(const std::string& directory) const;
-  void create_shards(std::uint16_t count);
+  void create(std::uint16_t count);
   void look_at_space();
   void tell_cluster_full(bool is_full);
   void hold_ballast();

@@ -20,10 +20,4 @@ struct ConnectionId {
   friend auto operator<=>(const ConnectionId&, const ConnectionId&) = default;
 };
 
-// The generation of a connection slot or session slot has 31 bits, so that it fits into a timer
-// beside the timer's kind.
-[[nodiscard]] constexpr std::uint32_t next_generation(std::uint32_t generation) {
-  return (generation + 1) & 0x7FFF'FFFFU;
-}
-
 }  // namespace godwit::front

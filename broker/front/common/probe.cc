@@ -31,8 +31,6 @@ FrontProbe::FrontProbe(MetricSheet& sheet)
           {kCounter, "godwit_connects_accepted_total", "CONNECT packets answered with success."})),
       sessions_(&sheet.add(
           {kGauge, "godwit_sessions", "Sessions held, of connected clients and of absent ones."})),
-      sessions_expired_(&sheet.add({kCounter, "godwit_sessions_expired_total",
-                                    "Sessions that ended because their expiry interval ran out."})),
       sessions_abandoned_(
           &sheet.add({kCounter, "godwit_sessions_abandoned_total",
                       "Sessions that ended because their owner could no longer log in."})),
@@ -49,7 +47,7 @@ FrontProbe::FrontProbe(MetricSheet& sheet)
                                 "Bytes of the messages waiting in the queues of sessions."})),
       in_flight_bytes_(&sheet.add(
           {kGauge, "godwit_in_flight_bytes",
-           "Bytes of the messages sent to persistent sessions and not acknowledged yet."})),
+           "Bytes of the shared groups' messages that clean sessions have not acknowledged yet."})),
       write_buffer_bytes_(
           &sheet.add({kGauge, "godwit_outbox_bytes", "Bytes waiting to be written to clients."})),
       alias_bytes_(&sheet.add({kGauge, "godwit_topic_alias_bytes",

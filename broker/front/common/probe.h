@@ -46,7 +46,6 @@ class FrontProbe {
   }
   void session_created() { sessions_->increment(); }
   void session_ended() { sessions_->decrement(); }
-  void session_expired() { sessions_expired_->increment(); }
   void session_abandoned() { sessions_abandoned_->increment(); }
   void session_taken_over() { takeovers_->increment(); }
   void subscriptions_changed(std::int64_t count) { subscriptions_->add(count); }
@@ -102,7 +101,6 @@ class FrontProbe {
   Metric* connections_;
   Metric* connects_accepted_;
   Metric* sessions_;
-  Metric* sessions_expired_;
   Metric* sessions_abandoned_;
   Metric* takeovers_;
   Metric* subscriptions_;

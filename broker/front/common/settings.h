@@ -38,17 +38,20 @@ struct PendingAckLimits {
 
 // The settings of this node's shards, which hold the persistent sessions.
 struct ShardSettings {
-  std::uint16_t count = 0;  // 0 means no shards: persistent sessions stay in memory.
-  NodeId node;              // The id of this node.
+  std::uint16_t count = 1;
+  NodeId node;  // The id of this node.
   // True if other nodes lead some shards. The front then acts only under their leases
   // (shards/held_leases.h), and every session lives in a shard (ADR 0016, 0020).
   bool is_clustered = false;
+  // True if the shards have no disk and end with the process. Only the fronts then hold retained
+  // messages.
+  bool is_in_memory = false;
   // The key of the hash that maps names to shards. It is equal on all nodes of a cluster and never
   // changes. It is secret, because clients choose the names.
   HashKey placement_key;
   // The size of the largest publish that a shard's log accepts.
   std::size_t record_bytes_max = records::kRecordBytesMax;
-  // This flag is set while the disk is nearly full; QoS 1 and 2 publishes are then refused (P-6).
+  // This flag is set while the store is nearly full; QoS 1 and 2 publishes are then refused (P-6).
   // Null means that space is never low.
   const std::atomic<bool>* space_is_low = nullptr;
   // The memory used by sessions in shards and their subscriptions. Null means it is not counted.
@@ -73,6 +76,11 @@ struct FrontSettings {
   std::size_t memory_budget_bytes = std::size_t{2} << 30U;
   // This object outlives the front. If it is null, every owner of a session can log in.
   const access::Logins* logins = nullptr;
+
+  // Returns true if a front that uses this much memory exceeds its share of the budget.
+  [[nodiscard]] bool is_over_budget(std::size_t bytes) const {
+    return bytes * thread_count > memory_budget_bytes;
+  }
 };
 
 }  // namespace godwit::front

@@ -26,28 +26,27 @@ ReasonCode reason_of_failure(access::AuthenticationVerdict verdict) {
 
 }  // namespace
 
-void AuthFlow::ask_for_more(Connection& connection, access::AuthenticationResult result,
-                            Instant now) {
+void AuthFlow::ask_for_more(Connection& connection, access::AuthenticationResult result) {
   auto* waiting = std::get_if<Authenticating>(&connection.state);
   CHECK(waiting != nullptr && result.exchange != nullptr);
   std::unique_ptr<PendingConnect> connect = std::move(waiting->connect);
   const std::string& method = connect->authentication_method;
   if (!send(connection, ReasonCode::kContinueAuthentication, method, result.data)) {
-    needs_.lifecycle.close_silently(connection, ReasonCode::kPacketTooLarge, now);
+    needs_.lifecycle.close_silently(connection, ReasonCode::kPacketTooLarge);
     return;
   }
   connection.state = Exchanging{std::move(connect), std::move(result.exchange)};
   needs_.wire.effect(ResumeInput{connection.id.index});
 }
 
-void AuthFlow::go_on(Connection& connection, const mqtt::Frame& frame, Instant now) {
+void AuthFlow::go_on(Connection& connection, const mqtt::Frame& frame) {
   const mqtt::DecodeContext context = decode_context(connection, needs_.settings.limits.codec);
   if (frame.type == mqtt::PacketType::kDisconnect) {
     const auto packet = mqtt::decode_disconnect(frame, context);
     if (packet) {
-      needs_.lifecycle.close_silently(connection, packet->reason_code, now);
+      needs_.lifecycle.close_silently(connection, packet->reason_code);
     } else {
-      needs_.lifecycle.malformed(connection, packet.error(), now);
+      needs_.lifecycle.malformed(connection, packet.error());
     }
     return;
   }
@@ -58,7 +57,7 @@ void AuthFlow::go_on(Connection& connection, const mqtt::Frame& frame, Instant n
   }
   const auto packet = mqtt::decode_auth(frame, context);
   if (!packet) {
-    needs_.lifecycle.malformed(connection, packet.error(), now);
+    needs_.lifecycle.malformed(connection, packet.error());
     return;
   }
   auto& exchanging = std::get<Exchanging>(connection.state);
@@ -76,16 +75,16 @@ void AuthFlow::go_on(Connection& connection, const mqtt::Frame& frame, Instant n
   ask(connection, std::move(step));
 }
 
-void AuthFlow::authenticate_again(Connection& connection, const mqtt::Frame& frame, Instant now) {
+void AuthFlow::authenticate_again(Connection& connection, const mqtt::Frame& frame) {
   // An AUTH packet has the same size limit as a CONNECT, which bounds the state of an exchange.
   if (frame.bytes.size() > needs_.settings.limits.connect_packet_size_max) {
-    needs_.lifecycle.disconnect(connection, ReasonCode::kPacketTooLarge, now);
+    needs_.lifecycle.disconnect(connection, ReasonCode::kPacketTooLarge);
     return;
   }
   const auto packet =
       mqtt::decode_auth(frame, decode_context(connection, needs_.settings.limits.codec));
   if (!packet) {
-    needs_.lifecycle.malformed(connection, packet.error(), now);
+    needs_.lifecycle.malformed(connection, packet.error());
     return;
   }
   Reauthentication* again = connection.reauthentication.get();
@@ -93,7 +92,7 @@ void AuthFlow::authenticate_again(Connection& connection, const mqtt::Frame& fra
   const bool begins = packet->reason_code == ReasonCode::kReAuthenticate;
   const Phase expected = begins ? Phase::kNone : Phase::kAnswered;
   if (again == nullptr || !names(*packet, again->method) || again->phase != expected) {
-    needs_.lifecycle.disconnect(connection, ReasonCode::kProtocolError, now,
+    needs_.lifecycle.disconnect(connection, ReasonCode::kProtocolError,
                                 "AUTH that does not belong here");
     return;
   }
@@ -103,8 +102,7 @@ void AuthFlow::authenticate_again(Connection& connection, const mqtt::Frame& fra
                    .exchange = std::move(again->exchange)});
 }
 
-void AuthFlow::authenticated_again(Connection& connection, access::AuthenticationResult result,
-                                   Instant now) {
+void AuthFlow::authenticated_again(Connection& connection, access::AuthenticationResult result) {
   Reauthentication& again = *connection.reauthentication;
   const bool goes_on = result.verdict == access::AuthenticationVerdict::kContinue;
   // P-17: the session belongs to one principal, and no other principal may use it.
@@ -114,14 +112,14 @@ void AuthFlow::authenticated_again(Connection& connection, access::Authenticatio
     needs_.log.client_event(
         LogLevel::kInfo, "reauthentication_refused",
         {{"peer", connection.address}, {"client", connection.slot()->session.key.client_id}});
-    needs_.lifecycle.disconnect(connection, reason_of_failure(result.verdict), now);
+    needs_.lifecycle.disconnect(connection, reason_of_failure(result.verdict));
     return;
   }
   again.phase = goes_on ? Phase::kAnswered : Phase::kNone;
   again.exchange = std::move(result.exchange);
   const ReasonCode reason = goes_on ? ReasonCode::kContinueAuthentication : ReasonCode::kSuccess;
   if (!send(connection, reason, again.method, result.data)) {
-    needs_.lifecycle.disconnect(connection, ReasonCode::kPacketTooLarge, now);
+    needs_.lifecycle.disconnect(connection, ReasonCode::kPacketTooLarge);
   }
 }
 

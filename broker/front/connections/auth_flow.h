@@ -22,15 +22,14 @@ class AuthFlow {
   explicit AuthFlow(const Needs& needs) : needs_(needs) {}
 
   // Sends AUTH before the CONNACK, when the method needs more data from the client.
-  void ask_for_more(Connection& connection, access::AuthenticationResult result, Instant now);
+  void ask_for_more(Connection& connection, access::AuthenticationResult result);
   // Handles a packet before the CONNACK, which must be AUTH or DISCONNECT (MQTT-3.1.2-30).
-  void go_on(Connection& connection, const mqtt::Frame& frame, Instant now);
+  void go_on(Connection& connection, const mqtt::Frame& frame);
 
   // Handles AUTH on an open connection. Meanwhile other packets use the old permissions (E-120).
-  void authenticate_again(Connection& connection, const mqtt::Frame& frame, Instant now);
+  void authenticate_again(Connection& connection, const mqtt::Frame& frame);
   // Handles the result of one step of a re-authentication.
-  void authenticated_again(Connection& connection, access::AuthenticationResult result,
-                           Instant now);
+  void authenticated_again(Connection& connection, access::AuthenticationResult result);
 
  private:
   // Returns false if the packet exceeds the client's Maximum Packet Size.

@@ -1,12 +1,9 @@
 #include "broker/front/connections/connect_flow.h"
 
-#include <algorithm>
-#include <array>
 #include <string_view>
 #include <utility>
 
 #include "base/check.h"
-#include "broker/front/common/mutant.h"
 #include "broker/front/state/connect_packet.h"
 
 namespace godwit::front {
@@ -39,13 +36,13 @@ ReasonCode refusal_of(access::AuthenticationVerdict verdict) {
 
 void ConnectFlow::connect(Connection& connection, const mqtt::Frame& frame, Instant now) {
   if (!connection.is<AwaitConnect>()) {
-    needs_.lifecycle.disconnect(connection, ReasonCode::kProtocolError, now);
+    needs_.lifecycle.disconnect(connection, ReasonCode::kProtocolError);
     return;
   }
   const auto packet = mqtt::decode_connect(frame, needs_.settings.limits.codec);
   if (!packet) {
     connection.version = version_of_refusal(frame);
-    needs_.lifecycle.malformed(connection, packet.error(), now);
+    needs_.lifecycle.malformed(connection, packet.error());
     return;
   }
   connection.version = packet->version;
@@ -80,7 +77,7 @@ void ConnectFlow::connect(Connection& connection, const mqtt::Frame& frame, Inst
 }
 
 ReasonCode ConnectFlow::check(const mqtt::Connect& packet) const {
-  if (needs_.delivery.over_memory_budget()) {
+  if (needs_.settings.is_over_budget(needs_.probe.memory_bytes())) {
     return ReasonCode::kServerBusy;
   }
   if (packet.client_id.size() > needs_.settings.limits.client_id_bytes_max) {
@@ -130,7 +127,8 @@ void ConnectFlow::authenticated(Connection& connection, access::AuthenticationRe
     return;
   }
   std::unique_ptr<PendingConnect> pending = std::move(waiting->connect);
-  pending->key.tenant = result.principal.tenant;
+  pending->key = session::make_key(needs_.settings.hash_key, result.principal.tenant,
+                                   std::move(pending->key.client_id));
   pending->principal = std::move(result.principal);
   pending->authentication_data = std::move(result.data);
   // E-089: a will below $SYS is dropped, as a PUBLISH is. Bridges set such a will by default.
@@ -159,199 +157,86 @@ void ConnectFlow::adopted(Connection& connection, std::unique_ptr<PendingConnect
   ask_owner(connection, std::move(connect), now);
 }
 
+// --- the owner of the client id ------------------------------------------------------------------
+
 void ConnectFlow::ask_owner(Connection& connection, std::unique_ptr<PendingConnect> connect,
                             Instant now) {
-  const OpenRequest request{
-      .key = connect->key, .connection = connection.id, .from = needs_.settings.self};
+  const auto answer = needs_.client_ids.request(connect->key, connection.id);
   connection.state = AwaitOpen{std::move(connect)};
-  const ThreadIndex home = home_of(request.key, needs_.settings);
-  if (home == needs_.settings.self) {
-    opened(connection, needs_.registry.open(request), now);
-  } else {
-    needs_.mailroom.control(home, request);
+  if (answer) {
+    hear_owner(*answer, now);
   }
 }
 
-void ConnectFlow::opened(Connection& connection, const OpenAnswer& answer, Instant now) {
-  auto* waiting = std::get_if<AwaitOpen>(&connection.state);
-  if (waiting == nullptr) {
+Connection* ConnectFlow::asker_of(const OpenAnswer& answer) {
+  Connection* connection = needs_.connections.find(answer.connection);
+  if (connection == nullptr || !connection->is<AwaitOpen>()) {
+    needs_.client_ids.unwanted(answer);
+    return nullptr;
+  }
+  return connection;
+}
+
+SessionSlot* ConnectFlow::own_session(const session::SessionKey& key) {
+  SessionSlot* slot = needs_.sessions.find(key);
+  return slot != nullptr && !slot->belongs_to_shard() ? slot : nullptr;
+}
+
+void ConnectFlow::hear_owner(const OpenAnswer& answer, Instant now) {
+  Connection* connection = asker_of(answer);
+  if (connection == nullptr) {
     return;
   }
-  std::unique_ptr<PendingConnect> pending = std::move(waiting->connect);
-  if (answer.owner != needs_.settings.self) {
-    pending->peer.address = std::move(connection.address);
-    if (connection.certificate_name != nullptr) {
-      pending->peer.certificate_name = *connection.certificate_name;
-    }
-    connection.state = HandedOver{};
-    needs_.probe.connection_handed_over();
-    needs_.wire.effect(HandOver{connection.id.index, answer.owner, std::move(pending)});
+  if (answer.owner == needs_.settings.self && own_session(answer.key) != nullptr) {
+    take_overs_.push_back(answer);
     return;
   }
-  const SessionSlot* slot = needs_.sessions.find(pending->key);
-  if (slot != nullptr && slot->connection != nullptr && !slot->belongs_to_shard()) {
-    take_overs_.push_back({connection.id, pending->key, answer.epoch});
-    waiting->connect = std::move(pending);
+  auto connect = std::move(std::get<AwaitOpen>(connection->state).connect);
+  if (answer.owner == needs_.settings.self) {
+    needs_.session_opens.begin(*connection, std::move(connect), answer.epoch, now);
     return;
   }
-  attach(connection, std::move(pending), answer.epoch, now);
+  connect->peer.address = std::move(connection->address);
+  if (connection->certificate_name != nullptr) {
+    connect->peer.certificate_name = *connection->certificate_name;
+  }
+  connection->state = HandedOver{};
+  needs_.probe.connection_handed_over();
+  needs_.wire.effect(HandOver{connection->id.index, answer.owner, std::move(connect)});
 }
 
 void ConnectFlow::take_over_waiting(Instant now) {
-  for (const TakeOver& take_over : std::exchange(take_overs_, {})) {
-    Connection* connection = needs_.connections.find(take_over.by);
-    auto* waiting = connection == nullptr ? nullptr : std::get_if<AwaitOpen>(&connection->state);
-    if (waiting == nullptr) {
-      open_unwanted({.key = take_over.key,
-                     .connection = take_over.by,
-                     .owner = needs_.settings.self,
-                     .epoch = take_over.epoch});
+  for (const OpenAnswer& answer : std::exchange(take_overs_, {})) {
+    Connection* connection = asker_of(answer);
+    if (connection == nullptr) {
+      continue;
+    }
+    auto connect = std::move(std::get<AwaitOpen>(connection->state).connect);
+    if (SessionSlot* slot = own_session(answer.key)) {
+      slot->session.epoch = answer.epoch;  // This holds even if the connection is refused.
+      take_over(*connection, std::move(connect), *slot, now);
     } else {
-      attach(*connection, std::move(waiting->connect), take_over.epoch, now);
+      needs_.session_opens.begin(*connection, std::move(connect), answer.epoch, now);
     }
   }
 }
 
-void ConnectFlow::open_unwanted(const OpenAnswer& answer) {
-  if (answer.owner != needs_.settings.self) {
-    return;
-  }
-  if (needs_.pending_opens.renew(answer.key, answer.epoch)) {
-    return;
-  }
-  SessionSlot* slot = needs_.sessions.find(answer.key);
-  if (slot == nullptr) {
-    needs_.lifecycle.give_back(answer.key, answer.epoch);
-  } else {
-    slot->session.epoch = answer.epoch;
-  }
-}
-
-void ConnectFlow::attach(Connection& connection, std::unique_ptr<PendingConnect> connect,
-                         std::uint64_t epoch, Instant now) {
-  SessionSlot* slot = needs_.sessions.find(connect->key);
-  if (slot != nullptr && !slot->belongs_to_shard()) {
-    // The session takes the new epoch, even if this connection is refused below.
-    slot->session.epoch = epoch;
-    if (slot->session.principal != connect->principal) {
-      meet_other_user(connection, std::move(connect), *slot, now);
+void ConnectFlow::take_over(Connection& connection, std::unique_ptr<PendingConnect> connect,
+                            SessionSlot& slot, Instant now) {
+  // P-17: the session of another user ends only if that user can no longer log in.
+  if (slot.session.principal != connect->principal) {
+    const access::Logins* logins = needs_.settings.logins;
+    if (logins == nullptr || logins->can_log_in({slot.session.principal.user_name.view(),
+                                                 slot.session.by_certificate})) {
+      needs_.lifecycle.refuse(connection, connect->key.client_id.view(),
+                              ReasonCode::kClientIdentifierNotValid, kSessionOfAnotherUser);
       return;
     }
-    const bool goes_on = !connect->clean_start && slot->session.is_persistent();
-    needs_.lifecycle.take_over(*slot, goes_on, now);
-    if (!goes_on) {
-      needs_.lifecycle.end_session(*slot, now);
-      // Ending the session released the client id, so this connection requests it again.
-      ask_owner(connection, std::move(connect), now);
-      return;
-    }
+    needs_.probe.session_abandoned();
   }
-  if (needs_.link.exists()) {
-    await_shard(connection, std::move(connect), epoch, now);
-    return;
-  }
-  const bool session_present = slot != nullptr;
-  begin(connection, *connect, slot != nullptr ? *slot : make_session(*connect, epoch, nullptr),
-        session_present, now);
-}
-
-void ConnectFlow::meet_other_user(Connection& connection, std::unique_ptr<PendingConnect> connect,
-                                  SessionSlot& slot, Instant now) {
-  const access::Logins* logins = needs_.settings.logins;
-  const access::SessionOwner owner{slot.session.principal.user_name.view(),
-                                   slot.session.by_certificate};
-  if (logins == nullptr || logins->can_log_in(owner)) {
-    needs_.lifecycle.refuse(connection, connect->key.client_id.view(),
-                            ReasonCode::kClientIdentifierNotValid, kSessionOfAnotherUser);
-    return;
-  }
-  needs_.probe.session_abandoned();
-  needs_.lifecycle.take_over(slot, false, now);
-  needs_.lifecycle.end_session(slot, now);
+  needs_.lifecycle.take_over(slot);
+  // Ending the session released the client id, so this connection requests it again.
   ask_owner(connection, std::move(connect), now);
-}
-
-SessionSlot& ConnectFlow::make_session(const PendingConnect& connect, std::uint64_t epoch,
-                                       std::unique_ptr<InShard> in_shard) {
-  SessionSlot& slot = needs_.sessions.add(connect.key);
-  slot.in_shard = std::move(in_shard);
-  slot.session.principal = connect.principal;
-  slot.session.epoch = epoch;
-  if (slot.in_shard == nullptr || slot.is_registered()) {  // Otherwise the shard counts it.
-    needs_.probe.session_created();
-  }
-  return slot;
-}
-
-void ConnectFlow::take_subscriptions(SessionSlot& slot,
-                                     const std::vector<records::Subscribe::One>& all) {
-  if (planted(Mutant::kSubscriptionsNotTaken)) {
-    return;
-  }
-  for (const records::Subscribe::One& one : all) {
-    const auto filter = mqtt::TopicFilter::from_checked(one.filter);
-    const auto allowed = needs_.policy.authorize_filter(slot.session.subject(), filter);
-    needs_.subscriptions.add(slot,
-                             {.filter = filter,
-                              .options = {.qos = one.options.qos,
-                                          .no_local = one.options.no_local,
-                                          .retain_as_published = one.options.retain_as_published}},
-                             one.options.identifier, allowed);
-    if (one.options.is_barred) {
-      needs_.subscriptions.was_barred(slot, filter);
-    }
-    if (one.options.retained_pending) {
-      const std::uint64_t read =
-          needs_.retained.resume(slot, filter,
-                                 {.qos = one.options.qos,
-                                  .all_topics_allowed = allowed == access::FilterAccess::kAll,
-                                  .identifier = one.options.identifier},
-                                 one.options.retained_read);
-      needs_.retained.begin(read, needs_.long_fanouts.last_added());
-    }
-  }
-}
-
-void ConnectFlow::begin(Connection& connection, const PendingConnect& connect, SessionSlot& slot,
-                        bool session_present, Instant now) {
-  slot.connection = &connection;
-  if (connection.certificate_name != nullptr) {
-    slot.session.by_certificate = true;
-  }
-  slot.session.expiry_interval_seconds = connect.session_expiry_seconds;
-  if (slot.in_shard == nullptr) {
-    slot.will = connect.will;
-  }
-  connection.qos2_ids_before = static_cast<std::uint16_t>(slot.session.received_qos2.size());
-  connection.is_bridge = connect.is_bridge;
-  connection.keep_alive_seconds = connect.keep_alive_seconds;
-  connection.maximum_packet_size = connect.maximum_packet_size;
-  const std::uint16_t alias_maximum =
-      std::min(connect.topic_alias_maximum, needs_.settings.limits.topic_alias_maximum);
-  if (alias_maximum != 0) {
-    connection.aliases =
-        std::make_unique<TopicAliases>(alias_maximum, needs_.settings.limits.topic_alias_bytes_max);
-  }
-  if (!connect.authentication_method.empty()) {
-    connection.reauthentication = std::make_unique<Reauthentication>();
-    connection.reauthentication->method = connect.authentication_method;
-  }
-  connection.last_packet = now;
-  connection.state = Open{&slot};
-  if (connection.keep_alive_seconds != 0) {
-    needs_.timers.arm(connection, keep_alive_deadline(connection));
-  }
-  needs_.probe.connect_accepted();
-  if (!send_connack(connection, connect, session_present)) {
-    // E-058: the connection is closed if the CONNACK exceeds the client's Maximum Packet Size.
-    // MQTT-3.14.0-1: no DISCONNECT is sent either, although it might fit.
-    needs_.lifecycle.close_silently(connection, ReasonCode::kPacketTooLarge, now);
-    return;
-  }
-  needs_.subscriptions.authorize_again(slot);
-  needs_.delivery.resume(slot, connect.receive_maximum, now);
-  needs_.shared.connected(slot);
-  needs_.wire.effect(ResumeInput{connection.id.index});
 }
 
 }  // namespace godwit::front

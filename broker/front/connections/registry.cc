@@ -3,11 +3,7 @@
 namespace godwit::front {
 
 ThreadIndex home_of(const session::SessionKey& key, const FrontSettings& settings) {
-  if (settings.thread_count == 1) {
-    return settings.self;
-  }
-  const std::size_t hash = session::SessionKeyHash(settings.hash_key)(key);
-  return ThreadIndex(static_cast<std::uint16_t>(hash % settings.thread_count));
+  return ThreadIndex(static_cast<std::uint16_t>(key.hash % settings.thread_count));
 }
 
 OpenAnswer ClientRegistry::open(const OpenRequest& request) {
@@ -40,7 +36,7 @@ void ClientRegistry::gone(const ClientGone& gone) {
 }
 
 ClientRegistry::OwnerIndex ClientRegistry::find(const session::SessionKey& key) const {
-  return by_key_.find(hash_(key), [&](const Owner& owner) { return owner.key == key; });
+  return by_key_.find(key.hash, [&](const Owner& owner) { return owner.key == key; });
 }
 
 }  // namespace godwit::front

@@ -23,8 +23,7 @@ namespace godwit::front {
 
 class ClientRegistry {
  public:
-  explicit ClientRegistry(HashKey hash_key)
-      : hash_{session::SessionKeyHash(hash_key)}, by_key_(owners_, hash_) {}
+  ClientRegistry() : by_key_(owners_, hash_) {}
   ClientRegistry(const ClientRegistry&) = delete;
   ClientRegistry& operator=(const ClientRegistry&) = delete;
 
@@ -51,11 +50,7 @@ class ClientRegistry {
   static_assert(sizeof(Owner) <= 32);
 
   struct HashOfOwner {
-    session::SessionKeyHash hash;
-    std::uint32_t operator()(const session::SessionKey& key) const {
-      return static_cast<std::uint32_t>(hash(key));
-    }
-    std::uint32_t operator()(const Owner& owner) const { return (*this)(owner.key); }
+    std::uint32_t operator()(const Owner& owner) const { return owner.key.hash; }
   };
 
   [[nodiscard]] OwnerIndex find(const session::SessionKey& key) const;

@@ -26,26 +26,26 @@ void Takeovers::hear(ShardId shard, const records::Fence& fence) {
 // The DISCONNECT stays remembered until the shard has the reply to this fence. The client may
 // reconnect elsewhere before that, and the shard then fences the same connection again.
 bool Takeovers::remembers_goodbye(const records::Fence& fence) {
-  const bool said_goodbye = needs_.lifecycle.takes_will_back(fence.former.connection);
+  const bool said_goodbye = needs_.session_end.takes_will_back(fence.former.connection);
   if (said_goodbye) {
-    needs_.lifecycle.remember_goodbye(fence.former.connection);
+    needs_.session_end.remember_goodbye(fence.former.connection);
   }
   return said_goodbye;
 }
 
-void Takeovers::advance(Instant now) {
+void Takeovers::advance() {
   for (const Heard& heard : std::exchange(due_, std::exchange(heard_, {}))) {
-    carry_out(heard, now);
+    carry_out(heard);
   }
 }
 
-void Takeovers::carry_out(const Heard& heard, Instant now) {
+void Takeovers::carry_out(const Heard& heard) {
   const records::Fence& fence = heard.fence;
   if (SessionSlot* slot = former(fence)) {
-    needs_.lifecycle.fence(*slot, now);
+    needs_.lifecycle.fence(*slot);
   }
   // The former connection may not have its CONNACK yet, if several connected at once.
-  needs_.connect_flow.refused_by_shard(fence.former.connection, mqtt::ReasonCode::kServerBusy);
+  needs_.session_opens.refused(fence.former.connection, mqtt::ReasonCode::kServerBusy);
   const bool said_goodbye = heard.said_goodbye || remembers_goodbye(fence);
   const records::Fenced fenced{.by = {fence.by.session, fence.by.epoch},
                                .former_epoch = fence.former.epoch,

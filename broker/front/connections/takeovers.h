@@ -10,8 +10,7 @@
 
 #include <vector>
 
-#include "broker/front/connections/connect_flow.h"
-#include "broker/front/connections/lifecycle.h"
+#include "broker/front/connections/session_opens.h"
 #include "broker/front/shards/pending_acks.h"
 #include "broker/front/shards/shard_link.h"
 #include "broker/records/session_event.h"
@@ -23,7 +22,8 @@ class Takeovers {
   struct Needs {
     ConnectionTable& connections;
     Lifecycle& lifecycle;
-    ConnectFlow& connect_flow;
+    SessionOpens& session_opens;
+    SessionEnd& session_end;
     PendingAcks& pending_acks;
     ShardLink& link;
   };
@@ -31,7 +31,7 @@ class Takeovers {
 
   void hear(ShardId shard, const records::Fence& fence);
   // Executes the fences of the previous turn. The front calls this at the end of each turn.
-  void advance(Instant now);
+  void advance();
   // Returns true if a fence is due in the next turn.
   [[nodiscard]] bool has_waiting() const { return !due_.empty(); }
 
@@ -45,7 +45,7 @@ class Takeovers {
   };
   // Returns true if a DISCONNECT on the fenced connection has cancelled the client's will.
   [[nodiscard]] bool remembers_goodbye(const records::Fence& fence);
-  void carry_out(const Heard& heard, Instant now);
+  void carry_out(const Heard& heard);
 
   Needs needs_;
   std::vector<Heard> heard_;  // Fences received in this turn.

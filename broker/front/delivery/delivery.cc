@@ -1,9 +1,6 @@
 #include "broker/front/delivery/delivery.h"
 
-#include <algorithm>
 #include <utility>
-
-#include "base/check.h"
 
 namespace godwit::front {
 namespace {
@@ -24,44 +21,37 @@ session::OutgoingMessage outgoing(const Grant& grant, PublishLayouts& layouts) {
   return copy;
 }
 
-// Returns a window entry without the message, for a clean session, which never resends.
-session::OutgoingMessage unrepeated(const DeliveryFlags& flags) {
-  return {.message = {}, .qos = flags.qos, .retain = flags.retain, .identifiers = {}};
-}
-
 }  // namespace
 
 Outcome Delivery::deliver(SessionSlot& slot, const Grant& grant, PublishLayouts& layouts) {
   if (!grant.all_topics_allowed && !may_see(slot, layouts.publish().topic)) {
     return cannot(DropReason::kNotAuthorized, grant);
   }
-  Connection* connection = slot.connection;
+  Connection& connection = *slot.connection;
   if (grant.qos == Qos::kAtMostOnce) {
-    // A QoS 0 message is not queued for a disconnected client, since it has no delivery guarantee.
-    return connection == nullptr ? Outcome::kDone
-                                 : deliver_at_most_once(*connection, grant, layouts);
+    return deliver_at_most_once(connection, grant, layouts);
   }
   session::Session& session = slot.session;
-  const bool now_possible = connection != nullptr && session.queue.empty() &&
-                            window_has_room(session) &&
-                            connection->write_buffer.size() < settings_->limits.write_buffer_max;
+  const bool now_possible = session.queue.empty() && window_has_room(session) &&
+                            connection.write_buffer.size() < settings_->limits.write_buffer_max;
   if (!now_possible) {
     return queue(slot, grant, layouts);
   }
   DeliveryFlags flags{.qos = grant.qos,
                       .retain = grant.retain,
-                      .tailoring = tailor(*connection, layouts, grant.qos, grant.identifiers)};
-  if (!fits(*connection, layouts, flags)) {
+                      .tailoring = tailor(connection, layouts, grant.qos, grant.identifiers)};
+  if (!fits(connection, layouts, flags)) {
     // MQTT-3.1.2-25: the message is discarded as if it had been delivered.
     return cannot(DropReason::kTooLarge, grant);
   }
-  const bool is_repeatable = session.is_persistent() || grant.share != 0;
+  // Only a shared group's message is worth copying for the window.
   flags.packet_id =
-      put_in_flight(session, is_repeatable ? outgoing(grant, layouts) : unrepeated(flags));
+      put_in_flight(session, grant.share != 0 ? outgoing(grant, layouts)
+                                              : session::OutgoingMessage{.qos = grant.qos});
   if (grant.share != 0) {
     ShareLedger::took(slot, grant.share);
   }
-  send(*connection, layouts, flags);
+  send(connection, layouts, flags);
   return Outcome::kHeld;
 }
 
@@ -144,9 +134,9 @@ bool Delivery::window_has_room(const session::Session& session) const {
 }
 
 mqtt::PacketId Delivery::put_in_flight(session::Session& session,
-                                       session::OutgoingMessage outgoing) {
+                                       const session::OutgoingMessage& outgoing) {
   const std::size_t bytes_before = session.window.bytes();
-  const mqtt::PacketId id = session.window.add(std::move(outgoing));
+  const mqtt::PacketId id = session.window.add(outgoing);
   probe_->in_flight_changed(bytes_before, session.window.bytes());
   return id;
 }
@@ -157,7 +147,7 @@ Outcome Delivery::deliver_at_most_once(Connection& connection, const Grant& gran
     probe_->message_dropped(DropReason::kWriteBufferFull);
     return Outcome::kDone;
   }
-  if (!connection.write_buffer.empty() && over_memory_budget()) {
+  if (!connection.write_buffer.empty() && settings_->is_over_budget(probe_->memory_bytes())) {
     probe_->message_dropped(DropReason::kMemoryBudget);
     return Outcome::kDone;
   }
@@ -204,31 +194,13 @@ Outcome Delivery::queue(SessionSlot& slot, const Grant& grant, PublishLayouts& l
   return Outcome::kHeld;
 }
 
-void Delivery::resume(SessionSlot& slot, std::uint16_t receive_maximum, Instant now) {
-  slot.session.window.begin_connection(
-      std::min(receive_maximum, settings_->limits.send_window_max));
-  pump(slot, now);
-}
-
 void Delivery::pump(SessionSlot& slot, Instant now) {
-  Connection* connection = slot.connection;
-  if (connection == nullptr || !connection->is<Open>()) {
-    return;
-  }
-  session::Session& session = slot.session;
-  const std::size_t output_max = settings_->limits.write_buffer_max;
-  while (connection->write_buffer.size() < output_max) {
-    const session::InFlight* again = session.window.next_resend();
-    if (again == nullptr) {
-      break;
-    }
-    repeat(slot, *again, now);
-  }
+  const session::Session& session = slot.session;
   if (session.queue.empty()) {
     return;
   }
   while (!session.queue.empty() && window_has_room(session) &&
-         connection->write_buffer.size() < output_max) {
+         slot.connection->write_buffer.size() < settings_->limits.write_buffer_max) {
     send_first(slot, now);
   }
   queue_is_empty(slot);
@@ -240,63 +212,10 @@ void Delivery::queue_is_empty(SessionSlot& slot) {
   }
 }
 
-void Delivery::repeat(SessionSlot& slot, const session::InFlight& entry, Instant now) {
-  Connection& connection = *slot.connection;
-  if (entry.state == session::SendState::kAwaitPubcomp) {
-    wire_->send_ack(connection, mqtt::PacketType::kPubrel, entry.packet_id,
-                    mqtt::ReasonCode::kSuccess);
-    return;
-  }
-  CHECK(entry.message);
-  const mqtt::Publish publish = mqtt::to_publish(*entry.message, now);
-  const Qos qos =
-      entry.state == session::SendState::kAwaitPuback ? Qos::kAtLeastOnce : Qos::kExactlyOnce;
-  if (entry.share != 0 && qos == Qos::kAtLeastOnce && !may_see(slot, publish.topic)) {
-    const session::OutgoingMessage for_others{.message = entry.message,
-                                              .share = entry.share,
-                                              .publisher = entry.publisher,
-                                              .kept = entry.kept,
-                                              .identifiers = {}};
-    end_exchange(slot, entry.packet_id, qos);
-    ledger_->returned(slot, for_others, true);
-    return;
-  }
-  single_.begin(publish, 1, now);
-  // MQTT-3.3.1-1: a resent PUBLISH has DUP set.
-  const DeliveryFlags flags{
-      .qos = qos,
-      .retain = entry.retain,
-      .dup = true,
-      .packet_id = entry.packet_id,
-      .tailoring = tailor(connection, single_, qos, entry.identifiers.view())};
-  if (!fits(connection, single_, flags)) {
-    // MQTT-3.1.2-25: the new connection has a smaller Maximum Packet Size than the previous one.
-    // The message is treated as acknowledged.
-    probe_->message_dropped(DropReason::kTooLarge);
-    const std::uint16_t share = entry.share;
-    const mqtt::PacketId kept = entry.kept;
-    end_exchange(slot, entry.packet_id, qos);
-    ledger_->finished(slot, share, kept);
-    return;
-  }
-  send(connection, single_, flags);
-}
-
-void Delivery::end_exchange(SessionSlot& slot, mqtt::PacketId id, Qos qos) {
-  session::SendWindow& window = slot.session.window;
-  const std::size_t bytes_before = window.bytes();
-  if (qos == Qos::kAtLeastOnce) {
-    window.puback(id);
-  } else {
-    window.pubrec(id, true);
-  }
-  probe_->in_flight_changed(bytes_before, window.bytes());
-}
-
 void Delivery::send_first(SessionSlot& slot, Instant now) {
   session::Session& session = slot.session;
   Connection& connection = *slot.connection;
-  session::OutgoingMessage first = session.queue.pop();
+  const session::OutgoingMessage first = session.queue.pop();
   probe_->queue_changed(-1, -as_delta(first.size_bytes()));
   if (first.message->expired(now)) {
     let_go(slot, first, DropReason::kExpired);  // MQTT-3.3.2-5.
@@ -317,11 +236,7 @@ void Delivery::send_first(SessionSlot& slot, Instant now) {
     let_go(slot, first, DropReason::kTooLarge);
     return;
   }
-  // `publish` points into the message, so this reference keeps it alive. The subscription
-  // identifiers stay at their address.
-  const mqtt::MessageRef message = first.message;
-  const bool is_repeatable = session.is_persistent() || first.share != 0;
-  flags.packet_id = put_in_flight(session, is_repeatable ? std::move(first) : unrepeated(flags));
+  flags.packet_id = put_in_flight(session, first);
   send(connection, single_, flags);
 }
 

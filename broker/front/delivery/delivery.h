@@ -19,8 +19,6 @@
 
 namespace godwit::front {
 
-struct Turn;
-
 // The delivery options for one message, merged from all matching subscriptions of a subscriber.
 struct Grant {
   mqtt::Qos qos = mqtt::Qos::kAtMostOnce;
@@ -54,12 +52,7 @@ class Delivery {
  public:
   Delivery(const FrontSettings& settings, const access::Policy& policy, ShareLedger& ledger,
            Wire& wire, FrontProbe& probe)
-      : settings_(&settings),
-        memory_share_bytes_(settings.memory_budget_bytes / settings.thread_count),
-        policy_(&policy),
-        ledger_(&ledger),
-        wire_(&wire),
-        probe_(&probe) {}
+      : settings_(&settings), policy_(&policy), ledger_(&ledger), wire_(&wire), probe_(&probe) {}
 
   // Sends, queues or drops one copy for one subscriber, and counts it.
   Outcome deliver(SessionSlot& slot, const Grant& grant, PublishLayouts& layouts);
@@ -77,19 +70,12 @@ class Delivery {
                                            const DeliveryFlags& flags, bool is_of_group,
                                            Instant now);
 
-  // Resends unacknowledged packets to a client that has connected, then sends queued messages.
-  void resume(SessionSlot& slot, std::uint16_t receive_maximum, Instant now);
   // Sends pending messages when the window or the write buffer has room again.
   void pump(SessionSlot& slot, Instant now);
   // Returns the queued messages of `share` to their group. 0 means all shares.
   void return_shared(SessionSlot& slot, std::uint16_t share);
   // Discards the queue and the window of a session that ends.
   void forget(SessionSlot& slot);
-
-  // Returns true if this front exceeds its share of the memory budget (see FrontSettings).
-  [[nodiscard]] bool over_memory_budget() const {
-    return probe_->memory_bytes() > memory_share_bytes_;
-  }
 
  private:
   Outcome deliver_at_most_once(Connection& connection, const Grant& grant, PublishLayouts& layouts);
@@ -100,7 +86,7 @@ class Delivery {
   void let_go(SessionSlot& slot, const session::OutgoingMessage& outgoing, DropReason why);
   [[nodiscard]] bool window_has_room(const session::Session& session) const;
   [[nodiscard]] mqtt::PacketId put_in_flight(session::Session& session,
-                                             session::OutgoingMessage outgoing);
+                                             const session::OutgoingMessage& outgoing);
   // Returns the fields specific to this receiver. Adds a new topic alias only if the packet fits.
   [[nodiscard]] static mqtt::PublishTailoring tailor(const Connection& connection,
                                                      PublishLayouts& layouts, mqtt::Qos qos,
@@ -114,11 +100,6 @@ class Delivery {
   void send(Connection& connection, PublishLayouts& layouts, const DeliveryFlags& flags);
   // Lets shared groups give the session messages again, if its queue is empty.
   void queue_is_empty(SessionSlot& slot);
-  // Resends a PUBLISH or PUBREL. Drops the message if it is now too large. Returns a QoS 1 message
-  // to its shared group if the client may no longer see it.
-  void repeat(SessionSlot& slot, const session::InFlight& entry, Instant now);
-  // Removes a message from the window as if it had been acknowledged.
-  void end_exchange(SessionSlot& slot, mqtt::PacketId id, mqtt::Qos qos);
   // Sends or drops the first message of the queue.
   void send_first(SessionSlot& slot, Instant now);
   [[nodiscard]] bool may_see(const SessionSlot& slot, mqtt::TopicName topic) const {
@@ -126,7 +107,6 @@ class Delivery {
   }
 
   const FrontSettings* settings_;
-  std::size_t memory_share_bytes_;
   const access::Policy* policy_;
   ShareLedger* ledger_;
   Wire* wire_;

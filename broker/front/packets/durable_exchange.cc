@@ -30,7 +30,7 @@ void DurableExchange::receive(Connection& connection, const mqtt::Publish& publi
   }
   ShardWaiter waiter = waiter_of(connection);
   Instant until = kNever;
-  if (receive.destinations.retained) {
+  if (publish.retain) {
     waiter = needs_.shards.until_stored(waiter, now);
     until = needs_.leases.knows_all_routes(now) ? needs_.leases.all_known_until() : kNever;
   }
@@ -149,7 +149,7 @@ bool DurableExchange::is_awaited(const Connection& connection, mqtt::PacketId id
   return slot.session.received_qos2.contains(id) != released && slot.in_shard->unanswered.erase(id);
 }
 
-void DurableExchange::operator()(const records::Qos2Received& received, Instant /*now*/) {
+void DurableExchange::operator()(const records::Qos2Received& received) {
   Connection* connection = find(received.owner);
   if (connection != nullptr && is_awaited(*connection, received.packet_id, false)) {
     needs_.wire.send_ack(*connection, PacketType::kPubrec, received.packet_id,
@@ -158,7 +158,7 @@ void DurableExchange::operator()(const records::Qos2Received& received, Instant 
   }
 }
 
-void DurableExchange::operator()(const records::Qos2Completed& completed, Instant /*now*/) {
+void DurableExchange::operator()(const records::Qos2Completed& completed) {
   Connection* connection = find(completed.owner);
   if (connection == nullptr || !is_awaited(*connection, completed.packet_id, true)) {
     return;
@@ -173,7 +173,7 @@ void DurableExchange::operator()(const records::Qos2Completed& completed, Instan
   needs_.order.received(*connection);
 }
 
-void DurableExchange::operator()(const records::SendPubrel& pubrel, Instant /*now*/) {
+void DurableExchange::operator()(const records::SendPubrel& pubrel) {
   Connection* connection = find(pubrel.owner);
   if (connection != nullptr &&
       (!pubrel.known || connection->slot()->in_shard->released.insert(pubrel.packet_id))) {
@@ -183,7 +183,7 @@ void DurableExchange::operator()(const records::SendPubrel& pubrel, Instant /*no
   }
 }
 
-void DurableExchange::operator()(const records::ShareFreed& freed, Instant /*now*/) {
+void DurableExchange::operator()(const records::ShareFreed& freed) {
   if (Connection* connection = find(freed.owner)) {
     SessionSlot& slot = *connection->slot();
     if (freed.room == records::ShareFreed::Room::kForOne) {
@@ -202,9 +202,9 @@ void DurableExchange::free_share(SessionSlot& slot, std::uint16_t share) {
   }
 }
 
-void DurableExchange::operator()(const records::WrongAck& wrong, Instant now) {
+void DurableExchange::operator()(const records::WrongAck& wrong) {
   if (Connection* connection = find(wrong.owner)) {
-    needs_.lifecycle.disconnect(*connection, ReasonCode::kProtocolError, now);  // E-069
+    needs_.lifecycle.disconnect(*connection, ReasonCode::kProtocolError);  // E-069
   }
 }
 

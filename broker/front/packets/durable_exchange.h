@@ -8,6 +8,7 @@
 
 #include "broker/front/connections/admission/admission.h"
 #include "broker/front/connections/lifecycle.h"
+#include "broker/front/fanout/fanout.h"
 #include "broker/front/packets/subscribe_order.h"
 #include "broker/front/shards/shard_link.h"
 
@@ -20,7 +21,6 @@ class DurableExchange {
     ConnectionTable& connections;
     Delivery& delivery;
     ShareLedger& ledger;
-    Retained& retained;
     Fanout& fanout;
     Lifecycle& lifecycle;
     ShardLink& link;
@@ -48,11 +48,11 @@ class DurableExchange {
   // --- messages from the shard -----------------------------------------------------------------
 
   void deliver(const records::Delivered& delivered, Instant now);
-  void operator()(const records::Qos2Received& received, Instant now);
-  void operator()(const records::Qos2Completed& completed, Instant now);
-  void operator()(const records::SendPubrel& pubrel, Instant now);
-  void operator()(const records::WrongAck& wrong, Instant now);
-  void operator()(const records::ShareFreed& freed, Instant now);
+  void operator()(const records::Qos2Received& received);
+  void operator()(const records::Qos2Completed& completed);
+  void operator()(const records::SendPubrel& pubrel);
+  void operator()(const records::WrongAck& wrong);
+  void operator()(const records::ShareFreed& freed);
 
  private:
   // Allows the shared group to give the session another message.

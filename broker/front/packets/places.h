@@ -24,7 +24,7 @@
 
 #include "broker/front/delivery/mailroom.h"
 #include "broker/front/delivery/wire.h"
-#include "broker/front/retained/retained.h"
+#include "broker/front/retained/retained_home.h"
 #include "broker/front/shards/pending_retained.h"
 #include "broker/front/shards/shard_link.h"
 #include "broker/front/state/connection.h"
@@ -37,7 +37,7 @@ class Places {
   struct Needs {
     const FrontSettings& settings;
     ConnectionTable& connections;
-    Retained& retained;
+    RetainedHome& retained;
     PendingRetained& pending_retained;
     ShardLink& link;
     Mailroom& mailroom;

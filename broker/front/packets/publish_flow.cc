@@ -7,10 +7,8 @@
 namespace godwit::front {
 namespace {
 
-using mqtt::PacketType;
 using mqtt::Qos;
 using mqtt::ReasonCode;
-using session::AckOutcome;
 
 // Returns success if the publish uses only features that the CONNACK has offered.
 ReasonCode check_offers(const Offers& offers, const mqtt::Publish& publish) {
@@ -29,20 +27,20 @@ void PublishFlow::receive(Connection& connection, const mqtt::Frame& frame, Inst
   auto packet =
       mqtt::decode_publish(frame, decode_context(connection, needs_.settings.limits.codec));
   if (!packet) {
-    needs_.lifecycle.malformed(connection, packet.error(), now);
+    needs_.lifecycle.malformed(connection, packet.error());
     return;
   }
   const bool has_alias = packet->topic_alias != 0;
   if (has_alias) {
     const ReasonCode fault = resolve_alias(connection, *packet);
     if (fault != ReasonCode::kSuccess) {
-      needs_.lifecycle.disconnect(connection, fault, now);
+      needs_.lifecycle.disconnect(connection, fault);
       return;
     }
   }
   const ReasonCode not_offered = check_offers(needs_.settings.offers, *packet);
   if (not_offered != ReasonCode::kSuccess) {
-    needs_.lifecycle.disconnect(connection, not_offered, now);
+    needs_.lifecycle.disconnect(connection, not_offered);
     return;
   }
   needs_.probe.publish_received(packet->qos);
@@ -55,19 +53,19 @@ void PublishFlow::receive(Connection& connection, const mqtt::Frame& frame, Inst
     // MQTT-4.3.3-10, E-066, E-067: a resend is acknowledged and not published again. If the first
     // PUBLISH still waits for its PUBREC, that one PUBREC answers both.
     if (!needs_.pending_acks.waits(connection, packet->packet_id)) {
-      confirm(connection, packet->qos, packet->packet_id);
+      needs_.pending_acks.confirm(connection, packet->qos, packet->packet_id);
     }
     return;
   }
   const ReasonCode refusal = check(slot, *packet, has_place);
   if (refusal != ReasonCode::kSuccess) {
-    refuse(connection, *packet, refusal, now);
+    refuse(connection, *packet, refusal);
     return;
   }
   if (packet->retain && slot.retained_reads != nullptr) {
     needs_.retained.saw_live(slot, packet->topic);  // Even if No Local hides it from this client.
   }
-  if (packet->qos == Qos::kExactlyOnce && !note_qos2(connection, packet->packet_id, now)) {
+  if (packet->qos == Qos::kExactlyOnce && !note_qos2(connection, packet->packet_id)) {
     return;
   }
   if (packet->qos == Qos::kExactlyOnce && slot.is_durable()) {
@@ -89,32 +87,8 @@ void PublishFlow::receive(Connection& connection, const mqtt::Frame& frame, Inst
   needs_.shards.hold_back_if_much(connection, *packet);
   connection.fanning_out = !result.done;
   if (result.done && !result.has_pending_ack) {
-    confirm(connection, packet->qos, packet->packet_id);
+    needs_.pending_acks.confirm(connection, packet->qos, packet->packet_id);
   }
-}
-
-void PublishFlow::confirm(Connection& connection, Qos qos, mqtt::PacketId id, ReasonCode reason) {
-  // MQTT-3.3.4-1: every session and store concerned has the message, so it may be acknowledged.
-  if (qos != Qos::kAtMostOnce) {
-    const PacketType type = qos == Qos::kAtLeastOnce ? PacketType::kPuback : PacketType::kPubrec;
-    needs_.pending_acks.add(connection, {.type = type, .packet_id = id, .reason = reason});
-  }
-}
-
-void PublishFlow::fanned_out(const FanoutTicket& ticket) {
-  Connection* const connection = needs_.connections.find(ticket.connection);
-  if (connection == nullptr || !connection->is<Open>()) {
-    return;
-  }
-  connection->fanning_out = false;
-  const std::uint64_t pending_ack =
-      connection->pending_acks == nullptr ? 0 : std::exchange(connection->pending_acks->fanout, 0);
-  if (pending_ack != 0) {
-    needs_.pending_acks.part_done(pending_ack);
-  } else {
-    confirm(*connection, ticket.qos, ticket.packet_id);
-  }
-  needs_.wire.effect(ResumeInput{ticket.connection.index});
 }
 
 ReasonCode PublishFlow::resolve_alias(Connection& connection, mqtt::Publish& packet) {
@@ -159,8 +133,8 @@ ReasonCode PublishFlow::check(const SessionSlot& slot, const mqtt::Publish& publ
   // resend already, and refusing the resend would reject an accepted message.
   const bool may_be_known = slot.is_durable() && publish.qos == Qos::kExactlyOnce && publish.dup;
   if (publish.qos != Qos::kAtMostOnce && !may_be_known &&
-      (needs_.delivery.over_memory_budget() || is_too_much_for_disk(publish) ||
-       cannot_be_retained(has_place))) {
+      (needs_.settings.is_over_budget(needs_.probe.memory_bytes()) ||
+       is_too_much_for_disk(publish) || cannot_be_retained(has_place))) {
     return ReasonCode::kQuotaExceeded;
   }
   return ReasonCode::kSuccess;
@@ -175,13 +149,11 @@ bool PublishFlow::cannot_be_retained(bool has_place) const {
 
 bool PublishFlow::is_too_much_for_disk(const mqtt::Publish& publish) const {
   const ShardSettings& shards = needs_.settings.shards;
-  return shards.count > 0 &&
-         (publish.payload.size() + publish.properties.raw().size() > shards.record_bytes_max ||
-          (shards.space_is_low != nullptr && shards.space_is_low->load(std::memory_order_relaxed)));
+  return publish.payload.size() + publish.properties.raw().size() > shards.record_bytes_max ||
+         (shards.space_is_low != nullptr && shards.space_is_low->load(std::memory_order_relaxed));
 }
 
-void PublishFlow::refuse(Connection& connection, const mqtt::Publish& publish, ReasonCode reason,
-                         Instant now) {
+void PublishFlow::refuse(Connection& connection, const mqtt::Publish& publish, ReasonCode reason) {
   needs_.probe.publish_refused();
   if (publish.qos == Qos::kAtMostOnce) {
     return;
@@ -193,7 +165,7 @@ void PublishFlow::refuse(Connection& connection, const mqtt::Publish& publish, R
   }
   if (!mqtt::is_v5(connection.version) && reason == ReasonCode::kQuotaExceeded) {
     // MQTT 3.x has no error reply, and a success would be false. The client may reconnect to retry.
-    needs_.lifecycle.disconnect(connection, reason, now);
+    needs_.lifecycle.disconnect(connection, reason);
     return;
   }
   if (is_for_shard && needs_.durable.has_unanswered(connection)) {
@@ -202,84 +174,24 @@ void PublishFlow::refuse(Connection& connection, const mqtt::Publish& publish, R
     return;
   }
   // A 3.x client gets a normal acknowledgement of a forbidden publish (MQTT311-3.3.5-2).
-  confirm(connection, publish.qos, publish.packet_id, reason);
+  needs_.pending_acks.confirm(connection, publish.qos, publish.packet_id, reason);
 }
 
-bool PublishFlow::note_qos2(Connection& connection, mqtt::PacketId id, Instant now) {
+bool PublishFlow::note_qos2(Connection& connection, mqtt::PacketId id) {
   session::PacketIdSet& received = connection.slot()->session.received_qos2;
   if (received.contains(id)) {
     return true;  // A resend does not count again.
   }
   // MQTT-3.3.4-7: only 5.0 clients are told the limit; for 3.x the range of ids is the bound. The
-  // count restarts on each connection (4.9), so ids left open by an earlier connection do not count
-  // against the limit.
-  const std::size_t most =
-      std::size_t{needs_.settings.limits.receive_maximum} + connection.qos2_ids_before;
-  if (mqtt::is_v5(connection.version) && received.size() >= most) {
-    needs_.lifecycle.disconnect(connection, ReasonCode::kReceiveMaximumExceeded, now,
+  // count restarts on each connection (4.9), because ids of earlier connections are in the shard.
+  if (mqtt::is_v5(connection.version) &&
+      received.size() >= needs_.settings.limits.receive_maximum) {
+    needs_.lifecycle.disconnect(connection, ReasonCode::kReceiveMaximumExceeded,
                                 "more unfinished QoS 2 publishes than limits.receive_maximum");
     return false;
   }
   received.insert(id);
   return true;
-}
-
-void PublishFlow::acknowledge(Connection& connection, const mqtt::Frame& frame, Instant now) {
-  const auto packet =
-      mqtt::decode_publish_ack(frame, decode_context(connection, needs_.settings.limits.codec));
-  if (!packet) {
-    needs_.lifecycle.malformed(connection, packet.error(), now);
-    return;
-  }
-  SessionSlot& slot = *connection.slot();
-  if (slot.is_durable()) {
-    needs_.durable.acknowledge(connection, *packet);
-    return;
-  }
-  session::SendWindow& window = slot.session.window;
-  const std::size_t bytes_before = window.bytes();
-  const session::SendWindow::Origin origin = window.origin_of(packet->packet_id);
-  AckOutcome outcome = AckOutcome::kUnknown;
-  switch (packet->type) {
-    case PacketType::kPuback:
-      outcome = window.puback(packet->packet_id);
-      break;
-    case PacketType::kPubrec:
-      outcome = window.pubrec(packet->packet_id, mqtt::is_error(packet->reason_code));
-      break;
-    case PacketType::kPubcomp:
-      outcome = window.pubcomp(packet->packet_id);
-      break;
-    default:
-      release(connection, *packet);
-      return;
-  }
-  needs_.probe.in_flight_changed(bytes_before, window.bytes());
-  if (outcome == AckOutcome::kWrongPacket) {
-    needs_.lifecycle.disconnect(connection, ReasonCode::kProtocolError, now);  // E-069
-    return;
-  }
-  if (outcome == AckOutcome::kSendPubrel) {
-    needs_.wire.send_ack(connection, PacketType::kPubrel, packet->packet_id, ReasonCode::kSuccess);
-  } else if (outcome == AckOutcome::kUnknown && packet->type == PacketType::kPubrec) {
-    // MQTT-2.2.1-5: the PUBREL tells the client that this packet id is unknown.
-    needs_.wire.send_ack(connection, PacketType::kPubrel, packet->packet_id,
-                         ReasonCode::kPacketIdentifierNotFound);
-  }
-  if (outcome == AckOutcome::kFinished) {
-    needs_.ledger.finished(slot, origin.share, origin.kept);
-    needs_.delivery.pump(slot, now);
-    // The queue may have shrunk even if nothing was sent, because queued messages have expired.
-    needs_.retained.room_has_grown(slot);
-  }
-}
-
-void PublishFlow::release(Connection& connection, const mqtt::PublishAck& pubrel) {
-  const bool known = connection.slot()->session.received_qos2.erase(pubrel.packet_id);
-  // MQTT-4.3.3-11; E-068 covers an unknown id. The message was authorized and forwarded when its
-  // PUBLISH arrived (E-072), so nothing is left to decide here.
-  needs_.wire.send_ack(connection, PacketType::kPubcomp, pubrel.packet_id,
-                       known ? ReasonCode::kSuccess : ReasonCode::kPacketIdentifierNotFound);
 }
 
 }  // namespace godwit::front

@@ -1,4 +1,4 @@
-// Handles PUBLISH from clients, and acknowledgements in both directions (sections 3.3 to 3.7, 4.3).
+// Handles PUBLISH from clients (sections 3.3 and 4.3).
 //
 // Thread: the front's. Pure. The hot path begins here.
 #pragma once
@@ -15,9 +15,6 @@ class PublishFlow {
   struct Needs {
     const FrontSettings& settings;
     const access::Policy& policy;
-    ConnectionTable& connections;
-    Delivery& delivery;
-    ShareLedger& ledger;
     Fanout& fanout;
     Retained& retained;
     Places& places;
@@ -25,16 +22,11 @@ class PublishFlow {
     ShardPublisher& shards;
     PendingAcks& pending_acks;
     Lifecycle& lifecycle;
-    Wire& wire;
     FrontProbe& probe;
   };
   explicit PublishFlow(const Needs& needs) : needs_(needs) {}
 
   void receive(Connection& connection, const mqtt::Frame& frame, Instant now);
-  // Called when a publish that took several turns has reached all its receivers.
-  void fanned_out(const FanoutTicket& ticket);
-  // Handles PUBACK, PUBREC and PUBCOMP for messages to this client, and PUBREL for its publishes.
-  void acknowledge(Connection& connection, const mqtt::Frame& frame, Instant now);
 
  private:
   // Sets or uses a Topic Alias, and removes it from the packet. Returns success, or the reason why
@@ -46,15 +38,10 @@ class PublishFlow {
   // Returns true, and counts the refusal, if the message would exceed the retained limits.
   [[nodiscard]] bool cannot_be_retained(bool has_place) const;
   [[nodiscard]] bool is_too_much_for_disk(const mqtt::Publish& publish) const;
-  void refuse(Connection& connection, const mqtt::Publish& publish, mqtt::ReasonCode reason,
-              Instant now);
+  void refuse(Connection& connection, const mqtt::Publish& publish, mqtt::ReasonCode reason);
   // Records the packet id of a new QoS 2 publish. If too many ids are open, ends the connection and
   // returns false.
-  [[nodiscard]] bool note_qos2(Connection& connection, mqtt::PacketId id, Instant now);
-  // Acknowledges a publish, in order after the client's earlier publishes.
-  void confirm(Connection& connection, mqtt::Qos qos, mqtt::PacketId id,
-               mqtt::ReasonCode reason = mqtt::ReasonCode::kSuccess);
-  void release(Connection& connection, const mqtt::PublishAck& pubrel);
+  [[nodiscard]] bool note_qos2(Connection& connection, mqtt::PacketId id);
 
   Needs needs_;
 };

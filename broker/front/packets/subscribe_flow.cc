@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "broker/front/common/mutant.h"
+#include "broker/front/fanout/shared/group_storage.h"
 
 namespace godwit::front {
 namespace {
@@ -30,25 +31,25 @@ bool wants_retained(mqtt::RetainHandling handling, bool is_new) {
 
 }  // namespace
 
-void SubscribeFlow::subscribe(Connection& connection, const mqtt::Frame& frame, Instant now) {
+void SubscribeFlow::subscribe(Connection& connection, const mqtt::Frame& frame) {
   const auto packet =
       mqtt::decode_subscribe(frame, decode_context(connection, needs_.settings.limits.codec));
   if (!packet) {
-    needs_.lifecycle.malformed(connection, packet.error(), now);
+    needs_.lifecycle.malformed(connection, packet.error());
     return;
   }
   mqtt::FilterRequest request;
   for (mqtt::FilterRequests look = packet->requests; look.next(request);) {
     if (request.filter.is_shared() && !needs_.settings.offers.shared_subscriptions &&
         mqtt::is_v5(connection.version)) {
-      needs_.lifecycle.disconnect(connection, ReasonCode::kSharedSubscriptionsNotSupported,
-                                  now);  // E-035
+      needs_.lifecycle.disconnect(connection,
+                                  ReasonCode::kSharedSubscriptionsNotSupported);  // E-035
       return;
     }
   }
-  Waiting waiting{.connection = connection.id, .packet_id = packet->packet_id};
+  Subscribed subscribed{{.connection = connection.id, .packet_id = packet->packet_id}};
   // MQTT-3.8.2-1: the identifier applies to all filters of this packet.
-  waiting.identifier =
+  subscribed.identifier =
       packet->properties.number(mqtt::PropertyId::kSubscriptionIdentifier).value_or(0);
   const std::size_t asked_max =
       std::max<std::size_t>(needs_.settings.limits.subscriptions_max, kFiltersAsked);
@@ -59,87 +60,23 @@ void SubscribeFlow::subscribe(Connection& connection, const mqtt::Frame& frame, 
       request.options.no_local = !request.filter.is_shared();  // MQTT-3.8.3-4
       request.options.retain_as_published = true;
     }
-    const bool is_too_many = waiting.reason_codes.size() >= asked_max;
+    const bool is_too_many = subscribed.reply.reason_codes.size() >= asked_max;
     const ReasonCode code = is_too_many ? ReasonCode::kQuotaExceeded
-                                        : subscribe_one(*connection.slot(), request, waiting);
-    waiting.reason_codes.push_back(suback_code(code, connection.version, request.options.qos));
+                                        : subscribe_one(*connection.slot(), request, subscribed);
+    subscribed.reply.reason_codes.push_back(
+        suback_code(code, connection.version, request.options.qos));
   }
   const SessionSlot& slot = *connection.slot();
-  if (!slot.is_durable() || waiting.to_commit.empty()) {
-    confirm_routes(std::move(waiting));
-    return;
+  if (subscribed.to_commit.empty()) {
+    needs_.replies.add(std::move(subscribed.reply));
+  } else {
+    needs_.replies.add(std::move(subscribed.reply), slot,
+                       records::Subscribe{slot.in_shard->by, std::move(subscribed.to_commit)});
   }
-  records::Subscribe subscribe{slot.in_shard->by, std::exchange(waiting.to_commit, {})};
-  ask_shard(slot, std::move(subscribe), std::move(waiting));
-  if (planted(Mutant::kSubackBeforeCommit)) {
-    committed(next_barrier_ - 1);
-  }
-}
-
-void SubscribeFlow::ask_shard(const SessionSlot& slot, records::Command command, Waiting waiting) {
-  needs_.link.request(slot.in_shard->shard, std::move(command),
-                      {ShardWaiter::Kind::kSubscribe, next_barrier_});
-  SubscribeOrder::asked(*slot.in_shard);
-  waiting.is_asked = true;
-  waiting_.emplace(next_barrier_++, std::move(waiting));
-}
-
-void SubscribeFlow::committed(std::uint64_t barrier) {
-  const auto found = waiting_.find(barrier);
-  if (found != waiting_.end()) {
-    Waiting waiting = std::move(found->second);
-    waiting_.erase(found);
-    confirm_routes(std::move(waiting));
-  }
-}
-
-void SubscribeFlow::not_committed(std::uint64_t barrier, Instant now) {
-  const auto found = waiting_.find(barrier);
-  if (found == waiting_.end()) {
-    return;
-  }
-  Connection* connection = needs_.connections.find(found->second.connection);
-  waiting_.erase(found);
-  if (connection != nullptr && connection->is<Open>()) {
-    needs_.lifecycle.disconnect(*connection, ReasonCode::kServerBusy, now);
-  }
-}
-
-void SubscribeFlow::confirm_routes(Waiting waiting) {
-  const std::vector<std::uint64_t> groups = std::exchange(waiting.stored_groups, {});
-  const bool has_nodes = needs_.settings.shards.is_clustered;
-  // This front too may have routed a retained message without the subscription
-  // (shards/pending_retained.h).
-  const bool asks_itself = has_nodes || (waiting.is_asked && !needs_.pending_retained.empty());
-  if ((needs_.settings.thread_count == 1 && groups.empty() && !asks_itself) ||
-      waiting.unsubscribes) {
-    finish(waiting);
-    return;
-  }
-  // P-1: the barrier is needed even if every filter is known already. The RouteChange of an earlier
-  // SUBSCRIBE may still be in transit, and so may a retained message that this subscriber saw live.
-  waiting.confirmations = needs_.settings.thread_count - 1U +
-                          static_cast<std::uint32_t>(groups.size()) + (has_nodes ? 1U : 0U) +
-                          (asks_itself ? 1U : 0U);
-  needs_.mailroom.control_to_others(
-      [&] { return RouteBarrier{.from = needs_.settings.self, .barrier = next_barrier_}; });
-  if (has_nodes) {
-    needs_.link.await_nodes({ShardWaiter::Kind::kRoutes, next_barrier_});
-  }
-  if (asks_itself) {
-    needs_.mailroom.control(needs_.settings.self,
-                            RouteBarrier{.from = needs_.settings.self, .barrier = next_barrier_});
-  }
-  for (const std::uint64_t group : groups) {
-    const auto home = ThreadIndex(static_cast<std::uint16_t>(group % needs_.settings.thread_count));
-    needs_.mailroom.control(
-        home, GroupBarrier{.group = group, .from = needs_.settings.self, .barrier = next_barrier_});
-  }
-  waiting_.emplace(next_barrier_++, std::move(waiting));
 }
 
 mqtt::ReasonCode SubscribeFlow::subscribe_one(SessionSlot& slot, const mqtt::FilterRequest& request,
-                                              Waiting& waiting) {
+                                              Subscribed& subscribed) {
   const bool is_shared = request.filter.is_shared();
   if (is_shared && !needs_.settings.offers.shared_subscriptions) {
     return ReasonCode::kSharedSubscriptionsNotSupported;
@@ -156,114 +93,83 @@ mqtt::ReasonCode SubscribeFlow::subscribe_one(SessionSlot& slot, const mqtt::Fil
   const std::size_t held = session.subscriptions.size() + session.shares.subscribed();
   const bool is_full = held >= needs_.settings.limits.subscriptions_max ||
                        (is_shared && session.shares.size() == session::Shares::kMax) ||
-                       needs_.delivery.over_memory_budget() ||
+                       needs_.settings.is_over_budget(needs_.probe.memory_bytes()) ||
                        (slot.is_durable() && !needs_.link.has_room());
   if (is_full && !needs_.subscriptions.contains(slot, request.filter)) {
     return ReasonCode::kQuotaExceeded;
   }
-  const bool is_new = needs_.subscriptions.add(slot, request, waiting.identifier, allowed);
+  const bool is_new = needs_.subscriptions.add(slot, request, subscribed.identifier, allowed);
   // E-026: a shared subscription gets no retained messages, as they are for no particular member.
   const bool reads_retained = !is_shared && needs_.settings.offers.retained_messages &&
                               wants_retained(request.options.retain_handling, is_new);
   const Retained::Reader reader{.qos = request.options.qos,
                                 .all_topics_allowed = allowed == access::FilterAccess::kAll,
-                                .identifier = waiting.identifier};
+                                .identifier = subscribed.identifier};
   // Retained messages that an earlier SUBSCRIBE asked for are still delivered.
   const auto earlier_read =
       reads_retained ? std::nullopt : needs_.retained.go_on_as(slot, request.filter.text(), reader);
   if (slot.is_durable()) {
-    waiting.to_commit.push_back(
+    subscribed.to_commit.push_back(
         {std::string(request.filter.text()),
          {.qos = request.options.qos,
           .no_local = request.options.no_local,
           .retain_as_published = request.options.retain_as_published,
           .all_topics_allowed = reader.all_topics_allowed,
-          .identifier = waiting.identifier,
+          .identifier = subscribed.identifier,
           .retained_pending = (reads_retained && !planted(Mutant::kRetainedReadForgotten)) ||
                               earlier_read.has_value(),
           .retained_read = earlier_read.value_or(Retained::ReadPositions())}});
-    note_group(slot, request, waiting);
+    note_group(slot, request, subscribed);
   }
   if (reads_retained) {
-    waiting.reads.push_back(needs_.retained.prepare(slot, request.filter, reader));
+    subscribed.reply.reads.push_back(needs_.retained.prepare(slot, request.filter, reader));
   }
   return static_cast<ReasonCode>(request.options.qos);
 }
 
 void SubscribeFlow::note_group(const SessionSlot& slot, const mqtt::FilterRequest& request,
-                               Waiting& waiting) const {
+                               Subscribed& subscribed) const {
   if (!request.filter.is_shared()) {
     return;
   }
   const std::uint64_t group =
       SharedSubscriptions::group_of(slot.session.key.tenant, request.filter, needs_.settings);
   if (needs_.link.is_clustered()) {
-    waiting.to_commit.back().options.group = {records::GroupId(group),
-                                              GroupStorage::shard_of(group, needs_.settings),
-                                              needs_.settings.share_strategy};
+    subscribed.to_commit.back().options.group = {records::GroupId(group),
+                                                 GroupStorage::shard_of(group, needs_.settings),
+                                                 needs_.settings.share_strategy};
   } else if (request.options.qos != mqtt::Qos::kAtMostOnce) {
-    waiting.stored_groups.push_back(group);
+    subscribed.reply.stored_groups.push_back(group);
   }
 }
 
-void SubscribeFlow::route_confirmed(std::uint64_t barrier) {
-  const auto found = waiting_.find(barrier);
-  if (found == waiting_.end() || --found->second.confirmations != 0) {
-    return;
-  }
-  const Waiting waiting = std::move(found->second);
-  waiting_.erase(found);
-  finish(waiting);
-}
-
-void SubscribeFlow::finish(const Waiting& waiting) {
-  Connection* connection = needs_.connections.find(waiting.connection);
-  if (connection != nullptr && waiting.is_asked) {
-    needs_.order.answered(*connection);
-  }
-  if (waiting.unsubscribes) {
-    if (connection != nullptr && connection->is<Open>()) {
-      needs_.wire.send(*connection, mqtt::Unsuback{.packet_id = waiting.packet_id,
-                                                   .reason_codes = waiting.reason_codes});
-    }
-    return;
-  }
-  if (connection != nullptr && connection->is<Open>()) {
-    needs_.wire.send(*connection, mqtt::Suback{.packet_id = waiting.packet_id,
-                                               .reason_codes = waiting.reason_codes});
-  }
-  // If the client has disconnected, its persistent session keeps the subscriptions and their reads.
-  for (const std::uint64_t read : waiting.reads) {
-    needs_.retained.begin(read, needs_.long_fanouts.last_added());
-  }
-}
-
-void SubscribeFlow::unsubscribe(Connection& connection, const mqtt::Frame& frame, Instant now) {
+void SubscribeFlow::unsubscribe(Connection& connection, const mqtt::Frame& frame) {
   const auto packet =
       mqtt::decode_unsubscribe(frame, decode_context(connection, needs_.settings.limits.codec));
   if (!packet) {
-    needs_.lifecycle.malformed(connection, packet.error(), now);
+    needs_.lifecycle.malformed(connection, packet.error());
     return;
   }
   SessionSlot& slot = *connection.slot();
-  Waiting waiting{
+  SubscribeReply reply{
       .connection = connection.id, .packet_id = packet->packet_id, .unsubscribes = true};
   std::vector<std::string> ended;
   mqtt::FilterRequest request;
   for (mqtt::FilterRequests rest = packet->requests; rest.next(request);) {
     const bool existed = needs_.subscriptions.remove(slot, request.filter);
     needs_.retained.cancel(slot, request.filter.text());
-    waiting.reason_codes.push_back(
+    reply.reason_codes.push_back(
         std::byte(existed ? ReasonCode::kSuccess : ReasonCode::kNoSubscriptionExisted));
     if (existed) {
       ended.emplace_back(request.filter.text());
     }
   }
   if (!slot.is_durable() || ended.empty()) {
-    finish(waiting);
-    return;
+    needs_.replies.add(std::move(reply));
+  } else {
+    needs_.replies.add(std::move(reply), slot,
+                       records::Unsubscribe{slot.in_shard->by, std::move(ended)});
   }
-  ask_shard(slot, records::Unsubscribe{slot.in_shard->by, std::move(ended)}, std::move(waiting));
 }
 
 }  // namespace godwit::front

@@ -1,5 +1,5 @@
-// Retained stores this front's part of the retained messages, and reads all parts for new
-// subscriptions. The front is the home of some topics (by hash) and asks other fronts for the rest.
+// Retained reads the retained messages for new subscriptions: from this front's part
+// (retained/retained_home.h), and by mail from the parts of the other fronts.
 //
 // A SUBSCRIBE starts a read. The read advances in slices as the subscriber's socket and window take
 // the messages, so a `#` over a million topics needs bounded memory and stalls no other client.
@@ -21,10 +21,8 @@
 
 #include "broker/front/delivery/delivery.h"
 #include "broker/front/delivery/mailroom.h"
-#include "broker/front/shards/shard_link.h"
-#include "broker/front/state/connect_packet.h"
+#include "broker/front/retained/retained_home.h"
 #include "broker/front/state/session_table.h"
-#include "broker/routing/retained/retained_store.h"
 
 namespace godwit::front {
 
@@ -33,38 +31,8 @@ class Retained {
   using ReadPositions = std::vector<records::RetainedPosition>;
 
   Retained(const FrontSettings& settings, SessionTable& sessions, Delivery& delivery,
-           Mailroom& mailroom, ShardLink& link, FrontProbe& probe);
+           RetainedHome& home, Mailroom& mailroom, ShardLink& link, FrontProbe& probe);
 
-  // Returns true if the fronts store this retained message when they publish it. Otherwise its
-  // shard stores it and tells the fronts (P-10). The broker's own topics are local to each node.
-  [[nodiscard]] bool keeps_itself(const mqtt::Publish& publish) const {
-    return publish.retain && (!link_->is_clustered() || is_broker_topic(publish.topic));
-  }
-  [[nodiscard]] ThreadIndex home(TenantId tenant, mqtt::TopicName topic) const;
-  [[nodiscard]] bool is_home(TenantId tenant, mqtt::TopicName topic) const {
-    return settings_->thread_count == 1 || home(tenant, topic) == settings_->self;
-  }
-
-  // Returns true if the message must not be stored: it has QoS 0, so its publisher does not wait
-  // for the disk, and disk space is low.
-  [[nodiscard]] bool is_too_much_for_disk(const mqtt::Publish& publish) const;
-  void count_refused() { probe_->retained_refused(); }
-  // Returns true if this front's store has a message for the topic.
-  [[nodiscard]] bool has(TenantId tenant, mqtt::TopicName topic) const {
-    return store_.contains(tenant, topic);
-  }
-  // Returns true if the store is so near its limits that a message may have no place. The stores of
-  // the other homes hold about as many topics as this store.
-  [[nodiscard]] bool is_nearly_full() const;
-  // Returns how many messages and bytes can be added before the limits are reached.
-  [[nodiscard]] routing::RetainedLimits left() const { return store_.left(); }
-  // Decides whether a message has a place. Called only at the topic's home.
-  [[nodiscard]] Place place_for(const PlaceQuery& query, Instant now);
-  // Stores, replaces or removes a retained message whose home is this front. Never refuses: the
-  // limits were checked before the message was accepted (packets/places.h).
-  void set(TenantId tenant, const mqtt::Publish& publish, Instant received);
-  // Works like `set`, but does not remove expired messages, so it loads many messages faster.
-  void load(TenantId tenant, const mqtt::Publish& publish, Instant received);
   // Records that a live publish with RETAIN goes to a subscriber that has reads in progress.
   void saw_live(SessionSlot& slot, mqtt::TopicName topic);
 
@@ -123,7 +91,7 @@ class Retained {
   // Returns true if some read can continue at once.
   [[nodiscard]] bool has_work() const { return !ready_.empty(); }
 
-  void answer(const RetainedQuery& query, Instant now);
+  // Takes the answer of another front to a query.
   void take(RetainedSlice slice);
 
  private:
@@ -148,11 +116,17 @@ class Retained {
     // The positions last reported to the session's shard. A position from a process with another
     // thread count tells which topics to skip (`was_read`).
     ReadPositions told;
+
+    // Returns the memory that the read uses, apart from its records.
+    [[nodiscard]] std::size_t cost() const;
+    // Moves the read to the position that an earlier connection has reached.
+    void go_on(std::uint16_t thread_count);
+    // Returns the read's positions, counting the messages collected so far.
+    [[nodiscard]] ReadPositions positions(std::uint16_t thread_count, bool home_is_done) const;
   };
 
   enum class Progress : std::uint8_t { kDone, kWaiting, kMore };
 
-  [[nodiscard]] bool has_few_bytes() const;
   // Returns false if it is already known that the read finds nothing.
   [[nodiscard]] bool look_ahead(std::uint64_t number, Read& read);
   // Advances the session's oldest read by one slice.
@@ -171,20 +145,12 @@ class Retained {
   // Returns true if the read is the newest of its filter; only that read reports its position.
   [[nodiscard]] static bool is_newest(std::uint64_t number, const Read& read,
                                       const SessionSlot& slot);
-  // Returns the read's positions, counting the messages collected so far.
-  [[nodiscard]] ReadPositions positions_after(const Read& read, bool home_is_done) const;
-  // Moves the read to the position that an earlier connection has reached.
-  void go_on(Read& read) const;
   // Returns true if an earlier connection read the topic in a process with another thread count.
   [[nodiscard]] bool was_read(const Read& read, mqtt::TopicName topic) const;
   // Returns true if no more messages fit into the slice for a session's queue.
   [[nodiscard]] bool is_slice_full() const;
   // Returns the number that identifies the session in its shard's reply.
   [[nodiscard]] static std::uint64_t number_of(const SessionSlot& slot);
-  // Reads one slice from `store_` into `messages_`, and may remove expired messages. Returns true
-  // if more may follow.
-  [[nodiscard]] bool read_store(TenantId tenant, std::string_view filter, Instant now,
-                                std::string& after);
   [[nodiscard]] bool has_room(const SessionSlot& slot) const;
   // Replaces the reader in the session's reads of this filter. Returns the number of these reads.
   std::size_t replace_reader(const SessionSlot& slot, std::string_view filter,
@@ -197,8 +163,6 @@ class Retained {
   // Ends a read whose topic has no retained message.
   void end_empty(std::uint64_t number, Read& read);
   void drop_records(Read& read);
-  // Returns the memory that a read uses, apart from its records.
-  [[nodiscard]] static std::size_t cost(const Read& read);
   void erase_read(std::uint64_t number);
   void forget_reads(SessionSlot& slot);
 
@@ -208,7 +172,7 @@ class Retained {
   Mailroom* mailroom_;
   ShardLink* link_;
   FrontProbe* probe_;
-  routing::RetainedStore store_;
+  RetainedHome* home_;
   std::map<std::uint64_t, Read> reads_;  // Sorted by number, so oldest first.
   std::uint64_t next_number_ = 1;
   struct Waiter {
@@ -219,7 +183,6 @@ class Retained {
   std::vector<Waiter> advancing_;
   std::uint64_t fanouts_done_ = 0;
   PublishLayouts layouts_;
-  std::vector<mqtt::MessageRef> messages_;
   std::string for_shard_;  // Message records of the slice that is being read.
   std::size_t for_shard_count_ = 0;
 };

@@ -56,13 +56,13 @@ std::uint64_t Retained::prepare(SessionSlot& slot, mqtt::TopicFilter filter, con
   }
   slot.retained_reads->numbers.insert(number);
   slot.retained_reads->by_filter.emplace(read.filter, number);
-  probe_->retained_reads_changed(0, cost(read));
+  probe_->retained_reads_changed(0, read.cost());
   return number;
 }
 
-std::size_t Retained::cost(const Read& read) {
+std::size_t Retained::Read::cost() const {
   constexpr std::size_t kListedBytes = 112;  // Two tree nodes in the session's RetainedReads.
-  return sizeof(Read) + kListedBytes + read.filter.size();
+  return sizeof(Read) + kListedBytes + filter.size();
 }
 
 std::size_t Retained::replace_reader(const SessionSlot& slot, std::string_view filter,
@@ -129,15 +129,15 @@ bool Retained::look_ahead(std::uint64_t number, Read& read) {
   const auto filter = mqtt::TopicFilter::from_checked(read.filter);
   read.homes_end = settings_->thread_count;
   if (filter.has_wildcard()) {
-    go_on(read);
+    read.go_on(settings_->thread_count);
     return true;
   }
   const auto topic = mqtt::TopicName::from_checked(filter.pattern());
-  const ThreadIndex only = home(read.tenant, topic);
+  const ThreadIndex only = home_->home(read.tenant, topic);
   read.home = only.value();
   read.homes_end = static_cast<std::uint16_t>(read.home + 1);
   if (only == settings_->self) {
-    return store_.contains(read.tenant, topic);
+    return home_->has(read.tenant, topic);
   }
   read.asked = true;
   mailroom_->control(only, RetainedQuery{.query = number,
@@ -170,7 +170,7 @@ void Retained::drop_records(Read& read) {
 void Retained::erase_read(std::uint64_t number) {
   const auto read = reads_.find(number);
   drop_records(read->second);
-  probe_->retained_reads_changed(cost(read->second), 0);
+  probe_->retained_reads_changed(read->second.cost(), 0);
   reads_.erase(read);
 }
 
@@ -222,7 +222,7 @@ void Retained::cancel(SessionSlot& slot, std::string_view filter) {
 }
 
 bool Retained::has_room(const SessionSlot& slot) const {
-  return slot.connection != nullptr && slot.connection->is<Open>() && slot.session.queue.empty() &&
+  return slot.connection != nullptr && slot.session.queue.empty() &&
          !(slot.is_durable() && slot.in_shard->takes_retained) &&
          slot.connection->write_buffer.size() <
              std::min(kOutputAhead, settings_->limits.write_buffer_max);

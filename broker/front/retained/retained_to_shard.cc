@@ -40,13 +40,12 @@ std::optional<Retained::ReadPositions> Retained::go_on_as(const SessionSlot& slo
   return reads_.at(std::prev(behind)->second).told;
 }
 
-void Retained::go_on(Read& read) const {
-  const auto here =
-      std::ranges::find(read.told, settings_->thread_count, &records::RetainedPosition::threads);
-  if (here != read.told.end() && here->thread < read.homes_end) {
-    read.home = here->thread;
-    read.after = here->topic;
-    read.read_to = here->topic;
+void Retained::Read::go_on(std::uint16_t thread_count) {
+  const auto here = std::ranges::find(told, thread_count, &records::RetainedPosition::threads);
+  if (here != told.end() && here->thread < homes_end) {
+    home = here->thread;
+    after = here->topic;
+    read_to = here->topic;
   }
 }
 
@@ -68,22 +67,22 @@ bool Retained::is_newest(std::uint64_t number, const Read& read, const SessionSl
   return next == by_filter.end() || next->first != read.filter;
 }
 
-Retained::ReadPositions Retained::positions_after(const Read& read, bool home_is_done) const {
+Retained::ReadPositions Retained::Read::positions(std::uint16_t thread_count,
+                                                  bool home_is_done) const {
   ReadPositions positions;
-  std::ranges::copy_if(read.told, std::back_inserter(positions),
-                       [&](const records::RetainedPosition& position) {
-                         return position.threads != settings_->thread_count;
-                       });
+  std::ranges::copy_if(
+      told, std::back_inserter(positions),
+      [&](const records::RetainedPosition& position) { return position.threads != thread_count; });
   if (positions.size() >= kPositionsMax) {
     positions.erase(positions.begin());
   }
   records::RetainedPosition& here = positions.emplace_back();
-  here.threads = settings_->thread_count;
-  here.thread = read.home;
-  if (home_is_done && read.home + 1 < read.homes_end) {
+  here.threads = thread_count;
+  here.thread = home;
+  if (home_is_done && home + 1 < homes_end) {
     ++here.thread;
   } else {
-    here.topic = read.read_to;
+    here.topic = read_to;
   }
   return positions;
 }
@@ -106,7 +105,7 @@ void Retained::hand_to_shard(std::uint64_t number, Read& read, SessionSlot& slot
   const bool has_begun = read.home > 0 || !read.read_to.empty() || home_is_done;
   ReadPositions positions;
   if (slot.session.is_persistent() && has_begun && !is_last && is_newest(number, read, slot)) {
-    positions = positions_after(read, home_is_done);
+    positions = read.positions(settings_->thread_count, home_is_done);
   }
   const bool has_moved = !positions.empty() && positions != read.told;
   if (for_shard_.empty() && !is_last && !has_moved) {

@@ -74,6 +74,20 @@ void PendingAcks::part_done(std::uint64_t number) {
   }
 }
 
+void PendingAcks::fanned_out(ConnectionId id, mqtt::Qos qos, mqtt::PacketId packet_id) {
+  Connection* const connection = connections_->find(id);
+  if (connection == nullptr || !connection->is<Open>()) {
+    return;
+  }
+  connection->fanning_out = false;
+  if (connection->pending_acks != nullptr && connection->pending_acks->fanout != 0) {
+    part_done(std::exchange(connection->pending_acks->fanout, 0));
+  } else {
+    confirm(*connection, qos, packet_id);
+  }
+  wire_->effect(ResumeInput{id.index});
+}
+
 void PendingAcks::forget_fanout(Connection& connection) {
   if (connection.pending_acks != nullptr && connection.pending_acks->fanout != 0) {
     part_done(std::exchange(connection.pending_acks->fanout, 0));

@@ -46,6 +46,18 @@ class PendingAcks {
   [[nodiscard]] bool waits(const Connection& connection, mqtt::PacketId packet_id);
   // Counts one reply, or the end of a long fan-out, for the acknowledgement `number`.
   void part_done(std::uint64_t number);
+  // Acknowledges a publish that waits for no reply, after the client's earlier publishes.
+  void confirm(Connection& connection, mqtt::Qos qos, mqtt::PacketId id,
+               mqtt::ReasonCode reason = mqtt::ReasonCode::kSuccess) {
+    // MQTT-3.3.4-1: every session and store concerned has the message, so it may be acknowledged.
+    if (qos != mqtt::Qos::kAtMostOnce) {
+      const auto type =
+          qos == mqtt::Qos::kAtLeastOnce ? mqtt::PacketType::kPuback : mqtt::PacketType::kPubrec;
+      add(connection, {.type = type, .packet_id = id, .reason = reason});
+    }
+  }
+  // Handles the end of a client's fan-out that took several turns, and resumes the client's input.
+  void fanned_out(ConnectionId id, mqtt::Qos qos, mqtt::PacketId packet_id);
   // Stops waiting for the long fan-out of a client that has disconnected.
   void forget_fanout(Connection& connection);
   // Calls `next` when every publish that waits now is done, or at once if none waits.

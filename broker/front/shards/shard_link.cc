@@ -3,14 +3,12 @@
 namespace godwit::front {
 
 ShardId ShardLink::shard_of(TenantId tenant, std::string_view name) const {
-  const std::uint64_t hash = session::hash_of(settings_->shards.placement_key, tenant, name);
-  return ShardId(static_cast<std::uint16_t>(hash % settings_->shards.count));
+  return shard_of(session::hash_of(settings_->shards.placement_key, tenant, name));
 }
 
 std::uint64_t client_hash(const session::SessionKey& key, const FrontSettings& settings) {
-  const HashKey secret =
-      settings.shards.count > 0 ? settings.shards.placement_key : settings.hash_key;
-  const std::uint64_t hash = session::hash_of(secret, key.tenant, key.client_id.view());
+  const std::uint64_t hash =
+      session::hash_of(settings.shards.placement_key, key.tenant, key.client_id.view());
   return hash == 0 ? 1 : hash;
 }
 

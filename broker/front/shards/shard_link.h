@@ -23,7 +23,7 @@ struct ShardWaiter {
     kNobody,
     kPublish,         // A pending acknowledgement (shards/pending_acks.h).
     kOpen,            // A connection that opens its session, by connection number.
-    kSubscribe,       // A SUBSCRIBE or UNSUBSCRIBE to commit (packets/subscribe_flow.h).
+    kSubscribe,       // A SUBSCRIBE or UNSUBSCRIBE to commit (packets/subscribe_replies.h).
     kRetained,        // A session that receives retained messages, by Retained::number_of.
     kNewestStored,    // A retained message published at QoS 0 (shards/shard_publisher.h).
     kRetainedStored,  // A retained message that PendingRetained tracks (shards/pending_retained.h).
@@ -32,7 +32,7 @@ struct ShardWaiter {
     kSession,         // A connection that ends if the request is refused, by connection number.
     kGroup,           // The home of a shared group, by connection number (see GroupStorage).
     kClaim,           // A claimed message of a shared group (fanout/shared/shared_groups.h).
-    kRoutes,          // A SUBSCRIBE that waits for other nodes (packets/subscribe_flow.h).
+    kRoutes,          // A SUBSCRIBE that waits for other nodes (packets/subscribe_replies.h).
     kFenced,          // A connection that was fenced after its DISCONNECT (see Takeovers).
     kPlaces,          // Publishes that wait for a place to be retained (packets/places.h).
   };
@@ -56,8 +56,6 @@ class ShardLink {
  public:
   explicit ShardLink(const FrontSettings& settings) : settings_(&settings) {}
 
-  // Returns false if there are no shards; sessions then live only in the fronts.
-  [[nodiscard]] bool exists() const { return settings_->shards.count > 0; }
   [[nodiscard]] std::uint16_t shard_count() const { return settings_->shards.count; }
   // Returns true if the shards belong to a cluster of several nodes.
   [[nodiscard]] bool is_clustered() const { return settings_->shards.is_clustered; }
@@ -70,6 +68,10 @@ class ShardLink {
   // Returns the shard of a client id's session or of a topic's retained message. The result is
   // equal on all nodes and after every restart.
   [[nodiscard]] ShardId shard_of(TenantId tenant, std::string_view name) const;
+  // Returns the same shard for a client id whose client_hash is known.
+  [[nodiscard]] ShardId shard_of(std::uint64_t hash) const {
+    return ShardId(static_cast<std::uint16_t>(hash % settings_->shards.count));
+  }
 
   // Queues a request. The request expires if it has not been sent to a leader by `until`.
   void request(ShardId shard, records::Command command, ShardWaiter waiter = {},

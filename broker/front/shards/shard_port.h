@@ -21,8 +21,9 @@ class ShardPort {
                         Instant now) = 0;
   // Returns when the next turn is due if nothing else happens.
   [[nodiscard]] virtual Instant next_deadline() const = 0;
-  // Announces that the process is stopping: from now on other nodes may take over its work.
-  virtual void leave() = 0;
+  // Announces that the process is stopping: from now on other nodes may take over its work. Returns
+  // the waiting wills that would end with the process, for Front::stop.
+  [[nodiscard]] virtual std::vector<records::WillToMatch> leave() = 0;
   // Announces that the front has no more requests. Returns true when nothing is left to do on this
   // thread; until then it is called in each turn.
   [[nodiscard]] virtual bool finish() = 0;

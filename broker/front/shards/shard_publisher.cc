@@ -20,7 +20,7 @@ std::size_t listed_bytes(const std::string& name) {
 }  // namespace
 
 std::uint32_t ShardPublisher::answers(const mqtt::Publish& publish, const Source& source) const {
-  if (publish.qos == mqtt::Qos::kAtMostOnce || !link_->exists()) {
+  if (publish.qos == mqtt::Qos::kAtMostOnce) {
     return 0;
   }
   return static_cast<std::uint32_t>(source.shards.size()) + (source.retained != nullptr ? 1U : 0U);
@@ -28,9 +28,6 @@ std::uint32_t ShardPublisher::answers(const mqtt::Publish& publish, const Source
 
 void ShardPublisher::send(const mqtt::Publish& publish, const Source& source,
                           std::uint64_t pending_ack) {
-  if (!link_->exists()) {
-    return;
-  }
   if (publish.qos == mqtt::Qos::kAtMostOnce) {
     if (source.retained != nullptr) {
       store_newest(*source.retained, source);

@@ -50,7 +50,7 @@ Connection& ConnectionTable::add(Instant now) {
 
 void ConnectionTable::remove(Connection& connection) {
   CHECK(!connection.is<Vacant>() && connection.write_buffer.empty());
-  const ConnectionId id{connection.id.index, next_generation(connection.id.generation)};
+  const ConnectionId id{connection.id.index, connection.id.generation + 1};
   // The slot is reset in place, because the list of dirty connections may still refer to it.
   connection.state = Vacant{};
   connection.id = id;
@@ -62,7 +62,6 @@ void ConnectionTable::remove(Connection& connection) {
   connection.waits_for_shards = false;
   connection.waits_for_retained = false;
   connection.silenced = false;
-  connection.qos2_ids_before = 0;
   connection.keep_alive_seconds = 0;
   connection.maximum_packet_size = UINT32_MAX;
   connection.aliases = nullptr;

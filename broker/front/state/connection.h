@@ -96,8 +96,7 @@ struct Connection {
   // Nothing more is sent: the client has sent DISCONNECT (MQTT-3.14.4-1), or another connection
   // owns the session (P-9).
   bool silenced = false;
-  std::uint16_t qos2_ids_before = 0;     // Inbound QoS 2 ids that earlier connections left open.
-  std::uint16_t keep_alive_seconds = 0;  // 0 means no keep alive.
+  std::uint16_t keep_alive_seconds = 0;                // 0 means no keep alive.
   std::uint32_t maximum_packet_size = UINT32_MAX;      // The client's limit for packets sent to it.
   std::unique_ptr<TopicAliases> aliases;               // Null if neither direction uses aliases.
   std::unique_ptr<Reauthentication> reauthentication;  // Null if CONNECT named no method.

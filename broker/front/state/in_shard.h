@@ -43,14 +43,12 @@ struct InShard {
   bool keeps_will = true;
   // A copy of the will that the shard holds. Connected subscribers get it when this process stops.
   std::optional<ArmedWill> will;
-  // The front sends no more commands for the session: it is closed, or another connection owns it.
-  bool is_over = false;
-  // The connection's number, once the client has sent DISCONNECT. In a cluster the connection is
+  // Another connection owns the session, so the front sends no more commands for it.
+  bool is_fenced = false;
+  // The client has sent DISCONNECT. In a cluster the connection is
   // closed only when the session's shard knows of the DISCONNECT. So a client that waits for the
   // close and then connects to another node finds the session as it left it.
-  std::optional<records::ConnectionNumber> farewell;
-  // The connection has ended, and some of its publishes are not safe yet.
-  bool is_publishing = false;
+  bool said_farewell = false;
   // The client may see all topics except those that begin with '$', so delivery needs no check.
   bool all_topics_allowed = false;
   // Number of the client's SUBSCRIBEs and UNSUBSCRIBEs without a reply yet

@@ -23,7 +23,7 @@ struct ArmedWill {
 };
 
 struct PendingConnect {
-  session::SessionKey key;
+  session::SessionKey key;      // Has only the client id until the client is authenticated.
   PeerIdentity peer;            // The connection's peer, during a move to another front.
   access::Principal principal;  // Set once authenticated.
   mqtt::ProtocolVersion version{};

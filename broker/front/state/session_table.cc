@@ -16,7 +16,7 @@ SessionSlot& SessionTable::add(const session::SessionKey& key) {
   free_.pop_back();
   auto slot = std::make_unique<SessionSlot>();
   slot->subscriber = subscriber;
-  slot->generation = std::exchange(next_generation_, next_generation(next_generation_));
+  slot->generation = next_generation_++;
   slot->session.key = key;
   slots_.all[subscriber.value()] = std::move(slot);
   by_key_.link(subscriber);
@@ -35,7 +35,7 @@ void SessionTable::remove(SessionSlot& slot) {
 
 SessionSlot* SessionTable::find(const session::SessionKey& key) {
   const routing::Subscriber subscriber =
-      by_key_.find(hash_(key), [&](const SessionSlot& slot) { return slot.session.key == key; });
+      by_key_.find(key.hash, [&](const SessionSlot& slot) { return slot.session.key == key; });
   return subscriber == routing::Subscriber{} ? nullptr : &at(subscriber);
 }
 

@@ -1,4 +1,4 @@
-// The sessions that live on this front, and their connections.
+// The sessions of the clients that are connected to this front.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <map>
 #include <memory>
-#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -34,17 +33,11 @@ struct RetainedReads {
 };
 
 struct SessionSlot {
-  routing::Subscriber subscriber;  // The session's number in the topic index and in the table.
-  routing::Subscriber next;        // Next slot in the hash bucket; managed by the table.
-  std::uint32_t generation = 0;    // Tells this session from earlier ones in the slot, for timers.
-  Connection* connection = nullptr;  // Null while the client is disconnected.
+  routing::Subscriber subscriber;    // The session's number in the topic index and in the table.
+  routing::Subscriber next;          // Next slot in the hash bucket; managed by the table.
+  std::uint32_t generation = 0;      // Tells this session from earlier ones in the slot.
+  Connection* connection = nullptr;  // Null only while the session begins or ends.
   session::Session session;
-
-  std::optional<ArmedWill> will;
-  Instant will_due = kNever;  // End of the Will Delay Interval, while that interval runs.
-  Instant expires = kNever;   // Time of session expiry, while the client is disconnected.
-
-  Instant timer_armed = kNever;  // The deadline in the timer wheel; kNever means none.
 
   std::unique_ptr<RetainedReads> retained_reads;  // Null without reads. Managed by Retained.
   std::unique_ptr<InShard> in_shard;              // Null if no shard knows the session.
@@ -83,8 +76,7 @@ static_assert(sizeof(SessionSlot) <= 256);
 
 class SessionTable {
  public:
-  explicit SessionTable(HashKey hash_key)
-      : hash_{session::SessionKeyHash(hash_key)}, by_key_(slots_, hash_) {}
+  SessionTable() : by_key_(slots_, hash_) {}
   SessionTable(const SessionTable&) = delete;
   SessionTable& operator=(const SessionTable&) = delete;
 
@@ -122,11 +114,7 @@ class SessionTable {
     }
   };
   struct HashOfSlot {
-    session::SessionKeyHash hash;
-    std::uint32_t operator()(const session::SessionKey& key) const {
-      return static_cast<std::uint32_t>(hash(key));
-    }
-    std::uint32_t operator()(const SessionSlot& slot) const { return (*this)(slot.session.key); }
+    std::uint32_t operator()(const SessionSlot& slot) const { return slot.session.key.hash; }
   };
 
   HashOfSlot hash_;

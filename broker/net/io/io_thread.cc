@@ -89,7 +89,7 @@ Duration IoThread::wait_time(Instant now, Duration longest) {
   const Instant due =
       std::min({needs_.front.next_deadline(), closer_.next_deadline(), handshakes_.next_deadline(),
                 unread_logins_.empty() ? kNever : unread_logins_.front().due, drained_by_,
-                needs_.shards == nullptr ? kNever : needs_.shards->next_deadline()});
+                needs_.shards.next_deadline()});
   // An earlier alarm stays set: it costs only one turn, and deadlines mostly move later.
   if (due == kNever || alarm_at_ <= due) {
     return longest;
@@ -294,21 +294,20 @@ void IoThread::finish_turn(front::Turn& turn) {
   }
   flush_above_ = needs_.front.output_bytes() + kFlushAfterBytes;
   post_mail();
-  if (stalled_ && needs_.shards != nullptr) {
+  if (stalled_) {
     // The shards still run, because other nodes wait for them. The next turn handles their answers.
     records::ShardMail nothing;
-    needs_.shards->exchange(nothing, shard_answers_, turn.now);
+    needs_.shards.exchange(nothing, shard_answers_, turn.now);
   }
 }
 
 bool IoThread::talk_to_shards(front::Turn& turn) {
   // Shards with a backlog always have more answers, but sockets must be served in between.
   const bool is_over_time = turn.now > working_since_ + kHandlingTimeMax;
-  if (needs_.shards == nullptr ||
-      (std::exchange(has_talked_, true) && is_over_time && needs_.front.shard_mail().empty())) {
+  if (std::exchange(has_talked_, true) && is_over_time && needs_.front.shard_mail().empty()) {
     return false;
   }
-  needs_.shards->exchange(needs_.front.shard_mail(), shard_answers_, turn.now);
+  needs_.shards.exchange(needs_.front.shard_mail(), shard_answers_, turn.now);
   return hear_shards(turn);
 }
 
@@ -380,8 +379,7 @@ void IoThread::carry_out(front::ResumeInput& effect, front::Turn& /*turn*/) {
 
 void IoThread::end_if_drained(Instant now) {
   const bool is_drained =
-      sockets_.count() == 0 &&
-      (needs_.shards == nullptr || (needs_.front.is_settled() && needs_.shards->finish()));
+      sockets_.count() == 0 && needs_.front.is_settled() && needs_.shards.finish();
   if (!is_drained && now < drained_by_) {
     return;
   }

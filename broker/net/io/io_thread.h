@@ -66,7 +66,7 @@ class IoThread final : public AuthenticationReply {
  public:
   struct Needs {
     front::Front& front;
-    front::ShardPort* shards = nullptr;  // Null if there are no shards.
+    front::ShardPort& shards;
     AuthenticationService& authentication;
     const Clock& clock;
     MetricSheet& metrics;

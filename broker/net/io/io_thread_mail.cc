@@ -163,10 +163,8 @@ void IoThread::take(Stop& /*stop*/, front::Turn& turn) {
   }
   phase_ = Phase::kDraining;
   drained_by_ = add_saturating(turn.now, settings_.drain_deadline);
-  needs_.front.stop(turn);
-  if (needs_.shards != nullptr) {
-    needs_.shards->leave();  // Announce the stop now: vanished clients may delay the drain.
-  }
+  // The shards learn of the stop now, because vanished clients may delay the drain.
+  needs_.front.stop(needs_.shards.leave(), turn);
 }
 
 front::PeerInfo IoThread::peer(std::string address, std::uint16_t listener) const {

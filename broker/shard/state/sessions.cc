@@ -68,7 +68,7 @@ Sessions::Sessions(HashKey hash_key, const records::Keys& keys, StateReader& rea
     : keys_(keys),
       reader_(reader),
       writer_(writer),
-      by_key_(0, session::SessionKeyHash(hash_key)),
+      hash_key_(hash_key),
       index_(hash_key),
       group_index_(hash_key) {}
 
@@ -80,7 +80,7 @@ DurableSession* Sessions::find(SessionNumber number) {
 }
 
 DurableSession* Sessions::find(TenantId tenant, std::string_view client_id) {
-  const auto found = by_key_.find({tenant, client_id});
+  const auto found = by_key_.find(session::make_key(hash_key_, tenant, client_id));
   return found == by_key_.end() ? nullptr : found->second;
 }
 
@@ -157,7 +157,8 @@ DurableSession& Sessions::add(std::unique_ptr<DurableSession> session) {
   free_slots_.pop_back();
   by_slot_[session->slot.value()] = session.get();
   if (!session->row.ended) {
-    by_key_[{session->row.tenant, session->row.client_id}] = session.get();
+    by_key_[session::make_key(hash_key_, session->row.tenant, session->row.client_id)] =
+        session.get();
     groups_ += is_of_group(session->row.client_id) ? 1 : 0;
     connected_ += session->connected() && !is_of_group(session->row.client_id) ? 1 : 0;
     id_bytes_ += session->row.client_id.size();
@@ -207,7 +208,7 @@ void Sessions::end(DurableSession& session) {
   session.row.ended = true;
   session.row.formers.clear();
   session.row.will.reset();
-  by_key_.erase({session.row.tenant, session.row.client_id});
+  by_key_.erase(session::make_key(hash_key_, session.row.tenant, session.row.client_id));
   groups_ -= is_of_group(session.row.client_id) ? 1 : 0;
   id_bytes_ -= session.row.client_id.size();
   while (session.subscriptions.size() > 0) {

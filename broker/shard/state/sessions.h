@@ -136,6 +136,7 @@ class Sessions {
   Queued queued_;
   records::SessionNumber last_;
   std::unordered_map<records::SessionNumber, std::unique_ptr<DurableSession>> by_number_;
+  const HashKey hash_key_;
   std::unordered_map<session::SessionKey, DurableSession*, session::SessionKeyHash> by_key_;
   std::size_t groups_ = 0;        // Number of sessions in `by_key_` that belong to shared groups.
   std::size_t connected_ = 0;     // Number of clients' sessions that are connected.

@@ -52,6 +52,15 @@ class Wills {
   [[nodiscard]] std::size_t bytes() const { return bytes_; }
   // Returns the wills that are due and not published, for a new leader.
   [[nodiscard]] std::vector<WillDue> due() const;
+  // Visits the number and the row of each will that is not published yet, due or not.
+  template <class Visit>
+  void for_each_unpublished(Visit visit) const {
+    for (const auto& [number, will] : wills_) {
+      if (will.places == 0) {
+        visit(number, will);
+      }
+    }
+  }
 
  private:
   void save(records::WillNumber number, const records::DueWillRow& will);

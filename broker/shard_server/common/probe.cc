@@ -16,7 +16,7 @@ Probe::Probe(MetricSheet& sheet)
       sessions_(&sheet.add(
           {kGauge, "godwit_sessions", "Sessions held, of connected clients and of absent ones."})),
       sessions_absent_(&sheet.add({kGauge, "godwit_shard_sessions_absent",
-                                   "Sessions on disk whose client is not connected."})),
+                                   "Sessions in shards whose client is not connected."})),
       subscriptions_(&sheet.add({kGauge, "godwit_subscriptions", "Subscriptions held."})),
       queued_messages_(&sheet.add(
           {kGauge, "godwit_queue_messages", "Messages waiting in the queues of sessions."})),

@@ -123,6 +123,18 @@ void LocalShards::for_each_group(
   }
 }
 
+std::vector<WillToMatch> LocalShards::waiting_wills() const {
+  std::vector<WillToMatch> wills;
+  for (const LocalShard& local : all_) {
+    local.replica->shard().wills().for_each_unpublished(
+        [&](records::WillNumber number, const records::DueWillRow& will) {
+          wills.push_back(
+              {local.id, will.session, number, will.client_id, will.user_name, will.message});
+        });
+  }
+  return wills;
+}
+
 bool LocalShards::have_settled() const {
   return std::ranges::all_of(all_, [](const LocalShard& local) {
     return local.leadership && local.leadership->attachment() != records::Attachment() &&

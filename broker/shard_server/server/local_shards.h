@@ -10,6 +10,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "broker/records/group_list.h"
 #include "broker/shard_server/client/shard_client.h"
@@ -108,6 +109,8 @@ class LocalShards {
   void for_each_route(const std::function<void(const RouteTold&)>& visit) const;
   // Visits the shared groups that have a session.
   void for_each_group(const std::function<void(TenantId, records::GroupId)>& visit) const;
+  // Returns the wills of ended connections that are not published yet.
+  [[nodiscard]] std::vector<WillToMatch> waiting_wills() const;
   // On a single node, returns whether every shard has attached this process and has taken the
   // messages that other shards had for it at the start. From then on, no client reads a retained
   // message while a newer one is on its way to replace it.

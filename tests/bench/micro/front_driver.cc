@@ -15,11 +15,15 @@ namespace godwit::bench {
 
 using front::ConnectionIndex;
 
-FrontDriver::FrontDriver(const std::shared_ptr<const access::Policy>& policy,
-                         std::uint16_t threads) {
+FrontDriver::FrontDriver(const std::shared_ptr<const access::Policy>& policy, std::uint16_t threads)
+    : shards_(nullptr, threads, turn_.now) {
   for (std::uint16_t i = 0; i < threads; ++i) {
     const front::FrontSettings settings{
-        .self = ThreadIndex(i), .thread_count = threads, .hash_key = kHashKey};
+        .self = ThreadIndex(i),
+        .thread_count = threads,
+        .hash_key = kHashKey,
+        .shards = {
+            .count = testkit::WorldShards::kCount, .node = NodeId(1), .placement_key = kHashKey}};
     Thread& thread = *threads_.emplace_back(std::make_unique<Thread>());
     thread.front = std::make_unique<front::Front>(settings, policy, random_, thread.metrics,
                                                   Log(log_sink_), turn_.now);
@@ -84,6 +88,7 @@ void FrontDriver::turn(Thread& thread) {
   while (!thread.front->effects().empty()) {
     carry_out_effects(thread);
     post_mail(thread);
+    ask_shards(thread);
     flush_dirty(thread);
   }
   say_answers(thread);
@@ -128,6 +133,21 @@ void FrontDriver::post_mail(Thread& thread) {
     batch.control.swap(outgoing[to].control);
     threads_[to]->inbox.push_back(std::move(batch));
   }
+}
+
+// These clients have clean sessions, so only a CONNECT, which follows an effect, asks a shard.
+void FrontDriver::ask_shards(Thread& thread) {
+  if (thread.front->shard_mail().empty()) {
+    return;
+  }
+  {
+    const NotCounted their_work;
+    thread.shard_answers.clear();
+    for (records::Answers::One& one : shards_.run(thread.front->shard_mail())) {
+      thread.shard_answers.push_back(std::move(one.answer));
+    }
+  }
+  thread.front->answers(thread.shard_answers, turn_);
 }
 
 void FrontDriver::flush_dirty(Thread& thread) {

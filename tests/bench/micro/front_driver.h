@@ -2,7 +2,8 @@
 // broker/net/io/io_thread.cc does them, in which each client's bytes are shown in place, mail is
 // posted in batches, and each dirty write buffer is gathered and reported as written.
 //
-// What the clients do themselves (read packets, write acknowledgements) is not counted.
+// The work of the clients (reading packets, writing acknowledgements) and of the shards is not
+// counted.
 //
 // Thread: the main one. Time stands still.
 #pragma once
@@ -23,6 +24,7 @@
 #include "broker/front/state/pending_connect.h"
 #include "broker/mqtt/frame.h"
 #include "broker/mqtt/types/types.h"
+#include "tests/testkit/world_shards.h"
 
 namespace godwit::bench {
 
@@ -86,6 +88,7 @@ class FrontDriver {
     std::unique_ptr<front::Front> front;
     std::vector<Input> inputs;
     std::vector<front::MailBatch> inbox;
+    std::vector<records::Answer> shard_answers;
     std::vector<Reader> readers;                    // By connection index.
     std::vector<front::ConnectionIndex> answering;  // Readers with answers.
   };
@@ -95,6 +98,7 @@ class FrontDriver {
   void show_inputs(Thread& thread);
   void take_mail(Thread& thread);
   void post_mail(Thread& thread);
+  void ask_shards(Thread& thread);
   void flush_dirty(Thread& thread);
   void flush(Thread& thread, front::ConnectionIndex index);
   void carry_out_effects(Thread& thread);
@@ -106,6 +110,7 @@ class FrontDriver {
   CountingRandom random_;
   SilentLogSink log_sink_;
   front::Turn turn_{Instant{} + std::chrono::hours(1)};
+  testkit::WorldShards shards_;
   std::uint64_t delivered_ = 0;
   std::vector<std::unique_ptr<Thread>> threads_;
 

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "storage/memory_marker_store.h"
-#include "storage/memory_store.h"
+#include "tests/testkit/lossy_store.h"
 
 namespace godwit::app {
 namespace {
@@ -71,7 +71,7 @@ class SlowStore final : public storage::Store {
  private:
   Events& events_;
   std::mutex gate_;
-  storage::MemoryStore store_;
+  storage::LossyStore store_;
 };
 
 CommitWork entry(std::uint64_t number) {

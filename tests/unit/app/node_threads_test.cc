@@ -46,7 +46,7 @@ class RunningNode {
       shares_.push_back(std::make_unique<IoShare>(
           settings, IoShare::Needs{.policy = access::Policy::allow_all(),
                                    .authentication = authentication_,
-                                   .shards = &shards_->port(ThreadIndex(index)),
+                                   .shards = shards_->port(ThreadIndex(index)),
                                    .clock = clock_,
                                    .log = log}));
       mailboxes.push_back(&shares_.back()->thread().mailbox());

@@ -61,7 +61,7 @@ TEST(TimerWheel, hands_back_the_whole_token) {
   std::vector<TimerToken> fired;
   wheel.advance(kStart + kTick, fired);
   ASSERT_EQ(fired.size(), 1U);
-  EXPECT_EQ(fired[0].kind_and_generation, 0xABCD0001U);
+  EXPECT_EQ(fired[0].generation, 0xABCD0001U);
 }
 
 TEST(TimerWheel, far_deadlines_do_not_fire_early) {

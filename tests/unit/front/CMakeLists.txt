@@ -4,7 +4,7 @@ add_room_test(front
           cluster_load_test.cc cluster_loss_test.cc cluster_retained_limit_test.cc
           cluster_retained_test.cc cluster_rights_test.cc cluster_start_test.cc cluster_test.cc
           connect_refused_test.cc connect_test.cc denied_queue_test.cc durable_test.cc
-          forwarding_test.cc gauges_test.cc ids_test.cc keep_alive_test.cc large_message_test.cc
+          forwarding_test.cc gauges_test.cc keep_alive_test.cc large_message_test.cc
           offers_test.cc peer_test.cc pending_acks_test.cc pending_retained_test.cc publish_test.cc
           reauthentication_test.cc resume_test.cc resumed_test.cc retained_race_test.cc
           retained_read_test.cc retained_reads_bound_test.cc retained_resume_test.cc
@@ -16,16 +16,3 @@ add_room_test(front
           will_test.cc
           ../routing/allocation_count.cc
   MAY_USE testkit)
-
-# Once more with sessions in memory (storage.enabled = false): the same rules, another keeper.
-if(TARGET unit_front)
-  # The tests that are left out choose their keeper themselves, and would only run twice.
-  add_test(NAME unit_front_in_memory
-           COMMAND unit_front "--gtest_filter=-Cluster.*:ClusterClean.*:ClusterLoad.*:Everywhere/*"
-           WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}")
-  set_tests_properties(
-    unit_front_in_memory
-    PROPERTIES LABELS unit ENVIRONMENT
-               "GODWIT_WORLD_SHARDS=0;GTEST_OUTPUT=xml:${CMAKE_BINARY_DIR}/gtest/unit_front_in_memory.xml"
-  )
-endif()

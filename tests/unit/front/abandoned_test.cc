@@ -64,16 +64,14 @@ TEST_P(Abandoned, session_stays_while_its_owner_can_log_in) {
 // A replica of an earlier version would keep the session and differ from the others permanently.
 TEST_P(Abandoned, session_in_a_shard_stays_while_a_node_has_an_earlier_version) {
   const auto meet = [&](bool knows_verdicts) {
-    for (std::size_t place = 0; place < node_count() && node(place).has_shards(); ++place) {
+    for (std::size_t place = 0; place < node_count(); ++place) {
       node(place).shards().server().met(NodeId(9), knows_verdicts);
     }
   };
   leave_session_with_message("old");
   removed_.names = {"old"};
   meet(false);
-  if (GetParam() != Deployment::kMemory) {
-    EXPECT_EQ(answer_to_new_user(), ReasonCode::kClientIdentifierNotValid);
-  }
+  EXPECT_EQ(answer_to_new_user(), ReasonCode::kClientIdentifierNotValid);
   meet(true);
   EXPECT_EQ(answer_to_new_user(), ReasonCode::kSuccess);
 }
@@ -131,14 +129,7 @@ TEST_P(Abandoned, session_remembers_that_its_owner_has_a_certificate) {
   EXPECT_EQ(answer_to_new_user(), ReasonCode::kClientIdentifierNotValid);
 }
 
-INSTANTIATE_TEST_SUITE_P(Everywhere, Abandoned,
-                         testing::Values(Deployment::kMemory, Deployment::kStore,
-                                         Deployment::kCluster),
-                         name_of_deployment);
-
-class AbandonedOnDisk : public Abandoned {};
-
-TEST_P(AbandonedOnDisk, session_stays_ended_when_the_log_is_read_under_other_users) {
+TEST_P(Abandoned, session_stays_ended_when_the_log_is_read_under_other_users) {
   leave_session_with_message("old");
   removed_.names = {"old"};
   EXPECT_EQ(answer_to_new_user(), ReasonCode::kSuccess);
@@ -149,7 +140,7 @@ TEST_P(AbandonedOnDisk, session_stays_ended_when_the_log_is_read_under_other_use
   EXPECT_FALSE(device.has_packets());
 }
 
-TEST_P(AbandonedOnDisk, lower_expiry_limit_counts_from_when_the_client_left) {
+TEST_P(Abandoned, lower_expiry_limit_counts_from_when_the_client_left) {
   const auto is_present = [&](std::string_view id) {
     return answer_to(open(), id, persistent_v5()).session_present;
   };
@@ -168,7 +159,7 @@ TEST_P(AbandonedOnDisk, lower_expiry_limit_counts_from_when_the_client_left) {
   EXPECT_FALSE(is_present("left too"));
 }
 
-INSTANTIATE_TEST_SUITE_P(Everywhere, AbandonedOnDisk,
+INSTANTIATE_TEST_SUITE_P(Everywhere, Abandoned,
                          testing::Values(Deployment::kStore, Deployment::kCluster),
                          name_of_deployment);
 

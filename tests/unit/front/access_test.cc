@@ -149,14 +149,27 @@ TEST(Access, frees_the_id_of_a_repeat_that_it_refuses) {
   mqtt::Publish repeat = make_publish("secret/x", "taken", Qos::kExactlyOnce, 9);
   repeat.dup = true;
   again.send(repeat);
-  const bool is_refused =
-      again.expect<mqtt::PublishAck>().reason_code == ReasonCode::kNotAuthorized;
-  EXPECT_EQ(is_refused, world.has_shards());  // In memory, a known id skips the rules.
-  if (!is_refused) {
-    again.send(testkit::make_ack(PacketType::kPubrel, PacketId(9)));
-    again.expect<mqtt::PublishAck>();
-  }
+  EXPECT_EQ(again.expect<mqtt::PublishAck>().reason_code, ReasonCode::kNotAuthorized);
   again.send(make_publish("open/x", "next", Qos::kExactlyOnce, 9));
+  EXPECT_EQ(texts_of(alice.take_publishes()), (std::vector<std::string>{"taken", "next"}));
+}
+
+// MQTT-4.3.3-10: the front knows the id of a clean session's repeat, so the rules are not asked.
+TEST(Access, is_not_asked_about_a_repeat_in_a_clean_session) {
+  FrontWorld world;
+  TestClient& alice = world.connect("alice", as_user("alice"));
+  subscribe(alice, "#", {.qos = Qos::kExactlyOnce});
+  TestClient& bob = world.connect("bob", as_user("bob", ConnectSpec{}));
+  mqtt::Publish publish = make_publish("secret/x", "taken", Qos::kExactlyOnce, 9);
+  bob.send(publish);
+  bob.expect<mqtt::PublishAck>();
+  world.set_policy(*secret_world().policy);
+  publish.dup = true;
+  bob.send(publish);
+  EXPECT_EQ(bob.expect<mqtt::PublishAck>().reason_code, ReasonCode::kSuccess);
+  bob.send(testkit::make_ack(PacketType::kPubrel, PacketId(9)));
+  bob.expect<mqtt::PublishAck>();
+  bob.send(make_publish("open/x", "next", Qos::kExactlyOnce, 9));
   EXPECT_EQ(texts_of(alice.take_publishes()), (std::vector<std::string>{"taken", "next"}));
 }
 

@@ -132,21 +132,21 @@ TEST(Backpressure, of_a_client_that_never_acknowledges_ends_in_its_queue) {
   expect_no_memory_held(world);
 }
 
-// E-054: messages in flight to a persistent session are held in memory too, so they count.
+// E-054: a front holds the messages in flight to a member of a shared group, so they count.
 TEST(Backpressure, counts_messages_in_flight_against_the_memory_budget) {
   WorldOptions options;
   options.memory_budget_bytes = 1'000'000;
-  options.has_shards = false;  // With shards, the messages are on disk.
   FrontWorld world(options);
-  TestClient& client = world.connect("c", persistent_v5());
+  TestClient& client = world.connect("c", ConnectSpec{});
   TestClient& publisher = world.connect("publisher", ConnectSpec{});
-  subscribe(client, "t", {.qos = Qos::kAtLeastOnce});
+  subscribe(client, "$share/g/t", {.qos = Qos::kAtLeastOnce});
   std::size_t taken = 0;
   for (std::uint16_t i = 1; i <= 50; ++i) {
     publisher.send(make_publish("t", std::string(100'000, 'x'), Qos::kAtLeastOnce, i));
     taken += publisher.expect<mqtt::PublishAck>().reason_code == ReasonCode::kSuccess ? 1 : 0;
   }
   EXPECT_LE(taken, 12U);
+  EXPECT_GE(world.metric("godwit_in_flight_bytes"), 900'000);
   for (const auto& publish : client.take_publishes()) {
     client.send(make_ack(PacketType::kPuback, publish.packet_id));
   }
@@ -177,6 +177,30 @@ TEST(Backpressure, bounds_the_bytes_in_flight_to_a_kept_session) {
   }
   EXPECT_EQ(static_cast<std::int64_t>(seen),
             100 - world.metric("godwit_messages_dropped_total", "queue_full"));
+  expect_no_memory_held(world);
+}
+
+// E-054: the same limit applies to the messages of a shared group that a front holds in flight.
+TEST(Backpressure, bounds_the_bytes_in_flight_to_a_clean_member_of_a_group) {
+  WorldOptions options;
+  options.limits.queue_bytes_max = 10'000;
+  FrontWorld world(options);
+  TestClient& client = world.connect("c", ConnectSpec{});
+  TestClient& publisher = world.connect("publisher");
+  subscribe(client, "$share/g/t", {.qos = Qos::kAtLeastOnce});
+  for (std::uint16_t i = 1; i <= 15; ++i) {
+    publisher.send(make_publish("t", std::string(1'000, 'x'), Qos::kAtLeastOnce, i));
+  }
+  EXPECT_GE(world.metric("godwit_in_flight_bytes"), 10'000);
+  EXPECT_LE(world.metric("godwit_in_flight_bytes"), 11'100);
+  std::size_t seen = 0;
+  for (auto got = client.take_publishes(); !got.empty(); got = client.take_publishes()) {
+    seen += got.size();
+    for (const mqtt::Publish& publish : got) {
+      client.send(make_ack(PacketType::kPuback, publish.packet_id));
+    }
+  }
+  EXPECT_EQ(seen, 15U);
   expect_no_memory_held(world);
 }
 

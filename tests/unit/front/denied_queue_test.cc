@@ -92,14 +92,7 @@ TEST_P(DeniedQueue, follows_rules_that_change_while_the_client_is_away) {
   EXPECT_EQ(waiting_for("me"), (Topics{"d/other/allowed", "d/other/allowed again"}));
 }
 
-INSTANTIATE_TEST_SUITE_P(Everywhere, DeniedQueue,
-                         testing::Values(Deployment::kMemory, Deployment::kStore,
-                                         Deployment::kCluster),
-                         name_of_deployment);
-
-class DeniedQueueOnDisk : public DeniedQueue {};
-
-TEST_P(DeniedQueueOnDisk, holds_over_a_restart) {
+TEST_P(DeniedQueue, holds_over_a_restart) {
   start_with(own_topics());
   subscribe_and_leave("me");
   publish(connect("publisher", ConnectSpec{}), "d/me/1");
@@ -110,7 +103,7 @@ TEST_P(DeniedQueueOnDisk, holds_over_a_restart) {
   EXPECT_EQ(waiting_for("me"), (Topics{"d/me/1", "d/me/2"}));
 }
 
-INSTANTIATE_TEST_SUITE_P(Everywhere, DeniedQueueOnDisk,
+INSTANTIATE_TEST_SUITE_P(Everywhere, DeniedQueue,
                          testing::Values(Deployment::kStore, Deployment::kCluster),
                          name_of_deployment);
 

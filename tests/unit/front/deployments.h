@@ -1,5 +1,4 @@
-// Runs one test against each way to run the broker: in memory, alone with a store, and as three
-// nodes.
+// Runs one test against each way to run the broker: alone with a store, and as three nodes.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -13,12 +12,9 @@
 
 namespace godwit {
 
-enum class Deployment : std::uint8_t { kMemory, kStore, kCluster };
+enum class Deployment : std::uint8_t { kStore, kCluster };
 
 inline std::string name_of_deployment(const testing::TestParamInfo<Deployment>& info) {
-  if (info.param == Deployment::kMemory) {
-    return "memory";
-  }
   return info.param == Deployment::kStore ? "store" : "cluster";
 }
 
@@ -26,7 +22,6 @@ class Deployed : public testing::TestWithParam<Deployment> {
  protected:
   void start(const testkit::WorldOptions& options) {
     options_ = options;
-    options_.has_shards = GetParam() != Deployment::kMemory;
     options_.thread_count = 2;
     if (GetParam() == Deployment::kCluster) {
       cluster_ = std::make_unique<testkit::BrokerCluster>(options_);

@@ -31,7 +31,7 @@ class Durable : public testing::Test {
     subscriber_.drop();
   }
 
-  FrontWorld world_{{.has_shards = true}};
+  FrontWorld world_;
   TestClient& subscriber_ = world_.connect("subscriber", persistent_v5());
   TestClient& publisher_ = world_.connect("publisher", ConnectSpec{});
 };
@@ -93,7 +93,7 @@ TEST_F(Durable, repeat_of_a_waiting_publish_is_answered_once) {
 
 // MQTT-4.3.3-10: the message already counts against the Receive Maximum.
 TEST(DurableReceiveMaximum, is_not_exceeded_by_a_repeat) {
-  testkit::WorldOptions options{.has_shards = true};
+  testkit::WorldOptions options;
   options.limits.receive_maximum = 1;
   FrontWorld world(options);
   TestClient& client = world.connect("client", persistent_v5());
@@ -132,7 +132,7 @@ TEST(DurableStart, brings_retained_messages_that_a_subscriber_had_not_got_at_a_c
   shard_server::Disk disk;
   {
     const testkit::WorldProcess first{disk, 1, Instant(std::chrono::hours(1)), {}};
-    FrontWorld world({.has_shards = true, .process = &first});
+    FrontWorld world({.process = &first});
     TestClient& client = world.connect("subscriber", persistent_v5());
     client.send(make_publish("t", "kept", Qos::kAtLeastOnce, 1, true));
     client.expect<mqtt::PublishAck>();
@@ -145,7 +145,7 @@ TEST(DurableStart, brings_retained_messages_that_a_subscriber_had_not_got_at_a_c
     ASSERT_FALSE(client.has_packets());
   }
   const testkit::WorldProcess second{disk, 2, Instant(std::chrono::hours(2)), {}};
-  FrontWorld world({.has_shards = true, .process = &second});
+  FrontWorld world({.process = &second});
   TestClient& back = world.open();
   back.send_connect("subscriber", persistent_v5());
   EXPECT_TRUE(back.expect<mqtt::Connack>().session_present);
@@ -158,7 +158,7 @@ TEST(DurableBounds, refuse_new_sessions_when_there_are_too_many) {
   shard_server::Disk disk;
   const testkit::WorldProcess process{
       disk, 1, Instant(std::chrono::hours(1)), {.session_bytes_max = 4'000}};
-  FrontWorld world({.has_shards = true, .process = &process});
+  FrontWorld world({.process = &process});
   int refused = 0;
   for (int i = 0; i < 100; ++i) {
     TestClient& client = world.open();

@@ -28,8 +28,7 @@ TEST_P(LargeMessage, waits_for_an_absent_client) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Everywhere, LargeMessage,
-                         testing::Values(Deployment::kMemory, Deployment::kStore,
-                                         Deployment::kCluster),
+                         testing::Values(Deployment::kStore, Deployment::kCluster),
                          name_of_deployment);
 
 }  // namespace

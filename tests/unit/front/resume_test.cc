@@ -97,7 +97,8 @@ TEST(Resume, repeats_only_the_pubrel_once_that_was_sent) {
   EXPECT_EQ(take_all(*client), Seen{});
 }
 
-// E-070: 20 messages in mixed states come first, and then the messages that were queued meanwhile.
+// E-070, MQTT311-4.6.0-4: 20 messages in mixed states come first, and then the messages that were
+// queued meanwhile.
 TEST(Resume, keeps_the_order_of_first_sending_and_puts_new_messages_last) {
   FrontWorld world;
   TestClient& publisher = world.connect("publisher");
@@ -152,6 +153,43 @@ TEST(Resume, stays_within_the_receive_maximum_of_the_new_connection) {
   const Seen rest = take_all(*client);
   ASSERT_EQ(rest.size(), 7U);
   EXPECT_EQ(rest.back(), "publish 11 11");
+}
+
+// E-052: a repeated PUBREL and its answer neither take nor give quota.
+TEST(Resume, counts_no_quota_for_a_repeated_pubrel) {
+  FrontWorld world;
+  TestClient& publisher = world.connect("publisher");
+  ConnectSpec narrow = persistent_v5();
+  narrow.receive_maximum = 2;
+  TestClient* client = &come_back(world, narrow);
+  subscribe(*client, "t", {.qos = Qos::kExactlyOnce});
+  publish_numbers(publisher, 1, 1, Qos::kExactlyOnce);
+  client->send(make_ack(PacketType::kPubrec, PacketId(1)));
+  client->drop();
+  client = &come_back(world, narrow);
+  publish_numbers(publisher, 2, 4, Qos::kAtLeastOnce);
+  EXPECT_EQ(take_all(*client), (Seen{"pubrel 1", "publish 2 2", "publish 3 3"}));
+  client->send(make_ack(PacketType::kPubcomp, PacketId(1)));
+  EXPECT_EQ(take_all(*client), Seen{});
+  client->send(make_ack(PacketType::kPuback, PacketId(2)));
+  EXPECT_EQ(take_all(*client), (Seen{"publish 4 4"}));
+}
+
+// The acknowledgement of a message from the previous connection arrives before its resend.
+TEST(Resume, does_not_repeat_what_is_acknowledged_meanwhile) {
+  FrontWorld world;
+  TestClient& publisher = world.connect("publisher");
+  TestClient* client = &come_back(world, persistent_v5());
+  subscribe(*client, "t", {.qos = Qos::kAtLeastOnce});
+  publish_numbers(publisher, 1, 3, Qos::kAtLeastOnce);
+  client->drop();
+  ConnectSpec narrow = persistent_v5();
+  narrow.receive_maximum = 1;
+  client = &come_back(world, narrow);
+  client->send(make_ack(PacketType::kPuback, PacketId(2)));
+  EXPECT_EQ(take_all(*client), (Seen{"publish 1 dup 1"}));
+  client->send(make_ack(PacketType::kPuback, PacketId(1)));
+  EXPECT_EQ(take_all(*client), (Seen{"publish 3 dup 3"}));
 }
 
 // MQTT-3.1.2-24, -25: a message in flight may be too large for the new connection. It counts as

@@ -33,7 +33,7 @@ class Resumed : public testing::Test {
     return client;
   }
 
-  FrontWorld world_{{.has_shards = true}};
+  FrontWorld world_;
   TestClient& before_ = world_.connect("me", persistent_v5());
   TestClient& publisher_ = world_.connect("publisher", ConnectSpec{});
 };

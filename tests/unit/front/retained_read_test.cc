@@ -41,9 +41,9 @@ std::size_t read_and_acknowledge(TestClient& reader, bool may_repeat = false) {
 
 // The queue may become empty without any output, because its messages have expired.
 TEST(RetainedRead, goes_on_when_what_waited_before_it_has_expired) {
-  FrontWorld world({.has_shards = false, .limits = {.send_window_max = 1}});
+  FrontWorld world({.limits = {.send_window_max = 1}});
   fill_retained(world, 1, 10);
-  TestClient& reader = world.connect("reader", persistent_v5());
+  TestClient& reader = world.connect("reader", ConnectSpec{});
   subscribe(reader, "live", {.qos = Qos::kAtLeastOnce});
   TestClient& publisher = world.connect("other", ConnectSpec{});
   publisher.send(make_publish("live", "1", Qos::kAtLeastOnce, 1));
@@ -195,7 +195,7 @@ TEST(RetainedRead, of_a_kept_session_survives_its_connection) {
   first.drop();
   TestClient& second = world.connect("reader", persistent_v5());
   // A shard restarts the read, so the messages that were already queued come twice.
-  EXPECT_EQ(read_and_acknowledge(second, world.has_shards()), 1'000U);
+  EXPECT_EQ(read_and_acknowledge(second, true), 1'000U);
 }
 
 // A message that came live before a SUBSCRIBE is sent again, even while an older read of the same

@@ -35,7 +35,7 @@ ConnectSpec kept(std::uint16_t receive_maximum) {
 }
 
 testkit::WorldOptions with_threads(std::uint16_t thread_count) {
-  testkit::WorldOptions options{.has_shards = true, .thread_count = thread_count};
+  testkit::WorldOptions options{.thread_count = thread_count};
   options.limits.queue_messages_max = 1'000;
   return options;
 }

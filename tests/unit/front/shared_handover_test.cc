@@ -2,6 +2,7 @@
 // gone: MQTT 5.0, 4.8.2; PROTOCOL P-11.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <map>
 #include <set>
 #include <string>
@@ -158,10 +159,29 @@ TEST_P(SharedHandOver, hands_over_what_was_in_flight_when_its_receiver_unsubscri
   EXPECT_EQ(consume(second), numbers(1, 2));
 }
 
-// Unsent messages go to another member at once. Sent ones stay with the session, which may resume.
-TEST_P(SharedHandOver, hands_over_what_an_absent_client_was_not_sent) {
+// The strategy picks the member even if its window is full, so messages wait in its queue.
+TEST_P(SharedHandOver, hands_over_what_an_ended_session_was_not_sent) {
   WorldOptions by_topic = options();
-  by_topic.has_shards = false;  // With shards, unsent messages stay in the session's queue.
+  by_topic.share_strategy = ShareStrategy::kHashTopic;
+  FrontWorld world(by_topic);
+  ConnectSpec narrow;
+  narrow.receive_maximum = 2;
+  TestClient& gone = connect(world, "gone", narrow);
+  subscribe(gone, "$share/g/t", {.qos = Qos::kAtLeastOnce});
+  publish(world, "t", 0, 6);
+  EXPECT_EQ(gone.take_publishes().size(), 2U);
+  TestClient& other = connect(world, "other");
+  subscribe(other, "$share/g/t", {.qos = Qos::kAtLeastOnce});
+  EXPECT_FALSE(other.has_packets());
+  gone.drop();
+  Texts handed = consume(other);
+  std::ranges::sort(handed);
+  EXPECT_EQ(handed, numbers(0, 6));
+}
+
+// A persistent session may resume, so it keeps its messages, whether they were sent or not.
+TEST_P(SharedHandOver, leaves_to_an_absent_client_what_its_session_was_given) {
+  WorldOptions by_topic = options();
   by_topic.share_strategy = ShareStrategy::kHashTopic;
   FrontWorld world(by_topic);
   ConnectSpec narrow = persistent_v5();
@@ -173,9 +193,9 @@ TEST_P(SharedHandOver, hands_over_what_an_absent_client_was_not_sent) {
   TestClient& other = connect(world, "other");
   subscribe(other, "$share/g/t", {.qos = Qos::kAtLeastOnce});
   away.drop();
-  EXPECT_EQ(consume(other), numbers(2, 6));
+  EXPECT_FALSE(other.has_packets());
   TestClient& back = connect(world, "away", narrow);
-  EXPECT_EQ(consume(back), numbers(0, 2));
+  EXPECT_EQ(consume(back), numbers(0, 6));
 }
 
 // MQTT-4.8.2-4, -5. A message that is handed over, whether it was in flight or waiting, also goes

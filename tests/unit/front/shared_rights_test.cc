@@ -125,9 +125,7 @@ TEST_P(SharedRights, lost_while_a_member_is_away_leave_what_it_has_to_others) {
   set_rules(world, "deny client bob subscribe a/#\n");
   TestClient& back = connect(world, "bob", persistent_v5());
   EXPECT_EQ(consume(alice), numbers(0, 3));
-  const Texts repeated = consume(back);
-  EXPECT_EQ(repeated.size(),
-            world.has_shards() ? 0U : 3U);  // In memory, the QoS 2 exchanges are completed.
+  EXPECT_EQ(consume(back), Texts{});
 }
 
 // The messages that fill the member's queue belong to no group.

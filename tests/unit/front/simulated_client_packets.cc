@@ -163,9 +163,8 @@ void SimulatedClient::note_delivery(const mqtt::Publish& publish) {
   if (repeated && (!was_expected(message) || messages_were_dropped())) {
     return;
   }
-  // MQTT-4.6.0-5, and more: the order holds across topics, and without shards also across QoS 1 and
-  // 2 (P-22).
-  const std::size_t way = run_->world.has_shards() ? static_cast<std::size_t>(message.qos) : 0;
+  // MQTT-4.6.0-5, and more: within one QoS, the order holds across topics (P-22).
+  const auto way = static_cast<std::size_t>(message.qos);
   const auto [last, is_first] = last_of_.try_emplace(message.publisher * 3 + way, number);
   EXPECT_TRUE(is_first || last->second < number) << "publisher " << message.publisher;
   last->second = number;

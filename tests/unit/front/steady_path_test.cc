@@ -11,6 +11,7 @@
 #include "broker/front/front.h"
 #include "tests/testkit/front_world.h"
 #include "tests/testkit/shorthand.h"
+#include "tests/testkit/world_shards.h"
 #include "tests/unit/routing/allocation_count.h"
 
 namespace godwit {
@@ -30,8 +31,11 @@ constexpr std::uint16_t kSteadyMessages = 20;
 class SteadyPath : public testing::TestWithParam<int> {
  protected:
   SteadyPath()
-      : front_({.hash_key = {1, 2}}, access::Policy::allow_all(), random_, metrics_, Log(log_sink_),
-               Instant{}) {}
+      : front_({.hash_key = {1, 2},
+                .shards = {.count = testkit::WorldShards::kCount,
+                           .node = NodeId(1),
+                           .placement_key = {3, 4}}},
+               access::Policy::allow_all(), random_, metrics_, Log(log_sink_), now_) {}
 
   ConnectionIndex connect(const std::string& client_id) {
     front::Turn turn{now_};
@@ -43,6 +47,13 @@ class SteadyPath : public testing::TestWithParam<int> {
                              {.verdict = access::AuthenticationVerdict::kAccepted}, turn);
       }
     }
+    end_turn();
+    // The clients have clean sessions, so only a CONNECT waits for a shard.
+    std::vector<records::Answer> answers;
+    for (records::Answers::One& one : shards_.run(front_.shard_mail())) {
+      answers.push_back(std::move(one.answer));
+    }
+    front_.answers(answers, turn);
     end_turn();
     return index;
   }
@@ -90,7 +101,8 @@ class SteadyPath : public testing::TestWithParam<int> {
     }
   }
 
-  Instant now_{};
+  Instant now_{std::chrono::hours(1)};
+  testkit::WorldShards shards_{nullptr, 1, now_};
   testkit::CountingRandom random_;
   MetricSheet metrics_;
   testkit::QuietLogSink log_sink_;

@@ -68,7 +68,7 @@ TEST(Stop, publishes_every_will_before_it_tells_anybody_to_go) {
 // The shards publish the wills of the disconnected clients. A subscriber with a persistent session
 // gets them when it is back, whatever happens to this process.
 TEST(Stop, leaves_wills_to_those_who_watch_durably) {
-  FrontWorld world({.has_shards = true});
+  FrontWorld world;
   TestClient& watcher = world.connect("watcher", persistent_v5());
   subscribe(watcher, "will", {.qos = mqtt::Qos::kAtLeastOnce});
   watcher.drop();
@@ -81,7 +81,7 @@ TEST(Stop, leaves_wills_to_those_who_watch_durably) {
 
 // MQTT-3.1.3-9: the client may be back before its will is due.
 TEST(Stop, leaves_a_delayed_will_to_the_session_that_goes_on) {
-  FrontWorld world({.has_shards = true});
+  FrontWorld world;
   TestClient& watcher = world.connect("watcher", ConnectSpec{});
   subscribe(watcher, "will");
   ConnectSpec spec = persistent_v5();
@@ -96,7 +96,7 @@ TEST(Stop, leaves_a_delayed_will_to_the_session_that_goes_on) {
 
 // E-023: sessions live in memory, so they end with the process, and their wills go out once.
 TEST(Stop, publishes_delayed_wills_too_once) {
-  FrontWorld world({.has_shards = false});
+  FrontWorld world({.is_in_memory = true});
   ConnectSpec spec = persistent_v5();
   spec.will = WillSpec{.payload = "absent", .delay_seconds = 60};
   world.connect("absent", spec).drop();
@@ -112,6 +112,28 @@ TEST(Stop, publishes_delayed_wills_too_once) {
   EXPECT_EQ(wills, (std::vector<std::string>{"absent", "present"}));
   world.advance(std::chrono::seconds(100));
   EXPECT_EQ(world.metric("godwit_wills_published_total"), 2);
+}
+
+// E-023: a queue in memory ends with the process, so the will passes it and arrives at QoS 0.
+TEST(Stop, in_memory_gives_a_will_once_to_a_connected_persistent_subscriber) {
+  for (const std::uint32_t delay_seconds : {0U, 60U}) {
+    SCOPED_TRACE("delay " + std::to_string(delay_seconds));
+    FrontWorld world({.is_in_memory = true});
+    TestClient& watcher = world.connect("watcher", persistent_v5());
+    subscribe(watcher, "will", {.qos = Qos::kAtLeastOnce});
+    ConnectSpec spec = delay_seconds == 0 ? ConnectSpec{} : persistent_v5();
+    spec.will = WillSpec{.qos = Qos::kAtLeastOnce, .delay_seconds = delay_seconds};
+    world.connect("dying", spec);
+
+    world.stop();
+
+    const auto will = watcher.expect<mqtt::Publish>();
+    EXPECT_EQ(testkit::text_of(will), "gone");
+    EXPECT_EQ(will.qos, Qos::kAtMostOnce);
+    EXPECT_EQ(watcher.expect<mqtt::Disconnect>().reason_code, ReasonCode::kServerShuttingDown);
+    EXPECT_FALSE(watcher.has_packets());
+    EXPECT_EQ(world.metric("godwit_wills_published_total"), 1);
+  }
 }
 
 // A socket that is moving between threads arrives at a thread that is stopping.

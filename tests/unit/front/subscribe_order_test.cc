@@ -41,7 +41,7 @@ Texts sorted_texts(TestClient& client) {
 
 class SubscribeOrder : public testing::Test {
  protected:
-  FrontWorld world_{{.has_shards = true}};
+  FrontWorld world_;
   TestClient& client_ = world_.connect("client", persistent_v5());
 };
 

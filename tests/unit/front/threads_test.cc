@@ -255,7 +255,7 @@ TEST(Threads, are_not_sent_what_nobody_there_wants) {
   EXPECT_EQ(batches(), 1U);
   two.drop();
   // QoS 0 messages are not queued for an absent persistent session, so its thread gets none.
-  EXPECT_EQ(batches(), world.has_shards() ? 0U : 1U);
+  EXPECT_EQ(batches(), 0U);
   world.advance(std::chrono::seconds(6));
   EXPECT_EQ(batches(), 0U);
 }

@@ -60,7 +60,8 @@ std::int64_t metric_of(const MetricSheet& sheet, std::string_view name,
   return sum;
 }
 
-BrokerLoop::BrokerLoop(const LoopOptions& options) : threads_(options.threads) {
+BrokerLoop::BrokerLoop(const LoopOptions& options)
+    : shards_(options.threads, clock.now()), threads_(options.threads) {
   std::vector<IoMailbox*> mailboxes;
   for (std::uint16_t i = 0; i < options.threads; ++i) {
     Thread& thread = threads_[i];
@@ -70,6 +71,7 @@ BrokerLoop::BrokerLoop(const LoopOptions& options) : threads_(options.threads) {
     front_settings.thread_count = options.threads;
     front_settings.limits = options.limits;
     front_settings.turn = options.turn;
+    front_settings.shards = {.count = testkit::WorldShards::kCount, .node = NodeId(1)};
     thread.front = std::make_unique<front::Front>(front_settings, access::Policy::allow_all(),
                                                   random_, *thread.metrics, log_, clock.now());
     IoThreadSettings settings;
@@ -82,12 +84,14 @@ BrokerLoop::BrokerLoop(const LoopOptions& options) : threads_(options.threads) {
     settings.handshakes = options.handshakes;
     thread.io =
         std::make_unique<IoThread>(settings, IoThread::Needs{.front = *thread.front,
+                                                             .shards = shards_.port(i),
                                                              .authentication = authentication,
                                                              .clock = clock,
                                                              .metrics = *thread.metrics,
                                                              .log = log_});
     mailboxes.push_back(&thread.io->mailbox());
   }
+  shards_.connect(mailboxes);
   for (Thread& thread : threads_) {
     thread.io->connect(mailboxes);
   }

@@ -17,6 +17,7 @@
 #include "broker/net/io/io_thread.h"
 #include "tests/testkit/connect_spec.h"
 #include "tests/testkit/front_world.h"
+#include "tests/unit/net/loop_shards.h"
 #include "tests/unit/net/loopback.h"
 
 namespace godwit::net::test {
@@ -105,6 +106,7 @@ class BrokerLoop {
   NullLogSink sink_;
   Log log_{sink_};
   testkit::CountingRandom random_;
+  LoopShards shards_;
   std::vector<Thread> threads_;
 };
 

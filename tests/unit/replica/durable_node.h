@@ -10,14 +10,14 @@
 #include "cluster/replica/disk/commit_queue.h"
 #include "cluster/replica/driver.h"
 #include "storage/memory_marker_store.h"
-#include "storage/memory_store.h"
 #include "storage/overlay.h"
+#include "tests/testkit/lossy_store.h"
 
 namespace godwit::replica {
 
 // The disk survives the node.
 struct Disk {
-  storage::MemoryStore store;
+  storage::LossyStore store;
   storage::MemoryMarkerStore markers;
 };
 

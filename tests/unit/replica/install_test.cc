@@ -5,7 +5,7 @@
 
 #include "cluster/replica/disk/commit_cycle.h"
 #include "storage/memory_marker_store.h"
-#include "storage/memory_store.h"
+#include "tests/testkit/lossy_store.h"
 
 namespace godwit::replica {
 namespace {
@@ -52,7 +52,7 @@ class InstallTest : public testing::Test {
 
   const raft::Configuration members_ =
       raft::Configuration::make({.voters = {{ReplicaId(5), NodeId(1)}}}).value();
-  storage::MemoryStore store_;
+  storage::LossyStore store_;
   storage::MemoryMarkerStore markers_;
   storage::Batch saved_;
   CommitCycle cycle_;

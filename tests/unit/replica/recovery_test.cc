@@ -5,7 +5,7 @@
 #include <array>
 
 #include "storage/memory_marker_store.h"
-#include "storage/memory_store.h"
+#include "tests/testkit/lossy_store.h"
 #include "tests/unit/replica/values.h"
 
 namespace godwit::replica {
@@ -56,7 +56,7 @@ class RecoveryTest : public testing::Test {
   }
   Recovery recovered() { return recover(store_, markers_, kGroup).value().value(); }
 
-  storage::MemoryStore store_;
+  storage::LossyStore store_;
   storage::MemoryMarkerStore markers_;
 };
 

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/testkit/lossy_store.h"
 #include "tests/testkit/store_files.h"
 #include "tests/testkit/store_script.h"
 
@@ -18,7 +19,7 @@ TEST_P(MemoryStoreScripts, answers_as_expected) {
 
 INSTANTIATE_TEST_SUITE_P(Files, MemoryStoreScripts, testing::ValuesIn(testkit::script_files()));
 
-std::string rows(const MemoryStore& store) {
+std::string rows(const Store& store) {
   const auto cursor = store.scan(Table::kSession, {});
   std::string text;
   while (const auto row = cursor->next().value()) {
@@ -27,14 +28,14 @@ std::string rows(const MemoryStore& store) {
   return text;
 }
 
-void put(MemoryStore& store, std::string_view key, std::string_view value, Sync sync) {
+void put(Store& store, std::string_view key, std::string_view value, Sync sync) {
   Batch batch;
   batch.put(Table::kSession, as_bytes(key), as_bytes(value));
   store.write(batch, sync);
 }
 
-TEST(MemoryStore, loses_with_its_power_what_was_not_synced) {
-  MemoryStore store;
+TEST(LossyStore, loses_with_its_power_what_was_not_synced) {
+  LossyStore store;
   put(store, "a", "1", Sync::kYes);
   put(store, "b", "2", Sync::kNo);
   EXPECT_EQ(rows(store), "a=1;b=2;");
@@ -43,8 +44,8 @@ TEST(MemoryStore, loses_with_its_power_what_was_not_synced) {
 }
 
 // The unsynced end of the write-ahead log may have arrived in part, but in order.
-TEST(MemoryStore, keeps_the_oldest_of_what_was_not_synced) {
-  MemoryStore store;
+TEST(LossyStore, keeps_the_oldest_of_what_was_not_synced) {
+  LossyStore store;
   put(store, "a", "1", Sync::kNo);
   put(store, "a", "2", Sync::kNo);
   put(store, "a", "3", Sync::kNo);
@@ -54,12 +55,28 @@ TEST(MemoryStore, keeps_the_oldest_of_what_was_not_synced) {
   EXPECT_EQ(store.unsynced(), 0);
 }
 
-TEST(MemoryStore, has_with_a_synced_write_all_before_it) {
-  MemoryStore store;
+TEST(LossyStore, has_with_a_synced_write_all_before_it) {
+  LossyStore store;
   put(store, "a", "1", Sync::kNo);
   put(store, "b", "2", Sync::kYes);
   store.lose_power(0);
   EXPECT_EQ(rows(store), "a=1;b=2;");
+}
+
+TEST(MemoryStore, counts_the_bytes_of_its_rows) {
+  MemoryStore store;
+  put(store, "a", "12345", Sync::kNo);
+  put(store, "b", "1", Sync::kNo);
+  put(store, "c", "1", Sync::kNo);
+  put(store, "a", "12", Sync::kNo);
+  EXPECT_EQ(store.size_bytes(), 7U);
+  EXPECT_GT(store.memory_bytes(), store.size_bytes());
+  Batch batch;
+  batch.remove_range(Table::kSession, as_bytes("a"), as_bytes("c"));
+  batch.remove(Table::kSession, as_bytes("c"));
+  batch.remove(Table::kSession, as_bytes("d"));
+  store.write(batch, Sync::kNo);
+  EXPECT_EQ(store.memory_bytes(), 0U);
 }
 
 TEST(MemoryStore, does_not_change_under_a_cursor) {

@@ -207,7 +207,8 @@ constexpr std::array kLimitRows = {
         .help =
             "Bytes of queues, output, retained messages and subscriptions of the whole process. "
             "Beyond it CONNECT is refused (0x89), QoS 1 and 2 publishes and new subscriptions too "
-            "(0x97), and QoS 0 is dropped. As much again for what is kept of absent clients.",
+            "(0x97), and QoS 0 is dropped. As much again for what is kept of absent clients, "
+            "and again for their queues if storage.enabled is false.",
         .field = OPTION_FIELD(config.limits.memory_budget_bytes),
     },
     Option{

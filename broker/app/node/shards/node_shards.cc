@@ -30,16 +30,15 @@ shard_server::ServerLimits make_limits(const Config& config, const ClusterPlan& 
           .session_expiry_seconds_max = config.limits.session.session_expiry_seconds_max};
 }
 
-shard_server::ServerIdentity make_identity(const NodeStore& store, std::uint16_t thread_count,
+shard_server::ServerIdentity make_identity(const ShardStore& store, std::uint16_t thread_count,
                                            const Clock& clock) {
-  shard_server::ServerIdentity identity{
-      .node = store.plan().self,
-      .thread_count = thread_count,
-      .hash_key = crypto::make_hash_key(),
-      .is_clustered = !store.plan().is_alone(),
-      .shard_count = store.shard_count(),
-      .wall_at_start = records::from_milliseconds(store.time().now()),
-      .started = clock.now()};
+  shard_server::ServerIdentity identity{.node = store.plan().self,
+                                        .thread_count = thread_count,
+                                        .hash_key = crypto::make_hash_key(),
+                                        .is_clustered = !store.plan().is_alone(),
+                                        .shard_count = store.shard_count(),
+                                        .wall_at_start = records::from_milliseconds(store.time()),
+                                        .started = clock.now()};
   crypto::fill_random(identity.process.bytes);
   return identity;
 }
@@ -67,7 +66,7 @@ void on_all_processors(std::size_t count, const std::function<void(std::size_t)>
 
 // --- the shards ----------------------------------------------------------------------------------
 
-NodeShards::NodeShards(NodeStore& store, const Config& config, const Log& log)
+NodeShards::NodeShards(ShardStore& store, const Config& config, const Log& log)
     : store_(store),
       log_(log),
       identity_(make_identity(store, config.io_threads, clock_)),
@@ -76,9 +75,11 @@ NodeShards::NodeShards(NodeStore& store, const Config& config, const Log& log)
                     shard_server::driver_options(!store.plan().is_alone())),
       turn_(shard_server_, *this, config.io_threads),
       watch_(shard_server_.probe(), log),
-      commit_thread_(
-          {.cycle = store.cycle(), .end_keeper = store, .receiver = *this, .clock = clock_}),
       cluster_(store.plan()) {
+  if (NodeStore* disk = store.on_disk()) {
+    commit_thread_.emplace(CommitThread::Needs{
+        .cycle = disk->cycle(), .end_keeper = *disk, .receiver = *this, .clock = clock_});
+  }
   for (std::uint16_t thread = 0; thread < config.io_threads; ++thread) {
     ports_.push_back(make_port(ThreadIndex(thread)));
   }
@@ -86,7 +87,7 @@ NodeShards::NodeShards(NodeStore& store, const Config& config, const Log& log)
 
 NodeShards::~NodeShards() = default;
 
-Result<std::unique_ptr<NodeShards>, Problems> NodeShards::load(NodeStore& store,
+Result<std::unique_ptr<NodeShards>, Problems> NodeShards::load(ShardStore& store,
                                                                const Config& config,
                                                                const access::Policy& policy,
                                                                const Log& log) {
@@ -142,21 +143,25 @@ void NodeShards::settle() {
     if (!shard_server_.failure().empty()) {
       fail_with(shard_server_.failure());
     }
-    const std::vector<replica::CommitWork> works = shard_server_.take_work();
-    store_.cycle().run(works);
-    for (const replica::CommitWork& work : works) {
-      shard_server_.finish(shard_server::finished(work));
-    }
+    write_here(shard_server_.take_work());
   }
   // `introduce` gives every front all routes, so the route updates collected so far are not needed.
   shard_server_.forget_routes_told();
 }
 
+void NodeShards::write_here(const std::vector<replica::CommitWork>& works) {
+  store_.write(works);
+  for (const replica::CommitWork& work : works) {
+    shard_server_.finish(shard_server::finished(work));
+  }
+}
+
 front::ShardSettings NodeShards::settings() const {
-  const auto& cluster = store_.identity().cluster.bytes;
+  const auto& cluster = store_.cluster_id().bytes;
   front::ShardSettings settings{.count = store_.shard_count(),
                                 .node = store_.plan().self,
-                                .is_clustered = !store_.plan().is_alone()};
+                                .is_clustered = !store_.plan().is_alone(),
+                                .is_in_memory = store_.on_disk() == nullptr};
   BigEndianReader reader(cluster);
   settings.placement_key = {reader.number(8), reader.number(8)};
   if (settings.is_clustered) {
@@ -191,12 +196,13 @@ void NodeShards::introduce(front::Front& front) {
 
 Result<void, Problems> NodeShards::listen(const ClusterConfig& config,
                                           const ClusterCertificate& certificate, LogSink& sink) {
+  const NodeStore& disk = *store_.on_disk();  // The configuration of a cluster demands a disk.
   const NodePeers::Self self{.plan = store_.plan(),
-                             .disk = store_.identity().disk.bytes,
+                             .disk = disk.identity().disk.bytes,
                              .process = identity_.process.bytes,
-                             .directory = store_.directory(),
+                             .directory = disk.directory(),
                              .shard_count = store_.shard_count(),
-                             .entries_at_start = store_.entries_at_start()};
+                             .entries_at_start = disk.entries_at_start()};
   auto peers = NodePeers::listen(config, certificate, self, {*this, sink});
   if (!peers) {
     return fail(std::move(peers.error()));
@@ -207,14 +213,19 @@ Result<void, Problems> NodeShards::listen(const ClusterConfig& config,
 }
 
 void NodeShards::start() {
-  commit_thread_.start();
+  if (commit_thread_) {
+    commit_thread_->start();
+  }
   if (peers_ != nullptr) {
     peers_->connect();
   }
 }
 
 std::vector<const MetricSheet*> NodeShards::sheets() const {
-  std::vector<const MetricSheet*> all{&metrics_, &watch_.metrics(), &commit_thread_.metrics()};
+  std::vector<const MetricSheet*> all{&metrics_, &watch_.metrics()};
+  if (commit_thread_) {
+    all.push_back(&commit_thread_->metrics());
+  }
   if (peers_ != nullptr) {
     for (const MetricSheet* sheet : peers_->sheets()) {
       all.push_back(sheet);
@@ -227,9 +238,11 @@ void NodeShards::stop() {
   if (peers_ != nullptr) {
     peers_->stop();
   }
-  shard_server_.save_all();
-  commit_thread_.post(shard_server_.take_work());
-  commit_thread_.stop();
+  if (commit_thread_) {
+    shard_server_.save_all();
+    commit_thread_->post(shard_server_.take_work());
+    commit_thread_->stop();
+  }
 }
 
 void NodeShards::announce_delay() {

@@ -1,6 +1,6 @@
-// NodeShards runs the shards of a node. It holds the shard server, the commit thread, and the port
-// of each front (broker/front/shards/shard_port.h). The shard server runs on the first I/O thread,
-// beside that thread's front.
+// NodeShards runs the shards of a node. It holds the shard server, the commit thread if there is a
+// disk, and the port of each front (broker/front/shards/shard_port.h). The shard server runs on the
+// first I/O thread, beside that thread's front.
 //
 //   front 0 ◄── exchange ────► ┌────────┐ ──► CommitThread ──┐
 //   front n ─── inbox_ ──────► │ shard  │ ──► NodePeers ─────┤
@@ -15,6 +15,7 @@
 #include <atomic>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string_view>
 #include <variant>
 #include <vector>
@@ -41,7 +42,7 @@ class NodeShards final : private CommitReceiver,
  public:
   // Loads all shards. The error says which cannot start, and why. `store` must outlive the result.
   [[nodiscard]] static Result<std::unique_ptr<NodeShards>, Problems> load(
-      NodeStore& store, const Config& config, const access::Policy& policy, const Log& log);
+      ShardStore& store, const Config& config, const access::Policy& policy, const Log& log);
   ~NodeShards() override;
 
   // Returns the part of a front's settings that describes the shards.
@@ -99,12 +100,14 @@ class NodeShards final : private CommitReceiver,
                                  std::vector<transport::PeerEvent>, access::Policy, Goodbye>;
   using Inbox = Mailbox<InboxItem>;
 
-  NodeShards(NodeStore& store, const Config& config, const Log& log);
+  NodeShards(ShardStore& store, const Config& config, const Log& log);
   [[nodiscard]] Result<void, Problems> add_shards();
   // Runs the shard server of a standalone node until every shard has its leader here, has attached
   // this process, and has taken the messages that other shards had for it. Before that, clients
   // would be refused.
   void settle();
+  // Writes on the calling thread, and reports the result to the shard server.
+  void write_here(const std::vector<replica::CommitWork>& works);
   void finished(std::vector<shard_server::Finished> finished) override;
   // These implement PeerEventReceiver.
   [[nodiscard]] bool has_room() const override;
@@ -115,7 +118,7 @@ class NodeShards final : private CommitReceiver,
   void answer(ThreadIndex front, std::vector<records::Answer>& answers) override;
   [[noreturn]] void fail_with(const std::string& text) const;
 
-  NodeStore& store_;
+  ShardStore& store_;
   const Log log_;
   BootClock clock_;
   crypto::KernelRandom random_;
@@ -127,8 +130,8 @@ class NodeShards final : private CommitReceiver,
   std::vector<records::Answer>* first_answers_ = nullptr;  // Front 0's buffer during a turn.
   LeaderWatch watch_;
   std::vector<ShardId> shards_;
-  CommitThread commit_thread_;
-  std::unique_ptr<Inbox> inbox_;  // Null before `connect`.
+  std::optional<CommitThread> commit_thread_;  // A store in memory is written in the turn.
+  std::unique_ptr<Inbox> inbox_;               // Null before `connect`.
   std::vector<net::IoMailbox*> mailboxes_;
   std::vector<std::unique_ptr<front::ShardPort>> ports_;
   std::atomic<std::size_t> peer_events_waiting_ = 0;

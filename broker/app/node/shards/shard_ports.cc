@@ -24,6 +24,9 @@ class NodeShards::Here final : public front::ShardPort {
     }
     shards_.first_answers_ = &answers;
     turn_.run();
+    if (!shards_.commit_thread_ && turn_.is_due(now)) {
+      turn_.run();  // The new entries are written already, so this turn applies them.
+    }
     if (!shards_.shard_server_.failure().empty()) {
       shards_.fail_with(shards_.shard_server_.failure());
     }
@@ -37,7 +40,13 @@ class NodeShards::Here final : public front::ShardPort {
 
   [[nodiscard]] Instant next_deadline() const override { return turn_.next_deadline(); }
 
-  void leave() override { shards_.shard_server_.leave(); }
+  [[nodiscard]] std::vector<records::WillToMatch> leave() override {
+    shards_.shard_server_.leave();
+    if (shards_.store_.on_disk() != nullptr) {
+      return {};
+    }
+    return shards_.shard_server_.shards().waiting_wills();
+  }
 
   [[nodiscard]] bool finish() override {
     if (said_goodbye_ + 1 < shards_.ports_.size()) {
@@ -131,7 +140,11 @@ class NodeShards::Here final : public front::ShardPort {
 };
 
 void NodeShards::write(std::vector<replica::CommitWork> work) {
-  commit_thread_.post(std::move(work));
+  if (commit_thread_) {
+    commit_thread_->post(std::move(work));
+  } else {
+    write_here(work);
+  }
 }
 
 void NodeShards::send(shard_server::ToPeers to_peers) {
@@ -164,7 +177,8 @@ class NodeShards::There final : public front::ShardPort {
     }
   }
   [[nodiscard]] Instant next_deadline() const override { return kNever; }
-  void leave() override {}  // Only the first front tells the shard server about the stop.
+  // Only the first front tells the shard server about the stop.
+  [[nodiscard]] std::vector<records::WillToMatch> leave() override { return {}; }
 
   [[nodiscard]] bool finish() override {
     if (!std::exchange(said_goodbye_, true)) {

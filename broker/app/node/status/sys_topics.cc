@@ -84,11 +84,7 @@ void SysTopics::sample() {
 void SysTopics::add_clients(std::vector<SysMessage>& all) {
   const std::int64_t connected = sums_.read("godwit_connections");
   clients_max_ = std::max(clients_max_, connected);
-  // In a cluster the node that counts a session need not be the node that has its connection, so
-  // sessions minus connections is correct only without a store.
-  const std::int64_t absent =
-      durability_ == "memory" ? std::max<std::int64_t>(0, sums_.read("godwit_sessions") - connected)
-                              : sums_.read("godwit_shard_sessions_absent");
+  const std::int64_t absent = sums_.read("godwit_shard_sessions_absent");
   all.push_back(sys_count("clients/connected", connected));
   all.push_back(sys_count("clients/active", connected));
   all.push_back(sys_count("clients/disconnected", absent));

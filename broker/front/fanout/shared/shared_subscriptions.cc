@@ -12,10 +12,8 @@ using Kind = ShareUpdate::Kind;
 
 std::uint64_t SharedSubscriptions::group_of(TenantId tenant, mqtt::TopicFilter filter,
                                             const FrontSettings& settings) {
-  // If shards store the messages of groups, the id must be equal on all nodes and after every
-  // restart (P-17).
-  const HashKey key = settings.shards.count > 0 ? settings.shards.placement_key : settings.hash_key;
-  return session::hash_of(key, tenant, filter.text());
+  // The id is equal on all nodes and after every restart, because shards store it (P-17).
+  return session::hash_of(settings.shards.placement_key, tenant, filter.text());
 }
 
 std::uint16_t SharedSubscriptions::join(SessionSlot& slot, mqtt::TopicFilter filter, bool keeps) {
@@ -75,7 +73,12 @@ void SharedSubscriptions::authorize(SessionSlot& slot, std::uint16_t share, bool
   }
 }
 
-void SharedSubscriptions::disconnected(SessionSlot& slot) {
+void SharedSubscriptions::keep(SessionSlot& slot, std::uint16_t share) {
+  const std::uint64_t group = slot.session.shares.at(share).group;
+  mailroom_->control(home(group), ShareUpdate{.kind = Kind::kKeep, .group = group});
+}
+
+void SharedSubscriptions::session_ends(SessionSlot& slot) {
   if (slot.session.shares.empty()) {
     return;
   }
@@ -86,18 +89,6 @@ void SharedSubscriptions::disconnected(SessionSlot& slot) {
   });
   slot.session.shares.set_crowded(false);
   delivery_->return_shared(slot, 0);
-}
-
-void SharedSubscriptions::keep(SessionSlot& slot, std::uint16_t share) {
-  const std::uint64_t group = slot.session.shares.at(share).group;
-  mailroom_->control(home(group), ShareUpdate{.kind = Kind::kKeep, .group = group});
-}
-
-void SharedSubscriptions::session_ends(SessionSlot& slot) {
-  if (slot.session.shares.empty()) {
-    return;
-  }
-  disconnected(slot);
   slot.session.window.for_each([&](const session::InFlight& entry) {
     if (entry.share != 0 && entry.state == session::SendState::kAwaitPuback) {
       ledger_->returned(slot,
@@ -115,7 +106,7 @@ std::optional<Outcome> SharedSubscriptions::deliver(const ShareTarget& target,
                                                     PublishLayouts& layouts) {
   const routing::SharedMember& member = target.member;
   SessionSlot* slot = sessions_->find(member.subscriber, member.generation);
-  if (slot == nullptr || slot->connection == nullptr) {
+  if (slot == nullptr) {
     return std::nullopt;
   }
   const session::Share* const found = slot->session.shares.find(member.share);

@@ -3,11 +3,11 @@
 // The home of a group assigns its messages to members, and this class delivers them. At any time a
 // message belongs either to the group or to one session:
 //
-//   the client disconnects   unsent messages go back to the group
-//   its session ends         unacknowledged messages go back too, as a first delivery to another
-//                            member; a QoS 2 message in flight goes to no other (MQTT-4.8.2-5)
 //   the client unsubscribes  unsent messages go back; messages in flight are completed with this
 //                            client, or go back when its session ends
+//   its session ends         unsent and unacknowledged messages go back, as a first delivery to
+//                            another member; a QoS 2 message in flight goes to no other
+//                            (MQTT-4.8.2-5)
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -40,10 +40,8 @@ class SharedSubscriptions {
   // fewer than Shares::kMax of them. If `keeps` is true, `join` also calls `keep`.
   [[nodiscard]] std::uint16_t join(SessionSlot& slot, mqtt::TopicFilter filter, bool keeps);
   void leave(SessionSlot& slot, std::uint16_t share);
-  // These two functions tell the session's groups that the client is connected and its window is
-  // set, or that it has disconnected.
+  // Tells the session's groups that the client is connected and its window is set.
   void connected(SessionSlot& slot);
-  void disconnected(SessionSlot& slot);
   // Applies the current access rules for the client and the group's topics. If `is_barred` is true,
   // the session stays a member but gets no messages.
   void authorize(SessionSlot& slot, std::uint16_t share, bool all_topics_allowed, bool is_barred);
@@ -54,7 +52,7 @@ class SharedSubscriptions {
   void session_ends(SessionSlot& slot);
 
   // Delivers a message that was assigned to a session of this front. Returns nothing if the session
-  // is not connected, is no longer a member, or has a full queue.
+  // has ended, is no longer a member, or has a full queue.
   [[nodiscard]] std::optional<Outcome> deliver(const ShareTarget& target, PublishLayouts& layouts);
   // Returns the client id of a member of this front.
   [[nodiscard]] std::string client_id(const routing::SharedMember& member) const;

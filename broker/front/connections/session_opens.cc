@@ -1,19 +1,18 @@
-// The steps of a CONNECT that concern its shard: the wait for admission, the request to open the
-// session, and the answer.
+#include "broker/front/connections/session_opens.h"
+
 #include <algorithm>
 #include <utility>
 
 #include "broker/front/common/mutant.h"
-#include "broker/front/connections/connect_flow.h"
 #include "broker/front/shards/message_bytes.h"
 
 namespace godwit::front {
 
 using mqtt::ReasonCode;
 
-void ConnectFlow::await_shard(Connection& connection, std::unique_ptr<PendingConnect> connect,
-                              std::uint64_t epoch, Instant now) {
-  needs_.pending_opens.begin(connect->key, epoch);
+void SessionOpens::begin(Connection& connection, std::unique_ptr<PendingConnect> connect,
+                         std::uint64_t epoch, Instant now) {
+  needs_.client_ids.begin_open(connect->key, epoch);
   connection.state = AwaitShard{std::move(connect)};
   connection.last_packet = now;
   if (needs_.admission.enter(connection.id, now)) {
@@ -21,14 +20,14 @@ void ConnectFlow::await_shard(Connection& connection, std::unique_ptr<PendingCon
   }
 }
 
-void ConnectFlow::admit_waiting(Instant now) {
+void SessionOpens::admit_waiting(Instant now) {
   while (const auto next = needs_.admission.next(now)) {
     Connection& connection = *needs_.connections.find(next->connection);
     const auto* waiting = std::get_if<AwaitShard>(&connection.state);
     if (waiting == nullptr) {  // The connection has ended in this turn.
       needs_.admission.answered(number_of(needs_.settings.self, connection.id));
     } else if (next->is_too_late) {
-      needs_.lifecycle.stop_opening(waiting->connect->key);
+      needs_.client_ids.cancel_open(waiting->connect->key);
       needs_.lifecycle.refuse(connection, ReasonCode::kServerBusy, kTooManyWait);
     } else {
       connection.last_packet = now;  // The session deadline starts now.
@@ -37,7 +36,7 @@ void ConnectFlow::admit_waiting(Instant now) {
   }
 }
 
-void ConnectFlow::ask_shard(Connection& connection) {
+void SessionOpens::ask_shard(Connection& connection) {
   const std::unique_ptr<PendingConnect>& connect = std::get<AwaitShard>(connection.state).connect;
   const session::SessionLimits& limits = needs_.settings.limits;
   const records::ConnectionNumber number = number_of(needs_.settings.self, connection.id);
@@ -60,41 +59,27 @@ void ConnectFlow::ask_shard(Connection& connection) {
         to_record(mqtt::to_publish(will, will.received()), open.tenant, open.client_hash),
         connect->will->delay_seconds};
   }
-  const ShardId shard = needs_.link.shard_of(open.tenant, open.client_id);
+  const ShardId shard = needs_.link.shard_of(open.client_hash);
   // The request expires, because a late Open could fence the client's newer connection elsewhere.
   needs_.link.request(shard, std::move(open), {ShardWaiter::Kind::kOpen, number.value()},
                       add_saturating(connection.last_packet, limits.session_deadline));
 }
 
-void ConnectFlow::opened_in_shard(ShardId shard, const records::Opened& opened, Instant now) {
+void SessionOpens::opened(ShardId shard, const records::Opened& opened, Instant now) {
   Connection* connection = needs_.connections.find(opened.owner.connection);
   const records::Owned by{opened.owner.session, opened.owner.epoch};
   const bool is_in_shard = by.session != records::SessionNumber();
   auto* waiting = connection == nullptr ? nullptr : std::get_if<AwaitShard>(&connection->state);
   if (waiting == nullptr) {
     needs_.admission.answered(opened.owner.connection);
-    SessionSlot* slot = connection == nullptr ? nullptr : connection->slot();
-    const bool is_told_again =
-        slot != nullptr && slot->in_shard != nullptr && slot->in_shard->by == by;
-    if (is_in_shard && slot != nullptr && slot->is_registered()) {
-      needs_.on_demand.entered(*slot, by);
-    } else if (is_in_shard && !is_told_again) {
-      // The connection has closed meanwhile, and its client never got a CONNACK.
-      needs_.lifecycle.close_behind_publishes(shard, {.by = by, .keeps_will = true});
-    } else if (slot != nullptr && slot->is_registered()) {
-      slot->in_shard->by = by;  // Another leader has registered the client again.
-    } else if (!is_in_shard) {
-      needs_.link.leave(shard, opened.owner.connection);
-    }
+    opened_late(shard, opened, connection == nullptr ? nullptr : connection->slot());
     return;
   }
   needs_.admission.opened(connection->id, now - connection->last_packet, is_in_shard, now);
   const std::unique_ptr<PendingConnect> connect = std::move(waiting->connect);
-  const std::uint64_t epoch = needs_.pending_opens.epoch(connect->key).value();
   if (SessionSlot* other = needs_.sessions.find(connect->key)) {
     // Two clean clients with the same id have connected, and the later one takes over.
-    needs_.lifecycle.take_over(*other, false, now);
-    needs_.lifecycle.end_session(*other, now);
+    needs_.lifecycle.take_over(*other);
   }
   std::unique_ptr<InShard> in_shard;
   const bool is_clustered = needs_.settings.shards.is_clustered;
@@ -107,24 +92,39 @@ void ConnectFlow::opened_in_shard(ShardId shard, const records::Opened& opened, 
                 .by = by,
                 .connection = opened.owner.connection,
                 .opened = now,
-                .holds_session = is_in_shard && (outlasts || is_clustered)});
+                .holds_session = is_in_shard && (outlasts || is_clustered),
+                .will = connect->will});
   }
-  needs_.pending_opens.end(connect->key);
-  if (in_shard != nullptr) {
-    in_shard->will = connect->will;
-  }
-  SessionSlot& slot = make_session(*connect, epoch, std::move(in_shard));
-  take_subscriptions(slot, opened.subscriptions);
+  const std::uint64_t epoch = needs_.client_ids.end_open(connect->key);
+  SessionSlot& slot = needs_.session_start.make_session(*connect, epoch, std::move(in_shard));
+  needs_.session_start.take_subscriptions(slot, opened.subscriptions);
   const bool is_told = opened.session_present && !planted(Mutant::kSessionNeverPresent);
-  begin(*connection, *connect, slot, is_told, now);
+  needs_.session_start.begin(*connection, *connect, slot, is_told, now);
 }
 
-void ConnectFlow::refused_by_shard(records::ConnectionNumber number, ReasonCode reason) {
+void SessionOpens::opened_late(ShardId shard, const records::Opened& opened, SessionSlot* slot) {
+  const records::Owned by{opened.owner.session, opened.owner.epoch};
+  const bool is_in_shard = by.session != records::SessionNumber();
+  const bool is_told_again =
+      slot != nullptr && slot->in_shard != nullptr && slot->in_shard->by == by;
+  if (is_in_shard && slot != nullptr && slot->is_registered()) {
+    needs_.on_demand.entered(*slot, by);
+  } else if (is_in_shard && !is_told_again) {
+    // The connection has closed meanwhile, and its client never got a CONNACK.
+    needs_.session_end.close_behind_publishes(shard, {.by = by, .keeps_will = true});
+  } else if (slot != nullptr && slot->is_registered()) {
+    slot->in_shard->by = by;  // Another leader has registered the client again.
+  } else if (!is_in_shard) {
+    needs_.link.leave(shard, opened.owner.connection);
+  }
+}
+
+void SessionOpens::refused(records::ConnectionNumber number, ReasonCode reason) {
   needs_.admission.answered(number);
   Connection* connection = needs_.connections.find(number);
   auto* waiting = connection == nullptr ? nullptr : std::get_if<AwaitShard>(&connection->state);
   if (waiting != nullptr) {
-    needs_.lifecycle.stop_opening(waiting->connect->key);
+    needs_.client_ids.cancel_open(waiting->connect->key);
     const bool is_taken = reason == ReasonCode::kClientIdentifierNotValid;
     needs_.lifecycle.refuse(*connection, reason,
                             is_taken ? kSessionOfAnotherUser : std::string_view());

@@ -1,0 +1,60 @@
+// A ShardStore holds the logs and the states of a node's shards: on disk (store/node_store.h), or
+// in memory if `storage.enabled` is false (store/volatile_store.h). The shards work alike on both.
+//
+// The node owns it, and it is destroyed after all readers of rows. The owner's thread calls it at
+// the start, except where a method names another thread.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <span>
+#include <vector>
+
+#include "base/ids.h"
+#include "base/telemetry/metrics.h"
+#include "broker/app/config/cluster_plan.h"
+#include "cluster/replica/disk/commit_cycle.h"
+
+namespace godwit::app {
+
+// A FoundShard holds what the shard server needs to know to start one shard.
+struct FoundShard {
+  ShardId shard;
+  raft::ReplicaId replica;
+  raft::Recovered recovered;
+  std::uint32_t generation = 0;
+};
+
+// Creates the replicas of a new store with one write, together with the rows `beside`.
+[[nodiscard]] std::vector<FoundShard> create_shards(const ClusterPlan& plan, std::uint16_t count,
+                                                    replica::CommitCycle& cycle,
+                                                    const storage::Batch& beside = {});
+
+class NodeStore;
+
+class ShardStore {
+ public:
+  virtual ~ShardStore() = default;
+
+  // Returns null if the store is in memory.
+  [[nodiscard]] virtual NodeStore* on_disk() = 0;
+  [[nodiscard]] virtual const ClusterPlan& plan() const = 0;
+  // Returns the secret from which the placement of names in shards derives.
+  [[nodiscard]] virtual const storage::rocks::Id& cluster_id() const = 0;
+  // Returns the time for the expiry of sessions and messages, in milliseconds since 1970.
+  [[nodiscard]] virtual std::uint64_t time() const = 0;
+  [[nodiscard]] virtual std::uint16_t shard_count() const = 0;
+  // Hands the shards over to the shard server. Call this once.
+  [[nodiscard]] virtual std::vector<FoundShard> take_shards() = 0;
+
+  // Thread: the shard server's; any, if the store is on disk.
+  [[nodiscard]] virtual const storage::Store& rows() const = 0;
+  // Writes on the caller's thread. No commit thread may be running.
+  virtual void write(std::span<const replica::CommitWork> works) = 0;
+
+  // The flag is set while requests that would make the store grow are refused (P-6). Thread: any.
+  [[nodiscard]] virtual const std::atomic<bool>& space_word() const = 0;
+  [[nodiscard]] virtual const MetricSheet& metrics() const = 0;
+};
+
+}  // namespace godwit::app

@@ -1,0 +1,67 @@
+#include "broker/front/connections/session_end.h"
+
+#include <utility>
+
+namespace godwit::front {
+
+void SessionEnd::end(SessionSlot& slot) {
+  Connection& connection = *std::exchange(slot.connection, nullptr);
+  const bool is_publishing =
+      connection.pending_acks != nullptr && connection.pending_acks->first != 0;
+  connection.state = Closed{};
+  needs_.pending_acks.forget_fanout(connection);
+  if (slot.in_shard != nullptr && !slot.in_shard->is_fenced) {
+    close_in_shard(slot, is_publishing);
+  }
+  needs_.shared.session_ends(slot);
+  needs_.subscriptions.remove_all(slot);
+  needs_.retained.cancel(slot);
+  needs_.delivery.forget(slot);
+  needs_.client_ids.give_back(slot.session.key, slot.session.epoch);
+  if (slot.in_shard == nullptr || slot.is_registered()) {
+    needs_.probe.session_ended();
+  }
+  needs_.sessions.remove(slot);
+}
+
+void SessionEnd::close_in_shard(SessionSlot& slot, bool is_publishing) {
+  const InShard& its = *slot.in_shard;
+  if (slot.is_registered()) {
+    const auto leave = [&link = needs_.link, shard = its.shard, connection = its.connection] {
+      link.leave(shard, connection);
+    };
+    // The client's next connection waits until this connection's publishes are safe.
+    is_publishing ? needs_.pending_acks.then(leave) : leave();
+    return;
+  }
+  const records::Close close{its.by, its.keeps_will, slot.session.expiry_interval_seconds};
+  ShardWaiter waiter;
+  if (its.said_farewell) {
+    waiter = {ShardWaiter::Kind::kFarewell, its.connection.value()};
+    if (its.will && !its.keeps_will) {
+      remember_goodbye(its.connection);
+    }
+  }
+  if (!is_publishing || !needs_.link.is_clustered()) {
+    needs_.link.request(its.shard, close, waiter);
+    return;
+  }
+  if (!its.keeps_will) {
+    needs_.link.request(its.shard, records::WillSet{its.by, std::nullopt});
+  }
+  close_behind_publishes(its.shard, close, waiter);
+}
+
+void SessionEnd::close_behind_publishes(ShardId shard, const records::Close& close,
+                                        ShardWaiter waiter) {
+  needs_.pending_acks.then(
+      [&link = needs_.link, shard, close, waiter] { link.request(shard, close, waiter); });
+}
+
+void SessionEnd::forget_goodbye(records::ConnectionNumber number) {
+  if (const auto one = takes_will_back_.find(number); one != takes_will_back_.end()) {
+    takes_will_back_.erase(one);
+  }
+}
+
+}  // namespace godwit::front

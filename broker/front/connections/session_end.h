@@ -1,0 +1,55 @@
+// SessionEnd removes a session from this front when its connection ends. A clean session is over
+// then. Of any other session and of a will, the shard decides what happens next (broker/shard).
+//
+// Thread: the front's. Pure.
+#pragma once
+
+#include <set>
+
+#include "broker/front/connections/client_ids.h"
+#include "broker/front/fanout/subscriptions.h"
+#include "broker/front/retained/retained.h"
+#include "broker/front/shards/pending_acks.h"
+#include "broker/front/shards/shard_link.h"
+
+namespace godwit::front {
+
+class SessionEnd {
+ public:
+  struct Needs {
+    SessionTable& sessions;
+    ClientIds& client_ids;
+    Subscriptions& subscriptions;
+    Delivery& delivery;
+    SharedSubscriptions& shared;
+    Retained& retained;
+    ShardLink& link;
+    PendingAcks& pending_acks;
+    FrontProbe& probe;
+  };
+  explicit SessionEnd(const Needs& needs) : needs_(needs) {}
+
+  // Separates the session from its connection, tells its shard, and destroys the slot.
+  void end(SessionSlot& slot);
+  // Sends Close to the session's shard, but only after the connection's publishes are safe. The
+  // client may move to another node, and its publishes there must not overtake these (P-22).
+  void close_behind_publishes(ShardId shard, const records::Close& close, ShardWaiter waiter = {});
+
+  // Remembers that a connection's DISCONNECT has discarded its will. The calls are counted, and
+  // each needs its own `forget_goodbye`.
+  void remember_goodbye(records::ConnectionNumber number) { takes_will_back_.insert(number); }
+  void forget_goodbye(records::ConnectionNumber number);
+  // Returns true if the client's DISCONNECT has discarded the will and the shard may not know yet.
+  [[nodiscard]] bool takes_will_back(records::ConnectionNumber number) const {
+    return takes_will_back_.contains(number);
+  }
+
+ private:
+  // `is_publishing` means that some publishes of the connection are not safe yet.
+  void close_in_shard(SessionSlot& slot, bool is_publishing);
+
+  Needs needs_;
+  std::multiset<records::ConnectionNumber> takes_will_back_;
+};
+
+}  // namespace godwit::front

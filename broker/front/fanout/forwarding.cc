@@ -1,0 +1,172 @@
+#include "broker/front/fanout/forwarding.h"
+
+#include <algorithm>
+
+#include "broker/front/common/mutant.h"
+#include "broker/front/fanout/shared/group_storage.h"
+
+namespace godwit::front {
+
+void Forwarding::find(const mqtt::Publish& publish, const PublishSource& source) {
+  threads_.clear();
+  nodes_.clear();
+  shards_.clear();
+  named_.clear();
+  loose_groups_.clear();
+  const bool others_want_it = needs_.settings.thread_count > 1 ||
+                              needs_.settings.shards.is_clustered ||
+                              publish.qos != mqtt::Qos::kAtMostOnce;
+  if (!others_want_it) {
+    return;  // QoS 0 messages do not go through a log.
+  }
+  needs_.routes.lookup(source.tenant, publish.topic, threads_);
+  std::erase_if(threads_, [&](const routing::Destination& destination) {
+    const bool is_thread = destination.kind == routing::Destination::Kind::kIoThread;
+    if (!is_thread) {
+      file(destination, publish.qos);
+    }
+    return !is_thread;
+  });
+  if (publish.qos != mqtt::Qos::kAtMostOnce && !needs_.leases.knows_all_routes(source.received)) {
+    leave_it_to_all_shards();
+  }
+  if (const std::size_t groups = named().size(); groups > 1) {
+    records::sort_groups(named_);
+    needs_.long_fanouts.charge(groups);
+  }
+}
+
+void Forwarding::file(const routing::Destination& destination, mqtt::Qos published) {
+  using enum routing::Destination::Kind;
+  const bool is_at_most_once = published == mqtt::Qos::kAtMostOnce;
+  if (destination.kind == kNode || (destination.kind == kNodeAtQos0 && is_at_most_once)) {
+    add_node(NodeId(destination.number));
+  } else if (destination.kind == kGroup && !is_at_most_once) {
+    name_group(destination.number);
+  } else if (destination.kind == kShard && !is_at_most_once) {
+    add_shard(ShardId(static_cast<std::uint16_t>(destination.number)));
+  } else if (destination.kind == kGroupAtNodes) {
+    loose_groups_.push_back(destination.number);
+  }
+}
+
+void Forwarding::add_shard(ShardId shard) {
+  if (std::ranges::find(shards_, shard) == shards_.end()) {
+    shards_.push_back(shard);
+  }
+}
+
+void Forwarding::add_node(NodeId node) {
+  if (std::ranges::find(nodes_, node) == nodes_.end()) {
+    nodes_.push_back(node);
+  }
+}
+
+void Forwarding::name_group(std::uint64_t group) {
+  // Groups beyond the limit get the message from their homes.
+  if (named().size() < records::GroupList::kMax) {
+    records::add_group(named_, records::GroupId(group));
+    add_shard(GroupStorage::shard_of(group, needs_.settings));
+  }
+}
+
+// Any shard may have subscribers that this front does not know. Such a subscriber may be in a
+// shared group that another shard stores, so the publish also names all matching groups.
+void Forwarding::leave_it_to_all_shards() {
+  shards_.clear();
+  for (std::uint16_t shard = 0; shard < needs_.settings.shards.count; ++shard) {
+    shards_.emplace_back(shard);
+  }
+  named_.clear();
+  records::add_group(named_, records::kMatchingGroups);
+}
+
+// --- sending -------------------------------------------------------------------------------------
+
+bool Forwarding::send(const mqtt::Publish& publish, const mqtt::Publish* retained,
+                      const PublishSource& source, bool is_fanned_out) {
+  if (!nodes_.empty()) {
+    const InShard* session =
+        source.publisher == nullptr ? nullptr : source.publisher->in_shard.get();
+    needs_.shards.publish_to_nodes(
+        publish,
+        {.tenant = source.tenant,
+         .publisher = source.full_hash(needs_.settings),
+         .epoch = session == nullptr ? records::Epoch() : session->by.epoch},
+        nodes_);
+  }
+  give_to_loose_groups(publish, source, false);
+  const mqtt::Publish* to_store = needs_.settings.shards.is_in_memory ? nullptr : retained;
+  return (!shards_.empty() || to_store != nullptr) &&
+         hand_to_shards(publish, to_store, source, is_fanned_out);
+}
+
+records::Destinations Forwarding::leave_to_shard(const mqtt::Publish& publish,
+                                                 const PublishSource& source) {
+  records::Destinations to;
+  to.nodes = nodes_;
+  to.shards = shards_;
+  to.groups = as_text(named_);
+  if (publish.retain && !needs_.settings.shards.is_in_memory) {
+    to.retained = needs_.shards.shard_of(source.tenant, publish.topic);
+  }
+  if (!publish.dup) {  // The groups may already have a resent message.
+    give_to_loose_groups(publish, source, true);
+  }
+  return to;
+}
+
+void Forwarding::give_to_loose_groups(const mqtt::Publish& publish, const PublishSource& source,
+                                      bool and_here) {
+  const NodeId self = needs_.settings.shards.node;
+  for (const std::uint64_t group : loose_groups_) {
+    if (named().contains(records::GroupId(group))) {
+      continue;  // The group gets the message from its shard.
+    }
+    const NodeId node = needs_.group_nodes.choose(group, self);
+    if (node == self && and_here) {
+      needs_.members.bring(group, publish, source.tenant, source.share_hash(needs_.settings),
+                           source.received);
+    } else if (node != self && node != NodeId()) {
+      needs_.shards.publish_to_group(
+          publish, {.tenant = source.tenant, .publisher = source.full_hash(needs_.settings)}, group,
+          node);
+    }
+  }
+}
+
+bool Forwarding::hand_to_shards(const mqtt::Publish& publish, const mqtt::Publish* retained,
+                                const PublishSource& source, bool is_fanned_out) {
+  const ShardPublisher::Source from{.tenant = source.tenant,
+                                    .publisher = source.full_hash(needs_.settings),
+                                    .shards = shards_,
+                                    .retained = retained,
+                                    .routed = source.received,
+                                    .groups = named()};
+  const std::uint32_t answers = needs_.shards.answers(publish, from);
+  Connection* waits = answers == 0 || source.ticket.whom != FanoutTicket::For::kClient
+                          ? nullptr
+                          : needs_.connections.find(source.ticket.connection);
+  // P-16: QoS 2 and retained messages are never acknowledged early, whatever the listener allows.
+  const bool is_early =
+      waits != nullptr && (waits->answered_early || planted(Mutant::kPubackBeforeCommit));
+  if (is_early && publish.qos == mqtt::Qos::kAtLeastOnce && !publish.retain) {
+    waits = nullptr;
+  }
+  std::uint64_t pending_ack = 0;
+  if (waits != nullptr) {
+    pending_ack = needs_.pending_acks.add(
+        *waits, {.type = publish.qos == mqtt::Qos::kAtLeastOnce ? mqtt::PacketType::kPuback
+                                                                : mqtt::PacketType::kPubrec,
+                 .packet_id = source.ticket.packet_id,
+                 .parts = answers + (is_fanned_out ? 0U : 1U),
+                 .bytes = publish.topic.text().size() + publish.payload.size()});
+    if (!is_fanned_out) {
+      waits->pending_acks->fanout = pending_ack;
+    }
+  }
+  needs_.shards.send(publish, from, pending_ack);
+  return pending_ack != 0;
+}
+
+}  // namespace godwit::front

@@ -1,0 +1,83 @@
+// Forwarding finds the destinations of a publish beyond this front, and sends it to those that are
+// shards or other nodes.
+//
+// Thread: the front's. Pure.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <vector>
+
+#include "broker/front/fanout/publish_source.h"
+#include "broker/front/fanout/shared/group_nodes.h"
+#include "broker/front/fanout/shared/shared_subscriptions.h"
+#include "broker/front/shards/held_leases.h"
+#include "broker/front/shards/pending_acks.h"
+#include "broker/front/shards/shard_publisher.h"
+#include "broker/routing/route_table.h"
+
+namespace godwit::front {
+
+// All functions after `find` concern the publish that was passed to it last.
+class Forwarding {
+ public:
+  struct Needs {
+    const FrontSettings& settings;
+    ConnectionTable& connections;
+    const routing::RouteTable& routes;
+    const HeldLeases& leases;
+    GroupNodes& group_nodes;
+    SharedSubscriptions& members;
+    LongFanouts& long_fanouts;
+    ShardPublisher& shards;
+    PendingAcks& pending_acks;
+  };
+  explicit Forwarding(const Needs& needs) : needs_(needs) {}
+
+  // Returns false if no other front, shard or node can want any message.
+  [[nodiscard]] bool may_have_destinations(Instant now) const {
+    return !needs_.routes.empty() || !needs_.leases.knows_all_routes(now);
+  }
+  void find(const mqtt::Publish& publish, const PublishSource& source);
+  [[nodiscard]] std::span<const routing::Destination> threads() const { return threads_; }
+  // Returns the shared groups that get the message in their shards.
+  [[nodiscard]] records::GroupList named() const { return records::GroupList(named_); }
+
+  // Sends the publish to its nodes and shards. `retained` is the topic's new retained message, or
+  // null. `is_fanned_out` means that the local subscribers have the message. Returns true if
+  // PendingAcks will acknowledge the publish.
+  bool send(const mqtt::Publish& publish, const mqtt::Publish* retained,
+            const PublishSource& source, bool is_fanned_out);
+  // Returns the other nodes and the shards, for a caller that leaves the sending to a shard (P-3).
+  [[nodiscard]] records::Destinations leave_to_shard(const mqtt::Publish& publish,
+                                                     const PublishSource& source);
+
+ private:
+  // Adds a destination that is not a thread to `nodes_`, `shards_`, `named_` or `loose_groups_`.
+  void file(const routing::Destination& destination, mqtt::Qos published);
+  void add_shard(ShardId shard);
+  void add_node(NodeId node);
+  void name_group(std::uint64_t group);
+  // P-1: makes all shards destinations of the publish, because the route lease of some shard has
+  // expired.
+  void leave_it_to_all_shards();
+  // Sends the message to a member of each group that does not get it from a shard (P-21). A group
+  // with a member on this node is served only if `and_here` is true; otherwise the local fan-out
+  // reaches that group's home.
+  void give_to_loose_groups(const mqtt::Publish& publish, const PublishSource& source,
+                            bool and_here);
+  // Returns true if it created a pending acknowledgement.
+  bool hand_to_shards(const mqtt::Publish& publish, const mqtt::Publish* retained,
+                      const PublishSource& source, bool is_fanned_out);
+
+  Needs needs_;
+
+  // These members are reused for each publish.
+  std::vector<routing::Destination> threads_;
+  std::vector<NodeId> nodes_;
+  std::vector<ShardId> shards_;
+  Bytes named_;                              // A GroupList.
+  std::vector<std::uint64_t> loose_groups_;  // Other matching groups, in a cluster.
+};
+
+}  // namespace godwit::front

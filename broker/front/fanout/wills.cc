@@ -1,0 +1,83 @@
+#include "broker/front/fanout/wills.h"
+
+#include <utility>
+
+#include "broker/front/common/mutant.h"
+#include "broker/front/shards/message_bytes.h"
+
+namespace godwit::front {
+
+namespace {
+
+PublishSource source_of(const records::MessageRecord& will, Instant now) {
+  return {.tenant = will.tenant,
+          .publisher_hash = static_cast<std::uint32_t>(will.publisher),
+          .received = now};
+}
+
+}  // namespace
+
+// E-021: a will is authorized again, because the rules may have changed since CONNECT.
+bool Wills::is_allowed(const access::Subject& subject, mqtt::TopicName topic) {
+  const bool allowed = needs_.policy.authorize(subject, access::Action::kPublish, topic);
+  if (!allowed) {
+    needs_.probe.denied(DeniedAction::kWill);
+  }
+  return allowed;
+}
+
+void Wills::match(const records::WillToMatch& will, Instant now) {
+  const records::MessageRecord record = read_record(will.record);
+  const mqtt::Publish publish = to_publish(record, std::chrono::milliseconds(0));
+  const access::Principal principal{record.tenant, will.user_name};
+  records::WillFire fire{.session = will.session, .will = will.will};
+  if (!are_all_out_ && is_allowed({principal, will.client_id}, publish.topic)) {
+    needs_.probe.will_published();
+    fire.destinations = needs_.fanout.destinations(publish, source_of(record, now));
+  }
+  if (planted(Mutant::kWillsMatchNobody)) {
+    fire.destinations = {};
+  }
+  const ShardWaiter waiter = publish.retain ? needs_.shards.until_stored({}, now) : ShardWaiter();
+  needs_.link.request(will.shard, std::move(fire), waiter);
+}
+
+void Wills::publish_at_stop(std::span<const records::WillToMatch> waiting, Instant now) {
+  are_all_out_ = needs_.settings.shards.is_in_memory;
+  needs_.sessions.for_each([&](SessionSlot& slot) {
+    const InShard* its = slot.in_shard.get();
+    if (its == nullptr || !its->will || !its->keeps_will) {
+      return;
+    }
+    // A session that outlives the process keeps its will delay (MQTT-3.1.3-9).
+    const bool is_delayed = its->will->delay_seconds != 0 && slot.session.is_persistent();
+    if (!is_delayed || needs_.settings.shards.is_in_memory) {
+      const mqtt::Message& will = *its->will->message;
+      publish_at_stop(slot.session.subject(), mqtt::to_publish(will, will.received()),
+                      {.tenant = slot.session.key.tenant, .publisher = &slot, .received = now});
+    }
+  });
+  for (const records::WillToMatch& will : waiting) {
+    const records::MessageRecord record = read_record(will.record);
+    const access::Principal principal{record.tenant, will.user_name};
+    publish_at_stop({principal, will.client_id}, to_publish(record, std::chrono::milliseconds(0)),
+                    source_of(record, now));
+  }
+}
+
+void Wills::publish_at_stop(const access::Subject& subject, mqtt::Publish publish,
+                            PublishSource source) {
+  if (!is_allowed(subject, publish.topic)) {
+    return;
+  }
+  // E-023: queues in memory end with the process. At QoS 0 the will passes them, and so it reaches
+  // the connected clients of persistent sessions too.
+  if (needs_.settings.shards.is_in_memory) {
+    publish.qos = mqtt::Qos::kAtMostOnce;
+    needs_.probe.will_published();  // With a disk, `match` counts the will.
+  }
+  source.is_in_shards = true;
+  needs_.fanout.distribute(publish, source);
+}
+
+}  // namespace godwit::front

@@ -1,0 +1,33 @@
+// Handles PUBACK, PUBREC and PUBCOMP for messages to a client, and PUBREL for its publishes
+// (sections 3.4 to 3.7, 4.3). For a session in a shard, DurableExchange passes them on.
+//
+// Thread: the front's. Pure.
+#pragma once
+
+#include "broker/front/packets/durable_exchange.h"
+
+namespace godwit::front {
+
+class AckFlow {
+ public:
+  struct Needs {
+    const FrontSettings& settings;
+    Delivery& delivery;
+    ShareLedger& ledger;
+    Retained& retained;
+    DurableExchange& durable;
+    Lifecycle& lifecycle;
+    Wire& wire;
+    FrontProbe& probe;
+  };
+  explicit AckFlow(const Needs& needs) : needs_(needs) {}
+
+  void acknowledge(Connection& connection, const mqtt::Frame& frame, Instant now);
+
+ private:
+  void release(Connection& connection, const mqtt::PublishAck& pubrel);
+
+  Needs needs_;
+};
+
+}  // namespace godwit::front

@@ -1,0 +1,107 @@
+#include "broker/front/packets/subscribe_replies.h"
+
+#include <utility>
+
+#include "broker/front/common/mutant.h"
+
+namespace godwit::front {
+
+void SubscribeReplies::add(SubscribeReply reply, const SessionSlot& slot,
+                           records::Command command) {
+  const std::uint64_t barrier = next_barrier_++;
+  needs_.link.request(slot.in_shard->shard, std::move(command),
+                      {ShardWaiter::Kind::kSubscribe, barrier});
+  SubscribeOrder::asked(*slot.in_shard);
+  const bool subscribes = !reply.unsubscribes;
+  waiting_.emplace(barrier, Waiting{std::move(reply), true});
+  if (planted(Mutant::kSubackBeforeCommit) && subscribes) {
+    committed(barrier);
+  }
+}
+
+void SubscribeReplies::committed(std::uint64_t barrier) {
+  const auto found = waiting_.find(barrier);
+  if (found != waiting_.end()) {
+    Waiting waiting = std::move(found->second);
+    waiting_.erase(found);
+    confirm_routes(std::move(waiting));
+  }
+}
+
+void SubscribeReplies::not_committed(std::uint64_t barrier) {
+  const auto found = waiting_.find(barrier);
+  if (found == waiting_.end()) {
+    return;
+  }
+  Connection* connection = needs_.connections.find(found->second.connection);
+  waiting_.erase(found);
+  if (connection != nullptr && connection->is<Open>()) {
+    needs_.lifecycle.disconnect(*connection, mqtt::ReasonCode::kServerBusy);
+  }
+}
+
+void SubscribeReplies::confirm_routes(Waiting waiting) {
+  const std::vector<std::uint64_t> groups = std::exchange(waiting.stored_groups, {});
+  const bool has_nodes = needs_.settings.shards.is_clustered;
+  // This front too may have routed a retained message without the subscription
+  // (shards/pending_retained.h).
+  const bool asks_itself = has_nodes || (waiting.is_asked && !needs_.pending_retained.empty());
+  if ((needs_.settings.thread_count == 1 && groups.empty() && !asks_itself) ||
+      waiting.unsubscribes) {
+    finish(waiting);
+    return;
+  }
+  // P-1: the barrier is needed even if every filter is known already. The RouteChange of an earlier
+  // SUBSCRIBE may still be in transit, and so may a retained message that this subscriber saw live.
+  waiting.confirmations = needs_.settings.thread_count - 1U +
+                          static_cast<std::uint32_t>(groups.size()) + (has_nodes ? 1U : 0U) +
+                          (asks_itself ? 1U : 0U);
+  needs_.mailroom.control_to_others(
+      [&] { return RouteBarrier{.from = needs_.settings.self, .barrier = next_barrier_}; });
+  if (has_nodes) {
+    needs_.link.await_nodes({ShardWaiter::Kind::kRoutes, next_barrier_});
+  }
+  if (asks_itself) {
+    needs_.mailroom.control(needs_.settings.self,
+                            RouteBarrier{.from = needs_.settings.self, .barrier = next_barrier_});
+  }
+  for (const std::uint64_t group : groups) {
+    const auto home = ThreadIndex(static_cast<std::uint16_t>(group % needs_.settings.thread_count));
+    needs_.mailroom.control(
+        home, GroupBarrier{.group = group, .from = needs_.settings.self, .barrier = next_barrier_});
+  }
+  waiting_.emplace(next_barrier_++, std::move(waiting));
+}
+
+void SubscribeReplies::route_confirmed(std::uint64_t barrier) {
+  const auto found = waiting_.find(barrier);
+  if (found == waiting_.end() || --found->second.confirmations != 0) {
+    return;
+  }
+  const Waiting waiting = std::move(found->second);
+  waiting_.erase(found);
+  finish(waiting);
+}
+
+void SubscribeReplies::finish(const Waiting& waiting) {
+  Connection* connection = needs_.connections.find(waiting.connection);
+  if (connection != nullptr && waiting.is_asked) {
+    needs_.order.answered(*connection);
+  }
+  if (waiting.unsubscribes) {
+    if (connection != nullptr && connection->is<Open>()) {
+      needs_.wire.send(*connection, mqtt::Unsuback{.packet_id = waiting.packet_id,
+                                                   .reason_codes = waiting.reason_codes});
+    }
+    return;
+  }
+  if (connection != nullptr && connection->is<Open>()) {
+    needs_.wire.send(*connection, mqtt::Suback{.packet_id = waiting.packet_id,
+                                               .reason_codes = waiting.reason_codes});
+  }
+  for (const std::uint64_t read : waiting.reads) {
+    needs_.retained.begin(read, needs_.long_fanouts.last_added());
+  }
+}
+
+}  // namespace godwit::front

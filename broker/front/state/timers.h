@@ -1,0 +1,42 @@
+// Keeps the deadlines of connections on a timer wheel. Each connection normally has at most one
+// entry: a postponed deadline is noticed when the old entry fires.
+//
+// Thread: the front's. Pure.
+#pragma once
+
+#include <vector>
+
+#include "base/containers/timer_wheel.h"
+#include "broker/front/state/connection.h"
+
+namespace godwit::front {
+
+class Timers {
+ public:
+  explicit Timers(Instant now) : wheel_(now) {}
+
+  void arm(Connection& connection, Instant deadline) {
+    if (deadline < connection.timer_armed) {
+      connection.timer_armed = deadline;
+      wheel_.arm(deadline, {connection.id.index.value(), connection.id.generation});
+    }
+  }
+
+  // Calls on_due(ConnectionId) for each timer that has fired. The callback clears timer_armed, and
+  // arms the timer again if the deadline has moved.
+  template <class OnDue>
+  void advance(Instant now, OnDue on_due) {
+    fired_.clear();
+    wheel_.advance(now, fired_);
+    for (const TimerToken token : fired_) {
+      on_due(ConnectionId{ConnectionIndex(token.index), token.generation});
+    }
+  }
+  [[nodiscard]] Instant next_deadline() const { return wheel_.next_deadline(); }
+
+ private:
+  TimerWheel wheel_;
+  std::vector<TimerToken> fired_;
+};
+
+}  // namespace godwit::front
