@@ -13,6 +13,7 @@ from collections.abc import Iterator
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
 import check_layers  # noqa: E402
+import class_sizes  # noqa: E402
 
 TOP = pathlib.Path(__file__).resolve().parent.parent
 ROOM_FOLDERS = check_layers.SCANNED
@@ -177,6 +178,9 @@ def check_code(path, code):
     for first, count in functions(code):
         if count > FUNCTION_LINES_MAX:
             yield f"{path}:{first}: a function of {count} lines, more than {FUNCTION_LINES_MAX}"
+    if path.endswith(".h") and path.startswith(IN_ROOMS):
+        for offset, finding in class_sizes.too_large(code):
+            yield f"{path}:{check_layers.line_of(code, offset)}: {finding}; cut it by role"
     if path.endswith(".h"):
         if not re.search(r"^#pragma once$", code, re.MULTILINE):
             yield f"{path}:1: no #pragma once"
