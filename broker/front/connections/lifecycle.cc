@@ -99,11 +99,10 @@ void Lifecycle::client_left(Connection& connection, ReasonCode reason) {
     in_shard->keeps_will = reason != ReasonCode::kSuccess;
     in_shard->said_farewell = true;
   }
-  const bool waits_for_shard =
-      in_shard != nullptr && needs_.link.is_clustered() && !slot->is_registered();
+  const bool waits_for_shard = in_shard != nullptr && !slot->is_registered();
   detach(connection);
   if (waits_for_shard) {
-    needs_.probe.connection_closed(reason);
+    report_closed(connection, reason);  // `farewell` closes the socket.
   } else {
     finish(connection, reason);
   }
@@ -111,8 +110,7 @@ void Lifecycle::client_left(Connection& connection, ReasonCode reason) {
 
 void Lifecycle::farewell(records::ConnectionNumber number) {
   needs_.session_end.forget_goodbye(number);
-  const Connection* connection = needs_.connections.find(number);
-  if (connection != nullptr && needs_.link.is_clustered()) {
+  if (const Connection* connection = needs_.connections.find(number)) {
     needs_.wire.effect(CloseConnection{connection->id.index});
   }
 }
@@ -142,8 +140,12 @@ void Lifecycle::log_disconnect(const Connection& connection, ReasonCode reason,
 
 void Lifecycle::finish(Connection& connection, ReasonCode reason) {
   connection.state = Closed{};
-  needs_.probe.connection_closed(reason);
   needs_.wire.effect(CloseConnection{connection.id.index});
+  report_closed(connection, reason);
+}
+
+void Lifecycle::report_closed(const Connection& connection, ReasonCode reason) {
+  needs_.probe.connection_closed(reason);
   if (needs_.log.enabled(LogLevel::kDebug)) {
     needs_.log.client_event(
         LogLevel::kDebug, "connection_closed",

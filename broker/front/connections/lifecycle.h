@@ -65,6 +65,7 @@ class Lifecycle {
   void log_disconnect(const Connection& connection, mqtt::ReasonCode reason,
                       std::string_view explanation = {}) const;
   void finish(Connection& connection, mqtt::ReasonCode reason);
+  void report_closed(const Connection& connection, mqtt::ReasonCode reason);
   // Sends the packet with one text property, or without it if it would be too large for the client.
   template <class Packet>
   void send_with(Connection& connection, Packet packet, mqtt::PropertyId id, std::string_view text);

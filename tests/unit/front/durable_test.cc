@@ -45,6 +45,18 @@ TEST_F(Durable, publish_is_acknowledged_after_its_commit) {
   EXPECT_EQ(publisher_.expect<mqtt::PublishAck>().type, PacketType::kPuback);
 }
 
+// MQTT-3.14.4-3: a crash after the client has seen the close must not publish its will.
+TEST_F(Durable, connection_is_closed_after_the_commit_of_its_disconnect) {
+  ConnectSpec spec;
+  spec.will = testkit::WillSpec{};
+  TestClient& client = world_.connect("polite", spec);
+  client.push(mqtt::Disconnect{});
+  ASSERT_TRUE(world_.step());  // Only the front has the DISCONNECT.
+  EXPECT_TRUE(client.open());
+  world_.settle();
+  EXPECT_FALSE(client.open());
+}
+
 // MQTT-4.6.0-2: this also holds if a later publish has nothing to wait for.
 TEST_F(Durable, publishes_are_acknowledged_in_their_order) {
   publisher_.push(make_publish("t", "x", Qos::kAtLeastOnce, 1));
