@@ -72,8 +72,8 @@ class InMemoryTest(BrokerTest):
         wait_until(lambda: 200_000 < self.broker.metric("godwit_memory_store_bytes") < 300_000,
                    "a store with one message")
 
-    # E-023: the sessions end with the process, so their wills cannot wait.
     def test_a_stop_publishes_delayed_wills_to_connected_clients(self):
+        """E-023: the sessions end with the process, so their wills cannot wait."""
         self.start()
         watchers = [self.client("clean"), self.client("persistent", **PERSISTENT)]
         for watcher in watchers:
