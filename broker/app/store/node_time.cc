@@ -39,7 +39,10 @@ std::optional<Times> read_times(const std::string& path) {
 }  // namespace
 
 NodeTime::NodeTime(const std::string& directory, const Clock& clock, const WallClock& wall)
-    : clock_(clock), wall_(wall), started_(clock.now()), at_start_(wall_now()) {
+    : clock_(clock),
+      wall_(wall),
+      started_(clock.now()),
+      at_start_(wall_.milliseconds_since_1970()) {
   const std::string path = directory + "/" + std::string(kClockFile);
   if (const auto last = read_times(path)) {
     least_wall_ = last->wall;
@@ -68,17 +71,13 @@ void NodeTime::keep() {
   // The wall clock of a machine that has just booted may be years behind. Its later correction must
   // not count as elapsed time.
   const bool may_be_unset = clock_.now() - started_ < std::chrono::hours(1);
-  put_big_endian(value, may_be_unset ? std::max(wall_now(), least_wall_) : wall_now(),
+  put_big_endian(value,
+                 may_be_unset ? std::max(wall_.milliseconds_since_1970(), least_wall_)
+                              : wall_.milliseconds_since_1970(),
                  kNumberBytes);
   storage::seal(as_bytes(kClockFile), value);
   // If the write fails, the next start uses the times that were written before.
   static_cast<void>(file_ && storage::rocks::write_at(file_.get(), value, 0));
-}
-
-std::uint64_t NodeTime::wall_now() const {
-  return static_cast<std::uint64_t>(
-      std::chrono::duration_cast<std::chrono::milliseconds>(wall_.now().time_since_epoch())
-          .count());
 }
 
 }  // namespace godwit::app

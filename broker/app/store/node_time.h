@@ -29,8 +29,6 @@ class NodeTime {
   void keep();
 
  private:
-  [[nodiscard]] std::uint64_t wall_now() const;
-
   const Clock& clock_;
   const WallClock& wall_;
   const Instant started_;

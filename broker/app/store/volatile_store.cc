@@ -16,14 +16,11 @@ VolatileStore::VolatileStore(std::uint16_t io_threads, std::size_t bytes_max, co
   crypto::fill_random(cluster_id_.bytes);
 }
 
-std::uint64_t VolatileStore::time() const {
-  const auto since_1970 = SystemWallClock().now().time_since_epoch();
-  return static_cast<std::uint64_t>(since_1970 / std::chrono::milliseconds(1));
-}
+std::uint64_t VolatileStore::time() const { return SystemWallClock().milliseconds_since_1970(); }
 
 void VolatileStore::write(std::span<const replica::CommitWork> works) {
   cycle_.run(works);
-  // The logs do not count: each is dropped when its shard is saved, after 8 MiB at the latest.
+  // The logs do not count: each is dropped when its shard is saved, within about a second.
   const std::size_t bytes = rows_.memory_bytes() - rows_.memory_bytes(storage::Table::kLog);
   bytes_.set(static_cast<std::int64_t>(bytes));
   // Leaving the full state takes 10 % of room, so that the state does not flip with each write.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 
 #include "base/time.h"
 
@@ -18,6 +19,9 @@ class WallClock {
  public:
   virtual ~WallClock() = default;
   [[nodiscard]] virtual std::chrono::system_clock::time_point now() const = 0;
+  [[nodiscard]] std::uint64_t milliseconds_since_1970() const {
+    return static_cast<std::uint64_t>(now().time_since_epoch() / std::chrono::milliseconds(1));
+  }
 };
 
 class SystemWallClock final : public WallClock {

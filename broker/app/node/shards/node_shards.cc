@@ -118,7 +118,6 @@ Result<void, Problems> NodeShards::add_shards() {
   });
   Problems problems;
   for (std::size_t i = 0; i < found.size(); ++i) {
-    shards_.push_back(found[i].shard);
     Result<void, shard::ApplyError> added;
     if (!replicas[i]) {
       added = fail(std::move(replicas[i].error()));
@@ -183,8 +182,8 @@ void NodeShards::introduce(front::Front& front) {
   shard_server_.shards().for_each_group(
       [&](TenantId tenant, records::GroupId group) { front.know_group(tenant, group); });
   const Instant now = clock_.now();
-  for (const ShardId id : shards_) {
-    shard::Shard& shard = shard_server_.shards().replica(id).shard();
+  for (const shard_server::LocalShard& local : shard_server_.shards()) {
+    shard::Shard& shard = local.replica->shard();
     const auto read = shard.for_each_retained([&](records::ShardTime time, ByteView record) {
       front.know_retained(as_text(record), shard.time() - time, now);
     });

@@ -129,7 +129,6 @@ class NodeShards final : private CommitReceiver,
   shard_server::ShardTurn turn_;
   std::vector<records::Answer>* first_answers_ = nullptr;  // Front 0's buffer during a turn.
   LeaderWatch watch_;
-  std::vector<ShardId> shards_;
   std::optional<CommitThread> commit_thread_;  // A store in memory is written in the turn.
   std::unique_ptr<Inbox> inbox_;               // Null before `connect`.
   std::vector<net::IoMailbox*> mailboxes_;
