@@ -123,7 +123,7 @@ void Stage::compact(const Words& words) {
 // fetch 1 — reads the requested entries from the disk.
 void Stage::fetch(const Words& words) { running(words).answer_fetches(); }
 
-// snapshot 1 [fails] — sends each peer that needs one a snapshot of this state.
+// snapshot 1 [fails | seems-to-fail] — sends each peer that needs one a snapshot of this state.
 void Stage::snapshot(const Words& words) {
   Replica& one = running(words);
   for (const raft::ReplicaId to : std::exchange(one.snapshots_wanted, {})) {
@@ -133,7 +133,8 @@ void Stage::snapshot(const Words& words) {
       continue;
     }
     on_the_way_.push_back({raft::GroupId(1), one.id, to, one.raft->term(), snapshot});
-    one.raft->snapshot_sent(to, snapshot.meta.last);
+    one.raft->snapshot_sent(
+        to, words.has("seems-to-fail") ? std::nullopt : std::optional(snapshot.meta.last));
   }
 }
 
