@@ -1,0 +1,33 @@
+// Applicants found a cluster exactly once (P-18). Only the node at the first place founds, and only
+// while it hears from all others that they are applicants too. Silence never counts as consent.
+//
+//   first node ── offer: a ballot above all that it has seen ──► each other node stores a pledge
+//   first node ◄──────────────────── pledge ───────────────────
+//   first node stores the first State, and passes it on ───────► each other node stores it
+//
+// A pledge gives way only to a higher ballot. If the first node loses its disk and offers again,
+// either the former foundation has a second member and the new one gets no pledge from it, or the
+// former one never gets a second member.
+//
+// The function is pure.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+
+#include "cluster/membership/report.h"
+#include "cluster/membership/wait.h"
+
+namespace godwit::membership {
+
+// At most one field is set.
+struct FoundingStep {
+  std::optional<Foundation> pledge;  // The node has to store this pledge, or this offer.
+  std::optional<State> founded;      // The node has to store this state, and is its first member.
+  std::optional<Wait> wait;
+};
+
+// Returns the next step of the applicant at `self`. No peer may have reported a state.
+[[nodiscard]] FoundingStep found(Place self, const Peers& peers, std::size_t groups);
+
+}  // namespace godwit::membership

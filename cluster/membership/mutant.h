@@ -1,0 +1,21 @@
+// The planted bugs of this room (base/mutant.h). tests/member_sim finds them.
+#pragma once
+
+#include <cstdint>
+
+#include "base/mutant.h"
+
+namespace godwit::membership {
+
+enum class Mutant : std::uint32_t {
+  kFoundsDespiteSilence = 501,     // A node founds a cluster although another one does not answer.
+  kFoundsWithoutPledges = 502,     // The founder does not wait for the pledges.
+  kIgnoresOwnPledge = 503,         // A node joins a foundation that it has pledged against.
+  kReusesNodeId = 504,             // A new node gets the id of the node that it replaces.
+  kReusesReplicaId = 505,          // An empty replica is made under the id of a lost one.
+  kReplacesWithoutMajority = 506,  // A replica is given up although the others are no majority.
+  kVotesBeforeCaughtUp = 507,      // A new replica gets its vote at once.
+  kTrustsForeignState = 508,       // A node takes the state of another foundation.
+};
+
+}  // namespace godwit::membership

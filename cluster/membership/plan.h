@@ -1,0 +1,33 @@
+// The plan decides the next State from one view of the cluster: the current state and the latest
+// report from each place. The leader of the meta group proposes the result. Every other node calls
+// the same function to tell its operator what the cluster waits for.
+//
+// The plan gives a replica up only while the other replicas of its group are a majority that runs
+// and votes (P-19). A wrong report can cost time or a copy, but no acknowledged entry: each group
+// changes its configuration through its own log (next_configuration.h).
+//
+// The functions are pure.
+#pragma once
+
+#include <optional>
+
+#include "cluster/membership/report.h"
+#include "cluster/membership/wait.h"
+
+namespace godwit::membership {
+
+// At most one field is set. If none is, there is nothing to do, or a report is about to come.
+struct Decision {
+  std::optional<State> next;
+  std::optional<Wait> wait;
+};
+
+[[nodiscard]] Decision plan(const State& state, const Peers& peers);
+
+// Returns whether the applicant at `place` is that place's node already, and only has to learn it.
+[[nodiscard]] bool is_admitted(const State& state, Place place, const Report& applicant);
+
+// Returns whether the report comes from the node that has the place.
+[[nodiscard]] bool is_member(const State& state, Place place, const Report& report);
+
+}  // namespace godwit::membership

@@ -1,0 +1,67 @@
+#include "cluster/membership/wait.h"
+
+#include <array>
+
+namespace godwit::membership {
+
+namespace {
+
+struct ObstacleText {
+  std::string_view name;
+  std::string_view after_address;
+};
+
+constexpr std::array<ObstacleText, kObstacles> kObstacleTexts{{
+    {"silent",
+     " does not answer. Start it; if it runs, `peer_unreachable` in the log says why it is not "
+     "reached."},
+    {"refuses",
+     " answers, but the streams to it are refused. `peer_unreachable` in the log says why, and "
+     "what to do."},
+    {"outdated", " runs a version of Godwit that cannot admit nodes. Upgrade it."},
+    {"empty",
+     " has an empty directory too, so no majority has the data. Start one of the two nodes with "
+     "the volume that it had."},
+    {"incomplete",
+     " lacks a replica too, so a shard has no majority. If that lasts, start one of the two nodes "
+     "with the files that it had."},
+    {"still_runs",
+     " is the name of two processes: one has an empty directory, and the other is the running "
+     "member. Stop one of them, or correct cluster.self and the DNS record."},
+    {"replaced_disk",
+     " has started with the disk of a node that was replaced. Start it with the disk of the new "
+     "node, or with an empty directory."},
+    {"other_cluster",
+     " has the disk of another cluster with the same cluster.id. Start it with its own disk, or "
+     "with an empty directory."},
+    {"remains",
+     " has the remains of a damaged store, so no new cluster is founded. Start the other nodes "
+     "with the volumes that they had; to begin without the data, empty that directory."},
+}};
+
+}  // namespace
+
+std::optional<Obstacle> obstacle_of(Contact contact) {
+  switch (contact) {
+    case Contact::kSilent:
+      return Obstacle::kSilent;
+    case Contact::kRefuses:
+      return Obstacle::kRefuses;
+    case Contact::kOutdated:
+      return Obstacle::kOutdated;
+    case Contact::kReports:
+      break;
+  }
+  return std::nullopt;
+}
+
+std::string_view name_of(Obstacle obstacle) {
+  return kObstacleTexts.at(static_cast<std::size_t>(obstacle)).name;
+}
+
+std::string describe(Obstacle obstacle, std::string_view address) {
+  return std::string(address).append(
+      kObstacleTexts.at(static_cast<std::size_t>(obstacle)).after_address);
+}
+
+}  // namespace godwit::membership

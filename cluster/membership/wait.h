@@ -1,0 +1,43 @@
+// A Wait says why a cluster is not founded, a node is not admitted or a replica is not renewed.
+//
+// The types are values, and the functions are pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "cluster/membership/report.h"
+
+namespace godwit::membership {
+
+enum class Obstacle : std::uint8_t {
+  kSilent,        // The node does not answer.
+  kRefuses,       // The node answers, and one side refuses the streams.
+  kOutdated,      // The node runs a version without a meta group.
+  kEmpty,         // The node is an applicant as well, so no majority is left.
+  kIncomplete,    // The node lacks a replica that a majority needs.
+  kStillRuns,     // An applicant has the name of a node that another node still reaches.
+  kReplacedDisk,  // The node has the disk of a node that was replaced.
+  kOtherCluster,  // The node has the disk of another foundation.
+  kRemains,       // The node is an applicant whose directory was used before.
+};
+inline constexpr std::size_t kObstacles = 9;
+
+struct Wait {
+  Obstacle obstacle = Obstacle::kSilent;
+  Place place;  // The place of the node that is in the way.
+  friend bool operator==(const Wait&, const Wait&) = default;
+};
+
+// Returns why a peer has no report, or nothing if it has one.
+[[nodiscard]] std::optional<Obstacle> obstacle_of(Contact contact);
+
+// Returns the name that metrics and logs use.
+[[nodiscard]] std::string_view name_of(Obstacle obstacle);
+
+// Returns sentences that tell an operator what is wrong with the node at `address`, and what to do.
+[[nodiscard]] std::string describe(Obstacle obstacle, std::string_view address);
+
+}  // namespace godwit::membership
