@@ -54,17 +54,35 @@ Response version(const Operations& operations) {
       {{"version", version.version}, {"revision", version.revision}, {"build", version.build}});
 }
 
+Json json_of(const ClusterReplicas& replicas) {
+  return {{"voting", replicas.voting},
+          {"copying", replicas.copying},
+          {"missing", replicas.missing},
+          {"receiving", replicas.receiving},
+          {"copied_bytes", replicas.copied_bytes}};
+}
+
+Json json_of(const ClusterWait& wait) {
+  return {{"reason", wait.reason}, {"address", wait.address}, {"detail", wait.detail}};
+}
+
 Response cluster(const Operations& operations) {
+  const Cluster cluster = operations.cluster();
   Json nodes = Json::array();
-  for (const ClusterNode& node : operations.cluster()) {
+  for (const ClusterNode& node : cluster.nodes) {
     nodes.push_back({{"node", node.node},
                      {"address", node.address},
+                     {"id", node.id != 0 ? Json(node.id) : Json()},
+                     {"disk", !node.disk.empty() ? Json(node.disk) : Json()},
                      {"state", node.state},
                      {"reaches", node.reaches},
                      {"clients", node.clients},
-                     {"shards_led", node.shards_led}});
+                     {"shards_led", node.shards_led},
+                     {"replicas", node.replicas ? json_of(*node.replicas) : Json()}});
   }
-  return json({{"nodes", std::move(nodes)}});
+  return json({{"nodes", std::move(nodes)},
+               {"version", cluster.version},
+               {"waits_for", cluster.wait ? json_of(*cluster.wait) : Json()}});
 }
 
 Response index(const Operations& operations);

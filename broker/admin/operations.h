@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -18,18 +19,43 @@ struct Version {
   std::string build;     // "release", "debug".
 };
 
+// Counts the replicas of one node: one for each shard, and one for the meta group.
+struct ClusterReplicas {
+  std::uint64_t voting = 0;
+  std::uint64_t copying = 0;
+  std::uint64_t missing = 0;
+  std::vector<std::uint64_t> receiving;  // The shards whose snapshots are arriving now.
+  std::uint64_t copied_bytes = 0;        // Bytes of snapshots since the process started.
+};
+
 // Describes a node of the cluster as the local node knows it.
 struct ClusterNode {
   std::uint64_t node = 0;  // Position among the members, from 1.
   std::string address;
+  std::uint64_t id = 0;  // A node that replaces another one has a new id. 0 means none, or unknown.
+  std::string disk;      // Hexadecimal digits; empty if unknown.
   // The state is "up", "waits for its disk", "lacks space" (on that node's disk), "leaving" (the
-  // node is about to stop), "unreachable" (other nodes reach it, the local node does not) or
-  // "down".
+  // node is about to stop), "unreachable" (other nodes reach it, the local node does not),
+  // "waits for admission" (it has begun with an empty directory) or "down".
   std::string state;
   // The remaining fields are empty or 0 for a node that is down.
-  std::vector<std::uint64_t> reaches;  // The other nodes that this node reaches.
+  std::vector<std::uint64_t> reaches;  // Positions of the nodes that this node reaches.
   std::uint64_t clients = 0;
   std::uint64_t shards_led = 0;
+  std::optional<ClusterReplicas> replicas;  // Also empty for a node of an earlier version.
+};
+
+// Says why a node is not admitted or a replica is not renewed.
+struct ClusterWait {
+  std::string reason;
+  std::string address;  // The node that is in the way.
+  std::string detail;   // Sentences that say what to do.
+};
+
+struct Cluster {
+  std::vector<ClusterNode> nodes;  // Empty for a standalone node.
+  std::uint64_t version = 0;       // Rises with each change of the members or their replicas.
+  std::optional<ClusterWait> wait;
 };
 
 class Operations {
@@ -39,8 +65,7 @@ class Operations {
   // is no longer ready once a shutdown begins.
   [[nodiscard]] virtual Readiness readiness() const = 0;
   [[nodiscard]] virtual Version version() const = 0;
-  // Returns the nodes of the cluster. The list is empty for a standalone node.
-  [[nodiscard]] virtual std::vector<ClusterNode> cluster() const = 0;
+  [[nodiscard]] virtual Cluster cluster() const = 0;
   // Returns all metric sheets of the process. They live as long as this port.
   [[nodiscard]] virtual const std::vector<const MetricSheet*>& sheets() const = 0;
 };

@@ -10,7 +10,8 @@ namespace godwit::admin {
 enum class Readiness : std::uint8_t {
   kReady,
   kStarting,
-  kOtherNodes,  // This node is new and has not met all other nodes yet.
+  kOtherNodes,  // This node has begun with an empty directory, and is no member yet.
+  kCopying,     // Some replica of this node does not vote yet.
   kLeaders,     // Some shard has no leader that this node follows.
   kOldCopy,     // Like kLeaders, and the store lacks entries that this node had acknowledged.
   kDiskSpace,   // This node lacks disk space for publishes that the other nodes would accept.
@@ -26,6 +27,7 @@ struct NotReady {
 inline constexpr std::array kNotReady{
     NotReady{Readiness::kStarting, "starting", "starting"},
     NotReady{Readiness::kOtherNodes, "other_nodes", "waiting for other nodes"},
+    NotReady{Readiness::kCopying, "copying", "copying replicas from the other nodes"},
     NotReady{Readiness::kLeaders, "leaders", "waiting for leaders of shards"},
     NotReady{Readiness::kOldCopy, "old_copy",
              "waiting for leaders of shards, and the store is an old copy"},

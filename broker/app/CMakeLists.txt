@@ -8,6 +8,7 @@ add_custom_target(app_revision BYPRODUCTS "${revision_file}" COMMAND ${write_rev
 add_room(app
   SOURCES run.cc
           cli/cli.cc cli/connection_flags.cc cli/source_flags.cc
+          cli/subcommands/cluster.cc
           cli/subcommands/config.cc cli/subcommands/generated.cc cli/subcommands/import.cc
           cli/subcommands/passwd.cc cli/subcommands/pub_sub.cc cli/subcommands/recover.cc
           cli/subcommands/serve.cc cli/subcommands/version.cc
@@ -27,7 +28,8 @@ add_room(app
           node/current_logins.cc node/listen_problem.cc node/listeners.cc node/node.cc
           node/reload.cc node/serve.cc node/shutdown.cc node/start_log.cc
           node/process/log_output.cc node/process/log_sink.cc node/process/service_manager.cc
-          node/shards/cluster_view.cc node/shards/leader_watch.cc node/shards/node_peers.cc
+          node/shards/cluster_view.cc node/shards/leader_watch.cc
+          node/shards/membership_log.cc node/shards/node_peers.cc
           node/shards/node_shards.cc node/shards/old_copy_watch.cc node/shards/progress_ledger.cc
           node/shards/shard_ports.cc
           node/status/metric_sums.cc node/status/operations.cc node/status/sys_topics.cc
@@ -39,7 +41,7 @@ add_room(app
           store/storage_probe.cc store/stored_shards.cc
           system/clocks.cc system/early_signals.cc system/file.cc system/open_files.cc
           system/pem_file.cc system/text_decode.cc system/version.cc
-          tools/ask_password.cc tools/passwd.cc tools/recover.cc
+          tools/ask_password.cc tools/cluster_status.cc tools/passwd.cc tools/recover.cc
           tools/import/access.cc tools/import/acl.cc tools/import/conf.cc tools/import/import.cc
           tools/import/listeners.cc tools/import/notes.cc tools/import/options.cc
           tools/import/passwords.cc tools/import/settings.cc
@@ -59,7 +61,8 @@ add_room(app
           node/reload.h node/serve.h node/start_log.h
           node/process/log_output.h node/process/log_sink.h node/process/service_manager.h
           node/process/stop_request.h
-          node/shards/cluster_view.h node/shards/leader_watch.h node/shards/node_peers.h
+          node/shards/cluster_view.h node/shards/leader_watch.h
+          node/shards/membership_log.h node/shards/node_peers.h
           node/shards/node_shards.h node/shards/old_copy_watch.h node/shards/progress_ledger.h
           node/status/metric_sums.h node/status/operations.h node/status/sys_topics.h
           pub_sub/debug.h pub_sub/format.h pub_sub/json.h pub_sub/lines.h pub_sub/properties.h
@@ -70,12 +73,12 @@ add_room(app
           system/clocks.h system/early_signals.h system/exit_code.h system/file.h
           system/open_files.h system/password_limits.h system/pem_file.h system/text_decode.h
           system/version.h
-          tools/ask_password.h tools/passwd.h tools/recover.h
+          tools/ask_password.h tools/cluster_status.h tools/passwd.h tools/recover.h
           tools/import/access.h tools/import/acl.h tools/import/conf.h tools/import/import.h
           tools/import/listeners.h tools/import/notes.h tools/import/options.h
           tools/import/passwords.h tools/import/settings.h
-  MAY_USE base mqtt session routing access crypto front client net admin storage rocksdb raft replica
-          records shard shard_server peer transport
+  MAY_USE base mqtt session routing access crypto front client net admin storage rocksdb raft
+          membership replica records shard shard_server peer transport
   PACKAGES CLI11::CLI11 fmt::fmt nlohmann_json::nlohmann_json tomlplusplus::tomlplusplus)
 
 if(TARGET room_app)

@@ -17,6 +17,7 @@
 #include "broker/app/system/exit_code.h"
 #include "broker/app/system/open_files.h"
 #include "broker/app/system/version.h"
+#include "broker/app/tools/cluster_status.h"
 #include "broker/app/tools/import/import.h"
 #include "broker/app/tools/passwd.h"
 #include "broker/app/tools/recover.h"
@@ -33,6 +34,7 @@ struct RunCommand {
   int operator()(const ServeCommand& command) const { return run_serve(command); }
   int operator()(const PasswdCommand& command) const { return run_passwd(command); }
   int operator()(const RecoverCommand& command) const { return run_recover(command); }
+  int operator()(const ClusterStatusCommand& command) const { return run_cluster_status(command); }
   int operator()(const ImportCommand& command) const {
     const auto summary = import_mosquitto(command);
     return summary ? print(stdout, *summary) : report(summary.error());

@@ -68,8 +68,8 @@ struct Front::Parts {
            settings.limits.write_buffer_max + settings.limits.codec.maximum_packet_size;
   }
 
-  const FrontSettings settings;
-  access::Policy policy;  // Replaced as a whole; the parts below refer to this member.
+  FrontSettings settings;  // Only the id of the node changes, once (records::NodeNamed).
+  access::Policy policy;   // Replaced as a whole; the parts below refer to this member.
   const Log log;
   FrontProbe probe;
 

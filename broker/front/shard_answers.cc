@@ -313,6 +313,9 @@ struct TakeAnswer {
         [&parts = parts, told] { parts.link.mail().routes_heard.push_back(told); });
   }
   void operator()(const records::LeaseState& lease) const { parts.leases.hear(lease, now); }
+  void operator()(const records::NodeNamed& named) const {
+    parts.settings.shards.node = named.node;
+  }
   void operator()(const records::ForNode& message) const {
     if (message.sequence == records::LaneSequence()) {
       if (parts.for_node.size() >= kForNodeMax) {

@@ -3,6 +3,7 @@ add_room(net
           accept/acceptor.cc accept/acceptor.h accept/address.cc accept/distributor.cc
           accept/listener.cc accept/placement.cc accept/service_thread.cc
           client/client_connection.cc client/client_layers.cc client/client_socket.cc
+          client/http_get.cc
           io/handshakes.cc io/io_thread.cc io/io_thread_logins.cc io/io_thread_mail.cc
           layers/http_message.cc layers/proxy_header.cc layers/proxy_transform.cc
           layers/server_layers.cc layers/stream.cc
@@ -18,6 +19,7 @@ add_room(net
           accept/address.h accept/distributor.h accept/listen_error.h accept/listener.h
           accept/placement.h accept/service_thread.h
           client/client_connection.h client/client_layers.h client/client_socket.h
+          client/http_get.h
           io/authentication_service.h io/handshakes.h io/io_mail.h io/io_thread.h io/pace.h
           layers/http_message.h layers/proxy_header.h layers/proxy_transform.h
           layers/server_layers.h layers/stream.h layers/transform.h

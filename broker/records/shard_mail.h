@@ -189,6 +189,11 @@ struct LeaseState {
   // From this time on, every publish at QoS 1 or 2 goes to the shard as if it matched (P-1).
   Instant knows_routes_until = Instant::min();
 };
+// Tells every front the id of its node. A node that starts with an empty directory is given one
+// before it accepts a client (P-18).
+struct NodeNamed {
+  NodeId node;
+};
 // A message on this shard's lane to this node, for the node's clean sessions (P-3). The front
 // acknowledges these messages in order, by requests with OutboxDone.
 struct ForNode {
@@ -213,7 +218,7 @@ struct WillToMatch {
 };
 
 using Answer = std::variant<Done, Refused, Told, Delivered, RouteTold, RetainedTold, NodeRouteTold,
-                            RoutesTold, LeaseState, ForNode, WillToMatch>;
+                            RoutesTold, LeaseState, NodeNamed, ForNode, WillToMatch>;
 
 // Returns the thread that holds the retained messages of a shard's topics in memory.
 [[nodiscard]] constexpr ThreadIndex home_of(ShardId shard, std::uint16_t thread_count) {

@@ -22,6 +22,9 @@ namespace godwit::shard_server {
   options.raft.in_flight_bytes_max = std::size_t{1} << 20U;
   // A log may grow to twice this, which makes a gigabyte for 64 groups.
   options.log_bytes_kept = std::size_t{8} << 20U;
+  // Two leaders fill a new node, so it receives four shards at a time.
+  options.snapshots_max = 2;
+  options.replayed_bytes_max = std::size_t{1} << 20U;
   return options;
 }
 

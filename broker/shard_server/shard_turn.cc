@@ -20,11 +20,6 @@ bool must_not_be_overtaken(const Answers::One& one) {
 
 }  // namespace
 
-void ShardTurn::suspend() {
-  due_ = kNever;
-  late_from_.store(kNever, std::memory_order_relaxed);
-}
-
 void ShardTurn::run() {
   server_->turn();
   if (!server_->failure().empty()) {

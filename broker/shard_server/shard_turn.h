@@ -39,9 +39,6 @@ class ShardTurn {
   [[nodiscard]] bool is_due(Instant now) const { return now >= due_ || server_->has_work(); }
   // Returns when the next turn is due, unless input arrives earlier.
   [[nodiscard]] Instant next_deadline() const { return due_; }
-  // No turn is due until something arrives.
-  void suspend();
-
   // Runs one turn. A shard server that has failed produces no output (ShardServer::failure).
   void run();
 

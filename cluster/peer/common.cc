@@ -11,7 +11,8 @@ void Common::refused(Refusal why, std::string_view address, StreamKind stream) {
                      {{"reason", name_of(why)},
                       {"address", address},
                       {"stream", name_of(stream)},
-                      {"count", std::to_string(*count)}});
+                      {"count", std::to_string(*count)},
+                      {"detail", advice_on(why)}});
   }
 }
 

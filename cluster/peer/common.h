@@ -19,18 +19,16 @@ struct Common {
          grpc::ServerCompletionQueue& its_queue)
       : settings(its_settings),
         certificates(its_certificates),
-        hello(encode({.identity = settings.self, .credit_bytes = settings.credit_bytes})),
         queue(its_queue),
         receiver(ports.receiver),
         clock(ports.clock),
         random(ports.random),
         log(ports.log),
         probe(ports.metrics),
-        roster(settings.self, settings.disks) {}
+        roster(settings.self) {}
 
   const Settings settings;
   const Certificates& certificates;
-  const Bytes hello;  // This node's encoded Hello.
   grpc::ServerCompletionQueue& queue;
   Receiver& receiver;
   Clock& clock;
@@ -39,6 +37,16 @@ struct Common {
   Probe probe;
   Roster roster;
   RepeatFilter refusals;
+
+  // Returns this node's encoded Hello.
+  [[nodiscard]] Bytes hello() const {
+    return encode({.identity = roster.self(), .credit_bytes = settings.credit_bytes});
+  }
+  // Returns whether a node that was accepted as `as` would be accepted as that again.
+  [[nodiscard]] bool still_accepts(const Identity& other, NodeId as) const {
+    const auto accepted = roster.judge(other, std::nullopt);
+    return accepted && accepted->as == as;
+  }
 
   [[nodiscard]] bool has_pulses_with(const Identity& other) const {
     return std::min(settings.self.features.max, other.features.max) >= kPulseLevel;

@@ -86,7 +86,8 @@ Result<void, Refusal> IncomingStream::take(Bytes message) {
   }
   common_.probe.batch_received(kind_, message.size());
   held_.emplace();
-  held_->from = peer_.node;
+  held_->from = as_;
+  held_->address = peer_.address;
   held_->process = peer_.process;
   held_->stream = kind_;
   held_->bytes = std::move(message);  // The move keeps the views in `frames` valid.
@@ -100,15 +101,18 @@ Result<void, Refusal> IncomingStream::greet(ByteView message) {
   if (!hello) {
     return fail(hello.error());
   }
-  if (const auto level = common_.roster.judge(hello->identity, certified_names()); !level) {
-    peer_.address = hello->identity.address;  // For the log.
-    return fail(level.error());
-  }
   peer_ = std::move(hello->identity);
-  common_.roster.enter(peer_);
+  const auto accepted = common_.roster.judge(peer_, certified_names());
+  if (!accepted) {
+    return fail(accepted.error());
+  }
+  as_ = accepted->as;
+  if (!is_guest(as_)) {
+    common_.roster.enter(peer_);
+  }
   state_ = State::kOpen;
   deadline_ = kNever;
-  write(common_.hello);
+  write(common_.hello());
   read();
   return {};
 }
@@ -221,8 +225,14 @@ void IncomingStream::close() {
   }
 }
 
+void IncomingStream::review(bool is_renamed) {
+  if (state_ == State::kOpen && (is_renamed || !common_.still_accepts(peer_, as_))) {
+    close();
+  }
+}
+
 void IncomingStream::leave() {
-  if (state_ == State::kOpen) {
+  if (state_ == State::kOpen && !is_guest(as_)) {
     common_.roster.leave(peer_);
   }
   state_ = State::kClosing;

@@ -41,8 +41,9 @@ class IncomingStream {
   [[nodiscard]] bool is_waiting() const { return state_ == State::kWaiting; }
   [[nodiscard]] bool is_greeting() const { return state_ == State::kGreeting; }
   [[nodiscard]] bool is_over() const { return state_ == State::kOver && !watching_; }
-  // Returns the address of the other node; it is empty until the Hello has arrived.
-  [[nodiscard]] const std::string& address() const { return peer_.address; }
+  // Closes an open stream whose node is no longer what it was accepted as, or any open stream if
+  // `is_renamed`: the other node then knows this one by a former id.
+  void review(bool is_renamed);
 
  private:
   enum class State : std::uint8_t { kWaiting, kGreeting, kOpen, kClosing, kOver };
@@ -88,6 +89,7 @@ class IncomingStream {
 
   StreamKind kind_ = StreamKind::kRaft;
   Identity peer_;
+  NodeId as_;  // Roster::Accepted::as.
   ReceiveWindow window_;
   std::optional<Received> held_;  // A batch for which the Receiver had no room.
   // The time at which look() acts. While the Hello is awaited, look() refuses the stream as late.

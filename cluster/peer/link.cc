@@ -10,6 +10,9 @@ namespace godwit::peer {
 namespace {
 
 constexpr std::size_t kReasonBytesMax = 200;  // Limit on the other node's text in our log.
+constexpr std::string_view kUnreachableAdvice =
+    "check that the node runs, that its name leads to it, and that one authority has signed the "
+    "certificates of both nodes for their names";
 
 }  // namespace
 
@@ -22,16 +25,16 @@ Link::Link(Common& common, std::string address)
 }
 
 std::optional<NodeId> Link::node() const {
-  return state_ == State::kUp ? std::optional(peer_->node) : std::nullopt;
+  return state_ == State::kUp ? std::optional(as_) : std::nullopt;
 }
 
 void Link::send(StreamKind stream, SendToken token, Bytes frames) {
   CHECK(state_ == State::kUp);
   OutgoingStream& way = *streams_[static_cast<std::size_t>(stream)];
   if (way.is_open()) {
-    way.send(peer_->node, token, std::move(frames));
+    way.send(as_, token, std::move(frames));
   } else {
-    common_.ended(peer_->node, stream, {&token, 1}, Outcome::kNotConnected);
+    common_.ended(as_, stream, {&token, 1}, Outcome::kNotConnected);
   }
 }
 
@@ -72,25 +75,44 @@ Result<void, Refusal> Link::greeted(const Hello& hello) {
   if (other.address != address_) {
     return fail(Refusal::kWrongAddress);
   }
-  const auto level = common_.roster.judge(other, std::nullopt);
-  if (!level) {
-    return fail(level.error());
+  const auto accepted = common_.roster.judge(other, std::nullopt);
+  if (!accepted) {
+    return fail(accepted.error());
   }
-  if (peer_ && *peer_ != other) {
+  // A process that is admitted between two Hellos closes the earlier streams itself.
+  if (peer_ && peer_->process != other.process) {
     return fail(Refusal::kNodeTwice);
   }
-  peer_ = other;
+  if (!peer_) {
+    peer_ = other;
+    as_ = accepted->as;
+  }
   if (std::ranges::all_of(streams_, &OutgoingStream::is_open)) {
     state_ = State::kUp;
     was_up_ = true;
     backoff_.reset();
     failed_dials_ = {};
     set_refused(false);
-    common_.probe.peer_is_up();
-    common_.log.info("peer_up", {{"address", address_}});
-    common_.receiver.peer_up(*peer_, *level);
+    if (!is_guest(as_)) {
+      common_.probe.peer_is_up();
+      common_.log.info("peer_up", {{"address", address_}});
+    }
+    common_.receiver.peer_up(known_peer(), accepted->level);
   }
   return {};
+}
+
+Identity Link::known_peer() const {
+  Identity known = *peer_;
+  known.node = as_;
+  return known;
+}
+
+void Link::review(bool is_renamed) {
+  if (is_renamed || (peer_ && !common_.still_accepts(*peer_, as_))) {
+    is_reviewed_ = state_ != State::kResting;
+    close_streams();
+  }
 }
 
 void Link::close() {
@@ -134,11 +156,18 @@ void Link::set_refused(bool is_refused) {
 void Link::report_failed_dial() {
   set_refused(std::ranges::any_of(streams_, &OutgoingStream::was_refused));
   common_.probe.dial_failed();
+  std::optional<Refusal> refusal;
+  for (const auto& stream : streams_) {
+    refusal = refusal ? refusal : stream->refusal();
+  }
+  common_.receiver.dial_failed(address_, refusal);
   const std::string reason = why();
   if (const auto count = failed_dials_.admit(without_digits(reason), common_.clock.now())) {
-    common_.log.client_event(
-        LogLevel::kWarn, "peer_unreachable",
-        {{"address", address_}, {"why", reason}, {"count", std::to_string(*count)}});
+    common_.log.client_event(LogLevel::kWarn, "peer_unreachable",
+                             {{"address", address_},
+                              {"why", reason},
+                              {"count", std::to_string(*count)},
+                              {"detail", refusal ? advice_on(*refusal) : kUnreachableAdvice}});
   }
 }
 
@@ -147,17 +176,20 @@ void Link::rest() {
     std::vector<SendToken> lost;
     streams_[i]->lose_all(lost);
     if (peer_) {
-      common_.ended(peer_->node, static_cast<StreamKind>(i), lost, Outcome::kLost);
+      common_.ended(as_, static_cast<StreamKind>(i), lost, Outcome::kLost);
     }
   }
   if (was_up_) {
-    common_.probe.peer_is_down();
-    common_.log.info("peer_down", {{"address", address_}});
-    common_.receiver.peer_down(*peer_);
-  } else if (!closed_) {
+    if (!is_guest(as_)) {
+      common_.probe.peer_is_down();
+      common_.log.info("peer_down", {{"address", address_}});
+    }
+    common_.receiver.peer_down(known_peer());
+  } else if (!closed_ && !is_reviewed_) {
     report_failed_dial();
   }
   was_up_ = false;
+  is_reviewed_ = false;
   peer_.reset();
   state_ = State::kResting;
   common_.something_over = true;

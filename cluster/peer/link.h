@@ -29,6 +29,9 @@ class Link final : public OutgoingStream::Owner {
 
   void look(Instant now);
   void pulse();
+  // Dials again if the other node is no longer what it was accepted as, or if `is_renamed`: the
+  // other node then knows this one by a former id.
+  void review(bool is_renamed);
   // Closes the link permanently; it does not dial again.
   void close();
   [[nodiscard]] bool is_closed() const { return closed_; }
@@ -44,6 +47,8 @@ class Link final : public OutgoingStream::Owner {
   void dial();
   void close_streams();
   void rest();
+  // Returns the other node as the Receiver knows it.
+  [[nodiscard]] Identity known_peer() const;
   void report_failed_dial();
   void set_refused(bool is_refused);
   [[nodiscard]] std::string why() const;
@@ -60,6 +65,8 @@ class Link final : public OutgoingStream::Owner {
   Instant deadline_;
   std::array<std::unique_ptr<OutgoingStream>, kStreams> streams_;
   std::optional<Identity> peer_;  // The identity from the first Hello that was accepted.
+  NodeId as_;                     // Roster::Accepted::as.
+  bool is_reviewed_ = false;      // `review` has closed the streams, so the dial has not failed.
 };
 
 }  // namespace godwit::peer

@@ -30,6 +30,7 @@ OutgoingStream::OutgoingStream(Common& common, Owner& owner, StreamKind kind,
 
 void OutgoingStream::send(NodeId to, SendToken token, Bytes frames) {
   CHECK(is_open());
+  to_ = to;
   if (!queue_.fits(frames.size())) {
     common_.ended(to, kind_, {&token, 1}, Outcome::kNoRoom);
     return;
@@ -61,6 +62,10 @@ std::string OutgoingStream::why() const {
   return closed ? std::string() : status_.error_message();
 }
 
+std::optional<Refusal> OutgoingStream::refusal() const {
+  return refusal_ || !was_refused() ? refusal_ : refusal_named(status_.error_message());
+}
+
 bool OutgoingStream::was_refused() const {
   return status_.error_code() == grpc::StatusCode::FAILED_PRECONDITION &&
          status_.error_message() != name_of(Refusal::kStopping);
@@ -75,7 +80,7 @@ void OutgoingStream::started(bool ok) {
   }
   state_ = State::kGreeting;
   writing_ = true;
-  stream_->Write(to_buffer(common_.hello), written_.tag());
+  stream_->Write(to_buffer(common_.hello()), written_.tag());
   reading_ = true;
   stream_->Read(&incoming_, read_.tag());
 }
@@ -107,7 +112,6 @@ Result<void, Refusal> OutgoingStream::take(ByteView message) {
       return fail(hello.error());
     }
     credit_bytes_ = hello->credit_bytes;
-    to_ = hello->identity.node;
     has_pulses_ = common_.has_pulses_with(hello->identity);
     state_ = State::kOpen;
     return owner_.greeted(*hello);

@@ -50,6 +50,8 @@ class OutgoingStream {
   [[nodiscard]] std::string why() const;
   // Returns whether the other node refused the stream for a reason other than its own shutdown.
   [[nodiscard]] bool was_refused() const;
+  // Returns the refusal by either node, if there was one.
+  [[nodiscard]] std::optional<Refusal> refusal() const;
 
  private:
   enum class State : std::uint8_t { kCalling, kGreeting, kOpen, kClosing, kOver };

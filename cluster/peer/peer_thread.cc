@@ -183,34 +183,33 @@ void PeerThread::take(Send& send) {
   }
 }
 
-void PeerThread::take(Connect& connect) {
+void PeerThread::take(Members& members) {
   if (stopping_) {
     return;
   }
-  std::vector<std::string> others = std::move(connect.addresses);
-  std::erase(others, common_->settings.self.address);
-  std::erase_if(others, [this](const std::string& address) { return !may_know(address); });
-  const auto expected = [&](const std::string& address) {
-    return std::ranges::find(others, address) != others.end();
-  };
-  common_->roster.expect(others);
+  std::erase_if(members.all, [this](const Members::One& one) {
+    return one.address != address() && !may_know(one.address);
+  });
+  std::vector<std::string> others;
+  for (const Members::One& one : members.all) {
+    others.push_back(one.address);
+  }
+  std::erase(others, address());
+  const bool is_renamed = members.self != common_->roster.self().node;
+  common_->roster.expect(std::move(members));
+
+  for (const auto& stream : incoming_) {
+    stream->review(is_renamed);
+  }
   for (const auto& link : links_) {
-    if (!expected(link->address())) {
+    if (!link->is_closed() && std::erase(others, link->address()) > 0) {
+      link->review(is_renamed);
+    } else {
       link->close();
     }
   }
-  for (const auto& stream : incoming_) {
-    if (!stream->address().empty() && !expected(stream->address())) {
-      stream->close();
-    }
-  }
-  for (const std::string& address : others) {
-    const auto same = [&](const auto& link) {
-      return !link->is_closed() && link->address() == address;
-    };
-    if (std::ranges::none_of(links_, same)) {
-      links_.push_back(std::make_unique<Link>(*common_, address));
-    }
+  for (const std::string& other : others) {
+    links_.push_back(std::make_unique<Link>(*common_, other));
   }
 }
 

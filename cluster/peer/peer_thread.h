@@ -38,20 +38,15 @@ class PeerThread final : public Waker, public IncomingStream::Owner {
     SendToken token;
     Frames frames;
   };
-  struct Connect {
-    std::vector<std::string> addresses;
-  };
   struct Stop {};
-  using Mail = std::variant<Send, Connect, Stop>;
+  using Mail = std::variant<Send, Members, Stop>;
 
   // Starts the thread. The node is listening when this function returns.
   static Result<std::unique_ptr<PeerThread>> start(Settings settings, const Ports& ports);
 
   // Any thread may call this. If it returns false, `send` is unchanged.
   [[nodiscard]] bool post(Send& send);
-  void connect(std::vector<std::string> addresses) {
-    static_cast<void>(mailbox_.post_always(Connect{std::move(addresses)}));
-  }
+  void connect(Members members) { static_cast<void>(mailbox_.post_always(std::move(members))); }
   void stop();
   // Thread: any.
   void renew(Tls tls) { certificates_.renew(std::move(tls)); }
@@ -66,7 +61,7 @@ class PeerThread final : public Waker, public IncomingStream::Owner {
   void run();
   void take_mail();
   void take(Send& send);
-  void take(Connect& connect);
+  void take(Members& members);
   void take(const Stop& stop);
   [[nodiscard]] bool may_know(const std::string& address) const;
   void look(Instant now);

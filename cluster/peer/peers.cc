@@ -25,7 +25,7 @@ int Peers::port() const { return thread_->port(); }
 
 void Peers::renew(Tls tls) { thread_->renew(std::move(tls)); }
 
-void Peers::connect(std::vector<std::string> addresses) { thread_->connect(std::move(addresses)); }
+void Peers::connect(Members members) { thread_->connect(std::move(members)); }
 
 bool Peers::send(NodeId to, StreamKind stream, SendToken token, Frames& frames) {
   CHECK(!frames.empty());

@@ -1,7 +1,7 @@
 // Peers runs the streams between this node and the others. Start reading here.
 //
 //   auto peers = Peers::start(settings, {receiver, clock, random, log_sink, metrics});
-//   (*peers)->connect({"godwit-1.godwit:7000", "godwit-2.godwit:7000"});
+//   (*peers)->connect(members);
 //   (*peers)->send(to, StreamKind::kRaft, token, std::move(frames));
 //
 // Every node dials every other node. It sends on the streams that it opened, and receives on the
@@ -54,10 +54,10 @@ class Peers final : public Sender {
   // certificates must be valid: with a key that does not match, no node can connect.
   void renew(Tls tls);
 
-  // Sets the addresses of all other nodes of the cluster; this node's own address is skipped.
-  // Streams with nodes that are no longer listed are closed, and those nodes are refused from then
-  // on.
-  void connect(std::vector<std::string> addresses);
+  // Sets this node's id and the nodes to dial. Streams with nodes that are no longer listed are
+  // closed, and those nodes are refused from then on. Streams begin anew if an id has changed, or
+  // if a guest has become a member.
+  void connect(Members members);
 
   [[nodiscard]] bool send(NodeId to, StreamKind stream, SendToken token, Frames& frames) override;
 

@@ -6,6 +6,7 @@ add_room(replica
           disk/commit_cycle.h disk/commit_queue.h disk/end_marker.h disk/log_size.h disk/recovery.h
           disk/rows.h
           ports/log_store.h ports/state_machine.h ports/transport.h
-          snapshots/snapshot_chunk.h snapshots/snapshot_intake.h snapshots/snapshot_source.h
+          snapshots/snapshot_chunk.h snapshots/snapshot_intake.h snapshots/snapshot_queue.h
+          snapshots/snapshot_source.h
   MAY_USE base raft storage
   PACKAGES fmt::fmt)

@@ -16,7 +16,10 @@ constexpr Duration kIdleHouseKeepingInterval = std::chrono::seconds(1);
 }  // namespace
 
 Driver::Driver(const Ports& ports, const DriverOptions& options)
-    : ports_(ports), options_(options), apply_time_(options.apply_time) {}
+    : ports_(ports),
+      options_(options),
+      snapshots_(options.snapshots_max),
+      apply_time_(options.apply_time) {}
 
 Driver::~Driver() = default;
 
@@ -47,6 +50,11 @@ const raft::Raft* Driver::find(raft::GroupId group) const {
   return found == groups_.end() ? nullptr : &found->second->raft;
 }
 
+const Group* Driver::find_group(raft::GroupId group) const {
+  const auto found = groups_.find(group);
+  return found == groups_.end() ? nullptr : found->second.get();
+}
+
 std::optional<Instant> Driver::writes_since() const {
   return writes_.empty() ? std::nullopt : std::optional(writes_.front().since);
 }
@@ -63,7 +71,8 @@ void Driver::receive(NodeId from, Frame frame) {
   const Instant now = ports_.clock.now();
   for (raft::Message& message : frame.messages) {
     Group* to = group(message.group);
-    if (to == nullptr) {
+    // A replica that was replaced is addressed until it has left the configuration.
+    if (to == nullptr || to->replica != message.to) {
       ports_.probe.message_for_nobody();
       continue;
     }
@@ -108,6 +117,7 @@ void Driver::fetched(raft::GroupId group_id, raft::Fetched fetched) {
 
 void Driver::snapshot_sent(raft::GroupId group_id, raft::ReplicaId to,
                            std::optional<raft::LogPosition> sent) {
+  snapshots_.end(group_id, to);
   if (Group* from = group(group_id)) {
     if (!sent) {
       from->release_log(to);
@@ -213,6 +223,7 @@ void Driver::continue_turn() {
     touch(*one);
   }
   is_behind_ = !dirty_.empty();
+  send_snapshots();
   hand_over(std::move(gathered));
 }
 
@@ -270,11 +281,21 @@ void Driver::perform(Group& group, raft::Ready ready, Gathered& gathered) {
   for (const raft::ReadToken token : ready.lost_reads) {
     ports_.observer.read_lost(group.id, token);
   }
-  for (const raft::Fetch& fetch : ready.fetches) {
-    ports_.log_store.fetch(group.id, fetch);
+  for (const raft::Fetch& wanted : ready.fetches) {
+    fetch(group, wanted);
   }
   for (const raft::ReplicaId to : ready.snapshots) {
-    send_snapshot(group, to);
+    if (const auto node = group.address_of(to)) {
+      snapshots_.add({group.id, to, *node});
+    }
+  }
+}
+
+void Driver::fetch(Group& group, const raft::Fetch& fetch) {
+  if (fetch.first == raft::LogIndex(1) && group.log_size.bytes() > options_.replayed_bytes_max) {
+    group.raft.fetched({.to = fetch.to});  // The core takes the entries as gone.
+  } else {
+    ports_.log_store.fetch(group.id, fetch);
   }
 }
 
@@ -286,19 +307,31 @@ void Driver::post(const Group& group, std::vector<raft::Message> messages, Gathe
   }
 }
 
-void Driver::send_snapshot(Group& group, raft::ReplicaId to) {
-  const auto node = group.address_of(to);
-  auto snapshot = node ? ports_.state_machine.snapshot(group.id) : std::nullopt;
+void Driver::send_snapshots() {
+  while (const auto item = snapshots_.take()) {
+    // The replica may have stopped leading, or the follower may have caught up, during the wait.
+    Group* from = group(item->group);
+    const raft::Progress* peer = from == nullptr ? nullptr : from->peer_of(item->to);
+    if (peer == nullptr || peer->state() != raft::ProgressState::kSnapshot ||
+        !send_snapshot(*from, item->to, item->node)) {
+      snapshots_.end(item->group, item->to);
+    }
+  }
+}
+
+bool Driver::send_snapshot(Group& group, raft::ReplicaId to, NodeId node) {
+  auto snapshot = ports_.state_machine.snapshot(group.id);
   if (!snapshot) {
     group.raft.snapshot_sent(to, std::nullopt);
-    return;
+    return false;
   }
   if (planted(Mutant::kSnapshotClaimsMore)) {
     snapshot->meta.last.index = std::max(snapshot->meta.last.index, group.raft.commit());
   }
   group.hold_log(to, snapshot->meta.last.index);
   ports_.transport.send_snapshot(
-      *node, {group.id, group.replica, to, group.raft.term(), *std::move(snapshot)});
+      node, {group.id, group.replica, to, group.raft.term(), *std::move(snapshot)});
+  return true;
 }
 
 void Driver::answer_reads(Group& group) {

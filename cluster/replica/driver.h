@@ -25,6 +25,7 @@
 #include "cluster/replica/ports/log_store.h"
 #include "cluster/replica/ports/state_machine.h"
 #include "cluster/replica/ports/transport.h"
+#include "cluster/replica/snapshots/snapshot_queue.h"
 
 namespace godwit::replica {
 
@@ -47,6 +48,11 @@ struct DriverOptions {
   // Maximum number of additional entries that stay for a follower that receives a snapshot, so that
   // it does not need a second snapshot after the first.
   std::uint64_t log_entries_held_max = 10'000'000;
+  // Limit on the snapshots that are on their way to one node. Further ones wait for their turn.
+  std::size_t snapshots_max = SIZE_MAX;
+  // A follower without any entry gets a snapshot if the log is larger than this. A snapshot is read
+  // on another thread and at a limited rate, and a log is not.
+  std::size_t replayed_bytes_max = SIZE_MAX;
   // Limit on the ready() calls per group and turn, so that a restarted or busy group leaves time
   // for the others.
   std::size_t readies_per_turn_max = 16;
@@ -108,6 +114,7 @@ class Driver {
 
   // Returns null if this driver has no such group.
   [[nodiscard]] const raft::Raft* find(raft::GroupId group) const;
+  [[nodiscard]] const Group* find_group(raft::GroupId group) const;
   // Returns when the oldest unfinished write was handed over, or nothing if all writes are done.
   [[nodiscard]] std::optional<Instant> writes_since() const;
 
@@ -140,7 +147,11 @@ class Driver {
   // Performs the actions in one Ready of a group.
   void perform(Group& group, raft::Ready ready, Gathered& gathered);
   void post(const Group& group, std::vector<raft::Message> messages, Gathered& gathered);
-  void send_snapshot(Group& group, raft::ReplicaId to);
+  void fetch(Group& group, const raft::Fetch& fetch);
+  // Sends the snapshots that wait, as far as their nodes have room.
+  void send_snapshots();
+  // Returns false if there is nothing to send.
+  bool send_snapshot(Group& group, raft::ReplicaId to, NodeId node);
   void answer_reads(Group& group);
   void hand_over(Gathered gathered);
   // Updates end markers and compacts logs. Runs at most kMarkInterval after each write.
@@ -152,6 +163,7 @@ class Driver {
   DriverOptions options_;
   std::map<raft::GroupId, std::unique_ptr<Group>> groups_;
   std::vector<raft::GroupId> dirty_;
+  SnapshotQueue snapshots_;
   std::deque<Write> writes_;  // Unfinished writes, oldest first.
   WriteNumber last_write_;
   Gathered waiting_messages_;  // Messages of finished writes, for the next turn's frames.

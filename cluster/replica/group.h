@@ -25,6 +25,7 @@ class Group {
   // Hands committed entries to the state machine.
   void apply(StateMachine& machine, const std::vector<raft::Entry>& committed);
   [[nodiscard]] raft::LogIndex applied() const { return applied_; }
+  [[nodiscard]] const raft::Configuration& applied_configuration() const { return configuration_; }
 
   void await_read(raft::ReadState read) { reads_.push_back(read); }
   // Removes and returns the oldest read if its index is applied.
@@ -49,6 +50,9 @@ class Group {
   // follower that is more than `held_max` entries behind.
   [[nodiscard]] raft::LogIndex compactable(raft::LogIndex wanted, std::uint64_t held_max);
 
+  // Returns null if this replica is not the leader of `follower`.
+  [[nodiscard]] const raft::Progress* peer_of(raft::ReplicaId follower) const;
+
   // Records a sender's node, so that replies also reach replicas outside the current configuration.
   void note_address(raft::ReplicaId replica_there, NodeId node);
   [[nodiscard]] std::optional<NodeId> address_of(raft::ReplicaId replica_there) const;
@@ -68,9 +72,6 @@ class Group {
     raft::ReplicaId follower;
     raft::LogIndex last;  // Last index in the follower's snapshot.
   };
-
-  // Returns null if this replica is not the leader of `follower`.
-  [[nodiscard]] const raft::Progress* peer_of(raft::ReplicaId follower) const;
 
   raft::LogIndex applied_;
   raft::Configuration configuration_;  // Configuration at `applied_`.

@@ -3,7 +3,8 @@
 add_testkit(host_testkit
   SOURCES cluster_traffic.cc node_kit.cc server_cluster.cc server_network.cc state_rows.cc
   HEADERS cluster_traffic.h node_kit.h server_cluster.h server_network.h
-  MAY_USE base mqtt session routing records storage shard raft replica shard_server
+  MAY_USE base mqtt session routing records storage shard raft membership replica
+          shard_server
   PACKAGES fmt::fmt)
 
 add_testkit(testkit

@@ -25,11 +25,12 @@ FrontWorld::FrontWorld(const WorldOptions& options)
         .principal = {.tenant = TenantId(0), .user_name = credentials.user_name.value_or("")}};
   };
   const auto policy = options.policy != nullptr ? options.policy : access::Policy::allow_all();
+  shards_ = std::make_unique<WorldShards>(options.process, options.thread_count, now_);
   for (std::uint16_t i = 0; i < options.thread_count; ++i) {
     const front::ShardSettings shards{
         .count = WorldShards::kCount,
-        .node = options.process == nullptr ? NodeId(1) : options.process->disk.node,
-        .is_clustered = options.process != nullptr && options.process->disk.members.size() > 1,
+        .node = shards_->server().shards().identity().node,
+        .is_clustered = options.process != nullptr && options.process->disk.is_clustered(),
         .is_in_memory = options.is_in_memory,
         .placement_key = {3, 4},
         .space_is_low = options.space_is_low};
@@ -48,7 +49,6 @@ FrontWorld::FrontWorld(const WorldOptions& options)
     thread.front = std::make_unique<front::Front>(settings, policy, random_, *thread.metrics,
                                                   Log(log_sink), now_);
   }
-  shards_ = std::make_unique<WorldShards>(options.process, options.thread_count, now_);
   shards_->server().use(options.logins);
   shards_->server().set_policy(*policy);
   for (Thread& thread : threads_) {

@@ -56,10 +56,15 @@ std::unique_ptr<storage::Cursor> FaultyStore::scan(storage::Table table,
   return std::make_unique<FaultyCursor>(disk_, disk_.store.scan(table, std::move(range)));
 }
 
+membership::DiskId Disk::id() const {
+  return {static_cast<std::byte>(node.value()), std::byte{serial}};
+}
+
 replica::DriverOptions test_driver_options() {
   replica::DriverOptions options;
   options.log_entries_kept = 4;
   options.raft.tells_commits = false;  // As in a node.
+  options.snapshots_max = 2;
   return options;
 }
 
@@ -76,51 +81,79 @@ void NodeKit::start(Disk& disk, std::uint8_t life, const ServerLimits& limits,
   process.bytes.front() = std::byte{life};
   process.bytes[1] = static_cast<std::byte>(disk.node.value());
   commit_cycle_ = std::make_unique<replica::CommitCycle>(disk.store, disk.markers);
+  std::optional<FoundMember> member = disk.is_clustered() ? find_member(disk) : std::nullopt;
   server_ = std::make_unique<ShardServer>(
       ServerPorts{store_, *this, *this, probe_, sheet_},
-      ServerIdentity{.node = disk.node,
+      ServerIdentity{.node = member ? member->record.node : disk.node,
                      .thread_count = thread_count,
                      .process = process,
                      .hash_key = {life, 3},
-                     .is_clustered = disk.members.size() > 1,
+                     .is_clustered = disk.is_clustered(),
                      .shard_count = kShards,
                      .wall_at_start = records::from_milliseconds(
                          kWallAtStart + static_cast<std::uint64_t>(now_.time_since_epoch() /
                                                                    std::chrono::milliseconds(1))),
                      .started = now_},
       limits, options);
-  const raft::ReplicaId replica(disk.node.value());
-  raft::Configuration::Parts members;
-  for (const NodeId node : disk.members) {
-    members.voters.push_back({raft::ReplicaId(node.value()), node});
+  if (misfit_) {
+    return;
   }
-  for (std::uint16_t number = 0; number < kShards; ++number) {
-    const ShardId shard(number);
-    auto recovery = replica::recover(disk.store, disk.markers, group_of(shard)).value();
-    raft::Recovered recovered;
-    std::uint32_t generation = 0;
-    if (recovery) {
-      problem_ += recovery->damage;
-      commit_cycle_->add(group_of(shard), *recovery);
-      recovered = recovery->recovered;
-      generation = recovery->state.generation;
-    } else {
-      recovered.applied.configuration = raft::Configuration::make(members).value();
-      commit_cycle_->create(group_of(shard), replica, recovered.applied.configuration);
+  std::vector<FoundReplica> shards =
+      member ? std::move(member->replicas) : find_shards(disk, *commit_cycle_);
+  for (FoundReplica& found : shards) {
+    if (found.group == membership::kMetaGroup) {
+      server_->members().start(member->self, member->record, found);
+      problem_ += disk.may_be_damaged ? "" : found.damage;
+      continue;
     }
-    auto read = server_->shards().read(shard, recovered, generation);
-    const auto added =
-        read ? server_->add(*std::move(read), replica, std::move(recovered)) : fail(read.error());
+    auto read = server_->shards().read(found);
+    problem_ += disk.may_be_damaged ? "" : found.damage;
+    const auto added = read ? server_->add(*std::move(read), std::move(found)) : fail(read.error());
     if (!added) {
       problem_ += added.error().text;
       return;
     }
   }
-  for (const NodeId node : disk.members) {
-    if (node != disk.node) {
-      server_->met(node, true);
+}
+
+std::vector<FoundReplica> NodeKit::find_shards(Disk& disk, replica::CommitCycle& cycle) {
+  std::vector<FoundReplica> shards;
+  for (std::uint16_t number = 0; number < kShards; ++number) {
+    FoundReplica found{.group = group_of(ShardId(number)),
+                       .id = raft::ReplicaId(disk.node.value()),
+                       .generation = 0};
+    if (auto recovery = replica::recover(disk.store, disk.markers, found.group).value()) {
+      problem_ += recovery->damage;
+      cycle.add(found.group, *recovery);
+      found.recovered = recovery->recovered;
+      found.generation = recovery->state.generation;
+    } else {
+      found.recovered.applied.configuration = membership::first_configuration(disk.members.size());
+      cycle.create(found.group, found.id, found.recovered.applied.configuration);
+    }
+    shards.push_back(std::move(found));
+  }
+  return shards;
+}
+
+std::optional<FoundMember> NodeKit::find_member(Disk& disk) {
+  MemberStart start{.self = {.shape = {disk.members.size(), kShards + 1},
+                             .place = membership::place_at(disk.node.value() - 1),
+                             .disk = disk.id()},
+                    .has_lost_writes = std::exchange(disk.has_lost_writes, false)};
+  if (disk.serial == 0 && disk.store.size_bytes() == 0) {
+    replica::CommitCycle earlier(disk.store, disk.markers);
+    static_cast<void>(find_shards(disk, earlier));
+    for (const NodeId node : disk.members) {
+      start.known_disks[node] = Disk{.node = node}.id();
     }
   }
+  auto found = open_member(disk.store, disk.markers, *commit_cycle_, start);
+  if (!found) {
+    misfit_ = found.error();
+    return std::nullopt;
+  }
+  return *std::move(found);
 }
 
 void NodeKit::take_finished() {
@@ -146,6 +179,7 @@ void NodeKit::send(ToPeers to_peers) {
   for (auto& [node, frame] : to_peers.frames) {
     move_behind(to_peers_.frames[node].messages, frame.messages);
   }
+  move_behind(to_peers_.reports, to_peers.reports);
   move_behind(to_peers_.peer_batches, to_peers.peer_batches);
   move_behind(to_peers_.snapshots, to_peers.snapshots);
   move_behind(to_peers_.taken, to_peers.taken);
@@ -183,6 +217,10 @@ void NodeKit::cycle() {
   commit_cycle_->run(works);
   for (const replica::CommitWork& work : works) {
     finished_.push_back(finished(work));
+    if (work.creation) {
+      created_.insert(created_.end(), work.creation->replicas.begin(),
+                      work.creation->replicas.end());
+    }
   }
 }
 

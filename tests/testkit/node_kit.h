@@ -21,8 +21,17 @@ inline constexpr std::uint16_t kThreads = 2;  // Threads that are told of routes
 
 // A Disk holds the state that survives the process.
 struct Disk {
-  NodeId node{1};
-  std::vector<NodeId> members{NodeId(1)};  // The nodes that have a replica of every shard.
+  [[nodiscard]] bool is_clustered() const { return members.size() > 1 || is_cluster_of_one; }
+  [[nodiscard]] membership::DiskId id() const;
+
+  NodeId node{1};                          // The founder at this disk's place.
+  std::vector<NodeId> members{NodeId(1)};  // All founders.
+  bool is_cluster_of_one = false;
+  // A disk with the serial 0 begins as the store of a founder from before the meta group. Any other
+  // disk begins as an empty directory.
+  std::uint8_t serial = 0;
+  bool has_lost_writes = false;  // The next start is told so.
+  bool may_be_damaged = false;   // A start that finds damage is no problem.
   storage::LossyStore store;
   storage::MemoryMarkerStore markers;
   // Index of the first unreadable row among those that the state is read from; empty means none.
@@ -87,6 +96,12 @@ class NodeKit final : public Clock, public Random, private TurnOutput {
   [[nodiscard]] ToPeers take_to_peers() { return std::exchange(to_peers_, {}); }
   [[nodiscard]] Instant late_from() const { return turn_->late_from(); }
   [[nodiscard]] const std::string& problem() const { return problem_; }
+  // Returns why a node of a cluster has refused to start with its disk.
+  [[nodiscard]] const std::optional<Misfit>& misfit() const { return misfit_; }
+  // Returns the replicas that commit cycles have created since the last call.
+  [[nodiscard]] std::vector<replica::NewReplica> take_created() {
+    return std::exchange(created_, {});
+  }
   [[nodiscard]] const MetricSheet& metrics() const { return sheet_; }
   [[nodiscard]] Instant now() const override;
   [[nodiscard]] std::uint64_t next_u64() override { return random_(); }
@@ -94,6 +109,9 @@ class NodeKit final : public Clock, public Random, private TurnOutput {
  private:
   void start(Disk& disk, std::uint8_t life, const ServerLimits& limits, std::uint16_t thread_count,
              const replica::DriverOptions& options);
+  // Returns the shards, which it creates on a disk that begins as a founder's.
+  [[nodiscard]] std::vector<FoundReplica> find_shards(Disk& disk, replica::CommitCycle& cycle);
+  [[nodiscard]] std::optional<FoundMember> find_member(Disk& disk);
   // These functions implement TurnOutput.
   void write(std::vector<replica::CommitWork> work) override;
   void send(ToPeers to_peers) override;
@@ -114,6 +132,8 @@ class NodeKit final : public Clock, public Random, private TurnOutput {
   mutable std::array<std::int64_t, kShards> queued_{};  // Queue counts at the last reading.
   std::vector<replica::CommitWork> gathered_;
   std::vector<Finished> finished_;
+  std::vector<replica::NewReplica> created_;
+  std::optional<Misfit> misfit_;
   std::string problem_;  // The error of the start, if any.
 };
 

@@ -10,9 +10,11 @@ constexpr int kRoundsMax = 3000;
 
 }  // namespace
 
-ServerCluster::ServerCluster(std::uint64_t seed, const ServerLimits& limits, Hear hear)
+ServerCluster::ServerCluster(std::uint64_t seed, const ServerLimits& limits, Hear hear,
+                             std::uint8_t serial)
     : limits_(limits),
       hear_(std::move(hear)),
+      last_serial_(serial),
       network_(seed, [this](std::size_t node) { return runs(node) ? &server(node) : nullptr; }) {
   std::vector<NodeId> members;
   for (std::size_t node = 0; node < kNodes; ++node) {
@@ -21,6 +23,7 @@ ServerCluster::ServerCluster(std::uint64_t seed, const ServerLimits& limits, Hea
   for (std::size_t node = 0; node < kNodes; ++node) {
     disks_[node].node = members[node];
     disks_[node].members = members;
+    disks_[node].serial = serial;
     start(node);
   }
 }
@@ -29,8 +32,37 @@ ServerCluster::ServerCluster(std::uint64_t seed, const ServerLimits& limits, Hea
 
 void ServerCluster::start(std::size_t node) {
   kits_[node] = std::make_unique<NodeKit>(disks_[node], ++lives_[node], now_, limits_);
+  if (kits_[node]->misfit()) {
+    kits_[node].reset();
+    return;
+  }
   note_problem(node, kits_[node]->problem());
   routes_[node] = routes_of(node);
+}
+
+Disk ServerCluster::swap_disk(std::size_t node) {
+  Disk& disk = disks_[node];
+  return std::exchange(disk,
+                       {.node = disk.node, .members = disk.members, .serial = ++last_serial_});
+}
+
+bool ServerCluster::is_whole() {
+  for (std::size_t node = 0; node < kNodes; ++node) {
+    if (!runs(node) || !server(node).is_ready()) {
+      return false;
+    }
+    const auto& state = server(node).members().membership().record().state;
+    if (state != server(0).members().membership().record().state) {
+      return false;
+    }
+    for (std::uint32_t group = 0; group < state->placement.size(); ++group) {
+      const replica::Group* one = server(node).shards().driver().find_group(raft::GroupId(group));
+      if (one == nullptr || one->applied_configuration() != state->placement[group]) {
+        return false;
+      }
+    }
+  }
+  return true;
 }
 
 void ServerCluster::crash(std::size_t node, std::size_t kept) {
@@ -122,7 +154,9 @@ void ServerCluster::turn(std::size_t node) {
     hear(node, answer);
   }
   note_problem(node, kit.server().failure());
-  if (!hangs_[node]) {
+  if (kit.server().members().membership().record().is_replaced()) {
+    crash(node, 0);
+  } else if (!hangs_[node]) {
     kit.cycle();
   }
 }

@@ -21,7 +21,8 @@ class ServerCluster {
 
   // Receives the answers of shard servers to their fronts, except those about routes.
   using Hear = std::function<void(const records::Answer& answer)>;
-  ServerCluster(std::uint64_t seed, const ServerLimits& limits, Hear hear);
+  // The nodes begin with disks of this serial (Disk::serial).
+  ServerCluster(std::uint64_t seed, const ServerLimits& limits, Hear hear, std::uint8_t serial = 0);
 
   // Every node takes what has arrived, has its turn, and writes; then time passes.
   void round();
@@ -31,7 +32,13 @@ class ServerCluster {
 
   // Cuts the node's power. Only the oldest `kept` of its unsynced writes survive.
   void crash(std::size_t node, std::size_t kept);
+  // The node does not run afterwards if it has refused its disk. It also ends when it is replaced.
   void start(std::size_t node);
+  // Gives a node that does not run an empty disk, and returns its former one.
+  Disk swap_disk(std::size_t node);
+  // Cuts the link between two nodes, until `mend`.
+  void cut(std::size_t one, std::size_t other) { network_.cut(one, other); }
+  void mend() { network_.mend(); }
   // Cuts the node off from all others, or connects it again.
   void cut_off(std::size_t node, bool is_cut_off) { network_.cut_off(node, is_cut_off); }
   // Makes the node's disk hang: writes neither complete nor fail.
@@ -40,6 +47,13 @@ class ServerCluster {
 
   [[nodiscard]] bool runs(std::size_t node) const { return kits_[node] != nullptr; }
   [[nodiscard]] ShardServer& server(std::size_t node) { return kits_[node]->server(); }
+  [[nodiscard]] NodeKit& kit(std::size_t node) { return *kits_[node]; }
+  // Returns whether the node's first front knows a route with this filter.
+  [[nodiscard]] bool knows_route(std::size_t node, ShardId shard, const std::string& filter) const {
+    return routes_[node].contains({shard, filter});
+  }
+  // Returns whether all nodes are ready, and every group has the configuration that it should.
+  [[nodiscard]] bool is_whole();
   [[nodiscard]] Disk& disk(std::size_t node) { return disks_[node]; }
   [[nodiscard]] std::optional<std::size_t> leader(ShardId shard) const;
   // Returns whether all nodes run, each shard has a leader, and all have applied the same entries.
@@ -65,6 +79,7 @@ class ServerCluster {
   Instant now_{std::chrono::hours(1)};
   std::array<Disk, kNodes> disks_;
   std::array<std::uint8_t, kNodes> lives_{};
+  std::uint8_t last_serial_;
   std::array<bool, kNodes> hangs_{};
   std::array<std::unique_ptr<NodeKit>, kNodes> kits_;  // Destroyed before the disks.
   std::array<Routes, kNodes> routes_;                  // As each node's first front knows them.

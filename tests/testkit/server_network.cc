@@ -20,6 +20,57 @@ bool ServerNetwork::connected(std::size_t one, std::size_t other) const {
   return runs(one) && runs(other) && !is_cut_off(one) && !is_cut_off(other) && !is_cut;
 }
 
+// --- links ---------------------------------------------------------------------------------------
+
+NodeId ServerNetwork::id_at(std::size_t node) const {
+  return server_at_(node)->shards().identity().node;
+}
+
+std::optional<ServerNetwork::Link> ServerNetwork::link_now(std::size_t from, std::size_t to) const {
+  if (from == to || !connected(from, to)) {
+    return std::nullopt;
+  }
+  constexpr std::uint64_t kFirstGuest = std::uint64_t{1} << 63U;
+  const std::optional<membership::State>& state =
+      server_at_(from)->members().membership().record().state;
+  const membership::Self& other = server_at_(to)->members().membership().self();
+  const bool is_member = state && state->at(other.place).id == id_at(to) &&
+                         state->at(other.place).may_have(other.disk);
+  return Link{is_member ? id_at(to) : NodeId(kFirstGuest + to), id_at(from), id_at(to),
+              server_at_(to)->shards().identity().process};
+}
+
+void ServerNetwork::review_links() {
+  for (std::size_t from = 0; from < kNodes; ++from) {
+    if (!runs(from)) {
+      continue;
+    }
+    last_ids_.at(from) = id_at(from);
+    ShardServer& server = *server_at_(from);
+    for (std::size_t to = 0; to < kNodes; ++to) {
+      const std::optional<Link> link = link_now(from, to);
+      const std::optional<Link> former = std::exchange(links_.at(from).at(to), link);
+      if (former && link && former != link) {
+        server.unreachable(former->as);
+      }
+      if (link && former != link) {
+        server.members().connected({membership::place_at(to), link->as, link->process.bytes});
+      } else if (former != link) {
+        server.members().disconnected(membership::place_at(to), membership::Contact::kSilent);
+      }
+    }
+  }
+}
+
+std::optional<std::size_t> ServerNetwork::reached(std::size_t from, NodeId to) const {
+  for (std::size_t place = 0; place < kNodes; ++place) {
+    if (const std::optional<Link>& link = links_.at(from).at(place); link && link->as == to) {
+      return place;
+    }
+  }
+  return std::nullopt;
+}
+
 void ServerNetwork::ended(std::size_t node) {
   // The snapshot transfers from and to this node end with it.
   for (Transfer& transfer : std::exchange(transfers_, {})) {
@@ -31,30 +82,39 @@ void ServerNetwork::ended(std::size_t node) {
   }
   std::erase_if(frames_, [&](const auto& one) { return one.to == node; });
   std::erase_if(peer_batches_, [&](const auto& one) { return one.to == node; });
+  std::erase_if(reports_, [&](const auto& one) { return one.to == node; });
   for (std::size_t other = 0; other < kNodes; ++other) {
     if (other != node && runs(other)) {
-      server_at_(other)->unreachable(node_at(node));
+      server_at_(other)->unreachable(last_ids_.at(node));
     }
   }
+  links_.at(node) = {};
+  review_links();
 }
 
 // --- out -----------------------------------------------------------------------------------------
 
 void ServerNetwork::take_from(std::size_t node, ToPeers to_peers, Instant now) {
   ShardServer& server = *server_at_(node);
+  review_links();
+  for (const ReportTo& report : to_peers.reports) {
+    send(node, report, now);
+  }
   for (auto& [to, frame] : to_peers.frames) {
-    if (!connected(node, place_of(to)) || one_of_hundred(faults_.frames_lost)) {
+    const auto place = reached(node, to);
+    if (!place || one_of_hundred(faults_.frames_lost)) {
       server.unreachable(to);
       continue;
     }
     const Instant due = arrival(now, faults_.delay_max + faults_.frames_delay_max);
-    frames_.push_back({node, place_of(to), due, std::move(frame)});
+    frames_.push_back({node, *place, due, std::move(frame), id_at(node)});
   }
   for (BatchTo& peer_batch : to_peers.peer_batches) {
     send(node, std::move(peer_batch), now);
   }
   for (SnapshotToSend& snapshot : to_peers.snapshots) {
-    const std::size_t to = place_of(snapshot.to);
+    // A transfer from a node to itself fails in the next round.
+    const std::size_t to = reached(node, snapshot.to).value_or(node);
     transfers_.push_back({node, to, std::move(snapshot)});
   }
   for (const ChunkTaken& taken : to_peers.taken) {
@@ -67,9 +127,22 @@ Instant ServerNetwork::arrival(Instant now, Duration delay_max) {
   return now + kStep * static_cast<int>(random_() % steps);
 }
 
+void ServerNetwork::send(std::size_t node, const ReportTo& report, Instant now) {
+  const auto to = reached(node, report.to);
+  if (!to || one_of_hundred(faults_.peer_batches_lost)) {
+    server_at_(node)->unreachable(report.to);
+    return;
+  }
+  reports_.push_back(
+      {node,
+       *to,
+       arrival(now, faults_.delay_max + faults_.peer_batches_delay_max),
+       {server_at_(node)->shards().identity().process, membership::encode(report.report)}});
+}
+
 void ServerNetwork::send(std::size_t node, BatchTo peer_batch, Instant now) {
-  const std::size_t to = place_of(peer_batch.to);
-  if (!connected(node, to) || one_of_hundred(faults_.peer_batches_lost)) {
+  const std::size_t to = reached(node, peer_batch.to).value_or(node);
+  if (to == node || one_of_hundred(faults_.peer_batches_lost)) {
     server_at_(node)->unreachable(peer_batch.to);
     return;
   }
@@ -85,7 +158,7 @@ void ServerNetwork::send(std::size_t node, BatchTo peer_batch, Instant now) {
   if (faults_.peer_batches_changed > 0 && one_of_hundred(faults_.peer_batches_changed)) {
     change(bytes);
   }
-  peer_batches_.push_back({node, to, due, std::move(bytes)});
+  peer_batches_.push_back({node, to, due, std::move(bytes), id_at(node)});
 }
 
 void ServerNetwork::change(Bytes& peer_batch) {
@@ -111,32 +184,49 @@ void ServerNetwork::note_taken(std::size_t node, const ChunkTaken& taken) {
 
 // --- in ------------------------------------------------------------------------------------------
 
+void ServerNetwork::deliver_reports(Instant now) {
+  for (auto& one : std::exchange(reports_, {})) {
+    if (is_under_way(one, now)) {
+      reports_.push_back(std::move(one));
+    } else if (!connected(one.from, one.to)) {
+      continue;  // The report is sent again when the link is back.
+    } else if (auto report = membership::decode_report(one.content.bytes, {kNodes, kShards + 1})) {
+      server_at_(one.to)->members().hear(membership::place_at(one.from), one.content.process.bytes,
+                                         *std::move(report));
+    } else {
+      problem_ = "a report cannot be read";
+    }
+  }
+}
+
 void ServerNetwork::deliver(Instant now) {
+  review_links();
+  deliver_reports(now);
   for (auto& one : std::exchange(peer_batches_, {})) {
     if (is_under_way(one, now)) {
       peer_batches_.push_back(std::move(one));
-    } else if (connected(one.from, one.to)) {
-      receive(one.from, one.to, one.content);
+    } else if (accepts(one.to, one.from, one.sender)) {
+      receive(one.sender, one.to, one.content);
     } else if (runs(one.from)) {
-      server_at_(one.from)->unreachable(node_at(one.to));
+      server_at_(one.from)->unreachable(last_ids_.at(one.to));
     }
   }
   for (auto& one : std::exchange(frames_, {})) {
     if (is_under_way(one, now)) {
       frames_.push_back(std::move(one));
-    } else if (connected(one.from, one.to)) {
-      server_at_(one.to)->receive(node_at(one.from), std::move(one.content));
+    } else if (accepts(one.to, one.from, one.sender)) {
+      server_at_(one.to)->receive(one.sender, std::move(one.content));
     }
   }
   move_snapshots();
 }
 
-void ServerNetwork::receive(std::size_t from, std::size_t to, ByteView bytes) {
+void ServerNetwork::receive(NodeId from, std::size_t to, ByteView bytes) {
   auto peer_batch = records::decode_peer_batch(bytes, kShards);
   if (peer_batch) {
-    server_at_(to)->receive(node_at(from), *std::move(peer_batch));
+    server_at_(to)->receive(from, *std::move(peer_batch));
   } else if (has_changed_peer_batches_) {
-    server_at_(to)->unreachable(node_at(from));  // As broker/shard_server/transport does.
+    server_at_(to)->unreachable(from);  // As broker/shard_server/transport does.
   } else {
     problem_ = fmt::format("a letter is {}", records::name_of(peer_batch.error()));
   }
@@ -155,9 +245,10 @@ void ServerNetwork::move_snapshots() {
 }
 
 bool ServerNetwork::move(Transfer& transfer) {
-  if (!connected(transfer.from, transfer.to)) {
-    if (runs(transfer.to)) {
-      server_at_(transfer.to)->unreachable(node_at(transfer.from));
+  const NodeId sender = last_ids_.at(transfer.from);
+  if (!accepts(transfer.to, transfer.from, sender)) {
+    if (runs(transfer.to) && transfer.to != transfer.from) {
+      server_at_(transfer.to)->unreachable(sender);
     }
     return false;
   }
@@ -173,7 +264,7 @@ bool ServerNetwork::move(Transfer& transfer) {
     (**chunk)[random_() % (*chunk)->size()] ^= std::byte{1};
   }
   transfer.awaits_word = true;
-  return server_at_(transfer.to)->receive_chunk(node_at(transfer.from), **chunk).has_value();
+  return server_at_(transfer.to)->receive_chunk(sender, **chunk).has_value();
 }
 
 void ServerNetwork::end(const Transfer& transfer, bool arrived) {

@@ -17,7 +17,7 @@ namespace godwit::shard_server {
 
 inline constexpr std::size_t kNodes = 3;
 
-// Nodes are counted from 1, their places from 0.
+// The founders are counted from 1, their places from 0.
 [[nodiscard]] constexpr NodeId node_at(std::size_t place) { return NodeId(place + 1); }
 [[nodiscard]] constexpr std::size_t place_of(NodeId node) {
   return static_cast<std::size_t>(node.value()) - 1;
@@ -78,6 +78,19 @@ class ServerNetwork {
     std::size_t to;
     Instant due;
     Content content;
+    NodeId sender = {};  // The id that the node at `from` had when it sent this.
+  };
+  struct SentReport {
+    records::LaneId process;
+    Bytes bytes;
+  };
+  // A Link is what one node knows about the process at another place, as in cluster/peer.
+  struct Link {
+    NodeId as;  // The id of a member, or that of a guest.
+    NodeId own_id;
+    NodeId other_id;
+    records::LaneId process;
+    friend bool operator==(const Link&, const Link&) = default;
   };
   // A Transfer is a snapshot that is being sent.
   struct Transfer {
@@ -97,9 +110,21 @@ class ServerNetwork {
     return one.due > now || (held_streams_ != kOther && (held_ == std::pair(one.from, one.to) ||
                                                          held_ == std::pair(one.to, one.from)));
   }
+  [[nodiscard]] NodeId id_at(std::size_t node) const;
+  [[nodiscard]] std::optional<Link> link_now(std::size_t from, std::size_t to) const;
+  // Tells each node which of its links have changed.
+  void review_links();
+  // Returns the place that `from` reaches under this id.
+  [[nodiscard]] std::optional<std::size_t> reached(std::size_t from, NodeId to) const;
+  // Returns whether the node at `to` takes the one at `from` for the member `sender`.
+  [[nodiscard]] bool accepts(std::size_t to, std::size_t from, NodeId sender) const {
+    return connected(from, to) && reached(to, sender) == from;
+  }
+  void send(std::size_t node, const ReportTo& report, Instant now);
+  void deliver_reports(Instant now);
   [[nodiscard]] Instant arrival(Instant now, Duration delay_max);
   void send(std::size_t node, BatchTo peer_batch, Instant now);
-  void receive(std::size_t from, std::size_t to, ByteView bytes);
+  void receive(NodeId from, std::size_t to, ByteView bytes);
   void change(Bytes& peer_batch);
   void note_taken(std::size_t node, const ChunkTaken& taken);
   void move_snapshots();
@@ -117,6 +142,9 @@ class ServerNetwork {
   Streams held_streams_ = Streams::kBoth;
   std::vector<Sent<replica::Frame>> frames_;
   std::vector<Sent<Bytes>> peer_batches_;
+  std::vector<Sent<SentReport>> reports_;
+  std::array<std::array<std::optional<Link>, kNodes>, kNodes> links_;
+  std::array<NodeId, kNodes> last_ids_{};  // The id of the last process at each place.
   std::vector<Transfer> transfers_;
   std::string problem_;
 };

@@ -19,7 +19,7 @@ WorldShards::WorldShards(const WorldProcess* process, std::uint16_t thread_count
         process->disk, process->life, now, process->limits, thread_count, process->options);
   }
   CHECK(node_->problem().empty());
-  if (process != nullptr && process->disk.members.size() > 1) {
+  if (process != nullptr && process->disk.is_clustered()) {
     is_clustered_ = true;  // The shards cannot settle without the other nodes.
     return;
   }

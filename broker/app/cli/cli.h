@@ -30,6 +30,11 @@ struct RecoverCommand {
   bool accept_loss = false;  // If false, nothing is changed.
 };
 
+struct ClusterStatusCommand {
+  std::string address = "localhost:9883";  // Where a node serves HTTP.
+  bool json = false;                       // If false, the output is a table.
+};
+
 struct ImportCommand {
   std::string file;          // A mosquitto.conf, or an ACL or password file of Mosquitto.
   std::string output = ".";  // The folder for the translated files.
@@ -59,9 +64,9 @@ struct PrintCommand {
 };
 
 using Command =
-    std::variant<ServeCommand, PasswdCommand, RecoverCommand, ImportCommand, ConfigCheckCommand,
-                 ConfigShowCommand, ConfigSampleCommand, ConfigReferenceCommand, PubCommand,
-                 SubCommand, VersionCommand, PrintCommand>;
+    std::variant<ServeCommand, PasswdCommand, RecoverCommand, ClusterStatusCommand, ImportCommand,
+                 ConfigCheckCommand, ConfigShowCommand, ConfigSampleCommand, ConfigReferenceCommand,
+                 PubCommand, SubCommand, VersionCommand, PrintCommand>;
 
 // Parses the arguments. A command that reads a configuration gets `environment` in its sources.
 [[nodiscard]] Command parse_command_line(int argc, const char* const* argv,

@@ -35,6 +35,7 @@ class Subcommand {
 [[nodiscard]] std::unique_ptr<Subcommand> add_config(CLI::App& root);
 [[nodiscard]] std::unique_ptr<Subcommand> add_passwd(CLI::App& root);
 [[nodiscard]] std::unique_ptr<Subcommand> add_recover(CLI::App& root);
+[[nodiscard]] std::unique_ptr<Subcommand> add_cluster(CLI::App& root);
 [[nodiscard]] std::unique_ptr<Subcommand> add_import(CLI::App& root);
 [[nodiscard]] std::unique_ptr<Subcommand> add_pub(CLI::App& root);
 [[nodiscard]] std::unique_ptr<Subcommand> add_sub(CLI::App& root);

@@ -10,18 +10,10 @@
 
 namespace godwit::app {
 
-raft::Configuration ClusterPlan::replicas() const {
-  raft::Configuration::Parts parts;
-  for (std::uint64_t number = 1; number <= std::max<std::size_t>(1, members.size()); ++number) {
-    parts.voters.push_back({raft::ReplicaId(number), NodeId(number)});
-  }
-  return raft::Configuration::make(parts).value();
-}
-
-std::optional<NodeId> ClusterPlan::node_at(std::string_view address) const {
-  const auto found = std::ranges::find(members, address);
-  return found == members.end() ? std::nullopt
-                                : std::optional(NodeId(found - members.begin() + 1U));
+std::optional<membership::Place> ClusterPlan::place_of(std::string_view address) const {
+  const auto index =
+      static_cast<std::size_t>(std::ranges::find(members, address) - members.begin());
+  return index < members.size() ? std::optional(membership::place_at(index)) : std::nullopt;
 }
 
 std::array<std::byte, 16> agreement_of(const ClusterPlan& plan, std::uint16_t shard_count) {
@@ -57,7 +49,7 @@ std::vector<std::string> members_of(const ClusterConfig& config) {
 ClusterPlan plan_of(const ClusterConfig& config) {
   ClusterPlan plan{.members = members_of(config)};
   if (!plan.members.empty()) {
-    plan.self = plan.node_at(config.self).value();
+    plan.self = plan.place_of(config.self).value();
     plan.cluster = storage::rocks::id_from_text(config.id).value();
   }
   return plan;

@@ -1,4 +1,4 @@
-// A ClusterPlan lists the members of the cluster and says which member this node is. Both are fixed
+// A ClusterPlan lists the names of the members and says which of them this node has. Both are fixed
 // when the cluster is created.
 #pragma once
 
@@ -10,23 +10,21 @@
 #include <string_view>
 #include <vector>
 
-#include "base/ids.h"
 #include "broker/app/config/config.h"
-#include "cluster/raft/types/configuration.h"
+#include "cluster/membership/state.h"
 #include "storage/rocksdb/files/identity.h"
 
 namespace godwit::app {
 
 struct ClusterPlan {
-  std::vector<std::string> members;  // "name:port", ordered by node number, which starts at 1.
-  NodeId self{1};
+  std::vector<std::string> members;  // The "name:port" of each place.
+  membership::Place self{1};
   std::optional<storage::rocks::Id> cluster;  // Unset if this node runs alone.
 
   [[nodiscard]] bool is_alone() const { return !cluster.has_value(); }
-  // Every node has a replica of every shard. The replica's id is the node's number.
-  [[nodiscard]] raft::Configuration replicas() const;
+  [[nodiscard]] std::size_t places() const { return is_alone() ? 1 : members.size(); }
   // Returns nothing if no member has this address.
-  [[nodiscard]] std::optional<NodeId> node_at(std::string_view address) const;
+  [[nodiscard]] std::optional<membership::Place> place_of(std::string_view address) const;
 };
 
 // Returns a hash of the cluster id, the ordered members and the number of shards. A node with a

@@ -257,7 +257,7 @@ void Node::build_service() {
             "The option limits.memory_budget_bytes."})
       .set(static_cast<std::int64_t>(config_.limits.memory_budget_bytes));
   operations_ = std::make_unique<NodeOperations>(
-      sheets(), [this] { return health(); }, [this] { return shards_->cluster().nodes(); });
+      sheets(), [this] { return health(); }, [this] { return shards_->cluster().page(); });
   handlers_ = std::make_unique<admin::Handlers>(*operations_);
   sys_topics_ = std::make_unique<SysTopics>(sheets(), built_at_,
                                             config_.storage.enabled ? "quorum-fsync" : "memory");

@@ -19,11 +19,11 @@ std::string path_in(const std::string& directory) {
   return directory + "/" + std::string(kCompanionsFile);
 }
 
-std::map<NodeId, peer::Id> read(ByteView value) {
-  std::map<NodeId, peer::Id> disks;
+Companions decode_companions(ByteView value) {
+  Companions disks;
   for (BigEndianReader reader(value); reader.left() > 0 && reader.ok();) {
     const NodeId node(reader.number(kNodeBytes));
-    const ByteView disk = reader.run(sizeof(peer::Id));
+    const ByteView disk = reader.run(sizeof(membership::DiskId));
     if (reader.ok()) {
       std::ranges::copy(disk, disks[node].begin());
     }
@@ -33,37 +33,35 @@ std::map<NodeId, peer::Id> read(ByteView value) {
 
 }  // namespace
 
-Result<Companions> Companions::load(const std::string& directory, std::size_t count) {
-  Companions companions(path_in(directory), count);
-  if (!file_exists(companions.path_)) {
-    return companions;
+Result<Companions> read_companions(const std::string& directory) {
+  if (!has_companions(directory)) {
+    return Companions();
   }
-  const auto bytes = read_file_bytes(companions.path_, kFileBytesMax);
+  const auto bytes = read_file_bytes(path_in(directory), kFileBytesMax);
   if (!bytes) {
     return fail(bytes.error());
   }
   const auto value = storage::unseal(as_bytes(kCompanionsFile), as_bytes(*bytes));
   if (!value) {
-    return fail(Error{companions.path_ +
+    return fail(Error{path_in(directory) +
                       ": is damaged. If all other nodes have the disks that they had, remove it"});
   }
-  companions.disks_ = read(*value);
-  return companions;
+  return decode_companions(*value);
 }
 
-bool Companions::are_in(const std::string& directory) { return file_exists(path_in(directory)); }
+bool has_companions(const std::string& directory) { return file_exists(path_in(directory)); }
 
-Result<void> Companions::meet(NodeId node, const peer::Id& disk) {
-  if (!disks_.try_emplace(node, disk).second) {
-    return {};  // The node is known; a different disk is refused (cluster/peer/security/roster.h).
+Result<void> keep_companions(const std::string& directory, const Companions& companions) {
+  if (const auto kept = read_companions(directory); kept && *kept == companions) {
+    return {};
   }
   Bytes value;
-  for (const auto& [known, its_disk] : disks_) {
-    put_big_endian(value, known.value(), kNodeBytes);
-    append(value, its_disk);
+  for (const auto& [node, disk] : companions) {
+    put_big_endian(value, node.value(), kNodeBytes);
+    append(value, disk);
   }
   storage::seal(as_bytes(kCompanionsFile), value);
-  return replace_file(path_, as_text(value));
+  return replace_file(path_in(directory), as_text(value));
 }
 
 }  // namespace godwit::app

@@ -1,11 +1,10 @@
-// Records the disk id of each other node, in the file `companions` of the node's directory.
+// The file `companions` in the directory of a cluster's node lists the disk id of each other node.
+// It shows, without opening the store, that other nodes rely on this directory. A version from
+// before the meta group identifies the other nodes by it, and its store gets the first state of the
+// meta group from it.
 //
-// A node takes no part in the cluster until it has met every other node once. It then refuses any
-// node that returns with a different disk. Such a node has lost what it acknowledged, and two empty
-// nodes of three would form a majority (P-13, P-18).
-//
-// The file has, for each node in the order of their numbers: node u64, disk 16 bytes. Its checksum
-// also covers the file's name.
+// The file has, for each node in the order of their ids: node u64, disk 16 bytes. Its checksum also
+// covers the file's name.
 //
 // Thread: one at a time.
 #pragma once
@@ -15,30 +14,20 @@
 
 #include "base/ids.h"
 #include "base/result.h"
-#include "cluster/peer/wire/hello.h"
+#include "cluster/membership/state.h"
 
 namespace godwit::app {
 
-class Companions {
- public:
-  // `count` is the number of other nodes. The error text is meant for the operator.
-  [[nodiscard]] static Result<Companions> load(const std::string& directory, std::size_t count);
+using Companions = std::map<NodeId, membership::DiskId>;
 
-  // Returns whether the node of this directory has ever met another node, so that other nodes may
-  // rely on its data.
-  [[nodiscard]] static bool are_in(const std::string& directory);
+// Returns none if there is no such file. The error text is meant for the operator.
+[[nodiscard]] Result<Companions> read_companions(const std::string& directory);
 
-  // Stores the node's disk id; call this before sending to that node. Fails if the write fails.
-  [[nodiscard]] Result<void> meet(NodeId node, const peer::Id& disk);
-  [[nodiscard]] bool knows_all() const { return disks_.size() >= count_; }
-  [[nodiscard]] const std::map<NodeId, peer::Id>& disks() const { return disks_; }
+// Returns whether the node of this directory has ever been a member of a cluster.
+[[nodiscard]] bool has_companions(const std::string& directory);
 
- private:
-  Companions(std::string path, std::size_t count) : path_(std::move(path)), count_(count) {}
-
-  std::string path_;
-  std::size_t count_;
-  std::map<NodeId, peer::Id> disks_;
-};
+// Does not touch a file that has these companions already.
+[[nodiscard]] Result<void> keep_companions(const std::string& directory,
+                                           const Companions& companions);
 
 }  // namespace godwit::app

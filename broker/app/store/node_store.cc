@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <iterator>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -59,11 +61,12 @@ void log_opening(const Log& log, const rocks::NodeDirectory& directory,
 
 Error loss_text(const std::string& directory, bool is_alone) {
   const std::string way_on =
-      is_alone ? "Restore a backup, or accept the loss and go on with what is there: godwit "
-                 "recover --accept-loss --directory " +
-                     directory
-               : "The others go on without it, and count on what it has acknowledged: restore the "
-                 "directory only as it was when the node last ran.";
+      is_alone
+          ? "Restore a backup, or accept the loss and go on with what is there: godwit "
+            "recover --accept-loss --directory " +
+                directory
+          : "Move the directory away while the other nodes run, and start this one again: they "
+            "fill it.";
   return Error{fmt::format(
       "{}: something that was acknowledged may be missing, so the node does not start. {}",
       directory, way_on)};
@@ -71,9 +74,9 @@ Error loss_text(const std::string& directory, bool is_alone) {
 
 // Returns the last sentence of a message about a store that does not fit the configuration.
 std::string_view advice_on_new_store(const std::string& directory) {
-  return Companions::are_in(directory)
-             ? "Do not empty or replace this directory: the other nodes refuse a member that comes "
-               "back without its data."
+  return has_companions(directory)
+             ? "Do not empty this directory to get past this message: it may hold the last copy of "
+               "what the cluster has acknowledged."
              : "This store has never been part of a running cluster, so you may also name another "
                "directory for a new store, which will have none of its sessions and messages.";
 }
@@ -83,7 +86,7 @@ Error wrong_cluster_text(const std::string& directory, const rocks::Id& found,
   return Error{fmt::format(
       "{}: this store is of the cluster {}, but cluster.id is {}. {} {}", directory,
       rocks::beginning_of(found), rocks::beginning_of(configured),
-      Companions::are_in(directory)
+      has_companions(directory)
           ? "Set cluster.id as on the other nodes; the line \"cluster\" of the file FORMAT in this "
             "directory has the whole id. If cluster.id is right, a wrong volume is mounted here."
           : "It was made by a node alone, or at a first start with another cluster.id; compare "
@@ -91,7 +94,37 @@ Error wrong_cluster_text(const std::string& directory, const rocks::Id& found,
       advice_on_new_store(directory))};
 }
 
+Error misfit_text(const shard_server::Misfit& misfit, const ClusterPlan& plan,
+                  const std::string& directory) {
+  using Kind = shard_server::Misfit::Kind;
+  switch (misfit.kind) {
+    case Kind::kMadeAlone:
+      return {
+          fmt::format("{}: the store was made by a node alone. Name the members that it had. {}",
+                      directory, advice_on_new_store(directory))};
+    case Kind::kOtherPlace:
+      return {fmt::format(
+          "{}: this is the directory of node {}, and cluster.self is node {}. Is a volume mounted "
+          "in the wrong place, or was the directory copied? A node that has lost its own directory "
+          "starts with an empty one.",
+          directory, misfit.place.value(), plan.self.value())};
+    case Kind::kReplaced:
+      return replaced_text(directory);
+    case Kind::kUnreadable:
+      break;
+  }
+  return {fmt::format("{}: {}. {}", directory, misfit.error, loss_text(directory, false).text)};
+}
+
 }  // namespace
+
+Error replaced_text(const std::string& directory) {
+  return {fmt::format(
+      "{}: the cluster has replaced the node of this directory by one that came with an empty "
+      "disk, so nothing here is needed any more. Start this node with the disk of that one, or "
+      "with an empty directory.",
+      directory)};
+}
 
 NodeStore::NodeStore(std::unique_ptr<Ground> ground, rocks::NodeDirectory directory,
                      rocks::OpenedStore opened, const std::string& path, ClusterPlan plan)
@@ -106,7 +139,7 @@ NodeStore::NodeStore(std::unique_ptr<Ground> ground, rocks::NodeDirectory direct
   metrics_
       .add({MetricKind::kGauge, "godwit_cluster_nodes", "Nodes that this node's cluster has.",
             "fingerprint", fingerprint_})
-      .set(static_cast<std::int64_t>(plan_.replicas().members().size()));
+      .set(static_cast<std::int64_t>(plan_.places()));
 }
 
 Result<std::unique_ptr<NodeStore>, Problems> NodeStore::open(const StorageConfig& config,
@@ -153,13 +186,19 @@ Result<void, Problems> NodeStore::load_shards(const StorageConfig& config) {
     return fail(Problems{Error{fmt::format("{}: {}", config.directory, count.error().text)},
                          loss_text(config.directory, plan_.is_alone())});
   }
-  if (!*count && !opened_.rows.recovery.dropped) {
+  const bool is_new = !*count && !opened_.rows.recovery.dropped;
+  if (is_new) {
     create(config.shards);
-    return {};
+  } else {
+    shard_count_ = count->value_or(0);
   }
-  shard_count_ = count->value_or(0);
-  if (auto loaded = load_found_shards(config.directory); !loaded) {
-    return loaded;
+  if (shard_count_ == 0 && !plan_.is_alone()) {
+    return fail(Problems{loss_text(path_, false)});
+  }
+  if (plan_.is_alone() && !is_new) {
+    if (auto loaded = load_found_shards(config.directory); !loaded) {
+      return loaded;
+    }
   }
   if (shard_count_ != config.shards) {
     return refuse_store(
@@ -168,56 +207,74 @@ Result<void, Problems> NodeStore::load_shards(const StorageConfig& config) {
                     config.directory, shard_count_, shard_count_, config.shards,
                     advice_on_new_store(config.directory)));
   }
-  return check_members(config.directory);
+  return plan_.is_alone() ? Result<void, Problems>() : load_member();
 }
 
-Result<void, Problems> NodeStore::check_members(const std::string& directory) const {
-  const FoundShard& found = shards_.front();
-  const std::size_t nodes = found.recovered.applied.configuration.members().size();
-  if (nodes != plan_.replicas().members().size()) {
-    return refuse_store(
-        fmt::format("{}: the store was made by {}. Name the members that it had. {}", directory,
-                    nodes == 1 ? "a node alone" : fmt::format("a cluster of {} nodes", nodes),
-                    advice_on_new_store(directory)));
-  }
-  if (found.replica.value() != plan_.self.value()) {
-    return refuse_store(fmt::format(
-        "{}: this is the directory of node {}, and cluster.self is node {}. Is a volume mounted in "
-        "the wrong place?",
-        directory, found.replica.value(), plan_.self.value()));
-  }
-  return {};
-}
-
+// A node of a cluster gets its replicas when it is admitted.
 void NodeStore::create(std::uint16_t count) {
   storage::Batch rows_beside;
   put_shard_count(count, rows_beside);
-  shards_ = create_shards(plan_, count, cycle_, rows_beside);
+  if (plan_.is_alone()) {
+    shards_ = create_shards(count, cycle_, rows_beside);
+  } else {
+    shard_server::put_record({}, rows_beside);
+    opened_.rows.store->write(rows_beside, storage::Sync::kYes);
+  }
   sync_and_keep_end();
   shard_count_ = count;
   ground_->log.info("store_made", {{"shards", std::to_string(count)}});
 }
 
+Result<void, Problems> NodeStore::load_member() {
+  auto companions = shard_server::has_record(rows()) ? Companions() : read_companions(path_);
+  if (!companions) {
+    return fail(Problems{std::move(companions.error())});
+  }
+  const shard_server::MemberStart start{.self = {.shape = {plan_.places(), shard_count_ + 1U},
+                                                 .place = plan_.self,
+                                                 .disk = identity().disk.bytes},
+                                        .known_disks = *std::move(companions),
+                                        .has_lost_writes = opened_.rows.recovery.dropped};
+  auto found = shard_server::open_member(*opened_.rows.store, *opened_.markers.file, cycle_, start);
+  if (!found) {
+    return fail(Problems{misfit_text(found.error(), plan_, path_)});
+  }
+  sync_and_keep_end();
+  std::vector<FoundReplica>& replicas = member_.emplace(*std::move(found)).replicas;
+  std::move(replicas.begin() + 1, replicas.end(), std::back_inserter(shards_));
+  replicas.resize(1);
+  return {};
+}
+
 Result<void, Problems> NodeStore::load_found_shards(const std::string& directory) {
+  std::vector<StoredShard> all = read_shards(rows(), *opened_.markers.file, shard_count_);
+  // An entry has other effects in a cluster than on a node alone, so a log keeps its kind.
+  const auto is_of_a_cluster = [](const StoredShard& stored) {
+    return stored.recovery && stored.recovery->state.applied.configuration.members().size() > 1;
+  };
+  if (shard_server::has_record(rows()) || std::ranges::any_of(all, is_of_a_cluster)) {
+    return refuse_store(fmt::format(
+        "{}: the store was made by a node of a cluster. Name the members that it had. {}",
+        directory, advice_on_new_store(directory)));
+  }
   Problems problems;
   if (opened_.rows.recovery.dropped) {
     for (const std::string& line : opened_.rows.recovery.lines) {
       problems.push_back(Error{line});
     }
   }
-  for (StoredShard& stored : read_shards(rows(), *opened_.markers.file, shard_count_)) {
+  for (StoredShard& stored : all) {
     if (!stored.missing.empty()) {
       problems.push_back(
           Error{fmt::format("{}: shard {}: {}", directory, stored.shard.value(), stored.missing)});
       continue;
     }
-    entries_at_start_ += replica::end_of(stored.recovery->recovered).index.value();
     cycle_.add(shard_server::group_of(stored.shard), *stored.recovery);
-    shards_.push_back({stored.shard, stored.recovery->replica,
+    shards_.push_back({shard_server::group_of(stored.shard), stored.recovery->replica,
                        std::move(stored.recovery->recovered), stored.recovery->state.generation});
   }
   if (!problems.empty()) {
-    problems.push_back(loss_text(directory, plan_.is_alone()));
+    problems.push_back(loss_text(directory, true));
     return fail(std::move(problems));
   }
   return {};

@@ -11,6 +11,7 @@
 #include <atomic>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "base/ids.h"
@@ -29,19 +30,23 @@
 
 namespace godwit::app {
 
+// Returns the advice for a directory whose node the cluster has replaced.
+[[nodiscard]] Error replaced_text(const std::string& directory);
+
 class NodeStore final : public ShardStore, public EndKeeper {
  public:
   // Opens the store in the directory, or creates one. It fails, with advice, if the directory has
-  // another owner or is in use, or if the store is damaged, lacks acknowledged data, or was created
-  // with another number of shards or with other nodes.
+  // another owner or is in use, or if the store is damaged or was created with another number of
+  // shards or for another node. A node alone also fails if it lacks acknowledged data.
   [[nodiscard]] static Result<std::unique_ptr<NodeStore>, Problems> open(
       const StorageConfig& config, const Log& log, ClusterPlan plan = {});
 
   [[nodiscard]] NodeStore* on_disk() override { return this; }
-  [[nodiscard]] std::vector<FoundShard> take_shards() override { return std::move(shards_); }
+  [[nodiscard]] std::vector<FoundReplica> take_shards() override { return std::move(shards_); }
   [[nodiscard]] std::uint16_t shard_count() const override { return shard_count_; }
-  // Returns the sum of the last log indexes of all shards, as they were found.
-  [[nodiscard]] std::uint64_t entries_at_start() const { return entries_at_start_; }
+  [[nodiscard]] NodeId node() const override { return member_ ? member_->record.node : NodeId(1); }
+  // Returns the membership of a cluster's node. Its only replica is that of the meta group.
+  [[nodiscard]] shard_server::FoundMember& member() { return member_.value(); }
   [[nodiscard]] const ClusterPlan& plan() const override { return plan_; }
   [[nodiscard]] const std::string& directory() const { return path_; }
   [[nodiscard]] const storage::rocks::Identity& identity() const { return *directory_.identity(); }
@@ -82,8 +87,7 @@ class NodeStore final : public ShardStore, public EndKeeper {
             storage::rocks::OpenedStore opened, const std::string& path, ClusterPlan plan);
   [[nodiscard]] Result<void, Problems> load_shards(const StorageConfig& config);
   [[nodiscard]] Result<void, Problems> load_found_shards(const std::string& directory);
-  // Checks that the stored shards were created for this many nodes, and for this node's number.
-  [[nodiscard]] Result<void, Problems> check_members(const std::string& directory) const;
+  [[nodiscard]] Result<void, Problems> load_member();
   void create(std::uint16_t count);
   void look_at_space();
   void tell_cluster_full(bool is_full);
@@ -96,9 +100,9 @@ class NodeStore final : public ShardStore, public EndKeeper {
   storage::rocks::OpenedStore opened_;
   replica::CommitCycle cycle_;
   NodeTime time_;
-  std::vector<FoundShard> shards_;
+  std::vector<FoundReplica> shards_;
   std::uint16_t shard_count_ = 0;
-  std::uint64_t entries_at_start_ = 0;
+  std::optional<shard_server::FoundMember> member_;  // Empty if the node is alone.
 
   const std::string fingerprint_;  // A metric's label points into this string.
   MetricSheet metrics_;

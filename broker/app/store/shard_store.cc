@@ -4,17 +4,17 @@
 
 namespace godwit::app {
 
-std::vector<FoundShard> create_shards(const ClusterPlan& plan, std::uint16_t count,
-                                      replica::CommitCycle& cycle, const storage::Batch& beside) {
-  const raft::Configuration members = plan.replicas();
-  const raft::ReplicaId self(plan.self.value());
+std::vector<FoundReplica> create_shards(std::uint16_t count, replica::CommitCycle& cycle,
+                                        const storage::Batch& beside) {
+  const raft::Configuration alone = membership::first_configuration(1);
+  const raft::ReplicaId self(1);
   std::vector<replica::NewReplica> replicas;
-  std::vector<FoundShard> shards;
+  std::vector<FoundReplica> shards;
   for (std::uint16_t number = 0; number < count; ++number) {
-    const ShardId shard(number);
-    replicas.push_back({shard_server::group_of(shard), self, members});
-    FoundShard& found = shards.emplace_back(FoundShard{shard, self, {}, 0});
-    found.recovered.applied.configuration = members;
+    const raft::GroupId group = shard_server::group_of(ShardId(number));
+    replicas.push_back({group, self, alone});
+    shards.push_back({.group = group, .id = self, .generation = 0});
+    shards.back().recovered.applied.configuration = alone;
   }
   cycle.create(replicas, beside);
   return shards;

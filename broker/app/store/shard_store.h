@@ -13,22 +13,17 @@
 #include "base/ids.h"
 #include "base/telemetry/metrics.h"
 #include "broker/app/config/cluster_plan.h"
+#include "broker/shard_server/members/stored_member.h"
 #include "cluster/replica/disk/commit_cycle.h"
 
 namespace godwit::app {
 
-// A FoundShard holds what the shard server needs to know to start one shard.
-struct FoundShard {
-  ShardId shard;
-  raft::ReplicaId replica;
-  raft::Recovered recovered;
-  std::uint32_t generation = 0;
-};
+using shard_server::FoundReplica;
 
-// Creates the replicas of a new store with one write, together with the rows `beside`.
-[[nodiscard]] std::vector<FoundShard> create_shards(const ClusterPlan& plan, std::uint16_t count,
-                                                    replica::CommitCycle& cycle,
-                                                    const storage::Batch& beside = {});
+// Creates the replicas of a node that is alone with one write, together with the rows `beside`.
+[[nodiscard]] std::vector<FoundReplica> create_shards(std::uint16_t count,
+                                                      replica::CommitCycle& cycle,
+                                                      const storage::Batch& beside = {});
 
 class NodeStore;
 
@@ -39,13 +34,15 @@ class ShardStore {
   // Returns null if the store is in memory.
   [[nodiscard]] virtual NodeStore* on_disk() = 0;
   [[nodiscard]] virtual const ClusterPlan& plan() const = 0;
+  // Returns the id that this node has at its start; 0 if no cluster has admitted it yet.
+  [[nodiscard]] virtual NodeId node() const { return NodeId(1); }
   // Returns the secret from which the placement of names in shards derives.
   [[nodiscard]] virtual const storage::rocks::Id& cluster_id() const = 0;
   // Returns the time for the expiry of sessions and messages, in milliseconds since 1970.
   [[nodiscard]] virtual std::uint64_t time() const = 0;
   [[nodiscard]] virtual std::uint16_t shard_count() const = 0;
   // Hands the shards over to the shard server. Call this once.
-  [[nodiscard]] virtual std::vector<FoundShard> take_shards() = 0;
+  [[nodiscard]] virtual std::vector<FoundReplica> take_shards() = 0;
 
   // Thread: the shard server's; any, if the store is on disk.
   [[nodiscard]] virtual const storage::Store& rows() const = 0;

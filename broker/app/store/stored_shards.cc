@@ -41,10 +41,7 @@ StoredShard read_shard(const storage::Reader& rows, const storage::MarkerStore& 
     return {shard, std::nullopt, "its replica is missing"};
   }
   replica::Recovery& recovery = **found;
-  std::string missing = recovery.damage;
-  if (missing.empty() && recovery.recovered.hard_state.amnesiac) {
-    missing = "it was found earlier to have lost something";
-  }
+  std::string missing = replica::loss_of(recovery);
   return {shard, std::move(recovery), std::move(missing)};
 }
 

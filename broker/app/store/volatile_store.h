@@ -22,8 +22,8 @@ class VolatileStore final : public ShardStore {
   [[nodiscard]] const storage::rocks::Id& cluster_id() const override { return cluster_id_; }
   [[nodiscard]] std::uint64_t time() const override;
   [[nodiscard]] std::uint16_t shard_count() const override { return shard_count_; }
-  [[nodiscard]] std::vector<FoundShard> take_shards() override {
-    return create_shards(plan_, shard_count(), cycle_);
+  [[nodiscard]] std::vector<FoundReplica> take_shards() override {
+    return create_shards(shard_count(), cycle_);
   }
   [[nodiscard]] const storage::Store& rows() const override { return rows_; }
   void write(std::span<const replica::CommitWork> works) override;

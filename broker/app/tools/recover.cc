@@ -38,8 +38,8 @@ Error no_way_on(const std::string& directory) {
 Error others_count_on_it(const std::string& directory) {
   return Error{
       fmt::format("{}: this is a node of a cluster, and the others count on what it has "
-                  "acknowledged, so no loss can be accepted here. They go on without it; restore "
-                  "the directory only as it was when the node last ran.",
+                  "acknowledged, so no loss can be accepted here. Start the node: it copies what "
+                  "is damaged from the others. If it does not start, move the directory away.",
                   directory)};
 }
 
@@ -181,7 +181,7 @@ Result<RecoverOutcome, Problems> recover_store(const RecoverCommand& command, co
   if (!directory->identity()) {
     return refuse_recovery(fmt::format("{}: there is no store yet", command.directory));
   }
-  if (command.accept_loss && Companions::are_in(command.directory)) {
+  if (command.accept_loss && has_companions(command.directory)) {
     return fail(Problems{others_count_on_it(command.directory)});
   }
   EndWithCode fatal;

@@ -39,7 +39,7 @@ struct PendingAckLimits {
 // The settings of this node's shards, which hold the persistent sessions.
 struct ShardSettings {
   std::uint16_t count = 1;
-  NodeId node;  // The id of this node.
+  NodeId node;  // The id of this node; 0 until a cluster has admitted it.
   // True if other nodes lead some shards. The front then acts only under their leases
   // (shards/held_leases.h), and every session lives in a shard (ADR 0016, 0020).
   bool is_clustered = false;

@@ -114,6 +114,7 @@ class AnswerWriter {
   void operator()(const NodeRouteTold& /*told*/) const { CHECK(false); }
   void operator()(const RoutesTold& /*told*/) const { CHECK(false); }
   void operator()(const LeaseState& /*lease*/) const { CHECK(false); }
+  void operator()(const NodeNamed& /*named*/) const { CHECK(false); }
   void operator()(const WillToMatch& /*will*/) const { CHECK(false); }
 
  private:

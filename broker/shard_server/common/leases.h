@@ -40,6 +40,7 @@ class Leases {
   // Makes the next request due now, because earlier requests may be lost.
   void ask_again(NodeId node) { asked_[node].next = Instant::min(); }
 
+  void forget(NodeId node) { asked_.erase(node); }
   // Records a lease that a leader has granted.
   void renewed(NodeId by, const records::Lease& lease);
   // Renews the lease of a shard that this node leads; a quorum confirmed that at `confirmed`.

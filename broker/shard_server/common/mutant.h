@@ -49,6 +49,12 @@ enum class Mutant : std::uint32_t {
   kReleasesAgain = 392,  // A PUBREL that was repeated ends the next message with its packet id.
   kOverlooksRegistered = 393,  // A takeover leaves a registered client connected.
   kAdmitsTooEarly = 394,       // A new leader does not wait to learn the registered clients.
+  // tests/member_sim finds these bugs.
+  kPlansOnOldState = 512,    // The meta leader proposes while an earlier entry is not applied.
+  kReadyBeforeVoting = 513,  // A new replica counts as whole before it votes.
+  kTrustsLostWrites = 514,   // Replicas take part although their store has lost synced writes.
+  kKeepsFormerState = 515,   // A new replica finds the rows of the one that it replaces.
+  kFrontsForget = 516,       // The fronts lose a shard's routes while its replica is renewed.
   // tests/storm_sim finds this bug.
   kIgnoresDelays = 395,  // A node counts as dead in spite of its delay note.
   // These bugs also need several nodes, and tests/model finds them.

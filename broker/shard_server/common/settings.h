@@ -1,4 +1,4 @@
-// The limits and the identity of a shard server. Neither changes while the process runs.
+// The limits and the identity of a shard server. Only the id of a new node changes, once.
 #pragma once
 
 #include <cstddef>
@@ -52,7 +52,7 @@ struct ServerLimits {
 };
 
 struct ServerIdentity {
-  NodeId node;
+  NodeId node;                     // 0 until a cluster has admitted this node.
   std::uint16_t thread_count = 1;  // Number of fronts in this process.
   records::LaneId process;         // Random, drawn at the start (P-2).
   HashKey hash_key;                // Also random and drawn at the start.
@@ -62,6 +62,10 @@ struct ServerIdentity {
   records::ShardTime wall_at_start;
   Instant started;
 };
+
+// A shard without a replica on this node has a Raft core with this id. No message is addressed to
+// it, so it knows no leader and writes nothing.
+inline constexpr raft::ReplicaId kNoReplica{UINT64_MAX};
 
 [[nodiscard]] constexpr raft::GroupId group_of(ShardId shard) {
   return raft::GroupId(shard.value() + 1U);  // Group 0 is the meta group.

@@ -185,6 +185,12 @@ Instant Leadership::next_deadline(bool is_held) const {
 
 // --- processes that own sessions -----------------------------------------------------------------
 
+bool Leadership::is_attached(NodeId node) const {
+  return std::ranges::any_of(shard().lanes().attachments(), [&](const auto& one) {
+    return one.second.node == node && !processes_.is_lost(one.first);
+  });
+}
+
 AttachedProcess* Leadership::attach(const shard::Attached& attached) {
   AttachedProcess* process = processes_.find(attached.process);
   if (process == nullptr) {

@@ -73,6 +73,9 @@ class Leadership {
 
   // Returns the attachment of this process; 0 means not attached yet.
   [[nodiscard]] records::Attachment attachment() const { return attachment_; }
+  // Returns whether the log has an attachment of the node whose end is not proposed. Only such a
+  // node may rely on routes, because every later leader finds it there and waits for it (P-1).
+  [[nodiscard]] bool is_attached(NodeId node) const;
   // Records a process's attachment and returns the process, or null if it has not asked to attach.
   AttachedProcess* attach(const shard::Attached& attached);
   // Ends the attachment of each process whose lease has expired (P-7).

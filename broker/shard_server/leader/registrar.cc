@@ -39,7 +39,7 @@ std::optional<records::SessionEvent> Registrar::answer_of(const Open& open,
   if (is_clean(open) && there == nullptr && open.registered == Epoch() &&
       !opening_.contains(open.client_hash) &&
       !replica_.shard().wills().has_any_of(open.tenant, open.client_id)) {
-    if (replica_.configuration().members().size() == 1) {
+    if (!identity_.is_clustered) {
       return records::Opened{
           .owner = {processes_.attachment_of(identity_.node), open.connection, {}, {}}};
     }
@@ -59,7 +59,7 @@ Epoch Registrar::register_client(const Open& open, NodeId node, bool has_lease) 
   if (const Client* known = find(open.client_hash)) {
     return is_same(known->open, open) ? known->open.registered : Epoch();
   }
-  if (!identity_.is_clustered || !has_lease) {
+  if (!has_lease) {
     return {};
   }
   const std::uint64_t index = replica_.applied().value();

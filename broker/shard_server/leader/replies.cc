@@ -129,12 +129,17 @@ void Replies::answer_opened(records::Attachment attachment, records::ConnectionN
 
 // --- goals at other nodes ------------------------------------------------------------------------
 
-// P-1: a node that lacks a route sends every publish to this shard once its lease has expired.
+// P-1: a node that lacks a route sends every publish to this shard once its lease has expired. Only
+// attached nodes get that lease, and they may outlast their replicas. A leader of an earlier
+// version grants it to every member, so members count as well.
 bool Replies::all_know(raft::LogIndex routes, Instant now) const {
-  return std::ranges::all_of(replica_.configuration().members(), [&](const raft::Member& member) {
-    return member.node == self_ ? replica_.known_routes() >= routes
-                                : granted_leases_.knows_routes(member.node, routes, now);
-  });
+  const auto knows = [&](NodeId node) {
+    return node == self_ ? replica_.known_routes() >= routes
+                         : granted_leases_.knows_routes(node, routes, now);
+  };
+  return std::ranges::all_of(replica_.shard().lanes().attachments(),
+                             [&](const auto& one) { return knows(one.second.node); }) &&
+         std::ranges::all_of(replica_.configuration().voters(), knows, &raft::Member::node);
 }
 
 // P-11: if the sender of a message does not know the group, the group's shard picks among the

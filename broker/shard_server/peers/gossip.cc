@@ -61,6 +61,9 @@ std::vector<records::NodeStatus> Gossip::told() const {
 }
 
 std::optional<NodeId> Gossip::way_to(NodeId node) const {
+  if (!members_.contains(node)) {
+    return std::nullopt;  // Another node may still report that it reaches a former member.
+  }
   const auto found = std::ranges::find_if(members_, [&](const auto& one) {
     return one.first != self_ && !one.second.lost_at && says_it_reaches(one.first, node);
   });
@@ -110,8 +113,9 @@ bool Gossip::is_there(NodeId node, Instant now) const {
 }
 
 bool Gossip::says_it_reaches(NodeId node, NodeId other) const {
-  const std::vector<NodeId>& reached = members_.at(node).status.reached;
-  return std::ranges::find(reached, other) != reached.end();
+  // A shard's configuration may name a node that is no member any more, or not yet.
+  const auto found = members_.find(node);
+  return found != members_.end() && std::ranges::count(found->second.status.reached, other) > 0;
 }
 
 }  // namespace godwit::shard_server

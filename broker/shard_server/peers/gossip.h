@@ -29,6 +29,7 @@ class Gossip {
 
   // Adds a node of the cluster. The status of any other node is ignored.
   void add(NodeId node) { members_[node].status.node = node; }
+  void remove(NodeId node) { members_.erase(node); }
   [[nodiscard]] const std::map<NodeId, Member>& members() const { return members_; }
 
   // Records whether this node reaches `node`. The shard server calls it periodically.
@@ -53,10 +54,11 @@ class Gossip {
   [[nodiscard]] bool is_full(Instant now) const;
   // Returns whether the other running nodes with disk space are a majority without this node.
   [[nodiscard]] bool others_have_space(Instant now) const;
-  // Returns whether `node` is neither stopping nor waiting for its disk.
+  // Returns whether `node` is a member that is neither stopping nor waiting for its disk.
   [[nodiscard]] bool may_lead(NodeId node) const {
-    const records::NodeStatus& status = members_.at(node).status;
-    return !status.is_leaving && !status.waits_for_disk;
+    const auto found = members_.find(node);
+    return found != members_.end() && !found->second.status.is_leaving &&
+           !found->second.status.waits_for_disk;
   }
 
  private:
@@ -64,7 +66,7 @@ class Gossip {
   [[nodiscard]] bool is_there(NodeId node, Instant now) const;
   [[nodiscard]] bool says_it_reaches(NodeId node, NodeId other) const;
 
-  const NodeId self_;
+  NodeId self_;
   std::map<NodeId, Member> members_;
 };
 

@@ -14,11 +14,10 @@ using replica::SnapshotRefusal;
 
 namespace {
 
-// Returns the key prefix that all generations of a shard's state share.
-Bytes prefix_of_all(raft::GroupId group) {
-  Bytes prefix = prefix_of(group, 0);
-  prefix.resize(prefix.size() - sizeof(std::uint32_t));
-  return prefix;
+// Returns the keys of all generations of a group's state. The range has an end even for the meta
+// group, whose prefix is the last of all.
+storage::KeyRange all_generations(raft::GroupId group) {
+  return {prefix_of(group, 0), prefix_of(group, UINT32_MAX)};
 }
 
 // Adds the removal of a range to `batch` unless the range is empty.
@@ -46,7 +45,7 @@ Result<void, storage::StorageError> IncomingSnapshots::add(const storage::Reader
                                                            raft::ReplicaId replica,
                                                            std::uint32_t generation) {
   replicas_[group] = {.id = replica, .generation = generation, .newest = generation};
-  const storage::KeyRange all = storage::with_prefix(prefix_of_all(group));
+  const storage::KeyRange all = all_generations(group);
   const storage::KeyRange ours = storage::with_prefix(prefix_of(group, generation));
   storage::Batch leftovers;
   for (const storage::Table table : replica::kStateTables) {
@@ -61,6 +60,26 @@ Result<void, storage::StorageError> IncomingSnapshots::add(const storage::Reader
     stage(group, std::move(leftovers));
   }
   return {};
+}
+
+void IncomingSnapshots::give_up(const storage::Reader& store, raft::GroupId group,
+                                storage::Batch& removal) {
+  // A running replica may have rows that are not written yet. Rows may also be unreadable.
+  const bool was_running = replicas_.erase(group) > 0;
+  const storage::KeyRange all = all_generations(group);
+  for (const storage::Table table : replica::kStateTables) {
+    if (planted(Mutant::kKeepsFormerState)) {
+      return;
+    }
+    if (was_running || !remove_if_any(store, table, all, removal)) {
+      removal.remove_range(table, all.first, all.end);
+    }
+  }
+}
+
+bool IncomingSnapshots::is_arriving(raft::GroupId group) const {
+  const auto found = replicas_.find(group);
+  return found != replicas_.end() && found->second.transfer;
 }
 
 // --- chunks --------------------------------------------------------------------------------------
@@ -85,6 +104,7 @@ IncomingSnapshots::Taken IncomingSnapshots::take(NodeId from, ByteView bytes,
   if (!taken) {
     probe_.snapshot_refused(taken.error());
   }
+  received_bytes_ += taken ? bytes.size() : 0;
   return taken;
 }
 

@@ -36,6 +36,9 @@ class IncomingSnapshots {
   Result<void, storage::StorageError> add(const storage::Reader& store, raft::GroupId group,
                                           raft::ReplicaId replica, std::uint32_t generation);
 
+  // Forgets a replica that is given up, and adds the removal of all its generations to `removal`.
+  void give_up(const storage::Reader& store, raft::GroupId group, storage::Batch& removal);
+
   // Takes one chunk. Returns the message for the Raft core when all rows have arrived. After a
   // refusal, no further chunk of that snapshot is accepted.
   Result<std::optional<raft::Message>, replica::SnapshotRefusal> take(
@@ -48,6 +51,10 @@ class IncomingSnapshots {
   void unreachable(NodeId node);
   // Notes that the oldest `count` staged changes are written, and appends their chunks to `taken`.
   void written(std::size_t count, std::vector<ChunkTaken>& taken);
+
+  [[nodiscard]] bool is_arriving(raft::GroupId group) const;
+  // Returns the size of all chunks that this process has accepted.
+  [[nodiscard]] std::uint64_t received_bytes() const { return received_bytes_; }
 
  private:
   struct Transfer {
@@ -75,6 +82,7 @@ class IncomingSnapshots {
   replica::CommitQueue& queue_;
   Probe& probe_;
   std::map<raft::GroupId, Replica> replicas_;
+  std::uint64_t received_bytes_ = 0;
   std::deque<std::optional<ChunkTaken>> staged_;  // Changes that are not written yet, in order.
 };
 

@@ -187,8 +187,19 @@ bool NodeRoutes::differ(const records::NodeStatus& status) const {
          found->second.digest != status.routes_digest;
 }
 
+void NodeRoutes::forget(NodeId node, Answers& answers) {
+  hear(node, records::NodeRoutes::Slice{.is_first = true, .is_last = true}, answers);
+  others_.erase(node);
+  known_.erase(node);
+  telling_.erase(node);
+}
+
 void NodeRoutes::heard(NodeId node, const records::RoutesTold& told) {
-  Others& its = others_[node];
+  const auto found = others_.find(node);
+  if (found == others_.end()) {
+    return;  // The node has left the cluster since the front was told.
+  }
+  Others& its = found->second;
   its.heard.at(told.to.value()) = told.index;
   const std::uint64_t all = *std::ranges::min_element(its.heard);
   for (; !its.words.empty() && its.words.front().number <= all; its.words.pop_front()) {

@@ -54,6 +54,8 @@ class NodeRoutes {
   void hear(NodeId node, const records::NodeRoutes& routes, Answers& answers);
   // Returns true if the status has the version that is known here, but another digest.
   [[nodiscard]] bool differ(const records::NodeStatus& status) const;
+  // Takes all routes of a former member from the fronts.
+  void forget(NodeId node, Answers& answers);
   // Records that a front has acknowledged routes of `node`.
   void heard(NodeId node, const records::RoutesTold& told);
 

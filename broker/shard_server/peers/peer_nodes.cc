@@ -15,13 +15,22 @@ PeerNodes::PeerNodes(const ServerIdentity& identity, const ServerLimits& limits,
       gossip_(identity.node),
       raft_sender_(output_, random, limits.snapshot_chunk_bytes) {}
 
-void PeerNodes::add(const raft::Configuration& configuration) {
-  for (const raft::Member& member : configuration.members()) {
-    if (member.node != identity_.node) {
-      sessions_.add(member.node);
-      gossip_.add(member.node);
-    }
+void PeerNodes::name(NodeId self) {
+  identity_.node = self;
+  gossip_ = Gossip(self);
+}
+
+void PeerNodes::add(NodeId node) {
+  if (node != identity_.node) {
+    sessions_.add(node);
+    gossip_.add(node);
   }
+}
+
+void PeerNodes::remove(NodeId node, Answers& answers) {
+  sessions_.remove(node);
+  gossip_.remove(node);
+  routes_.forget(node, answers);
 }
 
 bool PeerNodes::reaches_majority() const {

@@ -28,10 +28,13 @@ class PeerNodes {
   PeerNodes(const ServerIdentity& identity, const ServerLimits& limits, Random& random,
             Probe& probe);
 
-  // Adds the members of a shard, except this node.
-  void add(const raft::Configuration& configuration);
-  // Returns false on a node that is alone.
-  [[nodiscard]] bool exist() const { return sessions_.has_partners(); }
+  // Sets the id of a node that was admitted. Call it before any node is added.
+  void name(NodeId self);
+  // Adds a member of the cluster. This node and known members are skipped.
+  void add(NodeId node);
+  void remove(NodeId node, Answers& answers);
+  // Returns false on a node that is alone, and true in a cluster of any size.
+  [[nodiscard]] bool exist() const { return identity_.is_clustered; }
   // Returns whether this node and the nodes that it reaches are a majority.
   [[nodiscard]] bool reaches_majority() const;
 
@@ -62,7 +65,7 @@ class PeerNodes {
   // Returns false if no node can take the message, or if `to` is reachable directly.
   [[nodiscard]] bool bring_around(NodeId to, const std::string& record);
 
-  const ServerIdentity identity_;
+  ServerIdentity identity_;
   Probe& probe_;
   ToPeers output_;
   PeerSessions sessions_;

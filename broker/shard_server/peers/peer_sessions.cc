@@ -38,6 +38,17 @@ std::vector<NodeId> PeerSessions::partners() const {
   return nodes;
 }
 
+PeerBatch& PeerSessions::to(NodeId node) {
+  const auto found = partners_.find(node);
+  return found != partners_.end() ? found->second.draft : dropped_ = {};
+}
+
+void PeerSessions::lost(NodeId node) {
+  if (const auto found = partners_.find(node); found != partners_.end()) {
+    found->second.begin_anew();
+  }
+}
+
 bool PeerSessions::is_open(NodeId node) const {
   const auto found = partners_.find(node);
   return found != partners_.end() && found->second.is_heard;

@@ -43,14 +43,15 @@ class PeerSessions {
 
   explicit PeerSessions(const records::LaneId& self) : self_(self) {}
 
-  // Adds a node that has replicas of the same shards.
+  // The partners are the other members of the cluster.
   void add(NodeId node) { partners_.try_emplace(node); }
-  [[nodiscard]] bool has_partners() const { return !partners_.empty(); }
+  void remove(NodeId node) { partners_.erase(node); }
 
   [[nodiscard]] std::vector<NodeId> partners() const;
 
   // Returns the draft for that node. It is sent at the end of the turn if the peer session is open.
-  [[nodiscard]] records::PeerBatch& to(NodeId node) { return partners_.at(node).draft; }
+  // A shard may still name a node that is no partner any more, or not yet; that draft is dropped.
+  [[nodiscard]] records::PeerBatch& to(NodeId node);
   [[nodiscard]] bool is_open(NodeId node) const;
   // Returns whether the peers have acknowledged all batches that have a weight (batch_pieces.h).
   [[nodiscard]] bool is_all_read() const {
@@ -69,7 +70,7 @@ class PeerSessions {
   // writer may have been read. Once it is accepted, the writer's older direct batches are ignored.
   [[nodiscard]] bool hear(const records::Relayed& message);
   // Begins a new peer session, because a peer batch to that node may be lost.
-  void lost(NodeId node) { partners_[node].begin_anew(); }
+  void lost(NodeId node);
 
   struct Heard {
     bool in_order = false;            // If false, the peer batch must be ignored.
@@ -118,6 +119,7 @@ class PeerSessions {
 
   const records::LaneId self_;
   std::map<NodeId, Partner> partners_;
+  records::PeerBatch dropped_;
 };
 
 }  // namespace godwit::shard_server

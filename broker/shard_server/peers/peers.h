@@ -4,9 +4,11 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "broker/records/peers/peer_batch.h"
+#include "cluster/membership/report.h"
 #include "cluster/replica/ports/transport.h"
 #include "cluster/replica/snapshots/snapshot_source.h"
 
@@ -36,7 +38,15 @@ struct BatchTo {
   records::PeerBatch peer_batch;
 };
 
+struct ReportTo {
+  NodeId to;  // PeerLink::to.
+  membership::Report report;
+};
+
 struct ToPeers {
+  // This node has stored a new record. The streams have to follow the ids and disks in it.
+  std::optional<membership::Record> record;
+  std::vector<ReportTo> reports;
   std::map<NodeId, replica::Frame> frames;
   std::vector<BatchTo> peer_batches;  // In sending order; peer batches of later turns follow these.
   std::vector<SnapshotToSend> snapshots;

@@ -13,6 +13,7 @@
 
 #include "broker/shard/shard.h"
 #include "broker/shard_server/common/request.h"
+#include "cluster/raft/types/ids.h"
 
 namespace godwit::shard_server {
 
@@ -32,6 +33,13 @@ struct FrontCopy {
   std::set<Name> retained;              // Topics.
 };
 [[nodiscard]] Result<FrontCopy, shard::ApplyError> front_copy_of(shard::Shard& shard);
+// When a replica is renewed, the fronts keep their copy of the former one, because leases and reads
+// rely on it. They get the difference when the new replica has come as far.
+struct KeptCopy {
+  FrontCopy copy;
+  raft::LogIndex until;  // The last entry that the former replica had applied.
+};
+
 // Tells the fronts, which hold `before`, the routes and retained messages that the shard has now.
 [[nodiscard]] Result<void, shard::ApplyError> replace_front_copy(FrontCopy before,
                                                                  shard::Shard& shard,

@@ -54,7 +54,7 @@ void AnswerRouter::note(Told& told) {
     }
   }
   if (const auto* opened = std::get_if<records::Opened>(&told.event);
-      opened != nullptr && peer_sessions_.has_partners()) {
+      opened != nullptr && shards_.identity().is_clustered) {
     publisher_epochs_.hear(opened->client_hash, opened->owner.epoch, shards_.now());
   }
 }

@@ -11,8 +11,6 @@ constexpr Duration kCalm = std::chrono::seconds(3);
 constexpr Duration kHandOverInterval = std::chrono::milliseconds(100);
 // A disk counts as stalled after this time, which is more than a write to a busy disk takes.
 constexpr Duration kDiskPatience = std::chrono::seconds(3);
-// A successor may lag by this many entries: sending so few causes no noticeable delay.
-constexpr std::uint64_t kLagMax = 1'000;
 
 }  // namespace
 
@@ -65,12 +63,15 @@ void LeaderBalancer::say_status(Instant now) {
 }
 
 std::optional<raft::ReplicaId> LeaderBalancer::successor(LocalShard& local) const {
-  const std::vector<raft::Member> members = shards_.core(local.id).configuration().members();
+  const raft::Raft& core = shards_.core(local.id);
+  std::vector<raft::Member> members = core.configuration().voters();  // A learner cannot lead.
+  std::ranges::sort(members, {}, &raft::Member::node);
   const Gossip& gossip = peers_.gossip();
   const NodeId self = shards_.identity().node;
   const Instant now = shards_.now();
   const auto is_fit = [&](const raft::Member& member) {
-    return member.node != self && gossip.may_lead(member.node) && keeps_up(local, member);
+    return member.node != self && gossip.may_lead(member.node) && keeps_up(core, member.replica) &&
+           local.leadership->processes().attachment_of(member.node) != records::Attachment();
   };
   const auto find = [&](const auto& is_it) {
     const auto found = std::ranges::find_if(members, is_it);
@@ -89,7 +90,9 @@ std::optional<raft::ReplicaId> LeaderBalancer::successor(LocalShard& local) cons
   const raft::Member& home = members[local.id.value() % members.size()];
   const bool is_whole = std::ranges::all_of(
       members, [&](const raft::Member& member) { return member.node == self || is_fit(member); });
-  const bool can_go = home.node != self && gossip.is_complete(home.node, now);
+  // A node that still copies other shards is busy enough.
+  const bool can_go =
+      home.node != self && gossip.is_complete(home.node, now) && !members_.is_incomplete(home.node);
   return is_whole && can_go ? std::optional(home.replica) : std::nullopt;
 }
 
@@ -97,19 +100,6 @@ std::optional<raft::ReplicaId> LeaderBalancer::successor(LocalShard& local) cons
 bool LeaderBalancer::waits_for_disk(Instant now) const {
   const auto since = shards_.driver().writes_since();
   return since && now >= *since + kDiskPatience;
-}
-
-// Returns whether the member runs and has nearly all of this node's log.
-bool LeaderBalancer::keeps_up(LocalShard& local, const raft::Member& member) const {
-  const raft::Raft& core = shards_.core(local.id);
-  const raft::Leader* leader = core.leader();
-  if (leader == nullptr) {
-    return false;  // The core has stopped leading; the leadership ends later in this turn.
-  }
-  const auto peer = std::ranges::find(leader->peers(), member.replica, &raft::Progress::replica);
-  return peer != leader->peers().end() && peer->state() == raft::ProgressState::kReplicate &&
-         peer->match().value() + kLagMax >= core.log().last().index.value() &&
-         local.leadership->processes().attachment_of(member.node) != records::Attachment();
 }
 
 }  // namespace godwit::shard_server

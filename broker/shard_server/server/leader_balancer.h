@@ -9,13 +9,15 @@
 #include "broker/shard_server/leader/terms.h"
 #include "broker/shard_server/peers/peer_nodes.h"
 #include "broker/shard_server/server/local_shards.h"
+#include "broker/shard_server/server/membership_driver.h"
 
 namespace godwit::shard_server {
 
 class LeaderBalancer {
  public:
-  LeaderBalancer(LocalShards& shards, PeerNodes& peers, Probe& probe)
-      : shards_(shards), peers_(peers), probe_(probe) {}
+  LeaderBalancer(LocalShards& shards, PeerNodes& peers, const MembershipDriver& members,
+                 Probe& probe)
+      : shards_(shards), peers_(peers), members_(members), probe_(probe) {}
 
   // Counts a leadership that has ended, with its reason, and notes one that begins.
   void role_changed(ShardId shard, const raft::RoleChange& change);
@@ -32,10 +34,10 @@ class LeaderBalancer {
   // Returns the replica that should lead the shard instead of this node, if any.
   [[nodiscard]] std::optional<raft::ReplicaId> successor(LocalShard& local) const;
   [[nodiscard]] bool waits_for_disk(Instant now) const;
-  [[nodiscard]] bool keeps_up(LocalShard& local, const raft::Member& member) const;
 
   LocalShards& shards_;
   PeerNodes& peers_;
+  const MembershipDriver& members_;
   Probe& probe_;
   Terms terms_;
   Instant next_look_ = Instant::min();

@@ -49,15 +49,29 @@ void LeaseExchange::grant(NodeId node, LeaseRequest& request, Instant now) {
     const auto confirmed = shards_.core(local.id).quorum_confirmed_at();
     const bool is_leader =
         (confirmed && *confirmed >= request.received) || planted(Mutant::kLeaseWithoutQuorum);
-    if (!is_leader || !leadership.knows_all() || !request.answered.insert(local.id).second) {
+    if (!is_leader || !leadership.knows_all() || request.answered.contains(local.id)) {
       continue;
     }
-    const bool routes = !leadership.replies().waits_for(node, now);
+    const bool is_attached = leadership.is_attached(node);
+    if (!(is_attached ? request.answered : request.unattached).insert(local.id).second) {
+      continue;
+    }
+    const bool routes = is_attached && follows_closely(local.id, node) &&
+                        !leadership.replies().waits_for(node, now);
     leadership.granted_leases().allow(node, now, routes);
     peers_.sessions().to(node).leases.push_back({local.id, request.number,
                                                  routes ? local.replica->applied().value() : 0,
                                                  leadership.processes().attachment_of(node)});
   }
+}
+
+// A node that is still being filled could not use the lease, and yet each SUBSCRIBE would have to
+// wait for its end.
+bool LeaseExchange::follows_closely(ShardId shard, NodeId node) const {
+  const raft::Raft& core = shards_.core(shard);
+  return std::ranges::none_of(core.configuration().learners(), [&](const raft::Member& learner) {
+    return learner.node == node && !keeps_up(core, learner.replica, core.configuration_index());
+  });
 }
 
 void LeaseExchange::look(LocalShard& local, Instant now) {
@@ -82,7 +96,8 @@ void LeaseExchange::look_at_readiness(Instant now) {
 }
 
 void LeaseExchange::confirm(ShardId shard) {
-  if (const auto confirmed = shards_.core(shard).quorum_confirmed_at()) {
+  const auto confirmed = shards_.core(shard).quorum_confirmed_at();
+  if (confirmed && shards_.leadership(shard)->is_attached(shards_.identity().node)) {
     held_.leads(shard, *confirmed);
   }
 }
@@ -123,9 +138,14 @@ void LeaseExchange::meet(NodeId node) {
   held_.ask_again(node);
 }
 
+void LeaseExchange::forget(NodeId node) {
+  requests_.erase(node);
+  held_.forget(node);
+}
+
 void LeaseExchange::hear_request(NodeId from, std::uint64_t number) {
   std::deque<LeaseRequest>& requests = requests_[from];
-  requests.push_back({number, shards_.now(), {}});
+  requests.push_back({.number = number, .received = shards_.now()});
   if (requests.size() > kLeaseRequestsMax) {
     requests.pop_front();
   }

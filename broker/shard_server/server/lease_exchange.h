@@ -35,6 +35,8 @@ class LeaseExchange {
   void ask_again();
   // Drops the requests to and from a node, because a new peer session has opened.
   void meet(NodeId node);
+  // Drops the requests to and from a former member.
+  void forget(NodeId node);
   void hear_request(NodeId from, std::uint64_t number);
   void hear(NodeId from, const records::Lease& lease);
 
@@ -54,9 +56,13 @@ class LeaseExchange {
     std::uint64_t number = 0;
     Instant received;
     std::set<ShardId> answered;
+    // These shards have replied that the process is not attached. They reply again once it is.
+    std::set<ShardId> unattached;
   };
 
   void grant(NodeId node, LeaseRequest& request, Instant now);
+  // Returns whether `node` is likely to use a lease on the routes of a shard that is led here.
+  [[nodiscard]] bool follows_closely(ShardId shard, NodeId node) const;
   void look(LocalShard& local, Instant now);
   void look_at_readiness(Instant now);
   // Renews this process's lease for a shard led here, from the time of a quorum's last

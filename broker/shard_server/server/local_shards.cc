@@ -24,6 +24,24 @@ replica::DriverOptions with_room_for_entries(replica::DriverOptions options) {
 
 }  // namespace
 
+std::string name_of(raft::GroupId group) {
+  return group == membership::kMetaGroup ? "the meta group"
+                                         : fmt::format("shard {}", shard_of(group).value());
+}
+
+bool keeps_up(const raft::Raft& core, raft::ReplicaId follower, raft::LogIndex at_least) {
+  // Sending this many entries causes no noticeable delay.
+  constexpr std::uint64_t kLagMax = 1'000;
+  if (core.leader() == nullptr) {
+    return false;  // The core has stopped leading; the leadership ends later in this turn.
+  }
+  const std::vector<raft::Progress>& peers = core.leader()->peers();
+  const auto peer = std::ranges::find(peers, follower, &raft::Progress::replica);
+  return peer != peers.end() && peer->state() == raft::ProgressState::kReplicate &&
+         peer->counts() && peer->match() >= at_least &&
+         peer->match().value() + kLagMax >= core.log().last().index.value();
+}
+
 LocalShard::LocalShard(std::unique_ptr<ShardReplica> its_replica, const ServerIdentity& identity,
                        const ServerLimits& limits)
     : id(its_replica->shard().id()),
@@ -53,21 +71,29 @@ LocalShards::LocalShards(const ServerPorts& ports, const ServerIdentity& identit
               with_room_for_entries(options)) {}
 
 Result<std::unique_ptr<ShardReplica>, shard::ApplyError> LocalShards::read(
-    ShardId shard, const raft::Recovered& recovered, std::uint32_t generation) const {
-  auto replica = std::make_unique<ShardReplica>(
-      shard, identity_, limits_, store_,
-      ShardReplica::Start{recovered.applied, replica::end_of(recovered).index, generation});
-  if (auto loaded = replica->load(); !loaded) {
+    FoundReplica& found) const {
+  const auto make = [&] {
+    const ShardReplica::Start start{found.recovered.applied, replica::end_of(found.recovered).index,
+                                    found.generation};
+    return std::make_unique<ShardReplica>(shard_of(found.group), identity_, limits_, store_, start);
+  };
+  auto replica = make();
+  auto loaded = found.id == raft::ReplicaId() ? Result<void, shard::ApplyError>() : replica->load();
+  if (loaded) {
+    return replica;
+  }
+  if (!identity_.is_clustered) {
     return fail(std::move(loaded.error()));
   }
-  return replica;
+  found = {.group = found.group, .damage = std::move(loaded.error().text)};
+  return make();
 }
 
-void LocalShards::add(std::unique_ptr<ShardReplica> replica, raft::ReplicaId id,
-                      raft::Recovered recovered) {
+void LocalShards::add(std::unique_ptr<ShardReplica> replica, FoundReplica found) {
   const LocalShard& added = all_.emplace_back(std::move(replica), identity_, limits_);
   CHECK(added.id.value() + 1U == all_.size());
-  driver_.add({group_of(added.id), id}, std::move(recovered));
+  driver_.add({found.group, found.id == raft::ReplicaId() ? kNoReplica : found.id},
+              std::move(found.recovered));
 }
 
 Leadership* LocalShards::leadership(ShardId shard) {
@@ -76,11 +102,12 @@ Leadership* LocalShards::leadership(ShardId shard) {
 }
 
 std::optional<NodeId> LocalShards::leader_of(ShardId shard) const {
-  const raft::Raft* raft = driver_.find(group_of(shard));
-  if (raft == nullptr) {
+  const replica::Group* group = driver_.find_group(group_of(shard));
+  if (group == nullptr) {
     return std::nullopt;  // The shard does not exist; messages for it wait forever.
   }
-  const auto leader = raft->configuration().node_of(raft->role().leader);
+  // A new replica hears from a leader before it has a configuration that names that leader.
+  const auto leader = group->address_of(group->raft.role().leader);
   // The Raft core may already lead while the leadership begins only later in this turn.
   return leader == identity_.node ? std::nullopt : leader;
 }
@@ -142,9 +169,9 @@ bool LocalShards::have_settled() const {
   });
 }
 
-void LocalShards::fail_with(ShardId shard, const std::string& text) {
+void LocalShards::fail_with(raft::GroupId group, const std::string& text) {
   if (failure_.empty()) {
-    failure_ = fmt::format("shard {} cannot go on: {}", shard.value(), text);
+    failure_ = fmt::format("{} cannot go on: {}", name_of(group), text);
   }
 }
 

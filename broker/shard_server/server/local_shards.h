@@ -16,6 +16,8 @@
 #include "broker/shard_server/client/shard_client.h"
 #include "broker/shard_server/common/probe.h"
 #include "broker/shard_server/leader/leadership.h"
+#include "broker/shard_server/members/stored_member.h"
+#include "broker/shard_server/replica/front_feed.h"
 #include "cluster/replica/disk/commit_queue.h"
 #include "cluster/replica/driver.h"
 
@@ -49,7 +51,16 @@ struct LocalShard {
   const std::unique_ptr<ShardReplica> replica;
   ShardClient client;
   std::optional<Leadership> leadership;
+  std::optional<KeptCopy> kept;  // Set while a new replica is behind the one that it replaces.
 };
+
+// Returns "shard 7" or "the meta group".
+[[nodiscard]] std::string name_of(raft::GroupId group);
+
+// Returns whether the leader `core` replicates to `follower`, which has the entry `at_least` and
+// nearly all later ones.
+[[nodiscard]] bool keeps_up(const raft::Raft& core, raft::ReplicaId follower,
+                            raft::LogIndex at_least = {});
 
 class LocalShards {
  public:
@@ -63,10 +74,13 @@ class LocalShards {
               const replica::DriverOptions& options, const Listeners& listeners);
 
   // Reads the stored state of a shard. This is slow, and several threads may each read a shard.
+  // In a cluster, a state that cannot be read is given up: `found` then has no id, and says why.
   [[nodiscard]] Result<std::unique_ptr<ShardReplica>, shard::ApplyError> read(
-      ShardId shard, const raft::Recovered& recovered, std::uint32_t generation) const;
+      FoundReplica& found) const;
   // Shards are added in the order of their numbers.
-  void add(std::unique_ptr<ShardReplica> replica, raft::ReplicaId id, raft::Recovered recovered);
+  void add(std::unique_ptr<ShardReplica> replica, FoundReplica found);
+  // Sets the id of a node that was admitted.
+  void name(NodeId self) { identity_.node = self; }
 
   [[nodiscard]] const ServerIdentity& identity() const { return identity_; }
   [[nodiscard]] const ServerLimits& limits() const { return limits_; }
@@ -117,11 +131,11 @@ class LocalShards {
   [[nodiscard]] bool have_settled() const;
 
   // Records that a replica cannot continue. Only the first failure is kept.
-  void fail_with(ShardId shard, const std::string& text);
+  void fail_with(raft::GroupId group, const std::string& text);
   [[nodiscard]] const std::string& failure() const { return failure_; }
 
  private:
-  const ServerIdentity identity_;
+  ServerIdentity identity_;
   const ServerLimits limits_;
   const storage::Store& store_;
   Clock& clock_;

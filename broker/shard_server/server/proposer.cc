@@ -19,15 +19,17 @@ void Proposer::set_policy(const access::Policy& policy) {
 }
 
 void Proposer::met(NodeId node, bool knows_verdicts) {
-  if (knows_verdicts) {
-    earlier_nodes_.erase(node);
-  } else {
-    earlier_nodes_.insert(node);
-  }
-  met_nodes_.insert(node);
-  rules_.writes_verdicts = earlier_nodes_.empty();
-  rules_.counts_late_acks =
-      earlier_nodes_.empty() && met_nodes_.size() >= peer_sessions_.partners().size();
+  knows_verdicts_[node] = knows_verdicts;
+  partners_changed();
+}
+
+void Proposer::partners_changed() {
+  const std::vector<NodeId> partners = peer_sessions_.partners();
+  std::erase_if(knows_verdicts_,
+                [&](const auto& one) { return std::ranges::count(partners, one.first) == 0; });
+  rules_.writes_verdicts =
+      std::ranges::all_of(knows_verdicts_, [](const auto& one) { return one.second; });
+  rules_.counts_late_acks = rules_.writes_verdicts && knows_verdicts_.size() == partners.size();
 }
 
 void Proposer::lead(LocalShard& local) {

@@ -4,8 +4,8 @@
 // Owned by the shard server, used on its thread. Pure.
 #pragma once
 
+#include <map>
 #include <optional>
-#include <set>
 
 #include "broker/shard_server/server/performer.h"
 
@@ -21,11 +21,13 @@ class Proposer {
         performer_(performer),
         rules_{.counts_late_acks = !shards.identity().is_clustered} {}
 
-  // These functions set the LeaderRules; ShardServer describes the first three.
+  // These functions set the LeaderRules; ShardServer describes the first two.
   void use(const access::Logins* logins) { rules_.logins = logins; }
   void set_policy(const access::Policy& policy);
-  void met(NodeId node, bool knows_verdicts);
   void set_has_room(bool has_room) { rules_.has_room = has_room; }
+  // Notes that a node has connected, and whether its version understands a leader's verdicts.
+  void met(NodeId node, bool knows_verdicts);
+  void partners_changed();
 
   // Begins a new leadership, because the shard's Raft core has become the leader.
   void lead(LocalShard& local);
@@ -51,9 +53,8 @@ class Proposer {
   AnswerRouter& router_;
   Performer& performer_;
   LeaderRules rules_;
-  std::set<NodeId> earlier_nodes_;  // Nodes that last connected without support for verdicts.
-  std::set<NodeId> met_nodes_;      // Nodes that have connected since this process began.
-  std::optional<ShardId> first_;    // The shard that proposes first; set while a full entry waits.
+  std::map<NodeId, bool> knows_verdicts_;  // Has each partner that has connected so far.
+  std::optional<ShardId> first_;  // The shard that proposes first; set while a full entry waits.
 };
 
 }  // namespace godwit::shard_server

@@ -82,7 +82,10 @@ std::vector<RetainedBarriers::Promised> RetainedBarriers::promised_by_all() cons
 void RetainedBarriers::look_at_outboxes() {
   std::erase_if(behind_outboxes_, [&](BehindOutboxes& one) {
     std::erase_if(one.promised, [&](const Promised& what) {
-      return shards_.replica(what.from).shard().outboxes().find(what.to, what.sequence) == nullptr;
+      // The outboxes of a replica that is being renewed say nothing about what has arrived.
+      const LocalShard& source = shards_.at(what.from);
+      return !source.kept &&
+             source.replica->shard().outboxes().find(what.to, what.sequence) == nullptr;
     });
     if (one.promised.empty()) {
       reads_.wait(one.reader);

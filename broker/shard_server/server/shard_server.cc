@@ -36,22 +36,23 @@ ShardServer::ShardServer(const ServerPorts& ports, const ServerIdentity& identit
       peers_(identity, limits, ports.random, probe_),
       shards_(ports, identity, limits, options, {peers_.raft_sender(), *this, *this}),
       storage_(ports.store, shards_, peers_, probe_),
-      balancer_(shards_, peers_, probe_),
       router_(shards_, peers_.sessions(), probe_),
       lanes_(shards_, peers_.sessions(), router_, probe_),
       performer_(shards_.identity(), router_, lanes_),
       proposer_(shards_, peers_.sessions(), router_, performer_),
       leases_(shards_, peers_, router_),
+      members_({shards_, peers_, storage_, router_, proposer_, leases_, ports.random},
+               ports.metrics),
+      balancer_(shards_, peers_, members_, probe_),
       barriers_(shards_, peers_.sessions(), router_),
       batches_({shards_, peers_, router_, lanes_, performer_, proposer_, leases_, barriers_}) {}
 
 Result<void, shard::ApplyError> ShardServer::add(std::unique_ptr<ShardReplica> replica,
-                                                 raft::ReplicaId id, raft::Recovered recovered) {
-  if (auto added = storage_.add(*replica, id); !added) {
+                                                 FoundReplica found) {
+  if (auto added = storage_.add(found); !added) {
     return added;
   }
-  peers_.add(recovered.applied.configuration);
-  shards_.add(std::move(replica), id, std::move(recovered));
+  shards_.add(std::move(replica), std::move(found));
   return {};
 }
 
@@ -109,7 +110,15 @@ void ShardServer::submit(Publish publish) {
   client.append_to_lane(std::move(publish), shards_.now(), router_.to_fronts());
 }
 
+void ShardServer::finish(const Finished& finished) {
+  storage_.finish(finished);
+  if (finished.has_created) {
+    members_.written();
+  }
+}
+
 void ShardServer::unreachable(NodeId node) {
+  members_.unreachable(node);
   peers_.sessions().lost(node);
   storage_.unreachable(node);
   shards_.driver().unreachable(node);
@@ -131,8 +140,13 @@ void ShardServer::snapshot_sent(replica::SnapshotId id, raft::GroupId group, raf
 // --- the turn ------------------------------------------------------------------------------------
 
 void ShardServer::turn() {
+  if (!members_.takes_part()) {
+    members_.look(shards_.now());
+    return;
+  }
   shards_.driver().turn();
   if (peers_.exist()) {
+    members_.look(shards_.now());
     batches_.ask_own_leaders();
     barriers_.ask_leaders(shards_.now());
   }
@@ -160,13 +174,23 @@ void ShardServer::turn() {
 }
 
 Instant ShardServer::next_deadline() const {
+  if (!members_.takes_part()) {
+    return members_.next_deadline();
+  }
   return std::min({shards_.driver().next_deadline(), proposer_.next_deadline(),
-                   peers_.sessions().next_deadline(), barriers_.next_deadline()});
+                   peers_.sessions().next_deadline(), barriers_.next_deadline(),
+                   members_.next_deadline()});
 }
 
 // --- events of the Raft groups -------------------------------------------------------------------
 
 void ShardServer::role_changed(raft::GroupId group, const raft::RoleChange& change) {
+  if (change.role == raft::RoleName::kLeader) {
+    members_.wake();
+  }
+  if (group == membership::kMetaGroup) {
+    return;
+  }
   LocalShard& local = shards_.at(shard_of(group));
   holdings_changed_ = true;  // Only its leader counts a shard's sessions.
   balancer_.role_changed(local.id, change);
@@ -187,21 +211,25 @@ void ShardServer::apply(raft::GroupId group, const raft::Entry& entry,
   if (!failure().empty()) {
     return;
   }
+  if (group == membership::kMetaGroup || entry.kind == raft::EntryKind::kConfiguration) {
+    members_.wake();
+  }
+  if (group == membership::kMetaGroup) {
+    if (const auto applied = storage_.meta().apply(entry, configuration); !applied) {
+      shards_.fail_with(group, applied.error().text);
+    }
+    return;
+  }
   LocalShard& local = shards_.at(shard_of(group));
   const Instant now = shards_.now();
   if (const auto applied = local.replica->apply(entry, configuration, now); !applied) {
-    shards_.fail_with(local.id, applied.error().text);
+    shards_.fail_with(group, applied.error().text);
     return;
   }
   holdings_changed_ = true;
   const shard::Effects& effects = local.replica->effects();
-  const std::uint16_t thread_count = shards_.identity().thread_count;
-  if (local.leadership || !planted(Mutant::kRoutesOnlyAtLeader)) {
-    tell_routes(local.id, effects, thread_count, router_.to_fronts());
-  }
-  if (local.leadership || !planted(Mutant::kRetainedOnlyAtLeader)) {
-    tell_retained(local.id, effects, thread_count, router_.to_fronts());
-  }
+  storage_.feed_fronts(local, router_.to_fronts());
+
   // The effects are sent before the answers that report the requests as done.
   Answers done;
   if (local.leadership) {
@@ -218,24 +246,24 @@ void ShardServer::apply(raft::GroupId group, const raft::Entry& entry,
 }
 
 raft::LogIndex ShardServer::durable(raft::GroupId group) {
-  return shards_.replica(shard_of(group)).saved_index();
+  return group == membership::kMetaGroup ? storage_.meta().saved_index()
+                                         : shards_.replica(shard_of(group)).saved_index();
 }
 
 std::optional<raft::InstallSnapshot> ShardServer::snapshot(raft::GroupId group) {
-  return storage_.open_snapshot(shard_of(group));
+  return storage_.open_snapshot(group);
 }
 
 void ShardServer::install(raft::GroupId group, const raft::InstallSnapshot& snapshot) {
   if (!failure().empty()) {
     return;
   }
-  LocalShard& local = shards_.at(shard_of(group));
-  if (const auto done = storage_.install(local.id, snapshot, router_.to_fronts()); !done) {
-    shards_.fail_with(local.id, done.error().text);
-    return;
+  storage_.install(group, snapshot, router_.to_fronts());
+  members_.wake();
+  if (group != membership::kMetaGroup && failure().empty()) {
+    leases_.applied(shards_.at(shard_of(group)));
+    holdings_changed_ = true;
   }
-  leases_.applied(local);
-  holdings_changed_ = true;
 }
 
 void ShardServer::read_ready(raft::GroupId group, raft::ReadToken token) {
@@ -270,7 +298,7 @@ bool ShardServer::is_idle() const {
   }
   // Without a majority no shard gets a leader, so waiting is useless. Otherwise both lanes and
   // requests must finish: the sessions of publishers are closed after their messages.
-  const bool somebody_will_lead = peers_.reaches_majority();
+  const bool somebody_will_lead = members_.takes_part() && peers_.reaches_majority();
   const auto is_done = [&](const LocalShard& local) {
     return local.client.is_idle() || (!local.client.leader() && !somebody_will_lead);
   };

@@ -15,6 +15,7 @@
 
 #include "broker/shard_server/server/batch_exchange.h"
 #include "broker/shard_server/server/leader_balancer.h"
+#include "broker/shard_server/server/membership_driver.h"
 #include "broker/shard_server/server/shard_storage.h"
 
 namespace godwit::shard_server {
@@ -29,8 +30,9 @@ class ShardServer final : private replica::StateMachine, private replica::Observ
   [[nodiscard]] LocalShards& shards() { return shards_; }
   [[nodiscard]] const LocalShards& shards() const { return shards_; }
   // Starts a shard whose state LocalShards::read has read. The error says why that failed.
-  Result<void, shard::ApplyError> add(std::unique_ptr<ShardReplica> replica, raft::ReplicaId id,
-                                      raft::Recovered recovered);
+  Result<void, shard::ApplyError> add(std::unique_ptr<ShardReplica> replica, FoundReplica found);
+  // In a cluster, the owner starts this role, and tells it about links and reports.
+  [[nodiscard]] MembershipDriver& members() { return members_; }
 
   // `logins` outlives the last turn; it may be null.
   void use(const access::Logins* logins) { proposer_.use(logins); }
@@ -46,13 +48,10 @@ class ShardServer final : private replica::StateMachine, private replica::Observ
   void take(records::ShardMail& mail);
   void request(Request request);
   void submit(Publish publish);
-  void finish(const Finished& finished) { storage_.finish(finished); }
+  void finish(const Finished& finished);
 
   // --- input from other nodes ------------------------------------------------------------------
 
-  // Notes that a node has connected, and whether its version understands the leader's verdicts in
-  // log entries (LeaderRules::writes_verdicts).
-  void met(NodeId node, bool knows_verdicts) { proposer_.met(node, knows_verdicts); }
   void receive(NodeId from, replica::Frame frame) {
     shards_.driver().receive(from, std::move(frame));
   }
@@ -82,7 +81,9 @@ class ShardServer final : private replica::StateMachine, private replica::Observ
   [[nodiscard]] ToPeers take_to_peers() { return std::exchange(peers_.output(), {}); }
   // Returns a text for the operator if a replica cannot continue. The process must then exit.
   [[nodiscard]] const std::string& failure() const { return shards_.failure(); }
-  [[nodiscard]] bool has_work() const { return shards_.driver().has_work(); }
+  [[nodiscard]] bool has_work() const {
+    return members_.takes_part() && shards_.driver().has_work();
+  }
   [[nodiscard]] Instant next_deadline() const;
   // Returns the time by which a heartbeat must be sent or answered.
   [[nodiscard]] Instant next_heartbeat() const { return shards_.now() + heartbeat_interval_; }
@@ -92,8 +93,11 @@ class ShardServer final : private replica::StateMachine, private replica::Observ
   // Removes the routes from the pending answers, because the fronts get them from
   // LocalShards::for_each_route.
   void forget_routes_told();
-  // Returns whether clients of this node can have sessions in every shard.
-  [[nodiscard]] bool is_ready() const { return leases_.is_ready(); }
+  // Returns whether clients of this node can have sessions in every shard, and all its replicas
+  // vote. Another node may then be stopped.
+  [[nodiscard]] bool is_ready() const {
+    return leases_.is_ready() && !members_.is_incomplete(shards_.identity().node);
+  }
   // Prepares this node to stop by transferring the leadership of its shards. Once the shard server
   // is idle, other nodes lead them if they can.
   void leave();
@@ -126,12 +130,13 @@ class ShardServer final : private replica::StateMachine, private replica::Observ
   PeerNodes peers_;
   LocalShards shards_;
   ShardStorage storage_;
-  LeaderBalancer balancer_;
   AnswerRouter router_;
   LaneExchange lanes_;
   Performer performer_;
   Proposer proposer_;
   LeaseExchange leases_;
+  MembershipDriver members_;
+  LeaderBalancer balancer_;
   RetainedBarriers barriers_;
   BatchExchange batches_;
 };

@@ -1,5 +1,6 @@
-// ShardStorage moves the states of the shards to and from the disk: it saves them, and lets
-// snapshots from other nodes replace them (P-15).
+// ShardStorage moves the states of the shards to and from the disk: it saves them, lets
+// snapshots from other nodes replace them (P-15), and renews them. It does the same for the meta
+// group.
 //
 // Owned by the shard server, used on its thread. Pure.
 #pragma once
@@ -7,6 +8,7 @@
 #include <optional>
 #include <vector>
 
+#include "broker/shard_server/members/meta_replica.h"
 #include "broker/shard_server/peers/incoming_snapshots.h"
 #include "broker/shard_server/peers/peer_nodes.h"
 #include "broker/shard_server/server/local_shards.h"
@@ -18,17 +20,35 @@ struct Finished {
   replica::WriteNumber number;
   std::vector<raft::GroupId> states;
   std::size_t staged = 0;
+  bool has_created = false;
 };
 [[nodiscard]] Finished finished(const replica::CommitWork& work);
 
 class ShardStorage {
  public:
   ShardStorage(const storage::Store& store, LocalShards& shards, PeerNodes& peers, Probe& probe)
-      : store_(store), shards_(shards), peers_(peers), incoming_(shards.queue(), probe) {}
+      : store_(store),
+        shards_(shards),
+        peers_(peers),
+        incoming_(shards.queue(), probe),
+        meta_(store) {}
 
   // Removes the rows that belong to other generations than the replica's.
-  [[nodiscard]] Result<void, shard::ApplyError> add(const ShardReplica& replica,
-                                                    raft::ReplicaId id);
+  [[nodiscard]] Result<void, shard::ApplyError> add(const FoundReplica& found);
+  // Starts the replica of the meta group. If its state is damaged, `found` says why instead.
+  void add_meta(const membership::Shape& shape, FoundReplica& found);
+  [[nodiscard]] MetaReplica& meta() { return meta_; }
+
+  // --- renewal ---------------------------------------------------------------------------------
+
+  // Stops the replica of a group, if there is one, and adds the removal of its state to `removal`.
+  void give_up(raft::GroupId group, storage::Batch& removal, Answers& answers);
+  // Starts an empty replica in its place, once that is on the disk.
+  void begin(const replica::NewReplica& created);
+  // Passes the effects of an applied entry on to the fronts.
+  void feed_fronts(LocalShard& local, Answers& answers);
+
+  // --- saving ----------------------------------------------------------------------------------
 
   // Saves at most one shard. Often all shards are due at once, and clients would have to wait until
   // all of them are saved.
@@ -40,19 +60,27 @@ class ShardStorage {
 
   // --- snapshots -------------------------------------------------------------------------------
 
-  [[nodiscard]] std::optional<raft::InstallSnapshot> open_snapshot(ShardId shard);
+  [[nodiscard]] std::optional<raft::InstallSnapshot> open_snapshot(raft::GroupId group);
   [[nodiscard]] Result<void, replica::SnapshotRefusal> receive_chunk(NodeId from, ByteView chunk);
   void unreachable(NodeId node) { incoming_.unreachable(node); }
-  // Makes a received snapshot the state of a shard that is not led here, and tells the fronts.
-  [[nodiscard]] Result<void, shard::ApplyError> install(ShardId shard,
-                                                        const raft::InstallSnapshot& snapshot,
-                                                        Answers& answers);
+  // Makes a received snapshot the state of a group that is not led here, and tells the fronts.
+  void install(raft::GroupId group, const raft::InstallSnapshot& snapshot, Answers& answers);
+  [[nodiscard]] const IncomingSnapshots& incoming() const { return incoming_; }
 
  private:
+  // Gives a group the state that the store has under `generation`. Returns false after a failure.
+  bool load(raft::GroupId group, const raft::SnapshotMeta& applied, std::uint32_t generation);
+  // Notes what the fronts hold of a state that is about to be replaced.
+  void keep_copy(LocalShard& local, raft::LogIndex until);
+  // Brings the fronts up to date, unless the copy that they keep is still newer than the replica.
+  void end_kept_copy(LocalShard& local, Answers& answers);
+  void save_meta();
+
   const storage::Store& store_;
   LocalShards& shards_;
   PeerNodes& peers_;
   IncomingSnapshots incoming_;
+  MetaReplica meta_;
   ShardId saved_last_;
 };
 

@@ -2,4 +2,4 @@ add_room(transport
   SOURCES batch_parts.cc peer_transport.cc probe.cc progress_note.cc snapshot_sender.cc
   HEADERS backlogs.h batch_parts.h peer_event.h peer_transport.h probe.h progress_note.h
           snapshot_sender.h
-  MAY_USE base records storage raft replica shard_server peer)
+  MAY_USE base records storage raft membership replica shard_server peer)

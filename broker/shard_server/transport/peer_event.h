@@ -4,12 +4,15 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <variant>
 #include <vector>
 
 #include "broker/records/peers/peer_batch.h"
 #include "broker/shard_server/transport/progress_note.h"
+#include "cluster/membership/report.h"
 #include "cluster/peer/wire/hello.h"
+#include "cluster/peer/wire/refusal.h"
 #include "cluster/raft/types/ids.h"
 #include "cluster/replica/ports/transport.h"
 #include "cluster/replica/snapshots/snapshot_chunk.h"
@@ -32,6 +35,15 @@ struct Met {  // The streams to this node are up. broker/app handles this event.
   peer::Identity peer;
   std::uint32_t level = 0;  // The feature level that both nodes speak.
 };
+struct Parted {  // The streams to this address are down. broker/app handles this event too.
+  std::string address;
+  std::optional<peer::Refusal> refusal;  // Set if they were refused at their start.
+};
+struct ReportFrom {  // members().hear
+  std::string address;
+  peer::Id process{};
+  membership::Report report;
+};
 struct ProgressFrom {  // broker/app handles this event too.
   NodeId node;
   peer::Id process{};
@@ -41,7 +53,7 @@ struct Unreachable {  // unreachable
   NodeId node;
 };
 struct Delayed {  // delayed
-  NodeId node;
+  NodeId node;    // 0 stands for this node.
 };
 struct SnapshotSent {  // snapshot_sent
   replica::SnapshotId id;
@@ -49,8 +61,8 @@ struct SnapshotSent {  // snapshot_sent
   raft::ReplicaId to;
   std::optional<raft::LogPosition> sent;  // Empty if the snapshot did not arrive.
 };
-using PeerEvent = std::variant<FrameFrom, BatchFrom, ChunkFrom, Met, ProgressFrom, Unreachable,
-                               Delayed, SnapshotSent>;
+using PeerEvent = std::variant<FrameFrom, BatchFrom, ChunkFrom, Met, Parted, ReportFrom,
+                               ProgressFrom, Unreachable, Delayed, SnapshotSent>;
 
 // This port takes the events for the shard server's thread. Its functions must not block. Thread:
 // the peer thread, the snapshot sender's thread and the shard server's thread call them.

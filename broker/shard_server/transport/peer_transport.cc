@@ -6,6 +6,7 @@
 
 #include "base/encoding/big_endian.h"
 #include "broker/records/peers/peer_batch_codec.h"
+#include "cluster/peer/ports/settings.h"
 #include "cluster/peer/wire/raft_messages.h"
 #include "cluster/replica/message_codec.h"
 #include "cluster/replica/snapshots/snapshot_chunk.h"
@@ -21,6 +22,7 @@ constexpr std::uint16_t kChunk = 1;
 constexpr std::uint16_t kChunkWord = 1;
 constexpr std::uint16_t kProgressNote = 2;
 constexpr std::uint16_t kDelayNote = 3;  // It has no body.
+constexpr std::uint16_t kReport = 4;
 
 // Most sends need no token, because an outcome names the node and the stream. Only on the raft
 // stream is there a token: the size of the send.
@@ -48,6 +50,11 @@ void PeerTransport::open(peer::Sender& sender) {
 
 void PeerTransport::send(shard_server::ToPeers to_peers) {
   std::set<NodeId> lost;
+  for (const auto& [to, report] : to_peers.reports) {
+    if (!post(to, StreamKind::kStatus, kReport, membership::encode(report))) {
+      lost.insert(to);
+    }
+  }
   for (const auto& [to, frame] : to_peers.frames) {
     if (!send_frame(to, frame)) {
       lost.insert(to);
@@ -190,6 +197,13 @@ bool PeerTransport::receive(peer::Received& received) {
 }
 
 bool PeerTransport::read(const peer::Received& received, std::vector<PeerEvent>& events) {
+  // A guest may take itself for a member and send anything. Only its reports count.
+  if (peer::is_guest(received.from)) {
+    return std::ranges::all_of(received.frames, [&](const peer::Frame& frame) {
+      return received.stream != StreamKind::kStatus || frame.header.kind != kReport ||
+             read_report(received, frame, events);
+    });
+  }
   if (received.stream == StreamKind::kRaft) {
     auto frame = peer::read_messages(received.frames);
     if (!frame) {
@@ -231,6 +245,9 @@ bool PeerTransport::read_status(const peer::Received& received, const peer::Fram
     events.emplace_back(Delayed{received.from});
     return frame.body.empty();
   }
+  if (frame.header.kind == kReport) {
+    return read_report(received, frame, events);
+  }
   if (frame.header.kind != kProgressNote) {
     return read_word(received.from, frame);
   }
@@ -239,6 +256,17 @@ bool PeerTransport::read_status(const peer::Received& received, const peer::Fram
     events.emplace_back(ProgressFrom{received.from, received.process, *note});
   }
   return note.has_value();
+}
+
+bool PeerTransport::read_report(const peer::Received& received, const peer::Frame& frame,
+                                std::vector<PeerEvent>& events) {
+  auto report = membership::decode_report(frame.body, shape_);
+  if (!report) {
+    return false;
+  }
+  events.emplace_back(
+      ReportFrom{std::string(received.address), received.process, *std::move(report)});
+  return true;
 }
 
 bool PeerTransport::read_word(NodeId from, const peer::Frame& frame) {
@@ -255,7 +283,7 @@ bool PeerTransport::read_word(NodeId from, const peer::Frame& frame) {
 }
 
 void PeerTransport::peer_up(const peer::Identity& peer, std::uint32_t level) {
-  backlogs_.set_listens(peer.node, level >= peer::kDelayLevel);
+  backlogs_.set_listens(peer.node, level >= peer::kDelayLevel && !peer::is_guest(peer.node));
   std::vector<PeerEvent> events;
   events.emplace_back(Met{peer, level});
   receiver_.hear(std::move(events));
@@ -266,6 +294,13 @@ void PeerTransport::peer_down(const peer::Identity& peer) {
   backlogs_.set_listens(peer.node, false);
   snapshot_sender_.lost(peer.node);
   tell_unreachable({peer.node}, receiver_);
+  dial_failed(peer.address, std::nullopt);
+}
+
+void PeerTransport::dial_failed(const std::string& address, std::optional<peer::Refusal> why) {
+  std::vector<PeerEvent> events;
+  events.emplace_back(Parted{address, why});
+  receiver_.hear(std::move(events));
 }
 
 }  // namespace godwit::transport

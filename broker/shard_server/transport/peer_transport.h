@@ -18,6 +18,7 @@
 #include "broker/shard_server/transport/peer_event.h"
 #include "broker/shard_server/transport/probe.h"
 #include "broker/shard_server/transport/snapshot_sender.h"
+#include "cluster/membership/codec.h"
 #include "cluster/peer/ports/receiver.h"
 #include "cluster/peer/ports/sender.h"
 
@@ -25,8 +26,10 @@ namespace godwit::transport {
 
 struct TransportSettings {
   std::uint16_t shard_count = 0;  // Number of shards in the cluster.
+  std::size_t places = 0;         // Number of configured members.
   // The other node must write a chunk of a snapshot within this time.
   Duration chunk_deadline = std::chrono::minutes(1);
+  std::size_t snapshot_bytes_per_second = SIZE_MAX;  // Limit for all snapshots together.
 };
 
 class PeerTransport final : public peer::Receiver, private SnapshotSender::Way {
@@ -41,9 +44,11 @@ class PeerTransport final : public peer::Receiver, private SnapshotSender::Way {
   PeerTransport(const Ports& ports, const TransportSettings& settings)
       : receiver_(ports.receiver),
         shard_count_(settings.shard_count),
+        shape_{settings.places, settings.shard_count + 1U},
         probe_(ports.metrics),
         log_(ports.log),
-        snapshot_sender_(*this, ports.clock, settings.chunk_deadline) {}
+        snapshot_sender_(*this, ports.clock,
+                         {settings.chunk_deadline, settings.snapshot_bytes_per_second}) {}
 
   // `sender` outlives the next `close`.
   void open(peer::Sender& sender);
@@ -67,6 +72,7 @@ class PeerTransport final : public peer::Receiver, private SnapshotSender::Way {
   void sent(const std::vector<peer::Sent>& outcomes) override;
   void peer_up(const peer::Identity& peer, std::uint32_t level) override;
   void peer_down(const peer::Identity& peer) override;
+  void dial_failed(const std::string& address, std::optional<peer::Refusal> why) override;
   // These functions implement SnapshotSender::Way.
   [[nodiscard]] bool send_chunk(NodeId to, ByteView chunk) override;
   void ended(const shard_server::SnapshotToSend& snapshot, bool arrived) override;
@@ -85,10 +91,13 @@ class PeerTransport final : public peer::Receiver, private SnapshotSender::Way {
                                      std::vector<PeerEvent>& events);
   [[nodiscard]] bool read_status(const peer::Received& received, const peer::Frame& frame,
                                  std::vector<PeerEvent>& events);
+  [[nodiscard]] bool read_report(const peer::Received& received, const peer::Frame& frame,
+                                 std::vector<PeerEvent>& events);
   [[nodiscard]] bool read_word(NodeId from, const peer::Frame& frame);
 
   PeerEventReceiver& receiver_;
   const std::uint16_t shard_count_;
+  const membership::Shape shape_;
   Probe probe_;
   const Log log_;
   peer::Sender* sender_ = nullptr;               // Set by `open`.

@@ -51,6 +51,7 @@ void SnapshotSender::run() {
       std::visit([this](auto& one) { handle(one); }, event);
     }
     events.clear();
+    send_due();
     give_up_late();
   }
 }
@@ -61,14 +62,18 @@ bool SnapshotSender::take(std::vector<Event>& events) {
   if (transfers_.empty()) {
     wake_.wait(lock, has_events);
   } else {
-    wake_.wait_for(lock, kLookInterval, has_events);
+    const Instant now = clock_.now();
+    const Duration left = std::ranges::any_of(transfers_, &Transfer::is_due)
+                              ? std::max(next_chunk_, now) - now
+                              : Duration(kLookInterval);
+    wake_.wait_for(lock, std::min<Duration>(left, kLookInterval), has_events);
   }
   events.swap(events_);
   return !stopping_;
 }
 
 void SnapshotSender::handle(shard_server::SnapshotToSend& snapshot) {
-  send_next(transfers_.insert(transfers_.end(), {std::move(snapshot), kNever}));
+  transfers_.push_back({std::move(snapshot), kNever});
 }
 
 void SnapshotSender::handle(const Heard& heard) {
@@ -78,7 +83,7 @@ void SnapshotSender::handle(const Heard& heard) {
         current->snapshot.id == heard.snapshot || heard.snapshot == replica::SnapshotId();
     const bool is_meant = is_it && current->snapshot.to == heard.by;
     if (is_meant && heard.word == ChunkWord::kNext) {
-      send_next(current);
+      current->is_due = true;
     } else if (is_meant) {
       end(current, heard.word == ChunkWord::kComplete);
     }
@@ -100,7 +105,8 @@ void SnapshotSender::handle(const Lost& lost) {
 }
 
 void SnapshotSender::give_up_late() {
-  end_those([now = clock_.now()](const Transfer& one) { return now >= one.deadline; });
+  end_those(
+      [now = clock_.now()](const Transfer& one) { return !one.is_due && now >= one.deadline; });
 }
 
 // The chunks of all shards for one node wait in one queue. On a slow link the last chunk waits for
@@ -111,7 +117,7 @@ void SnapshotSender::renew_deadlines(NodeId to) {
     largest = std::max(largest, one.snapshot.to == to ? one.chunk_bytes : 0);
   }
   const auto times = static_cast<Duration::rep>(largest / replica::kChunkBytes);
-  const Instant deadline = clock_.now() + times * word_deadline_;
+  const Instant deadline = clock_.now() + times * limits_.word_deadline;
   for (Transfer& one : transfers_) {
     if (one.snapshot.to == to) {
       one.deadline = deadline;
@@ -119,10 +125,24 @@ void SnapshotSender::renew_deadlines(NodeId to) {
   }
 }
 
+void SnapshotSender::send_due() {
+  while (clock_.now() >= next_chunk_) {
+    const auto due = std::ranges::find_if(transfers_, &Transfer::is_due);
+    if (due == transfers_.end()) {
+      return;
+    }
+    due->is_due = false;
+    transfers_.splice(transfers_.end(), transfers_, due);
+    send_next(due);
+  }
+}
+
 // A read error of this node's disk ends only the transfer.
 void SnapshotSender::send_next(Transfers::iterator transfer) {
   const auto chunk = transfer->snapshot.chunks->next();
   transfer->chunk_bytes = chunk && *chunk ? (*chunk)->size() : 0;
+  next_chunk_ = clock_.now() + std::chrono::microseconds(transfer->chunk_bytes * 1'000'000 /
+                                                         limits_.bytes_per_second);
   renew_deadlines(transfer->snapshot.to);
   if (!chunk) {
     way_.unreadable(chunk.error());

@@ -42,12 +42,18 @@ class SnapshotSender {
     virtual void unreadable(const storage::StorageError& error) = 0;
   };
 
-  // `way` and `clock` outlive the snapshot sender. `word_deadline` is the timeout for the reply to
-  // a chunk. The two directions between nodes fail separately, so the reply may be lost although
-  // the chunk arrived. The timeout counts from the last chunk for that node, and is multiplied for
-  // a chunk of several times the usual size.
-  SnapshotSender(Way& way, const Clock& clock, Duration word_deadline)
-      : way_(way), clock_(clock), word_deadline_(word_deadline) {}
+  struct Limits {
+    // This is the timeout for the reply to a chunk. The two directions between nodes fail
+    // separately, so the reply may be lost although the chunk arrived. The timeout counts from the
+    // last chunk for that node, and is multiplied for a chunk of several times the usual size.
+    Duration word_deadline{};
+    // All transfers share this rate, which leaves disks, processors and the network to clients.
+    std::size_t bytes_per_second = SIZE_MAX;
+  };
+
+  // `way` and `clock` outlive the snapshot sender.
+  SnapshotSender(Way& way, const Clock& clock, const Limits& limits)
+      : way_(way), clock_(clock), limits_(limits) {}
   ~SnapshotSender() { stop(); }
   SnapshotSender(const SnapshotSender&) = delete;
   SnapshotSender& operator=(const SnapshotSender&) = delete;
@@ -76,6 +82,7 @@ class SnapshotSender {
     shard_server::SnapshotToSend snapshot;
     Instant deadline;
     std::size_t chunk_bytes = 0;  // The size of the chunk that is on its way.
+    bool is_due = true;           // The other node waits for the next chunk.
   };
   using Transfers = std::list<Transfer>;
 
@@ -90,6 +97,8 @@ class SnapshotSender {
   void handle(const Lost& lost);
   void give_up_late();
   void renew_deadlines(NodeId to);
+  // Sends chunks as far as the rate allows. The transfers take turns.
+  void send_due();
   void send_next(Transfers::iterator transfer);
   void end(Transfers::iterator transfer, bool arrived);
   // Ends the transfers for which `is` returns true, and reports them as not arrived.
@@ -98,8 +107,9 @@ class SnapshotSender {
 
   Way& way_;
   const Clock& clock_;
-  const Duration word_deadline_;
-  Transfers transfers_;  // Used only on the snapshot sender's thread.
+  const Limits limits_;
+  Instant next_chunk_ = Instant::min();  // The rate allows no chunk before this time.
+  Transfers transfers_;                  // Used only on the snapshot sender's thread.
 
   std::mutex mutex_;
   std::condition_variable wake_;

@@ -2,12 +2,15 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
 #include "cluster/peer/flow/send_queue.h"
 #include "cluster/peer/wire/frame.h"
 #include "cluster/peer/wire/hello.h"
+#include "cluster/peer/wire/refusal.h"
 
 namespace godwit::peer {
 
@@ -21,7 +24,8 @@ struct Received {
   ~Received() = default;
 
   NodeId from;
-  Id process{};  // Process id of the sending node.
+  Id process{};              // Process id of the sending node.
+  std::string_view address;  // Its address, which is valid during the call of the Receiver.
   StreamKind stream = StreamKind::kRaft;
   Bytes bytes;
   std::vector<Frame> frames;
@@ -57,10 +61,13 @@ class Receiver {
   // Reports the outcome of every send exactly once, and those of one stream in order.
   virtual void sent(const std::vector<Sent>& outcomes) = 0;
   // Reports that all streams to a node are open for sending. `level` is the feature level to use.
+  // For a guest, `peer.node` is the id under which it is known here (settings.h).
   virtual void peer_up(const Identity& peer, std::uint32_t level) = 0;
   // Reports that the streams to a node have ended, after the outcomes of all pending sends. A node
   // that comes back with another process id has restarted.
   virtual void peer_down(const Identity& peer) = 0;
+  // Reports a dial that has failed, with the refusal of either side if there was one.
+  virtual void dial_failed(const std::string& address, std::optional<Refusal> why) = 0;
 };
 
 }  // namespace godwit::peer

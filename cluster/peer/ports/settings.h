@@ -2,9 +2,10 @@
 #pragma once
 
 #include <cstddef>
-#include <map>
+#include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "base/time.h"
 #include "cluster/peer/wire/hello.h"
@@ -18,14 +19,29 @@ struct Tls {
   std::string key;
 };
 
+// Members says who this node is, and whom it expects at each address.
+struct Members {
+  struct One {
+    std::string address;
+    NodeId node;             // 0 if no member is known there.
+    std::optional<Id> disk;  // Empty if the member may have any disk.
+  };
+  NodeId self;
+  std::uint32_t level_min = 1;  // This node works with no node of a lower feature level.
+  std::vector<One> all;         // This node's own address may be among them.
+};
+
+// A guest is a node of this cluster at an expected address that is not the member known there: it
+// has no id yet, or one of the two nodes is behind. The ports name it by one of these ids.
+inline constexpr NodeId kFirstGuest{std::uint64_t{1} << 63U};
+[[nodiscard]] constexpr bool is_guest(NodeId node) { return node >= kFirstGuest; }
+
 struct Settings {
   // Port 0 in `self.address` stands for the listening port.
   Identity self;
   std::string listen = "127.0.0.1:0";
   // Without TLS, all nodes must be on loopback (development mode).
   std::optional<Tls> tls;
-  // Disk ids of the nodes that this node has met. A node that comes with another disk is refused.
-  std::map<NodeId, Id> disks;
 
   // Limit on the unsent and unconfirmed bytes of one stream to one peer. A larger send is accepted
   // only when the queue is empty.

@@ -7,7 +7,13 @@
 
 namespace godwit::peer {
 
-Result<std::uint32_t, Refusal> Roster::judge(
+void Roster::expect(Members members) {
+  self_.node = members.self;
+  self_.features.min = std::max(level_min_, members.level_min);
+  expected_ = std::move(members.all);
+}
+
+Result<Roster::Accepted, Refusal> Roster::judge(
     const Identity& other, const std::optional<std::vector<std::string>>& certified) const {
   if (other.cluster != self_.cluster) {
     return fail(Refusal::kWrongCluster);
@@ -16,7 +22,8 @@ Result<std::uint32_t, Refusal> Roster::judge(
   if (level < self_.features.min || level < other.features.min) {
     return fail(Refusal::kWrongVersion);
   }
-  if (std::ranges::find(addresses_, other.address) == addresses_.end()) {
+  const auto expected = std::ranges::find(expected_, other.address, &Members::One::address);
+  if (expected == expected_.end()) {
     return fail(Refusal::kWrongAddress);
   }
   const auto is_its_name = [&](const std::string& name) {
@@ -25,29 +32,33 @@ Result<std::uint32_t, Refusal> Roster::judge(
   if (certified && std::ranges::none_of(*certified, is_its_name)) {
     return fail(Refusal::kWrongCertificate);
   }
-  const auto present = present_.find(other.node);
-  if (other.node == self_.node ||
+  const auto present = present_.find(other.address);
+  if (other.address == self_.address ||
       (present != present_.end() && present->second.process != other.process)) {
     return fail(Refusal::kNodeTwice);
   }
-  const auto disk = disks_.find(other.node);
-  if (disk != disks_.end() && disk->second != other.disk) {
-    return fail(Refusal::kOtherDisk);
+
+  const bool has_the_id = other.node != NodeId() && other.node == expected->node;
+  if (has_the_id && expected->disk.value_or(other.disk) == other.disk) {
+    return Accepted{other.node, level};
   }
-  return level;
+  if (level < kMembershipLevel) {
+    return fail(has_the_id ? Refusal::kOtherDisk : Refusal::kUnknownNode);
+  }
+  const auto index = static_cast<std::uint64_t>(expected - expected_.begin());
+  return Accepted{NodeId(kFirstGuest.value() + index), level};
 }
 
-void Roster::enter(const Identity& other) {
-  Present& present = present_[other.node];
-  CHECK(present.streams == 0 || present.process == other.process);
-  present.process = other.process;
+void Roster::enter(const Identity& member) {
+  Present& present = present_[member.address];
+  CHECK(present.streams == 0 || present.process == member.process);
+  present.process = member.process;
   ++present.streams;
-  disks_.try_emplace(other.node, other.disk);
 }
 
-void Roster::leave(const Identity& other) {
-  const auto present = present_.find(other.node);
-  CHECK(present != present_.end() && present->second.process == other.process);
+void Roster::leave(const Identity& member) {
+  const auto present = present_.find(member.address);
+  CHECK(present != present_.end() && present->second.process == member.process);
   if (--present->second.streams == 0) {
     present_.erase(present);
   }

@@ -1,7 +1,8 @@
 // The roster knows the other nodes and checks the identity in every Hello, whichever side dialed.
 //
-// A node is identified by its disk. A node that comes back with another disk has lost what it
-// acknowledged, so it must not act as the former node (P-13).
+// A member is identified by its address, its id and its disk together. A node with another disk has
+// not got what the member acknowledged, so it must not act as that member (P-13). It is accepted as
+// a guest, whose frames the Receiver treats with suspicion.
 //
 // The class is pure, and its owner's thread uses it.
 #pragma once
@@ -12,29 +13,33 @@
 #include <string>
 #include <vector>
 
+#include "cluster/peer/ports/settings.h"
 #include "cluster/peer/wire/hello.h"
 
 namespace godwit::peer {
 
 class Roster {
  public:
-  // `disks` has the disk ids of the nodes that were met before.
-  explicit Roster(Identity self, std::map<NodeId, Id> disks = {})
-      : self_(std::move(self)), disks_(std::move(disks)) {}
+  explicit Roster(Identity self) : self_(std::move(self)), level_min_(self_.features.min) {}
 
-  // Sets the addresses of the nodes that may connect. Existing streams are not affected.
-  void expect(std::vector<std::string> addresses) { addresses_ = std::move(addresses); }
+  // Sets who may connect, and this node's id. Existing streams are not affected.
+  void expect(Members members);
+  [[nodiscard]] const Identity& self() const { return self_; }
 
-  // Returns the feature level to use with `other`, or a refusal. `certified` has the names in the
-  // certificate that `other` has proved to hold. Without it no name is checked: in development
-  // mode, or if this node dialed and gRPC has checked the name.
-  [[nodiscard]] Result<std::uint32_t, Refusal> judge(
+  struct Accepted {
+    NodeId as;                // The node's id if it is a member, or else that of a guest.
+    std::uint32_t level = 0;  // The feature level to use.
+    friend bool operator==(const Accepted&, const Accepted&) = default;
+  };
+  // `certified` has the names in the certificate that `other` has proved to hold. Without it no
+  // name is checked: in development mode, or if this node dialed and gRPC has checked the name.
+  [[nodiscard]] Result<Accepted, Refusal> judge(
       const Identity& other, const std::optional<std::vector<std::string>>& certified) const;
 
-  // These record the start and the end of a stream from an accepted node. While a process has a
-  // stream, no other process is accepted under the same node id.
-  void enter(const Identity& other);
-  void leave(const Identity& other);
+  // These record the start and the end of a stream from a member. While a member's process has a
+  // stream, no other process is accepted at its address. A guest keeps nobody out.
+  void enter(const Identity& member);
+  void leave(const Identity& member);
 
  private:
   struct Present {
@@ -43,9 +48,9 @@ class Roster {
   };
 
   Identity self_;
-  std::map<NodeId, Id> disks_;
-  std::vector<std::string> addresses_;
-  std::map<NodeId, Present> present_;
+  const std::uint32_t level_min_;  // The lowest level that this version supports.
+  std::vector<Members::One> expected_;
+  std::map<std::string, Present> present_;  // By address.
 };
 
 }  // namespace godwit::peer

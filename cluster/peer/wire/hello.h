@@ -30,17 +30,20 @@ inline constexpr std::uint32_t kVerdictLevel = 3;
 // From this level on, a node whose heartbeats are late sends delay notes on the status stream
 // (broker/shard_server/transport).
 inline constexpr std::uint32_t kDelayLevel = 3;
+// From this level on, nodes have a meta group, and send reports on the status stream. They accept
+// streams from nodes that are not members (security/roster.h).
+inline constexpr std::uint32_t kMembershipLevel = 4;
 
 // The range of feature levels that a version of Godwit supports.
 struct FeatureRange {
   std::uint32_t min = 1;
-  std::uint32_t max = 3;
+  std::uint32_t max = 4;
   friend bool operator==(const FeatureRange&, const FeatureRange&) = default;
 };
 
 struct Identity {
   Id cluster{};
-  NodeId node;
+  NodeId node;  // 0 until the cluster has admitted the node.
   Id disk{};
   Id process{};  // Chosen at random at each start.
   FeatureRange features;

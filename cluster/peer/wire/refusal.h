@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string_view>
 
 namespace godwit::peer {
@@ -16,7 +17,8 @@ enum class Refusal : std::uint8_t {
   kWrongAddress,      // The address is unknown here, or is not the one that was dialed.
   kWrongCertificate,  // The certificate is for another name.
   kOtherDisk,         // The node has lost its disk, or another node uses its id.
-  kNodeTwice,         // Another process has this node id: two nodes from one directory.
+  kUnknownNode,       // The node at this address has another id.
+  kNodeTwice,         // Another process has this address or this node id.
   kUnknownStream,
   kLate,     // The first message did not arrive in time.
   kTooMany,  // Too many streams wait for their first message.
@@ -34,5 +36,9 @@ inline constexpr std::size_t kRefusals = static_cast<std::size_t>(Refusal::kCoun
 
 // Returns the name that metrics use, such as "wrong_cluster".
 [[nodiscard]] std::string_view name_of(Refusal refusal);
+// Returns nothing if no refusal has this name.
+[[nodiscard]] std::optional<Refusal> refusal_named(std::string_view name);
+// Returns what an operator can do about a refusal.
+[[nodiscard]] std::string_view advice_on(Refusal refusal);
 
 }  // namespace godwit::peer

@@ -12,7 +12,8 @@ namespace godwit::replica {
 
 bool wants_sync(std::span<const CommitWork> works) {
   return std::any_of(works.begin(), works.end(), [](const CommitWork& work) {
-    return std::any_of(work.writes.begin(), work.writes.end(),
+    return work.creation ||
+           std::any_of(work.writes.begin(), work.writes.end(),
                        [](const GroupWrite& write) { return write.persist.writes(); });
   });
 }
@@ -54,7 +55,13 @@ void CommitCycle::create(std::span<const NewReplica> replicas, const storage::Ba
     created.state.applied.configuration = one.members;
     created.marker_changed = true;
     created.state_changed = true;
-    CHECK(replicas_.emplace(one.group, std::move(created)).second);
+    replicas_.insert_or_assign(one.group, std::move(created));
+    // A range that is removed slows later reads down, so an empty log is left alone.
+    const storage::KeyRange log = log_range(one.group, raft::LogIndex(0));
+    const auto first = store_.scan(storage::Table::kLog, log)->next();
+    if ((!first || *first) && !planted(Mutant::kKeepsFormerLog)) {
+      batch_.remove_range(storage::Table::kLog, log.first, log.end);
+    }
     put_replica(batch_, one.group, one.replica);
     put_hard_state(batch_, one.group, {});
   }
@@ -62,7 +69,9 @@ void CommitCycle::create(std::span<const NewReplica> replicas, const storage::Ba
   batch_.append(beside);
   store_.write(batch_, storage::Sync::kYes);
   batch_.clear();
-  // The markers are written last: a marker without rows would look like data loss.
+  // The markers are written last. A marker without rows would look like data loss, and a new marker
+  // beside the rows of a former replica would hide that replica's loss. A crash before this line
+  // leaves the former marker, which at worst makes the new replica look damaged.
   write_markers(storage::Sync::kYes);
 }
 
@@ -106,6 +115,11 @@ CycleReport CommitCycle::run(std::span<const CommitWork> works) {
   }
   // A term or vote is synced to the marker before it is used (P-13); the log position may lag.
   write_markers(new_hard_state ? storage::Sync::kYes : storage::Sync::kNo);
+  for (const CommitWork& work : works) {
+    if (work.creation) {
+      create(work.creation->replicas, work.creation->beside);
+    }
+  }
   return report;
 }
 

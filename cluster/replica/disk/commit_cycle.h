@@ -16,6 +16,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -55,6 +56,19 @@ struct Mark {
   raft::LogPosition durable;
 };
 
+// A replica to create, with the initial members of its group.
+struct NewReplica {
+  raft::GroupId group;
+  raft::ReplicaId replica;
+  raft::Configuration members;
+};
+
+// The arguments of CommitCycle::create, for a node that is running.
+struct Creation {
+  std::vector<NewReplica> replicas;
+  storage::Batch beside;
+};
+
 // The disk work that one shard thread requests, in the order of its requests.
 struct CommitWork {
   // The driver's number for `writes`; 0 if there are no writes.
@@ -64,22 +78,18 @@ struct CommitWork {
   std::vector<StagedRows> staged;
   std::vector<Compaction> compactions;
   std::vector<Mark> marks;
+  // This is written after all other work of the cycle. No work for its groups may be requested
+  // until it is finished.
+  std::optional<Creation> creation;
 
   [[nodiscard]] bool empty() const {
     return writes.empty() && states.empty() && staged.empty() && compactions.empty() &&
-           marks.empty();
+           marks.empty() && !creation;
   }
 };
 
 // Returns true if the cycle must sync: `works` has data that must be on disk before it is used.
 [[nodiscard]] bool wants_sync(std::span<const CommitWork> works);
-
-// A replica to create, with the initial members of its group.
-struct NewReplica {
-  raft::GroupId group;
-  raft::ReplicaId replica;
-  raft::Configuration members;
-};
 
 // The results of one cycle, for metrics.
 struct CycleReport {
@@ -96,7 +106,8 @@ class CommitCycle {
   // Registers a replica that recovery found. Call it before any work of its group arrives.
   void add(raft::GroupId group, const Recovery& recovery);
   // Creates new replicas with one write. The replicas and the rows `beside` are durable when this
-  // returns; a crash leaves all of them or none.
+  // returns; a crash leaves all of them or none. The same write removes the log of any former
+  // replica of these groups; `beside` has to remove its state.
   void create(std::span<const NewReplica> replicas, const storage::Batch& beside = {});
   void create(raft::GroupId group, raft::ReplicaId replica, const raft::Configuration& members);
 

@@ -2,6 +2,7 @@
 // and the state machines during a turn; the thread hands that work over at the end of the turn.
 #pragma once
 
+#include <utility>
 #include "cluster/replica/disk/commit_cycle.h"
 
 namespace godwit::replica {
@@ -18,6 +19,8 @@ class CommitQueue final : public LogStore {
   // Queues the current state of a group. The overlay keeps the rows until they are written.
   void save(StateWrite state);
   void stage(StagedRows rows);
+  // Only one creation may be unfinished at a time.
+  void create(Creation creation) { newest().creation = std::move(creation); }
 
   // Removes and returns the collected work, in order.
   [[nodiscard]] std::vector<CommitWork> take();

@@ -171,6 +171,21 @@ Result<std::optional<Recovery>, StorageError> recover(const storage::Reader& sto
   return std::optional(std::move(recovery));
 }
 
+std::string loss_of(const Recovery& recovery) {
+  return recovery.damage.empty() && recovery.recovered.hard_state.amnesiac
+             ? "it was found earlier to have lost something"
+             : recovery.damage;
+}
+
+void mark_amnesiac(storage::MarkerStore& markers, std::uint32_t groups) {
+  const Bytes amnesiac = encode_marker({.hard_state = {.amnesiac = true}});
+  std::vector<storage::Marker> all;
+  for (std::uint32_t group = 0; group < groups; ++group) {
+    all.push_back({group, amnesiac});
+  }
+  markers.write(all, storage::Sync::kYes);
+}
+
 void accept_loss(storage::Store& store, storage::MarkerStore& markers, raft::GroupId group,
                  const Recovery& recovery) {
   EndMarker whole{.hard_state = recovery.recovered.hard_state,

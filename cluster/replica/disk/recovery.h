@@ -31,6 +31,13 @@ struct Recovery {
 [[nodiscard]] Result<std::optional<Recovery>, storage::StorageError> recover(
     const storage::Reader& store, const storage::MarkerStore& markers, raft::GroupId group);
 
+// Returns why the replica may lack entries that it has acknowledged, or an empty text.
+[[nodiscard]] std::string loss_of(const Recovery& recovery);
+
+// Makes the replicas of the groups below `groups` amnesiac, whatever their rows hold. The change is
+// durable when this returns.
+void mark_amnesiac(storage::MarkerStore& markers, std::uint32_t groups);
+
 // Accepts the loss of any missing entries: the replica counts as complete with the data it has. Use
 // it only on a single node whose operator has asked for it; in a cluster, other nodes may rely on
 // the lost entries. The change is durable when this returns.

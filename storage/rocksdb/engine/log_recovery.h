@@ -17,9 +17,9 @@ namespace godwit::storage::rocks {
 
 // Advice for the operator of a damaged store.
 inline constexpr std::string_view kWhatToDo =
-    "In a cluster, the others go on without this node: bring its directory back only as it was "
-    "when the node last ran. A single node: restore a backup, or take what is left with `godwit "
-    "recover --accept-loss`.";
+    "A node of a cluster: move the directory away while the others run, and start the node again; "
+    "they fill it. A single node: restore a backup, or take what is left with `godwit recover "
+    "--accept-loss`.";
 
 struct LogFindings {
   Recovery recovery;

@@ -55,6 +55,15 @@ constexpr std::array kClusterRows = {
         .help = "The private key of that certificate.",
         .field = OPTION_FIELD(config.cluster.key_file),
     },
+    Option{
+        .name = "cluster.copy_bytes_per_second",
+        .type = OptionType::kBytes,
+        .min = std::uint64_t{64} << 10U,
+        .max = std::uint64_t{64} << 30U,
+        .help = "How fast this node sends snapshots to nodes that are new or far behind. A higher "
+                "rate fills them sooner, and slows clients down meanwhile.",
+        .field = OPTION_FIELD(config.cluster.copy_bytes_per_second),
+    },
 };
 
 }  // namespace

@@ -1,5 +1,7 @@
 #include "broker/app/node/shards/cluster_view.h"
+#include "base/encoding/hex.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace godwit::app {
@@ -24,45 +26,102 @@ const char* state_of(const shard_server::Gossip& gossip, const shard_server::Gos
   return member.status.lacks_space ? "lacks space" : "up";
 }
 
-}  // namespace
-
-std::vector<admin::ClusterNode> describe_nodes(const shard_server::Gossip& gossip,
-                                               const std::vector<std::string>& addresses,
-                                               Instant now) {
-  std::vector<admin::ClusterNode> nodes;
-  for (const auto& [node, member] : gossip.members()) {
-    admin::ClusterNode& one = nodes.emplace_back();
-    one.node = node.value();
-    one.address = addresses.at(node.value() - 1);
-    one.state = state_of(gossip, member, now);
-    if (!gossip.runs(node, now)) {
-      continue;  // The node's clients and shards have moved to other nodes, which count them.
-    }
-    one.clients = member.status.clients;
-    one.shards_led = member.status.shards_led;
-    for (const NodeId reached : member.status.reached) {
-      one.reaches.push_back(reached.value());
+admin::ClusterReplicas describe_replicas(const membership::Report& report) {
+  using membership::Condition;
+  admin::ClusterReplicas replicas{.copied_bytes = report.copied_bytes};
+  for (std::uint32_t group = 0; group < report.replicas.size(); ++group) {
+    const Condition condition = report.replicas[group];
+    ++(condition == Condition::kVotes     ? replicas.voting
+       : condition == Condition::kMissing ? replicas.missing
+                                          : replicas.copying);
+    if (condition == Condition::kReceives && raft::GroupId(group) != membership::kMetaGroup) {
+      replicas.receiving.push_back(shard_server::shard_of(raft::GroupId(group)).value());
     }
   }
-  return nodes;
+  return replicas;
 }
 
-void ClusterView::exchange(shard_server::ShardServer& shard_server, Instant now) {
-  if (now < next_) {
+// Describes a process that is not the member at its place, or any process if this node has no
+// state.
+void describe_by_report(const membership::Peer& peer, admin::ClusterNode& one) {
+  if (peer.contact != membership::Contact::kReports) {
+    one.state = peer.contact == membership::Contact::kSilent ? "down" : "unreachable";
     return;
+  }
+  one.id = peer.report.node.value();
+  one.disk = to_hex(peer.report.disk);
+  one.state = peer.report.is_applicant() ? "waits for admission" : "up";
+  one.replicas = describe_replicas(peer.report);
+}
+
+void describe_member(const ClusterFacts& facts, const membership::Node& node, Instant now,
+                     admin::ClusterNode& one) {
+  const shard_server::Gossip::Member& member = facts.gossip.members().at(node.id);
+  one.id = node.id.value();
+  one.disk = to_hex(node.disk);
+  one.state = state_of(facts.gossip, member, now);
+  if (!facts.gossip.runs(node.id, now)) {
+    return;  // The node's clients and shards have moved to other nodes, which count them.
+  }
+  one.clients = member.status.clients;
+  one.shards_led = member.status.shards_led;
+  for (const NodeId id : member.status.reached) {
+    if (const membership::Node* reached = facts.state->find(id)) {
+      one.reaches.push_back(reached->place.value());
+    }
+  }
+  std::ranges::sort(one.reaches);
+  if (const auto& report = facts.peers.at(index_of(node.place)).report;
+      is_member(*facts.state, node.place, report)) {
+    one.replicas = describe_replicas(report);
+  }
+}
+
+}  // namespace
+
+admin::Cluster describe_cluster(const ClusterFacts& facts, Instant now) {
+  admin::Cluster page{.version = facts.state ? facts.state->version : 0};
+  for (std::size_t index = 0; index < facts.addresses.size(); ++index) {
+    admin::ClusterNode one{.node = index + 1, .address = facts.addresses[index]};
+    const membership::Peer& peer = facts.peers.at(index);
+    if (!facts.state ||
+        (peer.contact == membership::Contact::kReports && peer.report.is_applicant())) {
+      describe_by_report(peer, one);
+    } else {
+      describe_member(facts, facts.state->nodes.at(index), now, one);
+    }
+    page.nodes.push_back(std::move(one));
+  }
+  if (const auto& wait = facts.wait) {
+    const std::string& address = facts.addresses.at(index_of(wait->place));
+    page.wait = {std::string(name_of(wait->obstacle)), address, describe(wait->obstacle, address)};
+  }
+  return page;
+}
+
+std::optional<membership::Report> ClusterView::exchange(shard_server::ShardServer& shard_server,
+                                                        Instant now) {
+  if (now < next_) {
+    return std::nullopt;
   }
   next_ = now + kInterval;
   shard_server.set_load({.clients = clients_, .lacks_space = lacks_space_});
   is_full_ = shard_server.gossip().is_full(now);
   others_have_space_ = shard_server.gossip().others_have_space(now);
-  std::vector<admin::ClusterNode> nodes = describe_nodes(shard_server.gossip(), addresses_, now);
+
+  const membership::Membership& membership = shard_server.members().membership();
+  membership::Peers peers = membership.peers();
+  admin::Cluster page = describe_cluster({addresses_, membership.record().state, peers,
+                                          shard_server.gossip(), shard_server.members().wait()},
+                                         now);
   const std::lock_guard lock(mutex_);
-  nodes_ = std::move(nodes);
+  page_ = std::move(page);
+  return std::move(peers.at(index_of(membership.self().place)).report);
 }
 
-std::vector<admin::ClusterNode> ClusterView::nodes() const {
+admin::Cluster ClusterView::page() const {
   const std::lock_guard lock(mutex_);
-  return nodes_;
+  return page_;
 }
 
 }  // namespace godwit::app

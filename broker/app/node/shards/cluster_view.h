@@ -5,6 +5,7 @@
 #include <atomic>
 #include <cstdint>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -15,20 +16,30 @@
 
 namespace godwit::app {
 
-// Returns the content of /cluster. `addresses` lists the members' addresses in their order.
-[[nodiscard]] std::vector<admin::ClusterNode> describe_nodes(
-    const shard_server::Gossip& gossip, const std::vector<std::string>& addresses, Instant now);
+// What this node knows about the cluster. The references last for one call.
+struct ClusterFacts {
+  const std::vector<std::string>& addresses;      // By place.
+  const std::optional<membership::State>& state;  // An applicant has none.
+  const membership::Peers& peers;
+  const shard_server::Gossip& gossip;
+  std::optional<membership::Wait> wait;
+};
+
+// Returns the content of /cluster.
+[[nodiscard]] admin::Cluster describe_cluster(const ClusterFacts& facts, Instant now);
 
 class ClusterView {
  public:
   explicit ClusterView(const ClusterPlan& plan)
       : addresses_(plan.members), others_have_space_(!plan.is_alone()) {}
 
-  // Thread: the shard server's.
-  void exchange(shard_server::ShardServer& shard_server, Instant now);
+  // Returns this node's own report whenever it has acted. Thread: the shard server's.
+  std::optional<membership::Report> exchange(shard_server::ShardServer& shard_server, Instant now);
+  // Makes the next `exchange` act. Thread: the shard server's.
+  void hurry() { next_ = Instant::min(); }
 
   // Thread: any.
-  [[nodiscard]] std::vector<admin::ClusterNode> nodes() const;
+  [[nodiscard]] admin::Cluster page() const;
   // Sets the number of clients connected to this node. The other nodes learn it by gossip.
   void set_client_count(std::uint64_t count) { clients_ = count; }
   // Sets whether this node's disk is nearly full. The other nodes learn it by gossip.
@@ -47,7 +58,7 @@ class ClusterView {
   Instant next_ = Instant::min();  // Used only by the shard server's thread.
 
   mutable std::mutex mutex_;
-  std::vector<admin::ClusterNode> nodes_;
+  admin::Cluster page_;
 };
 
 }  // namespace godwit::app

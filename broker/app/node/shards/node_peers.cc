@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "broker/app/config/address.h"
+#include "broker/app/store/companions.h"
 #include "broker/app/system/exit_code.h"
 #include "broker/shard_server/common/settings.h"
 
@@ -30,42 +31,38 @@ std::string listen_address(const std::string& bind) {
 
 }  // namespace
 
-NodePeers::NodePeers(Companions companions, const Self& self, const Needs& needs)
+NodePeers::NodePeers(const ClusterConfig& config, const Self& self, const Needs& needs)
     : plan_(self.plan),
       log_(needs.sink),
       shard_count_(self.shard_count),
-      companions_(std::move(companions)),
+      directory_(self.directory),
       old_copies_({.directory = self.directory,
-                   .members = self.plan.members,
                    .process = self.process,
                    .entries_at_start = self.entries_at_start},
                   log_),
       grpc_log_(needs.sink, log_metrics_, clock_),
       transport_({needs.receiver, clock_, metrics_, needs.sink},
-                 {.shard_count = self.shard_count}) {}
+                 {.shard_count = self.shard_count,
+                  .places = self.plan.places(),
+                  .snapshot_bytes_per_second = config.copy_bytes_per_second}) {}
 
 Result<std::unique_ptr<NodePeers>, Problems> NodePeers::listen(
     const ClusterConfig& config, const ClusterCertificate& certificate, const Self& self,
     const Needs& needs) {
-  auto companions = Companions::load(self.directory, self.plan.members.size() - 1);
-  if (!companions) {
-    return fail(Problems{std::move(companions.error())});
-  }
   peer::Settings settings;
   settings.self = {.cluster = agreement_of(self.plan, self.shard_count),
-                   .node = self.plan.self,
+                   .node = self.record.node,
                    .disk = self.disk,
                    .process = self.process,
                    .features = {},
                    .address = config.self};
   settings.listen = listen_address(config.bind);
-  settings.disks = companions->disks();
   settings.queue_bytes_max = kQueueBytesMax;
   settings.batch_bytes_max = kPeerSendBytesMax;
   if (certificate.judged != nullptr) {
     settings.tls = certificate.texts;
   }
-  std::unique_ptr<NodePeers> node(new NodePeers(*std::move(companions), self, needs));
+  std::unique_ptr<NodePeers> node(new NodePeers(config, self, needs));
   auto peers = peer::Peers::start(
       settings, {node->transport_, node->clock_, node->random_, needs.sink, node->metrics_});
   if (!peers) {
@@ -76,12 +73,31 @@ Result<std::unique_ptr<NodePeers>, Problems> NodePeers::listen(
   return node;
 }
 
-void NodePeers::connect() {
-  if (!has_met_all()) {
-    log_.info("cluster_forming",
-              {{"detail", "clients are let in when every node has met the others once"}});
+void NodePeers::follow(const membership::Record& record) {
+  // A node of an earlier version knows the founders only, and takes any other id for one of them.
+  const bool is_as_founded = record.state && record.state->version == 1;
+  peer::Members members{.self = record.node,
+                        .level_min = is_as_founded ? 1 : peer::kMembershipLevel};
+  for (const std::string& address : plan_.members) {
+    members.all.push_back({.address = address});
   }
-  peers_->connect(plan_.members);
+  Companions companions;
+  std::map<NodeId, std::string> addresses;
+  for (const membership::Node& node :
+       record.state ? record.state->nodes : std::vector<membership::Node>()) {
+    peer::Members::One& one = members.all.at(index_of(node.place));
+    one.node = node.id;
+    addresses[node.id] = one.address;
+    if (node.id != record.node && node.disk != membership::DiskId()) {
+      one.disk = companions[node.id] = node.disk;
+    }
+  }
+  if (const auto kept = keep_companions(directory_, companions); !kept) {
+    log_.error("companions_not_kept", {{"what", kept.error().text}});
+    std::_Exit(kExitDisk);
+  }
+  old_copies_.expect(std::move(addresses));
+  peers_->connect(std::move(members));
 }
 
 void NodePeers::stop() {
@@ -107,19 +123,6 @@ void NodePeers::tell_progress(const shard_server::ShardServer& shard_server, Ins
   old_copies_.tell(committed, [this](NodeId to, const transport::ProgressNote& note) {
     return transport_.send_progress(to, note);
   });
-}
-
-void NodePeers::meet(const transport::Met& met) {
-  const peer::Identity& peer = met.peer;
-  old_copies_.meet(peer.node, met.level);
-  const bool knew_all = has_met_all();
-  if (const auto kept = companions_.meet(peer.node, peer.disk); !kept) {
-    log_.error("companions_not_kept", {{"what", kept.error().text}});
-    std::_Exit(kExitDisk);
-  }
-  if (has_met_all() && !knew_all) {
-    log_.info("cluster_formed", {{"nodes", std::to_string(plan_.members.size())}});
-  }
 }
 
 }  // namespace godwit::app

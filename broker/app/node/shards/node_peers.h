@@ -1,5 +1,5 @@
-// NodePeers connects this node to the other nodes of its cluster. It holds the streams, the peer
-// transport that uses them, and the identities of the other nodes.
+// NodePeers connects this node to the other nodes of its cluster. It holds the streams and the
+// peer transport that uses them, and tells the streams who the members are.
 //
 //   shard server ──► send ──► PeerTransport ──► Peers ══► another node
 //   shard server ◄── PeerEventReceiver ◄───┘
@@ -18,10 +18,10 @@
 #include "broker/app/config/sources/setting.h"
 #include "broker/app/load/tls_load.h"
 #include "broker/app/node/shards/old_copy_watch.h"
-#include "broker/app/store/companions.h"
 #include "broker/app/system/clocks.h"
 #include "broker/shard_server/server/shard_server.h"
 #include "broker/shard_server/transport/peer_transport.h"
+#include "cluster/membership/report.h"
 #include "cluster/peer/peers.h"
 #include "cluster/peer/support/grpc_log.h"
 
@@ -44,13 +44,14 @@ class NodePeers {
   };
   struct Self {
     ClusterPlan plan;
+    membership::Record record;
     peer::Id disk;
     peer::Id process;
     std::string directory;  // The directory of the store.
     std::uint16_t shard_count = 0;
-    std::uint64_t entries_at_start = 0;  // See NodeStore::entries_at_start.
+    std::uint64_t entries_at_start = 0;  // The sum of the last log indexes of all shards.
   };
-  // Starts to listen, but talks to no other node before `connect`. The error lists all problems.
+  // Starts to listen, but talks to no other node before `follow`. The error lists all problems.
   [[nodiscard]] static Result<std::unique_ptr<NodePeers>, Problems> listen(
       const ClusterConfig& config, const ClusterCertificate& certificate, const Self& self,
       const Needs& needs);
@@ -58,7 +59,8 @@ class NodePeers {
   NodePeers(const NodePeers&) = delete;
   NodePeers& operator=(const NodePeers&) = delete;
 
-  void connect();
+  // Dials the members that the record names. The shard server's thread calls it for each later one.
+  void follow(const membership::Record& record);
   void stop();
   // Thread: any.
   void renew(const peer::Tls& certificate) { peers_->renew(certificate); }
@@ -70,12 +72,9 @@ class NodePeers {
 
   void send(shard_server::ToPeers to_peers) { transport_.send(std::move(to_peers)); }
   void refuse(const transport::ChunkFrom& chunk) { transport_.refuse(chunk); }
-  void meet(const transport::Met& met);
   // Tells the other nodes a few times a second how many entries are committed here, if that number
   // has changed.
   void tell_progress(const shard_server::ShardServer& shard_server, Instant now);
-  // This node must not take part in the cluster before it has met all other nodes once.
-  [[nodiscard]] bool has_met_all() const { return companions_.knows_all(); }
 
   // Each method of OldCopyWatch says which thread may call it.
   [[nodiscard]] OldCopyWatch& old_copies() { return old_copies_; }
@@ -85,12 +84,12 @@ class NodePeers {
   }
 
  private:
-  NodePeers(Companions companions, const Self& self, const Needs& needs);
+  NodePeers(const ClusterConfig& config, const Self& self, const Needs& needs);
 
   const ClusterPlan plan_;
   const Log log_;
   const std::uint16_t shard_count_;
-  Companions companions_;
+  const std::string directory_;
   OldCopyWatch old_copies_;
   Instant next_progress_ = Instant::min();
   BootClock clock_;

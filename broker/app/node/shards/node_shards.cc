@@ -32,7 +32,7 @@ shard_server::ServerLimits make_limits(const Config& config, const ClusterPlan& 
 
 shard_server::ServerIdentity make_identity(const ShardStore& store, std::uint16_t thread_count,
                                            const Clock& clock) {
-  shard_server::ServerIdentity identity{.node = store.plan().self,
+  shard_server::ServerIdentity identity{.node = store.node(),
                                         .thread_count = thread_count,
                                         .hash_key = crypto::make_hash_key(),
                                         .is_clustered = !store.plan().is_alone(),
@@ -41,6 +41,19 @@ shard_server::ServerIdentity make_identity(const ShardStore& store, std::uint16_
                                         .started = clock.now()};
   crypto::fill_random(identity.process.bytes);
   return identity;
+}
+
+// Returns what this node reports as its progress at the start (old_copy_watch.h). A replica that is
+// being renewed has fewer entries than the node once had, and yet is no old copy.
+std::uint64_t entries_in(const std::vector<FoundReplica>& replicas) {
+  std::uint64_t entries = 0;
+  for (const FoundReplica& one : replicas) {
+    if (!one.recovered.applied.configuration.is_voter(one.id)) {
+      return UINT64_MAX;
+    }
+    entries += replica::end_of(one.recovered).index.value();
+  }
+  return entries;
 }
 
 // Calls `job` with every number below `count`, on as many threads as there are processors. Reading
@@ -75,7 +88,8 @@ NodeShards::NodeShards(ShardStore& store, const Config& config, const Log& log)
                     shard_server::driver_options(!store.plan().is_alone())),
       turn_(shard_server_, *this, config.io_threads),
       watch_(shard_server_.probe(), log),
-      cluster_(store.plan()) {
+      cluster_(store.plan()),
+      membership_log_(store.plan().members, log) {
   if (NodeStore* disk = store.on_disk()) {
     commit_thread_.emplace(CommitThread::Needs{
         .cycle = disk->cycle(), .end_keeper = *disk, .receiver = *this, .clock = clock_});
@@ -109,31 +123,41 @@ Result<std::unique_ptr<NodeShards>, Problems> NodeShards::load(ShardStore& store
 }
 
 Result<void, Problems> NodeShards::add_shards() {
-  std::vector<FoundShard> found = store_.take_shards();
+  std::vector<FoundReplica> found = store_.take_shards();
   using ShardReplica = Result<std::unique_ptr<shard_server::ShardReplica>, shard::ApplyError>;
   std::vector<ShardReplica> replicas(found.size());
-  on_all_processors(found.size(), [&](std::size_t i) {
-    replicas[i] =
-        shard_server_.shards().read(found[i].shard, found[i].recovered, found[i].generation);
-  });
+  on_all_processors(found.size(),
+                    [&](std::size_t i) { replicas[i] = shard_server_.shards().read(found[i]); });
+  if (!store_.plan().is_alone()) {
+    start_member(found);
+  }
   Problems problems;
   for (std::size_t i = 0; i < found.size(); ++i) {
     Result<void, shard::ApplyError> added;
     if (!replicas[i]) {
       added = fail(std::move(replicas[i].error()));
     } else if (problems.empty()) {  // After a problem, the shards are only checked.
-      added = shard_server_.add(*std::move(replicas[i]), found[i].replica,
-                                std::move(found[i].recovered));
+      added = shard_server_.add(*std::move(replicas[i]), std::move(found[i]));
     }
     if (!added) {
-      problems.push_back(
-          Error{fmt::format("shard {}: {}", found[i].shard.value(), added.error().text)});
+      problems.push_back(Error{fmt::format("shard {}: {}", i, added.error().text)});
     }
   }
   if (!problems.empty()) {
     return fail(std::move(problems));
   }
   return {};
+}
+
+void NodeShards::start_member(const std::vector<FoundReplica>& shards) {
+  shard_server::FoundMember& member = store_.on_disk()->member();
+  shard_server_.members().start(member.self, member.record, member.replicas.front());
+  membership_log_.start(member.record);
+  if (member.record.state) {
+    membership_log_.found(member.replicas);
+    membership_log_.found(shards);
+  }
+  entries_at_start_ = entries_in(shards);
 }
 
 void NodeShards::settle() {
@@ -158,7 +182,7 @@ void NodeShards::write_here(const std::vector<replica::CommitWork>& works) {
 front::ShardSettings NodeShards::settings() const {
   const auto& cluster = store_.cluster_id().bytes;
   front::ShardSettings settings{.count = store_.shard_count(),
-                                .node = store_.plan().self,
+                                .node = store_.node(),
                                 .is_clustered = !store_.plan().is_alone(),
                                 .is_in_memory = store_.on_disk() == nullptr};
   BigEndianReader reader(cluster);
@@ -197,11 +221,12 @@ Result<void, Problems> NodeShards::listen(const ClusterConfig& config,
                                           const ClusterCertificate& certificate, LogSink& sink) {
   const NodeStore& disk = *store_.on_disk();  // The configuration of a cluster demands a disk.
   const NodePeers::Self self{.plan = store_.plan(),
+                             .record = shard_server_.members().membership().record(),
                              .disk = disk.identity().disk.bytes,
                              .process = identity_.process.bytes,
                              .directory = disk.directory(),
                              .shard_count = store_.shard_count(),
-                             .entries_at_start = disk.entries_at_start()};
+                             .entries_at_start = entries_at_start_};
   auto peers = NodePeers::listen(config, certificate, self, {*this, sink});
   if (!peers) {
     return fail(std::move(peers.error()));
@@ -216,7 +241,7 @@ void NodeShards::start() {
     commit_thread_->start();
   }
   if (peers_ != nullptr) {
-    peers_->connect();
+    peers_->follow(shard_server_.members().membership().record());
   }
 }
 
@@ -251,7 +276,7 @@ void NodeShards::announce_delay() {
   }
   watch_.announced_delay(is_late);
   std::vector<transport::PeerEvent> events;
-  events.emplace_back(transport::Delayed{identity_.node});
+  events.emplace_back(transport::Delayed{});
   hear(std::move(events));
 }
 

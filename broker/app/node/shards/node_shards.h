@@ -25,6 +25,7 @@
 #include "broker/app/config/config.h"
 #include "broker/app/node/shards/cluster_view.h"
 #include "broker/app/node/shards/leader_watch.h"
+#include "broker/app/node/shards/membership_log.h"
 #include "broker/app/node/shards/node_peers.h"
 #include "broker/app/store/commit_thread.h"
 #include "broker/app/store/node_store.h"
@@ -102,6 +103,7 @@ class NodeShards final : private CommitReceiver,
 
   NodeShards(ShardStore& store, const Config& config, const Log& log);
   [[nodiscard]] Result<void, Problems> add_shards();
+  void start_member(const std::vector<FoundReplica>& shards);
   // Runs the shard server of a standalone node until every shard has its leader here, has attached
   // this process, and has taken the messages that other shards had for it. Before that, clients
   // would be refused.
@@ -116,6 +118,9 @@ class NodeShards final : private CommitReceiver,
   void write(std::vector<replica::CommitWork> work) override;
   void send(shard_server::ToPeers to_peers) override;
   void answer(ThreadIndex front, std::vector<records::Answer>& answers) override;
+  // Acts on a record that this node has stored. It ends the process of a replaced node.
+  void follow(const membership::Record& record);
+
   [[noreturn]] void fail_with(const std::string& text) const;
 
   ShardStore& store_;
@@ -137,6 +142,8 @@ class NodeShards final : private CommitReceiver,
   std::atomic<admin::Readiness> readiness_ = admin::Readiness::kReady;
   std::atomic<bool> is_over_ = false;  // The stopping shard server has finished all its work.
   ClusterView cluster_;
+  MembershipLog membership_log_;
+  std::uint64_t entries_at_start_ = 0;
   std::unique_ptr<NodePeers> peers_;  // Null if this node is alone.
 };
 

@@ -28,13 +28,20 @@ OldCopyWatch::OldCopyWatch(Self self, Log log)
       text ? storage::unseal(as_bytes(kProgressFile), as_bytes(*text)) : std::nullopt;
   ledger_ = ProgressLedger::decode(value.value_or(ByteView()));
   kept_ = ledger_.encode();
-  // The ledger only grows and is written in place, so a damaged file must be truncated.
-  const int flags = O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW | (value ? 0 : O_TRUNC);
+  const int flags = O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW;
   file_ = storage::rocks::Descriptor(::open(path.c_str(), flags, 0600));
 }
 
+void OldCopyWatch::expect(std::map<NodeId, std::string> members) {
+  members_ = std::move(members);
+  const auto is_gone = [&](NodeId node) { return !members_.contains(node); };
+  std::erase_if(told_, [&](const auto& one) { return is_gone(one.first); });
+  const std::lock_guard lock(mutex_);
+  ledger_.forget(is_gone);
+}
+
 void OldCopyWatch::meet(NodeId node, std::uint32_t level) {
-  if (level >= peer::kProgressLevel) {
+  if (level >= peer::kProgressLevel && members_.contains(node)) {
     told_[node].reset();
   } else {
     told_.erase(node);
@@ -42,10 +49,10 @@ void OldCopyWatch::meet(NodeId node, std::uint32_t level) {
 }
 
 void OldCopyWatch::hear(const transport::ProgressFrom& from) {
-  if (from.node.value() == 0 || from.node.value() > self_.members.size()) {
+  if (!members_.contains(from.node)) {
     return;  // This bounds the ledger by the number of members.
   }
-  const std::string& address = self_.members[from.node.value() - 1];
+  const std::string& address = members_.at(from.node);
   std::unique_lock lock(mutex_);
   const bool is_old = ledger_.hear(from);
   lock.unlock();
@@ -68,8 +75,8 @@ void OldCopyWatch::hear(const transport::ProgressFrom& from) {
                 {"entries_found", std::to_string(self_.entries_at_start)},
                 {"detail",
                  "this node has started with an older copy of its store, and lacks what it had "
-                 "acknowledged since. If the newest directory still exists, stop the node and put "
-                 "it back; see Backup in docs/operations/storage.md"}});
+                 "acknowledged since. The other nodes fill it in; do not stop one of them before "
+                 "this node is ready. See Backup in docs/operations/storage.md"}});
   }
 }
 
@@ -94,8 +101,8 @@ void OldCopyWatch::was_cast_out() {
   log_.error("node_cast_out",
              {{"detail",
                "this node lacks entries that it had acknowledged: its store is an old copy, or its "
-               "disk has lost synced writes. It no longer counts for those shards, and will not "
-               "start again with this store; see Backup in docs/operations/storage.md"}});
+               "disk has lost synced writes. It does not count for those shards until it has "
+               "copied them anew; see Backup in docs/operations/storage.md"}});
 }
 
 void OldCopyWatch::keep() {
@@ -108,7 +115,8 @@ void OldCopyWatch::keep() {
   Bytes sealed = value;
   storage::seal(as_bytes(kProgressFile), sealed);
   // A write that fails is tried again at the next call. The store reports a disk that fails.
-  if (file_ && storage::rocks::write_at(file_.get(), sealed, 0)) {
+  if (file_ && storage::rocks::write_at(file_.get(), sealed, 0) &&
+      ::ftruncate(file_.get(), static_cast<off_t>(sealed.size())) == 0) {
     kept_ = std::move(value);
   }
 }

@@ -31,12 +31,13 @@ class OldCopyWatch {
  public:
   struct Self {
     std::string directory;
-    std::vector<std::string> members;  // The addresses of all nodes, in the order of their numbers.
     peer::Id process{};
     std::uint64_t entries_at_start = 0;
   };
   OldCopyWatch(Self self, Log log);
 
+  // Sets the members with their addresses, and forgets all other nodes.
+  void expect(std::map<NodeId, std::string> members);
   // Notes that the streams to `node` have opened, so that the progress note is sent to it again.
   void meet(NodeId node, std::uint32_t level);
   void hear(const transport::ProgressFrom& from);
@@ -58,6 +59,7 @@ class OldCopyWatch {
   const Log log_;
   MetricSheet metrics_;
   Metric& old_copy_;
+  std::map<NodeId, std::string> members_;
   bool was_told_ = false;
   bool was_cast_out_ = false;
   // This holds the last note that was sent to each node that understands notes.

@@ -9,6 +9,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 
 #include "base/bytes.h"
@@ -33,6 +34,9 @@ class ProgressLedger {
   // Returns true for the first note of a process that started on an old copy.
   [[nodiscard]] bool hear(const transport::ProgressFrom& from);
   [[nodiscard]] Entry of(NodeId node) const;
+  void forget(const std::function<bool(NodeId)>& is_gone) {
+    std::erase_if(entries_, [&](const auto& one) { return is_gone(one.first); });
+  }
 
  private:
   std::map<NodeId, Entry> entries_;

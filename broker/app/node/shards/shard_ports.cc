@@ -1,11 +1,25 @@
 // These ports connect the fronts to the shard server of their node. The front on the shard server's
 // thread calls it directly; the other fronts send mail.
+#include <cstdlib>
 #include <iterator>
 #include <utility>
 
 #include "broker/app/node/shards/node_shards.h"
+#include "broker/app/store/node_store.h"
+#include "broker/app/system/exit_code.h"
 
 namespace godwit::app {
+
+namespace {
+
+membership::Contact contact_after(std::optional<peer::Refusal> refusal) {
+  if (refusal == peer::Refusal::kWrongVersion) {
+    return membership::Contact::kOutdated;
+  }
+  return refusal ? membership::Contact::kRefuses : membership::Contact::kSilent;
+}
+
+}  // namespace
 
 class NodeShards::Here final : public front::ShardPort {
  public:
@@ -18,10 +32,6 @@ class NodeShards::Here final : public front::ShardPort {
     if (!turn_.is_due(now)) {
       return;
     }
-    if (!takes_part()) {
-      turn_.suspend();
-      return;
-    }
     shards_.first_answers_ = &answers;
     turn_.run();
     if (!shards_.commit_thread_ && turn_.is_due(now)) {
@@ -31,10 +41,7 @@ class NodeShards::Here final : public front::ShardPort {
       shards_.fail_with(shards_.shard_server_.failure());
     }
     if (shards_.peers_ != nullptr) {
-      shards_.cluster_.exchange(shards_.shard_server_, now);
-      shards_.peers_->tell_progress(shards_.shard_server_, now);
-      shards_.readiness_ =
-          shards_.shard_server_.is_ready() ? admin::Readiness::kReady : admin::Readiness::kLeaders;
+      look_at_cluster(now);
     }
   }
 
@@ -66,9 +73,27 @@ class NodeShards::Here final : public front::ShardPort {
   }
 
  private:
-  // The shard server runs no turn before this node has met all others (store/companions.h).
-  [[nodiscard]] bool takes_part() const {
-    return shards_.peers_ == nullptr || shards_.peers_->has_met_all();
+  void look_at_cluster(Instant now) {
+    shard_server::ShardServer& server = shards_.shard_server_;
+    const shard_server::MembershipDriver& members = server.members();
+    if (const auto own = shards_.cluster_.exchange(server, now)) {
+      shards_.membership_log_.look(members.wait(), now);
+      shards_.membership_log_.look(*own, now);
+    }
+    shards_.peers_->tell_progress(server, now);
+    using admin::Readiness;
+    if (!members.takes_part()) {
+      shards_.readiness_ = Readiness::kOtherNodes;
+    } else if (members.is_incomplete(server.shards().identity().node)) {
+      shards_.readiness_ = Readiness::kCopying;
+    } else {
+      shards_.readiness_ = server.is_ready() ? Readiness::kReady : Readiness::kLeaders;
+    }
+  }
+
+  // The streams exist only with the configured members.
+  [[nodiscard]] membership::Place place_of(const std::string& address) const {
+    return shards_.store_.plan().place_of(address).value();
   }
 
   void take(records::ShardMail& mail) {
@@ -105,9 +130,7 @@ class NodeShards::Here final : public front::ShardPort {
   void take_events(std::vector<transport::PeerEvent>& events) {
     shards_.peer_events_waiting_ -= events.size();
     for (transport::PeerEvent& one : events) {
-      if (takes_part() || std::holds_alternative<transport::Met>(one)) {
-        std::visit([this](auto& its) { take(its); }, one);
-      }
+      std::visit([this](auto& its) { take(its); }, one);
     }
   }
 
@@ -123,12 +146,28 @@ class NodeShards::Here final : public front::ShardPort {
     }
   }
   void take(const transport::Met& met) {
-    shards_.shard_server_.met(met.peer.node, met.level >= peer::kVerdictLevel);
-    shards_.peers_->meet(met);
+    shards_.shard_server_.members().connected(
+        {.place = place_of(met.peer.address),
+         .to = met.peer.node,
+         .process = met.peer.process,
+         .knows_verdicts = met.level >= peer::kVerdictLevel,
+         .has_meta_group = met.level >= peer::kMembershipLevel});
+    shards_.peers_->old_copies().meet(met.peer.node, met.level);
+  }
+  void take(const transport::Parted& parted) {
+    shards_.shard_server_.members().disconnected(place_of(parted.address),
+                                                 contact_after(parted.refusal));
+  }
+  void take(transport::ReportFrom& from) {
+    shards_.shard_server_.members().hear(place_of(from.address), from.process,
+                                         std::move(from.report));
   }
   void take(const transport::ProgressFrom& from) { shards_.peers_->old_copies().hear(from); }
   void take(const transport::Unreachable& lost) { shards_.shard_server_.unreachable(lost.node); }
-  void take(const transport::Delayed& late) { shards_.shard_server_.delayed(late.node); }
+  void take(const transport::Delayed& late) {
+    const NodeId self = shards_.shard_server_.shards().identity().node;
+    shards_.shard_server_.delayed(late.node == NodeId() ? self : late.node);
+  }
   void take(const transport::SnapshotSent& snapshot) {
     shards_.shard_server_.snapshot_sent(snapshot.id, snapshot.group, snapshot.to, snapshot.sent);
   }
@@ -148,9 +187,23 @@ void NodeShards::write(std::vector<replica::CommitWork> work) {
 }
 
 void NodeShards::send(shard_server::ToPeers to_peers) {
+  if (to_peers.record) {
+    follow(*to_peers.record);
+  }
   if (peers_ != nullptr) {
     peers_->send(std::move(to_peers));
   }
+}
+
+void NodeShards::follow(const membership::Record& record) {
+  if (record.is_replaced()) {
+    log_.error("store_is_replaced",
+               {{"detail", replaced_text(store_.on_disk()->directory()).text}});
+    std::_Exit(kExitUsage);
+  }
+  membership_log_.changed(record);
+  peers_->follow(record);
+  cluster_.hurry();
 }
 
 void NodeShards::answer(ThreadIndex front, std::vector<records::Answer>& answers) {

@@ -13,7 +13,8 @@ admin::Readiness NodeOperations::readiness() const {
   }
   const Health health = health_();
   if (health.shards != Readiness::kReady) {
-    return health.is_old_copy ? Readiness::kOldCopy : health.shards;
+    return health.is_old_copy && health.shards == Readiness::kLeaders ? Readiness::kOldCopy
+                                                                      : health.shards;
   }
   // If no node accepts publishes, all nodes stay ready, so that subscribers can fetch the messages
   // that fill the disks.

@@ -26,7 +26,7 @@ class NodeOperations final : public admin::Operations {
     bool others_have_space = false;
   };
   using HealthNow = std::function<Health()>;
-  using Cluster = std::function<std::vector<admin::ClusterNode>()>;
+  using Cluster = std::function<admin::Cluster()>;
   // The sheets must outlive this object.
   NodeOperations(std::vector<const MetricSheet*> sheets, HealthNow health, Cluster cluster)
       : sheets_(std::move(sheets)), health_(std::move(health)), cluster_(std::move(cluster)) {}
@@ -35,7 +35,7 @@ class NodeOperations final : public admin::Operations {
 
   [[nodiscard]] admin::Readiness readiness() const override;
   [[nodiscard]] admin::Version version() const override;
-  [[nodiscard]] std::vector<admin::ClusterNode> cluster() const override { return cluster_(); }
+  [[nodiscard]] admin::Cluster cluster() const override { return cluster_(); }
   [[nodiscard]] const std::vector<const MetricSheet*>& sheets() const override { return sheets_; }
 
  private:

@@ -1,0 +1,92 @@
+#include "broker/app/node/shards/membership_log.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/shard_server/server/local_shards.h"
+
+namespace godwit::app {
+
+using membership::Condition;
+
+void MembershipLog::start(const membership::Record& record) {
+  record_ = record;
+  if (!record.state) {
+    log_.info("cluster_forming",
+              {{"detail",
+                "this node has no data; it asks the members, and lets clients in when they have "
+                "admitted it or founded a cluster with it"}});
+  }
+}
+
+void MembershipLog::found(std::span<const shard_server::FoundReplica> replicas) const {
+  const auto is_damaged = [](const auto& replica) { return !replica.damage.empty(); };
+  if (const auto first = std::ranges::find_if(replicas, is_damaged); first != replicas.end()) {
+    log_.warn("replicas_damaged",
+              {{"count", std::to_string(std::ranges::count_if(replicas, is_damaged))},
+               {"first", shard_server::name_of(first->group)},
+               {"what", first->damage},
+               {"detail",
+                "these replicas take no part. Each is copied anew as soon as the other nodes are "
+                "a majority without it; until then its files stay as they are. Check the disk"}});
+  }
+}
+
+void MembershipLog::changed(const membership::Record& record) {
+  const membership::Record former = std::exchange(record_, record);
+  if (!record.state) {
+    return;
+  }
+  if (!former.state && record.node.value() <= record.state->founders) {
+    log_.info("cluster_formed", {{"nodes", std::to_string(record.state->nodes.size())}});
+  } else if (!former.state) {
+    log_.info("node_admitted", {{"id", std::to_string(record.node.value())},
+                                {"detail", "this node takes the place of a lost one"}});
+  }
+  for (const membership::Node& node : former.state ? former.state->nodes : record.state->nodes) {
+    if (const NodeId now = record.state->at(node.place).id; now != node.id) {
+      log_.warn("node_replaced", {{"address", addresses_.at(index_of(node.place))},
+                                  {"former_id", std::to_string(node.id.value())},
+                                  {"id", std::to_string(now.value())}});
+    }
+  }
+}
+
+void MembershipLog::look(const std::optional<membership::Wait>& wait, Instant now) {
+  if (const bool is_new = std::exchange(wait_, wait) != wait;
+      !wait || (!is_new && now < next_wait_line_)) {
+    return;
+  }
+  next_wait_line_ = now + kWaitInterval;
+  const std::string& address = addresses_.at(index_of(wait->place));
+  log_.warn("cluster_waits", {{"reason", name_of(wait->obstacle)},
+                              {"address", address},
+                              {"detail", describe(wait->obstacle, address)}});
+}
+
+void MembershipLog::look(const membership::Report& own, Instant now) {
+  const auto voting = std::ranges::count(own.replicas, Condition::kVotes);
+  const auto missing = std::ranges::count(own.replicas, Condition::kMissing);
+  const auto copying = std::ssize(own.replicas) - voting - missing;
+  if (!copy_ && copying > 0) {
+    copy_ = {now, now + kProgressInterval, own.copied_bytes};
+    log_.info("copy_started", {{"replicas", std::to_string(copying)}});
+  }
+  if (!copy_ || (copying > 0 && now < copy_->next_line)) {
+    return;
+  }
+  const std::string bytes = std::to_string(own.copied_bytes - copy_->bytes_before);
+  const std::string seconds = std::to_string((now - copy_->since) / std::chrono::seconds(1));
+  if (copying == 0) {
+    copy_.reset();
+    log_.info("copy_finished", {{"bytes", bytes}, {"seconds", seconds}});
+    return;
+  }
+  copy_->next_line = now + kProgressInterval;
+  log_.info("copy_progress", {{"voting", std::to_string(voting)},
+                              {"replicas", std::to_string(own.replicas.size())},
+                              {"bytes", bytes},
+                              {"seconds", seconds}});
+}
+
+}  // namespace godwit::app

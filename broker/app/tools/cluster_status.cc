@@ -1,0 +1,146 @@
+#include "broker/app/tools/cluster_status.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <cstdio>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <vector>
+
+#include "broker/app/config/print/report.h"
+#include "broker/app/system/clocks.h"
+#include "broker/app/system/exit_code.h"
+#include "broker/net/client/http_get.h"
+#include "cluster/peer/wire/hello.h"
+
+namespace godwit::app {
+
+namespace {
+
+using Page = nlohmann::json;
+using TableRow = std::vector<std::string>;
+
+constexpr Duration kStatusDeadline = std::chrono::seconds(10);
+constexpr std::size_t kDiskDigits = 8;
+
+std::string visible(std::string text) {
+  std::ranges::replace_if(
+      text, [](char letter) { return letter < ' ' || letter > '~'; }, '?');
+  return text;
+}
+
+// Returns "-" for a field that is null, or that the node's version does not have.
+std::string cell(const Page& object, const char* name) {
+  const auto field = object.find(name);
+  if (field == object.end() || field->is_null()) {
+    return "-";
+  }
+  return field->is_string() ? visible(field->get<std::string>())
+                            : std::to_string(field->get<std::uint64_t>());
+}
+
+std::string replicas_cell(const Page& node) {
+  const Page replicas = node.value("replicas", Page());
+  if (replicas.is_null()) {
+    return "-";
+  }
+  const auto count = [&](const char* name) { return replicas.at(name).get<std::uint64_t>(); };
+  return fmt::format("{} of {} vote", count("voting"),
+                     count("voting") + count("copying") + count("missing"));
+}
+
+std::string copy_line(const Page& node) {
+  const Page replicas = node.value("replicas", Page());
+  if (replicas.is_null() || replicas.at("copying") == 0) {
+    return {};
+  }
+  const auto shards = replicas.at("receiving").get<std::vector<std::uint64_t>>();
+  const double mebibytes = replicas.at("copied_bytes").get<double>() / (1U << 20U);
+  return fmt::format(
+      "{} copies {} replicas. It has received {:.1f} MiB{}.\n", cell(node, "address"),
+      cell(replicas, "copying"), mebibytes,
+      shards.empty() ? "" : fmt::format("; shards on their way: {}", fmt::join(shards, ", ")));
+}
+
+std::string aligned(const std::vector<TableRow>& rows) {
+  std::vector<std::size_t> widths(rows.front().size());
+  for (const TableRow& row : rows) {
+    for (std::size_t column = 0; column < row.size(); ++column) {
+      widths[column] = std::max(widths[column], row[column].size());
+    }
+  }
+  std::string text;
+  for (const TableRow& row : rows) {
+    for (std::size_t column = 0; column + 1 < row.size(); ++column) {
+      text += fmt::format("{:<{}}  ", row[column], widths[column]);
+    }
+    text += row.back() + '\n';
+  }
+  return text;
+}
+
+std::string table_of(const Page& page) {
+  const auto nodes = page.at("nodes").get<std::vector<Page>>();
+  if (nodes.empty()) {
+    return "This node is alone: it has no cluster.members.\n";
+  }
+  std::vector<TableRow> rows{{"ADDRESS", "ID", "DISK", "STATE", "REPLICAS", "LEADS", "CLIENTS"}};
+  std::string notes;
+  for (const Page& node : nodes) {
+    rows.push_back({cell(node, "address"), cell(node, "id"),
+                    cell(node, "disk").substr(0, kDiskDigits), cell(node, "state"),
+                    replicas_cell(node), cell(node, "shards_led"), cell(node, "clients")});
+    notes += copy_line(node);
+  }
+  if (const Page wait = page.value("waits_for", Page()); !wait.is_null()) {
+    notes += fmt::format("The cluster waits: {}\n", cell(wait, "detail"));
+  }
+  return aligned(rows) + (notes.empty() ? "" : "\n" + notes);
+}
+
+std::optional<net::ServerAddress> server_at(std::string_view address) {
+  net::ServerAddress server{.host = std::string(peer::host_of(address))};
+  const std::string_view port = address.substr(address.rfind(':') + 1);
+  const auto [end, error] = std::from_chars(port.begin(), port.end(), server.port);
+  const bool is_address = !server.host.empty() && visible(server.host) == server.host &&
+                          server.host.find_first_of(" /") == std::string::npos &&
+                          error == std::errc() && end == port.end() && server.port != 0;
+  return is_address ? std::optional(server) : std::nullopt;
+}
+
+}  // namespace
+
+Result<std::string> cluster_table(std::string_view page) {
+  // The library copies and compares nested values by recursion.
+  constexpr int kDepthMax = 8;
+  const auto is_shallow = [](int depth, Page::parse_event_t /*event*/, Page& /*value*/) {
+    return depth <= kDepthMax;
+  };
+  try {
+    return table_of(Page::parse(page, is_shallow));
+  } catch (const Page::exception&) {
+    return fail(Error{"its page /cluster is not that of a Godwit node"});
+  }
+}
+
+int run_cluster_status(const ClusterStatusCommand& command) {
+  const auto server = server_at(command.address);
+  if (!server) {
+    return report({Error{"--http: must be HOST:PORT, such as localhost:9883"}});
+  }
+  const BootClock clock;
+  const auto page = net::http_get(*server, "/cluster", clock, clock.now() + kStatusDeadline);
+  const auto table = page ? cluster_table(*page) : page;
+  if (!table) {
+    fmt::print(stderr, "godwit: {}{}\n--http names the address that is the http.bind of a node.\n",
+               page ? command.address + ": " : "", table.error().text);
+    return kExitFailure;
+  }
+  const std::string& text = command.json ? *page : *table;
+  const bool is_written = std::fwrite(text.data(), 1, text.size(), stdout) == text.size();
+  return is_written && std::fflush(stdout) == 0 ? kExitOk : kExitFailure;
+}
+
+}  // namespace godwit::app

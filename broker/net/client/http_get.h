@@ -1,0 +1,22 @@
+// Fetches one small page over plain HTTP. The call blocks its thread, and is meant for the command
+// line.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+#include "base/result.h"
+#include "base/time.h"
+#include "broker/net/client/client_socket.h"
+
+namespace godwit::net {
+
+inline constexpr std::size_t kPageBytesMax = std::size_t{4} << 20U;
+
+// Returns the body of a response with status 200. `path` must be visible ASCII. The error is a
+// sentence that names the server.
+[[nodiscard]] Result<std::string> http_get(const ServerAddress& server, std::string_view path,
+                                           const Clock& clock, Instant deadline);
+
+}  // namespace godwit::net

@@ -1,0 +1,57 @@
+#include "broker/shard_server/members/member_probe.h"
+
+#include <algorithm>
+#include <string_view>
+
+namespace godwit::shard_server {
+
+MemberProbe::MemberProbe(MetricSheet& sheet)
+    : node_(&sheet.add({MetricKind::kGauge, "godwit_cluster_node_id",
+                        "The id that the cluster has given to this node, or 0."})),
+      version_(&sheet.add({MetricKind::kGauge, "godwit_cluster_version",
+                           "Version of the members and their replicas, as this node knows it."})),
+      made_(&sheet.add({MetricKind::kCounter, "godwit_replicas_renewed_total",
+                        "Empty replicas that this node has made in place of lost ones."})) {
+  constexpr std::array<std::string_view, membership::kConditions> kConditionNames{
+      "voting", "learning", "receiving", "missing"};
+  for (std::size_t one = 0; one < replicas_.size(); ++one) {
+    replicas_.at(one) = &sheet.add({MetricKind::kGauge, "godwit_replicas",
+                                    "This node's replicas of the shards and of the meta group.",
+                                    "condition", kConditionNames.at(one)});
+  }
+  for (std::size_t one = 0; one < waits_.size(); ++one) {
+    const std::string_view name = name_of(static_cast<membership::Obstacle>(one));
+    waiting_.at(one) =
+        &sheet.add({MetricKind::kGauge, "godwit_cluster_waiting",
+                    "1 for the reason for which a change of members waits.", "reason", name});
+    waits_.at(one) = &sheet.add({MetricKind::kCounter, "godwit_cluster_waits_total",
+                                 "Times that a change of members began to wait.", "reason", name});
+  }
+}
+
+void MemberProbe::has(const membership::Record& record) {
+  node_->set(static_cast<std::int64_t>(record.node.value()));
+  version_->set(static_cast<std::int64_t>(record.state ? record.state->version : 0));
+}
+
+void MemberProbe::has(std::span<const membership::Condition> replicas) {
+  for (std::size_t one = 0; one < replicas_.size(); ++one) {
+    replicas_.at(one)->set(std::ranges::count(replicas, static_cast<membership::Condition>(one)));
+  }
+}
+
+void MemberProbe::waits(const std::optional<membership::Wait>& wait) {
+  if (wait == wait_) {
+    return;
+  }
+  if (wait_) {
+    waiting_.at(static_cast<std::size_t>(wait_->obstacle))->set(0);
+  }
+  if (wait) {
+    waiting_.at(static_cast<std::size_t>(wait->obstacle))->set(1);
+    waits_.at(static_cast<std::size_t>(wait->obstacle))->increment();
+  }
+  wait_ = wait;
+}
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,108 @@
+// The MembershipDriver connects this node's membership (cluster/membership) to its disk, its Raft
+// groups and the other nodes (docs/internals/membership.md). It has three tasks:
+//
+// - It writes the node's record, and makes the replicas that the placement gives to this process.
+// - If this node leads the meta group, it proposes what the plan decides.
+// - It moves each group that this node leads one step towards its placement.
+//
+// Owned by the shard server, used on its thread. A node that is alone does not start it. Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "broker/shard_server/members/member_probe.h"
+#include "broker/shard_server/members/stored_member.h"
+#include "broker/shard_server/peers/peer_nodes.h"
+#include "broker/shard_server/server/answer_router.h"
+#include "broker/shard_server/server/lease_exchange.h"
+#include "broker/shard_server/server/local_shards.h"
+#include "broker/shard_server/server/proposer.h"
+#include "broker/shard_server/server/shard_storage.h"
+#include "cluster/membership/membership.h"
+
+namespace godwit::shard_server {
+
+// The streams to the process that answers under the name of a place.
+struct PeerLink {
+  membership::Place place;
+  NodeId to;  // Sends use this id. It is the node's own only if that node is a member.
+  membership::ProcessId process{};
+  bool knows_verdicts = true;  // See LeaderRules::writes_verdicts.
+  bool has_meta_group = true;
+};
+
+class MembershipDriver {
+ public:
+  struct Needs {
+    LocalShards& shards;
+    PeerNodes& peers;
+    ShardStorage& storage;
+    AnswerRouter& router;
+    Proposer& proposer;
+    LeaseExchange& leases;
+    Random& random;
+  };
+
+  MembershipDriver(const Needs& needs, MetricSheet& metrics) : needs_(needs), probe_(metrics) {}
+
+  // Call it once, before the first turn. If the stored state of `meta` is damaged, the replica is
+  // left out and `meta.damage` says why.
+  void start(const membership::Self& self, membership::Record record, FoundReplica& meta);
+
+  // --- other nodes -----------------------------------------------------------------------------
+
+  void connected(const PeerLink& link);
+  void disconnected(membership::Place place, membership::Contact why);
+  void hear(membership::Place from, const membership::ProcessId& process,
+            membership::Report report);
+  // Notes that something which was sent to `node` may be lost.
+  void unreachable(NodeId node);
+
+  // --- the turn --------------------------------------------------------------------------------
+
+  // Makes the next turn look, because a group has a new leader, configuration or state.
+  void wake() { next_look_ = Instant::min(); }
+  // Notes that the commit thread has written the last change.
+  void written();
+  // Call it in each turn. It acts once a second, and more often during a change.
+  void look(Instant now);
+  [[nodiscard]] Instant next_deadline() const;
+
+  // --- queries ---------------------------------------------------------------------------------
+
+  // Returns false for an applicant, and for a node that was replaced. Its groups must not run.
+  [[nodiscard]] bool takes_part() const { return takes_part_; }
+  // Returns whether a member has reported a replica that does not vote. It may be this node.
+  [[nodiscard]] bool is_incomplete(NodeId node) const;
+  // Returns what the cluster has waited for during the last second at least.
+  [[nodiscard]] const std::optional<membership::Wait>& wait() const { return lasting_wait_; }
+  [[nodiscard]] const membership::Membership& membership() const { return membership_.value(); }
+
+ private:
+  [[nodiscard]] membership::LocalReplica local_replica(raft::GroupId group) const;
+  void write(membership::Change change);
+  // Makes the other roles exchange messages with the members that the record names.
+  void follow_record();
+  void propose(const membership::State& next);
+  // Returns whether a group that is led here differs from its placement.
+  bool reconcile();
+  void note(const membership::Peers& peers);
+  void note(const std::optional<membership::Wait>& wait, Instant now);
+
+  Needs needs_;
+  MemberProbe probe_;
+  std::optional<membership::Membership> membership_;
+  std::vector<NodeId> links_;  // The PeerLink::to of each place.
+  std::optional<membership::Change> writing_;
+  bool takes_part_ = true;
+  std::vector<NodeId> incomplete_;
+  std::optional<membership::Wait> wait_;
+  Instant waits_since_;
+  std::optional<membership::Wait> lasting_wait_;
+  bool is_changing_ = false;
+  Instant next_look_ = Instant::min();
+};
+
+}  // namespace godwit::shard_server
