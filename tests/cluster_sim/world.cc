@@ -37,6 +37,7 @@ class World {
   World(std::uint64_t seed, bool readable)
       : chance_(seed),
         lacks_places_(seed % 4 == 0),
+        loses_disk_(seed % 4 == 1),
         trace_(readable),
         network_(seed, [this](std::size_t place) {
           return nodes_.at(place) == nullptr ? nullptr : &nodes_.at(place)->shards().server();
@@ -157,11 +158,16 @@ class World {
       network_.cut_off(*away_, true);
       return leave_behind(*away_);
     }
+    const bool loses_disk = loses_disk_ && is_whole();
     const bool all_die = chance_.one_in(4);
     for (std::size_t place = 0; place < kNodes; ++place) {
       if (all_die || place == *away_) {
         die(place);
       }
+    }
+    if (shard_server::Disk& disk = disks_.at(*away_); loses_disk) {
+      trace_.say(now_, "node {} has lost its disk", *away_);
+      disk = {.node = disk.node, .members = disk.members, .serial = lives_.at(*away_)};
     }
     for (std::size_t place = 0; place < kNodes; ++place) {
       if (place != *away_ && nodes_.at(place) == nullptr) {
@@ -169,6 +175,12 @@ class World {
       }
     }
   }
+  // A node that is ready has its votes, so the other two can do without any one disk.
+  [[nodiscard]] bool is_whole() const {
+    return std::ranges::all_of(nodes_,
+                               [](const auto& node) { return node->shards().server().is_ready(); });
+  }
+
   // Slows the links between all nodes, with a different delay each time.
   void be_slow() {
     shard_server::NetworkFaults faults = faults_;
@@ -447,6 +459,7 @@ class World {
 
   sim::Chance chance_;
   const bool lacks_places_;  // The limit on retained messages is below the number of topics.
+  const bool loses_disk_;
   sim::Trace trace_;
   node_sim::Ledger ledger_;
   std::deque<SimClient> clients_;

@@ -5,8 +5,8 @@
   mutants.py --clean DIR       checks that no program or library of a build has a planted bug
 
 A bug is found when a scenario (build/mutants/bin/raft_scenarios) or a simulator (godwit_sim,
-godwit_session_sim, godwit_server_sim, godwit_node_sim, godwit_cluster_sim, godwit_storm_sim,
-model_check_nodes, model_check_store, N seeds each) fails with it, also by a CHECK. Fails if one survives.
+godwit_session_sim, godwit_server_sim, godwit_member_sim, godwit_node_sim, godwit_cluster_sim,
+godwit_storm_sim, model_check_nodes, model_check_store, N seeds each) fails with it, also by a CHECK. Fails if one survives.
 """
 
 import argparse
@@ -31,6 +31,7 @@ OF_SNAPSHOTS = {211, 359, 360, 361}
 # These bugs need several brokers.
 OF_THE_CLUSTER = {*range(332, 337), 340, 341, *range(362, 400), *range(412, 430)}
 OF_THE_MODEL = {*range(382, 385), *range(417, 421)}  # These bugs show without any fault.
+OF_MEMBERSHIP = range(500, 600)  # These bugs need disks that vanish.
 OF_STORMS = {395, 427}  # These bugs need a load that makes a node slow.
 OF_THE_STORE = {422, 423}  # These bugs show without any fault, in a single node with its store.
 # These bugs run only when they are named. They take tens of thousands of seeds or are never found,
@@ -39,7 +40,8 @@ OF_THE_STORE = {422, 423}  # These bugs show without any fault, in a single node
 RARE = {336, 341, 342, 343, 363, 367, 370, 375, 377, 378, 379, 380, 381, 386, 387, 388, 389, 390, 391, 392, 394, 413, 414, 421}
 # A search for these bugs begins at a seed that is known to find them, which saves minutes. If a
 # change of the broker makes that seed miss, the search goes on from there.
-FIRST_SEEDS = {208: 669, 340: 623, 369: 1218, 411: 1376, 416: 513, 418: 1135, 420: 2803}
+FIRST_SEEDS = {208: 669, 340: 623, 369: 1218, 411: 1376, 416: 513, 418: 1135, 420: 2803,
+               502: 440, 503: 2002, 512: 646}
 OF_THE_COMMIT_CYCLE = {210}  # Scenarios and godwit_sim have their own disk.
 OF_THE_GROUPS = range(330, 340)  # These bugs concern shared groups, whose homes are fronts.
 # Bugs from this number on do not concern shards, and godwit_session_sim has no fronts.
@@ -104,6 +106,8 @@ def find(mutant, options):
     found = None
     if mutant.number in OF_SNAPSHOTS:
         return find_by_seed("godwit_server_sim", mutant, options, SECONDS_MAX)
+    if mutant.number in OF_MEMBERSHIP:
+        return find_by_seed("godwit_member_sim", mutant, options, SECONDS_MAX)
     if mutant.number in OF_STORMS:
         return find_by_seed("godwit_storm_sim", mutant, options, SECONDS_MAX)
     if mutant.number in OF_THE_MODEL:

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # The stages of `./dev test`. Each is a function stage_<name> that builds what it needs.
 
-readonly SIMULATORS=(raft_scenarios godwit_sim godwit_session_sim godwit_server_sim godwit_node_sim
-  godwit_cluster_sim godwit_storm_sim model_check_store model_check_nodes)
+readonly SIMULATORS=(raft_scenarios godwit_sim godwit_session_sim godwit_server_sim godwit_member_sim
+  godwit_node_sim godwit_cluster_sim godwit_storm_sim model_check_store model_check_nodes)
 # The simulators are built once, with planted bugs that are all off until a flag names one.
 readonly SIMULATORS_BIN=build/mutants/bin
 
@@ -29,7 +29,7 @@ stage_tidy() {
 stage_headers() { checked "headers alone" "$PYTHON" tools/check_headers.py --jobs "$(jobs_max)"; }
 
 # These tests of CTest have no real clock, so they may wait for a processor as long as it takes.
-readonly PURE_TESTS='^(unit_(access|client|front.*|shard_server|mqtt|raft|records|replica|routing|session|shard|storage)|fuzz_.*|.*_seeds|sim_checkers|raft_scenarios)$'
+readonly PURE_TESTS='^(unit_(access|client|front.*|membership|shard_server|mqtt|raft|records|replica|routing|session|shard|storage)|fuzz_.*|.*_seeds|sim_checkers|raft_scenarios)$'
 
 stage_asan() {
   build_asan
@@ -101,6 +101,7 @@ stage_sim() {
   searched "simulator: the same seeds as ever" godwit_sim --count 2000
   searched "simulator: sessions over crashes" godwit_session_sim --count 3000
   searched "simulator: replicas that come back by snapshots" godwit_server_sim --count 300
+  searched "simulator: disks that vanish" godwit_member_sim --count 1500
   searched "simulator: a broker and its clients over crashes" godwit_node_sim --count 2500
   searched "simulator: three brokers and their clients" godwit_cluster_sim --count 1500
   searched "simulator: storms" godwit_storm_sim --count 16
