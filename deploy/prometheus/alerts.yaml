@@ -83,7 +83,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} refuses another node: {{ $labels.reason }}"
-          action: "other_disk: a node has lost its disk and must not come back as it is; see docs/clustering.md."
+          action: "The line peer_refused in its log says what to do."
+      - alert: GodwitClusterWaits
+        expr: godwit_cluster_waiting == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} says that a node or shard cannot be replaced: {{ $labels.reason }}"
+          action: "`godwit cluster status` names the node that is in the way, and says what to do."
       - alert: GodwitPeerHandshakesFail
         expr: irate(godwit_peer_handshakes_failed_total[5m]) > 0 and godwit_peer_handshakes_failed_total
         for: 2m
