@@ -1,0 +1,134 @@
+// Any bytes are refused as a state, a record or a report, or can be encoded again to the same
+// value. A node that gets what was accepted writes, reports and decides only what can be read back.
+//
+// The input is a series of steps: a kind, a place, a size of two bytes, and so many bytes.
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "base/check.h"
+#include "base/encoding/big_endian.h"
+#include "cluster/membership/membership.h"
+
+namespace godwit::membership {
+namespace {
+
+constexpr Shape kShape{.places = 3, .groups = 3};
+constexpr Self kSelf{.shape = kShape, .place = Place(1), .disk = {std::byte{1}}};
+// The decoders refuse a number above this one, so its successor cannot be read back.
+constexpr std::uint64_t kLastNumber = std::uint64_t{1} << 56U;
+
+enum class Step : std::uint8_t { kRecord, kState, kReport, kLink, kReplicas, kCount };
+
+bool is_at_the_end(const State& state) {
+  return std::max(state.version, state.last_node.value()) > kLastNumber;
+}
+
+class FuzzedNode final : private Random {
+ public:
+  FuzzedNode() { start({}); }
+
+  void take(Step step, std::uint64_t choice, ByteView bytes) {
+    const Place place = place_at(1 + choice % 2);
+    const ProcessId process{static_cast<std::byte>(choice / 2 % 2)};
+    if (step == Step::kRecord) {
+      take_record(bytes);
+    } else if (step == Step::kState) {
+      take_state(bytes);
+    } else if (step == Step::kReport) {
+      take_report(place, process, bytes);
+    } else if (step == Step::kLink && bytes.empty()) {
+      node_->connected(place, process);
+    } else if (step == Step::kLink) {
+      node_->disconnected(place, static_cast<Contact>(bytes.size() % 3));
+    } else {
+      replicas_[choice % kShape.groups].condition =
+          static_cast<Condition>(bytes.size() % kConditions);
+    }
+    look();
+  }
+
+ private:
+  [[nodiscard]] std::uint64_t next_u64() override { return ++draws_ << 2U; }
+
+  void start(const Record& record) {
+    node_.emplace(kSelf, record, static_cast<Random&>(*this));
+    node_->connected(Place(2), {});
+    node_->connected(Place(3), {});
+    replicas_.assign(kShape.groups, {});
+    for (std::uint32_t group = 0; record.state && group < kShape.groups; ++group) {
+      replicas_[group] = {record.state->replica_on(raft::GroupId(group), record.node),
+                          Condition::kVotes};
+    }
+  }
+
+  void take_record(ByteView bytes) {
+    if (const auto record = decode_record(bytes, kShape)) {
+      CHECK(decode_record(encode(*record), kShape) == record);
+      // A node does not start with the record of another place, or with one that is replaced.
+      if (!record->state || record->state->at(kSelf.place).id == record->node) {
+        start(*record);
+      }
+    }
+  }
+
+  void take_state(ByteView bytes) {
+    if (const auto state = decode_state(bytes, kShape)) {
+      CHECK(decode_state(encode(*state), kShape) == state);
+      node_->learn(*state);
+    }
+  }
+
+  void take_report(Place place, const ProcessId& process, ByteView bytes) {
+    if (auto report = decode_report(bytes, kShape)) {
+      CHECK(decode_report(encode(*report), kShape) == report);
+      node_->hear(place, process, *std::move(report));
+    }
+  }
+
+  void look() {
+    node_->see(replicas_, 0);
+    if (const auto change = node_->take_change()) {
+      if (change->record.pledge.ballot > kLastNumber) {
+        start({});
+        return;
+      }
+      CHECK(decode_record(encode(change->record), kShape) == change->record);
+      for (const raft::GroupId group : change->groups) {
+        replicas_.at(group.value()) = {change->replica, Condition::kLearns};
+      }
+      node_->written();
+      node_->see(replicas_, 0);
+    }
+    if (const auto next = node_->decide().next; next && !is_at_the_end(*next)) {
+      CHECK(decode_state(encode(*next), kShape) == next);
+    }
+    for (const auto& [place, report] : node_->take_reports(Instant())) {
+      CHECK(decode_report(encode(report), kShape) == report);
+    }
+  }
+
+  std::uint64_t draws_ = 0;
+  std::optional<Membership> node_;
+  std::vector<LocalReplica> replicas_;
+};
+
+void run(ByteView input) {
+  FuzzedNode node;
+  for (BigEndianReader reader(input); reader.left() >= 4;) {
+    const auto step = static_cast<Step>(reader.number(1) % static_cast<int>(Step::kCount));
+    const std::uint64_t choice = reader.number(1);
+    const std::size_t size = reader.number(2);
+    node.take(step, choice, reader.run(std::min(size, reader.left())));
+  }
+}
+
+}  // namespace
+}  // namespace godwit::membership
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  godwit::membership::run({reinterpret_cast<const std::byte*>(data), size});
+  return 0;
+}

@@ -1,0 +1,137 @@
+#include "cluster/membership/codec.h"
+
+#include <gtest/gtest.h>
+
+#include <functional>
+
+#include "tests/unit/membership/values.h"
+
+namespace godwit::membership {
+namespace {
+
+constexpr std::uint64_t kHuge = UINT64_MAX;
+
+Report full_report() {
+  Report report = member(with_third_replaced(), kThird).report;
+  report.number = 7;
+  report.reached = {NodeId(1), NodeId(2)};
+  report.replicas = {Condition::kLearns, Condition::kReceives, Condition::kMissing};
+  report.copied_bytes = std::uint64_t{1} << 40U;
+  report.state = with_third_replaced();
+  return report;
+}
+
+// A state is refused wherever it appears.
+bool refuses_state(const std::function<void(State&)>& change) {
+  State state = founded();
+  change(state);
+  Report report = full_report();
+  report.state = state;
+  report.version = state.version;
+  report.foundation = state.foundation;
+  return !decode_state(encode(state), kShape) &&
+         !decode_record(encode(Record{.node = NodeId(1), .state = state}), kShape) &&
+         !decode_report(encode(report), kShape);
+}
+
+bool refuses_report(const std::function<void(Report&)>& change) {
+  Report report = full_report();
+  change(report);
+  return !decode_report(encode(report), kShape);
+}
+
+TEST(MembershipCodec, reads_what_it_has_written) {
+  for (const State& state : {founded(), founded({}), with_third_replaced()}) {
+    EXPECT_EQ(decode_state(encode(state), kShape), state);
+  }
+  for (const Record& record : {Record(), Record{.pledge = {3, disk(1)}},
+                               Record{{1, disk(1)}, NodeId(3), with_third_replaced()}}) {
+    EXPECT_EQ(decode_record(encode(record), kShape), record);
+  }
+  Report with_remains = applicant(9, {3, disk(1)}).report;
+  with_remains.has_remains = true;
+  for (const Report& report : {full_report(), with_remains}) {
+    EXPECT_EQ(decode_report(encode(report), kShape), report);
+  }
+}
+
+TEST(MembershipCodec, skips_the_fields_of_later_versions) {
+  Bytes bytes = encode(founded());
+  append(bytes, as_bytes("\xa2\x06\x02hi"));  // Field 100.
+  EXPECT_EQ(decode_state(bytes, kShape), founded());
+}
+
+TEST(MembershipCodec, refuses_garbage_and_every_beginning_of_a_state) {
+  for (const Bytes& bytes : {Bytes(), Bytes(100, std::byte{0xff}), Bytes(std::size_t{2} << 20U)}) {
+    EXPECT_FALSE(decode_state(bytes, kShape));
+    EXPECT_FALSE(decode_record(bytes, kShape));
+    EXPECT_FALSE(decode_report(bytes, kShape));
+  }
+  const Bytes whole = encode(founded());
+  for (std::size_t size = 0; size < whole.size(); ++size) {
+    EXPECT_FALSE(decode_state(ByteView(whole).first(size), kShape)) << size;
+  }
+}
+
+TEST(MembershipCodec, refuses_a_state_of_another_shape) {
+  EXPECT_FALSE(refuses_state([](State& /*state*/) {}));
+  EXPECT_TRUE(refuses_state([](State& state) { state.placement.pop_back(); }));
+  EXPECT_TRUE(refuses_state([](State& state) { state.placement.push_back(state.placement[0]); }));
+  EXPECT_FALSE(decode_state(encode(founded()), {.places = 4, .groups = kShape.groups}));
+  EXPECT_FALSE(decode_state(encode(founded()), {.places = 2, .groups = kShape.groups}));
+}
+
+TEST(MembershipCodec, refuses_a_state_with_impossible_numbers) {
+  EXPECT_TRUE(refuses_state([](State& state) { state.version = 0; }));
+  EXPECT_TRUE(refuses_state([](State& state) { state.version = kHuge; }));
+  EXPECT_TRUE(refuses_state([](State& state) { state.foundation.ballot = kHuge; }));
+  EXPECT_TRUE(refuses_state([](State& state) { state.last_node = NodeId(kHuge); }));
+  EXPECT_TRUE(refuses_state([](State& state) { state.last_node = NodeId(2); }));
+  EXPECT_TRUE(refuses_state([](State& state) { state.founders = 0; }));
+  EXPECT_TRUE(refuses_state([](State& state) { state.founders = 4; }));
+}
+
+TEST(MembershipCodec, refuses_a_state_whose_nodes_contradict_each_other) {
+  EXPECT_TRUE(refuses_state([](State& state) { state.nodes[2].place = kSecond; }));
+  EXPECT_TRUE(refuses_state([](State& state) { state.nodes[0].place = Place(); }));
+  for (const NodeId id : {NodeId(), NodeId(2)}) {
+    EXPECT_TRUE(refuses_state([&](State& state) {
+      state.placement.assign(kShape.groups, first_configuration(2));
+      state.nodes[2].id = id;
+    }));
+  }
+}
+
+TEST(MembershipCodec, refuses_a_placement_that_is_empty_joint_or_on_a_stranger) {
+  EXPECT_TRUE(refuses_state([](State& state) { state.placement[1] = {}; }));
+  EXPECT_TRUE(refuses_state([](State& state) {
+    state.placement[1] = state.placement[1].step_towards(first_configuration(2)).value();
+  }));
+  EXPECT_TRUE(refuses_state([](State& state) { state.placement[1] = first_configuration(4); }));
+}
+
+TEST(MembershipCodec, refuses_a_record_with_an_id_or_a_state_but_not_both) {
+  EXPECT_FALSE(decode_record(encode(Record{.node = NodeId(1)}), kShape));
+  EXPECT_FALSE(decode_record(encode(Record{.state = founded()}), kShape));
+  EXPECT_FALSE(decode_record(encode(Record{.pledge = {.ballot = kHuge}}), kShape));
+}
+
+TEST(MembershipCodec, refuses_a_report_that_contradicts_itself_or_the_shape) {
+  EXPECT_FALSE(refuses_report([](Report& /*report*/) {}));
+  EXPECT_TRUE(refuses_report([](Report& report) { report.node = {}; }));
+  EXPECT_TRUE(refuses_report([](Report& report) {
+    report.state.reset();
+    report.version = 0;
+  }));
+  EXPECT_TRUE(refuses_report([](Report& report) { report.spare = {}; }));
+  EXPECT_TRUE(refuses_report([](Report& report) { ++report.version; }));
+  EXPECT_TRUE(refuses_report([](Report& report) { ++report.foundation.ballot; }));
+  EXPECT_TRUE(refuses_report([](Report& report) { report.reached.resize(kShape.places + 1); }));
+  EXPECT_TRUE(refuses_report([](Report& report) { report.replicas.pop_back(); }));
+  EXPECT_TRUE(refuses_report([](Report& report) { report.replicas.emplace_back(); }));
+  EXPECT_TRUE(refuses_report(
+      [](Report& report) { report.replicas[0] = static_cast<Condition>(kConditions); }));
+}
+
+}  // namespace
+}  // namespace godwit::membership

@@ -1,0 +1,102 @@
+#include "cluster/membership/founding.h"
+
+#include <gtest/gtest.h>
+
+#include <utility>
+
+#include "tests/unit/membership/values.h"
+
+namespace godwit::membership {
+namespace {
+
+class Founding : public testing::Test {
+ protected:
+  [[nodiscard]] FoundingStep step(Place self) const { return found(self, peers_, kShape.groups); }
+  [[nodiscard]] bool rests(Place self) const {
+    const FoundingStep next = step(self);
+    return !next.pledge && !next.founded && !next.wait;
+  }
+  void pledge(Place place, const Foundation& to) { peers_[index_of(place)].report.foundation = to; }
+  void all_pledge() {
+    for (const Place place : {kFirst, kSecond, kThird}) {
+      pledge(place, offer_);
+    }
+  }
+
+  const Foundation offer_{1, disk(1)};
+  Peers peers_{applicant(1), applicant(2), applicant(3)};
+};
+
+TEST_F(Founding, begins_with_an_offer_of_the_first_node_alone) {
+  EXPECT_EQ(step(kFirst).pledge, offer_);
+  EXPECT_FALSE(step(kFirst).founded);
+  EXPECT_TRUE(rests(kSecond));
+  EXPECT_TRUE(rests(kThird));
+}
+
+TEST_F(Founding, needs_the_pledge_of_every_node) {
+  pledge(kFirst, offer_);
+  EXPECT_TRUE(rests(kFirst));
+  EXPECT_EQ(step(kSecond).pledge, offer_);
+  pledge(kSecond, offer_);
+  EXPECT_TRUE(rests(kFirst));
+  pledge(kThird, offer_);
+  EXPECT_EQ(step(kFirst).founded, founded());
+  EXPECT_TRUE(rests(kSecond));
+  EXPECT_TRUE(rests(kThird));
+}
+
+// P-18: the node that does not report may have the data of a cluster.
+TEST_F(Founding, never_takes_silence_for_consent) {
+  for (const auto& [contact, obstacle] : {std::pair(Contact::kSilent, Obstacle::kSilent),
+                                          std::pair(Contact::kRefuses, Obstacle::kRefuses),
+                                          std::pair(Contact::kOutdated, Obstacle::kOutdated)}) {
+    all_pledge();
+    peers_.back() = {contact, {}};
+    for (const Place self : {kFirst, kSecond}) {
+      EXPECT_EQ(step(self).wait, (Wait{obstacle, kThird}));
+      EXPECT_FALSE(step(self).founded);
+      EXPECT_FALSE(step(self).pledge);
+    }
+  }
+}
+
+TEST_F(Founding, does_not_happen_on_the_remains_of_a_store) {
+  all_pledge();
+  for (const Place place : {kFirst, kSecond, kThird}) {
+    peers_[index_of(place)].report.has_remains = true;
+    EXPECT_EQ(step(kFirst).wait, (Wait{Obstacle::kRemains, place}));
+    EXPECT_FALSE(step(kFirst).founded);
+    peers_[index_of(place)].report.has_remains = false;
+  }
+}
+
+TEST_F(Founding, outbids_the_pledges_to_a_former_disk_of_the_first_node) {
+  pledge(kSecond, {4, disk(7)});
+  pledge(kThird, {6, disk(8)});
+  EXPECT_EQ(step(kFirst).pledge, (Foundation{7, disk(1)}));
+}
+
+TEST_F(Founding, outbids_a_pledge_with_its_own_ballot_and_another_founder) {
+  all_pledge();
+  pledge(kThird, {1, disk(7)});
+  EXPECT_TRUE(rests(kThird));
+  EXPECT_EQ(step(kFirst).pledge, (Foundation{2, disk(1)}));
+  EXPECT_FALSE(step(kFirst).founded);
+}
+
+TEST_F(Founding, moves_a_pledge_only_to_a_higher_ballot) {
+  pledge(kSecond, {5, disk(7)});
+  pledge(kFirst, {4, disk(1)});
+  EXPECT_TRUE(rests(kSecond));
+  pledge(kFirst, {6, disk(1)});
+  EXPECT_EQ(step(kSecond).pledge, (Foundation{6, disk(1)}));
+}
+
+TEST_F(Founding, follows_no_offer_but_that_of_the_first_node) {
+  pledge(kThird, {9, disk(3)});
+  EXPECT_TRUE(rests(kSecond));
+}
+
+}  // namespace
+}  // namespace godwit::membership

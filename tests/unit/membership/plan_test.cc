@@ -1,0 +1,193 @@
+#include "cluster/membership/plan.h"
+
+#include <gtest/gtest.h>
+
+#include <set>
+#include <string_view>
+#include <utility>
+
+#include "tests/unit/membership/values.h"
+
+namespace godwit::membership {
+namespace {
+
+class Plan : public testing::Test {
+ protected:
+  void know(const State& state) {
+    state_ = state;
+    peers_ = members(state);
+  }
+  Report& at(Place place) { return peers_[index_of(place)].report; }
+  [[nodiscard]] Decision decide() const { return plan(state_, peers_); }
+  [[nodiscard]] bool rests() const { return !decide().next && !decide().wait; }
+  [[nodiscard]] bool waits(Obstacle obstacle, Place place) const {
+    return !decide().next && decide().wait == Wait{obstacle, place};
+  }
+
+  State state_ = founded();
+  Peers peers_ = members(state_);
+};
+
+TEST_F(Plan, leaves_a_whole_cluster_alone) { EXPECT_TRUE(rests()); }
+
+TEST_F(Plan, gives_up_no_node_for_its_silence) {
+  peers_.back() = {};
+  EXPECT_TRUE(rests());
+}
+
+// --- admission -----------------------------------------------------------------------------------
+
+TEST_F(Plan, gives_an_applicant_the_place_a_new_id_and_all_replicas) {
+  peers_.back() = applicant(9);
+  EXPECT_EQ(decide().next, with_third_replaced());
+  EXPECT_FALSE(decide().wait);
+}
+
+TEST_F(Plan, admits_an_applicant_once) {
+  know(with_third_replaced());
+  peers_.back() = applicant(9);
+  EXPECT_TRUE(rests());
+}
+
+TEST_F(Plan, counts_ids_on_when_the_successor_is_lost_too) {
+  know(with_third_replaced());
+  peers_.back() = applicant(10);
+  EXPECT_EQ(decide().next.value().at(kThird), (Node{NodeId(5), kThird, disk(10)}));
+}
+
+TEST_F(Plan, takes_an_applicant_for_a_founder_only_if_it_is_pledged_and_unused) {
+  peers_.back() = applicant(3, state_.foundation);
+  EXPECT_TRUE(rests());
+  at(kThird).has_remains = true;
+  EXPECT_EQ(decide().next.value().at(kThird).id, NodeId(4));
+  peers_.back() = applicant(3, {2, disk(7)});
+  EXPECT_EQ(decide().next.value().at(kThird).id, NodeId(4));
+
+  know(founded({}));  // Such a cluster is older than pledges.
+  peers_.back() = applicant(3);
+  EXPECT_EQ(decide().next.value().at(kThird).id, NodeId(4));
+}
+
+TEST_F(Plan, admits_nobody_whose_spare_id_another_replica_has) {
+  peers_.back() = applicant(9);
+  at(kThird).spare = raft::ReplicaId(1);
+  EXPECT_FALSE(decide().next);
+}
+
+// --- obstacles -----------------------------------------------------------------------------------
+
+TEST_F(Plan, waits_for_a_node_that_the_majority_needs) {
+  peers_.back() = applicant(9);
+  for (const auto& [contact, obstacle] : {std::pair(Contact::kSilent, Obstacle::kSilent),
+                                          std::pair(Contact::kRefuses, Obstacle::kRefuses),
+                                          std::pair(Contact::kOutdated, Obstacle::kOutdated)}) {
+    peers_[1] = {contact, {}};
+    EXPECT_TRUE(waits(obstacle, kSecond)) << name_of(obstacle);
+  }
+}
+
+TEST_F(Plan, admits_neither_of_two_applicants) {
+  peers_[1] = applicant(8);
+  peers_[2] = applicant(9);
+  EXPECT_TRUE(waits(Obstacle::kEmpty, kThird));
+}
+
+TEST_F(Plan, admits_nobody_while_one_group_lacks_a_voting_majority) {
+  peers_.back() = applicant(9);
+  for (const Condition condition :
+       {Condition::kLearns, Condition::kReceives, Condition::kMissing}) {
+    at(kSecond).replicas.back() = condition;
+    EXPECT_FALSE(decide().next);
+    EXPECT_TRUE(decide().wait);
+  }
+  at(kSecond).replicas.back() = Condition::kLearns;
+  EXPECT_TRUE(waits(Obstacle::kIncomplete, kSecond));
+}
+
+TEST_F(Plan, replaces_no_node_that_another_one_still_reaches) {
+  peers_.back() = applicant(9);
+  at(kSecond).reached = {NodeId(1), NodeId(3)};
+  EXPECT_TRUE(waits(Obstacle::kStillRuns, kThird));
+}
+
+TEST_F(Plan, names_the_disk_of_a_node_that_was_replaced) {
+  know(with_third_replaced());
+  peers_.back() = member(founded(), kThird);
+  EXPECT_TRUE(waits(Obstacle::kReplacedDisk, kThird));
+}
+
+TEST_F(Plan, names_the_disk_of_another_cluster) {
+  peers_.back() = member(founded({1, disk(7)}), kThird);
+  EXPECT_TRUE(waits(Obstacle::kOtherCluster, kThird));
+  peers_.back() = member(state_, kThird);
+  at(kThird).disk = disk(7);
+  EXPECT_TRUE(waits(Obstacle::kOtherCluster, kThird));
+}
+
+TEST(Obstacles, have_distinct_names_and_advice_that_begins_with_the_address) {
+  std::set<std::string_view> names;
+  for (std::size_t number = 0; number < kObstacles; ++number) {
+    const auto obstacle = static_cast<Obstacle>(number);
+    EXPECT_TRUE(names.insert(name_of(obstacle)).second);
+    EXPECT_TRUE(describe(obstacle, "b:1").starts_with("b:1 "));
+    EXPECT_TRUE(describe(obstacle, "b:1").ends_with('.'));
+  }
+}
+
+// --- renewal -------------------------------------------------------------------------------------
+
+TEST_F(Plan, renews_only_the_replicas_that_a_member_misses) {
+  at(kSecond).replicas = {Condition::kVotes, Condition::kMissing, Condition::kLearns};
+  State next = state_;
+  next.version = 2;
+  next.placement[1] = configuration({replica_at(1, 1), replica_at(202, 2), replica_at(3, 3)});
+  EXPECT_EQ(decide().next, next);
+
+  know(next);
+  at(kSecond).replicas[1] = Condition::kMissing;  // The node has not made the replica yet.
+  EXPECT_TRUE(rests());
+}
+
+TEST_F(Plan, renews_what_it_can_and_keeps_a_group_that_two_nodes_miss) {
+  at(kSecond).replicas[1] = at(kThird).replicas[1] = Condition::kMissing;
+  EXPECT_TRUE(waits(Obstacle::kIncomplete, kThird));
+  at(kSecond).replicas[2] = Condition::kMissing;
+  const State next = decide().next.value();
+  EXPECT_EQ(next.placement[1], state_.placement[1]);
+  EXPECT_EQ(next.replica_on(raft::GroupId(2), NodeId(2)), raft::ReplicaId(202));
+}
+
+TEST_F(Plan, records_a_disk_that_was_unknown) {
+  state_.nodes[1].disk = {};
+  State next = founded();
+  next.version = 2;
+  EXPECT_EQ(decide().next, next);
+}
+
+// --- reports about another state -----------------------------------------------------------------
+
+// The votes in such a report may be those of replicas that the state has given up since.
+TEST_F(Plan, counts_no_votes_of_a_node_that_knows_another_version) {
+  know(with_third_replaced());
+  peers_.front() = applicant(10);
+  EXPECT_TRUE(decide().next);
+  at(kSecond).version = 1;
+  EXPECT_TRUE(rests());
+  at(kSecond).version = 3;
+  EXPECT_TRUE(rests());
+}
+
+TEST_F(Plan, renews_nothing_for_a_stale_report) {
+  know(with_third_replaced());
+  at(kSecond).replicas[1] = Condition::kMissing;
+  at(kSecond).version = 1;
+  EXPECT_TRUE(rests());
+}
+
+TEST_F(Plan, does_not_blame_a_member_of_a_newer_state) {
+  peers_.back() = member(with_third_replaced(), kThird);
+  EXPECT_TRUE(rests());
+}
+
+}  // namespace
+}  // namespace godwit::membership
