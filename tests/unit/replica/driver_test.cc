@@ -197,6 +197,16 @@ TEST_F(DriverTest, counts_messages_for_groups_that_are_not_here) {
   EXPECT_EQ(driver_.propose(GroupId(9), {}).error(), raft::ProposeError::kNotLeader);
 }
 
+TEST_F(DriverTest, gives_a_new_replica_no_message_for_the_one_that_it_replaces) {
+  driver_.add({GroupId(1), ReplicaId(9)}, {});
+  driver_.receive(
+      NodeId(2),
+      {.messages = {{GroupId(1), ReplicaId(2), ReplicaId(1), raft::Term(1), raft::Heartbeat{}}}});
+  driver_.turn();
+  EXPECT_EQ(probe_.for_nobody(), 1);
+  EXPECT_TRUE(frames_.empty());
+}
+
 TEST_F(DriverTest, marks_what_is_durable_and_compacts_what_is_saved) {
   add(1, {1});
   pass(std::chrono::seconds(2));
