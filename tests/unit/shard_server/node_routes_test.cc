@@ -126,6 +126,18 @@ TEST_F(NodeRoutesTest, begin_anew_after_a_loss) {
   EXPECT_EQ(there_.known, 2);
 }
 
+TEST_F(NodeRoutesTest, of_a_former_member_leave_every_front) {
+  here_.change({.filter = "a"});
+  exchange();
+  here_.change({.filter = "b"});
+  here_.write_to(there_);  // The fronts confirm this route only after the removal.
+  there_.peer_sessions.remove(kFirst);
+  there_.routes.forget(kFirst, there_.answers);
+  there_.read_answers();
+  EXPECT_EQ(there_.known, 0);
+  EXPECT_TRUE(there_.peer_sessions.partners().empty());
+}
+
 class ManyNodeRoutes : public NodeRoutesTest {
  protected:
   static constexpr int kSlices = 3;

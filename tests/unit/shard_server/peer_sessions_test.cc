@@ -78,6 +78,19 @@ TEST_F(PeerSessionsTest, another_process_of_the_node_begins_anew) {
   EXPECT_FALSE(there_.hear(kHere, written(1), now_).in_order);
 }
 
+// The end of a stream and the last answers of a shard come after the removal. Neither may make the
+// node a partner again.
+TEST_F(PeerSessionsTest, a_partner_that_was_removed_does_not_come_back) {
+  there_.to(kHere).read_queries.push_back({ShardId(0), 1});
+  const std::vector<BatchTo> late = take(there_);
+  here_.remove(kThere);
+  here_.lost(kThere);
+  here_.to(kThere).read_queries.push_back({ShardId(0), 1});
+  EXPECT_FALSE(here_.hear(kThere, late.at(0).peer_batch, now_).in_order);
+  EXPECT_TRUE(here_.partners().empty());
+  EXPECT_TRUE(take(here_).empty());
+}
+
 // P-20: a message that another node relays is older than a later direct peer batch.
 TEST_F(PeerSessionsTest, what_is_relayed_does_not_come_behind_what_is_newer) {
   const records::PeerBatch old = written(1);

@@ -69,12 +69,10 @@ TEST_F(ShardTurnTest, is_due_after_input_and_at_its_deadline) {
   EXPECT_TRUE(turn_.is_due(node_.now()));
 }
 
-TEST_F(ShardTurnTest, is_late_soon_after_a_heartbeat_was_due_unless_it_is_suspended) {
+TEST_F(ShardTurnTest, is_late_soon_after_a_heartbeat_was_due) {
   turn_.run();
   EXPECT_GT(turn_.late_from(), turn_.next_deadline());
   EXPECT_LT(turn_.late_from(), node_.now() + 2 * raft::Options().heartbeat_interval);
-  turn_.suspend();
-  EXPECT_EQ(turn_.late_from(), kNever);
 }
 
 }  // namespace

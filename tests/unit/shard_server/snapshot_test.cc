@@ -8,6 +8,7 @@
 #include "cluster/replica/message_codec.h"
 #include "tests/testkit/cluster_traffic.h"
 #include "tests/testkit/server_cluster.h"
+#include "tests/unit/shard_server/values.h"
 
 namespace godwit::shard_server {
 namespace {
@@ -44,7 +45,7 @@ class SnapshotTest : public testing::Test {
     }
   }
   StateRows leaders_state() {
-    return state_rows(cluster_.disk(*cluster_.leader(kCopiedShard)), kCopiedShard);
+    return state_rows(cluster_.disk(cluster_.leader(kCopiedShard).value()), kCopiedShard);
   }
   std::size_t a_follower() { return (cluster_.leader(kCopiedShard).value() + 1) % kNodes; }
   // Cuts off a follower until it lacks entries that the other logs no longer have.
@@ -95,6 +96,7 @@ TEST_F(SnapshotTest, needs_no_second_one_while_others_publish_on) {
 // The power fails after each round of the snapshot's transfer and installation. All, some or none
 // of the unsynced writes survive.
 TEST_F(SnapshotTest, leaves_the_old_state_or_the_new_one_whenever_power_fails) {
+  cluster_.rounds(kRoundsOfTenSeconds);  // The shard reaches its home, and keeps that leader.
   const std::size_t away = lose_a_follower();
   const StateRows before = state_rows(cluster_.disk(away), kCopiedShard);
   int olds = 0;
