@@ -3,8 +3,8 @@ list(APPEND sources certified_name_test.cc)
 list(APPEND sources repeat_filter_test.cc)
 # Debian's gRPC is not built for the thread sanitizer, which would take its locks for none.
 if(NOT GODWIT_SANITIZE MATCHES "thread")
-  list(APPEND sources hostile_test.cc leaks.cc peers_test.cc raw_stream.cc relay.cc test_node.cc
-       tls_test.cc)
+  list(APPEND sources guests_test.cc hostile_test.cc leaks.cc peers_test.cc raw_stream.cc relay.cc
+       test_node.cc tls_test.cc)
 endif()
 
 add_room_test(peer

@@ -34,7 +34,7 @@ class Hostile : public testing::Test {
 
   Hostile() {
     other_.self.address = "localhost:1";
-    node_.connect({other_.self.address});
+    node_.connect({{other_.self.address, other_.self.node, other_.self.disk}});
   }
 
   [[nodiscard]] RawStream call(const std::string& method = "/godwit.peer.v1/data") {

@@ -111,7 +111,7 @@ TEST(Peers, a_node_that_comes_back_is_another_process) {
   settings.listen = "127.0.0.1" + address.substr(address.rfind(':'));
   settings.self.address = address;
   TestNode again(settings);
-  again.connect({one.address()});
+  again.connect({one.member()});
   again.wait_for_peer(one.id());
   one.wait_for_peer(again.id());
   const std::vector<Id> processes = one.processes(again.id());
@@ -191,7 +191,7 @@ TEST(Peers, a_node_of_the_first_feature_level_gets_no_pulses) {
 TEST(Peers, a_node_that_stays_away_is_logged_once_for_each_cause) {
   TestNode one(settings_of(1));
   Relay relay;  // It keeps the port, and closes every connection because it leads nowhere.
-  one.connect({relay.address()});
+  one.connect({{relay.address(), NodeId(2), {}}});
   one.wait_for_failed_dial(12);
   // A connection may be closed or reset, which are different causes.
   std::set<std::string> causes;
@@ -208,10 +208,11 @@ TEST(Peers, a_node_that_stays_away_is_logged_once_for_each_cause) {
 void expect_refused(const Settings& settings, Refusal why) {
   TestNode one(settings_of(1));
   TestNode other(settings);
-  one.connect({other.address()});
-  other.connect({one.address()});
+  one.connect({other.member()});
+  other.connect({one.member()});
   one.wait_for_refusal(why);
   other.wait_for_refusal(why);
+  one.wait_for_dial_refused(other.address(), why);
   EXPECT_EQ(one.metric("godwit_peers_up"), 0);
   EXPECT_EQ(other.metric("godwit_peers_up"), 0);
 }
@@ -225,7 +226,7 @@ TEST(Peers, another_cluster_is_refused) {
 TEST(Peers, a_refusal_that_lasts_is_logged_once_and_both_sides_know_of_it) {
   TestNode one(settings_of(1));
   TestNode stranger(settings_of(2));
-  stranger.connect({one.address()});
+  stranger.connect({one.member()});
   one.wait_for_refusal(Refusal::kWrongAddress);
   stranger.wait_for_failed_dial(stranger.metric("godwit_peer_dials_failed_total") + 5);
   EXPECT_EQ(one.lines_with("reason=wrong_address").size(), 1U);
@@ -242,16 +243,26 @@ TEST(Peers, a_version_too_far_away_is_refused) {
   expect_refused(settings, Refusal::kWrongVersion);
 }
 
-TEST(Peers, a_copy_of_this_node_is_refused) { expect_refused(settings_of(1), Refusal::kNodeTwice); }
+TEST(Peers, a_copy_of_this_node_is_refused_at_the_address_of_another) {
+  TestNode one(settings_of(1));
+  TestNode copy(settings_of(1));
+  one.connect({{copy.address(), NodeId(2), {}}});
+  copy.connect({{one.address(), NodeId(2), {}}});
+  one.wait_for_refusal(Refusal::kUnknownNode);
+  copy.wait_for_refusal(Refusal::kUnknownNode);
+  EXPECT_EQ(one.metric("godwit_peers_up"), 0);
+  EXPECT_EQ(copy.metric("godwit_peers_up"), 0);
+}
 
 TEST(Peers, a_copy_of_another_node_is_refused_as_long_as_that_is_there) {
   TestNode one(settings_of(1));
   TestNode two(settings_of(2));
   introduce({&one, &two});
-  TestNode copy(settings_of(2));
-  one.connect({two.address(), copy.address()});
-  copy.connect({one.address()});
-  one.wait_for_refusal(Refusal::kNodeTwice);
+  Settings settings = settings_of(2);
+  settings.self.address = two.address();
+  TestNode copy(settings);
+  copy.connect({one.member()});
+  copy.wait_for_dial_refused(one.address(), Refusal::kNodeTwice);
   EXPECT_EQ(copy.metric("godwit_peers_up"), 0);
   EXPECT_EQ(one.processes(two.id()).size(), 1U);
   EXPECT_EQ(one.wait_for_outcome(one.send(two.id(), StreamKind::kRaft, "x")), Outcome::kDelivered);
@@ -261,13 +272,13 @@ TEST(Peers, a_copy_of_another_node_is_refused_as_long_as_that_is_there) {
 TEST(Peers, a_stranger_is_refused) {
   TestNode one(settings_of(1));
   TestNode two(settings_of(2));
-  two.connect({one.address()});
+  two.connect({one.member()});
   one.wait_for_refusal(Refusal::kWrongAddress);
 }
 
 TEST(Peers, without_certificates_nobody_elsewhere_is_dialed) {
   TestNode one(settings_of(1));
-  one.connect({"192.0.2.1:7000"});
+  one.connect({{"192.0.2.1:7000", NodeId(2), {}}});
   one.wait_for_event("peer_needs_certificates");
   EXPECT_EQ(one.metric("godwit_peer_dials_failed_total"), 0);
 }
@@ -282,6 +293,7 @@ TEST(Peers, a_port_in_use_is_an_error_at_the_start) {
     void sent(const std::vector<Sent>& /*outcomes*/) override {}
     void peer_up(const Identity& /*peer*/, std::uint32_t /*level*/) override {}
     void peer_down(const Identity& /*peer*/) override {}
+    void dial_failed(const std::string& /*address*/, std::optional<Refusal> /*why*/) override {}
     [[nodiscard]] Instant now() const override { return {}; }
     [[nodiscard]] std::uint64_t next_u64() override { return 0; }
     void write(LogLevel /*level*/, std::string_view /*line*/, std::string_view /*event*/,

@@ -37,7 +37,7 @@ Settings settings_of(std::uint64_t number) {
   return settings;
 }
 
-TestNode::TestNode(const Settings& settings) : id_(settings.self.node) {
+TestNode::TestNode(const Settings& settings) : id_(settings.self.node), disk_(settings.self.disk) {
   auto started = Peers::start(settings, {*this, *this, *this, *this, metrics_});
   if (!started) {
     ADD_FAILURE() << started.error().text;
@@ -109,6 +109,10 @@ void TestNode::wait_for_refusal(Refusal why) {
 
 void TestNode::wait_for_failed_dial(std::int64_t count) {
   wait_until("a dial in vain", [&] { return metric("godwit_peer_dials_failed_total") >= count; });
+}
+
+void TestNode::wait_for_dial_refused(const std::string& address, Refusal why) {
+  wait_until("a dial that is refused", [&] { return failed_dials_.contains({address, why}); });
 }
 
 void TestNode::wait_for_event(std::string_view event) {
@@ -185,6 +189,12 @@ void TestNode::peer_down(const Identity& peer) {
   changed_.notify_all();
 }
 
+void TestNode::dial_failed(const std::string& address, std::optional<Refusal> why) {
+  const std::lock_guard lock(mutex_);
+  failed_dials_.emplace(address, why);
+  changed_.notify_all();
+}
+
 Instant TestNode::now() const {
   return Instant(std::chrono::steady_clock::now().time_since_epoch());
 }
@@ -197,12 +207,12 @@ void TestNode::write(LogLevel /*level*/, std::string_view line, std::string_view
 }
 
 void introduce(const std::vector<TestNode*>& nodes) {
-  std::vector<std::string> addresses;
+  std::vector<Members::One> members;
   for (const TestNode* node : nodes) {
-    addresses.push_back(node->address());
+    members.push_back(node->member());
   }
   for (TestNode* node : nodes) {
-    node->connect(addresses);
+    node->connect(members);
   }
   for (TestNode* node : nodes) {
     for (const TestNode* other : nodes) {

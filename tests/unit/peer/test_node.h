@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -33,7 +34,10 @@ class TestNode final : Receiver, Clock, Random, LogSink {
   [[nodiscard]] const std::string& address() const { return peers_->address(); }
   [[nodiscard]] int port() const { return peers_->port(); }
   [[nodiscard]] NodeId id() const { return id_; }
-  void connect(const std::vector<std::string>& addresses) { peers_->connect(addresses); }
+  // Returns how other nodes know this one as a member.
+  [[nodiscard]] Members::One member() const { return {address(), id_, disk_}; }
+  void connect(const std::vector<Members::One>& all) { connect_as({.self = id_, .all = all}); }
+  void connect_as(const Members& members) { peers_->connect(members); }
   void stop() { peers_->stop(); }
   void renew(const Tls& tls) { peers_->renew(tls); }
 
@@ -48,6 +52,8 @@ class TestNode final : Receiver, Clock, Random, LogSink {
   [[nodiscard]] Outcome wait_for_outcome(SendToken token);
   void wait_for_refusal(Refusal why);
   void wait_for_failed_dial(std::int64_t count = 1);
+  // Waits until the Receiver is told of a dial that has failed for this reason.
+  void wait_for_dial_refused(const std::string& address, Refusal why);
   void wait_for_event(std::string_view event);  // Waits for a line of the node's log.
 
   [[nodiscard]] std::vector<Message> messages();
@@ -62,6 +68,7 @@ class TestNode final : Receiver, Clock, Random, LogSink {
   void sent(const std::vector<Sent>& outcomes) override;
   void peer_up(const Identity& peer, std::uint32_t level) override;
   void peer_down(const Identity& peer) override;
+  void dial_failed(const std::string& address, std::optional<Refusal> why) override;
   [[nodiscard]] Instant now() const override;
   [[nodiscard]] std::uint64_t next_u64() override { return 0; }
   void write(LogLevel level, std::string_view line, std::string_view event,
@@ -71,6 +78,7 @@ class TestNode final : Receiver, Clock, Random, LogSink {
   void wait_until(const char* what, const std::function<bool()>& condition);
 
   const NodeId id_;
+  const Id disk_;
   MetricSheet metrics_;
   std::mutex mutex_;  // Guards the fields below, up to `peers_`.
   std::condition_variable changed_;
@@ -78,13 +86,14 @@ class TestNode final : Receiver, Clock, Random, LogSink {
   std::uint64_t last_token_ = 0;
   std::set<NodeId> up_;
   std::vector<std::pair<NodeId, Id>> came_up_;
+  std::set<std::pair<std::string, std::optional<Refusal>>> failed_dials_;
   std::vector<Message> messages_;
   std::map<SendToken, Outcome> outcomes_;
   std::vector<std::string> log_;
   std::unique_ptr<Peers> peers_;
 };
 
-// Gives every node the addresses of all others, and waits until all are connected.
+// Makes all these nodes members for each other, and waits until all are connected.
 void introduce(const std::vector<TestNode*>& nodes);
 
 }  // namespace godwit::peer::test

@@ -29,7 +29,7 @@ class PeerTls : public testing::Test {
  protected:
   // Node 1 knows node 2, and node 2 calls it. Returns how the call ends.
   [[nodiscard]] std::string call_of(const Settings& other) {
-    node_.connect({other.self.address});
+    node_.connect({{other.self.address, other.self.node, other.self.disk}});
     RawStream stream(other, node_.address(), "/godwit.peer.v1/raft");
     stream.write(encode({.identity = other.self}));
     return stream.end();
@@ -92,8 +92,8 @@ TEST_F(PeerTls, an_error_of_grpc_that_repeats_is_logged_once_and_counted_each_ti
 TEST_F(PeerTls, certificates_are_renewed_while_a_node_runs) {
   TestCa next("the next CA");
   TestNode other(settings_with(2, certified(next, "localhost")));
-  node_.connect({other.address()});
-  other.connect({node_.address()});
+  node_.connect({other.member()});
+  other.connect({node_.member()});
   other.wait_for_failed_dial();
   node_.renew(certified(next, "localhost"));
   introduce({&node_, &other});
@@ -129,8 +129,8 @@ TEST_F(PeerTls, a_node_is_not_believed_with_a_certificate_of_another_ca) {
   Tls tls = certified(foreign, "localhost");
   tls.cluster_ca = ca_.certificate().pem;
   TestNode impostor(settings_with(2, tls));
-  node_.connect({impostor.address()});
-  impostor.connect({node_.address()});
+  node_.connect({impostor.member()});
+  impostor.connect({node_.member()});
   node_.wait_for_failed_dial();
   EXPECT_EQ(node_.metric("godwit_peers_up"), 0);
 }

@@ -75,7 +75,9 @@ class Node final : PeerEventReceiver, Clock, Random, LogSink {
 
   [[nodiscard]] NodeId id() const { return id_; }
   [[nodiscard]] const std::string& address() const { return peers_->address(); }
-  void connect(const std::vector<std::string>& addresses) { peers_->connect(addresses); }
+  void connect(const Node& other) {
+    peers_->connect({.self = id_, .all = {{other.address(), other.id(), std::nullopt}}});
+  }
   [[nodiscard]] PeerTransport& post() { return transport_; }
   void stop_reading() { has_room_ = false; }
   void let_pass(Duration time) { transport_clock_.move(time); }
@@ -153,9 +155,8 @@ class Node final : PeerEventReceiver, Clock, Random, LogSink {
 class PeerTransportTest : public testing::Test {
  protected:
   PeerTransportTest() {
-    const std::vector<std::string> addresses = {one_.address(), other_.address()};
-    one_.connect(addresses);
-    other_.connect(addresses);
+    one_.connect(other_);
+    other_.connect(one_);
     one_.wait_for_way_to(other_);
     other_.wait_for_way_to(one_);
     one_.forget();
