@@ -12,11 +12,11 @@ class FakeOperations final : public Operations {
  public:
   [[nodiscard]] Readiness readiness() const override { return state; }
   [[nodiscard]] Version version() const override { return {"0.1.0", "abc\"def", "release"}; }
-  [[nodiscard]] std::vector<ClusterNode> cluster() const override { return nodes; }
+  [[nodiscard]] Cluster cluster() const override { return page; }
   [[nodiscard]] const std::vector<const MetricSheet*>& sheets() const override { return all; }
 
   Readiness state = Readiness::kReady;
-  std::vector<ClusterNode> nodes;
+  Cluster page;
   std::vector<const MetricSheet*> all;
 };
 
@@ -39,6 +39,13 @@ TEST_F(HandlersTest, is_ready_only_while_clients_are_taken) {
   const Response response = get("/readyz");
   EXPECT_EQ(response.status, 503U);
   EXPECT_EQ(response.body, "not ready: stopping\n");
+}
+
+TEST_F(HandlersTest, is_not_ready_while_replicas_are_copied) {
+  operations_.state = Readiness::kCopying;
+  EXPECT_EQ(get("/readyz").status, 503U);
+  EXPECT_EQ(get("/readyz").body, "not ready: copying replicas from the other nodes\n");
+  EXPECT_NE(get("/metrics").body.find("godwit_not_ready{reason=\"copying\"} 1"), std::string::npos);
 }
 
 TEST_F(HandlersTest, metrics_say_whether_it_is_ready_and_why_not) {
@@ -64,17 +71,34 @@ TEST_F(HandlersTest, version_is_json) {
             "{\"version\":\"0.1.0\",\"revision\":\"abc\\\"def\",\"build\":\"release\"}\n");
 }
 
-TEST_F(HandlersTest, cluster_lists_all_nodes) {
-  EXPECT_EQ(get("/cluster").body, "{\"nodes\":[]}\n");
-  operations_.nodes = {{.node = 2,
-                        .address = "mq-2.example:7000",
-                        .state = "up",
-                        .reaches = {1, 3},
-                        .clients = 5,
-                        .shards_led = 21}};
+TEST_F(HandlersTest, cluster_lists_all_nodes_and_has_null_for_what_is_not_known) {
+  EXPECT_EQ(get("/cluster").body, "{\"nodes\":[],\"version\":0,\"waits_for\":null}\n");
+  operations_.page.nodes = {{.node = 2,
+                             .address = "mq-2.example:7000",
+                             .state = "up",
+                             .reaches = {1, 3},
+                             .clients = 5,
+                             .shards_led = 21}};
   EXPECT_EQ(get("/cluster").body,
-            "{\"nodes\":[{\"node\":2,\"address\":\"mq-2.example:7000\",\"state\":\"up\","
-            "\"reaches\":[1,3],\"clients\":5,\"shards_led\":21}]}\n");
+            R"({"nodes":[{"node":2,"address":"mq-2.example:7000","id":null,"disk":null,)"
+            R"("state":"up","reaches":[1,3],"clients":5,"shards_led":21,"replicas":null}],)"
+            R"("version":0,"waits_for":null})"
+            "\n");
+}
+
+TEST_F(HandlersTest, cluster_shows_ids_disks_copies_and_what_it_waits_for) {
+  const ClusterReplicas replicas{
+      .voting = 5, .copying = 59, .missing = 1, .receiving = {7, 9}, .copied_bytes = 1'000};
+  operations_.page = {
+      .nodes = {{.node = 3, .address = "c:1", .id = 4, .disk = "ab", .replicas = replicas}},
+      .version = 2,
+      .wait = {{.reason = "silent", .address = "b:1", .detail = "Start it."}}};
+  EXPECT_EQ(get("/cluster").body,
+            R"({"nodes":[{"node":3,"address":"c:1","id":4,"disk":"ab","state":"","reaches":[],)"
+            R"("clients":0,"shards_led":0,"replicas":{"voting":5,"copying":59,"missing":1,)"
+            R"("receiving":[7,9],"copied_bytes":1000}}],"version":2,)"
+            R"("waits_for":{"reason":"silent","address":"b:1","detail":"Start it."}})"
+            "\n");
 }
 
 TEST_F(HandlersTest, metrics_are_of_all_sheets) {

@@ -3,9 +3,13 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <array>
 #include <filesystem>
 #include <fstream>
+#include <memory>
+#include <vector>
 
+#include "base/encoding/hex.h"
 #include "broker/app/config/check.h"
 #include "broker/app/config/cluster_plan.h"
 #include "broker/app/config/sources/setting.h"
@@ -46,11 +50,12 @@ std::string mistakes(const ClusterConfig& cluster, bool has_store = true) {
 TEST(ClusterConfig, has_members_of_whom_this_node_is_one) {
   EXPECT_THAT(mistakes(local_cluster()), IsEmpty());
   const ClusterPlan plan = plan_of(local_cluster(3));
-  EXPECT_EQ(plan.self, NodeId(3));
-  EXPECT_EQ(plan.node_at("127.0.0.1:7001"), NodeId(2));
-  EXPECT_EQ(plan.node_at("127.0.0.1:7003"), std::nullopt);
-  EXPECT_EQ(plan.replicas().voters().size(), 3U);
+  EXPECT_EQ(plan.self, membership::Place(3));
+  EXPECT_EQ(plan.place_of("127.0.0.1:7001"), membership::Place(2));
+  EXPECT_EQ(plan.place_of("127.0.0.1:7003"), std::nullopt);
+  EXPECT_EQ(plan.places(), 3U);
   EXPECT_TRUE(plan_of({}).is_alone());
+  EXPECT_EQ(plan_of({}).places(), 1U);
 }
 
 TEST(ClusterConfig, is_refused_with_all_its_mistakes) {
@@ -84,21 +89,62 @@ class ClusterStore : public StoreTest {
     const auto store = NodeStore::open(config_, log_, plan_of(cluster));
     return store ? "" : store.error().front().text;
   }
+  std::unique_ptr<NodeStore> open_as(int self) {
+    return NodeStore::open(config_, log_, plan_of(local_cluster(self))).value();
+  }
+  // Writes what a node writes when it becomes a founder.
+  void become_founder(int self) {
+    const auto store = open_as(self);
+    const auto id = static_cast<std::uint64_t>(self);
+    const membership::State state =
+        membership::first_state({}, std::array<membership::DiskId, 3>{}, config_.shards + 1U);
+    std::vector<replica::NewReplica> replicas;
+    for (std::uint32_t group = 0; group < state.placement.size(); ++group) {
+      replicas.push_back({raft::GroupId(group), raft::ReplicaId(id), state.placement[group]});
+    }
+    storage::Batch record;
+    shard_server::put_record({.node = NodeId(id), .state = state}, record);
+    store->cycle().create(replicas, record);
+  }
 };
 
+TEST_F(ClusterStore, that_is_new_has_no_id_and_no_replicas) {
+  for (const int self : {2, 2, 1}) {
+    const auto store = open_as(self);
+    EXPECT_EQ(store->node(), NodeId());
+    EXPECT_EQ(store->member().record, membership::Record());
+    const std::vector<FoundReplica> shards = store->take_shards();
+    ASSERT_EQ(shards.size(), 4U);
+    EXPECT_EQ(shards.back().id, raft::ReplicaId());
+  }
+}
+
 TEST_F(ClusterStore, belongs_to_one_node_of_one_cluster) {
-  EXPECT_EQ(start(local_cluster(2)), "");
-  EXPECT_EQ(start(local_cluster(2)), "");
+  become_founder(2);
+  EXPECT_EQ(open_as(2)->node(), NodeId(2));
   EXPECT_THAT(start(local_cluster(1)), HasSubstr("this is the directory of node 2"));
-  EXPECT_THAT(start({}), HasSubstr("was made by a cluster of 3 nodes"));
   ClusterConfig other = local_cluster(2);
   other.id.back() = '0';
   EXPECT_THAT(start(other), HasSubstr("this store is of the cluster"));
 }
 
-TEST_F(ClusterStore, of_a_node_alone_stays_alone) {
-  EXPECT_EQ(start({}), "");
+// What an entry does depends on whether the node is alone. A log that was replayed in the other
+// mode would give sessions other epochs, and acknowledged subscriptions would be gone.
+TEST_F(ClusterStore, of_a_node_alone_stays_alone_even_under_its_own_cluster_id) {
+  ClusterConfig same_id = local_cluster();
+  same_id.id = to_hex(open()->cluster_id().bytes);
+  write_entries(*open(), 1);
   EXPECT_THAT(start(local_cluster()), HasSubstr("this store is of the cluster"));
+  EXPECT_THAT(start(same_id), HasSubstr("the store was made by a node alone"));
+  EXPECT_EQ(open()->take_shards().back().recovered.entries.size(), 1U);
+}
+
+TEST_F(ClusterStore, of_an_applicant_or_a_member_is_refused_by_a_node_alone) {
+  EXPECT_EQ(start(local_cluster()), "");
+  EXPECT_THAT(start({}), HasSubstr("the store was made by a node of a cluster"));
+  become_founder(1);
+  EXPECT_THAT(start({}), HasSubstr("the store was made by a node of a cluster"));
+  EXPECT_EQ(start(local_cluster()), "");
 }
 
 TEST_F(ClusterStore, of_a_member_is_never_told_to_begin_anew) {
@@ -108,7 +154,7 @@ TEST_F(ClusterStore, of_a_member_is_never_told_to_begin_anew) {
   // Before the node has met any other node, the id in the store may be the wrong one.
   EXPECT_THAT(start(mistyped), HasSubstr("name another directory"));
 
-  ASSERT_TRUE(Companions::load(config_.directory, 2)->meet(NodeId(2), {}));
+  ASSERT_TRUE(keep_companions(config_.directory, {{NodeId(2), {}}}));
   const auto keeps_it = AllOf(HasSubstr("Do not empty"), Not(HasSubstr("another directory")));
   EXPECT_THAT(start(mistyped), AllOf(keeps_it, HasSubstr("Set cluster.id as on the other nodes"),
                                      Not(HasSubstr(std::string(kId)))));
@@ -117,59 +163,89 @@ TEST_F(ClusterStore, of_a_member_is_never_told_to_begin_anew) {
   EXPECT_THAT(start(local_cluster()), keeps_it);
 }
 
-TEST_F(ClusterStore, counts_the_entries_that_it_starts_with) {
-  write_entries(**NodeStore::open(config_, log_, plan_of(local_cluster())), 1);
-  EXPECT_EQ((*NodeStore::open(config_, log_, plan_of(local_cluster())))->entries_at_start(), 4U);
+TEST_F(ClusterStore, has_the_entries_of_its_last_run) {
+  become_founder(1);
+  write_entries(*open_as(1), 1);
+  const auto store = open_as(1);
+  EXPECT_EQ(store->member().replicas.size(), 1U);
+  for (const FoundReplica& shard : store->take_shards()) {
+    EXPECT_EQ(shard.id, raft::ReplicaId(1));
+    EXPECT_EQ(shard.recovered.entries.size(), 1U);
+  }
 }
 
-TEST_F(ClusterStore, is_not_told_to_accept_a_loss) {
-  write_entries(**NodeStore::open(config_, log_, plan_of(local_cluster())), 1);
+// P-13: such replicas must not vote, and the other nodes can fill new ones.
+TEST_F(ClusterStore, starts_without_the_replicas_that_may_have_lost_something) {
+  become_founder(1);
+  write_entries(*open_as(1), 1);
   std::filesystem::remove(folder_.path("node/markers"));
+  for (int start = 0; start < 2; ++start) {
+    const auto store = open_as(1);
+    EXPECT_EQ(store->node(), NodeId(1));
+    for (const FoundReplica& shard : store->take_shards()) {
+      EXPECT_EQ(shard.id, raft::ReplicaId());
+      EXPECT_THAT(shard.damage, HasSubstr("the end marker is missing"));
+    }
+  }
+}
+
+TEST_F(ClusterStore, that_has_lost_all_rows_is_not_told_to_accept_the_loss) {
+  become_founder(1);
+  std::vector<std::filesystem::path> files;
+  for (const auto& file : std::filesystem::directory_iterator(folder_.path("node/rows"))) {
+    files.push_back(file.path());
+  }
+  for (const std::filesystem::path& file : files) {
+    if (file.extension() == ".log") {
+      std::filesystem::remove(file);
+    }
+  }
   const auto store = NodeStore::open(config_, log_, plan_of(local_cluster()));
   ASSERT_FALSE(store);
   EXPECT_THAT(store.error().back().text,
-              AllOf(HasSubstr("The others go on without it"), Not(HasSubstr("accept-loss"))));
+              AllOf(HasSubstr("Move the directory away"), Not(HasSubstr("accept-loss"))));
 }
 
 // --- companions ----------------------------------------------------------------------------------
 
-peer::Id disk(int number) { return {std::byte(number)}; }
+membership::DiskId disk(int number) { return {std::byte(number)}; }
 
-TEST(Companions, are_known_for_ever) {
+TEST(CompanionsFile, has_the_nodes_that_were_kept_last) {
   const TemporaryFolder folder;
-  auto companions = Companions::load(folder.path(""), 2).value();
-  EXPECT_FALSE(companions.knows_all());
-  ASSERT_TRUE(companions.meet(NodeId(2), disk(7)));
-  EXPECT_FALSE(companions.knows_all());
-  ASSERT_TRUE(companions.meet(NodeId(3), disk(8)));
-  ASSERT_TRUE(companions.meet(NodeId(3), disk(9)));  // A second disk is refused and not recorded.
-  const auto again = Companions::load(folder.path(""), 2).value();
-  EXPECT_TRUE(again.knows_all());
-  EXPECT_EQ(again.disks().at(NodeId(2)), disk(7));
-  EXPECT_EQ(again.disks().at(NodeId(3)), disk(8));
-}
-
-// The id of a disk is random, so it may look like line ends or like UTF-16.
-TEST(Companions, are_read_back_whatever_bytes_their_disks_have) {
-  for (const int byte : {0x00, 0x0A, 0x0D, 0x41, 0xFE, 0xFF}) {
-    peer::Id id{};
-    id.fill(std::byte(byte));
-    id[1] = std::byte{0x0A};
-    const TemporaryFolder folder;
-    ASSERT_TRUE(Companions::load(folder.path(""), 2)->meet(NodeId(2), id));
-    const auto again = Companions::load(folder.path(""), 2);
-    ASSERT_TRUE(again) << again.error().text;
-    EXPECT_EQ(again->disks().at(NodeId(2)), id);
+  EXPECT_FALSE(has_companions(folder.path("")));
+  EXPECT_EQ(read_companions(folder.path("")).value(), Companions());
+  for (const Companions& companions : {Companions{{NodeId(2), disk(7)}, {NodeId(3), disk(8)}},
+                                       Companions{{NodeId(2), disk(7)}, {NodeId(4), disk(9)}}}) {
+    ASSERT_TRUE(keep_companions(folder.path(""), companions));
+    EXPECT_TRUE(has_companions(folder.path("")));
+    EXPECT_EQ(read_companions(folder.path("")).value(), companions);
   }
 }
 
-TEST(Companions, that_are_damaged_are_not_believed) {
+// The id of a disk is random, so it may look like line ends or like UTF-16.
+TEST(CompanionsFile, is_read_back_whatever_bytes_the_disks_have) {
+  for (const int byte : {0x00, 0x0A, 0x0D, 0x41, 0xFE, 0xFF}) {
+    membership::DiskId id{};
+    id.fill(std::byte(byte));
+    id[1] = std::byte{0x0A};
+    const TemporaryFolder folder;
+    ASSERT_TRUE(keep_companions(folder.path(""), {{NodeId(2), id}}));
+    const auto again = read_companions(folder.path(""));
+    ASSERT_TRUE(again) << again.error().text;
+    EXPECT_EQ(again->at(NodeId(2)), id);
+  }
+}
+
+TEST(CompanionsFile, that_is_damaged_is_not_believed_and_is_written_anew) {
   const TemporaryFolder folder;
-  ASSERT_TRUE(Companions::load(folder.path(""), 2)->meet(NodeId(2), disk(7)));
+  const Companions kept{{NodeId(2), disk(7)}};
+  ASSERT_TRUE(keep_companions(folder.path(""), kept));
   std::ofstream(folder.path("companions"), std::ios::app) << "x";
-  const auto companions = Companions::load(folder.path(""), 2);
+  const auto companions = read_companions(folder.path(""));
   ASSERT_FALSE(companions);
   EXPECT_THAT(companions.error().text, HasSubstr("is damaged"));
+  ASSERT_TRUE(keep_companions(folder.path(""), kept));
+  EXPECT_EQ(read_companions(folder.path("")).value(), kept);
 }
 
 // A node that joined with another list would be mistaken for another node, and remembered.

@@ -22,9 +22,9 @@ TEST_F(NodeStoreTest, makes_its_shards_at_the_first_start_and_finds_them_at_the_
     const auto store = open();
     ASSERT_TRUE(store);
     identity = store->identity();
-    const std::vector<FoundShard> shards = store->take_shards();
+    const std::vector<FoundReplica> shards = store->take_shards();
     ASSERT_EQ(shards.size(), 4);
-    EXPECT_EQ(shards[3].shard, ShardId(3));
+    EXPECT_EQ(shards[3].group, shard_server::group_of(ShardId(3)));
     EXPECT_EQ(shards[3].recovered.applied.configuration.voters().front().node, NodeId(1));
     EXPECT_FALSE(store->space_is_low());
     write_entries(*store, 1);
@@ -33,9 +33,9 @@ TEST_F(NodeStoreTest, makes_its_shards_at_the_first_start_and_finds_them_at_the_
   ASSERT_TRUE(store);
   EXPECT_EQ(store->identity(), identity);
   EXPECT_EQ(store->shard_count(), 4);
-  const std::vector<FoundShard> shards = store->take_shards();
+  const std::vector<FoundReplica> shards = store->take_shards();
   ASSERT_EQ(shards.size(), 4);
-  EXPECT_EQ(shards[3].replica, raft::ReplicaId(1));
+  EXPECT_EQ(shards[3].id, raft::ReplicaId(1));
   EXPECT_EQ(shards[3].recovered.entries.size(), 1);
   EXPECT_EQ(shards[3].recovered.hard_state.term, raft::Term(1));
 }

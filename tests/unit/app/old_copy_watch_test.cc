@@ -17,9 +17,9 @@ class OldCopyWatchTest : public testing::Test {
   struct Process {
     Process(NodeId its_node, const peer::Id& its_id, const std::string& directory,
             std::uint64_t entries)
-        : node(its_node),
-          id(its_id),
-          watch({directory, {"a:1", "b:1", "c:1"}, id, entries}, Log(lines)) {}
+        : node(its_node), id(its_id), watch({directory, id, entries}, Log(lines)) {
+      watch.expect({{NodeId(1), "a:1"}, {NodeId(2), "b:1"}, {NodeId(3), "c:1"}});
+    }
     NodeId node;
     peer::Id id;
     Lines lines;
@@ -120,6 +120,28 @@ TEST_F(OldCopyWatchTest, sends_only_what_has_changed_and_nothing_to_an_earlier_v
   EXPECT_EQ(tell(*node_, *witness_, 100), 1);
   node_->watch.meet(NodeId(2), peer::kProgressLevel - 1);
   EXPECT_EQ(tell(*node_, *witness_, 101), 0);
+}
+
+TEST_F(OldCopyWatchTest, neither_hears_nor_tells_a_node_that_is_no_member_any_more) {
+  run(0, 100);
+  witness_->watch.expect({{NodeId(4), "a:1"}, {NodeId(2), "b:1"}});
+  EXPECT_EQ(tell(*witness_, *node_, 7), 0);
+  run(50, 50);
+  EXPECT_FALSE(node_->watch.is_old_copy());
+  EXPECT_EQ(witness_->lines.text(), "");
+}
+
+TEST_F(OldCopyWatchTest, keeps_a_readable_file_when_it_forgets_a_node) {
+  witness_->watch.hear({NodeId(3), {}, {.committed = 7}});
+  run(0, 100);
+  witness_->watch.keep();
+  const std::size_t before = witness_folder_.read("progress").size();
+  witness_->watch.expect({{NodeId(1), "a:1"}, {NodeId(2), "b:1"}});
+  witness_->watch.keep();
+  EXPECT_LT(witness_folder_.read("progress").size(), before);
+  start_witness();
+  run(50, 50);
+  EXPECT_TRUE(node_->watch.is_old_copy());
 }
 
 TEST_F(OldCopyWatchTest, says_once_that_leaders_have_cast_the_node_out) {

@@ -18,8 +18,7 @@ class NodeOperationsTest : public testing::Test {
   }
 
   NodeOperations::Health health_;
-  NodeOperations operations_{
-      {}, [this] { return health_; }, [] { return std::vector<admin::ClusterNode>(); }};
+  NodeOperations operations_{{}, [this] { return health_; }, [] { return admin::Cluster(); }};
 };
 
 TEST_F(NodeOperationsTest, is_ready_between_start_and_stop_and_says_why_not) {
@@ -47,6 +46,12 @@ TEST_F(NodeOperationsTest, names_an_old_copy_as_the_reason_until_the_node_has_ca
   EXPECT_EQ(readiness_with({.shards = Readiness::kLeaders, .is_old_copy = true}),
             Readiness::kOldCopy);
   EXPECT_EQ(readiness_with({.is_old_copy = true}), Readiness::kReady);
+}
+
+TEST_F(NodeOperationsTest, names_the_copying_of_replicas_even_if_the_store_was_an_old_copy) {
+  EXPECT_EQ(readiness_with({.shards = Readiness::kCopying}), Readiness::kCopying);
+  EXPECT_EQ(readiness_with({.shards = Readiness::kCopying, .is_old_copy = true}),
+            Readiness::kCopying);
 }
 
 TEST_F(NodeOperationsTest, names_the_build) {

@@ -47,7 +47,7 @@ class RecoverTest : public StoreTest {
   void expect_starts_with_entries(std::size_t count) {
     const auto store = open();
     ASSERT_TRUE(store);
-    for (const FoundShard& shard : store->take_shards()) {
+    for (const FoundReplica& shard : store->take_shards()) {
       EXPECT_FALSE(shard.recovered.hard_state.amnesiac);
       EXPECT_EQ(shard.recovered.entries.size(), count);
     }
@@ -133,7 +133,7 @@ TEST_F(RecoverTest, takes_a_damaged_table_for_no_loss) {
 // with a node that never had those entries, and acknowledged messages would be lost.
 TEST_F(RecoverTest, accepts_no_loss_that_others_count_on) {
   make_store();
-  ASSERT_TRUE(Companions::load(config_.directory, 2)->meet(NodeId(2), {}));
+  ASSERT_TRUE(keep_companions(config_.directory, {{NodeId(2), {}}}));
   std::filesystem::remove(folder_.path("node/markers"));
   EXPECT_THAT(recover(false), HasSubstr("4 of 4 shards"));
   EXPECT_THAT(recover(true), HasSubstr("this is a node of a cluster"));

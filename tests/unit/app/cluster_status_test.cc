@@ -1,0 +1,105 @@
+#include "broker/app/tools/cluster_status.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <string>
+
+#include "broker/app/system/exit_code.h"
+#include "tests/unit/app/inputs.h"
+
+namespace godwit::app {
+namespace {
+
+TEST(ClusterTable, shows_members_copies_and_what_the_cluster_waits_for) {
+  EXPECT_EQ(cluster_table(R"({"nodes": [
+      {"address": "a:1", "id": 1, "disk": "0123456789abcdef", "state": "up", "clients": 1200,
+       "shards_led": 64, "replicas": {"voting": 65, "copying": 0, "missing": 0}},
+      {"address": "b:1", "id": 4, "disk": "fedcba9876543210", "state": "up", "clients": 0,
+       "shards_led": 0, "replicas": {"voting": 5, "copying": 59, "missing": 1,
+                                     "receiving": [7, 9], "copied_bytes": 1572864}},
+      {"address": "c:1", "id": null, "disk": null, "state": "down", "clients": 0,
+       "shards_led": 0, "replicas": null}],
+      "version": 2, "waits_for": {"detail": "c:1 does not answer."}})")
+                .value(),
+            "ADDRESS  ID  DISK      STATE  REPLICAS       LEADS  CLIENTS\n"
+            "a:1      1   01234567  up     65 of 65 vote  64     1200\n"
+            "b:1      4   fedcba98  up     5 of 65 vote   0      0\n"
+            "c:1      -   -         down   -              0      0\n"
+            "\n"
+            "b:1 copies 59 replicas. It has received 1.5 MiB; shards on their way: 7, 9.\n"
+            "The cluster waits: c:1 does not answer.\n");
+}
+
+TEST(ClusterTable, shows_the_page_of_a_version_without_a_meta_group) {
+  EXPECT_EQ(cluster_table(R"({"nodes": [{"node": 2, "address": "b:1", "state": "up",
+                                         "reaches": [1, 3], "clients": 5, "shards_led": 21}]})")
+                .value(),
+            "ADDRESS  ID  DISK  STATE  REPLICAS  LEADS  CLIENTS\n"
+            "b:1      -   -     up     -         21     5\n");
+}
+
+TEST(ClusterTable, says_that_a_node_is_alone) {
+  EXPECT_THAT(cluster_table(R"({"nodes": []})").value(), testing::StartsWith("This node is alone"));
+}
+
+TEST(ClusterTable, passes_no_control_character_to_the_terminal) {
+  const std::string table = cluster_table(R"({"nodes": [
+      {"address": "a\u001b[2J\n", "id": "\r", "disk": "\u009b1m", "state": "\u007f\u0000{}",
+       "replicas": {"voting": 0, "copying": 1, "missing": 0, "receiving": [], "copied_bytes": 0}}],
+      "waits_for": {"detail": "\u001b]0;title\u0007"}})")
+                                .value();
+  EXPECT_TRUE(std::ranges::all_of(table, [](char letter) {
+    return letter == '\n' || (letter >= ' ' && letter <= '~');
+  })) << table;
+  EXPECT_EQ(std::ranges::count(table, '\n'), 5);
+  EXPECT_THAT(table, testing::HasSubstr("a?[2J? copies 1 replicas"));
+}
+
+TEST(ClusterTable, refuses_a_page_of_another_program) {
+  for (const char* page :
+       {"", "<html>", "null", "[]", "{}", R"({"nodes": 3})", R"({"nodes": [3]})",
+        R"({"nodes": [{"id": []}]})", R"({"nodes": [{"address": {}}]})",
+        R"({"nodes": [{"replicas": "all"}]})", R"({"nodes": [{"replicas": {"voting": "x"}}]})",
+        R"({"nodes": [{"replicas": {"voting": 1, "copying": 1, "missing": 0, "receiving": 1}}]})",
+        "{\"nodes\": [{\"address\": \"\xff\"}]}", R"({"nodes": []} more)"}) {
+    const auto table = cluster_table(page);
+    ASSERT_FALSE(table) << page;
+    EXPECT_EQ(table.error().text, "its page /cluster is not that of a Godwit node");
+  }
+}
+
+TEST(ClusterTable, survives_any_depth_of_nesting) {
+  const std::string deep = std::string(100'000, '[') + std::string(100'000, ']');
+  EXPECT_FALSE(cluster_table(deep));
+  EXPECT_FALSE(cluster_table(deep.substr(0, deep.size() / 2)));
+  EXPECT_FALSE(cluster_table(R"({"nodes": [{"replicas": )" + deep + "}]}"));
+  EXPECT_TRUE(cluster_table(R"({"nodes": [{"of_a_later_version": )" + deep + "}]}"));
+}
+
+TEST(ClusterStatus, has_a_default_address_and_two_flags) {
+  const auto plain = std::get<ClusterStatusCommand>(parse({"cluster", "status"}));
+  EXPECT_EQ(plain.address, "localhost:9883");
+  EXPECT_FALSE(plain.json);
+  const auto other =
+      std::get<ClusterStatusCommand>(parse({"cluster", "status", "--http", "[::1]:80", "--json"}));
+  EXPECT_EQ(other.address, "[::1]:80");
+  EXPECT_TRUE(other.json);
+}
+
+TEST(ClusterStatus, ends_with_2_after_a_mistake_in_the_command_line) {
+  for (const Command& command :
+       {parse({"cluster"}), parse({"cluster", "grow"}), parse({"cluster", "status", "stray"}),
+        parse({"cluster", "status", "--http"})}) {
+    EXPECT_EQ(std::get<PrintCommand>(command).exit_code, kExitUsage);
+  }
+  // None of these has a port that could be dialed.
+  for (const char* address :
+       {"", "localhost", "localhost:", "localhost:0", "localhost:65536", "localhost:x"}) {
+    EXPECT_EQ(run_cluster_status({.address = address}), kExitUsage) << address;
+  }
+}
+
+}  // namespace
+}  // namespace godwit::app
