@@ -11,18 +11,22 @@ Every node has its own folder, log and ports. The data stays in the folder for t
 
 import argparse
 import dataclasses
+import json
 import os
 import pathlib
 import secrets
+import select
 import signal
 import subprocess
 import sys
 import time
 import urllib.error
 import urllib.request
+from typing import Any
 
 NODES = 3
 READY_SECONDS = 60
+LOOK_SECONDS = 0.2
 
 
 @dataclasses.dataclass
@@ -75,6 +79,21 @@ class Node:
 
     def is_ready(self):
         return self.page("readyz") == "ok\n"
+
+    def view(self) -> dict[str, Any]:
+        """Returns the node's page /cluster, or an empty one."""
+        page: dict[str, Any] = json.loads(self.page("cluster") or "{}")
+        return page
+
+    def replicas(self) -> dict[str, Any]:
+        """Returns what the node says about its own replicas, or nothing if it does not say yet."""
+        nodes = self.view().get("nodes")
+        return (nodes[self.number - 1].get("replicas") or {}) if nodes else {}
+
+    def is_whole(self) -> bool:
+        """Returns whether the node has a replica of every group, and all of them vote."""
+        replicas = self.replicas()
+        return bool(replicas) and replicas["copying"] == replicas["missing"] == 0
 
     def metric(self, name, label_value=""):
         """Returns the sum of a metric over all rows, or over the rows with this label value."""
@@ -150,7 +169,9 @@ class LocalCluster:
             if node.is_ready():
                 waiting.pop(0)
             elif time.monotonic() > deadline:
-                raise RuntimeError(f"node {node.number} is not ready; see {node.log}")
+                wait = node.view().get("waits_for")
+                why = f" ({wait['detail']})" if wait else ""
+                raise RuntimeError(f"node {node.number} is not ready{why}; see {node.log}")
             else:
                 time.sleep(0.05)
 
@@ -160,6 +181,93 @@ class LocalCluster:
             node.stop()
         for node in self.nodes:
             node.wait()
+
+
+class Console:
+    """Says when a node ends or is ready again, and obeys the lines of standard input."""
+
+    COMMANDS = "Type `kill 2` to kill node 2, `start 2` to start it again, `status` to see all nodes."
+
+    def __init__(self, godwit: str, nodes: list[Node]) -> None:
+        self._godwit = godwit
+        self._nodes = {str(node.number): node for node in nodes}
+        self._running = set(nodes)
+        self._starting: dict[Node, str] = {}  # What each of them was last said to wait for.
+        self._has_input = sys.stdin is not None
+        self._typed = b""
+
+    def run(self) -> None:
+        """Returns when no node runs, and no command can start one any more."""
+        self._say(self.COMMANDS)
+        while self._running or self._has_input:
+            for line in self._read_lines():
+                self._obey(line.split())
+                self._look()
+            self._look()
+
+    @staticmethod
+    def _say(text: str) -> None:
+        print(text, flush=True)
+
+    def _read_lines(self) -> list[str]:
+        if not self._has_input or self._is_in_background():
+            time.sleep(LOOK_SECONDS)
+        elif select.select([sys.stdin], [], [], LOOK_SECONDS)[0]:
+            try:
+                more = os.read(sys.stdin.fileno(), 4096)
+            except OSError:  # nohup leaves a standard input that cannot be read.
+                more = b""
+            self._has_input = bool(more)
+            *lines, self._typed = (self._typed + (more or b"\n")).split(b"\n")
+            return [line.decode(errors="replace") for line in lines]
+        return []
+
+    @staticmethod
+    def _is_in_background() -> bool:
+        """A job in the background would be stopped if it read from its terminal."""
+        try:
+            return os.tcgetpgrp(sys.stdin.fileno()) != os.getpgrp()
+        except OSError:
+            return False
+
+    def _obey(self, words: list[str]) -> None:
+        node = self._nodes.get(words[1]) if len(words) == 2 else None
+        if words == ["status"]:
+            self._show_status()
+        elif node and words[0] == "kill" and node.runs:
+            node.kill()
+        elif node and words[0] == "start" and not node.runs:
+            node.start()
+            self._running.add(node)
+            self._starting[node] = ""
+        elif node and words[0] in ("kill", "start"):
+            self._say(f"node {node.number} {'runs already' if node.runs else 'does not run'}")
+        elif words:
+            self._say(self.COMMANDS)
+
+    def _show_status(self) -> None:
+        node = next((node for node in self._nodes.values() if node.runs), None)
+        if node is None:
+            self._say("no node runs")
+            return
+        subprocess.run([self._godwit, "cluster", "status", "--http", f"127.0.0.1:{node.ports.http}"],
+                       stdin=subprocess.DEVNULL, check=False)
+
+    def _look(self) -> None:
+        for node in [node for node in self._running if not node.runs]:
+            self._running.remove(node)
+            self._starting.pop(node, None)
+            code = node.process.returncode
+            how = f"by signal {-code}" if code < 0 else f"with exit code {code}; see {node.log}"
+            self._say(f"node {node.number} has ended {how}. `start {node.number}` starts it again; "
+                      f"if you delete {node.folder} first, the other two fill it.")
+        for node, told in list(self._starting.items()):
+            if node.is_ready():
+                del self._starting[node]
+                self._say(f"node {node.number} is ready")
+            elif (wait := node.view().get("waits_for")) and wait["detail"] != told:
+                self._starting[node] = wait["detail"]
+                self._say(f"node {node.number} waits: {wait['detail']}")
 
 
 def main():
@@ -190,8 +298,7 @@ def main():
                 f"http://127.0.0.1:{node.ports.http}/metrics   data {node.folder}   log {node.log}"
             )
         print("Ctrl-C stops them; what they keep stays for the next time.", flush=True)
-        for node in cluster.nodes:
-            node.wait()
+        Console(arguments.godwit, cluster.nodes).run()
     except KeyboardInterrupt:
         print("\nstopping")
     except RuntimeError as error:

@@ -10,8 +10,9 @@ import tempfile
 import time
 import unittest
 
-from broker import TOP, program
+from broker import TOP, program, wait_until
 from broker_cluster import BrokerCluster
+from programs import Program
 from raw_client import RawClient
 from reserved_ports import HOST, reserve_row
 
@@ -34,14 +35,37 @@ class LocalCluster(unittest.TestCase):
                     with self.assertRaises(ConnectionRefusedError):
                         socket.create_connection((HOST, port), SECONDS_MAX)
 
+    def test_a_node_whose_folder_is_deleted_is_filled(self):
+        folder = self.enterContext(tempfile.TemporaryDirectory())
+        command = Program(self._words(folder), stdin=subprocess.PIPE)
+        self.addCleanup(command.process.stdin.close)
+        self.addCleanup(command.end)
+        self.addCleanup(command.process.terminate)
+
+        def type_in(line, answer):
+            before = len(command.lines())
+            print(line, file=command.process.stdin, flush=True)
+            wait_until(lambda: any(answer in said for said in command.lines()[before:]), answer)
+
+        wait_until(lambda: any("`kill 2`" in line for line in command.lines()), "the commands")
+        type_in("start 2", "node 2 runs already")
+        type_in("kill 4", "Type `kill 2`")
+        type_in("kill 2", f"if you delete {folder}/node-2 first")
+        shutil.rmtree(f"{folder}/node-2")
+        type_in("start 2", "node 2 is ready")
+        type_in("status", "65 of 65 vote")
+
+    @staticmethod
+    def _words(folder):
+        first = reserve_row(9)
+        return [sys.executable, str(TOP / "tools" / "local_cluster.py"), "--godwit", program(),
+                "--folder", folder, "--port", str(first), "--http-port", str(first + 3),
+                "--cluster-port", str(first + 6)]
+
     def _started_in(self, folder):
         """Starts the command, and returns it with the ports that it printed."""
-        first = reserve_row(9)
-        words = [sys.executable, str(TOP / "tools" / "local_cluster.py"), "--godwit", program(),
-                 "--folder", folder, "--port", str(first), "--http-port", str(first + 3),
-                 "--cluster-port", str(first + 6)]
-        command = subprocess.Popen(words, stdout=subprocess.PIPE, text=True,
-                                   preexec_fn=ignore_interrupts)
+        command = subprocess.Popen(self._words(folder), stdin=subprocess.DEVNULL,
+                                   stdout=subprocess.PIPE, text=True, preexec_fn=ignore_interrupts)
         told = [command.stdout.readline() for _ in range(4)]
         if told[3]:
             return command, [int(line.split()[2].rsplit(":", 1)[1]) for line in told[:3]]
