@@ -32,7 +32,7 @@ HURRY_SECONDS = (0.1, 0.6)
 # the judge must see a recovery.
 CALM_SHARE = 0.5
 HEAD = ("row", "fault", "in flight", "answered after s", "acknowledged", "lost", "again", "with cause",
-        "elections")
+        "elections", "rate before")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -57,6 +57,7 @@ class Struck:
     fault: Fault
     nodes: list
     elections: int = 0
+    rate: float = 0  # Publishes a second that the nodes received in the calm before the fault.
 
     @property
     def elected_nobody(self) -> bool:
@@ -79,11 +80,11 @@ class Found:
         self.status = 1 if self.wrong else 3 if self.weaknesses else 0
 
     def table(self) -> str:
-        rows = [HEAD, self._row("", "before any", self.judgement.parts[0], "")]
+        rows = [HEAD, self._row("", "before any", self.judgement.parts[0], "", "")]
         for each, part in zip(self.struck, self.judgement.parts[1:]):
             where = " ".join(str(node.number) for node in each.nodes)
             rows.append(self._row(each.fault.row, f"{each.fault.name} {where}", part,
-                                  str(each.elections)))
+                                  str(each.elections), f"{each.rate:,.0f}"))
         widths = [max(map(len, column)) for column in zip(*rows)]
         lines = ["  ".join([row[0].ljust(widths[0]), row[1].ljust(widths[1])]
                            + [word.rjust(width) for word, width in zip(row[2:], widths[2:])])
@@ -91,12 +92,12 @@ class Found:
         return "\n".join(["", *lines, "", *self.wrong, *self.weaknesses])
 
     @staticmethod
-    def _row(number: str, name: str, part: dict, elections: str) -> tuple:
+    def _row(number: str, name: str, part: dict, elections: str, rate: str) -> tuple:
         after = part.get("answered_after")
         return (number, name, str(part.get("in_flight", "")),
                 "" if after is None else "never" if after < 0 else f"{after:.1f}",
                 f"{part['acknowledged']:,}", str(part["lost"]), str(part["duplicated"]),
-                str(part["again"] - part["duplicated"]), elections)
+                str(part["again"] - part["duplicated"]), elections, rate)
 
     def sentence(self) -> str:
         return {0: "nothing was wrong", 1: "FAILED", 3: "NOT JUDGED: too little happened"}[self.status]
@@ -110,10 +111,12 @@ def user_file(godwit: pathlib.Path, folder: pathlib.Path) -> pathlib.Path:
     return file
 
 
-def make_cluster(godwit: pathlib.Path, folder: pathlib.Path, users: pathlib.Path) -> LocalCluster:
-    """Returns a cluster whose nodes reach each other through the ports of Links."""
+def make_cluster(godwit: pathlib.Path, folder: pathlib.Path, users: pathlib.Path,
+                 on_links: bool) -> LocalCluster:
+    """Returns a cluster whose nodes reach each other through the ports of Links, or directly."""
     source = PortSource()
-    ports = [Ports(source.take(), source.take(), source.take(), source.take()) for _ in range(3)]
+    ports = [Ports(source.take(), source.take(), source.take(), source.take() if on_links else None)
+             for _ in range(3)]
     settings = [*SETTINGS, "--password-file", str(users)]
     return LocalCluster(str(godwit), folder, ports, settings)
 
@@ -123,15 +126,22 @@ def elections(cluster) -> dict:
     return {node.process.pid: node.metric("godwit_raft_leaderships_total") for node in cluster.nodes}
 
 
+def publishes(cluster) -> float:
+    return sum(node.metric("godwit_publish_received_total") for node in cluster.nodes)
+
+
 def strike(struck: Struck, cluster, harm: Nemesis, crowd: Crowd):
     fault, nodes = struck.fault, struck.nodes
+    began, received = time.monotonic(), publishes(cluster)
     harm.wait(CALM_SECONDS)
+    struck.rate = (publishes(cluster) - received) / (time.monotonic() - began)
     before = elections(cluster)
     crowd.tell("hurry")
     harm.wait(HURRY_SECONDS)
     crowd.tell(f"fault {fault.kind} {nodes[0].number if len(nodes) == 1 else 0}")
     fault.strike(harm, nodes)
     cluster.wait_until_ready()
+    harm.wait_until_whole()
     crowd.tell("healed")
     if harm.chance.random() < CALM_SHARE:
         crowd.tell("calm")
@@ -144,10 +154,13 @@ def attack(plan: Plan, programs: Programs, folder: pathlib.Path) -> Found:
     folder.mkdir(parents=True)
     history = folder / "history"
     history.touch()  # The judge needs the file even if the cluster never accepts a client.
-    cluster = make_cluster(programs.godwit, folder, user_file(programs.godwit, folder))
+    # The relays take CPU time from the nodes, and so limit the rate.
+    on_links = any(fault.on_links for fault in plan.faults)
+    cluster = make_cluster(programs.godwit, folder, user_file(programs.godwit, folder), on_links)
+    relays = Links(cluster.nodes) if on_links else contextlib.nullcontext()
     struck = []
     trouble = ""
-    with ground_of(plan, cluster, programs) as ground, Links(cluster.nodes) as links:
+    with ground_of(plan, cluster, programs) as ground, relays as links:
         try:
             cluster.start()
             cluster.wait_until_ready()

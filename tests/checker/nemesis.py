@@ -73,7 +73,15 @@ class Nemesis:
             node.stop()
             self.wait_for_end(node, 0)
             node.start()
-            self._cluster.wait_until_ready()
+            self.wait_until_ready()
+
+    def wait_until_ready(self):
+        self._cluster.wait_until_ready()
+
+    def wait_until_whole(self):
+        """Waits until every shard has three replicas that vote."""
+        self.wait_until(lambda: all(node.is_whole() for node in self.nodes),
+                        "all replicas of all nodes to vote")
 
     @staticmethod
     def wait_until(condition: Callable, what: str):
@@ -127,6 +135,7 @@ class Fault:
     strike: Callable
     elects: bool = True  # The fault must cause an election.
     on_disks: bool = False  # The fault needs faulty disks (ground.py), and therefore root.
+    on_links: bool = True  # If no fault of a run needs the relays of links.py, the nodes do without.
 
 
 @dataclasses.dataclass(frozen=True)

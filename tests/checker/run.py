@@ -34,6 +34,8 @@ def parse_arguments():
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--seconds", type=float, default=120, metavar="N",
                         help="so long new faults begin (120); the last one and the end come on top")
+    parser.add_argument("--strikes", type=int, default=attack.Plan.strikes_max, metavar="N",
+                        help="end after so many faults, if --seconds are not over before")
     parser.add_argument("--faults", default=",".join(strikes.BY_NAME), metavar="A,B",
                         help="only these, in turn")
     parser.add_argument("--seed", type=int, metavar="S",
@@ -103,7 +105,7 @@ def main() -> int:
     shutil.rmtree(folder, ignore_errors=True)
     began = time.monotonic()
     print(f"--seed {seed}, everything is in {folder}", flush=True)
-    plan = attack.Plan(seed, faults, arguments.seconds, rate=arguments.rate)
+    plan = attack.Plan(seed, faults, arguments.seconds, arguments.strikes, arguments.rate)
     found = attack.attack(plan, programs, folder)
     print(found.table())
     print(f"{time.monotonic() - began:.0f} s; {found.sentence()}")

@@ -38,6 +38,9 @@ class Cluster(unittest.TestCase):
     def test_keeps_its_word_without_a_node(self):
         self.attack("kill", "cut")
 
+    def test_keeps_its_word_when_a_node_loses_its_disk(self):
+        self.attack("lose-disk")
+
     def test_keeps_its_word_and_its_leaders_in_a_storm(self):
         self.attack("storm")
 

@@ -6,6 +6,10 @@ namespace godwit::checker {
 namespace {
 
 constexpr std::size_t kWindow = 20;  // Mosquitto accepts this many too.
+// A shorter pause than this is lost in the turns of the crowd, so publishes go out in bursts.
+constexpr std::uint64_t kBurstBelow = 3 * kMillisecond;
+constexpr std::size_t kBurstWindow = 60;  // It is below the Receive Maximum of a node.
+constexpr std::uint64_t kCatchUpMax = 100 * kMillisecond;
 // CONNACK may have to wait until a lease has ended; a broker without a majority refuses even later.
 constexpr std::uint64_t kConnackWait = 20 * kSecond;
 constexpr std::uint64_t kAskAfter = 2 * kSecond;
@@ -247,8 +251,18 @@ void Client::watch_silence(std::uint64_t now) {
 }
 
 void Client::publish_when_due(std::uint64_t now) {
-  if (persona_.outlets.empty() || !scene_.is_lively || outgoing_.open() >= kWindow ||
-      now < publishes_at_ns_) {
+  if (persona_.outlets.empty() || !scene_.is_lively || now < publishes_at_ns_) {
+    return;
+  }
+  if (persona_.pause_ms == 0 && scene_.pause_ns > 0 && scene_.pause_ns < kBurstBelow) {
+    publishes_at_ns_ = std::max(publishes_at_ns_, now - kCatchUpMax);
+    while (publishes_at_ns_ <= now && outgoing_.open() < kBurstWindow) {
+      publishes_at_ns_ += scene_.pause_ns;
+      outgoing_.publish(next_outlet(), false, way());
+    }
+    return;
+  }
+  if (outgoing_.open() >= kWindow) {
     return;
   }
   publishes_at_ns_ =

@@ -64,8 +64,9 @@ Crowd::Crowd(const CrowdOptions& options)
 }
 
 void Crowd::set_pace(bool hurried) {
-  const auto publishers = std::ranges::count_if(
-      plan_.clients, [](const Persona& persona) { return !persona.outlets.empty(); });
+  const auto publishers = std::ranges::count_if(plan_.clients, [](const Persona& persona) {
+    return !persona.outlets.empty() && persona.pause_ms == 0;
+  });
   scene_.pause_ns = hurried ? 0 : static_cast<std::uint64_t>(publishers) * kSecond / options_.rate;
 }
 
