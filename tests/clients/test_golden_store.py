@@ -10,9 +10,10 @@ import unittest
 
 import golden_store
 import mqtt_packets as mqtt
-from broker import TOP, BrokerTest
+from broker import TOP, BrokerTest, wait_until
 from broker_cluster import BrokerCluster
 from golden_store import DIRECTORY, FLAGS, KEPT, SMALL
+from members import lose_disk
 from raw_client import RawClient
 
 GOLDEN = TOP / "tests" / "data" / "golden"
@@ -170,6 +171,19 @@ class GoldenStore(BrokerTest):
 
     def test_every_store_of_a_cluster(self):
         self.check_all(self.open_cluster, [name for name in STORES if "cluster" in name])
+
+    def test_every_store_of_a_cluster_fills_an_empty_node(self):
+        for name in (name for name in STORES if "cluster" in name):
+            with self.subTest(name):
+                cluster = BrokerCluster(SMALL, lambda folder: golden_store.unpack(GOLDEN / name, folder))
+                cluster.start()
+                self.addCleanup(lambda its=cluster: self.assertEqual(its.stop(), []))
+                for node in cluster.nodes:
+                    lose_disk(node)
+                    node.start()
+                    wait_until(node.is_ready, f"node {node.number} to be filled")
+                self.ports = cluster.ports["tcp"]
+                self.come_back(STORES[name])
 
     def test_every_store_has_a_list(self):
         self.assertEqual(set(STORES), {path.name for path in GOLDEN.glob("*.tar.xz")})

@@ -10,10 +10,13 @@ The machine's own network has no route to the pods. Everything is removed afterw
 import os
 import pathlib
 import re
+import shutil
 import signal
 import subprocess
 
 import yaml
+
+from broker import wait_until
 
 ZONE = "mq.svc.cluster.local"
 NETWORK = "198.18.5"
@@ -92,6 +95,7 @@ class Pods:
         self._prefix = f"gw{os.getpid()}"
         self._count = manifest.set["spec"]["replicas"]
         self._addresses = {}
+        self._records = {}  # The address that each pod's name leads to.
         self._next_address = 10
         self._resolver = None
         self.processes = {}
@@ -145,13 +149,18 @@ class Pods:
         self._addresses[number] = f"{NETWORK}.{self._next_address}"
         self._next_address += 1
         self._ip(number, "addr", "add", f"{self._addresses[number]}/24", "dev", "eth0")
+        self.lead_name(number, number)
+
+    def lead_name(self, number: int, to: int | None):
+        """Makes the pod's name lead to the pod `to`, or to nothing."""
+        self._records[number] = self._addresses.get(to)
         self._write_names()
 
     def _write_names(self):
         """A headless service names every pod, whether it is ready or not."""
         service = self.manifest.set["spec"]["serviceName"]
         lines = [f"{address} {self.name(number)}.{service}.{ZONE}"
-                 for number, address in self._addresses.items()]
+                 for number, address in self._records.items() if address]
         (self._folder / "names").write_text("\n".join(lines) + "\n")
         if self._resolver is not None:
             self._resolver.send_signal(signal.SIGHUP)
@@ -166,6 +175,13 @@ class Pods:
              f"--addn-hosts={self._folder / 'names'}", f"--listen-address={NETWORK}.1",
              "--bind-interfaces", f"--local=/{ZONE}/", "--pid-file="],
             stderr=subprocess.DEVNULL)
+        wait_until(self._resolver_takes_hangups, "dnsmasq to start")
+
+    def _resolver_takes_hangups(self) -> bool:
+        """SIGHUP, which announces new names, would end dnsmasq before it has a handler."""
+        status = pathlib.Path(f"/proc/{self._resolver.pid}/status").read_text()
+        caught = int(status.partition("SigCgt:")[2].split()[0], 16)
+        return bool(caught & 1 << (signal.SIGHUP - 1))
 
     # --- pods ----------------------------------------------------------------------------------
 
@@ -223,6 +239,10 @@ class Pods:
         url = f"http://{self._addresses[number]}:{port}{get['path']}"
         return subprocess.run(self.inside(number, "python3", "-c", script, url), check=False,
                               capture_output=True).returncode == 0
+
+    def lose_volume(self, number: int):
+        """Gives a pod that does not run a new, empty volume."""
+        shutil.rmtree(self._folder / self.name(number))
 
     def kill(self, number: int):
         process = self.processes.pop(number)

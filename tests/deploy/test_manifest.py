@@ -100,6 +100,37 @@ class StatefulSet(unittest.TestCase):
         self.assertEqual(self.pods.stop(2), 0, self.pods.log(2))
         self.hears(1, 0)
 
+    def wait_for_log(self, number: int, words: str):
+        deadline = time.monotonic() + READY_SECONDS
+        while words not in self.pods.log(number):
+            self.assertLess(time.monotonic(), deadline, self.pods.log(number))
+            time.sleep(0.1)
+
+    def test_pods_outlive_late_and_wrong_names_and_a_lost_volume(self):
+        # The last pod has no name yet, so no cluster is founded.
+        self.pods.lead_name(2, None)
+        for number in range(3):
+            self.pods.start(number)
+        self.wait_for_log(0, f"event=cluster_waits reason=silent address={self.pods.name(2)}.")
+        self.assertFalse(any(self.pods.probe(number, "readinessProbe") for number in range(3)))
+        self.pods.lead_name(2, 2)
+        self.wait_until_ready(range(3))
+
+        # It comes back without its volume, at a new address, and its name leads to another pod.
+        self.pods.kill(2)
+        self.pods.lose_volume(2)
+        self.pods.move(2)
+        self.pods.lead_name(2, 1)
+        self.pods.start(2)
+        self.wait_for_log(0, "DNS records")
+        self.assertFalse(self.pods.probe(2, "readinessProbe"))
+        self.hears(0, 1)
+        self.pods.lead_name(2, 2)
+        self.wait_until_ready([2])
+        self.assertIn("event=node_admitted id=4", self.pods.log(2))
+        self.pods.kill(0)
+        self.hears(2, 1)
+
 
 if __name__ == "__main__":
     unittest.main()

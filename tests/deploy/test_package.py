@@ -17,7 +17,8 @@ sys.path[:0] = [str(HERE), str(TOP / "tests" / "clients"), str(TOP / "tools")]
 import changelog  # noqa: E402
 import machine  # noqa: E402
 from broker import wait_until  # noqa: E402
-from built import build_folder, first_release, output_of  # noqa: E402
+from built import build_folder, output_of  # noqa: E402
+from released import first_release  # noqa: E402
 
 CONFIG = "/etc/godwit/godwit.toml"
 LOGIN = "-u alice -P secret"

@@ -1,0 +1,229 @@
+"""Supports tests in which the nodes of a cluster lose, swap or get back their directories."""
+
+import pathlib
+import shutil
+import sys
+import tempfile
+import unittest
+
+from broker import BROKEN, TOP, parse_logfmt, program, run, wait_until
+from raw_client import RawClient
+from reserved_ports import HOST, reserve_ports
+
+sys.path.append(str(TOP / "tools"))
+from local_cluster import NODES, LocalCluster, Node, Ports  # noqa: E402
+
+SHARDS = 4
+GROUPS = SHARDS + 1  # The meta group has a replica on every node too.
+SMALL = ["--set", f"storage.shards={SHARDS}", "--set", "storage.ballast_bytes=0"]
+EXIT_REFUSED = 2
+KEPT = {"clean": False, "properties": {"session_expiry_interval": 3600}}
+LOG_LINES_SHOWN = 25
+
+
+def address_of(node):
+    return f"{HOST}:{node.ports.cluster}"
+
+
+def log_of(node):
+    """Returns the log of all starts of the node."""
+    return node.log.read_text(errors="replace") if node.log.exists() else ""
+
+
+def events(node, name, **fields):
+    wanted = {"event": name, **fields}
+    return [one for one in map(parse_logfmt, log_of(node).splitlines()) if wanted.items() <= one.items()]
+
+
+def with_settings(command, settings):
+    """Returns the command of a node with these options in place of the values that it has."""
+    words = list(command)
+    for name, value in settings.items():
+        places = [at for at, word in enumerate(words) if word.startswith(f"{name}=")]
+        if places:
+            words[places[0]] = f"{name}={value}"
+        else:
+            words += ["--set", f"{name}={value}"]
+    return words
+
+
+def ids_seen_by(node):
+    return [one["id"] for one in node.view().get("nodes", ())]
+
+
+def status_of(node, *flags):
+    return run("cluster", "status", "--http", f"{HOST}:{node.ports.http}", *flags)
+
+
+def set_aside(node):
+    """Kills the node and moves its directory away. Returns where it is now."""
+    node.kill()
+    return node.folder.rename(tempfile.mkdtemp(prefix="aside-", dir=node.folder.parent))
+
+
+def put_back(node, folder):
+    """Kills the node and gives it `folder` in place of its directory."""
+    node.kill()
+    shutil.rmtree(node.folder, ignore_errors=True)
+    folder.rename(node.folder)
+
+
+def lose_disk(node):
+    node.kill()
+    shutil.rmtree(node.folder)
+
+
+class Data:
+    """Sessions with queued messages, and retained messages, enough to reach every shard."""
+
+    CLIENTS = 12
+    MESSAGES = [(1, b"first"), (1, b"second"), (2, b"third")]
+
+    def __init__(self, test, node, name="data"):
+        self._test = test
+        self._names = [f"{name}-{number}" for number in range(self.CLIENTS)]
+        for client_id in self._names:
+            with RawClient(node.ports.mqtt) as client:
+                client.connect(client_id, **KEPT)
+                client.subscribe(f"queued/{client_id}", qos=2)
+                client.disconnect()
+        with RawClient(node.ports.mqtt) as publisher:
+            publisher.connect(f"{name}-publisher")
+            for client_id in self._names:
+                for qos, payload in self.MESSAGES:
+                    test.assertEqual(publisher.publish(f"queued/{client_id}", payload, qos=qos), 0)
+                test.assertEqual(publisher.publish(f"kept/{client_id}", b"kept", 1, retain=True), 0)
+
+    def check(self, node):
+        """Takes the queued messages at `node`, which are gone afterwards."""
+        for client_id in self._names:
+            with self._resumed(node, client_id) as client:
+                got = [client.receive_message() for _ in self.MESSAGES]
+                self._test.assertEqual(sorted((one.qos, one.payload) for one in got), self.MESSAGES)
+                client.expect_silence()
+                client.disconnect()
+
+    def check_all(self, node):
+        """Takes the retained messages too. After a kill, SUBACK waits for the end of a lease."""
+        self.check(node)
+        with self._resumed(node, self._names[0]) as client:
+            client.subscribe("kept/#", qos=1)
+            missing = {f"kept/{client_id}" for client_id in self._names}
+            while missing:
+                kept = client.receive_message()
+                self._test.assertEqual((kept.payload, kept.retain), (b"kept", True))
+                missing.discard(kept.topic)
+
+    def _resumed(self, node, client_id):
+        """A node may refuse a client until the shards of a killed node have new leaders."""
+        def attempt():
+            client = RawClient(node.ports.mqtt)
+            answer = client.connect(client_id, **KEPT)
+            if answer.reason == 0:
+                return client, answer
+            client.socket.close()
+            return None
+
+        client, answer = self._test.wait(attempt, f"a connection of {client_id}")
+        self._test.assertTrue(answer.session_present, client_id)
+        return client
+
+
+class MembersTest(unittest.TestCase):
+    """Base of tests whose nodes are killed, and whose logs are checked, after each test."""
+
+    def setUp(self):
+        self._all = []
+
+    def new_folder(self):
+        return pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="godwit-members-")))
+
+    def make_nodes(self, settings=None, folder=None):
+        """Returns three nodes that have not started."""
+        ports = [Ports(*reserve_ports(3)) for _ in range(NODES)]
+        nodes = LocalCluster(program(), folder or self.new_folder(), ports, SMALL).nodes
+        for node in nodes:
+            node.command = with_settings(node.command, settings or {})
+            self._watch(node)
+        return nodes
+
+    def start_nodes(self, settings=None, folder=None):
+        nodes = self.make_nodes(settings, folder)
+        self.start(*nodes)
+        self.wait_until_whole(*nodes)
+        return nodes
+
+    def make_twin(self, node):
+        """Returns a node with the name of `node`, and with a directory and ports of its own."""
+        ports, folder = Ports(*reserve_ports(3)), self.new_folder() / "twin"
+        own = {str(node.folder): str(folder), f"{HOST}:{node.ports.mqtt}": f"{HOST}:{ports.mqtt}",
+               f"{HOST}:{node.ports.http}": f"{HOST}:{ports.http}"}
+        command = with_settings([own.get(word, word) for word in node.command],
+                                {"cluster.bind": f"{HOST}:{ports.cluster}"})
+        return self._watch(Node(node.number, command, folder, ports))
+
+    def _watch(self, node):
+        self._all.append(node)
+        self.addCleanup(self._finish, node)
+        return node
+
+    def _finish(self, node):
+        if node.runs:
+            node.kill()
+        log = log_of(node)
+        self.assertFalse(any(mark in log for mark in BROKEN), log)
+
+    @staticmethod
+    def start(*nodes):
+        for node in nodes:
+            node.start()
+
+    def wait(self, condition, what):
+        """Like wait_until, and a failure shows the end of every log."""
+        try:
+            return wait_until(condition, what)
+        except AssertionError as error:
+            logs = [f"--- {node.log.name} {node.view()}\n"
+                    + "\n".join(log_of(node).splitlines()[-LOG_LINES_SHOWN:]) for node in self._all]
+            raise AssertionError("\n".join([str(error), *logs])) from None
+
+    def wait_until_ready(self, *nodes):
+        self.wait(lambda: all(node.is_ready() for node in nodes), "the nodes to be ready")
+
+    def wait_until_whole(self, *nodes):
+        self.wait(lambda: all(node.is_ready() and node.is_whole() for node in nodes),
+                  "the nodes to be ready with all replicas")
+
+    def wait_for_event(self, node, name, **fields):
+        return self.wait(lambda: events(node, name, **fields), f"{name} {fields} at node {node.number}")[0]
+
+    def expect_wait(self, node, reason, other, advice):
+        """Waits until page, log and metrics of `node` say that the cluster waits for `other`."""
+        wanted = {"reason": reason, "address": address_of(other)}
+        self.wait(lambda: wanted.items() <= (node.view().get("waits_for") or {}).items(),
+                  f"node {node.number} to wait for {wanted}")
+        self.assertIn(advice, self.wait_for_event(node, "cluster_waits", **wanted)["detail"])
+        self.wait(lambda: node.metric("godwit_cluster_waiting", reason) == 1, f"the gauge of {reason}")
+        self.assertGreater(node.metric("godwit_cluster_waits_total", reason), 0)
+
+    def expect_refusal(self, node, reason, advice):
+        """Waits until `node` has refused another process, and has logged and counted that."""
+        self.assertIn(advice, self.wait_for_event(node, "peer_refused", reason=reason)["detail"])
+        self.assertGreater(node.metric("godwit_peer_refused_total", reason), 0)
+
+    def expect_no_start(self, node, *words):
+        """Starts the node, which must end by itself and say all of `words`."""
+        told = len(log_of(node))
+        node.start()
+        self.wait(lambda: not node.runs, f"node {node.number} to end")
+        said = log_of(node)[told:]
+        self.assertEqual(node.process.returncode, EXIT_REFUSED, said)
+        for word in words:
+            self.assertIn(word, said)
+
+    def expect_no_member(self, *nodes):
+        for node in nodes:
+            self.wait(lambda: node.metric("godwit_not_ready", "other_nodes") == 1,
+                      f"node {node.number} to wait for the others")
+            self.assertFalse(node.is_ready())
+            self.assertEqual(node.metric("godwit_cluster_node_id"), 0)

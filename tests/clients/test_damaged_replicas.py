@@ -1,0 +1,79 @@
+"""A node of a cluster gives up damaged replicas and copies them anew, if the others are whole."""
+
+import shutil
+import unittest
+
+from members import GROUPS, Data, MembersTest, ids_seen_by, put_back, set_aside
+
+MARKERS = "markers"  # Without this file a node cannot tell whether its logs are complete.
+
+
+class DamagedReplicas(MembersTest):
+    def setUp(self):
+        super().setUp()
+        self.nodes = self.start_nodes()
+        self.data = Data(self, self.nodes[0])
+
+    def test_are_copied_anew(self):
+        first, _, third = self.nodes
+        third.kill()
+        (third.folder / MARKERS).unlink()
+        third.start()
+        self.assertIn("Check the disk", self.wait_for_event(third, "replicas_damaged")["detail"])
+        self.wait_until_whole(*self.nodes)
+        self.assertEqual(third.metric("godwit_replicas_renewed_total"), GROUPS)
+        self.assertEqual(ids_seen_by(third), [1, 2, 3])
+        first.kill()
+        self.data.check_all(third)
+
+    def test_on_two_nodes_stay_until_one_has_its_files_back(self):
+        first, second, third = self.nodes
+        for node in (second, third):
+            node.kill()
+        whole = shutil.copytree(second.folder, second.folder.with_suffix(".whole"))
+        for node in (second, third):
+            (node.folder / MARKERS).unlink()
+            node.start()
+        self.expect_wait(first, "incomplete", third, "with the files that it had")
+        for node in (second, third):
+            self.wait_for_event(node, "replicas_damaged")
+            self.assertFalse(node.is_ready())
+            self.assertEqual(node.metric("godwit_replicas_renewed_total"), 0)
+        put_back(second, whole)
+        second.start()
+        self.wait_until_whole(*self.nodes)
+        first.kill()
+        self.data.check(third)
+
+    def test_a_store_that_does_not_open_is_moved_away(self):
+        third = self.nodes[2]
+        third.kill()
+        (third.folder / "rows" / "CURRENT").write_text("no manifest")
+        self.expect_no_start(third, str(third.folder), "move the directory away")
+        set_aside(third)
+        third.start()
+        self.wait_until_whole(*self.nodes)
+        self.data.check(third)
+
+    def test_an_old_copy_is_cast_out_and_copied_anew(self):
+        first, _, third = self.nodes
+        third.kill()
+        backup = shutil.copytree(third.folder, third.folder.with_suffix(".backup"))
+        third.start()
+        self.wait_until_whole(*self.nodes)
+        # Without the first node, nothing is acknowledged that the third does not have.
+        first.kill()
+        self.data.check(third)
+        later = Data(self, third, "later")
+        first.start()
+        self.wait_until_whole(*self.nodes)
+        put_back(third, backup)
+        third.start()
+        self.wait(lambda: third.metric("godwit_store_old_copy"), "the old copy to be noticed")
+        self.wait(lambda: third.metric("godwit_replicas_renewed_total"), "new replicas")
+        self.wait_until_whole(*self.nodes)
+        later.check(third)
+
+
+if __name__ == "__main__":
+    unittest.main()
