@@ -13,8 +13,9 @@ import sys
 import urllib.request
 
 import mqtt_packets as mqtt
-from broker import DEADLINE_SECONDS, TOP, run
+from broker import DEADLINE_SECONDS, TOP, run, wait_until
 from broker_cluster import BrokerCluster
+from members import lose_disk
 from raw_client import RawClient
 
 sys.path.append(str(TOP / "tools"))
@@ -212,6 +213,18 @@ def sys_topics(port):
         return topics
 
 
+def page_of_a_wait(cluster):
+    """Returns the keys of /cluster at a node that waits for another. Kills two nodes for that."""
+    first, second, third = cluster.nodes
+    second.kill()
+    lose_disk(third)
+    third.start()
+    page = wait_until(lambda: (view := first.view())["waits_for"] and view, "a wait")
+    second.start()
+    wait_until(lambda: all(node.is_ready() for node in cluster.nodes), "all nodes")
+    return {f"GET /cluster: {key}" for key in keys(page)}
+
+
 CONFIG = "sys_interval_seconds = 1\n[storage]\nballast_bytes = 4096\nshards = 4\n"
 
 
@@ -223,6 +236,7 @@ def ask():
     cluster = BrokerCluster(CONFIG).start()
     try:
         node = cluster.nodes[0]
+        wait_until(node.is_whole, "the node's replicas on its page")
         routes, more_names = http(node.ports.http)
         found = {
             "commands": commands,
@@ -235,6 +249,7 @@ def ask():
             "sys_topics": sys_topics(cluster.ports["tcp"][0]),
             "variables": variable_names,
         }
+        found["json"] |= page_of_a_wait(cluster)
     finally:
         faults = cluster.stop()
     if faults:
