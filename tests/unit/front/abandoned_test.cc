@@ -61,11 +61,16 @@ TEST_P(Abandoned, session_stays_while_its_owner_can_log_in) {
   EXPECT_EQ(metric("godwit_sessions_abandoned_total"), 0);
 }
 
+class AbandonedInCluster : public Abandoned {};
+
 // A replica of an earlier version would keep the session and differ from the others permanently.
-TEST_P(Abandoned, session_in_a_shard_stays_while_a_node_has_an_earlier_version) {
+TEST_P(AbandonedInCluster, session_stays_while_a_node_has_an_earlier_version) {
   const auto meet = [&](bool knows_verdicts) {
     for (std::size_t place = 0; place < node_count(); ++place) {
-      node(place).shards().server().met(NodeId(9), knows_verdicts);
+      const std::size_t next = (place + 1) % node_count();
+      const auto& other = node(next).shards().server().shards().identity();
+      node(place).shards().server().members().connected(
+          {membership::place_at(next), other.node, other.process.bytes, knows_verdicts});
     }
   };
   leave_session_with_message("old");
@@ -161,6 +166,8 @@ TEST_P(Abandoned, lower_expiry_limit_counts_from_when_the_client_left) {
 
 INSTANTIATE_TEST_SUITE_P(Everywhere, Abandoned,
                          testing::Values(Deployment::kStore, Deployment::kCluster),
+                         name_of_deployment);
+INSTANTIATE_TEST_SUITE_P(Only, AbandonedInCluster, testing::Values(Deployment::kCluster),
                          name_of_deployment);
 
 }  // namespace

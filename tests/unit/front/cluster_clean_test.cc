@@ -41,7 +41,7 @@ class ClusterClean : public Cluster {
 };
 
 TEST_F(ClusterClean, clients_leave_nothing_in_the_log) {
-  cluster_.pass(std::chrono::seconds(1));
+  cluster_.pass(std::chrono::seconds(5));  // Each leader writes an entry, so all must be at home.
   const std::uint64_t before = entries();
   for (const std::string& id : ids_) {
     TestClient& client = cluster_.connect(1, id, ConnectSpec{});

@@ -190,6 +190,7 @@ TEST_F(Cluster, a_stopping_node_leaves_no_session_behind) {
 
 // No shard has a leader if no two nodes reach each other.
 TEST_F(Cluster, the_number_of_shards_that_are_led_is_true) {
+  cluster_.pass(std::chrono::seconds(5));  // Each shard reaches its home.
   for (const std::size_t node : {0, 1, 2}) {
     EXPECT_EQ(cluster_.node(node).metric("godwit_shards_led"), 1);
     cluster_.cut_off(node, true);
