@@ -81,13 +81,13 @@ bool read_nodes(const v1::State& from, State& state) {
 }
 
 bool read_placement(const v1::State& from, State& state) {
-  const auto is_on_a_member = [&](const raft::Member& member) {
-    return state.find(member.node) != nullptr;
-  };
   for (const std::string& bytes : from.placement()) {
     auto target = raft::Configuration::decode(as_bytes(bytes));
-    if (!target || target->empty() || target->joint() ||
-        !std::ranges::all_of(target->members(), is_on_a_member)) {
+    const auto has_a_vote = [&](const Node& node) {
+      return std::ranges::count(target->voters(), node.id, &raft::Member::node) == 1;
+    };
+    if (!target || target->joint() || target->members().size() != state.nodes.size() ||
+        !std::ranges::all_of(state.nodes, has_a_vote)) {
       return false;
     }
     state.placement.push_back(*std::move(target));
@@ -149,6 +149,9 @@ Bytes encode(const Report& report) {
   for (const Condition condition : report.replicas) {
     message.mutable_replicas()->push_back(static_cast<char>(condition));
   }
+  for (const raft::GroupId group : report.lagging) {
+    message.add_lagging(group.value());
+  }
   message.set_spare(report.spare.value());
   message.set_copied_bytes(report.copied_bytes);
   if (report.state) {
@@ -178,7 +181,8 @@ std::optional<Record> decode_record(ByteView bytes, const Shape& shape) {
 
 std::optional<Report> decode_report(ByteView bytes, const Shape& shape) {
   v1::Report message;
-  if (!parse(bytes, message) || std::cmp_greater(message.reached_size(), shape.places)) {
+  if (!parse(bytes, message) || std::cmp_greater(message.reached_size(), shape.places) ||
+      std::cmp_greater(message.lagging_size(), shape.groups)) {
     return std::nullopt;
   }
   Report report{.number = message.number(),
@@ -190,10 +194,15 @@ std::optional<Report> decode_report(ByteView bytes, const Shape& shape) {
   for (const std::uint64_t node : message.reached()) {
     report.reached.emplace_back(node);
   }
+  for (const std::uint32_t group : message.lagging()) {
+    report.lagging.emplace_back(group);
+  }
+  // The lowest replica ids are the founders', and the highest is that of no replica.
+  const bool has_spare = message.spare() > shape.places && message.spare() != UINT64_MAX;
   const bool is_whole =
       read(message.disk(), report.disk) && read(message.foundation(), report.foundation) &&
       read_conditions(message.replicas(), shape, report.replicas) &&
-      report.is_applicant() == (report.node == NodeId()) && report.spare != raft::ReplicaId() &&
+      report.is_applicant() == (report.node == NodeId()) && has_spare && report.disk != DiskId() &&
       (!message.has_state() ||
        (read(message.state(), shape, report.state.emplace()) &&
         report.state->version == report.version && report.state->foundation == report.foundation));

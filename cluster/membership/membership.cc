@@ -30,6 +30,7 @@ void Membership::connected(Place place, const ProcessId& process) {
   link.contact = Contact::kReports;
   link.process = process;
   link.told.reset();
+  learn_from(place);
 }
 
 void Membership::disconnected(Place place, Contact why) {
@@ -42,20 +43,24 @@ void Membership::hear(Place from, const ProcessId& process, Report report) {
   if (is_late || (link.report() != nullptr && link.process != process)) {
     return;
   }
-  if (report.state && newest_ && is_ours(*report.state, from, report)) {
-    learn(*report.state);
-  }
   link.reporter = process;
   link.heard = std::move(report);
+  learn_from(from);
 }
 
-bool Membership::is_ours(const State& state, Place from, const Report& report) const {
-  if (state.foundation != newest_->foundation) {
-    return planted(Mutant::kTrustsForeignState);
+void Membership::learn_from(Place place) {
+  const Report* report = links_.at(index_of(place)).report();
+  if (report == nullptr || !report->state || !newest_) {
+    return;
   }
+  const State& state = *report->state;
   // All clusters from before the meta group have the same foundation, and differ in their disks.
-  return state.foundation.ballot > 0 || state.at(self_.place).disk == self_.disk ||
-         is_member(*newest_, from, report);
+  const bool is_ours = state.foundation == newest_->foundation &&
+                       (state.foundation.ballot > 0 || state.at(self_.place).disk == self_.disk ||
+                        is_member(*newest_, place, *report));
+  if (is_ours || planted(Mutant::kTrustsForeignState)) {
+    learn(state);
+  }
 }
 
 void Membership::learn(const State& state) {
@@ -89,11 +94,6 @@ void Membership::written() {
 
 std::optional<Change> Membership::take_change() {
   if (writing_) {
-    return std::nullopt;
-  }
-  const bool is_whole =
-      std::ranges::count(replicas_, Condition::kMissing, &LocalReplica::condition) == 0;
-  if (is_whole && newest_->version == record_.state->version) {
     return std::nullopt;
   }
   Change change{.record = newest_ ? Record{record_.pledge, record_.node, newest_}
@@ -159,8 +159,11 @@ Report Membership::own_report() const {
       report.reached.push_back(heard->node);
     }
   }
-  for (const LocalReplica& replica : replicas_) {
-    report.replicas.push_back(replica.condition);
+  for (std::uint32_t group = 0; group < replicas_.size(); ++group) {
+    report.replicas.push_back(replicas_[group].condition);
+    if (replicas_[group].lags) {
+      report.lagging.emplace_back(group);
+    }
   }
   return report;
 }
@@ -217,7 +220,18 @@ const State* Membership::state_of_others() const {
 
 Decision Membership::decide() const {
   if (newest_) {
-    return plan(*newest_, peers());
+    const Peers all = peers();
+    Decision decision = plan(*newest_, all);
+    // If most nodes are strangers to this one, the wrong disk is most likely its own.
+    const auto strangers = std::ranges::count_if(newest_->nodes, [&](const Node& node) {
+      const Report& report = all[index_of(node.place)].report;
+      return !report.is_applicant() && !is_member(*newest_, node.place, report);
+    });
+    if (decision.wait && decision.wait->obstacle == Obstacle::kOtherCluster &&
+        2 * strangers > std::ssize(all)) {
+      decision.wait->place = self_.place;
+    }
+    return decision;
   }
   const State* state = state_of_others();
   return {.wait = state != nullptr ? plan(*state, peers()).wait

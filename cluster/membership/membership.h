@@ -36,6 +36,7 @@ struct Self {
 struct LocalReplica {
   raft::ReplicaId id;
   Condition condition = Condition::kMissing;
+  bool lags = false;  // See Report::lagging.
 };
 
 // The owner writes a Change as one synced batch.
@@ -99,8 +100,8 @@ class Membership {
   };
 
   [[nodiscard]] Report own_report() const;
-  // Returns whether a state that `from` has passed on belongs to this node's cluster.
-  [[nodiscard]] bool is_ours(const State& state, Place from, const Report& report) const;
+  // Takes the state in the report from a place, if it belongs to this node's cluster.
+  void learn_from(Place place);
   // Returns the newest state that any peer has shown to this applicant, or null.
   [[nodiscard]] const State* state_of_others() const;
   // Returns the record that this applicant has to write next, which may be the one that it has.

@@ -16,6 +16,7 @@ enum class Mutant : std::uint32_t {
   kReplacesWithoutMajority = 506,  // A replica is given up although the others are no majority.
   kVotesBeforeCaughtUp = 507,      // A new replica gets its vote at once.
   kTrustsForeignState = 508,       // A node takes the state of another foundation.
+  kCountsLaggingCopies = 509,      // A replica is given up while another one is far behind.
 };
 
 }  // namespace godwit::membership

@@ -9,6 +9,16 @@ namespace godwit::membership {
 
 namespace {
 
+// Returns why a member's replica does not count as a copy of its group.
+std::optional<Obstacle> shortfall_of(const Report& report, raft::GroupId group) {
+  if (report.replicas.at(group.value()) != Condition::kVotes) {
+    return Obstacle::kIncomplete;
+  }
+  const bool lags = std::ranges::count(report.lagging, group) > 0;
+  return lags && !planted(Mutant::kCountsLaggingCopies) ? std::optional(Obstacle::kBehind)
+                                                        : std::nullopt;
+}
+
 // A Planner holds the arguments of one call of `plan`.
 class Planner {
  public:
@@ -66,7 +76,8 @@ class Planner {
       return std::nullopt;
     }
     if (const Report* report = current_report(node)) {
-      return node.disk == report->disk ? renew(node, *report) : with_disk(node, *report);
+      return node.disk != report->disk && all_report() ? with_disk(node, *report)
+                                                       : renew(node, *report);
     }
     const auto stranger = stranger_at(node);
     if (stranger == Obstacle::kEmpty) {
@@ -87,9 +98,10 @@ class Planner {
         continue;
       }
       const Report* report = current_report(node);
-      if (report != nullptr && report->replicas.at(group.value()) == Condition::kVotes) {
-        ++voting;
-      } else if (const auto obstacle = report != nullptr ? Obstacle::kIncomplete : absence(node)) {
+      const auto obstacle = report != nullptr ? shortfall_of(*report, group) : absence(node);
+      voting += report != nullptr && !obstacle ? 1 : 0;
+      // A replica may lag only because another one is absent, so that reason goes first.
+      if (obstacle && (!why || why->obstacle == Obstacle::kBehind)) {
         why = Wait{*obstacle, node.place};
       }
     }
@@ -150,6 +162,11 @@ class Planner {
       }
     }
     return next;
+  }
+
+  // A change shuts out nodes of an earlier version, so one that is not needed waits for them.
+  [[nodiscard]] bool all_report() const {
+    return std::ranges::count(peers_, Contact::kReports, &Peer::contact) == std::ssize(peers_);
   }
 
   [[nodiscard]] State with_disk(const Node& node, const Report& report) const {

@@ -2,9 +2,9 @@
 // report from each place. The leader of the meta group proposes the result. Every other node calls
 // the same function to tell its operator what the cluster waits for.
 //
-// The plan gives a replica up only while the other replicas of its group are a majority that runs
-// and votes (P-19). A wrong report can cost time or a copy, but no acknowledged entry: each group
-// changes its configuration through its own log (next_configuration.h).
+// The plan gives a replica up only while the other replicas of its group are a majority that runs,
+// votes and has caught up (P-19). A wrong report can cost time or a copy, but no acknowledged
+// entry: each group changes its configuration through its own log (next_configuration.h).
 //
 // The functions are pure.
 #pragma once

@@ -42,6 +42,8 @@ struct Report {
   bool has_remains = false;
   std::vector<NodeId> reached;      // The nodes whose reports it hears.
   std::vector<Condition> replicas;  // By group.
+  // The voting replicas of these groups may lack what was committed more than seconds ago.
+  std::vector<raft::GroupId> lagging;
   // The process gives this id to each replica that it makes. It is random and lives only in that
   // process's memory, so no replica is ever made twice under one id.
   raft::ReplicaId spare;

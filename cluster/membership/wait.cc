@@ -24,19 +24,23 @@ constexpr std::array<ObstacleText, kObstacles> kObstacleTexts{{
      "the volume that it had."},
     {"incomplete",
      " lacks a replica too, so a shard has no majority. If that lasts, start one of the two nodes "
-     "with the files that it had."},
+     "with its directory as it was before the damage."},
     {"still_runs",
      " is the name of two processes: one has an empty directory, and the other is the running "
      "member. Stop one of them, or correct cluster.self and the DNS record."},
     {"replaced_disk",
      " has started with the disk of a node that was replaced. Start it with the disk of the new "
-     "node, or with an empty directory."},
+     "node, or with a new, empty directory."},
     {"other_cluster",
-     " has the disk of another cluster with the same cluster.id. Start it with its own disk, or "
-     "with an empty directory."},
+     " has the disk of another cluster than one of the other nodes, with the same cluster.id. "
+     "Delete nothing. Start the node that has the wrong volume with its own, or with a new, empty "
+     "directory."},
     {"remains",
      " has the remains of a damaged store, so no new cluster is founded. Start the other nodes "
      "with the volumes that they had; to begin without the data, empty that directory."},
+    {"behind",
+     " has not caught up yet, so only one node is known to have everything. The change follows "
+     "when it has."},
 }};
 
 }  // namespace

@@ -22,8 +22,9 @@ enum class Obstacle : std::uint8_t {
   kReplacedDisk,  // The node has the disk of a node that was replaced.
   kOtherCluster,  // The node has the disk of another foundation.
   kRemains,       // The node is an applicant whose directory was used before.
+  kBehind,        // The node has a replica that a majority needs, and still catches up.
 };
-inline constexpr std::size_t kObstacles = 9;
+inline constexpr std::size_t kObstacles = 10;
 
 struct Wait {
   Obstacle obstacle = Obstacle::kSilent;

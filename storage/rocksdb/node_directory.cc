@@ -21,6 +21,7 @@ namespace fs = std::filesystem;
 
 constexpr std::string_view kFormat = "FORMAT";
 constexpr std::string_view kFormatUnfinished = "FORMAT.new";  // Exists while a store is created.
+constexpr std::string_view kFormatRaised = "FORMAT.next";     // Exists while FORMAT is rewritten.
 constexpr std::string_view kLock = "LOCK";
 constexpr std::string_view kRows = "rows";
 constexpr std::string_view kMarkers = "markers";
@@ -208,6 +209,23 @@ Result<void> NodeDirectory::found(const Identity& identity, Fatal& fatal) {
   }
   if (done) {
     identity_ = identity;
+  }
+  return done;
+}
+
+Result<void> NodeDirectory::raise_format(unsigned format) {
+  Identity raised = identity_.value();
+  if (std::exchange(raised.format, format) >= format) {
+    return {};
+  }
+  // FORMAT.new must not be used here: without FORMAT, it would mark the store as unused.
+  const std::string next = file(kFormatRaised);
+  Result<void> done = write_file(next, format_text(raised));
+  if (done) {
+    done = rename_file(next, file(kFormat));
+  }
+  if (done) {
+    identity_->format = format;
   }
   return done;
 }

@@ -58,6 +58,9 @@ class NodeDirectory {
   // Creates an empty store with this identity. After a crash, the store is either complete or
   // treated as absent. The directory must not have an identity yet.
   [[nodiscard]] Result<void> found(const Identity& identity, Fatal& fatal);
+  // Rewrites FORMAT if it names a lower format. A crash leaves the old or the new file.
+  [[nodiscard]] Result<void> raise_format(unsigned format);
+
   // Opens the store, which must match `expected`. The directory must have an identity. The markers
   // say how far the rows were synced. `fatal` must outlive the opened store.
   [[nodiscard]] Result<OpenedStore> open_store(const ExpectedIdentity& expected,

@@ -17,6 +17,7 @@ const membership::State* Invariants::newest() const {
 
 std::string Invariants::look(shard_server::ServerCluster& cluster) {
   static const std::string kFilter = fmt::format("+/{}", kLastingFilter);
+  note_commits(cluster);
   std::string found;
   for (std::size_t place = 0; place < kNodes && found.empty(); ++place) {
     if (!cluster.runs(place)) {
@@ -48,7 +49,14 @@ std::string Invariants::look_at_record(const membership::Membership& node) {
   if (std::ranges::count(state.nodes, membership::DiskId(), &membership::Node::disk) > 0) {
     return "a cluster was founded without one of its nodes";
   }
-  if (states_[founding].try_emplace(state.version, state).first->second != state) {
+  auto& states = states_[founding];
+  if (const auto former = states.find(state.version - 1);
+      former != states.end() && !states.contains(state.version)) {
+    if (std::string found = look_at_change(former->second, state); !found.empty()) {
+      return found;
+    }
+  }
+  if (states.try_emplace(state.version, state).first->second != state) {
     return fmt::format("there are two states of version {}", state.version);
   }
   if (foundations_.try_emplace(disk, founding).first->second != founding) {
@@ -60,6 +68,41 @@ std::string Invariants::look_at_record(const membership::Membership& node) {
   members_[founding].insert(disk);
   const auto has_majority = [](const auto& one) { return one.second.size() > 1; };
   return std::ranges::count_if(members_, has_majority) > 1 ? "two clusters were founded" : "";
+}
+
+// A lease on routes proves that a replica has caught up, and the change needs some time too.
+void Invariants::note_commits(shard_server::ServerCluster& cluster) {
+  constexpr auto kRounds = 2 * shard_server::kRoutesValidity / shard_server::ServerCluster::kRound;
+  Commits commits = commits_.empty() ? Commits() : commits_.back();
+  for (std::size_t place = 0; place < kNodes; ++place) {
+    for (std::uint16_t shard = 0; shard < kShards && cluster.runs(place); ++shard) {
+      commits.at(shard + 1U) = std::max(
+          commits.at(shard + 1U), cluster.server(place).shards().core(ShardId(shard)).commit());
+    }
+  }
+  commits_.push_back(commits);
+  if (std::ssize(commits_) > kRounds) {
+    commits_.pop_front();
+  }
+}
+
+raft::LogIndex Invariants::durable(raft::GroupId group, raft::ReplicaId replica) const {
+  const auto found = durable_.find({group, replica});
+  return found == durable_.end() ? raft::LogIndex() : found->second;
+}
+
+std::string Invariants::look_at_change(const membership::State& from,
+                                       const membership::State& to) const {
+  for (std::uint32_t group = 1; group <= kShards; ++group) {
+    for (const raft::Member& stays : from.placement[group].voters()) {
+      if (from.placement[group] != to.placement[group] &&
+          to.placement[group].is_voter(stays.replica) &&
+          durable(raft::GroupId(group), stays.replica) < commits_.front().at(group)) {
+        return fmt::format("a replica of group {} is given up while another lags", group);
+      }
+    }
+  }
+  return {};
 }
 
 std::string Invariants::look_at_replicas(shard_server::NodeKit& kit) {
@@ -76,8 +119,9 @@ std::string Invariants::look_at_replicas(shard_server::NodeKit& kit) {
   }
   for (std::uint32_t group = 0; group <= kShards; ++group) {
     const replica::Group* one = kit.server().shards().driver().find_group(raft::GroupId(group));
-    if (one != nullptr && one->raft.log().durable() > raft::LogIndex()) {
-      with_entries_.insert({one->id, one->replica});
+    if (one != nullptr) {
+      raft::LogIndex& most = durable_[{one->id, one->replica}];
+      most = std::max(most, one->raft.log().durable());
     }
   }
   return {};
@@ -94,7 +138,7 @@ std::string Invariants::look_at_votes(shard_server::ShardServer& server) const {
       continue;
     }
     for (const raft::Member& voter : one->raft.configuration().voters()) {
-      if (voter.replica.value() > kNodes && !with_entries_.contains({one->id, voter.replica})) {
+      if (voter.replica.value() > kNodes && durable(one->id, voter.replica) == raft::LogIndex()) {
         return fmt::format("an empty replica votes in group {}", group);
       }
     }

@@ -3,6 +3,7 @@
 // - A foundation names three disks, and at most one foundation gets a second member.
 // - A disk never changes its foundation, and a node id stays with one disk.
 // - A version of a foundation's state has one content.
+// - A replica is given up only while both others have all that was committed seconds before.
 // - No replica is created twice under one id.
 // - A new replica gets its vote only after it has entries.
 // - All replicas of a node that is ready have their votes.
@@ -11,7 +12,9 @@
 
 #include <array>
 #include <cstdint>
+#include <deque>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <tuple>
@@ -42,6 +45,10 @@ class Invariants {
   using Replica = std::pair<raft::GroupId, raft::ReplicaId>;
 
   [[nodiscard]] std::string look_at_record(const membership::Membership& node);
+  [[nodiscard]] std::string look_at_change(const membership::State& from,
+                                           const membership::State& to) const;
+  void note_commits(shard_server::ServerCluster& cluster);
+  [[nodiscard]] raft::LogIndex durable(raft::GroupId group, raft::ReplicaId replica) const;
   [[nodiscard]] std::string look_at_replicas(shard_server::NodeKit& kit);
   [[nodiscard]] std::string look_at_votes(shard_server::ShardServer& server) const;
 
@@ -50,7 +57,9 @@ class Invariants {
   std::map<membership::DiskId, Founding> foundations_;
   std::map<std::pair<Founding, NodeId>, membership::DiskId> disks_;
   std::set<std::pair<Founding, Replica>> created_;
-  std::set<Replica> with_entries_;
+  std::map<Replica, raft::LogIndex> durable_;  // The most that each replica has had.
+  using Commits = std::array<raft::LogIndex, shard_server::kShards + 1>;
+  std::deque<Commits> commits_;  // The commit indexes of the latest rounds, oldest first.
   std::array<std::optional<std::uint64_t>, shard_server::kNodes> seen_;  // Versions of records.
   std::array<std::array<bool, shard_server::kShards>, shard_server::kNodes> knows_route_{};
 };

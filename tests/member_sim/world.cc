@@ -78,6 +78,9 @@ class World {
     }
     heal();
     subscribe_for_good();
+    if (one_in(10)) {
+      fall_behind();
+    }
     cluster_.set_faults(faults_);
     for (int left = kRounds; left > 0 && is_well(); --left) {
       disturb();
@@ -197,6 +200,19 @@ class World {
       }
       round();
     }
+  }
+
+  // One node is away for long. It returns when another one has started without its volume.
+  void fall_behind() {
+    const std::size_t away = 1 + below(2);
+    stop(away);
+    for (int left = kRounds; left > 0 && is_well(); --left) {
+      ask(ShardId(static_cast<std::uint16_t>(below(kShards))));
+      round();
+    }
+    stop(kNodes - away);
+    operator_.mount_empty(kNodes - away);
+    mend();
   }
 
   void disturb() {

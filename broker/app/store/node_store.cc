@@ -121,8 +121,8 @@ Error misfit_text(const shard_server::Misfit& misfit, const ClusterPlan& plan,
 Error replaced_text(const std::string& directory) {
   return {fmt::format(
       "{}: the cluster has replaced the node of this directory by one that came with an empty "
-      "disk, so nothing here is needed any more. Start this node with the disk of that one, or "
-      "with an empty directory.",
+      "disk. Start this node with the disk of that one, or with a new, empty directory. Keep this "
+      "directory until all nodes are ready.",
       directory)};
 }
 
@@ -239,11 +239,27 @@ Result<void, Problems> NodeStore::load_member() {
   if (!found) {
     return fail(Problems{misfit_text(found.error(), plan_, path_)});
   }
+  if (auto marked = mark_format(found->record); !marked) {
+    return fail(Problems{std::move(marked.error())});
+  }
   sync_and_keep_end();
   std::vector<FoundReplica>& replicas = member_.emplace(*std::move(found)).replicas;
   std::move(replicas.begin() + 1, replicas.end(), std::back_inserter(shards_));
   replicas.resize(1);
   return {};
+}
+
+Result<void, Problems> NodeStore::check_files() const {
+  if (const auto whole = opened_.rows.store->verify_checksums(); !whole) {
+    return fail(Problems{Error{whole.error().text}, loss_text(path_, plan_.is_alone())});
+  }
+  return {};
+}
+
+Result<void> NodeStore::mark_format(const membership::Record& record) {
+  return record.state && record.state->version > 1
+             ? directory_.raise_format(rocks::kFormatWithNewMembers)
+             : Result<void>();
 }
 
 Result<void, Problems> NodeStore::load_found_shards(const std::string& directory) {

@@ -47,6 +47,12 @@ class NodeStore final : public ShardStore, public EndKeeper {
   [[nodiscard]] NodeId node() const override { return member_ ? member_->record.node : NodeId(1); }
   // Returns the membership of a cluster's node. Its only replica is that of the meta group.
   [[nodiscard]] shard_server::FoundMember& member() { return member_.value(); }
+  // Reads all files of the rows, and fails if one is damaged. Such a file would end the process
+  // sooner or later, even after the shard that it belongs to was copied anew.
+  [[nodiscard]] Result<void, Problems> check_files() const;
+  // Keeps earlier versions from opening a store whose cluster has changed since it was founded.
+  // Thread: the shard server's.
+  [[nodiscard]] Result<void> mark_format(const membership::Record& record);
   [[nodiscard]] const ClusterPlan& plan() const override { return plan_; }
   [[nodiscard]] const std::string& directory() const { return path_; }
   [[nodiscard]] const storage::rocks::Identity& identity() const { return *directory_.identity(); }

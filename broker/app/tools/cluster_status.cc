@@ -31,14 +31,16 @@ std::string visible(std::string text) {
   return text;
 }
 
+// The library would convert a negative or fractional number without a check.
+std::uint64_t count_in(const Page& value) { return value.get_ref<const std::uint64_t&>(); }
+
 // Returns "-" for a field that is null, or that the node's version does not have.
 std::string cell(const Page& object, const char* name) {
   const auto field = object.find(name);
   if (field == object.end() || field->is_null()) {
     return "-";
   }
-  return field->is_string() ? visible(field->get<std::string>())
-                            : std::to_string(field->get<std::uint64_t>());
+  return field->is_string() ? visible(field->get<std::string>()) : std::to_string(count_in(*field));
 }
 
 std::string replicas_cell(const Page& node) {
@@ -46,7 +48,7 @@ std::string replicas_cell(const Page& node) {
   if (replicas.is_null()) {
     return "-";
   }
-  const auto count = [&](const char* name) { return replicas.at(name).get<std::uint64_t>(); };
+  const auto count = [&](const char* name) { return count_in(replicas.at(name)); };
   return fmt::format("{} of {} vote", count("voting"),
                      count("voting") + count("copying") + count("missing"));
 }
@@ -56,7 +58,10 @@ std::string copy_line(const Page& node) {
   if (replicas.is_null() || replicas.at("copying") == 0) {
     return {};
   }
-  const auto shards = replicas.at("receiving").get<std::vector<std::uint64_t>>();
+  std::vector<std::uint64_t> shards;
+  for (const Page& shard : replicas.at("receiving").get<std::vector<Page>>()) {
+    shards.push_back(count_in(shard));
+  }
   const double mebibytes = replicas.at("copied_bytes").get<double>() / (1U << 20U);
   return fmt::format(
       "{} copies {} replicas. It has received {:.1f} MiB{}.\n", cell(node, "address"),

@@ -54,14 +54,21 @@ class MemberOpening {
   }
 
  private:
-  // Returns nothing if the record is missing or damaged.
+  // Returns nothing if there is no record.
   [[nodiscard]] Result<std::optional<Record>, Misfit> read_record() const {
     const auto row = rows_.get(storage::Table::kNode, record_key());
     if (!row) {
       return fail(Misfit{.error = row.error().text});
     }
-    const auto value = *row ? storage::unseal(record_key(), **row) : std::nullopt;
-    return value ? membership::decode_record(*value, start_.self.shape) : std::nullopt;
+    if (!*row) {
+      return std::nullopt;
+    }
+    const auto value = storage::unseal(record_key(), **row);
+    auto record = value ? membership::decode_record(*value, start_.self.shape) : std::nullopt;
+    if (!record) {
+      return fail(Misfit{.error = "the record of its membership is damaged"});
+    }
+    return record;
   }
 
   [[nodiscard]] Result<void, Misfit> read_groups() {
@@ -109,7 +116,8 @@ class MemberOpening {
                                       : std::optional(Misfit{Misfit::Kind::kOtherPlace, place});
   }
 
-  // The next start would not notice the loss again, so the markers have to remember it.
+  // The next start would not notice the loss again, so the markers have to remember it. Group 0
+  // exists from then on, so a store without a record becomes that of an applicant.
   void give_up_all() {
     replica::mark_amnesiac(markers_, static_cast<std::uint32_t>(groups_.size()));
     for (StoredGroup& group : groups_) {

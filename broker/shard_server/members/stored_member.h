@@ -47,7 +47,7 @@ struct FoundMember {
 // A Misfit says why a node cannot start with a store.
 struct Misfit {
   enum class Kind : std::uint8_t {
-    kUnreadable,  // The disk has reported `error`.
+    kUnreadable,  // `error` says what cannot be read.
     kMadeAlone,
     kOtherPlace,  // The store belongs to the node at `place`.
     kReplaced,    // The cluster has replaced the node of this store.

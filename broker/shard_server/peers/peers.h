@@ -24,6 +24,7 @@ struct SnapshotToSend {
   raft::ReplicaId replica;
   raft::LogPosition last;
   std::unique_ptr<replica::SnapshotSource> chunks;
+  bool is_unreadable = false;  // The transport sets this when `chunks` has failed.
 };
 
 // Reports that a received chunk is written: the next one may come, or the snapshot is complete.

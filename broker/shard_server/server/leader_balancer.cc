@@ -65,7 +65,11 @@ void LeaderBalancer::say_status(Instant now) {
 std::optional<raft::ReplicaId> LeaderBalancer::successor(LocalShard& local) const {
   const raft::Raft& core = shards_.core(local.id);
   std::vector<raft::Member> members = core.configuration().voters();  // A learner cannot lead.
-  std::ranges::sort(members, {}, &raft::Member::node);
+  // A new node leads the shards of the one that it has replaced.
+  std::ranges::sort(members, {}, [&](const raft::Member& member) {
+    const membership::Node* node = members_.membership().record().state->find(member.node);
+    return node != nullptr ? node->place : membership::Place();
+  });
   const Gossip& gossip = peers_.gossip();
   const NodeId self = shards_.identity().node;
   const Instant now = shards_.now();

@@ -26,6 +26,10 @@ class LeaseExchange {
   // Returns whether clients of this node can have sessions in every shard.
   [[nodiscard]] bool is_ready() const { return is_ready_; }
   [[nodiscard]] bool may_own(ShardId shard, Instant now) const { return held_.may_own(shard, now); }
+  // Returns whether the replica here has all that its leader had applied some seconds ago.
+  [[nodiscard]] bool has_caught_up(ShardId shard, Instant now) const {
+    return held_.knows_routes(shard, now);
+  }
 
   // --- other nodes -----------------------------------------------------------------------------
 

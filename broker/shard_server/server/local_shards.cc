@@ -79,6 +79,10 @@ Result<std::unique_ptr<ShardReplica>, shard::ApplyError> LocalShards::read(
   };
   auto replica = make();
   auto loaded = found.id == raft::ReplicaId() ? Result<void, shard::ApplyError>() : replica->load();
+  if (loaded && identity_.is_clustered) {
+    // The fronts get the retained messages later, when it is too late to give the replica up.
+    loaded = replica->shard().for_each_retained([](records::ShardTime, ByteView) {});
+  }
   if (loaded) {
     return replica;
   }

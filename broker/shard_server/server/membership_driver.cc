@@ -17,8 +17,18 @@ namespace {
 
 constexpr Duration kChangingInterval = std::chrono::milliseconds(100);
 constexpr Duration kSettledInterval = std::chrono::seconds(1);
-// Streams reconnect when an id changes, so a shorter wait is part of every change.
-constexpr Duration kWaitIgnored = std::chrono::seconds(1);
+
+// Returns how long an obstacle has to last before an operator hears of it.
+Duration patience_with(membership::Obstacle obstacle) {
+  switch (obstacle) {
+    case membership::Obstacle::kReplacedDisk:
+      return {};  // That node ends at once.
+    case membership::Obstacle::kBehind:
+      return kOwnerLease;  // Replicas lag during the elections that follow a death.
+    default:
+      return std::chrono::seconds(1);  // Streams reconnect when an id changes.
+  }
+}
 
 bool names(const std::vector<raft::Member>& members, raft::ReplicaId replica) {
   return std::ranges::count(members, replica, &raft::Member::replica) > 0;
@@ -99,8 +109,8 @@ void MembershipDriver::look(Instant now) {
 
   note(membership_->peers());
   note(decision.wait, now);
-  is_changing_ =
-      is_reconciling || decision.next || !takes_part_ || is_incomplete(membership_->record().node);
+  is_changing_ = is_reconciling || decision.next || decision.wait || !takes_part_ ||
+                 is_incomplete(membership_->record().node);
   next_look_ = now + (is_changing_ ? kChangingInterval : kSettledInterval);
 }
 
@@ -119,7 +129,10 @@ membership::LocalReplica MembershipDriver::local_replica(raft::GroupId group) co
   }
   if (votes_in(running->applied_configuration(), running->replica) ||
       planted(Mutant::kReadyBeforeVoting)) {
-    return {running->replica, Condition::kVotes};
+    // The meta group cannot commit a change without the replicas that are left.
+    const bool lags =
+        group != kMetaGroup && !needs_.leases.has_caught_up(shard_of(group), needs_.shards.now());
+    return {running->replica, Condition::kVotes, lags};
   }
   return {running->replica,
           needs_.storage.incoming().is_arriving(group) ? Condition::kReceives : Condition::kLearns};
@@ -218,14 +231,31 @@ bool MembershipDriver::reconcile() {
   return differs;
 }
 
+void MembershipDriver::cannot_send(raft::GroupId group) {
+  const raft::Raft* core = needs_.shards.driver().find(group);
+  if (core == nullptr) {
+    return;
+  }
+  const std::vector<raft::Member>& voters = core->configuration().voters();
+  const auto other = std::ranges::find_if(
+      voters, [&](const raft::Member& voter) { return keeps_up(*core, voter.replica); });
+  if (other != voters.end()) {
+    // If this fails, so does the next snapshot.
+    static_cast<void>(needs_.shards.driver().transfer_leadership(group, other->replica));
+  }
+}
+
 // --- what others ask -----------------------------------------------------------------------------
 
 void MembershipDriver::note(const membership::Peers& peers) {
   incomplete_.clear();
-  for (const membership::Peer& peer : peers) {
+  const std::optional<membership::State>& state = membership_->record().state;
+  for (std::size_t index = 0; state && index < peers.size(); ++index) {
+    const membership::Report& report = peers[index].report;
     const auto votes = [](Condition condition) { return condition == Condition::kVotes; };
-    if (!std::ranges::all_of(peer.report.replicas, votes)) {
-      incomplete_.push_back(peer.report.node);
+    if (is_member(*state, membership::place_at(index), report) &&
+        !std::ranges::all_of(report.replicas, votes)) {
+      incomplete_.push_back(report.node);
     }
   }
   probe_.has(peers.at(index_of(membership_->self().place)).report.replicas);
@@ -235,9 +265,7 @@ void MembershipDriver::note(const std::optional<membership::Wait>& wait, Instant
   if (std::exchange(wait_, wait) != wait) {
     waits_since_ = now;
   }
-  // A node with a replaced disk ends at once, so that reason counts at once.
-  const bool counts = wait && (now >= waits_since_ + kWaitIgnored ||
-                               wait->obstacle == membership::Obstacle::kReplacedDisk);
+  const bool counts = wait && now >= waits_since_ + patience_with(wait->obstacle);
   lasting_wait_ = counts ? wait : std::nullopt;
   probe_.waits(lasting_wait_);
 }

@@ -59,6 +59,8 @@ class MembershipDriver {
             membership::Report report);
   // Notes that something which was sent to `node` may be lost.
   void unreachable(NodeId node);
+  // Hands a group to another leader, because this node cannot read the snapshot that it must send.
+  void cannot_send(raft::GroupId group);
 
   // --- the turn --------------------------------------------------------------------------------
 
@@ -76,7 +78,7 @@ class MembershipDriver {
   [[nodiscard]] bool takes_part() const { return takes_part_; }
   // Returns whether a member has reported a replica that does not vote. It may be this node.
   [[nodiscard]] bool is_incomplete(NodeId node) const;
-  // Returns what the cluster has waited for during the last second at least.
+  // Returns what the cluster waits for, unless that wait is still a normal part of a change.
   [[nodiscard]] const std::optional<membership::Wait>& wait() const { return lasting_wait_; }
   [[nodiscard]] const membership::Membership& membership() const { return membership_.value(); }
 

@@ -296,9 +296,11 @@ bool ShardServer::is_idle() const {
              (!local.leadership || local.leadership->proposals().empty());
     });
   }
-  // Without a majority no shard gets a leader, so waiting is useless. Otherwise both lanes and
-  // requests must finish: the sessions of publishers are closed after their messages.
-  const bool somebody_will_lead = members_.takes_part() && peers_.reaches_majority();
+  // Without a majority no shard gets a leader, and without a replica this node hears of none. So
+  // waiting is useless then. Otherwise both lanes and requests must finish: the sessions of
+  // publishers are closed after their messages.
+  const bool somebody_will_lead = members_.takes_part() && peers_.reaches_majority() &&
+                                  !members_.is_incomplete(shards_.identity().node);
   const auto is_done = [&](const LocalShard& local) {
     return local.client.is_idle() || (!local.client.leader() && !somebody_will_lead);
   };

@@ -60,6 +60,7 @@ struct SnapshotSent {  // snapshot_sent
   raft::GroupId group;
   raft::ReplicaId to;
   std::optional<raft::LogPosition> sent;  // Empty if the snapshot did not arrive.
+  bool is_unreadable = false;             // members().cannot_send
 };
 using PeerEvent = std::variant<FrameFrom, BatchFrom, ChunkFrom, Met, Parted, ReportFrom,
                                ProgressFrom, Unreachable, Delayed, SnapshotSent>;

@@ -39,6 +39,12 @@ void tell_unreachable(const std::set<NodeId>& nodes, PeerEventReceiver& receiver
   }
 }
 
+void tell_parted(Parted parted, PeerEventReceiver& receiver) {
+  std::vector<PeerEvent> events;
+  events.emplace_back(std::move(parted));
+  receiver.hear(std::move(events));
+}
+
 }  // namespace
 
 void PeerTransport::open(peer::Sender& sender) {
@@ -150,7 +156,8 @@ bool PeerTransport::send_chunk(NodeId to, ByteView chunk) {
 void PeerTransport::ended(const shard_server::SnapshotToSend& snapshot, bool arrived) {
   std::vector<PeerEvent> events;
   events.emplace_back(SnapshotSent{snapshot.id, snapshot.group, snapshot.replica,
-                                   arrived ? std::optional(snapshot.last) : std::nullopt});
+                                   arrived ? std::optional(snapshot.last) : std::nullopt,
+                                   snapshot.is_unreadable});
   receiver_.hear(std::move(events));
 }
 
@@ -294,13 +301,11 @@ void PeerTransport::peer_down(const peer::Identity& peer) {
   backlogs_.set_listens(peer.node, false);
   snapshot_sender_.lost(peer.node);
   tell_unreachable({peer.node}, receiver_);
-  dial_failed(peer.address, std::nullopt);
+  tell_parted({peer.address}, receiver_);
 }
 
 void PeerTransport::dial_failed(const std::string& address, std::optional<peer::Refusal> why) {
-  std::vector<PeerEvent> events;
-  events.emplace_back(Parted{address, why});
-  receiver_.hear(std::move(events));
+  tell_parted({address, why}, receiver_);
 }
 
 }  // namespace godwit::transport

@@ -145,6 +145,7 @@ void SnapshotSender::send_next(Transfers::iterator transfer) {
                                                          limits_.bytes_per_second);
   renew_deadlines(transfer->snapshot.to);
   if (!chunk) {
+    transfer->snapshot.is_unreadable = true;
     way_.unreadable(chunk.error());
   }
   if (!chunk || !*chunk || !way_.send_chunk(transfer->snapshot.to, **chunk)) {

@@ -64,9 +64,9 @@ Result<void, Refusal> Leader::heartbeat_reply(Self& self, ReplicaId from,
       self.probe.tail_resent();
       progress->probe();
     }
-  } else if (progress->next_index() < self.log.first_on_disk() &&
-             next(reply.matched) >= self.log.first_on_disk()) {
-    // The peer has a snapshot whose transfer seemed to fail. It would refuse that one for ever.
+  } else if (reply.matched >= progress->next_index()) {
+    // The peer has what the leader is about to send, such as a snapshot whose transfer seemed to
+    // fail. It would refuse that snapshot for ever.
     take_match(self, *progress, reply.matched);
   }
   progress->retry_probe(reply.round);

@@ -14,7 +14,11 @@ void CommitQueue::write(WriteNumber number, std::vector<GroupWrite> writes) {
 }
 
 void CommitQueue::fetch(raft::GroupId group, const raft::Fetch& fetch) {
-  fetched_.push_back({group, read_entries(store_, group, fetch)});
+  auto fetched = read_entries(store_, group, fetch);
+  if (!fetched && fetched.error().kind == storage::ErrorKind::kDamaged) {
+    fetched = raft::Fetched{.to = fetch.to};  // The entry is applied, so a snapshot replaces it.
+  }
+  fetched_.push_back({group, std::move(fetched)});
 }
 
 void CommitQueue::compact(raft::GroupId group, raft::LogIndex last) {

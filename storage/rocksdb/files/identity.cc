@@ -12,7 +12,6 @@ namespace godwit::storage::rocks {
 namespace {
 
 constexpr std::string_view kTitle = "godwit store\n";
-constexpr unsigned kVersion = 1;
 
 std::optional<unsigned> digit(char letter) {
   if (letter >= '0' && letter <= '9') {
@@ -27,7 +26,7 @@ std::optional<unsigned> digit(char letter) {
 Error damaged_identity(const std::string& path) {
   return Error{
       fmt::format("{}: the file is damaged, so nobody can say whose data lies beside it. Put the "
-                  "file back from a backup; it never changes.",
+                  "file back from a backup; its ids never change.",
                   path)};
 }
 
@@ -98,7 +97,7 @@ std::optional<Id> id_from_text(std::string_view text) {
 
 std::string format_text(const Identity& identity) {
   std::string text =
-      fmt::format("{}version {}\ncluster {}\nnode {}\ndisk {}\n", kTitle, kVersion,
+      fmt::format("{}version {}\ncluster {}\nnode {}\ndisk {}\n", kTitle, identity.format,
                   to_text(identity.cluster), to_text(identity.node), to_text(identity.disk));
   return text + checksum_line(text);
 }
@@ -113,11 +112,12 @@ Result<Identity> parse_format(const std::string& path, std::string_view text) {
   if (!version) {
     return fail(damaged_identity(path));
   }
-  if (*version != fmt::format("{}", kVersion)) {
+  const unsigned format = *version == "2" ? kFormatWithNewMembers : kFirstFormat;
+  if (*version != fmt::format("{}", format)) {
     return fail(Error{fmt::format(
-        "{}: the store has format version {}, and this program knows version {} only. Start the "
+        "{}: the store has format version {}, and this program knows versions up to {}. Start the "
         "version of Godwit that wrote it, or a newer one.",
-        path, *version, kVersion)});
+        path, *version, kFormatWithNewMembers)});
   }
   const auto cluster = take_id(rest, "cluster");
   const auto node = take_id(rest, "node");
@@ -125,7 +125,7 @@ Result<Identity> parse_format(const std::string& path, std::string_view text) {
   if (!cluster || !node || !disk || !rest.empty()) {
     return fail(damaged_identity(path));
   }
-  return Identity{*cluster, *node, *disk};
+  return Identity{*cluster, *node, *disk, format};
 }
 
 Result<void> compare(const std::string& path, const Identity& found,

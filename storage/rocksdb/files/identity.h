@@ -25,10 +25,15 @@ struct Id {
 [[nodiscard]] std::string beginning_of(const Id& id);
 [[nodiscard]] std::optional<Id> id_from_text(std::string_view text);
 
+// The formats of a store (docs/compatibility.md). A store keeps the lowest one that fits.
+inline constexpr unsigned kFirstFormat = 1;
+inline constexpr unsigned kFormatWithNewMembers = 2;  // The cluster has replaced a node or replica.
+
 struct Identity {
   Id cluster;
   Id node;
   Id disk;  // Differs for every directory that is ever created, even for the same node.
+  unsigned format = kFirstFormat;
   friend bool operator==(const Identity&, const Identity&) = default;
 };
 
@@ -41,7 +46,7 @@ struct ExpectedIdentity {
 
 // Returns the text of the file FORMAT (docs/internals/storage.md).
 [[nodiscard]] std::string format_text(const Identity& identity);
-// Fails if the text is damaged or has another format version. `path` is used in the errors.
+// Fails if the text is damaged or has an unknown format version. `path` is used in the errors.
 [[nodiscard]] Result<Identity> parse_format(const std::string& path, std::string_view text);
 // Returns an error if the store at `path` is not the expected one.
 [[nodiscard]] Result<void> compare(const std::string& path, const Identity& found,

@@ -23,10 +23,9 @@ class ClusterSubcommand final : public Subcommand {
     app_.require_subcommand(1);
     app_.footer(kClusterFooter);
     status_.footer(kClusterFooter);
-    status_
-        .add_option("--http", command_.address,
-                    "Where a node serves HTTP: its http.bind (default: " + command_.address + ")")
-        ->type_name("HOST:PORT");
+    status_.add_option("--http", command_.address, "Where a node serves HTTP: its http.bind")
+        ->type_name("HOST:PORT")
+        ->capture_default_str();
     status_.add_flag("--json", command_.json, "Print the page itself instead of a table");
   }
 

@@ -9,9 +9,14 @@ namespace godwit::app {
 
 using membership::Condition;
 
-void MembershipLog::start(const membership::Record& record) {
+void MembershipLog::start(const membership::Record& record, bool has_remains) {
   record_ = record;
-  if (!record.state) {
+  if (has_remains) {
+    log_.warn("store_has_remains",
+              {{"detail",
+                "the store has lost the record of its membership, so the rest of it is not used. "
+                "It is removed when the other nodes admit this one anew. Check the disk"}});
+  } else if (!record.state) {
     log_.info("cluster_forming",
               {{"detail",
                 "this node has no data; it asks the members, and lets clients in when they have "
@@ -28,7 +33,7 @@ void MembershipLog::found(std::span<const shard_server::FoundReplica> replicas) 
                {"what", first->damage},
                {"detail",
                 "these replicas take no part. Each is copied anew as soon as the other nodes are "
-                "a majority without it; until then its files stay as they are. Check the disk"}});
+                "a majority without it; until then its rows are kept. Check the disk"}});
   }
 }
 

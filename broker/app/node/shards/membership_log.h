@@ -26,7 +26,7 @@ class MembershipLog {
   MembershipLog(std::vector<std::string> addresses, Log log)
       : addresses_(std::move(addresses)), log_(std::move(log)) {}
 
-  void start(const membership::Record& record);
+  void start(const membership::Record& record, bool has_remains = false);
   // Writes one line for all damaged replicas among these.
   void found(std::span<const shard_server::FoundReplica> replicas) const;
   // Takes each record that this node has stored since.

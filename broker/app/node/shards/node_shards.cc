@@ -44,7 +44,8 @@ shard_server::ServerIdentity make_identity(const ShardStore& store, std::uint16_
 }
 
 // Returns what this node reports as its progress at the start (old_copy_watch.h). A replica that is
-// being renewed has fewer entries than the node once had, and yet is no old copy.
+// being renewed has fewer entries than the node once had, and yet is no old copy. The
+// result is then higher than any count.
 std::uint64_t entries_in(const std::vector<FoundReplica>& replicas) {
   std::uint64_t entries = 0;
   for (const FoundReplica& one : replicas) {
@@ -129,7 +130,9 @@ Result<void, Problems> NodeShards::add_shards() {
   on_all_processors(found.size(),
                     [&](std::size_t i) { replicas[i] = shard_server_.shards().read(found[i]); });
   if (!store_.plan().is_alone()) {
-    start_member(found);
+    if (auto started = start_member(found); !started) {
+      return started;
+    }
   }
   Problems problems;
   for (std::size_t i = 0; i < found.size(); ++i) {
@@ -149,15 +152,22 @@ Result<void, Problems> NodeShards::add_shards() {
   return {};
 }
 
-void NodeShards::start_member(const std::vector<FoundReplica>& shards) {
+Result<void, Problems> NodeShards::start_member(const std::vector<FoundReplica>& shards) {
   shard_server::FoundMember& member = store_.on_disk()->member();
   shard_server_.members().start(member.self, member.record, member.replicas.front());
-  membership_log_.start(member.record);
+  const auto is_damaged = [](const FoundReplica& one) { return !one.damage.empty(); };
+  if (is_damaged(member.replicas.front()) || std::ranges::any_of(shards, is_damaged)) {
+    if (auto whole = store_.on_disk()->check_files(); !whole) {
+      return whole;
+    }
+  }
+  membership_log_.start(member.record, member.self.has_remains);
   if (member.record.state) {
     membership_log_.found(member.replicas);
     membership_log_.found(shards);
   }
   entries_at_start_ = entries_in(shards);
+  return {};
 }
 
 void NodeShards::settle() {

@@ -103,7 +103,7 @@ class NodeShards final : private CommitReceiver,
 
   NodeShards(ShardStore& store, const Config& config, const Log& log);
   [[nodiscard]] Result<void, Problems> add_shards();
-  void start_member(const std::vector<FoundReplica>& shards);
+  [[nodiscard]] Result<void, Problems> start_member(const std::vector<FoundReplica>& shards);
   // Runs the shard server of a standalone node until every shard has its leader here, has attached
   // this process, and has taken the messages that other shards had for it. Before that, clients
   // would be refused.

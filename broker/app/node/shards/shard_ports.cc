@@ -170,6 +170,9 @@ class NodeShards::Here final : public front::ShardPort {
   }
   void take(const transport::SnapshotSent& snapshot) {
     shards_.shard_server_.snapshot_sent(snapshot.id, snapshot.group, snapshot.to, snapshot.sent);
+    if (snapshot.is_unreadable) {
+      shards_.shard_server_.members().cannot_send(snapshot.group);
+    }
   }
 
   NodeShards& shards_;
@@ -196,6 +199,10 @@ void NodeShards::send(shard_server::ToPeers to_peers) {
 }
 
 void NodeShards::follow(const membership::Record& record) {
+  if (const auto marked = store_.on_disk()->mark_format(record); !marked) {
+    log_.error("disk_failed", {{"what", marked.error().text}});
+    std::_Exit(kExitDisk);
+  }
   if (record.is_replaced()) {
     log_.error("store_is_replaced",
                {{"detail", replaced_text(store_.on_disk()->directory()).text}});
