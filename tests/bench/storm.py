@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Measures loads that must not move a leader, and prints the tables of docs/performance.md.
 
-  storm.py                 all parts, about twenty minutes
-  storm.py --parts curve   one part: curve, table, large or passwords
+  storm.py                 all parts, about forty minutes
+  storm.py --parts curve   one part: curve, table, large, passwords, replacement or idle
   storm.py --write         also puts the tables of these parts into the page
 
 Exit status: 0 fine, also when a figure is missed; 1 a leader or a message was lost; 2 it could not
@@ -13,6 +13,7 @@ import argparse
 import contextlib
 import pathlib
 import signal
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -22,7 +23,7 @@ from collections.abc import Iterator
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE), str(HERE.parent / "faults")]
 
-from harness import measure, procfs, programs, settings, storms  # noqa: E402
+from harness import measure, procfs, programs, replacement, settings, storms  # noqa: E402
 from harness.broker import Broker, PortSource  # noqa: E402
 from harness.cluster import Cluster  # noqa: E402
 from marks import line, replaced  # noqa: E402
@@ -37,17 +38,22 @@ KILL_AFTER_SECONDS = 3
 # The allocator gives pages back over ten seconds.
 MEMORY_SECONDS = 15
 PASSWORD = "the same for all"
+EMPTY_LOSSES = 3
+IDLE_ROUNDS = 5
 HARM = ("lost", "damaged", "sessions_lost", "quorums_lost", "needless_elections")
 
 
 class Bench:
     """Each part returns lines of Markdown."""
 
-    def __init__(self, godwit: pathlib.Path, users: int):
+    def __init__(self, godwit: pathlib.Path, arguments: argparse.Namespace):
         self._godwit = godwit
         self._load = str(programs.find_own("godwit_load", godwit))
         self._ports = PortSource()
-        self._users = users
+        self._users = arguments.users
+        self._mebibytes = arguments.mebibytes
+        self._earlier = arguments.earlier
+        self._idle_seconds = arguments.idle_seconds
         self.harm: list[str] = []
 
     @contextlib.contextmanager
@@ -155,8 +161,40 @@ class Bench:
         file.write_text("".join(f"user{number}:{hashed}\n" for number in range(self._users)))
         return file
 
+    def replacement(self) -> list[str]:
+        head = ["Queued", "Copied", "The new node was whole after",
+                "p99 of others, before", "during the copy", "Ratio"]
+        with self._cluster() as (load, cluster):
+            empty = max(replacement.of_an_empty_cluster(cluster) for _ in range(EMPTY_LOSSES))
+        with self._cluster() as (load, cluster):
+            seen = replacement.of_a_full_cluster(load, cluster, self._mebibytes)
+        self._note("replacement", seen | {"quorums_lost": 0, "needless_elections": 0})
+        before, during = seen["others_p99_us"], seen["others_beside_p99_us"]
+        return [line(head), line(["---:"] * len(head)),
+                line([f"nothing (longest of {EMPTY_LOSSES})", "", f"{empty:.1f} s", "", "", ""]),
+                line([f"{self._mebibytes:,} MiB", f"{seen['copied_bytes'] >> 20:,} MiB",
+                      f"{seen['elapsed_s']:.1f} s", f"{before / 1000:.1f} ms", f"{during / 1000:.1f} ms",
+                      f"{during / before:.2f} ×"])]
 
-PARTS = ("curve", "table", "large", "passwords")
+    def idle(self) -> list[str]:
+        """The programs take turns, so that a change of the machine's load meets both."""
+        named = {"this one": self._godwit} | ({"earlier": self._earlier} if self._earlier else {})
+        shares: dict[str, list[float]] = {name: [] for name in named}
+        for _ in range(IDLE_ROUNDS):
+            for name, program in named.items():
+                with Cluster(None, {"@GODWIT@": str(program)}, self._ports) as cluster:
+                    shares[name].append(replacement.idle_cpu_share(cluster, self._idle_seconds))
+        head = ["Program", f"Three idle nodes take of one core, median of {IDLE_ROUNDS}", "least", "most"]
+        lines = [line(head), line(["---"] + ["---:"] * 3)]
+        lines += [line([name, *(f"{100 * pick(its):.2f} %" for pick in (statistics.median, min, max))])
+                  for name, its in shares.items()]
+        if self._earlier:
+            ratio = statistics.median(shares["this one"]) / statistics.median(shares["earlier"])
+            lines += ["", f"This program takes {ratio:.2f} times the CPU time of the earlier one."]
+        return lines
+
+
+PARTS = ("curve", "table", "large", "passwords", "replacement", "idle")
 
 
 def milliseconds(microseconds: float) -> str:
@@ -168,6 +206,10 @@ def main() -> int:
     parser.add_argument("--godwit", metavar="PATH", help="the broker; else that of ./dev build")
     parser.add_argument("--parts", nargs="+", choices=PARTS, default=PARTS)
     parser.add_argument("--users", type=int, default=SIZES[-1], help="of the part passwords")
+    parser.add_argument("--mebibytes", type=int, default=1024, help="queued in the part replacement")
+    parser.add_argument("--earlier", type=pathlib.Path, metavar="PATH",
+                        help="another godwit, with which the part idle compares")
+    parser.add_argument("--idle-seconds", type=float, default=20, help="of each round of the part idle")
     parser.add_argument("--write", action="store_true", help="put the tables into the page")
     arguments = parser.parse_args()
     godwit = programs.find_godwit(arguments.godwit)
@@ -176,12 +218,15 @@ def main() -> int:
         return 2
     # SIGTERM also stops the running brokers.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(130))
-    bench = Bench(godwit, arguments.users)
+    bench = Bench(godwit, arguments)
     for part in arguments.parts:
         lines = getattr(bench, part)()
         print("", *lines, "", sep="\n", flush=True)
         if arguments.write:
             mark = f"<!-- made by ./dev bench storm --parts {part} --write -->"
+            if mark not in PAGE.read_text():
+                print(f"storm: {PAGE} has no line {mark}", file=sys.stderr)
+                return 2
             PAGE.write_text(replaced(PAGE.read_text(), mark, lines))
     print(*bench.harm, sep="\n")
     return 1 if bench.harm else 0
