@@ -34,7 +34,7 @@ class DamagedReplicas(MembersTest):
         for node in (second, third):
             (node.folder / MARKERS).unlink()
             node.start()
-        self.expect_wait(first, "incomplete", third, "with the files that it had")
+        self.expect_wait(first, "incomplete", third, "as it was before the damage")
         for node in (second, third):
             self.wait_for_event(node, "replicas_damaged")
             self.assertFalse(node.is_ready())

@@ -19,8 +19,8 @@ from harness.wall_clock import WallClock  # noqa: E402
 SLOW_BYTES_PER_SECOND = 128 << 10
 SLOW_GROUPS = 2  # The meta group and one shard.
 BULK_TOPICS, BULK_BYTES = 9, 128 << 10
-# A new replica gets a snapshot only if the leader's log has lost its beginning, after 16 MiB.
-BULK_ROUNDS = 20
+# A log below 1 MiB would be sent in place of a snapshot, and at once.
+BULK_ROUNDS = 3
 TEN_MINUTES = 600
 
 
@@ -128,6 +128,7 @@ class SlowCopy(MembersTest):
         first, _, third = self.nodes
         self.assertEqual(third.metric("godwit_not_ready", "copying"), 1)
         line = rf"{re.escape(address_of(third))} copies \d replicas\. It has received [\d.]+ MiB"
+        line += "; shards on their way: 0"
         self.wait(lambda: re.search(line, status_of(first).stdout), "the copy in another node's table")
         seen = json.loads(status_of(first, "--json").stdout)["nodes"][2]["replicas"]
         self.assertEqual(seen["voting"] + seen["copying"], SLOW_GROUPS)

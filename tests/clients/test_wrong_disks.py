@@ -40,7 +40,7 @@ class WrongDisks(MembersTest):
         foreign, own = self.disk_of_another_cluster(folder), set_aside(third)
         put_back(third, foreign)
         third.start()
-        self.expect_wait(first, "other_cluster", third, "Start it with its own disk")
+        self.expect_wait(first, "other_cluster", third, "the wrong volume with its own")
         self.assertFalse(third.is_ready())
         put_back(third, own)
         third.start()
@@ -64,7 +64,7 @@ class WrongDisks(MembersTest):
         self.wait_until_whole(*self.nodes)
         new = set_aside(third)
         put_back(third, old)
-        self.expect_no_start(third, "store_is_replaced", "or with an empty directory")
+        self.expect_no_start(third, "store_is_replaced", "or with a new, empty directory")
         # The store remembers it, so that the next start needs no other node to tell.
         self.expect_no_start(third, "the cluster has replaced the node of this directory")
         self.assertEqual(len(events(third, "store_is_replaced")), 1)
