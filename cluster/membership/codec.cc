@@ -202,7 +202,8 @@ std::optional<Report> decode_report(ByteView bytes, const Shape& shape) {
   const bool is_whole =
       read(message.disk(), report.disk) && read(message.foundation(), report.foundation) &&
       read_conditions(message.replicas(), shape, report.replicas) &&
-      report.is_applicant() == (report.node == NodeId()) && has_spare && report.disk != DiskId() &&
+      report.is_applicant() == (report.node == NodeId()) && has_spare &&
+      report.disk != kUnknownDisk &&
       (!message.has_state() ||
        (read(message.state(), shape, report.state.emplace()) &&
         report.state->version == report.version && report.state->foundation == report.foundation));

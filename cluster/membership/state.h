@@ -29,15 +29,16 @@ using Place = StrongId<PlaceTag, std::uint32_t>;
 
 // Each directory draws 128 random bits when it is created.
 using DiskId = std::array<std::byte, 16>;
+inline constexpr DiskId kUnknownDisk{};
 
 struct Node {
   NodeId id;
   Place place;
-  // The id is all zeros if a store from before the meta group had lost its list of disks.
+  // The disk is unknown if a store from before the meta group had lost its list of disks.
   DiskId disk{};
 
   [[nodiscard]] bool may_have(const DiskId& other) const {
-    return disk == other || disk == DiskId();
+    return disk == other || disk == kUnknownDisk;
   }
   friend bool operator==(const Node&, const Node&) = default;
 };

@@ -3,11 +3,12 @@
 
   golden_store.py alone tests/data/golden/0123abc-alone.tar.xz
   golden_store.py cluster tests/data/golden/0123abc-cluster.tar.xz
+  golden_store.py replaced tests/data/golden/0123abc-cluster-replaced.tar.xz    # a node was replaced before
 
 Its clients are in the middle of everything when the broker is killed, on all nodes at once. What
 each of them must get when it comes back is in a list beside the stores, 0123abc.toml, which is
 written by hand. test_golden_store.py opens a copy of each store. One that exists is never made anew: a later
-version gets stores and a list of its own.
+version gets stores of its own, and a new list if its clients differ.
 """
 
 import io
@@ -17,8 +18,9 @@ import tarfile
 import time
 
 import mqtt_packets as mqtt
-from broker import Broker
+from broker import Broker, wait_until
 from broker_cluster import BrokerCluster
+from members import lose_disk
 from raw_client import RawClient
 
 # The content of a store must not depend on when the store is opened.
@@ -139,9 +141,14 @@ def make_alone(archive):
         broker.remove()
 
 
-def make_cluster(archive):
+def make_cluster(archive, is_replaced=False):
     cluster = BrokerCluster(SMALL).start()
     try:
+        if is_replaced:
+            last = cluster.nodes[-1]
+            lose_disk(last)
+            last.start()
+            wait_until(last.is_ready, "the last node to be filled")
         clients = Clients(cluster.ports["tcp"])
         fill(clients)
         for node in cluster.nodes:
@@ -153,7 +160,8 @@ def make_cluster(archive):
         cluster.stop()
 
 
-MAKERS = {"alone": make_alone, "cluster": make_cluster}
+MAKERS = {"alone": make_alone, "cluster": make_cluster,
+          "replaced": lambda archive: make_cluster(archive, is_replaced=True)}
 
 
 def main():

@@ -55,6 +55,23 @@ class DamagedReplicas(MembersTest):
         self.wait_until_whole(*self.nodes)
         self.data.check(third)
 
+    def test_a_damaged_table_file_is_refused_although_its_shard_could_be_copied(self):
+        third = self.nodes[2]
+        for _ in range(2):  # The first stop saves the states, and the next start makes tables of them.
+            third.stop()
+            third.wait()
+            third.start()
+            self.wait_until_whole(*self.nodes)
+        third.kill()
+        tables = [table for table in (third.folder / "rows").glob("*.sst")
+                  if b"session" in table.read_bytes()]  # A table names its column family.
+        self.assertTrue(tables)
+        for table in tables:
+            data = bytearray(table.read_bytes())
+            data[10] ^= 0xFF
+            table.write_bytes(data)
+        self.expect_no_start(third, "checksum", "the directory away")
+
     def test_an_old_copy_is_cast_out_and_copied_anew(self):
         first, _, third = self.nodes
         third.kill()

@@ -50,6 +50,10 @@ class MixedVersions(MembersTest):
         self.wait_until_whole(*self.nodes)
         self.assertEqual(ids_seen_by(first), [4, 2, 3])
         oldest.check_all(first)
+        # The old program would take the new node for the lost one.
+        second.kill()
+        second.command[0] = self.old
+        self.expect_no_start(second, "format version 2", "or a newer one")
 
     def test_an_empty_node_waits_for_the_upgrade_of_the_last_old_one(self):
         first, second, third = self.nodes

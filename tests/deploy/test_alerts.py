@@ -136,6 +136,11 @@ class Alerts(unittest.TestCase):
         fleet.nodes["a1"]["godwit_not_ready reason=leaders"] = during(2, 6, 1)
         self.expect(fleet, {2.5: [], 3.5: ["NodeNotReady job=godwit instance=a1"], 6.5: []})
 
+    def test_a_replacement_that_waits_rings(self):
+        fleet = Fleet().add("a")
+        fleet.nodes["a1"]["godwit_cluster_waiting reason=empty"] = during(1, 6, 1)
+        self.expect(fleet, {2.5: [], 3.5: ["ClusterWaits job=godwit instance=a1"], 6.5: []})
+
     def test_a_refused_node_rings_on_both_sides_and_no_longer_than_it_is_refused(self):
         for scrape_seconds in (15, 60):
             with self.subTest(scrape_seconds):

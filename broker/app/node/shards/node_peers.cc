@@ -88,7 +88,7 @@ void NodePeers::follow(const membership::Record& record) {
     peer::Members::One& one = members.all.at(index_of(node.place));
     one.node = node.id;
     addresses[node.id] = one.address;
-    if (node.id != record.node && node.disk != membership::DiskId()) {
+    if (node.id != record.node && node.disk != membership::kUnknownDisk) {
       one.disk = companions[node.id] = node.disk;
     }
   }
