@@ -44,8 +44,9 @@ class FuzzedNode final : private Random {
     } else if (step == Step::kLink) {
       node_->disconnected(place, static_cast<Contact>(bytes.size() % 3));
     } else {
-      replicas_[choice % kShape.groups].condition =
-          static_cast<Condition>(bytes.size() % kConditions);
+      LocalReplica& replica = replicas_[choice % kShape.groups];
+      replica.condition = static_cast<Condition>(bytes.size() % kConditions);
+      replica.lags = bytes.size() / kConditions % 2 == 1;
     }
     look();
   }

@@ -70,6 +70,20 @@ TEST(ClusterTable, refuses_a_page_of_another_program) {
   }
 }
 
+TEST(ClusterTable, refuses_negative_and_fractional_counts) {
+  const auto accepts = [](const std::string& before, const char* count, const char* after) {
+    return cluster_table(R"({"nodes": [{)" + before + count + after + "}]}").has_value();
+  };
+  const std::string replicas = R"("replicas": {"copying": 1, "missing": 0, "copied_bytes": 0, )";
+  for (const char* count : {"1", "-1", "1.5", "1e300"}) {
+    SCOPED_TRACE(count);
+    const bool is_count = std::string(count) == "1";
+    EXPECT_EQ(accepts(R"("clients": )", count, ""), is_count);
+    EXPECT_EQ(accepts(replicas + R"("receiving": [], "voting": )", count, "}"), is_count);
+    EXPECT_EQ(accepts(replicas + R"("voting": 0, "receiving": [)", count, "]}"), is_count);
+  }
+}
+
 TEST(ClusterTable, survives_any_depth_of_nesting) {
   const std::string deep = std::string(100'000, '[') + std::string(100'000, ']');
   EXPECT_FALSE(cluster_table(deep));

@@ -174,6 +174,22 @@ TEST_F(ClusterStore, has_the_entries_of_its_last_run) {
   }
 }
 
+TEST_F(ClusterStore, gets_the_second_format_once_its_state_is_past_the_first) {
+  become_founder(1);
+  {
+    const auto store = open_as(1);
+    membership::Record record = store->member().record;
+    ASSERT_TRUE(store->mark_format(record));
+    EXPECT_EQ(store->identity().format, storage::rocks::kFirstFormat);
+    // The process ends between the write of the record and that of FORMAT.
+    ++record.state.value().version;
+    storage::Batch batch;
+    shard_server::put_record(record, batch);
+    store->cycle().create(std::vector<replica::NewReplica>(), batch);
+  }
+  EXPECT_EQ(open_as(1)->identity().format, storage::rocks::kFormatWithNewMembers);
+}
+
 // P-13: such replicas must not vote, and the other nodes can fill new ones.
 TEST_F(ClusterStore, starts_without_the_replicas_that_may_have_lost_something) {
   become_founder(1);

@@ -49,6 +49,11 @@ TEST_F(MembershipLogTest, says_when_a_cluster_forms_and_nothing_of_a_pledge) {
   EXPECT_EQ(news(), "event=cluster_formed nodes=3\n");
 }
 
+TEST_F(MembershipLogTest, says_that_a_store_has_remains_instead_of_no_data) {
+  log_.start({}, true);
+  EXPECT_THAT(news(), line("event=store_has_remains "));
+}
+
 TEST_F(MembershipLogTest, says_that_this_node_is_admitted) {
   log_.changed(record_of(4, true));
   EXPECT_THAT(news(), line("event=node_admitted id=4 "));

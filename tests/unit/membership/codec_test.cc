@@ -16,6 +16,7 @@ Report full_report() {
   report.number = 7;
   report.reached = {NodeId(1), NodeId(2)};
   report.replicas = {Condition::kLearns, Condition::kReceives, Condition::kMissing};
+  report.lagging = {raft::GroupId(1), raft::GroupId(2)};
   report.copied_bytes = std::uint64_t{1} << 40U;
   report.state = with_third_replaced();
   return report;
@@ -95,10 +96,7 @@ TEST(MembershipCodec, refuses_a_state_whose_nodes_contradict_each_other) {
   EXPECT_TRUE(refuses_state([](State& state) { state.nodes[2].place = kSecond; }));
   EXPECT_TRUE(refuses_state([](State& state) { state.nodes[0].place = Place(); }));
   for (const NodeId id : {NodeId(), NodeId(2)}) {
-    EXPECT_TRUE(refuses_state([&](State& state) {
-      state.placement.assign(kShape.groups, first_configuration(2));
-      state.nodes[2].id = id;
-    }));
+    EXPECT_TRUE(refuses_state([&](State& state) { state.nodes[2].id = id; }));
   }
 }
 
@@ -108,6 +106,17 @@ TEST(MembershipCodec, refuses_a_placement_that_is_empty_joint_or_on_a_stranger) 
     state.placement[1] = state.placement[1].step_towards(first_configuration(2)).value();
   }));
   EXPECT_TRUE(refuses_state([](State& state) { state.placement[1] = first_configuration(4); }));
+}
+
+// The plan would find no replica to renew for such a node, and would raise the version for ever.
+TEST(MembershipCodec, refuses_a_placement_without_exactly_one_vote_for_each_node) {
+  const std::vector two{replica_at(1, 1), replica_at(2, 2)};
+  for (const raft::Configuration& target :
+       {configuration(two), configuration(two, {replica_at(3, 3)}),
+        configuration({two[0], two[1], replica_at(3, 4)}),
+        configuration({two[0], two[1], replica_at(3, 3)}, {replica_at(9, 4)})}) {
+    EXPECT_TRUE(refuses_state([&](State& state) { state.placement[1] = target; }));
+  }
 }
 
 TEST(MembershipCodec, refuses_a_record_with_an_id_or_a_state_but_not_both) {
@@ -131,6 +140,26 @@ TEST(MembershipCodec, refuses_a_report_that_contradicts_itself_or_the_shape) {
   EXPECT_TRUE(refuses_report([](Report& report) { report.replicas.emplace_back(); }));
   EXPECT_TRUE(refuses_report(
       [](Report& report) { report.replicas[0] = static_cast<Condition>(kConditions); }));
+}
+
+TEST(MembershipCodec, refuses_a_report_without_a_disk) {
+  EXPECT_TRUE(refuses_report([](Report& report) { report.disk = {}; }));
+}
+
+TEST(MembershipCodec, refuses_a_spare_id_that_is_a_founders_or_that_of_no_replica) {
+  const auto refuses_spare = [](std::uint64_t id) {
+    return refuses_report([&](Report& report) { report.spare = raft::ReplicaId(id); });
+  };
+  EXPECT_TRUE(refuses_spare(1));
+  EXPECT_TRUE(refuses_spare(kShape.places));
+  EXPECT_FALSE(refuses_spare(kShape.places + 1));
+  EXPECT_FALSE(refuses_spare(kHuge - 1));
+  EXPECT_TRUE(refuses_spare(kHuge));
+}
+
+TEST(MembershipCodec, refuses_more_lagging_replicas_than_there_are_groups) {
+  EXPECT_FALSE(refuses_report([](Report& report) { report.lagging.resize(kShape.groups); }));
+  EXPECT_TRUE(refuses_report([](Report& report) { report.lagging.resize(kShape.groups + 1); }));
 }
 
 }  // namespace

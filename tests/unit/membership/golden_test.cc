@@ -33,6 +33,8 @@ std::map<std::string, Bytes> samples_of_today() {
   of_member.state = with_third_replaced();
   Report of_applicant = applicant(9).report;
   of_applicant.has_remains = true;
+  Report of_lagging = member(founded(), kSecond).report;
+  of_lagging.lagging = {raft::GroupId(1), raft::GroupId(2)};
   return {{"state_first", encode(founded())},
           {"state_replaced", encode(with_third_replaced())},
           {"record_empty", encode(Record())},
@@ -40,6 +42,7 @@ std::map<std::string, Bytes> samples_of_today() {
           {"record_founder", encode(Record{{1, disk(1)}, NodeId(1), founded()})},
           {"record_earlier_store", encode(Record{.node = NodeId(1), .state = founded({})})},
           {"report_member", encode(of_member)},
+          {"report_lagging", encode(of_lagging)},
           {"report_applicant", encode(of_applicant)}};
 }
 

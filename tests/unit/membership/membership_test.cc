@@ -240,6 +240,13 @@ TEST_F(MembershipTest, shows_its_state_only_to_a_node_that_is_behind) {
   EXPECT_EQ(own().reached, std::vector{NodeId(2)});
 }
 
+TEST_F(MembershipTest, reports_the_groups_whose_replicas_lag) {
+  start_founder(kFirst);
+  EXPECT_TRUE(node_->take_reports(now_).at(0).second.lagging.empty());
+  see_in_group_one({raft::ReplicaId(1), Condition::kVotes, true});
+  EXPECT_EQ(node_->take_reports(now_).at(0).second.lagging, std::vector{raft::GroupId(1)});
+}
+
 // --- the reports of others -----------------------------------------------------------------------
 
 TEST_F(MembershipTest, ignores_a_report_that_a_later_one_has_overtaken) {
@@ -275,6 +282,26 @@ TEST_F(MembershipTest, keeps_a_report_until_it_has_reached_the_sender) {
   EXPECT_FALSE(node_->decide().next);
   node_->connected(kThird, kOtherProcess);
   EXPECT_EQ(node_->decide().next, with_third_replaced());
+}
+
+TEST_F(MembershipTest, takes_no_state_from_a_process_until_it_has_reached_that) {
+  start_founder(kFirst);
+  hear_state(kSecond, with_third_replaced(), kOtherProcess);
+  EXPECT_FALSE(node_->take_change());
+  node_->disconnected(kSecond, Contact::kSilent);
+  hear_state(kSecond, with_third_replaced(), kOtherProcess);
+  EXPECT_FALSE(node_->take_change());
+  node_->connected(kSecond, kOtherProcess);
+  EXPECT_EQ(write().record.state, with_third_replaced());
+}
+
+TEST_F(MembershipTest, names_its_own_place_if_both_others_are_of_another_cluster) {
+  const State theirs = founded({1, disk(7)});
+  start_founder(kThird);
+  hear(kFirst, member(theirs, kFirst));
+  EXPECT_EQ(node_->decide().wait, (Wait{Obstacle::kOtherCluster, kFirst}));
+  hear(kSecond, member(theirs, kSecond));
+  EXPECT_EQ(node_->decide().wait, (Wait{Obstacle::kOtherCluster, kThird}));
 }
 
 TEST_F(MembershipTest, takes_no_state_that_is_older_or_of_another_foundation) {

@@ -42,12 +42,16 @@ class PlannedCluster {
       peer = {static_cast<Contact>(random_() % 3), {}};
     } else if (one_in(5)) {
       peer = applicant(1'000 + ++drawn_);
+      peer.report.spare = raft::ReplicaId(1'000 + drawn_);  // No two processes draw the same id.
       peer.report.has_remains = one_in(3);
     } else {
       for (Condition& condition : peer.report.replicas) {
         condition = one_in(4) ? static_cast<Condition>(random_() % kConditions) : condition;
       }
       peer.report.version -= state_.version > 1 && one_in(8) ? 1 : 0;
+      if (one_in(8)) {
+        peer.report.lagging.emplace_back(static_cast<std::uint32_t>(random_() % kShape.groups));
+      }
       if (one_in(8)) {
         peer.report.reached = {state_.nodes[random_() % kShape.places].id};
       }
@@ -58,7 +62,8 @@ class PlannedCluster {
     const Peer& peer = peers_[index_of(node.place)];
     return peer.contact == Contact::kReports && peer.report.node == node.id &&
            peer.report.version == state_.version &&
-           peer.report.replicas[group] == Condition::kVotes;
+           peer.report.replicas[group] == Condition::kVotes &&
+           std::ranges::count(peer.report.lagging, raft::GroupId(group)) == 0;
   }
 
   void check(const State& next) {

@@ -104,6 +104,26 @@ TEST_F(Plan, admits_nobody_while_one_group_lacks_a_voting_majority) {
   EXPECT_TRUE(waits(Obstacle::kIncomplete, kSecond));
 }
 
+TEST_F(Plan, admits_nobody_while_another_copy_lags) {
+  at(kSecond).lagging = {raft::GroupId(2)};
+  EXPECT_TRUE(rests());
+  peers_.back() = applicant(9);
+  EXPECT_TRUE(waits(Obstacle::kBehind, kSecond));
+  at(kSecond).lagging.clear();
+  EXPECT_EQ(decide().next, with_third_replaced());
+}
+
+// A replica lags whenever its group has no majority.
+TEST_F(Plan, names_an_absent_node_rather_than_one_that_lags) {
+  for (const auto& [absent, lagging] : {std::pair(kFirst, kSecond), std::pair(kSecond, kFirst)}) {
+    know(founded());
+    at(kThird).replicas[1] = Condition::kMissing;
+    at(lagging).lagging = {raft::GroupId(1)};
+    peers_[index_of(absent)] = {};
+    EXPECT_TRUE(waits(Obstacle::kSilent, absent));
+  }
+}
+
 TEST_F(Plan, replaces_no_node_that_another_one_still_reaches) {
   peers_.back() = applicant(9);
   at(kSecond).reached = {NodeId(1), NodeId(3)};
@@ -157,8 +177,22 @@ TEST_F(Plan, renews_what_it_can_and_keeps_a_group_that_two_nodes_miss) {
   EXPECT_EQ(next.replica_on(raft::GroupId(2), NodeId(2)), raft::ReplicaId(202));
 }
 
-TEST_F(Plan, records_a_disk_that_was_unknown) {
+TEST_F(Plan, renews_no_replica_while_another_copy_of_its_group_lags) {
+  at(kSecond).replicas[1] = Condition::kMissing;
+  at(kThird).lagging = {raft::GroupId(1)};
+  EXPECT_TRUE(waits(Obstacle::kBehind, kThird));
+  at(kThird).lagging = {raft::GroupId(2)};
+  EXPECT_EQ(decide().next.value().replica_on(raft::GroupId(1), NodeId(2)), raft::ReplicaId(202));
+}
+
+// A new state would shut out a node of an earlier version.
+TEST_F(Plan, records_a_disk_that_was_unknown_only_when_all_places_report) {
   state_.nodes[1].disk = {};
+  for (const Contact contact : {Contact::kSilent, Contact::kRefuses, Contact::kOutdated}) {
+    peers_.back() = {contact, {}};
+    EXPECT_TRUE(rests());
+  }
+  peers_.back() = member(state_, kThird);
   State next = founded();
   next.version = 2;
   EXPECT_EQ(decide().next, next);

@@ -4,6 +4,7 @@
 
 #include <array>
 
+#include "cluster/replica/disk/commit_queue.h"
 #include "storage/memory_marker_store.h"
 #include "tests/testkit/lossy_store.h"
 #include "tests/unit/replica/values.h"
@@ -215,6 +216,22 @@ TEST_F(ReadEntriesTest, stops_at_a_damaged_entry_with_an_error) {
   EXPECT_FALSE(
       read_entries(store_, kGroup,
                    {.to = ReplicaId(4), .first = LogIndex(4), .entries_max = 9, .bytes_max = 999}));
+}
+
+// A leader sends a snapshot in place of entries that are gone.
+TEST_F(ReadEntriesTest, a_fetch_takes_a_damaged_entry_as_gone) {
+  CommitQueue queue(store_);
+  const auto fetch = [&] {
+    queue.fetch(kGroup,
+                {.to = ReplicaId(4), .first = LogIndex(4), .entries_max = 9, .bytes_max = 999});
+    return queue.take_fetched().at(0).fetched;
+  };
+  EXPECT_EQ(fetch().value().entries.size(), 3);
+  damage(Table::kLog, log_key(kGroup, LogIndex(4)));
+  const auto fetched = fetch();
+  ASSERT_TRUE(fetched);
+  EXPECT_EQ(fetched->to, ReplicaId(4));
+  EXPECT_TRUE(fetched->entries.empty());
 }
 
 }  // namespace

@@ -164,6 +164,25 @@ TEST_F(FillingDriverTest, sends_the_next_snapshot_when_one_has_arrived_or_failed
   EXPECT_EQ(snapshots_, (Groups{1, 2, 3, 4}));
 }
 
+// The follower would refuse the same snapshot for ever, and the log is too long to be replayed.
+TEST_F(FillingDriverTest, replicates_to_a_follower_that_has_a_snapshot_which_seemed_to_fail) {
+  const raft::GroupId group(1);
+  lead(1, kReplayed + 1);
+  const raft::Raft& core = *driver_.find(group);
+  const auto state = [&] { return driver_.find_group(group)->peer_of(kLearner)->state(); };
+  ASSERT_EQ(core.log().first_on_disk(), raft::LogIndex(1));
+  end_snapshot(1, std::nullopt);
+  ASSERT_EQ(state(), raft::ProgressState::kProbe);
+
+  const raft::LogIndex last = stored().last.index;
+  const raft::HeartbeatReply reply{core.leader()->rounds().current(), last, last, last};
+  driver_.receive(NodeId(2),
+                  {.messages = {{group, kLearner, raft::ReplicaId(1), core.term(), reply}}});
+  driver_.turn();
+  EXPECT_EQ(state(), raft::ProgressState::kReplicate);
+  EXPECT_EQ(snapshots_, Groups{1});
+}
+
 TEST_F(FillingDriverTest, skips_the_snapshot_of_a_group_that_was_removed_while_it_waited) {
   lead(4, kReplayed + 1);
   driver_.remove(raft::GroupId(3));

@@ -130,9 +130,34 @@ TEST_F(Directory, of_others_is_refused) {
 
 TEST_F(Directory, of_another_version_is_refused) {
   found();
-  const std::string text = "godwit store\nversion 2\nsomething new\n";
+  const std::string text = "godwit store\nversion 3\nsomething new\n";
   set_content(file("FORMAT"), text + fmt::format("crc32c {:08x}\n", crc32c(as_bytes(text))));
-  EXPECT_THAT(error_of_open(), AllOf(HasSubstr("format version 2"), HasSubstr("version 1 only")));
+  EXPECT_THAT(error_of_open(), AllOf(HasSubstr("format version 3"), HasSubstr("versions up to 2")));
+}
+
+TEST_F(Directory, keeps_its_ids_when_its_format_is_raised_and_never_lowers_that) {
+  found();
+  set_content(file("FORMAT.next"), std::string(1'000, 'x'));  // A crash may leave this file.
+  identity_.format = kFormatWithNewMembers;
+  for (const unsigned format : {kFormatWithNewMembers, kFormatWithNewMembers, kFirstFormat}) {
+    auto directory = open().value();
+    ASSERT_TRUE(directory.raise_format(format));
+    EXPECT_EQ(directory.identity(), identity_);
+    EXPECT_THAT(content_of(file("FORMAT")), HasSubstr("version 2\n"));
+    EXPECT_FALSE(fs::exists(file("FORMAT.next")));
+  }
+  EXPECT_EQ(error_expecting({.disk = identity_.disk}), "");
+}
+
+TEST_F(Directory, has_a_format_text_that_is_read_back_in_the_known_versions_only) {
+  for (const unsigned format : {kFirstFormat, kFormatWithNewMembers}) {
+    identity_.format = format;
+    EXPECT_EQ(parse_format("FORMAT", format_text(identity_)).value(), identity_);
+  }
+  for (const unsigned format : {0U, 3U, 21U}) {
+    identity_.format = format;
+    EXPECT_FALSE(parse_format("FORMAT", format_text(identity_))) << format;
+  }
 }
 
 TEST_F(Directory, with_a_damaged_format_is_refused) {

@@ -56,6 +56,10 @@ class ReplacementTest : public testing::Test {
   std::size_t a_follower_of_both() {
     return driver(1).find(membership::kMetaGroup)->leader() == nullptr ? 1 : 2;
   }
+  // Returns the last report of `node` that the node `at` has.
+  membership::Report report_of(std::size_t node, std::size_t at) {
+    return cluster_.server(at).members().membership().peers().at(node).report;
+  }
   Leadership& leadership() { return *cluster_.server(0).shards().leadership(kShard); }
   // Returns whether the leader of kShard has granted a lease on routes that may still last.
   bool may_trust_routes(NodeId node) {
@@ -211,6 +215,80 @@ TEST_F(ReplacementTest, a_new_replica_knows_its_leader_before_a_configuration_na
   ASSERT_TRUE(cluster_.until([&] { return core(1, shard).role().leader != raft::ReplicaId(); }));
   ASSERT_FALSE(core(1, shard).configuration().is_member(core(1, shard).role().leader));
   EXPECT_EQ(cluster_.server(1).shards().leader_of(shard), NodeId(4));
+}
+
+TEST_F(ReplacementTest, each_shard_keeps_its_home_when_the_first_node_is_replaced) {
+  replace(0);
+  ASSERT_TRUE(becomes_whole());
+  cluster_.rounds(kRoundsOfTenSeconds);
+  for (std::uint16_t shard = 0; shard < kShards; ++shard) {
+    EXPECT_EQ(cluster_.leader(ShardId(shard)), shard);
+  }
+}
+
+TEST_F(ReplacementTest, a_leader_that_cannot_send_its_snapshot_hands_the_group_over) {
+  cluster_.server(1).members().cannot_send(group_of(kShard));  // That node does not lead.
+  cluster_.rounds(10);
+  EXPECT_EQ(cluster_.leader(kShard), 0U);
+
+  cluster_.crash(1, 0);
+  cluster_.server(0).members().cannot_send(group_of(kShard));
+  cluster_.rounds(20);
+  EXPECT_EQ(cluster_.leader(kShard), 2U);
+}
+
+TEST_F(ReplacementTest, a_node_reports_its_shards_as_lagging_while_it_has_no_leases) {
+  const std::size_t away = a_follower_of_both();
+  EXPECT_TRUE(report_of(away, away).lagging.empty());
+  cluster_.cut_off(away, true);
+  cluster_.rounds(kRoundsOfTenSeconds);
+  EXPECT_EQ(report_of(away, away).lagging,
+            (std::vector{group_of(ShardId(0)), group_of(ShardId(1)), group_of(ShardId(2))}));
+  cluster_.cut_off(away, false);
+  EXPECT_TRUE(cluster_.until([&] { return report_of(away, away).lagging.empty(); }));
+}
+
+// A node with the disk of another cluster may have the id of any member.
+TEST_F(ReplacementTest, a_guest_that_reports_the_id_of_a_member_does_not_make_that_incomplete) {
+  constexpr membership::Place kPlace(3);
+  constexpr NodeId kGuest(std::uint64_t{1} << 63U);
+  membership::Report report = report_of(2, 2);
+  report.replicas.back() = membership::Condition::kLearns;
+  cluster_.crash(2, 0);
+  MembershipDriver& members = cluster_.server(0).members();
+  const auto hear_from = [&](NodeId link, NodeId claimed) {
+    report.node = claimed;
+    members.connected({kPlace, link, process(99).bytes});
+    members.hear(kPlace, process(99).bytes, report);
+    cluster_.round();
+    ASSERT_EQ(report_of(2, 0), report);
+  };
+  hear_from(kGuest, node_at(1));
+  EXPECT_FALSE(members.is_incomplete(node_at(1)));
+  hear_from(node_at(2), node_at(2));
+  EXPECT_TRUE(members.is_incomplete(node_at(2)));
+}
+
+TEST_F(ReplacementTest, a_replica_with_a_damaged_retained_row_is_given_up_at_the_start) {
+  const std::size_t node = a_follower_of_both();
+  publish(5);
+  ASSERT_EQ(cluster_.compare_all(), "");
+  Disk& disk = cluster_.disk(node);
+  cluster_.crash(node, disk.store.unsynced());
+  storage::Batch batch;
+  batch.put(storage::Table::kRetained,
+            disk.store.scan(storage::Table::kRetained, {})->next().value().value().key,
+            as_bytes("this is no sealed value"));
+  disk.store.write(batch, storage::Sync::kYes);
+  disk.may_be_damaged = true;
+
+  cluster_.start(node);
+  EXPECT_EQ(driver(node).find_group(group_of(kShard))->replica, kNoReplica);
+  ASSERT_TRUE(becomes_whole());
+  EXPECT_EQ(cluster_.metric(node, "godwit_replicas_renewed_total"), 1);
+  EXPECT_EQ(cluster_.compare_all(), "");
+  EXPECT_EQ(traffic_.acknowledged(), 5U);
+  EXPECT_EQ(traffic_.missing(cluster_.server(node)), "");
 }
 
 TEST(EmptyNodes, found_a_cluster_only_when_all_of_them_answer) {

@@ -6,6 +6,7 @@
 #include <array>
 #include <optional>
 #include <utility>
+#include <vector>
 
 #include "cluster/replica/disk/rows.h"
 #include "storage/memory_marker_store.h"
@@ -135,9 +136,22 @@ TEST_F(StoredMemberTest, a_damaged_replica_is_left_out_and_the_others_run) {
   EXPECT_NE(found.replicas[1].damage, "");
 }
 
-TEST_F(StoredMemberTest, a_damaged_record_leaves_an_applicant_with_remains) {
+TEST_F(StoredMemberTest, a_damaged_record_is_refused_at_every_start) {
   make_member();
   spoil(as_bytes("M"));
+  for (int start = 0; start < 2; ++start) {
+    const auto found = open();
+    ASSERT_FALSE(found);
+    EXPECT_EQ(found.error().kind, Misfit::Kind::kUnreadable);
+    EXPECT_EQ(found.error().error, "the record of its membership is damaged");
+  }
+}
+
+TEST_F(StoredMemberTest, a_missing_record_leaves_an_applicant_with_remains) {
+  make_member();
+  storage::Batch batch;
+  batch.remove(storage::Table::kNode, as_bytes("M"));
+  rows_.write(batch, storage::Sync::kYes);
   for (int start = 0; start < 2; ++start) {
     const FoundMember found = open().value();
     EXPECT_EQ(found.record, membership::Record());
@@ -170,7 +184,9 @@ TEST_F(StoredMemberTest, the_store_of_a_node_that_was_replaced_is_refused) {
   make_member();
   membership::Record record = open()->record;
   record.state->last_node = record.state->nodes[1].id = NodeId(4);
-  record.state->placement.assign(kGroups, membership::first_configuration(1));
+  std::vector<raft::Member> voters = membership::first_configuration(3).voters();
+  voters[1] = {raft::ReplicaId(104), NodeId(4)};
+  record.state->placement.assign(kGroups, raft::Configuration::make({.voters = voters}).value());
   storage::Batch batch;
   put_record(record, batch);
   rows_.write(batch, storage::Sync::kYes);

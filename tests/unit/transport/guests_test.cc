@@ -57,6 +57,7 @@ class GuestsTest : public testing::Test, PeerEventReceiver, peer::Sender, Clock,
   }
 
   membership::Report report_{.number = 1,
+                             .disk = {std::byte{2}},
                              .replicas = std::vector(3, membership::Condition::kMissing),
                              .spare = raft::ReplicaId(5)};
   std::vector<std::pair<peer::StreamKind, Bytes>> sent_;

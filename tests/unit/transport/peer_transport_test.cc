@@ -284,7 +284,21 @@ TEST_F(SnapshotTransportTest, brings_the_next_chunk_when_the_last_was_taken) {
 TEST_F(SnapshotTransportTest, ends_a_snapshot_that_is_refused) {
   send_state();
   other_.post().refuse(other_.wait_for<ChunkFrom>());
-  EXPECT_EQ(one_.wait_for<SnapshotSent>().sent, std::nullopt);
+  const auto ended = one_.wait_for<SnapshotSent>();
+  EXPECT_EQ(ended.sent, std::nullopt);
+  EXPECT_FALSE(ended.is_unreadable);
+}
+
+TEST_F(SnapshotTransportTest, says_that_a_snapshot_has_ended_at_a_damaged_row_of_the_sender) {
+  storage::Batch batch;
+  batch.put(storage::Table::kRetained, shard_server::prefix_of(kGroup, 1),
+            as_bytes("this is no sealed value"));
+  store_.write(batch, storage::Sync::kYes);
+  send_state();
+  answer(other_.wait_for<ChunkFrom>(), false);
+  const auto ended = one_.wait_for<SnapshotSent>();
+  EXPECT_EQ(ended.sent, std::nullopt);
+  EXPECT_TRUE(ended.is_unreadable);
 }
 
 // The receiver's reply may be lost while the connection stays up.
