@@ -117,7 +117,7 @@ struct ClusterConfig {
   std::string ca_file;  // Empty: no certificates, so all nodes must be on this machine.
   std::string certificate_file;
   std::string key_file;
-  std::size_t copy_bytes_per_second = std::size_t{16} << 20U;
+  std::size_t copy_bytes_per_second = std::size_t{8} << 20U;
 };
 
 // These are the limits of the process. The limits of a session and of a packet are in `session`.
