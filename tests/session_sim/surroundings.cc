@@ -1,6 +1,7 @@
 #include "tests/session_sim/surroundings.h"
 
 #include <algorithm>
+#include <limits>
 #include <utility>
 
 namespace godwit::shard_server {
@@ -44,7 +45,11 @@ std::vector<ShardId> Routes::shards_of(std::string_view topic) const {
 
 void FarNode::attach(ShardServer& server) const {
   for (std::uint16_t shard = 0; shard < kShards; ++shard) {
-    server.shards().leadership(ShardId(shard))->propose(records::Attach{NodeId(2), far_lane()});
+    Leadership& leadership = *server.shards().leadership(ShardId(shard));
+    leadership.propose(records::Attach{NodeId(2), far_lane()});
+    // This node uses no routes, so no SUBACK has to wait for it (P-1).
+    leadership.granted_leases().confirm(NodeId(2),
+                                        raft::LogIndex(std::numeric_limits<std::uint64_t>::max()));
   }
 }
 
