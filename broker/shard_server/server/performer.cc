@@ -51,9 +51,13 @@ struct Performer::Handlers {
     }
   }
 
-  // The attachment may also be a replayed one of an earlier process, or belong to a process that
-  // waits at another node.
-  void operator()(const shard::Attached& attached) const { performer.attach(local, attached); }
+  // An attachment from an earlier leader's entry is not handed out yet, because the next such entry
+  // may end it. `reply_to_attached` finds it later if it lasts.
+  void operator()(const shard::Attached& attached) const {
+    if (local.leadership->knows_all()) {
+      performer.attach(local, attached);
+    }
+  }
   void operator()(const shard::Opened& opened) const {
     records::Opened told = opened;
     if (const auto* session = shard.sessions().find(opened.owner.session)) {

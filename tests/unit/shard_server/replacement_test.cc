@@ -112,6 +112,24 @@ TEST_F(ReplacementTest, a_subscription_waits_for_an_attached_node_that_is_no_vot
   EXPECT_FALSE(may_trust_routes(node_at(lost)));
 }
 
+// A process that took such an attachment for its own would never ask for another one.
+TEST_F(ReplacementTest, a_new_leader_hands_out_no_attachment_that_an_inherited_entry_ends) {
+  cluster_.cut_off(2, true);
+  cluster_.rounds(kRoundsOfTenSeconds);
+  const raft::LogIndex index(core(0).log().last().index.value() + 1);
+  leadership().propose(records::Attach{node_at(2), cluster_.server(2).shards().identity().process});
+  leadership().propose(records::OwnerLost{records::Attachment(index.value())});
+  ASSERT_TRUE(cluster_.until([&] { return core(1).log().last().index == index; }));
+  cluster_.crash(0, 0);
+  ASSERT_LT(core(1).log().applied(), index);
+
+  cluster_.cut_off(2, false);
+  EXPECT_TRUE(cluster_.until([&] {
+    const Leadership* next = cluster_.server(1).shards().leadership(kShard);
+    return next != nullptr && next->knows_all() && next->is_attached(node_at(2));
+  }));
+}
+
 // P-1: the next leader finds only attached nodes in the log. It would not wait for the lease of any
 // other node.
 TEST_F(ReplacementTest, a_node_gets_no_lease_on_routes_before_it_is_attached) {
