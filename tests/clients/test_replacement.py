@@ -108,13 +108,17 @@ class Replacement(MembersTest):
 class SlowCopy(MembersTest):
     def begin_copy(self, rate):
         self.nodes = self.start_nodes({"storage.shards": 1, "cluster.copy_bytes_per_second": rate})
-        first, _, third = self.nodes
+        first, second, third = self.nodes
         self.data = Data(self, first)
         with RawClient(first.ports.mqtt) as publisher:
             publisher.connect("bulk")
             for number in range(BULK_ROUNDS * BULK_TOPICS):
                 topic, payload = f"bulk/{number % BULK_TOPICS}", os.urandom(BULK_BYTES)
                 self.assertEqual(publisher.publish(topic, payload, qos=1, retain=True), 0)
+        # A snapshot is the state as it was last written, and that write follows the log's.
+        written = (BULK_ROUNDS + 1) * BULK_TOPICS * BULK_BYTES
+        for node in (first, second):
+            self.wait(lambda n=node: n.metric("godwit_commit_bytes_total") >= written, "the written state")
         lose_disk(third)
         third.start()
         self.wait(self._is_under_way, "a snapshot on its way")
