@@ -29,6 +29,7 @@ std::string Invariants::look(shard_server::ServerCluster& cluster) {
       found += look_at_record(node);
     }
     found += look_at_replicas(cluster.kit(place));
+    found += look_at_proposal(place, cluster.server(place));
     for (std::uint16_t shard = 0; shard < kShards; ++shard) {
       const bool knows = cluster.knows_route(place, ShardId(shard), kFilter);
       if (std::exchange(knows_route_.at(place).at(shard), knows) && !knows) {
@@ -50,12 +51,6 @@ std::string Invariants::look_at_record(const membership::Membership& node) {
     return "a cluster was founded without one of its nodes";
   }
   auto& states = states_[founding];
-  if (const auto former = states.find(state.version - 1);
-      former != states.end() && !states.contains(state.version)) {
-    if (std::string found = look_at_change(former->second, state); !found.empty()) {
-      return found;
-    }
-  }
   if (states.try_emplace(state.version, state).first->second != state) {
     return fmt::format("there are two states of version {}", state.version);
   }
@@ -70,7 +65,7 @@ std::string Invariants::look_at_record(const membership::Membership& node) {
   return std::ranges::count_if(members_, has_majority) > 1 ? "two clusters were founded" : "";
 }
 
-// A lease on routes proves that a replica has caught up, and the change needs some time too.
+// A lease on routes proves that a replica has caught up, and a report is valid for some time too.
 void Invariants::note_commits(shard_server::ServerCluster& cluster) {
   constexpr auto kRounds = 2 * shard_server::kRoutesValidity / shard_server::ServerCluster::kRound;
   Commits commits = commits_.empty() ? Commits() : commits_.back();
@@ -89,6 +84,18 @@ void Invariants::note_commits(shard_server::ServerCluster& cluster) {
 raft::LogIndex Invariants::durable(raft::GroupId group, raft::ReplicaId replica) const {
   const auto found = durable_.find({group, replica});
   return found == durable_.end() ? raft::LogIndex() : found->second;
+}
+
+// A change is judged when it is proposed. Faults can delay its commit for any time.
+std::string Invariants::look_at_proposal(std::size_t place, shard_server::ShardServer& server) {
+  const raft::Raft* meta = server.shards().driver().find(membership::kMetaGroup);
+  if (meta == nullptr || meta->leader() == nullptr ||
+      std::exchange(proposed_.at(place), meta->log().last()) == meta->log().last()) {
+    return {};
+  }
+  const membership::Membership& node = server.members().membership();
+  const std::optional<membership::State> next = node.decide().next;
+  return next ? look_at_change(*node.record().state, *next) : "";
 }
 
 std::string Invariants::look_at_change(const membership::State& from,

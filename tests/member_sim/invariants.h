@@ -3,7 +3,8 @@
 // - A foundation names three disks, and at most one foundation gets a second member.
 // - A disk never changes its foundation, and a node id stays with one disk.
 // - A version of a foundation's state has one content.
-// - A replica is given up only while both others have all that was committed seconds before.
+// - A leader proposes to give a replica up only while both others have all that was committed
+//   seconds before.
 // - No replica is created twice under one id.
 // - A new replica gets its vote only after it has entries.
 // - All replicas of a node that is ready have their votes.
@@ -45,6 +46,7 @@ class Invariants {
   using Replica = std::pair<raft::GroupId, raft::ReplicaId>;
 
   [[nodiscard]] std::string look_at_record(const membership::Membership& node);
+  [[nodiscard]] std::string look_at_proposal(std::size_t place, shard_server::ShardServer& server);
   [[nodiscard]] std::string look_at_change(const membership::State& from,
                                            const membership::State& to) const;
   void note_commits(shard_server::ServerCluster& cluster);
@@ -61,6 +63,8 @@ class Invariants {
   using Commits = std::array<raft::LogIndex, shard_server::kShards + 1>;
   std::deque<Commits> commits_;  // The commit indexes of the latest rounds, oldest first.
   std::array<std::optional<std::uint64_t>, shard_server::kNodes> seen_;  // Versions of records.
+  // The end of the meta group's log at each place, as it was last seen at a leader.
+  std::array<raft::LogPosition, shard_server::kNodes> proposed_{};
   std::array<std::array<bool, shard_server::kShards>, shard_server::kNodes> knows_route_{};
 };
 

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <optional>
 #include <random>
@@ -46,12 +47,14 @@ std::string describe(shard_server::ShardServer& server) {
   const shard_server::MembershipDriver& members = server.members();
   const membership::Membership& node = members.membership();
   const membership::Report own = node.peers().at(index_of(node.self().place)).report;
-  std::string text = fmt::format("has id {}, version {}, ballot {}, and waits for: {}",
+  std::string text = fmt::format("has id {}, version {}, ballot {}, is {}ready, and waits for: {}",
                                  own.node.value(), own.version, own.foundation.ballot,
+                                 server.is_ready() ? "" : "not ",
                                  members.wait() ? name_of(members.wait()->obstacle) : "nothing");
   for (std::uint32_t group = 0; group < own.replicas.size(); ++group) {
     const raft::Raft* core = server.shards().driver().find(raft::GroupId(group));
-    text += fmt::format("\n  group {}: condition {}, {}", group,
+    const bool lags = std::ranges::count(own.lagging, raft::GroupId(group)) > 0;
+    text += fmt::format("\n  group {}: {}condition {}, {}", group, lags ? "lags, " : "",
                         static_cast<int>(own.replicas[group]), core ? describe(*core) : "none");
   }
   return text;
