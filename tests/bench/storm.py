@@ -177,13 +177,15 @@ class Bench:
                       f"{during / before:.2f} ×"])]
 
     def idle(self) -> list[str]:
-        """The programs take turns, so that a change of the machine's load meets both."""
+        """The programs run side by side, so that a change of the machine's load meets both."""
         named = {"this one": self._godwit} | ({"earlier": self._earlier} if self._earlier else {})
-        shares: dict[str, list[float]] = {name: [] for name in named}
-        for _ in range(IDLE_ROUNDS):
-            for name, program in named.items():
-                with Cluster(None, {"@GODWIT@": str(program)}, self._ports) as cluster:
-                    shares[name].append(replacement.idle_cpu_share(cluster, self._idle_seconds))
+        with contextlib.ExitStack() as stack:
+            clusters = [stack.enter_context(Cluster(None, {"@GODWIT@": str(program)}, self._ports))
+                        for program in named.values()]
+            for cluster in clusters:
+                storms.wait_until_calm(cluster)
+            rounds = [replacement.idle_cpu_shares(clusters, self._idle_seconds) for _ in range(IDLE_ROUNDS)]
+        shares = dict(zip(named, zip(*rounds)))
         head = ["Program", f"Three idle nodes take of one core, median of {IDLE_ROUNDS}", "least", "most"]
         lines = [line(head), line(["---"] + ["---:"] * 3)]
         lines += [line([name, *(f"{100 * pick(its):.2f} %" for pick in (statistics.median, min, max))])

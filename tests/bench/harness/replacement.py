@@ -74,9 +74,9 @@ def of_a_full_cluster(load: measure.Load, cluster: Cluster, mebibytes: int) -> d
                      "faults": measure.sum_of_faults([filled, quiet, beside, fetched])}
 
 
-def idle_cpu_share(cluster: Cluster, seconds: float) -> float:
-    """Returns the share of one core that all nodes take together while they have no clients."""
-    storms.wait_until_calm(cluster)
-    before, began = procfs.exact_cpu_seconds(cluster.pids), time.monotonic()
+def idle_cpu_shares(clusters: list[Cluster], seconds: float) -> list[float]:
+    """Returns the share of one core that the nodes of each cluster take while they have no clients."""
+    before, began = [procfs.exact_cpu_seconds(one.pids) for one in clusters], time.monotonic()
     time.sleep(seconds)
-    return (procfs.exact_cpu_seconds(cluster.pids) - before) / (time.monotonic() - began)
+    after, passed = [procfs.exact_cpu_seconds(one.pids) for one in clusters], time.monotonic() - began
+    return [(end - start) / passed for start, end in zip(before, after)]
