@@ -54,7 +54,7 @@ struct Report {
   friend bool operator==(const Report&, const Report&) = default;
 };
 
-// What a node finds when it dials the name of a place.
+// A Contact is the result of this node's attempt to connect to the address of a place.
 enum class Contact : std::uint8_t {
   kSilent,
   kRefuses,   // The two nodes disagree about the cluster, a name or a certificate.

@@ -131,7 +131,7 @@ void Replies::answer_opened(records::Attachment attachment, records::ConnectionN
 
 // P-1: a node that lacks a route sends every publish to this shard once its lease has expired. Only
 // attached nodes get that lease, and they may outlast their replicas. A leader of an earlier
-// version grants it to every member, so members count as well.
+// version grants it to every member, so the voters count as well.
 bool Replies::all_know(raft::LogIndex routes, Instant now) const {
   const auto knows = [&](NodeId node) {
     return node == self_ ? replica_.known_routes() >= routes

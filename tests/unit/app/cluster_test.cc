@@ -128,7 +128,7 @@ TEST_F(ClusterStore, belongs_to_one_node_of_one_cluster) {
   EXPECT_THAT(start(other), HasSubstr("this store is of the cluster"));
 }
 
-// What an entry does depends on whether the node is alone. A log that was replayed in the other
+// An entry has other effects on a node alone than in a cluster. A log replayed in the other
 // mode would give sessions other epochs, and acknowledged subscriptions would be gone.
 TEST_F(ClusterStore, of_a_node_alone_stays_alone_even_under_its_own_cluster_id) {
   ClusterConfig same_id = local_cluster();

@@ -1,4 +1,4 @@
-// What earlier versions have stored or send stays readable, and the encoding matches
+// The records and reports of earlier versions stay readable, and the encoding matches
 // tests/data/golden/membership-1.txt. An encoding that changes gets a new file beside the old one.
 #include <gtest/gtest.h>
 

@@ -16,7 +16,7 @@
 
 namespace godwit::app {
 
-// What this node knows about the cluster. The references last for one call.
+// ClusterFacts holds this node's view of the cluster. The references last for one call.
 struct ClusterFacts {
   const std::vector<std::string>& addresses;      // By place.
   const std::optional<membership::State>& state;  // An applicant has none.
