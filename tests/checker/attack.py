@@ -48,6 +48,7 @@ class Plan:
     seconds: float  # New faults begin only during this time.
     strikes_max: int = 10**9  # The largest number of faults.
     rate: int = 1500
+    readers: str = "many"  # Or "few": see clients/plan.h.
 
 
 @dataclasses.dataclass
@@ -167,7 +168,7 @@ def attack(plan: Plan, programs: Programs, folder: pathlib.Path) -> Found:
             before = remains.measured(cluster.nodes)
             ports = [node.ports.mqtt for node in cluster.nodes]
             with Crowd(str(programs.checker), history, ports, seed=plan.seed, rate=plan.rate,
-                       thief=THIEF) as crowd:
+                       readers=plan.readers, thief=THIEF) as crowd:
                 harm = Nemesis(cluster, links, crowd, plan.seed, ground)
                 for fault in faults_of(plan, harm):
                     struck.append(Struck(fault, harm.some(fault.victims)))

@@ -39,6 +39,10 @@ bool store(std::string_view name, std::string_view value, CrowdOptions& options)
     options.thief = value;
     return true;
   }
+  if (name == "--readers") {
+    options.readers = value == "few" ? Readers::kFew : Readers::kMany;
+    return value == "few" || value == "many";
+  }
   if (name == "--rate") {
     return read_number(value, options.rate) && options.rate > 0;
   }
@@ -77,10 +81,12 @@ const char* usage() {
          "  clients --history FILE --ports 1883,1884,1885\n"
          "      --seed N       who takes part, and what they do (1)\n"
          "      --rate N       publishes a second of all together, between faults (1500)\n"
+         "      --readers few  one fast reader for most messages (many)\n"
          "      --patience N   seconds at the end for what is owed (60)\n"
          "      --thief TEXT   the password of the user `thief`, who wants sessions of others\n"
          "      obeys lines of standard input: hurry, fault KIND NODE, unrest KIND NODE, healed, "
-         "calm, finish\n"
+         "calm,\n"
+         "      ports PORT PORT …, finish\n"
          "  judge --history FILE\n"
          "      exit status: 0 nothing was wrong; 1 something was; 2 there is no such history;\n"
          "      3 too little happened to say so\n"

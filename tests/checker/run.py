@@ -42,6 +42,8 @@ def parse_arguments():
                         help="decides who the clients are and what strikes when; else another each time")
     parser.add_argument("--rate", type=int, default=1500, metavar="N",
                         help="publishes a second, between faults (1500)")
+    parser.add_argument("--readers", choices=("many", "few"), default="many",
+                        help="few: one fast reader for most messages, which allows a higher rate")
     parser.add_argument("--list", action="store_true", help="tell the faults, and end")
     parser.add_argument("--keep", action="store_true",
                         help="keep history and data of a run without violations too")
@@ -105,7 +107,8 @@ def main() -> int:
     shutil.rmtree(folder, ignore_errors=True)
     began = time.monotonic()
     print(f"--seed {seed}, everything is in {folder}", flush=True)
-    plan = attack.Plan(seed, faults, arguments.seconds, arguments.strikes, arguments.rate)
+    plan = attack.Plan(seed, faults, arguments.seconds, arguments.strikes, arguments.rate,
+                       arguments.readers)
     found = attack.attack(plan, programs, folder)
     print(found.table())
     print(f"{time.monotonic() - began:.0f} s; {found.sentence()}")

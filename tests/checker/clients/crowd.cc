@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdio>
+#include <iterator>
 #include <sstream>
 
 namespace godwit::checker {
@@ -45,7 +46,7 @@ void say(const char* word) {
 
 Crowd::Crowd(const CrowdOptions& options)
     : options_(options),
-      plan_(make_plan(options.seed)),
+      plan_(make_plan(options.seed, options.readers)),
       history_(options.history),
       transport_(*this),
       chance_(options.seed),
@@ -175,7 +176,12 @@ void Crowd::obey(const std::string& line, std::uint64_t now) {
   std::string verb;
   std::string name;
   unsigned node = 0;
-  words >> verb >> name >> node;
+  words >> verb;
+  if (verb == "ports") {
+    using Ports = std::istream_iterator<std::uint16_t>;
+    scene_.nodes = addresses_of({Ports(words), Ports()});
+  }
+  words >> name >> node;
   if (verb == "fault") {
     fault_ = {.what = What::kFault,
               .reason = value_of<std::uint8_t>(name, kFaultNames),

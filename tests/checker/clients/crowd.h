@@ -18,6 +18,7 @@ struct CrowdOptions {
   std::vector<std::uint16_t> ports;
   std::uint64_t seed = 1;
   std::uint32_t rate = 1500;  // Publishes per second of all clients, when no fault is near.
+  Readers readers = Readers::kMany;
   std::uint32_t patience_seconds = 60;  // How long to wait at the end for owed messages.
   std::string thief;  // Password of the other user (thief.h); empty means no such user.
 };

@@ -15,12 +15,20 @@ constexpr std::uint32_t kLazyMs = 60;
 
 class Planner {
  public:
-  explicit Planner(std::uint64_t seed) : chance_(seed) {}
+  Planner(std::uint64_t seed, Readers readers) : chance_(seed), readers_(readers) {}
 
   Plan make() && {
     for (std::uint32_t i = 0; i < kKeptPublishers + kCleanPublishers; ++i) {
       add_publisher(i < kKeptPublishers);
     }
+    readers_ == Readers::kMany ? add_many_readers() : add_few_readers();
+    add_mortals();
+    add_forgetful();
+    return std::move(plan_);
+  }
+
+ private:
+  void add_many_readers() {
     for (std::uint16_t number = 0; number < 6; ++number) {
       add_subscriber(number);
     }
@@ -29,12 +37,22 @@ class Planner {
     for (std::uint8_t group = 1; group <= 3; ++group) {
       add_group(group);
     }
-    add_mortals();
-    add_forgetful();
-    return std::move(plan_);
   }
 
- private:
+  void add_few_readers() {
+    for (std::uint16_t number = 0; number < kLiveTopics; ++number) {
+      add({.restless_ms = some(kRestlessMs),
+           .is_disputed = number == 0,
+           .wishes = {{{TopicKind::kLive, number}, 2}}});
+    }
+    add_rare_publishers();
+    add_reader_of_all_kept();
+    for (int member = 0; member < 3; ++member) {
+      add({.restless_ms = member == 0 ? 0 : some(kRestlessMs),
+           .wishes = {{{TopicKind::kShared, kEveryNumber}, 2, 1}}});
+    }
+  }
+
   void add(Persona persona) {
     // A persona that uses features of 5.0 needs that version.
     const bool is_new = persona.will_delay_seconds > 0 || persona.receive_maximum > 0 ||
@@ -92,17 +110,24 @@ class Planner {
     }
   }
 
+  static std::vector<Wish> all_kept() {
+    return {{{TopicKind::kKept, kEveryNumber}, 2},
+            {{TopicKind::kPassing, kEveryNumber}, 2},
+            {{TopicKind::kCommon, kEveryNumber}, 1}};
+  }
+
+  // The judge compares the retained messages of the nodes by what this client reads there.
+  void add_reader_of_all_kept() {
+    add({.kept_seconds = 0, .restless_ms = 1000, .reads_all = true, .wishes = all_kept()});
+  }
+
   // Adds a reader with a small Receive Maximum, a fickle one, and some that only read and leave.
   void add_readers_of_kept() {
-    const Topic all{TopicKind::kKept, kEveryNumber};
-    const std::vector<Wish> everything{{all, 2},
-                                       {{TopicKind::kPassing, kEveryNumber}, 2},
-                                       {{TopicKind::kCommon, kEveryNumber}, 1}};
     add({.receive_maximum = static_cast<std::uint16_t>(1 + chance_.below(4)),
          .restless_ms = some(kRestlessMs),
-         .wishes = everything});
-    add({.kept_seconds = 0, .restless_ms = 1000, .reads_all = true, .wishes = everything});
-    add({.is_fickle = true, .wishes = {{all, 1}}});
+         .wishes = all_kept()});
+    add_reader_of_all_kept();
+    add({.is_fickle = true, .wishes = {{{TopicKind::kKept, kEveryNumber}, 1}}});
     for (int i = 0; i < 2; ++i) {
       add({.kept_seconds = 0, .reads_kept = true});
     }
@@ -151,11 +176,12 @@ class Planner {
   }
 
   bench::Random chance_;
+  const Readers readers_;
   Plan plan_;
 };
 
 }  // namespace
 
-Plan make_plan(std::uint64_t seed) { return Planner(seed).make(); }
+Plan make_plan(std::uint64_t seed, Readers readers) { return Planner(seed, readers).make(); }
 
 }  // namespace godwit::checker

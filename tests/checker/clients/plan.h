@@ -56,6 +56,10 @@ struct Plan {
   std::uint16_t common_topics = 0;
 };
 
-[[nodiscard]] Plan make_plan(std::uint64_t seed);
+// With few readers, most messages have one reader, and no reader is slow. A small machine then
+// reaches a higher rate, and no queue grows for as long as the run lasts.
+enum class Readers : std::uint8_t { kMany, kFew };
+
+[[nodiscard]] Plan make_plan(std::uint64_t seed, Readers readers);
 
 }  // namespace godwit::checker
