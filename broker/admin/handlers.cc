@@ -17,7 +17,10 @@ constexpr const char* kText = "text/plain; charset=utf-8";
 
 Response text(unsigned status, std::string body) { return {status, kText, std::move(body) + '\n'}; }
 
-Response json(const Json& value) { return {200, "application/json", value.dump() + '\n'}; }
+Response json(const Json& value) {
+  return {200, "application/json",
+          value.dump(-1, ' ', false, Json::error_handler_t::replace) + '\n'};
+}
 
 void add_readiness(Readiness readiness, MetricSheet& sheet) {
   sheet.add({MetricKind::kGauge, "godwit_ready", "1 while /readyz answers 200."})
@@ -55,11 +58,9 @@ Response version(const Operations& operations) {
 }
 
 Json json_of(const ClusterReplicas& replicas) {
-  return {{"voting", replicas.voting},
-          {"copying", replicas.copying},
-          {"missing", replicas.missing},
-          {"receiving", replicas.receiving},
-          {"copied_bytes", replicas.copied_bytes}};
+  return {{"voting", replicas.voting},       {"following", replicas.following},
+          {"copying", replicas.copying},     {"missing", replicas.missing},
+          {"receiving", replicas.receiving}, {"copied_bytes", replicas.copied_bytes}};
 }
 
 Json json_of(const ClusterWait& wait) {
@@ -78,10 +79,13 @@ Response cluster(const Operations& operations) {
                      {"reaches", node.reaches},
                      {"clients", node.clients},
                      {"shards_led", node.shards_led},
+                     {"zone", !node.zone.empty() ? Json(node.zone) : Json()},
+                     {"moves_clients", node.moves_clients},
                      {"replicas", node.replicas ? json_of(*node.replicas) : Json()}});
   }
   return json({{"nodes", std::move(nodes)},
                {"version", cluster.version},
+               {"rebalancing", cluster.is_rebalancing},
                {"waits_for", cluster.wait ? json_of(*cluster.wait) : Json()}});
 }
 

@@ -18,9 +18,9 @@
 
 namespace godwit::admin {
 
-// A request is a GET or a HEAD; the handlers do not see the difference.
+// The handlers of pages do not see whether a request is a GET or a HEAD.
 struct Request {
-  std::string_view target;  // Includes the query, which is ignored.
+  std::string_view target;  // Includes the query, which pages ignore.
 };
 
 struct Response {

@@ -22,6 +22,7 @@ struct Version {
 // Counts the replicas of one node: one for each shard, and one for the meta group.
 struct ClusterReplicas {
   std::uint64_t voting = 0;
+  std::uint64_t following = 0;  // These are whole, and have no vote.
   std::uint64_t copying = 0;
   std::uint64_t missing = 0;
   std::vector<std::uint64_t> receiving;  // The shards whose snapshots are arriving now.
@@ -30,18 +31,20 @@ struct ClusterReplicas {
 
 // Describes a node of the cluster as the local node knows it.
 struct ClusterNode {
-  std::uint64_t node = 0;  // Position among the members, from 1.
+  std::uint64_t node = 0;  // Position among the nodes, from 1; cluster.members comes first.
   std::string address;
   std::uint64_t id = 0;  // A node that replaces another one has a new id. 0 means none, or unknown.
   std::string disk;      // Hexadecimal digits; empty if unknown.
   // The state is "up", "waits for its disk", "lacks space" (on that node's disk), "leaving" (the
   // node is about to stop), "unreachable" (other nodes reach it, the local node does not),
-  // "waits for admission" (it has begun with an empty directory) or "down".
+  // "waits for admission" (it has begun with an empty directory), "being removed" or "down".
   std::string state;
   // The remaining fields are empty or 0 for a node that is down.
   std::vector<std::uint64_t> reaches;  // Positions of the nodes that this node reaches.
   std::uint64_t clients = 0;
   std::uint64_t shards_led = 0;
+  std::string zone;
+  bool moves_clients = false;               // The node takes part in a rebalance, and has too many.
   std::optional<ClusterReplicas> replicas;  // Also empty for a node of an earlier version.
 };
 
@@ -56,6 +59,7 @@ struct Cluster {
   std::vector<ClusterNode> nodes;  // Empty for a standalone node.
   std::uint64_t version = 0;       // Rises with each change of the members or their replicas.
   std::optional<ClusterWait> wait;
+  bool is_rebalancing = false;
 };
 
 class Operations {

@@ -10,11 +10,12 @@ namespace godwit::admin {
 enum class Readiness : std::uint8_t {
   kReady,
   kStarting,
-  kOtherNodes,  // This node has begun with an empty directory, and is no member yet.
-  kCopying,     // Some replica of this node does not vote yet.
-  kLeaders,     // Some shard has no leader that this node follows.
-  kOldCopy,     // Like kLeaders, and the store lacks entries that this node had acknowledged.
-  kDiskSpace,   // This node lacks disk space for publishes that the other nodes would accept.
+  kOtherNodes,   // This node has begun with an empty directory, and is no member yet.
+  kCopying,      // Some replica of this node is missing or new.
+  kLeaders,      // Some shard has no leader that this node follows.
+  kOldCopy,      // Like kLeaders, and the store lacks entries that this node had acknowledged.
+  kDiskSpace,    // This node lacks disk space for publishes that the other nodes would accept.
+  kRebalancing,  // This node sends clients away, and a load balancer must not bring them back.
   kStopping,
 };
 
@@ -33,6 +34,7 @@ inline constexpr std::array kNotReady{
              "waiting for leaders of shards, and the store is an old copy"},
     NotReady{Readiness::kDiskSpace, "disk_space",
              "the disk is nearly full, and other nodes have room"},
+    NotReady{Readiness::kRebalancing, "rebalancing", "moving clients to other nodes"},
     NotReady{Readiness::kStopping, "stopping", "stopping"},
 };
 

@@ -31,7 +31,7 @@ add_room(app
           node/shards/cluster_view.cc node/shards/leader_watch.cc
           node/shards/membership_log.cc node/shards/node_peers.cc
           node/shards/node_shards.cc node/shards/old_copy_watch.cc node/shards/progress_ledger.cc
-          node/shards/shard_ports.cc
+          node/shards/cluster_steering.cc node/shards/rebalancer.cc node/shards/shard_ports.cc
           node/status/metric_sums.cc node/status/operations.cc node/status/sys_topics.cc
           pub_sub/debug.cc pub_sub/format.cc pub_sub/json.cc pub_sub/lines.cc pub_sub/properties.cc
           pub_sub/publish.cc pub_sub/session.cc pub_sub/stream.cc pub_sub/subscribe.cc
@@ -41,7 +41,8 @@ add_room(app
           store/storage_probe.cc store/stored_shards.cc
           system/clocks.cc system/early_signals.cc system/file.cc system/open_files.cc
           system/pem_file.cc system/text_decode.cc system/version.cc
-          tools/ask_password.cc tools/cluster_status.cc tools/passwd.cc tools/recover.cc
+          tools/ask_password.cc tools/cluster_change.cc tools/cluster_status.cc
+          tools/passwd.cc tools/recover.cc
           tools/import/access.cc tools/import/acl.cc tools/import/conf.cc tools/import/import.cc
           tools/import/listeners.cc tools/import/notes.cc tools/import/options.cc
           tools/import/passwords.cc tools/import/settings.cc
@@ -61,6 +62,7 @@ add_room(app
           node/reload.h node/serve.h node/start_log.h
           node/process/log_output.h node/process/log_sink.h node/process/service_manager.h
           node/process/stop_request.h
+          node/shards/cluster_steering.h node/shards/rebalancer.h
           node/shards/cluster_view.h node/shards/leader_watch.h
           node/shards/membership_log.h node/shards/node_peers.h
           node/shards/node_shards.h node/shards/old_copy_watch.h node/shards/progress_ledger.h
@@ -70,10 +72,12 @@ add_room(app
           store/commit_thread.h store/companions.h store/disk_failure.h store/node_store.h
           store/node_time.h store/shard_store.h store/volatile_store.h
           store/storage_probe.h store/stored_shards.h
-          system/clocks.h system/early_signals.h system/exit_code.h system/file.h
+          system/clocks.h system/control_socket.h
+          system/early_signals.h system/exit_code.h system/file.h
           system/open_files.h system/password_limits.h system/pem_file.h system/text_decode.h
           system/version.h
-          tools/ask_password.h tools/cluster_status.h tools/passwd.h tools/recover.h
+          tools/ask_password.h tools/cluster_change.h tools/cluster_status.h
+          tools/passwd.h tools/recover.h
           tools/import/access.h tools/import/acl.h tools/import/conf.h tools/import/import.h
           tools/import/listeners.h tools/import/notes.h tools/import/options.h
           tools/import/passwords.h tools/import/settings.h

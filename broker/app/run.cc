@@ -17,6 +17,7 @@
 #include "broker/app/system/exit_code.h"
 #include "broker/app/system/open_files.h"
 #include "broker/app/system/version.h"
+#include "broker/app/tools/cluster_change.h"
 #include "broker/app/tools/cluster_status.h"
 #include "broker/app/tools/import/import.h"
 #include "broker/app/tools/passwd.h"
@@ -35,6 +36,10 @@ struct RunCommand {
   int operator()(const PasswdCommand& command) const { return run_passwd(command); }
   int operator()(const RecoverCommand& command) const { return run_recover(command); }
   int operator()(const ClusterStatusCommand& command) const { return run_cluster_status(command); }
+  int operator()(const ClusterRemoveCommand& command) const { return run_cluster_remove(command); }
+  int operator()(const ClusterRebalanceCommand& command) const {
+    return run_cluster_rebalance(command);
+  }
   int operator()(const ImportCommand& command) const {
     const auto summary = import_mosquitto(command);
     return summary ? print(stdout, *summary) : report(summary.error());

@@ -4,7 +4,7 @@ add_room(front
           connections/auth_flow.cc connections/client_ids.cc connections/connect_flow.cc
           connections/lifecycle.cc connections/registry.cc connections/session_end.cc
           connections/session_on_demand.cc connections/session_opens.cc connections/session_start.cc
-          connections/takeovers.cc
+          connections/client_mover.cc connections/takeovers.cc
           connections/admission/admission.cc connections/admission/admission_report.cc
           connections/admission/admission_window.cc
           delivery/delivery.cc delivery/mailroom.cc delivery/publish_layouts.cc
@@ -28,7 +28,7 @@ add_room(front
           connections/auth_flow.h connections/client_ids.h connections/connect_flow.h
           connections/lifecycle.h connections/registry.h connections/session_end.h
           connections/session_on_demand.h connections/session_opens.h connections/session_start.h
-          connections/takeovers.h
+          connections/client_mover.h connections/takeovers.h
           connections/admission/admission.h connections/admission/admission_report.h
           connections/admission/admission_window.h connections/admission/patience.h
           delivery/delivery.h delivery/mail.h delivery/mailroom.h delivery/publish_layouts.h

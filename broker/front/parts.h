@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "broker/front/connections/auth_flow.h"
+#include "broker/front/connections/client_mover.h"
 #include "broker/front/connections/connect_flow.h"
 #include "broker/front/connections/takeovers.h"
 #include "broker/front/fanout/shared/group_nodes.h"
@@ -109,6 +110,7 @@ struct Front::Parts {
   SubscribeOrder subscribe_order;
   SessionEnd session_end;
   Lifecycle lifecycle;
+  ClientMover mover{connections, lifecycle};
   SessionStart session_start;
   SessionOpens session_opens;
   ConnectFlow connect_flow;

@@ -313,6 +313,7 @@ struct TakeAnswer {
         [&parts = parts, told] { parts.link.mail().routes_heard.push_back(told); });
   }
   void operator()(const records::LeaseState& lease) const { parts.leases.hear(lease, now); }
+  void operator()(const records::MoveClients& order) const { parts.mover.take(order); }
   void operator()(const records::NodeNamed& named) const {
     parts.settings.shards.node = named.node;
   }

@@ -3,7 +3,7 @@ add_room(net
           accept/acceptor.cc accept/acceptor.h accept/address.cc accept/distributor.cc
           accept/listener.cc accept/placement.cc accept/service_thread.cc
           client/client_connection.cc client/client_layers.cc client/client_socket.cc
-          client/http_get.cc
+          client/http_client.cc
           io/handshakes.cc io/io_thread.cc io/io_thread_logins.cc io/io_thread_mail.cc
           layers/http_message.cc layers/proxy_header.cc layers/proxy_transform.cc
           layers/server_layers.cc layers/stream.cc
@@ -13,13 +13,13 @@ add_room(net
           layers/tls/tls_pem.h layers/tls/tls_transform.cc
           layers/websocket/packet_borders.cc layers/websocket/websocket.cc
           layers/websocket/websocket_frame.cc layers/websocket/websocket_handshake.cc
-          sockets/closer.cc sockets/flusher.cc sockets/owned_socket.cc sockets/poller.cc
+          sockets/local_path.cc sockets/closer.cc sockets/flusher.cc sockets/owned_socket.cc sockets/poller.cc
           sockets/reader.cc sockets/rest.cc sockets/socket_table.cc
   HEADERS authentication_pool.h http_server.h probe.h
           accept/address.h accept/distributor.h accept/listen_error.h accept/listener.h
           accept/placement.h accept/service_thread.h
           client/client_connection.h client/client_layers.h client/client_socket.h
-          client/http_get.h
+          client/http_client.h
           io/authentication_service.h io/handshakes.h io/io_mail.h io/io_thread.h io/pace.h
           layers/http_message.h layers/proxy_header.h layers/proxy_transform.h
           layers/server_layers.h layers/stream.h layers/transform.h
@@ -28,7 +28,7 @@ add_room(net
           layers/websocket/packet_borders.h layers/websocket/websocket.h
           layers/websocket/websocket_frame.h layers/websocket/websocket_handshake.h
           sockets/closer.h sockets/flusher.h sockets/owned_socket.h sockets/poll_timeout.h
-          sockets/poller.h sockets/reader.h sockets/rest.h sockets/socket_table.h
+          sockets/local_path.h sockets/poller.h sockets/reader.h sockets/rest.h sockets/socket_table.h
   MAY_USE base mqtt access front client
   PACKAGES asio::asio OpenSSL::SSL OpenSSL::Crypto fmt::fmt)
 

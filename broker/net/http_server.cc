@@ -1,22 +1,30 @@
 #include "broker/net/http_server.h"
 
+#include <sys/stat.h>
+#include <unistd.h>
+
 #include <algorithm>
 #include <array>
 #include <asio/awaitable.hpp>
 #include <asio/buffer.hpp>
 #include <asio/co_spawn.hpp>
 #include <asio/detached.hpp>
+#include <asio/generic/stream_protocol.hpp>
+#include <asio/local/stream_protocol.hpp>
 #include <asio/redirect_error.hpp>
 #include <asio/steady_timer.hpp>
 #include <asio/use_awaitable.hpp>
 #include <asio/write.hpp>
+#include <cerrno>
 #include <deque>
 #include <list>
+#include <optional>
 #include <utility>
 
 #include "base/check.h"
 #include "broker/net/accept/acceptor.h"
 #include "broker/net/probe.h"
+#include "broker/net/sockets/local_path.h"
 
 // g++ 12 gives this warning falsely for Asio's coroutine frames when it inlines their allocation.
 #pragma GCC diagnostic ignored "-Wmismatched-new-delete"
@@ -24,7 +32,9 @@
 namespace godwit::net {
 namespace {
 
-using asio::ip::tcp;
+// The server listens on TCP and on Unix sockets.
+using AnySocket = asio::generic::stream_protocol::socket;
+using AnyAcceptor = asio::basic_socket_acceptor<asio::generic::stream_protocol>;
 using SteadyTime = std::chrono::steady_clock::time_point;
 
 // A refused client may still send this many bytes before its connection is closed.
@@ -39,8 +49,8 @@ constexpr Duration kSweepMax = std::chrono::seconds(1);
 // connection would need shared ownership, because it may fire while its connection ends.
 struct HttpServer::Parts {
   struct Connection {
-    explicit Connection(tcp::socket its_socket) : socket(std::move(its_socket)) {}
-    tcp::socket socket;
+    explicit Connection(AnySocket its_socket) : socket(std::move(its_socket)) {}
+    AnySocket socket;
     SteadyTime deadline;
     std::string received;  // Not yet parsed; at most head_bytes_max.
   };
@@ -54,7 +64,7 @@ struct HttpServer::Parts {
         probe(metrics),
         sweep_timer(its_service.context()) {}
 
-  asio::awaitable<void> accept_from(tcp::acceptor* acceptor);
+  asio::awaitable<void> accept_from(AnyAcceptor* acceptor);
   asio::awaitable<void> sweep();
   asio::awaitable<void> serve(Place place);
   // Returns false when the connection must end.
@@ -65,24 +75,25 @@ struct HttpServer::Parts {
   // Discards further input before the close. Unread input would reset the connection, and the
   // client could lose the response.
   asio::awaitable<void> discard_rest(Connection* connection);
-  void add(tcp::socket socket);
+  void add(AnySocket socket);
   void close();
 
   const HttpServerSettings settings;
   ServiceThread& service;
   const HttpHandler handler;
   HttpProbe probe;
-  std::deque<tcp::acceptor> acceptors;
+  std::deque<AnyAcceptor> acceptors;
+  std::optional<LocalPath> local;  // The Unix socket, if there is one.
   std::list<Connection> connections;
   asio::steady_timer sweep_timer;
   bool closed = false;
 };
 
-asio::awaitable<void> HttpServer::Parts::accept_from(tcp::acceptor* acceptor) {
+asio::awaitable<void> HttpServer::Parts::accept_from(AnyAcceptor* acceptor) {
   asio::steady_timer pause(service.context());
   while (!closed) {
     asio::error_code error;
-    tcp::socket socket =
+    AnySocket socket =
         co_await acceptor->async_accept(asio::redirect_error(asio::use_awaitable, error));
     if (closed) {
       break;
@@ -96,7 +107,7 @@ asio::awaitable<void> HttpServer::Parts::accept_from(tcp::acceptor* acceptor) {
   }
 }
 
-void HttpServer::Parts::add(tcp::socket socket) {
+void HttpServer::Parts::add(AnySocket socket) {
   if (connections.size() >= settings.connections_max) {
     probe.connection_refused();
     return;
@@ -139,7 +150,7 @@ asio::awaitable<bool> HttpServer::Parts::serve_one(Connection* connection) {
   }
   connection->deadline = std::chrono::steady_clock::now() + settings.request_deadline;
   while (true) {
-    auto head = parse_http_head(connection->received, settings.head_bytes_max);
+    auto head = parse_http_head(connection->received, settings.head_bytes_max, settings.posts);
     if (!head) {
       if (co_await answer(connection, response_to(head.error()), true, false)) {
         co_await discard_rest(connection);
@@ -183,7 +194,7 @@ asio::awaitable<bool> HttpServer::Parts::answer(Connection* connection, HttpResp
 
 asio::awaitable<void> HttpServer::Parts::discard_rest(Connection* connection) {
   asio::error_code error;
-  connection->socket.shutdown(tcp::socket::shutdown_send, error);
+  connection->socket.shutdown(AnySocket::shutdown_send, error);
   std::array<char, 4096> discarded{};
   std::size_t total = 0;
   while (!error && total < kDiscardMax) {
@@ -197,13 +208,16 @@ void HttpServer::Parts::close() {
     return;
   }
   asio::error_code ignored;
-  for (tcp::acceptor& acceptor : acceptors) {
+  for (AnyAcceptor& acceptor : acceptors) {
     acceptor.close(ignored);
   }
   for (Connection& connection : connections) {
     connection.socket.close(ignored);
   }
   sweep_timer.cancel();
+  if (local) {
+    ::unlink(local->text().c_str());
+  }
 }
 
 HttpServer::HttpServer(const HttpServerSettings& settings, ServiceThread& service,
@@ -219,8 +233,36 @@ Result<std::string, ListenError> HttpServer::listen(const std::string& ip, std::
   }
   asio::error_code error;
   const auto endpoint = acceptor->local_endpoint(error);
-  parts_->acceptors.push_back(std::move(*acceptor));
+  parts_->acceptors.emplace_back(std::move(*acceptor));
   return endpoint_text(endpoint);
+}
+
+Result<void> HttpServer::listen_locally(const std::string& path) {
+  auto local = LocalPath::open(path);
+  if (!local) {
+    return fail(std::move(local.error()));
+  }
+  ::unlink(local->text().c_str());
+  const asio::local::stream_protocol::endpoint endpoint(local->text());
+  AnyAcceptor acceptor(parts_->service.context());
+  asio::error_code error;
+  acceptor.open(endpoint.protocol(), error);
+  if (!error) {
+    acceptor.bind(endpoint, error);
+  }
+  // No client can connect before `listen`, so the mode is set in time.
+  if (!error && ::chmod(local->text().c_str(), S_IRUSR | S_IWUSR) != 0) {
+    error.assign(errno, asio::system_category());
+  }
+  if (!error) {
+    acceptor.listen(AnyAcceptor::max_listen_connections, error);
+  }
+  if (error) {
+    return fail(Error{path + ": " + error.message()});
+  }
+  parts_->acceptors.push_back(std::move(acceptor));
+  parts_->local = *std::move(local);
+  return {};
 }
 
 void HttpServer::start() {
@@ -229,7 +271,7 @@ void HttpServer::start() {
   parts_->service.post([parts = parts_.get()] {
     asio::io_context& context = parts->service.context();
     asio::co_spawn(context, parts->sweep(), asio::detached);
-    for (tcp::acceptor& acceptor : parts->acceptors) {
+    for (AnyAcceptor& acceptor : parts->acceptors) {
       asio::co_spawn(context, parts->accept_from(&acceptor), asio::detached);
     }
   });

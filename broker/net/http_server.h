@@ -31,6 +31,7 @@ struct HttpServerSettings {
   Duration idle_deadline = std::chrono::seconds(10);
   // A request may take this long from its first byte to its last, and so may the response.
   Duration request_deadline = std::chrono::seconds(10);
+  HttpPosts posts = HttpPosts::kRefused;
 };
 
 using HttpHandler = std::function<HttpResponse(const HttpRequest&)>;
@@ -44,6 +45,9 @@ class HttpServer {
 
   // Binds one more address and returns it with the actual port: "127.0.0.1:9883".
   [[nodiscard]] Result<std::string, ListenError> listen(const std::string& ip, std::uint16_t port);
+  // Binds a Unix socket that only this user and root may use. It replaces any socket at the path,
+  // and `close` removes it.
+  [[nodiscard]] Result<void> listen_locally(const std::string& path);
   void start();
   // Closes all connections. This also happens when the service thread stops.
   void close();

@@ -194,6 +194,13 @@ struct LeaseState {
 struct NodeNamed {
   NodeId node;
 };
+// The node has more than its share of the cluster's clients, so the front sends some away.
+struct MoveClients {
+  // A client may be moved once, if it was connected at the first message with this id. 0 ends that.
+  std::uint64_t rebalance = 0;
+  std::uint32_t count = 0;
+  std::string server_reference;  // Where they should go; it may be empty.
+};
 // A message on this shard's lane to this node, for the node's clean sessions (P-3). The front
 // acknowledges these messages in order, by requests with OutboxDone.
 struct ForNode {
@@ -218,7 +225,7 @@ struct WillToMatch {
 };
 
 using Answer = std::variant<Done, Refused, Told, Delivered, RouteTold, RetainedTold, NodeRouteTold,
-                            RoutesTold, LeaseState, NodeNamed, ForNode, WillToMatch>;
+                            RoutesTold, LeaseState, NodeNamed, MoveClients, ForNode, WillToMatch>;
 
 // Returns the thread that holds the retained messages of a shard's topics in memory.
 [[nodiscard]] constexpr ThreadIndex home_of(ShardId shard, std::uint16_t thread_count) {

@@ -106,8 +106,8 @@ void Shard::tell_finished(bool later) {
 
 void Shard::hear_of_member(const MessageRecord& message) {
   const auto news = records::decode_member_report(message.payload);
-  if (!news) {
-    return;
+  if (!news || !setup_.is_clustered) {
+    return;  // A single node may find reports from its time in a cluster.
   }
   DurableSession& group = group_session(message.tenant, message.target->group);
   Members& members = Sessions::members_of(group);

@@ -4,7 +4,8 @@ add_room(shard_server
           common/command_size.cc common/leases.cc common/probe.cc
           leader/leadership.cc leader/proposals.cc leader/queue_guard.cc leader/registrar.cc
           leader/replies.cc
-          members/member_probe.cc members/meta_replica.cc members/stored_member.cc
+          members/member_probe.cc members/meta_replica.cc members/store_conversion.cc
+          members/stored_member.cc
           peers/batch_pieces.cc peers/gossip.cc peers/incoming_snapshots.cc peers/node_routes.cc
           peers/peer_nodes.cc peers/peer_sessions.cc peers/raft_sender.cc peers/reads.cc
           replica/front_feed.cc replica/shard_replica.cc
@@ -19,7 +20,8 @@ add_room(shard_server
           leader/attached_processes.h leader/leader_rules.h leader/leadership.h
           leader/pending_request.h leader/proposals.h leader/queue_guard.h leader/registrar.h
           leader/replies.h leader/terms.h
-          members/member_probe.h members/meta_replica.h members/stored_member.h
+          members/member_probe.h members/meta_replica.h members/store_conversion.h
+          members/stored_member.h
           peers/batch_pieces.h peers/delay.h peers/gossip.h peers/incoming_snapshots.h
           peers/node_routes.h peers/peer_nodes.h peers/peer_sessions.h peers/peers.h
           peers/publisher_epochs.h peers/raft_sender.h peers/reads.h

@@ -17,6 +17,9 @@ constexpr std::uint64_t kNumberMax = std::uint64_t{1} << 56U;
 // The state of a thousand shards takes a twentieth of this.
 constexpr std::size_t kEncodedBytesMax = std::size_t{1} << 20U;
 
+constexpr std::size_t kAddressBytesMax = 300;
+constexpr std::size_t kReachedMax = kSeeds + kNodesMax + kStrangersMax;
+
 // --- writing -------------------------------------------------------------------------------------
 
 template <class Message>
@@ -41,6 +44,8 @@ void write(const State& state, v1::State& to) {
     one.set_id(node.id.value());
     one.set_place(node.place.value());
     one.set_disk(std::string(as_text(node.disk)));
+    one.set_address(index_of(node.place) < kSeeds ? Address() : node.address);
+    one.set_is_retiring(node.is_retiring);
   }
   for (const raft::Configuration& target : state.placement) {
     to.add_placement(std::string(as_text(target.encode())));
@@ -68,14 +73,29 @@ bool read(const v1::Foundation& from, Foundation& foundation) {
   return foundation.ballot <= kNumberMax && read(from.founder(), foundation.founder);
 }
 
-bool read_nodes(const v1::State& from, State& state) {
+// Returns an empty address if the node has none that fits its place.
+Address address_of(const v1::Node& node, const Shape& shape) {
+  if (node.place() <= kSeeds) {
+    const bool is_seed = node.place() > 0 && node.place() <= shape.seeds.size();
+    return is_seed ? shape.seeds[node.place() - 1] : Address();
+  }
+  const auto is_visible = [](char letter) { return letter > ' ' && letter <= '~'; };
+  const bool fits = node.place() <= kSeeds + kNodesMax &&
+                    node.address().size() <= kAddressBytesMax &&
+                    std::ranges::all_of(node.address(), is_visible);
+  return fits ? node.address() : Address();
+}
+
+bool read_nodes(const v1::State& from, const Shape& shape, State& state) {
   for (const v1::Node& one : from.nodes()) {
-    Node node{NodeId(one.id()), Place(one.place())};
-    if (!read(one.disk(), node.disk) || node.place != place_at(state.nodes.size()) ||
-        node.id == NodeId() || node.id > state.last_node || state.find(node.id) != nullptr) {
+    Node node{NodeId(one.id()), Place(one.place()), {}, address_of(one, shape), one.is_retiring()};
+    const bool is_in_order = state.nodes.empty() || node.place > state.nodes.back().place;
+    if (!read(one.disk(), node.disk) || !is_in_order || node.address.empty() ||
+        state.find(node.address) != nullptr || node.id == NodeId() || node.id > state.last_node ||
+        state.find(node.id) != nullptr) {
       return false;
     }
-    state.nodes.push_back(node);
+    state.nodes.push_back(std::move(node));
   }
   return true;
 }
@@ -83,11 +103,15 @@ bool read_nodes(const v1::State& from, State& state) {
 bool read_placement(const v1::State& from, State& state) {
   for (const std::string& bytes : from.placement()) {
     auto target = raft::Configuration::decode(as_bytes(bytes));
-    const auto has_a_vote = [&](const Node& node) {
-      return std::ranges::count(target->voters(), node.id, &raft::Member::node) == 1;
+    if (!target || target->joint() ||
+        (target->voters().size() != 1 && target->voters().size() != kVoters)) {
+      return false;
+    }
+    const std::vector<raft::Member> members = target->members();
+    const auto has_a_replica = [&](const Node& node) {
+      return std::ranges::count(members, node.id, &raft::Member::node) == 1;
     };
-    if (!target || target->joint() || target->members().size() != state.nodes.size() ||
-        !std::ranges::all_of(state.nodes, has_a_vote)) {
+    if (members.size() != state.nodes.size() || !std::ranges::all_of(state.nodes, has_a_replica)) {
       return false;
     }
     state.placement.push_back(*std::move(target));
@@ -99,11 +123,11 @@ bool read(const v1::State& from, const Shape& shape, State& state) {
   state.version = from.version();
   state.founders = from.founders();
   state.last_node = NodeId(from.last_node());
-  return std::cmp_equal(from.nodes_size(), shape.places) &&
+  return std::cmp_less_equal(from.nodes_size(), kNodesMax) &&
          std::cmp_equal(from.placement_size(), shape.groups) && state.version > 0 &&
          state.version <= kNumberMax && state.last_node.value() <= kNumberMax &&
-         state.founders > 0 && state.founders <= shape.places &&
-         read(from.foundation(), state.foundation) && read_nodes(from, state) &&
+         state.founders > 0 && state.founders <= shape.seeds.size() &&
+         read(from.foundation(), state.foundation) && read_nodes(from, shape, state) &&
          read_placement(from, state);
 }
 
@@ -132,6 +156,7 @@ Bytes encode(const Record& record) {
   if (record.state) {
     write(*record.state, *message.mutable_state());
   }
+  message.set_has_data(record.has_data);
   return serialize(message);
 }
 
@@ -143,6 +168,10 @@ Bytes encode(const Report& report) {
   write(report.foundation, *message.mutable_foundation());
   message.set_version(report.version);
   message.set_has_remains(report.has_remains);
+  message.set_has_data(report.has_data);
+  message.set_is_stopping(report.is_stopping);
+  message.set_lacks_space(report.lacks_space);
+  message.set_zone(report.zone);
   for (const NodeId node : report.reached) {
     message.add_reached(node.value());
   }
@@ -151,6 +180,13 @@ Bytes encode(const Report& report) {
   }
   for (const raft::GroupId group : report.lagging) {
     message.add_lagging(group.value());
+  }
+  for (const raft::GroupId group : report.unsettled) {
+    message.add_unsettled(group.value());
+  }
+  if (report.removal) {
+    message.mutable_removal()->set_node(report.removal->node.value());
+    message.mutable_removal()->set_to_one(report.removal->to_one);
   }
   message.set_spare(report.spare.value());
   message.set_copied_bytes(report.copied_bytes);
@@ -171,24 +207,30 @@ std::optional<Record> decode_record(ByteView bytes, const Shape& shape) {
   v1::Record message;
   Record record;
   if (!parse(bytes, message) || !read(message.pledge(), record.pledge) ||
-      message.has_state() != (message.node() != 0) ||
+      message.has_state() != (message.node() != 0) || (message.has_state() && message.has_data()) ||
       (message.has_state() && !read(message.state(), shape, record.state.emplace()))) {
     return std::nullopt;
   }
   record.node = NodeId(message.node());
+  record.has_data = message.has_data();
   return record;
 }
 
 std::optional<Report> decode_report(ByteView bytes, const Shape& shape) {
   v1::Report message;
-  if (!parse(bytes, message) || std::cmp_greater(message.reached_size(), shape.places) ||
-      std::cmp_greater(message.lagging_size(), shape.groups)) {
+  if (!parse(bytes, message) || std::cmp_greater(message.reached_size(), kReachedMax) ||
+      std::cmp_greater(std::max(message.lagging_size(), message.unsettled_size()), shape.groups) ||
+      message.zone().size() > kZoneBytesMax) {
     return std::nullopt;
   }
   Report report{.number = message.number(),
                 .node = NodeId(message.node()),
                 .version = message.version(),
                 .has_remains = message.has_remains(),
+                .has_data = message.has_data(),
+                .is_stopping = message.is_stopping(),
+                .lacks_space = message.lacks_space(),
+                .zone = message.zone(),
                 .spare = raft::ReplicaId(message.spare()),
                 .copied_bytes = message.copied_bytes()};
   for (const std::uint64_t node : message.reached()) {
@@ -197,9 +239,15 @@ std::optional<Report> decode_report(ByteView bytes, const Shape& shape) {
   for (const std::uint32_t group : message.lagging()) {
     report.lagging.emplace_back(group);
   }
+  for (const std::uint32_t group : message.unsettled()) {
+    report.unsettled.emplace_back(group);
+  }
+  if (message.has_removal()) {
+    report.removal = {NodeId(message.removal().node()), message.removal().to_one()};
+  }
   // The lowest replica ids are the founders', and the highest is that of no replica.
-  const bool has_spare = message.spare() > shape.places && message.spare() != UINT64_MAX;
-  const bool is_whole =
+  const bool has_spare = message.spare() > kSeeds && message.spare() != UINT64_MAX;
+  const bool is_valid =
       read(message.disk(), report.disk) && read(message.foundation(), report.foundation) &&
       read_conditions(message.replicas(), shape, report.replicas) &&
       report.is_applicant() == (report.node == NodeId()) && has_spare &&
@@ -207,7 +255,7 @@ std::optional<Report> decode_report(ByteView bytes, const Shape& shape) {
       (!message.has_state() ||
        (read(message.state(), shape, report.state.emplace()) &&
         report.state->version == report.version && report.state->foundation == report.foundation));
-  return is_whole ? std::optional(std::move(report)) : std::nullopt;
+  return is_valid ? std::optional(std::move(report)) : std::nullopt;
 }
 
 }  // namespace godwit::membership

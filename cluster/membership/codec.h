@@ -3,19 +3,12 @@
 // The functions are pure, and any thread may call them.
 #pragma once
 
-#include <cstddef>
 #include <optional>
 
 #include "base/bytes.h"
 #include "cluster/membership/report.h"
 
 namespace godwit::membership {
-
-// All nodes of a cluster have the same shape; the streams between them check that.
-struct Shape {
-  std::size_t places = 0;
-  std::size_t groups = 0;  // The shards and the meta group.
-};
 
 [[nodiscard]] Bytes encode(const State& state);
 [[nodiscard]] Bytes encode(const Record& record);

@@ -1,6 +1,7 @@
 #include "cluster/membership/founding.h"
 
 #include <algorithm>
+#include <utility>
 #include <vector>
 
 #include "cluster/membership/mutant.h"
@@ -9,27 +10,33 @@ namespace godwit::membership {
 
 namespace {
 
-std::optional<Wait> hindrance_of_founding(const Peers& peers) {
-  for (std::size_t index = 0; index < peers.size(); ++index) {
-    const auto obstacle = obstacle_of(peers[index].contact);
+std::optional<Wait> hindrance_of_founding(const Peers& peers, const Shape& shape) {
+  bool has_data = false;
+  for (const Address& seed : shape.seeds) {
+    const Peer& peer = peer_at(peers, seed);
+    const auto obstacle = obstacle_of(peer.contact);
     if (obstacle && !planted(Mutant::kFoundsDespiteSilence)) {
-      return Wait{*obstacle, place_at(index)};
+      return Wait{*obstacle, seed};
     }
-    if (peers[index].report.has_remains) {
-      return Wait{Obstacle::kRemains, place_at(index)};
+    if (peer.report.has_remains) {
+      return Wait{Obstacle::kRemains, seed};
+    }
+    if (peer.report.has_data && std::exchange(has_data, true)) {
+      return Wait{Obstacle::kHasData, seed};
     }
   }
   return std::nullopt;
 }
 
-FoundingStep make_offer(const Peers& peers, std::size_t groups) {
-  const Report& own = peers.front().report;
+FoundingStep make_offer(const Peers& peers, const Shape& shape) {
+  const Report& own = peer_at(peers, shape.seeds.front()).report;
   const Foundation& offer = own.foundation;
   std::uint64_t highest = 0;
   bool is_outbid = offer.ballot == 0;
   bool all_pledged = true;
   std::vector<DiskId> disks;
-  for (const Peer& peer : peers) {
+  for (const Address& seed : shape.seeds) {
+    const Peer& peer = peer_at(peers, seed);
     const Foundation& pledge = peer.report.foundation;
     highest = std::max(highest, pledge.ballot);
     is_outbid = is_outbid || (pledge != offer && pledge.ballot >= offer.ballot);
@@ -40,7 +47,7 @@ FoundingStep make_offer(const Peers& peers, std::size_t groups) {
     return {.pledge = Foundation{highest + 1, own.disk}};
   }
   if (all_pledged || planted(Mutant::kFoundsWithoutPledges)) {
-    return {.founded = first_state(offer, disks, groups)};
+    return {.founded = first_state(offer, disks, shape)};
   }
   return {};
 }
@@ -50,14 +57,32 @@ FoundingStep answer_offer(const Report& own, const Report& first) {
                                                          : FoundingStep{};
 }
 
+// The ballot is random, because one disk may found again after it has run alone in between.
+FoundingStep found_with_data(const Report& own, Place place, const Shape& shape) {
+  return {.founded = first_state({own.spare.value() >> 8U, own.disk}, place, shape)};
+}
+
 }  // namespace
 
-FoundingStep found(Place self, const Peers& peers, std::size_t groups) {
-  if (const auto wait = hindrance_of_founding(peers)) {
-    return {.wait = wait};
+FoundingStep found(const Address& self, const Peers& peers, const Shape& shape) {
+  if (auto wait = hindrance_of_founding(peers, shape)) {
+    return {.wait = std::move(wait)};
   }
-  return self == place_at(0) ? make_offer(peers, groups)
-                             : answer_offer(peers.at(index_of(self)).report, peers.front().report);
+  const auto index =
+      static_cast<std::size_t>(std::ranges::find(shape.seeds, self) - shape.seeds.begin());
+  if (index == shape.seeds.size()) {
+    return {};
+  }
+  const Report& own = peer_at(peers, self).report;
+  if (own.has_data) {
+    return found_with_data(own, place_at(index), shape);
+  }
+  const auto has_data = [&](const Address& seed) { return peer_at(peers, seed).report.has_data; };
+  if (std::ranges::any_of(shape.seeds, has_data)) {
+    return {};
+  }
+  return index == 0 ? make_offer(peers, shape)
+                    : answer_offer(own, peer_at(peers, shape.seeds.front()).report);
 }
 
 }  // namespace godwit::membership

@@ -1,5 +1,5 @@
-// Applicants found a cluster exactly once (P-18). Only the node at the first place founds, and only
-// while it hears from all others that they are applicants too. Silence never counts as consent.
+// Applicants found a cluster exactly once (P-18). Only the first seed founds, and only while it
+// hears from the other seeds that they are applicants too. Silence never counts as consent.
 //
 //   first node ── offer: a ballot above all that it has seen ──► each other node stores a pledge
 //   first node ◄──────────────────── pledge ───────────────────
@@ -9,10 +9,12 @@
 // either the former foundation has a second member and the new one gets no pledge from it, or the
 // former one never gets a second member.
 //
+// A seed that ran alone founds a cluster of one with its data instead, as soon as the others are
+// empty. They are then admitted like any new node.
+//
 // The function is pure.
 #pragma once
 
-#include <cstddef>
 #include <optional>
 
 #include "cluster/membership/report.h"
@@ -28,6 +30,6 @@ struct FoundingStep {
 };
 
 // Returns the next step of the applicant at `self`. No peer may have reported a state.
-[[nodiscard]] FoundingStep found(Place self, const Peers& peers, std::size_t groups);
+[[nodiscard]] FoundingStep found(const Address& self, const Peers& peers, const Shape& shape);
 
 }  // namespace godwit::membership

@@ -13,9 +13,10 @@ Membership::Membership(const Self& self, Record record, Random& random)
       random_(random),
       record_(std::move(record)),
       newest_(record_.state),
-      links_(self.shape.places),
-      replicas_(self.shape.groups) {
+      links_(self.address, self.patience),
+      facts_{std::vector<LocalReplica>(self.shape.groups)} {
   draw_spare();
+  expect_members();
 }
 
 // The id has 62 random bits, and is far above those of the founders.
@@ -25,39 +26,29 @@ void Membership::draw_spare() {
 
 // --- input ---------------------------------------------------------------------------------------
 
-void Membership::connected(Place place, const ProcessId& process) {
-  Link& link = links_.at(index_of(place));
-  link.contact = Contact::kReports;
-  link.process = process;
-  link.told.reset();
-  learn_from(place);
+void Membership::connected(const Address& address, const ProcessId& process) {
+  links_.connected(address, process);
+  learn_from(address);
 }
 
-void Membership::disconnected(Place place, Contact why) {
-  links_.at(index_of(place)).contact = why;
-}
-
-void Membership::hear(Place from, const ProcessId& process, Report report) {
-  Link& link = links_.at(index_of(from));
-  const bool is_late = link.heard && link.reporter == process && link.heard->number > report.number;
-  if (is_late || (link.report() != nullptr && link.process != process)) {
-    return;
-  }
-  link.reporter = process;
-  link.heard = std::move(report);
+void Membership::hear(const Address& from, const ProcessId& process, Report report) {
+  links_.hear(from, process, std::move(report));
   learn_from(from);
 }
 
-void Membership::learn_from(Place place) {
-  const Report* report = links_.at(index_of(place)).report();
+void Membership::learn_from(const Address& address) {
+  const Report* report = links_.report_from(address);
   if (report == nullptr || !report->state || !newest_) {
     return;
   }
   const State& state = *report->state;
+  const Node* own = state.find(self_.address);
+  const Node* sender = newest_->find(address);
   // All clusters from before the meta group have the same foundation, and differ in their disks.
-  const bool is_ours = state.foundation == newest_->foundation &&
-                       (state.foundation.ballot > 0 || state.at(self_.place).disk == self_.disk ||
-                        is_member(*newest_, place, *report));
+  const bool is_ours =
+      state.foundation == newest_->foundation &&
+      (state.foundation.ballot > 0 || (own != nullptr && own->disk == self_.disk) ||
+       (sender != nullptr && is_member(*newest_, *sender, *report)));
   if (is_ours || planted(Mutant::kTrustsForeignState)) {
     learn(state);
   }
@@ -69,25 +60,54 @@ void Membership::learn(const State& state) {
   }
 }
 
-void Membership::see(std::vector<LocalReplica> replicas, std::uint64_t copied_bytes) {
-  replicas_ = std::move(replicas);
-  copied_bytes_ = copied_bytes;
-  for (std::uint32_t group = 0; group < replicas_.size(); ++group) {
-    LocalReplica& replica = replicas_[group];
-    // The placement names another replica if this one comes from an old copy of the store.
-    if (!record_.state ||
-        record_.state->replica_on(raft::GroupId(group), record_.node) != replica.id) {
-      replica.condition = Condition::kMissing;
-    }
+void Membership::ask_for(const Removal& removal, Instant now) {
+  removal_ = removal;
+  removal_ends_ = now + kRemovalPatience;
+}
+
+void Membership::see(LocalFacts facts, Instant now) {
+  for (std::uint32_t group = 0; group < facts.replicas.size(); ++group) {
+    LocalReplica& replica = facts.replicas[group];
+    replica.condition = condition_of(raft::GroupId(group), replica);
     if (replica.id == spare_ && replica.condition == Condition::kMissing) {
       draw_spare();
     }
   }
+  facts_ = std::move(facts);
+  expect_members();
+  links_.look(record_.state ? &*record_.state : nullptr, now);
+  const Node* asked = removal_ && newest_ ? newest_->find(removal_->node) : nullptr;
+  if (asked == nullptr || asked->is_retiring || now >= removal_ends_) {
+    removal_.reset();
+  }
+}
+
+Condition Membership::condition_of(raft::GroupId group, const LocalReplica& replica) const {
+  // The placement names another replica if this one comes from an old copy of the store.
+  if (!record_.state || record_.state->replica_on(group, record_.node) != replica.id ||
+      replica.id == raft::ReplicaId()) {
+    return Condition::kMissing;
+  }
+  // A new replica that has to vote is whole only when it does. One that was whole stays so.
+  const LocalReplica& before = facts_.replicas.at(group.value());
+  const bool awaits_first_vote = replica.condition == Condition::kFollows &&
+                                 record_.state->placement[group.value()].is_voter(replica.id) &&
+                                 (before.id != replica.id || !is_whole(before.condition));
+  return awaits_first_vote ? Condition::kLearns : replica.condition;
+}
+
+void Membership::expect_members() {
+  std::vector<Address> addresses = record_.state ? std::vector<Address>() : self_.shape.seeds;
+  if (const State* state = record_.state ? &*record_.state : state_of_others()) {
+    std::ranges::transform(state->nodes, std::back_inserter(addresses), &Node::address);
+  }
+  links_.expect(addresses);
 }
 
 void Membership::written() {
   CHECK(writing_);
   record_ = *std::exchange(writing_, std::nullopt);
+  expect_members();
 }
 
 // --- changes of the disk -------------------------------------------------------------------------
@@ -110,25 +130,28 @@ std::optional<Change> Membership::take_change() {
 Record Membership::apply_for_membership() const {
   const Peers all = peers();
   if (const State* state = state_of_others()) {
-    return is_admitted(*state, self_.place, all[index_of(self_.place)].report)
-               ? Record{record_.pledge, state->at(self_.place).id, *state}
+    const Node* node = state->find(self_.address);
+    return node != nullptr && is_admitted(*state, *node, all.at(self_.address).report)
+               ? Record{record_.pledge, node->id, *state}
                : record_;
   }
   // A member shows its state when it has heard that this node has none.
-  const auto is_founded = [](const Peer& peer) { return !peer.report.is_applicant(); };
+  const auto is_founded = [](const auto& one) { return !one.second.report.is_applicant(); };
   if (std::ranges::any_of(all, is_founded)) {
     return record_;
   }
-  FoundingStep step = found(self_.place, all, self_.shape.groups);
-  const NodeId node = step.founded ? step.founded->at(self_.place).id : NodeId();
-  return {step.pledge.value_or(record_.pledge), node, std::move(step.founded)};
+  FoundingStep step = found(self_.address, all, self_.shape);
+  if (step.founded) {
+    return {record_.pledge, step.founded->find(self_.address)->id, std::move(step.founded)};
+  }
+  return {.pledge = step.pledge.value_or(record_.pledge), .has_data = record_.has_data};
 }
 
 // A replica that has forgotten what it acknowledged must not return under its id (P-13). So an id
 // is used only by the write that makes this node a founder, or by the process that drew it.
 void Membership::add_replicas(Change& change) const {
   const Record& next = change.record;
-  if (!next.state) {
+  if (!next.state || record_.has_data) {
     return;
   }
   const bool becomes_founder = !record_.state && next.node.value() <= next.state->founders;
@@ -136,15 +159,15 @@ void Membership::add_replicas(Change& change) const {
   if (planted(Mutant::kReusesReplicaId)) {
     change.replica = next.state->replica_on(raft::GroupId(1), next.node);
   }
-  for (std::uint32_t group = 0; group < replicas_.size(); ++group) {
-    if (replicas_[group].condition == Condition::kMissing && !next.is_replaced() &&
+  for (std::uint32_t group = 0; group < facts_.replicas.size(); ++group) {
+    if (facts_.replicas[group].condition == Condition::kMissing && !next.is_replaced() &&
         next.state->replica_on(raft::GroupId(group), next.node) == change.replica) {
       change.groups.emplace_back(group);
     }
   }
 }
 
-// --- reports -------------------------------------------------------------------------------------
+// --- the view of all nodes -----------------------------------------------------------------------
 
 Report Membership::own_report() const {
   Report report{.disk = self_.disk,
@@ -152,90 +175,65 @@ Report Membership::own_report() const {
                 .foundation = record_.state ? record_.state->foundation : record_.pledge,
                 .version = record_.state ? record_.state->version : 0,
                 .has_remains = self_.has_remains && !record_.state,
+                .has_data = record_.has_data,
+                .is_stopping = facts_.is_stopping,
+                .lacks_space = facts_.lacks_space,
+                .zone = self_.zone,
+                .removal = removal_,
                 .spare = spare_,
-                .copied_bytes = copied_bytes_};
-  for (const Link& link : links_) {
-    if (const Report* heard = link.report(); heard != nullptr && !heard->is_applicant()) {
-      report.reached.push_back(heard->node);
+                .copied_bytes = facts_.copied_bytes};
+  links_.for_each_report([&](const Report& heard) {
+    if (!heard.is_applicant()) {
+      report.reached.push_back(heard.node);
     }
-  }
-  for (std::uint32_t group = 0; group < replicas_.size(); ++group) {
-    report.replicas.push_back(replicas_[group].condition);
-    if (replicas_[group].lags) {
+  });
+  for (std::uint32_t group = 0; group < facts_.replicas.size(); ++group) {
+    const LocalReplica& replica = facts_.replicas[group];
+    report.replicas.push_back(replica.condition);
+    if (is_whole(replica.condition) && replica.lags) {
       report.lagging.emplace_back(group);
+    }
+    if (is_whole(replica.condition) && !replica.is_settled) {
+      report.unsettled.emplace_back(group);
     }
   }
   return report;
 }
 
-std::vector<std::pair<Place, Report>> Membership::take_reports(Instant now) {
-  std::vector<std::pair<Place, Report>> reports;
-  const Report own = own_report();
-  for (std::size_t index = 0; index < links_.size(); ++index) {
-    Link& link = links_[index];
-    if (link.contact != Contact::kReports) {
-      continue;
-    }
-    Report report = own;
-    const Report* heard = link.report();
-    if (heard != nullptr && record_.state && heard->version < own.version) {
-      report.state = record_.state;
-    }
-    if (link.told != report || now >= link.repeat_at) {
-      link.told = report;
-      link.repeat_at = now + kRepeatInterval;
-      report.number = ++reports_;
-      reports.emplace_back(place_at(index), std::move(report));
-    }
-  }
-  return reports;
-}
-
-// --- the view of all places ----------------------------------------------------------------------
-
 Peers Membership::peers() const {
-  Peers all(links_.size());
-  for (std::size_t index = 0; index < links_.size(); ++index) {
-    if (const Report* report = links_[index].report()) {
-      all[index] = {Contact::kReports, *report};
-    } else if (links_[index].contact != Contact::kReports) {
-      all[index].contact = links_[index].contact;
-    }
-  }
-  all[index_of(self_.place)] = {Contact::kReports, own_report()};
+  Peers all = links_.peers();
+  all[self_.address] = {Contact::kReports, own_report()};
   return all;
 }
 
 const State* Membership::state_of_others() const {
   const State* newest = nullptr;
-  for (const Link& link : links_) {
-    const Report* report = link.report();
-    if (report != nullptr && report->state &&
-        (newest == nullptr || report->version > newest->version)) {
-      newest = &*report->state;
+  links_.for_each_report([&](const Report& report) {
+    if (report.state && (newest == nullptr || report.version > newest->version)) {
+      newest = &*report.state;
     }
-  }
+  });
   return newest;
 }
 
 Decision Membership::decide() const {
-  if (newest_) {
-    const Peers all = peers();
-    Decision decision = plan(*newest_, all);
-    // If most nodes are strangers to this one, the wrong disk is most likely its own.
-    const auto strangers = std::ranges::count_if(newest_->nodes, [&](const Node& node) {
-      const Report& report = all[index_of(node.place)].report;
-      return !report.is_applicant() && !is_member(*newest_, node.place, report);
-    });
-    if (decision.wait && decision.wait->obstacle == Obstacle::kOtherCluster &&
-        2 * strangers > std::ssize(all)) {
-      decision.wait->place = self_.place;
-    }
-    return decision;
+  const Peers all = peers();
+  if (!newest_) {
+    const State* state = state_of_others();
+    return {.wait = state != nullptr ? plan(*state, all, self_.shape).wait
+                                     : found(self_.address, all, self_.shape).wait};
   }
-  const State* state = state_of_others();
-  return {.wait = state != nullptr ? plan(*state, peers()).wait
-                                   : found(self_.place, peers(), self_.shape.groups).wait};
+  Decision decision = plan(*newest_, all, self_.shape);
+  // If most nodes are strangers to this one, the wrong disk is most likely its own.
+  const auto strangers = std::ranges::count_if(newest_->nodes, [&](const Node& node) {
+    const Report& report = peer_at(all, node.address).report;
+    return !report.is_applicant() && !is_member(*newest_, node, report);
+  });
+  if (decision.wait && decision.wait->obstacle == Obstacle::kOtherCluster &&
+      2 * strangers > std::ssize(newest_->nodes)) {
+    decision.wait->address = self_.address;
+  }
+  return decision;
 }
 
 }  // namespace godwit::membership

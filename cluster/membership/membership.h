@@ -9,34 +9,44 @@
 // The class is pure, and its owner's thread uses it.
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
 #include "base/random.h"
 #include "base/time.h"
 #include "cluster/membership/codec.h"
+#include "cluster/membership/links.h"
 #include "cluster/membership/plan.h"
-#include "cluster/membership/report.h"
 
 namespace godwit::membership {
 
-using ProcessId = std::array<std::byte, 16>;
-
 struct Self {
   Shape shape;
-  Place place;
+  Address address;
   DiskId disk{};
   bool has_remains = false;  // See Report::has_remains.
+  std::string zone;
+  // The votes of a member move to other nodes when it has not reported for this long.
+  Duration patience = std::chrono::minutes(1);
 };
 
 // One replica of this node. Its id is 0 if the node has none of the group.
 struct LocalReplica {
   raft::ReplicaId id;
   Condition condition = Condition::kMissing;
-  bool lags = false;  // See Report::lagging.
+  bool lags = false;       // See Report::lagging.
+  bool is_settled = true;  // See Report::unsettled.
+};
+
+// LocalFacts is what the owner knows of this node. Report explains the fields.
+struct LocalFacts {
+  std::vector<LocalReplica> replicas;  // By group.
+  std::uint64_t copied_bytes = 0;
+  bool is_stopping = false;
+  bool lacks_space = false;
 };
 
 // The owner writes a Change as one synced batch.
@@ -49,61 +59,52 @@ struct Change {
 
 class Membership {
  public:
-  // An unchanged report is repeated at this interval, in case its receiver has dropped it.
-  static constexpr Duration kRepeatInterval = std::chrono::seconds(10);
+  // A removal is asked for during this time, so that it does not begin when nobody expects it.
+  static constexpr Duration kRemovalPatience = std::chrono::seconds(10);
 
   // `record` is what the disk has. `random` outlives this object.
   Membership(const Self& self, Record record, Random& random);
 
   // --- input -----------------------------------------------------------------------------------
 
-  // Notes that this node has reached a process under the name of `place`. Only the reports of that
-  // process count, so a process that merely claims the name changes nothing.
-  void connected(Place place, const ProcessId& process);
-  // Notes that no reports can be exchanged with `place`. `why` is not kReports.
-  void disconnected(Place place, Contact why);
-  void hear(Place from, const ProcessId& process, Report report);
-  // Notes that the last report to `place` may be lost.
-  void lost(Place place) { links_.at(index_of(place)).told.reset(); }
+  // Links explains these four functions.
+  void connected(const Address& address, const ProcessId& process);
+  void disconnected(const Address& address, Contact why) { links_.disconnected(address, why); }
+  void hear(const Address& from, const ProcessId& process, Report report);
+  void lost(const Address& address) { links_.lost(address); }
   // Takes a state from the log of the meta group.
   void learn(const State& state);
-  // Sets the replicas of this node, by group. Call it before `take_change`.
-  void see(std::vector<LocalReplica> replicas, std::uint64_t copied_bytes);
+  // Asks the meta leader for a removal, which that judges again.
+  void ask_for(const Removal& removal, Instant now);
+  // Call it before `take_change`.
+  void see(LocalFacts facts, Instant now);
   void written();
 
   // --- output ----------------------------------------------------------------------------------
 
   // Returns nothing if there is nothing to write, or if the last Change is not written yet.
   [[nodiscard]] std::optional<Change> take_change();
-  [[nodiscard]] std::vector<std::pair<Place, Report>> take_reports(Instant now);
+  [[nodiscard]] std::vector<std::pair<Address, Report>> take_reports(Instant now) {
+    return links_.take_reports(own_report(), record_.state, now);
+  }
   // For an applicant, the result has no next state.
   [[nodiscard]] Decision decide() const;
 
   [[nodiscard]] const Self& self() const { return self_; }
   [[nodiscard]] const Record& record() const { return record_; }
   [[nodiscard]] Peers peers() const;
+  // Returns the addresses that this node has to dial.
+  [[nodiscard]] std::vector<Address> addresses() const { return links_.addresses(); }
 
  private:
-  struct Link {
-    Contact contact = Contact::kSilent;
-    ProcessId process{};  // The process that this node has reached.
-    // The report may arrive before this node has reached its sender.
-    ProcessId reporter{};
-    std::optional<Report> heard;
-    std::optional<Report> told;
-    Instant repeat_at;
-
-    // Returns null unless the process that was reached has reported.
-    [[nodiscard]] const Report* report() const {
-      return contact == Contact::kReports && heard && reporter == process ? &*heard : nullptr;
-    }
-  };
-
   [[nodiscard]] Report own_report() const;
-  // Takes the state in the report from a place, if it belongs to this node's cluster.
-  void learn_from(Place place);
+  // Takes the state in the report from an address, if it belongs to this node's cluster.
+  void learn_from(const Address& address);
   // Returns the newest state that any peer has shown to this applicant, or null.
   [[nodiscard]] const State* state_of_others() const;
+  // A member dials the members. An applicant dials the seeds, and the members that these name.
+  void expect_members();
+  [[nodiscard]] Condition condition_of(raft::GroupId group, const LocalReplica& replica) const;
   // Returns the record that this applicant has to write next, which may be the one that it has.
   [[nodiscard]] Record apply_for_membership() const;
   void add_replicas(Change& change) const;
@@ -114,11 +115,11 @@ class Membership {
   Record record_;                  // As it is on the disk.
   std::optional<Record> writing_;  // As it will be.
   std::optional<State> newest_;    // Never older than the state of either record.
-  std::vector<Link> links_;        // By place.
-  std::vector<LocalReplica> replicas_;
+  Links links_;
+  LocalFacts facts_;
   raft::ReplicaId spare_;
-  std::uint64_t copied_bytes_ = 0;
-  std::uint64_t reports_ = 0;
+  std::optional<Removal> removal_;
+  Instant removal_ends_;
 };
 
 }  // namespace godwit::membership

@@ -17,6 +17,14 @@ enum class Mutant : std::uint32_t {
   kVotesBeforeCaughtUp = 507,      // A new replica gets its vote at once.
   kTrustsForeignState = 508,       // A node takes the state of another foundation.
   kCountsLaggingCopies = 509,      // A replica is given up while another one is far behind.
+  kVotesStayWithStopping = 521,    // A node that stops keeps its votes.
+  kVotesStayWithGone = 522,        // A node that is gone keeps its votes.
+  kDropsBeforeSettled = 523,       // A node is dropped while groups still count on its votes.
+  kLeaderDemotesItself = 524,      // A leader takes its own vote away without a successor.
+  kAdmitsSixth = 525,              // A cluster admits any number of nodes.
+  kRemovesBelowThree = 526,        // A removal needs no consent to fewer than three nodes.
+  kStopsBeforeSettled = 527,       // A node ends as soon as the placement has no votes for it.
+  kVotesNeverReturn = 528,         // Votes are not balanced.
 };
 
 }  // namespace godwit::membership

@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "cluster/membership/mutant.h"
+#include "cluster/membership/removal.h"
+#include "cluster/membership/votes.h"
 
 namespace godwit::membership {
 
@@ -11,22 +13,40 @@ namespace {
 
 // Returns why a member's replica does not count as a copy of its group.
 std::optional<Obstacle> shortfall_of(const Report& report, raft::GroupId group) {
-  if (report.replicas.at(group.value()) != Condition::kVotes) {
-    return Obstacle::kIncomplete;
+  const Condition condition = report.replicas.at(group.value());
+  if (condition != Condition::kVotes) {
+    return is_whole(condition) ? Obstacle::kBehind : Obstacle::kIncomplete;
   }
   const bool lags = std::ranges::count(report.lagging, group) > 0;
   return lags && !planted(Mutant::kCountsLaggingCopies) ? std::optional(Obstacle::kBehind)
                                                         : std::nullopt;
 }
 
+// Takes the replica on `node` out of a target, and puts `member` in its role. `member` becomes a
+// learner if the node has no replica. Returns false if another replica has its id.
+bool replace(raft::Configuration& target, NodeId node, std::optional<raft::Member> member) {
+  raft::Configuration::Parts parts{.voters = target.voters(), .learners = target.learners()};
+  const auto is_there = [&](const raft::Member& one) { return one.node == node; };
+  const bool votes = std::erase_if(parts.voters, is_there) > 0;
+  std::erase_if(parts.learners, is_there);
+  if (member) {
+    (votes ? parts.voters : parts.learners).push_back(*member);
+  }
+  const auto made = raft::Configuration::make(std::move(parts));
+  target = made.value_or(target);
+  return made.has_value();
+}
+
 // A Planner holds the arguments of one call of `plan`.
 class Planner {
  public:
-  Planner(const State& state, const Peers& peers) : state_(state), peers_(peers) {}
+  Planner(const State& state, const Peers& peers, const Shape& shape)
+      : state_(state), peers_(peers), shape_(shape) {}
 
   [[nodiscard]] Decision decide() {
-    for (const Node& node : state_.nodes) {
-      if (auto next = change_for(node)) {
+    for (const auto step : {&Planner::move_votes, &Planner::mend_members, &Planner::advance_removal,
+                            &Planner::add_node}) {
+      if (auto next = (this->*step)()) {
         ++next->version;
         return {.next = std::move(next)};
       }
@@ -35,43 +55,68 @@ class Planner {
   }
 
  private:
-  [[nodiscard]] const Peer& peer_at(Place place) const { return peers_.at(index_of(place)); }
-
-  // Returns the report of a member that knows the current state, or null.
   [[nodiscard]] const Report* current_report(const Node& node) const {
-    const Peer& peer = peer_at(node.place);
-    const bool is_current = peer.contact == Contact::kReports &&
-                            is_member(state_, node.place, peer.report) &&
-                            peer.report.version == state_.version;
-    return is_current ? &peer.report : nullptr;
+    return current_report_of(state_, peers_, node);
   }
 
-  // Returns why the process at the node's place is not that node. Returns nothing if it is, or if
-  // it soon will be.
-  [[nodiscard]] std::optional<Obstacle> stranger_at(const Node& node) const {
-    const Report& report = peer_at(node.place).report;
+  // Keeps the first reason to wait.
+  void wait_for(std::optional<Obstacle> obstacle, const Address& address) {
+    if (obstacle && !wait_) {
+      wait_ = Wait{*obstacle, address};
+    }
+  }
+
+  // Returns why the process at an address is not `node`, which is null if no member has the
+  // address. Returns nothing if it is that node, or if it soon will be a member.
+  [[nodiscard]] std::optional<Obstacle> stranger(const Node* node, const Report& report) const {
     if (report.is_applicant()) {
-      return is_admitted(state_, node.place, report) ? std::nullopt
-                                                     : std::optional(Obstacle::kEmpty);
+      if (node != nullptr && is_admitted(state_, *node, report)) {
+        return std::nullopt;
+      }
+      return report.has_data ? Obstacle::kHasData : Obstacle::kEmpty;
     }
     if (report.foundation != state_.foundation) {
       return Obstacle::kOtherCluster;
     }
-    if (is_member(state_, node.place, report) || report.version > state_.version) {
+    if ((node != nullptr && is_member(state_, *node, report)) || report.version > state_.version) {
       return std::nullopt;
     }
     return state_.find(report.node) == nullptr ? Obstacle::kReplacedDisk : Obstacle::kOtherCluster;
   }
 
-  // Keeps the first reason to wait.
-  void wait_for(std::optional<Obstacle> obstacle, Place place) {
-    if (obstacle && !wait_) {
-      wait_ = Wait{*obstacle, place};
-    }
+  [[nodiscard]] std::optional<Obstacle> absence(const Node& node) const {
+    const Peer& peer = peer_at(peers_, node.address);
+    const auto obstacle = obstacle_of(peer.contact);
+    return obstacle ? obstacle : stranger(&node, peer.report);
   }
 
-  [[nodiscard]] std::optional<State> change_for(const Node& node) {
-    const Peer& peer = peer_at(node.place);
+  // --- votes -----------------------------------------------------------------------------------
+
+  [[nodiscard]] std::optional<State> move_votes() {
+    // Nothing can move in a cluster of three that has all its votes, which is the usual one.
+    const auto has_learners = [](const auto& target) { return !target.learners().empty(); };
+    if (std::ranges::none_of(state_.placement, has_learners) &&
+        std::ranges::none_of(state_.nodes, &Node::is_retiring)) {
+      return std::nullopt;
+    }
+    State next = state_;
+    next.placement = place_votes(state_, peers_);
+    return next != state_ ? std::optional(std::move(next)) : std::nullopt;
+  }
+
+  // --- members that have lost replicas -----------------------------------------------------------
+
+  [[nodiscard]] std::optional<State> mend_members() {
+    for (const Node& node : state_.nodes) {
+      if (auto next = mend(node)) {
+        return next;
+      }
+    }
+    return std::nullopt;
+  }
+
+  [[nodiscard]] std::optional<State> mend(const Node& node) {
+    const Peer& peer = peer_at(peers_, node.address);
     if (peer.contact != Contact::kReports) {
       return std::nullopt;
     }
@@ -79,15 +124,15 @@ class Planner {
       return node.disk != report->disk && all_report() ? with_disk(node, *report)
                                                        : renew(node, *report);
     }
-    const auto stranger = stranger_at(node);
-    if (stranger == Obstacle::kEmpty) {
+    const auto obstacle = stranger(&node, peer.report);
+    if (obstacle == Obstacle::kEmpty) {
       return admit(node, peer.report);
     }
-    wait_for(stranger, node.place);
+    wait_for(obstacle, node.address);
     return std::nullopt;
   }
 
-  // Returns whether the replicas of a group on other nodes than `lost` are a majority.
+  // Returns whether the voters of a group on other nodes than `lost` are a majority.
   [[nodiscard]] bool can_do_without(const Node& lost, raft::GroupId group) {
     const std::vector<raft::Member>& voters = state_.placement.at(group.value()).voters();
     std::size_t voting = 0;
@@ -95,6 +140,7 @@ class Planner {
     for (const raft::Member& voter : voters) {
       const Node& node = *state_.find(voter.node);
       if (node.id == lost.id) {
+        why = voters.size() == 1 ? Wait{Obstacle::kOnlyVote, node.address} : why;
         continue;
       }
       const Report* report = current_report(node);
@@ -102,43 +148,31 @@ class Planner {
       voting += report != nullptr && !obstacle ? 1 : 0;
       // A replica may lag only because another one is absent, so that reason goes first.
       if (obstacle && (!why || why->obstacle == Obstacle::kBehind)) {
-        why = Wait{*obstacle, node.place};
+        why = Wait{*obstacle, node.address};
       }
     }
     if (voting > voters.size() / 2 || planted(Mutant::kReplacesWithoutMajority)) {
       return true;
     }
     if (why) {
-      wait_for(why->obstacle, why->place);
+      wait_for(why->obstacle, why->address);
     }
     return false;
   }
 
-  [[nodiscard]] std::optional<Obstacle> absence(const Node& node) const {
-    const auto obstacle = obstacle_of(peer_at(node.place).contact);
-    return obstacle ? obstacle : stranger_at(node);
-  }
-
-  [[nodiscard]] bool is_reached(const Node& node) const {
-    return std::ranges::any_of(state_.nodes, [&](const Node& other) {
-      const Report* report = current_report(other);
-      return report != nullptr && std::ranges::count(report->reached, node.id) > 0;
-    });
-  }
-
-  // Gives the place of `lost` and all its replicas to an applicant.
+  // Gives the place of `lost` and all its replicas to an applicant. A removal ends with that.
   [[nodiscard]] std::optional<State> admit(const Node& lost, const Report& applicant) {
-    if (is_reached(lost)) {
-      wait_for(Obstacle::kStillRuns, lost.place);
+    if (is_reached(state_, peers_, lost)) {
+      wait_for(Obstacle::kStillRuns, lost.address);
       return std::nullopt;
     }
     State next = state_;
     next.last_node = NodeId(state_.last_node.value() + 1);
     const NodeId id = planted(Mutant::kReusesNodeId) ? lost.id : next.last_node;
-    next.nodes.at(index_of(lost.place)) = {id, lost.place, applicant.disk};
+    std::ranges::replace(next.nodes, lost, Node{id, lost.place, applicant.disk, lost.address});
     for (std::uint32_t group = 0; group < next.placement.size(); ++group) {
       if (!can_do_without(lost, raft::GroupId(group)) ||
-          !replace(next.placement[group], lost.id, {applicant.spare, id})) {
+          !replace(next.placement[group], lost.id, raft::Member{applicant.spare, id})) {
         return std::nullopt;
       }
     }
@@ -157,7 +191,7 @@ class Planner {
       if (!next) {
         next = state_;
       }
-      if (!replace(next->placement[number], node.id, {report.spare, node.id})) {
+      if (!replace(next->placement[number], node.id, raft::Member{report.spare, node.id})) {
         return std::nullopt;
       }
     }
@@ -166,50 +200,134 @@ class Planner {
 
   // A change shuts out nodes of an earlier version, so one that is not needed waits for them.
   [[nodiscard]] bool all_report() const {
-    return std::ranges::count(peers_, Contact::kReports, &Peer::contact) == std::ssize(peers_);
+    return std::ranges::all_of(state_.nodes, [&](const Node& node) {
+      return peer_at(peers_, node.address).contact == Contact::kReports;
+    });
   }
 
   [[nodiscard]] State with_disk(const Node& node, const Report& report) const {
     State next = state_;
-    next.nodes.at(index_of(node.place)).disk = report.disk;
+    std::ranges::find(next.nodes, node)->disk = report.disk;
     return next;
   }
 
-  // Puts `member` where the replica on `node` is. Returns false if another replica has its id.
-  [[nodiscard]] static bool replace(raft::Configuration& target, NodeId node,
-                                    const raft::Member& member) {
-    raft::Configuration::Parts parts{.voters = target.voters()};
-    for (raft::Member& voter : parts.voters) {
-      voter = voter.node == node ? member : voter;
+  // --- nodes that go -----------------------------------------------------------------------------
+
+  [[nodiscard]] std::optional<State> advance_removal() {
+    if (const auto node = std::ranges::find_if(state_.nodes, &Node::is_retiring);
+        node != state_.nodes.end()) {
+      return drop(*node);
     }
-    const auto made = raft::Configuration::make(std::move(parts));
-    target = made.value_or(target);
-    return made.has_value();
+    for (const Node& asker : state_.nodes) {
+      const Report* report = report_of(state_, peers_, asker);
+      if (report != nullptr && report->removal && !judge(*report->removal, state_, peers_)) {
+        State next = state_;
+        std::ranges::find(next.nodes, report->removal->node, &Node::id)->is_retiring = true;
+        return next;
+      }
+    }
+    return std::nullopt;
+  }
+
+  [[nodiscard]] std::optional<State> drop(const Node& node) {
+    if (!may_drop(state_, peers_, node)) {
+      for (const Node& other : state_.nodes) {
+        wait_for(other.id != node.id ? unfitness(other) : std::nullopt, other.address);
+      }
+      return std::nullopt;
+    }
+    State next = state_;
+    std::erase(next.nodes, node);
+    for (raft::Configuration& target : next.placement) {
+      replace(target, node.id, std::nullopt);
+    }
+    return next;
+  }
+
+  // Returns why a node can take no votes.
+  [[nodiscard]] std::optional<Obstacle> unfitness(const Node& node) const {
+    const Standing standing = standing_of(state_, peers_, node);
+    if (standing == Standing::kIncomplete) {
+      return Obstacle::kBehind;
+    }
+    return standing == Standing::kLacksSpace ? Obstacle::kLacksSpace : absence(node);
+  }
+
+  // --- nodes that come ---------------------------------------------------------------------------
+
+  [[nodiscard]] std::optional<State> add_node() {
+    for (const auto& [address, peer] : peers_) {
+      if (peer.contact != Contact::kReports || state_.find(address) != nullptr) {
+        continue;
+      }
+      if (const auto obstacle = stranger(nullptr, peer.report); obstacle != Obstacle::kEmpty) {
+        wait_for(obstacle, address);
+      } else if (const auto wait = hindrance_of_adding(address, peer.report)) {
+        wait_for(wait->obstacle, wait->address);
+      } else if (auto next = with_node(address, peer.report)) {
+        return next;
+      }
+    }
+    return std::nullopt;
+  }
+
+  // A member that is down is no obstacle: the new node may be the one that takes its votes.
+  [[nodiscard]] std::optional<Wait> hindrance_of_adding(const Address& address,
+                                                        const Report& applicant) const {
+    if (state_.nodes.size() >= kNodesMax && !planted(Mutant::kAdmitsSixth)) {
+      return Wait{Obstacle::kFull, address};
+    }
+    if (applicant.lacks_space) {
+      return Wait{Obstacle::kLacksSpace, address};
+    }
+    for (const Node& node : state_.nodes) {
+      if (peer_at(peers_, node.address).contact == Contact::kOutdated) {
+        return Wait{Obstacle::kOutdated, node.address};
+      }
+      if (report_of(state_, peers_, node) != nullptr &&
+          std::ranges::count(applicant.reached, node.id) == 0) {
+        return Wait{Obstacle::kUnreached, node.address};
+      }
+    }
+    return std::nullopt;
+  }
+
+  // The new node begins without votes.
+  [[nodiscard]] std::optional<State> with_node(const Address& address,
+                                               const Report& applicant) const {
+    State next = state_;
+    next.last_node = NodeId(state_.last_node.value() + 1);
+    next.nodes.push_back(
+        {next.last_node, place_for(address, state_, shape_), applicant.disk, address});
+    std::ranges::sort(next.nodes, {}, &Node::place);
+    for (raft::Configuration& target : next.placement) {
+      if (!replace(target, next.last_node, raft::Member{applicant.spare, next.last_node})) {
+        return std::nullopt;
+      }
+    }
+    return next;
   }
 
   const State& state_;
   const Peers& peers_;
+  const Shape& shape_;
   std::optional<Wait> wait_;
 };
 
 }  // namespace
 
-Decision plan(const State& state, const Peers& peers) { return Planner(state, peers).decide(); }
+Decision plan(const State& state, const Peers& peers, const Shape& shape) {
+  return Planner(state, peers, shape).decide();
+}
 
-bool is_admitted(const State& state, Place place, const Report& applicant) {
-  const Node& node = state.at(place);
+bool is_admitted(const State& state, const Node& node, const Report& applicant) {
   // A founder begins with votes, so it needs a directory that is unused and pledged to this state.
   const bool may_be_founder =
       !applicant.has_remains && state.foundation.ballot > 0 &&
       (applicant.foundation == state.foundation || planted(Mutant::kIgnoresOwnPledge) ||
        planted(Mutant::kFoundsWithoutPledges));
-  return node.disk == applicant.disk && (node.id.value() > state.founders || may_be_founder);
-}
-
-bool is_member(const State& state, Place place, const Report& report) {
-  const Node& node = state.at(place);
-  return !report.is_applicant() && report.foundation == state.foundation &&
-         report.node == node.id && node.may_have(report.disk);
+  return node.disk == applicant.disk && !applicant.has_data &&
+         (node.id.value() > state.founders || may_be_founder);
 }
 
 }  // namespace godwit::membership

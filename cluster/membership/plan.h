@@ -1,6 +1,6 @@
 // The plan decides the next State from one view of the cluster: the current state and the latest
-// report from each place. The leader of the meta group proposes the result. Every other node calls
-// the same function to tell its operator what the cluster waits for.
+// report from each address. The leader of the meta group proposes the result. Every other node
+// calls the same function to tell its operator what the cluster waits for.
 //
 // The plan gives a replica up only while the other replicas of its group are a majority that runs,
 // votes and has caught up (P-19). A wrong report can cost time or a copy, but no acknowledged
@@ -22,12 +22,11 @@ struct Decision {
   std::optional<Wait> wait;
 };
 
-[[nodiscard]] Decision plan(const State& state, const Peers& peers);
+// Each decision makes one kind of change, and the first of these that is possible: votes move
+// (votes.h), a member is replaced or renewed, a removal advances (removal.h), a node is added.
+[[nodiscard]] Decision plan(const State& state, const Peers& peers, const Shape& shape);
 
-// Returns whether the applicant at `place` is that place's node already, and only has to learn it.
-[[nodiscard]] bool is_admitted(const State& state, Place place, const Report& applicant);
-
-// Returns whether the report comes from the node that has the place.
-[[nodiscard]] bool is_member(const State& state, Place place, const Report& report);
+// Returns whether the applicant at the node's address is that node, and only has to learn it.
+[[nodiscard]] bool is_admitted(const State& state, const Node& node, const Report& applicant);
 
 }  // namespace godwit::membership

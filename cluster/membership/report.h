@@ -1,11 +1,13 @@
 // A Record is what a node stores about its membership, and a Report is what it tells the others. A
-// node without an id is an applicant: it has begun with an empty directory.
+// node without an id is an applicant: it has begun with an empty directory, or has run alone.
 //
-// The types are values.
+// The types are values, and the functions are pure.
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "cluster/membership/state.h"
@@ -17,8 +19,9 @@ struct Record {
   Foundation pledge;           // An applicant joins no other foundation as a founder.
   NodeId node;                 // 0 for an applicant.
   std::optional<State> state;  // The newest state that the node knows; an applicant has none.
+  bool has_data = false;       // The applicant ran alone, and brings its shards (founding.h).
 
-  // Returns whether the cluster has given this node's place to another disk.
+  // Returns whether the cluster has removed this node, or has given its address to another disk.
   [[nodiscard]] bool is_replaced() const { return state && state->find(node) == nullptr; }
   friend bool operator==(const Record&, const Record&) = default;
 };
@@ -29,8 +32,24 @@ enum class Condition : std::uint8_t {
   kLearns,    // The replica is new. It catches up, or waits for a snapshot.
   kReceives,  // The replica is new, and a snapshot is arriving.
   kMissing,   // The node needs a new replica: it has none, or one that may lack entries (P-13).
+  kFollows,   // The replica is filled and gets every entry, but has no vote.
 };
-inline constexpr std::size_t kConditions = 4;
+inline constexpr std::size_t kConditions = 5;
+
+[[nodiscard]] constexpr bool is_whole(Condition condition) {
+  return condition == Condition::kVotes || condition == Condition::kFollows;
+}
+
+// An operator asks for a Removal at any member, whose reports carry it to the meta leader.
+struct Removal {
+  NodeId node;
+  bool to_one = false;  // The cluster may have fewer than three nodes afterwards.
+  friend bool operator==(const Removal&, const Removal&) = default;
+};
+
+inline constexpr std::size_t kZoneBytesMax = 100;
+// A node exchanges reports with at most this many processes that are neither members nor seeds.
+inline constexpr std::size_t kStrangersMax = 8;
 
 struct Report {
   std::uint64_t number = 0;  // Each report of a process has a higher number than the one before.
@@ -40,10 +59,17 @@ struct Report {
   std::uint64_t version = 0;  // That of the node's state; 0 for an applicant.
   // The applicant's directory was used before. It may replace a node, but it founds no cluster.
   bool has_remains = false;
-  std::vector<NodeId> reached;      // The nodes whose reports it hears.
+  bool has_data = false;  // See Record::has_data.
+  bool is_stopping = false;
+  bool lacks_space = false;     // Its disk is nearly full.
+  std::string zone;             // Nodes of one zone may fail together. Empty: it shares no zone.
+  std::vector<NodeId> reached;  // The nodes whose reports it hears.
   std::vector<Condition> replicas;  // By group.
-  // The voting replicas of these groups may lack what was committed more than seconds ago.
+  // The whole replicas of these groups may lack what was committed more than seconds ago.
   std::vector<raft::GroupId> lagging;
+  // The whole replicas of these groups have applied other voters than the placement names.
+  std::vector<raft::GroupId> unsettled;
+  std::optional<Removal> removal;
   // The process gives this id to each replica that it makes. It is random and lives only in that
   // process's memory, so no replica is ever made twice under one id.
   raft::ReplicaId spare;
@@ -54,7 +80,7 @@ struct Report {
   friend bool operator==(const Report&, const Report&) = default;
 };
 
-// A Contact is the result of this node's attempt to connect to the address of a place.
+// A Contact is the result of this node's attempt to connect to an address.
 enum class Contact : std::uint8_t {
   kSilent,
   kRefuses,   // The two nodes disagree about the cluster, a name or a certificate.
@@ -65,9 +91,24 @@ enum class Contact : std::uint8_t {
 struct Peer {
   Contact contact = Contact::kSilent;
   Report report;  // Only with kReports.
+  // The member at this address has said that it stops, or has not reported for a long time.
+  bool is_gone = false;
 };
 
-// One node's view of all places, in order, with its own among them.
-using Peers = std::vector<Peer>;
+// One node's view of all addresses that it knows, with its own among them.
+using Peers = std::map<Address, Peer>;
+
+// An address that the view lacks counts as silent.
+[[nodiscard]] const Peer& peer_at(const Peers& peers, const Address& address);
+
+// Returns whether the report, which comes from the node's address, is that of this node.
+[[nodiscard]] bool is_member(const State& state, const Node& node, const Report& report);
+// Returns the report of the node itself, or null.
+[[nodiscard]] const Report* report_of(const State& state, const Peers& peers, const Node& node);
+// Returns null, too, if the node knows another version of the state.
+[[nodiscard]] const Report* current_report_of(const State& state, const Peers& peers,
+                                              const Node& node);
+// Returns whether a member that knows the state hears the node.
+[[nodiscard]] bool is_reached(const State& state, const Peers& peers, const Node& node);
 
 }  // namespace godwit::membership

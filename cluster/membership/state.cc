@@ -9,10 +9,29 @@ const Node* State::find(NodeId node) const {
   return found == nodes.end() ? nullptr : &*found;
 }
 
+const Node* State::find(std::string_view address) const {
+  const auto found = std::ranges::find(nodes, address, &Node::address);
+  return found == nodes.end() ? nullptr : &*found;
+}
+
 raft::ReplicaId State::replica_on(raft::GroupId group, NodeId node) const {
-  const std::vector<raft::Member>& voters = placement.at(group.value()).voters();
-  const auto found = std::ranges::find(voters, node, &raft::Member::node);
-  return found == voters.end() ? raft::ReplicaId() : found->replica;
+  const raft::Configuration& target = placement.at(group.value());
+  for (const auto* members : {&target.voters(), &target.learners()}) {
+    if (const auto found = std::ranges::find(*members, node, &raft::Member::node);
+        found != members->end()) {
+      return found->replica;
+    }
+  }
+  return {};
+}
+
+std::size_t State::votes_of(NodeId node) const {
+  const auto has_vote = [&](const raft::Configuration& target) { return votes_on(target, node); };
+  return static_cast<std::size_t>(std::ranges::count_if(placement, has_vote));
+}
+
+bool votes_on(const raft::Configuration& target, NodeId node) {
+  return std::ranges::count(target.voters(), node, &raft::Member::node) > 0;
 }
 
 raft::Configuration first_configuration(std::size_t founders) {
@@ -23,16 +42,34 @@ raft::Configuration first_configuration(std::size_t founders) {
   return raft::Configuration::make(parts).value();
 }
 
-State first_state(const Foundation& foundation, std::span<const DiskId> disks, std::size_t groups) {
+State first_state(const Foundation& foundation, std::span<const DiskId> disks, const Shape& shape) {
   State state{.foundation = foundation,
               .version = 1,
               .founders = static_cast<std::uint32_t>(disks.size()),
               .last_node = NodeId(disks.size()),
-              .placement = std::vector(groups, first_configuration(disks.size()))};
+              .placement = std::vector(shape.groups, first_configuration(disks.size()))};
   for (std::size_t index = 0; index < disks.size(); ++index) {
-    state.nodes.push_back({NodeId(index + 1), place_at(index), disks[index]});
+    state.nodes.push_back(
+        {NodeId(index + 1), place_at(index), disks[index], shape.seeds.at(index)});
   }
   return state;
+}
+
+State first_state(const Foundation& foundation, Place founder, const Shape& shape) {
+  State state = first_state(foundation, std::span(&foundation.founder, 1), shape);
+  state.nodes.front().place = founder;
+  state.nodes.front().address = shape.seeds.at(index_of(founder));
+  return state;
+}
+
+Place place_for(const Address& address, const State& state, const Shape& shape) {
+  auto index =
+      static_cast<std::size_t>(std::ranges::find(shape.seeds, address) - shape.seeds.begin());
+  index = index < shape.seeds.size() ? index : kSeeds;
+  while (std::ranges::count(state.nodes, place_at(index), &Node::place) > 0) {
+    ++index;
+  }
+  return place_at(index);
 }
 
 }  // namespace godwit::membership

@@ -9,6 +9,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <span>
+#include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/ids.h"
@@ -18,8 +20,24 @@ namespace godwit::membership {
 
 inline constexpr raft::GroupId kMetaGroup{0};
 
-// A Place is a position in the configured list of members, from 1. It stands for a name, which a
-// new node takes over from a lost one. A NodeId stands for one disk, and is never reused.
+// Every node has a replica of every group, so further nodes would add more work than they take.
+inline constexpr std::size_t kNodesMax = 5;
+// A group has this many voters, or one in a cluster with fewer nodes (votes.h).
+inline constexpr std::size_t kVoters = 3;
+
+inline constexpr std::size_t kSeeds = 3;
+
+// An Address is the "name:port" of a node. A new node takes it over from a lost one.
+using Address = std::string;
+
+// All nodes of a cluster have the same shape; the streams between them check that.
+struct Shape {
+  std::vector<Address> seeds;  // The configured members, at most kSeeds. They found the cluster.
+  std::size_t groups = 0;      // The shards and the meta group.
+};
+
+// A Place orders the nodes, from 1. The first places belong to the seeds, whose addresses are
+// therefore not stored, and may change with the configuration.
 struct PlaceTag;
 using Place = StrongId<PlaceTag, std::uint32_t>;
 [[nodiscard]] constexpr Place place_at(std::size_t index) {
@@ -32,10 +50,12 @@ using DiskId = std::array<std::byte, 16>;
 inline constexpr DiskId kUnknownDisk{};
 
 struct Node {
-  NodeId id;
+  NodeId id;  // It stands for one disk, and is never reused.
   Place place;
   // The disk is unknown if a store from before the meta group had lost its list of disks.
   DiskId disk{};
+  Address address;
+  bool is_retiring = false;  // An operator removes the node (removal.h).
 
   [[nodiscard]] bool may_have(const DiskId& other) const {
     return disk == other || disk == kUnknownDisk;
@@ -56,24 +76,36 @@ struct State {
   std::uint64_t version = 0;   // The first is 1, and is in no log.
   std::uint32_t founders = 0;  // The first nodes have the ids from 1 to this number.
   NodeId last_node;            // The highest id that was ever given.
-  std::vector<Node> nodes;     // One node for each place, in order.
+  std::vector<Node> nodes;     // In the order of their places.
   std::vector<raft::Configuration> placement;  // The target of each group, by its id.
 
-  [[nodiscard]] const Node& at(Place place) const { return nodes.at(index_of(place)); }
   // Returns null if the node is not a member, or no longer.
   [[nodiscard]] const Node* find(NodeId node) const;
-  // Returns the replica that the group should have on the node, or 0.
+  [[nodiscard]] const Node* find(std::string_view address) const;
+  // Returns the replica that the group should have on the node, or 0. It may be a learner.
   [[nodiscard]] raft::ReplicaId replica_on(raft::GroupId group, NodeId node) const;
+  // Returns the number of groups that should have a voter on the node.
+  [[nodiscard]] std::size_t votes_of(NodeId node) const;
+  // Returns whether versions from before the meta group would know the cluster.
+  [[nodiscard]] bool is_as_founded() const { return version == 1 && founders == kVoters; }
 
   friend bool operator==(const State&, const State&) = default;
 };
+
+// Returns whether the target has a voter on the node.
+[[nodiscard]] bool votes_on(const raft::Configuration& target, NodeId node);
 
 // Returns the configuration with which every group begins. Each founder has a replica whose id is
 // that of its node.
 [[nodiscard]] raft::Configuration first_configuration(std::size_t founders);
 
-// `disks` has the disks of the founders, in the order of their places.
+// Returns the first state of a cluster that all seeds have founded. `disks` has their disks.
 [[nodiscard]] State first_state(const Foundation& foundation, std::span<const DiskId> disks,
-                                std::size_t groups);
+                                const Shape& shape);
+// Returns the first state of a cluster that one seed has founded with its data.
+[[nodiscard]] State first_state(const Foundation& foundation, Place founder, const Shape& shape);
+
+// Returns the place that a new node with this address gets.
+[[nodiscard]] Place place_for(const Address& address, const State& state, const Shape& shape);
 
 }  // namespace godwit::membership

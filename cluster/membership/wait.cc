@@ -29,8 +29,8 @@ constexpr std::array<ObstacleText, kObstacles> kObstacleTexts{{
      " is the name of two processes: one has an empty directory, and the other is the running "
      "member. Stop one of them, or correct cluster.self and the DNS record."},
     {"replaced_disk",
-     " has started with the disk of a node that was replaced. Start it with the disk of the new "
-     "node, or with a new, empty directory."},
+     " has started with the disk of a node that was replaced or removed. Start it with the disk "
+     "of the new node, or with a new, empty directory."},
     {"other_cluster",
      " has the disk of another cluster than one of the other nodes, with the same cluster.id. "
      "Delete nothing. Start the node that has the wrong volume with its own, or with a new, empty "
@@ -41,6 +41,18 @@ constexpr std::array<ObstacleText, kObstacles> kObstacleTexts{{
     {"behind",
      " has not caught up yet, so only one node is known to have everything. The change follows "
      "when it has."},
+    {"full",
+     " is not admitted, because a cluster has at most five nodes. Stop it, or make room with "
+     "`godwit cluster remove`; a node that is down counts until it is removed."},
+    {"lacks_space", " has a disk that is nearly full, so it gets nothing new. Make room there."},
+    {"unreached",
+     " and a new node do not reach each other. `peer_unreachable` in their logs says why."},
+    {"has_data",
+     " has the data of a node that ran alone, and another node has data too. Two stores cannot be "
+     "merged. Delete nothing; start one of the two with a new, empty directory."},
+    {"only_vote",
+     " has lost the only replica that votes. Start it with the directory that it had, or with a "
+     "backup of that."},
 }};
 
 }  // namespace

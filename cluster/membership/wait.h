@@ -1,4 +1,5 @@
-// A Wait says why a cluster is not founded, a node is not admitted or a replica is not renewed.
+// A Wait says why a cluster is not founded, a node is not admitted or removed, or a replica is
+// not renewed.
 //
 // The types are values, and the functions are pure.
 #pragma once
@@ -19,16 +20,21 @@ enum class Obstacle : std::uint8_t {
   kEmpty,         // The node is an applicant as well, so no majority is left.
   kIncomplete,    // The node lacks a replica that a majority needs.
   kStillRuns,     // An applicant has the name of a node that another node still reaches.
-  kReplacedDisk,  // The node has the disk of a node that was replaced.
+  kReplacedDisk,  // The node has the disk of a node that was replaced or removed.
   kOtherCluster,  // The node has the disk of another foundation.
   kRemains,       // The node is an applicant whose directory was used before.
   kBehind,        // The node has a replica that a majority needs, and still catches up.
+  kFull,          // The node is an applicant, and the cluster has kNodesMax nodes.
+  kLacksSpace,    // The node would get replicas or votes, and its disk is nearly full.
+  kUnreached,     // An applicant does not exchange reports with the node.
+  kHasData,       // The node ran alone, and another node has data too.
+  kOnlyVote,      // The node has lost the only voting replica of a group.
 };
-inline constexpr std::size_t kObstacles = 10;
+inline constexpr std::size_t kObstacles = 15;
 
 struct Wait {
   Obstacle obstacle = Obstacle::kSilent;
-  Place place;  // The place of the node that is in the way.
+  Address address;  // The node that is in the way.
   friend bool operator==(const Wait&, const Wait&) = default;
 };
 

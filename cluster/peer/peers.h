@@ -55,7 +55,7 @@ class Peers final : public Sender {
   void renew(Tls tls);
 
   // Sets this node's id and the nodes to dial. Streams with nodes that are no longer listed are
-  // closed, and those nodes are refused from then on. Streams begin anew if an id has changed, or
+  // closed, and those nodes are guests from then on. Streams begin anew if an id has changed, or
   // if a guest has become a member.
   void connect(Members members);
 

@@ -15,8 +15,8 @@
 namespace godwit::membership {
 namespace {
 
-constexpr Shape kShape{.places = 3, .groups = 3};
-constexpr Self kSelf{.shape = kShape, .place = Place(1), .disk = {std::byte{1}}};
+const Shape kShape{.seeds = {"a:1", "b:1", "c:1"}, .groups = 3};
+const Self kSelf{.shape = kShape, .address = "a:1", .disk = {std::byte{1}}};
 // The decoders refuse a number above this one, so its successor cannot be read back.
 constexpr std::uint64_t kLastNumber = std::uint64_t{1} << 56U;
 
@@ -31,7 +31,7 @@ class FuzzedNode final : private Random {
   FuzzedNode() { start({}); }
 
   void take(Step step, std::uint64_t choice, ByteView bytes) {
-    const Place place = place_at(1 + choice % 2);
+    const Address place = choice / 4 % 4 == 3 ? "d:1" : kShape.seeds[1 + choice % 2];
     const ProcessId process{static_cast<std::byte>(choice / 2 % 2)};
     if (step == Step::kRecord) {
       take_record(bytes);
@@ -56,8 +56,8 @@ class FuzzedNode final : private Random {
 
   void start(const Record& record) {
     node_.emplace(kSelf, record, static_cast<Random&>(*this));
-    node_->connected(Place(2), {});
-    node_->connected(Place(3), {});
+    node_->connected("b:1", {});
+    node_->connected("c:1", {});
     replicas_.assign(kShape.groups, {});
     for (std::uint32_t group = 0; record.state && group < kShape.groups; ++group) {
       replicas_[group] = {record.state->replica_on(raft::GroupId(group), record.node),
@@ -69,7 +69,8 @@ class FuzzedNode final : private Random {
     if (const auto record = decode_record(bytes, kShape)) {
       CHECK(decode_record(encode(*record), kShape) == record);
       // A node does not start with the record of another place, or with one that is replaced.
-      if (!record->state || record->state->at(kSelf.place).id == record->node) {
+      const Node* own = record->state ? record->state->find(kSelf.address) : nullptr;
+      if (!record->state || (own != nullptr && own->id == record->node)) {
         start(*record);
       }
     }
@@ -82,7 +83,7 @@ class FuzzedNode final : private Random {
     }
   }
 
-  void take_report(Place place, const ProcessId& process, ByteView bytes) {
+  void take_report(const Address& place, const ProcessId& process, ByteView bytes) {
     if (auto report = decode_report(bytes, kShape)) {
       CHECK(decode_report(encode(*report), kShape) == report);
       node_->hear(place, process, *std::move(report));
@@ -90,7 +91,7 @@ class FuzzedNode final : private Random {
   }
 
   void look() {
-    node_->see(replicas_, 0);
+    node_->see({replicas_}, Instant());
     if (const auto change = node_->take_change()) {
       if (change->record.pledge.ballot > kLastNumber) {
         start({});
@@ -101,7 +102,7 @@ class FuzzedNode final : private Random {
         replicas_.at(group.value()) = {change->replica, Condition::kLearns};
       }
       node_->written();
-      node_->see(replicas_, 0);
+      node_->see({replicas_}, Instant());
     }
     if (const auto next = node_->decide().next; next && !is_at_the_end(*next)) {
       CHECK(decode_state(encode(*next), kShape) == next);

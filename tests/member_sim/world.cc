@@ -12,6 +12,7 @@
 #include "tests/member_sim/invariants.h"
 #include "tests/member_sim/operator.h"
 #include "tests/testkit/cluster_traffic.h"
+#include "tests/testkit/describe_member.h"
 #include "tests/testkit/server_cluster.h"
 
 namespace godwit::member_sim {
@@ -28,37 +29,6 @@ constexpr std::size_t kClients = 3;
 // The operator looks at the disks this often, and gives up after this many looks.
 constexpr int kRoundsALook = 100;
 constexpr int kLooksMax = 30;
-
-std::string describe(const raft::Raft& core) {
-  std::string text =
-      fmt::format("term {}, applied {} of {}, configuration of {}", core.term().value(),
-                  core.log().applied().value(), core.log().last().index.value(),
-                  core.configuration_index().value());
-  if (core.leader() != nullptr) {
-    for (const raft::Progress& peer : core.leader()->peers()) {
-      text += fmt::format("; {:x} has {} in state {}", peer.replica().value(), peer.match().value(),
-                          static_cast<int>(peer.state()));
-    }
-  }
-  return text;
-}
-
-std::string describe(shard_server::ShardServer& server) {
-  const shard_server::MembershipDriver& members = server.members();
-  const membership::Membership& node = members.membership();
-  const membership::Report own = node.peers().at(index_of(node.self().place)).report;
-  std::string text = fmt::format("has id {}, version {}, ballot {}, is {}ready, and waits for: {}",
-                                 own.node.value(), own.version, own.foundation.ballot,
-                                 server.is_ready() ? "" : "not ",
-                                 members.wait() ? name_of(members.wait()->obstacle) : "nothing");
-  for (std::uint32_t group = 0; group < own.replicas.size(); ++group) {
-    const raft::Raft* core = server.shards().driver().find(raft::GroupId(group));
-    const bool lags = std::ranges::count(own.lagging, raft::GroupId(group)) > 0;
-    text += fmt::format("\n  group {}: {}condition {}, {}", group, lags ? "lags, " : "",
-                        static_cast<int>(own.replicas[group]), core ? describe(*core) : "none");
-  }
-  return text;
-}
 
 class World {
  public:
@@ -377,7 +347,7 @@ class World {
     }
     violate("the cluster never becomes whole");
     for (std::size_t place = 0; place < kNodes; ++place) {
-      say(place, cluster_.runs(place) ? describe(cluster_.server(place)) : "is down");
+      say(place, cluster_.runs(place) ? describe_member(cluster_.server(place)) : "is down");
     }
   }
 

@@ -1,7 +1,7 @@
 # Several programs share each of these libraries, so that no source is compiled twice.
 
 add_testkit(host_testkit
-  SOURCES cluster_traffic.cc node_kit.cc server_cluster.cc server_network.cc state_rows.cc
+  SOURCES cluster_traffic.cc describe_member.cc node_kit.cc server_cluster.cc server_network.cc state_rows.cc
   HEADERS cluster_traffic.h node_kit.h server_cluster.h server_network.h
   MAY_USE base mqtt session routing records storage shard raft membership replica
           shard_server

@@ -98,6 +98,8 @@ class FrontWorld {
   void publish_internal(std::string_view topic, std::string_view payload);
   // Reports the peer's identity as the transport layers do, before the client has sent anything.
   void identify(TestClient& client, front::PeerIdentity identity);
+  // Gives the first front an answer in its next turn, as the node does with its own orders.
+  void tell(records::Answer answer) { threads_.front().answers.push_back(std::move(answer)); }
   // Sets the access policy of every front and of the shards.
   void set_policy(const access::Policy& policy);
 

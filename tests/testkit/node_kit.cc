@@ -56,6 +56,20 @@ std::unique_ptr<storage::Cursor> FaultyStore::scan(storage::Table table,
   return std::make_unique<FaultyCursor>(disk_, disk_.store.scan(table, std::move(range)));
 }
 
+const membership::Address& address_at(std::size_t place) {
+  static const std::array<membership::Address, 6> kAddresses{"a:1", "b:1", "c:1",
+                                                             "d:1", "e:1", "f:1"};
+  return kAddresses.at(place);
+}
+
+membership::Shape shape_of(std::size_t seeds) {
+  membership::Shape shape{.groups = kShards + 1};
+  for (std::size_t place = 0; place < seeds; ++place) {
+    shape.seeds.push_back(address_at(place));
+  }
+  return shape;
+}
+
 membership::DiskId Disk::id() const {
   return {static_cast<std::byte>(node.value()), std::byte{serial}};
 }
@@ -137,9 +151,11 @@ std::vector<FoundReplica> NodeKit::find_shards(Disk& disk, replica::CommitCycle&
 }
 
 std::optional<FoundMember> NodeKit::find_member(Disk& disk) {
-  MemberStart start{.self = {.shape = {disk.members.size(), kShards + 1},
-                             .place = membership::place_at(disk.node.value() - 1),
-                             .disk = disk.id()},
+  MemberStart start{.self = {.shape = shape_of(disk.members.size()),
+                             .address = address_at(disk.node.value() - 1),
+                             .disk = disk.id(),
+                             .zone = disk.zone,
+                             .patience = kGoneAfter},
                     .has_lost_writes = std::exchange(disk.has_lost_writes, false)};
   if (disk.serial == 0 && disk.store.size_bytes() == 0) {
     replica::CommitCycle earlier(disk.store, disk.markers);
@@ -178,6 +194,9 @@ void NodeKit::write(std::vector<replica::CommitWork> work) { move_behind(gathere
 void NodeKit::send(ToPeers to_peers) {
   for (auto& [node, frame] : to_peers.frames) {
     move_behind(to_peers_.frames[node].messages, frame.messages);
+  }
+  if (to_peers.acquaintances) {
+    to_peers_.acquaintances = std::move(to_peers.acquaintances);
   }
   move_behind(to_peers_.reports, to_peers.reports);
   move_behind(to_peers_.peer_batches, to_peers.peer_batches);

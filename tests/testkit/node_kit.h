@@ -19,14 +19,21 @@ namespace godwit::shard_server {
 inline constexpr std::uint16_t kShards = 3;
 inline constexpr std::uint16_t kThreads = 2;  // Threads that are told of routes.
 
+inline constexpr Duration kGoneAfter = std::chrono::seconds(3);  // See membership::Self::patience.
+
+// Places count from 0. The first three are the seeds.
+[[nodiscard]] const membership::Address& address_at(std::size_t place);
+[[nodiscard]] membership::Shape shape_of(std::size_t seeds);
+
 // A Disk holds the state that survives the process.
 struct Disk {
   [[nodiscard]] bool is_clustered() const { return members.size() > 1 || is_cluster_of_one; }
   [[nodiscard]] membership::DiskId id() const;
 
-  NodeId node{1};                          // The founder at this disk's place.
+  NodeId node{1};                          // This disk's place, from 1.
   std::vector<NodeId> members{NodeId(1)};  // All founders.
   bool is_cluster_of_one = false;
+  std::string zone;
   // A disk with the serial 0 begins as the store of a founder from before the meta group. Any other
   // disk begins as an empty directory.
   std::uint8_t serial = 0;

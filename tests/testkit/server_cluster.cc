@@ -7,30 +7,53 @@ namespace godwit::shard_server {
 namespace {
 
 constexpr int kRoundsMax = 3000;
+constexpr Duration kDrainMax = std::chrono::seconds(10);
 
 }  // namespace
 
 ServerCluster::ServerCluster(std::uint64_t seed, const ServerLimits& limits, Hear hear,
-                             std::uint8_t serial)
+                             std::uint8_t serial, std::size_t places)
     : limits_(limits),
+      places_(places),
       hear_(std::move(hear)),
       last_serial_(serial),
-      network_(seed, [this](std::size_t node) { return runs(node) ? &server(node) : nullptr; }) {
+      network_(
+          seed, [this](std::size_t node) { return runs(node) ? &server(node) : nullptr; }, places) {
   std::vector<NodeId> members;
   for (std::size_t node = 0; node < kNodes; ++node) {
     members.emplace_back(node + 1);
   }
-  for (std::size_t node = 0; node < kNodes; ++node) {
-    disks_[node].node = members[node];
+  for (std::size_t node = 0; node < places_; ++node) {
+    disks_[node].node = node_at(node);
     disks_[node].members = members;
-    disks_[node].serial = serial;
-    start(node);
+    disks_[node].serial = node < kNodes ? serial : ++last_serial_;
+    if (node < kNodes) {
+      start(node);
+    }
   }
+}
+
+std::vector<std::size_t> ServerCluster::all() const {
+  std::vector<std::size_t> places;
+  for (std::size_t node = 0; node < places_; ++node) {
+    if (places_ == kNodes || runs(node)) {
+      places.push_back(node);
+    }
+  }
+  return places;
 }
 
 // --- nodes ---------------------------------------------------------------------------------------
 
+void ServerCluster::stop(std::size_t node) {
+  if (!ends_by_[node]) {
+    ends_by_[node] = now_ + kDrainMax;
+    server(node).leave();
+  }
+}
+
 void ServerCluster::start(std::size_t node) {
+  ends_by_[node].reset();
   kits_[node] = std::make_unique<NodeKit>(disks_[node], ++lives_[node], now_, limits_);
   if (kits_[node]->misfit()) {
     kits_[node].reset();
@@ -42,17 +65,19 @@ void ServerCluster::start(std::size_t node) {
 
 Disk ServerCluster::swap_disk(std::size_t node) {
   Disk& disk = disks_[node];
-  return std::exchange(disk,
-                       {.node = disk.node, .members = disk.members, .serial = ++last_serial_});
+  return std::exchange(
+      disk,
+      {.node = disk.node, .members = disk.members, .zone = disk.zone, .serial = ++last_serial_});
 }
 
 bool ServerCluster::is_whole() {
-  for (std::size_t node = 0; node < kNodes; ++node) {
+  const std::vector<std::size_t> places = all();
+  for (const std::size_t node : places) {
     if (!runs(node) || !server(node).is_ready()) {
       return false;
     }
     const auto& state = server(node).members().membership().record().state;
-    if (state != server(0).members().membership().record().state) {
+    if (state != server(places.front()).members().membership().record().state) {
       return false;
     }
     for (std::uint32_t group = 0; group < state->placement.size(); ++group) {
@@ -73,7 +98,7 @@ void ServerCluster::crash(std::size_t node, std::size_t kept) {
 }
 
 std::optional<std::size_t> ServerCluster::leader(ShardId shard) const {
-  for (std::size_t node = 0; node < kNodes; ++node) {
+  for (std::size_t node = 0; node < places_; ++node) {
     if (runs(node) && !network_.is_cut_off(node) &&
         kits_[node]->server().shards().leadership(shard) != nullptr) {
       return node;
@@ -91,7 +116,7 @@ bool ServerCluster::agree() const {
       return false;
     }
     const raft::LogIndex last = kits_[*leading]->server().shards().core(shard).log().last().index;
-    for (std::size_t node = 0; node < kNodes; ++node) {
+    for (const std::size_t node : all()) {
       // A core reports a snapshot as applied while it still waits for the installation.
       if (!runs(node) || kits_[node]->server().shards().core(shard).log().applied() != last ||
           kits_[node]->server().shards().core(shard).log().durable() != last) {
@@ -121,7 +146,7 @@ void ServerCluster::note_problem(std::size_t node, const std::string& what) {
 void ServerCluster::round() {
   network_.deliver(now_);
   note_problem(0, network_.problem());
-  for (std::size_t node = 0; node < kNodes; ++node) {
+  for (std::size_t node = 0; node < places_; ++node) {
     if (runs(node)) {
       turn(node);
     }
@@ -154,7 +179,11 @@ void ServerCluster::turn(std::size_t node) {
     hear(node, answer);
   }
   note_problem(node, kit.server().failure());
-  if (kit.server().members().membership().record().is_replaced()) {
+  if (kit.server().members().has_retired()) {
+    stop(node);
+  }
+  if (kit.server().members().membership().record().is_replaced() ||
+      (ends_by_[node] && (kit.server().is_idle() || now_ >= *ends_by_[node]))) {
     crash(node, 0);
   } else if (!hangs_[node]) {
     kit.cycle();
@@ -187,28 +216,28 @@ ServerCluster::Routes ServerCluster::routes_of(std::size_t node) {
 
 std::string ServerCluster::compare_all() {
   const bool written = until([&] {
-    bool all = true;
-    for (std::size_t node = 0; node < kNodes; ++node) {
+    bool is_saved = true;
+    for (const std::size_t node : all()) {
       server(node).save_all();
       for (std::uint16_t number = 0; number < kShards; ++number) {
         const ShardId shard(number);
-        all = all && !server(node).shards().replica(shard).saving() &&
-              server(node).shards().replica(shard).saved_index() ==
-                  server(node).shards().core(shard).log().applied();
+        is_saved = is_saved && !server(node).shards().replica(shard).saving() &&
+                   server(node).shards().replica(shard).saved_index() ==
+                       server(node).shards().core(shard).log().applied();
       }
     }
-    return all && !network_.moves_snapshots() && agree();
+    return is_saved && !network_.moves_snapshots() && agree();
   });
   if (!written) {
     return "the state is never written: " + problem_;
   }
   for (std::uint16_t number = 0; number < kShards; ++number) {
     const ShardId shard(number);
-    for (std::size_t node = 0; node < kNodes; ++node) {
+    for (const std::size_t node : all()) {
       const std::string where =
           "shard " + std::to_string(number) + " node " + std::to_string(node) + ": ";
       const std::string found =
-          difference(state_rows(disks_[0], shard), state_rows(disks_[node], shard));
+          difference(state_rows(disks_[all().front()], shard), state_rows(disks_[node], shard));
       if (!found.empty()) {
         return where + found;
       }

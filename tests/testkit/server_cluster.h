@@ -1,5 +1,5 @@
-// Three nodes that have a replica of every shard, in one thread: the real shard servers, and
-// between them a network that loses, delays and damages as the test wants.
+// Three or more nodes that have a replica of every shard, in one thread: the real shard servers,
+// and between them a network that loses, delays and damages as the test wants.
 #pragma once
 
 #include <array>
@@ -21,8 +21,10 @@ class ServerCluster {
 
   // Receives the answers of shard servers to their fronts, except those about routes.
   using Hear = std::function<void(const records::Answer& answer)>;
-  // The nodes begin with disks of this serial (Disk::serial).
-  ServerCluster(std::uint64_t seed, const ServerLimits& limits, Hear hear, std::uint8_t serial = 0);
+  // The nodes begin with disks of this serial (Disk::serial). Three of them start. With more
+  // `places`, the functions that speak of all nodes mean those that run.
+  ServerCluster(std::uint64_t seed, const ServerLimits& limits, Hear hear, std::uint8_t serial = 0,
+                std::size_t places = kNodes);
 
   // Every node takes what has arrived, has its turn, and writes; then time passes.
   void round();
@@ -32,6 +34,10 @@ class ServerCluster {
 
   // Cuts the node's power. Only the oldest `kept` of its unsynced writes survive.
   void crash(std::size_t node, std::size_t kept);
+  // Asks the node to stop. It ends when it is idle or at its deadline, as does one that has
+  // retired.
+  void stop(std::size_t node);
+  [[nodiscard]] bool stops(std::size_t node) const { return runs(node) && ends_by_[node]; }
   // The node does not run afterwards if it has refused its disk. It also ends when it is replaced.
   void start(std::size_t node);
   // Gives a node that does not run an empty disk, and returns its former one.
@@ -45,6 +51,7 @@ class ServerCluster {
   void hang_disk(std::size_t node, bool hangs) { hangs_[node] = hangs; }
   void set_faults(const NetworkFaults& faults) { network_.set_faults(faults); }
 
+  [[nodiscard]] Instant now() const { return now_; }
   [[nodiscard]] bool runs(std::size_t node) const { return kits_[node] != nullptr; }
   [[nodiscard]] ShardServer& server(std::size_t node) { return kits_[node]->server(); }
   [[nodiscard]] NodeKit& kit(std::size_t node) { return *kits_[node]; }
@@ -70,19 +77,23 @@ class ServerCluster {
   using Routes = std::map<std::pair<ShardId, std::string>, int>;
   [[nodiscard]] Routes routes_of(std::size_t node);
 
+  // Returns the places whose nodes have to run and to agree.
+  [[nodiscard]] std::vector<std::size_t> all() const;
   void turn(std::size_t node);
   void hear(std::size_t node, const Answers::One& answer);
   void note_problem(std::size_t node, const std::string& what);
 
   const ServerLimits limits_;
+  const std::size_t places_;
   Hear hear_;
   Instant now_{std::chrono::hours(1)};
-  std::array<Disk, kNodes> disks_;
-  std::array<std::uint8_t, kNodes> lives_{};
+  std::array<Disk, kPlacesMax> disks_;
+  std::array<std::uint8_t, kPlacesMax> lives_{};
   std::uint8_t last_serial_;
-  std::array<bool, kNodes> hangs_{};
-  std::array<std::unique_ptr<NodeKit>, kNodes> kits_;  // Destroyed before the disks.
-  std::array<Routes, kNodes> routes_;                  // As each node's first front knows them.
+  std::array<bool, kPlacesMax> hangs_{};
+  std::array<std::optional<Instant>, kPlacesMax> ends_by_{};  // Set for a node that stops.
+  std::array<std::unique_ptr<NodeKit>, kPlacesMax> kits_;     // Destroyed before the disks.
+  std::array<Routes, kPlacesMax> routes_;  // As each node's first front knows them.
   ServerNetwork network_;
   std::string problem_;
 };

@@ -27,43 +27,47 @@ NodeId ServerNetwork::id_at(std::size_t node) const {
 }
 
 std::optional<ServerNetwork::Link> ServerNetwork::link_now(std::size_t from, std::size_t to) const {
-  if (from == to || !connected(from, to)) {
+  if (from == to || !connected(from, to) ||
+      std::ranges::count(dialed_.at(from).value(), address_at(to)) == 0) {
     return std::nullopt;
   }
   constexpr std::uint64_t kFirstGuest = std::uint64_t{1} << 63U;
   const std::optional<membership::State>& state =
       server_at_(from)->members().membership().record().state;
   const membership::Self& other = server_at_(to)->members().membership().self();
-  const bool is_member = state && state->at(other.place).id == id_at(to) &&
-                         state->at(other.place).may_have(other.disk);
+  const membership::Node* node = state ? state->find(other.address) : nullptr;
+  const bool is_member = node != nullptr && node->id == id_at(to) && node->may_have(other.disk);
   return Link{is_member ? id_at(to) : NodeId(kFirstGuest + to), id_at(from), id_at(to),
               server_at_(to)->shards().identity().process};
 }
 
 void ServerNetwork::review_links() {
-  for (std::size_t from = 0; from < kNodes; ++from) {
+  for (std::size_t from = 0; from < places_; ++from) {
     if (!runs(from)) {
       continue;
     }
     last_ids_.at(from) = id_at(from);
     ShardServer& server = *server_at_(from);
-    for (std::size_t to = 0; to < kNodes; ++to) {
+    if (!dialed_.at(from)) {
+      dialed_.at(from) = server.members().membership().addresses();
+    }
+    for (std::size_t to = 0; to < places_; ++to) {
       const std::optional<Link> link = link_now(from, to);
       const std::optional<Link> former = std::exchange(links_.at(from).at(to), link);
       if (former && link && former != link) {
         server.unreachable(former->as);
       }
       if (link && former != link) {
-        server.members().connected({membership::place_at(to), link->as, link->process.bytes});
+        server.members().connected({address_at(to), link->as, link->process.bytes});
       } else if (former != link) {
-        server.members().disconnected(membership::place_at(to), membership::Contact::kSilent);
+        server.members().disconnected(address_at(to), membership::Contact::kSilent);
       }
     }
   }
 }
 
 std::optional<std::size_t> ServerNetwork::reached(std::size_t from, NodeId to) const {
-  for (std::size_t place = 0; place < kNodes; ++place) {
+  for (std::size_t place = 0; place < places_; ++place) {
     if (const std::optional<Link>& link = links_.at(from).at(place); link && link->as == to) {
       return place;
     }
@@ -83,12 +87,13 @@ void ServerNetwork::ended(std::size_t node) {
   std::erase_if(frames_, [&](const auto& one) { return one.to == node; });
   std::erase_if(peer_batches_, [&](const auto& one) { return one.to == node; });
   std::erase_if(reports_, [&](const auto& one) { return one.to == node; });
-  for (std::size_t other = 0; other < kNodes; ++other) {
+  for (std::size_t other = 0; other < places_; ++other) {
     if (other != node && runs(other)) {
       server_at_(other)->unreachable(last_ids_.at(node));
     }
   }
   links_.at(node) = {};
+  dialed_.at(node).reset();
   review_links();
 }
 
@@ -96,6 +101,9 @@ void ServerNetwork::ended(std::size_t node) {
 
 void ServerNetwork::take_from(std::size_t node, ToPeers to_peers, Instant now) {
   ShardServer& server = *server_at_(node);
+  if (to_peers.acquaintances) {
+    dialed_.at(node) = std::move(to_peers.acquaintances->addresses);
+  }
   review_links();
   for (const ReportTo& report : to_peers.reports) {
     send(node, report, now);
@@ -190,8 +198,8 @@ void ServerNetwork::deliver_reports(Instant now) {
       reports_.push_back(std::move(one));
     } else if (!connected(one.from, one.to)) {
       continue;  // The report is sent again when the link is back.
-    } else if (auto report = membership::decode_report(one.content.bytes, {kNodes, kShards + 1})) {
-      server_at_(one.to)->members().hear(membership::place_at(one.from), one.content.process.bytes,
+    } else if (auto report = membership::decode_report(one.content.bytes, shape_of(kNodes))) {
+      server_at_(one.to)->members().hear(address_at(one.from), one.content.process.bytes,
                                          *std::move(report));
     } else {
       problem_ = "a report cannot be read";

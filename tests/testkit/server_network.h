@@ -16,6 +16,8 @@
 namespace godwit::shard_server {
 
 inline constexpr std::size_t kNodes = 3;
+// A cluster that grows has this many places, so that one node is too many.
+inline constexpr std::size_t kPlacesMax = membership::kNodesMax + 1;
 
 // The founders are counted from 1, their places from 0.
 [[nodiscard]] constexpr NodeId node_at(std::size_t place) { return NodeId(place + 1); }
@@ -40,8 +42,8 @@ class ServerNetwork {
  public:
   // Returns the shard server at a place, or null if that node does not run.
   using ServerAt = std::function<ShardServer*(std::size_t place)>;
-  ServerNetwork(std::uint64_t seed, ServerAt server_at)
-      : random_(seed), server_at_(std::move(server_at)) {}
+  ServerNetwork(std::uint64_t seed, ServerAt server_at, std::size_t places = kNodes)
+      : random_(seed), server_at_(std::move(server_at)), places_(places) {}
 
   void set_faults(const NetworkFaults& faults) { faults_ = faults; }
   // Cuts the node off from all others, or connects it again.
@@ -134,17 +136,20 @@ class ServerNetwork {
 
   std::mt19937_64 random_;
   ServerAt server_at_;
+  const std::size_t places_;
   NetworkFaults faults_;
   bool has_changed_peer_batches_ = false;
-  std::array<bool, kNodes> cut_off_{};
+  std::array<bool, kPlacesMax> cut_off_{};
   std::optional<std::pair<std::size_t, std::size_t>> cut_;
   std::optional<std::pair<std::size_t, std::size_t>> held_;
   Streams held_streams_ = Streams::kBoth;
   std::vector<Sent<replica::Frame>> frames_;
   std::vector<Sent<Bytes>> peer_batches_;
   std::vector<Sent<SentReport>> reports_;
-  std::array<std::array<std::optional<Link>, kNodes>, kNodes> links_;
-  std::array<NodeId, kNodes> last_ids_{};  // The id of the last process at each place.
+  std::array<std::array<std::optional<Link>, kPlacesMax>, kPlacesMax> links_;
+  // The addresses that each node dials; empty until it has said so.
+  std::array<std::optional<std::vector<membership::Address>>, kPlacesMax> dialed_;
+  std::array<NodeId, kPlacesMax> last_ids_{};  // The id of the last process at each place.
   std::vector<Transfer> transfers_;
   std::string problem_;
 };

@@ -35,6 +35,21 @@ struct ClusterStatusCommand {
   bool json = false;                       // If false, the output is a table.
 };
 
+// The commands that change a cluster speak to the node that runs on a directory.
+struct ClusterRemoveCommand {
+  ConfigSources sources;
+  std::string directory;  // Empty: that of the configuration.
+  std::string name;
+  bool to_one = false;
+};
+
+struct ClusterRebalanceCommand {
+  ConfigSources sources;
+  std::string directory;
+  std::optional<std::uint32_t> rate;
+  bool stop = false;
+};
+
 struct ImportCommand {
   std::string file;          // A mosquitto.conf, or an ACL or password file of Mosquitto.
   std::string output = ".";  // The folder for the translated files.
@@ -64,9 +79,10 @@ struct PrintCommand {
 };
 
 using Command =
-    std::variant<ServeCommand, PasswdCommand, RecoverCommand, ClusterStatusCommand, ImportCommand,
-                 ConfigCheckCommand, ConfigShowCommand, ConfigSampleCommand, ConfigReferenceCommand,
-                 PubCommand, SubCommand, VersionCommand, PrintCommand>;
+    std::variant<ServeCommand, PasswdCommand, RecoverCommand, ClusterStatusCommand,
+                 ClusterRemoveCommand, ClusterRebalanceCommand, ImportCommand, ConfigCheckCommand,
+                 ConfigShowCommand, ConfigSampleCommand, ConfigReferenceCommand, PubCommand,
+                 SubCommand, VersionCommand, PrintCommand>;
 
 // Parses the arguments. A command that reads a configuration gets `environment` in its sources.
 [[nodiscard]] Command parse_command_line(int argc, const char* const* argv,

@@ -10,12 +10,17 @@
 
 #include "broker/app/config/address.h"
 #include "broker/app/config/cluster_plan.h"
+#include "broker/records/peers/node_status.h"
+#include "cluster/membership/report.h"
 #include "cluster/peer/wire/hello.h"
 
 namespace godwit::app {
 namespace {
 
-constexpr std::size_t kNodes = 3;
+bool is_visible_text(std::string_view text, std::size_t bytes_max) {
+  return text.size() <= bytes_max &&
+         std::ranges::all_of(text, [](char letter) { return letter > ' ' && letter <= '~'; });
+}
 
 class ClusterChecker {
  public:
@@ -28,8 +33,18 @@ class ClusterChecker {
   void check() {
     check_members();
     const ClusterConfig& cluster = config_.cluster;
-    if (std::ranges::find(members_, cluster.self) == members_.end()) {
-      report("self", "must be one of cluster.members, the one that this node is");
+    if (peer::host_of(cluster.self).empty() ||
+        !is_visible_text(cluster.self, peer::kAddressBytesMax)) {
+      report(
+          "self",
+          "must be the NAME:PORT of this node: one of cluster.members, or that of a further node");
+    }
+    if (!is_visible_text(cluster.zone, membership::kZoneBytesMax)) {
+      report("zone", fmt::format("must have at most {} visible ASCII characters",
+                                 membership::kZoneBytesMax));
+    }
+    if (!is_visible_text(cluster.client_address, records::kClientAddressBytesMax)) {
+      report("client_address", "must be one NAME:PORT");
     }
     if (!storage::rocks::id_from_text(cluster.id)) {
       report("id",
@@ -54,8 +69,11 @@ class ClusterChecker {
     const bool is_well = std::ranges::all_of(
         members_, [](const std::string& member) { return !peer::host_of(member).empty(); });
     const std::set<std::string> different(members_.begin(), members_.end());
-    if (!is_well || different.size() != kNodes || members_.size() != kNodes) {
-      report("members", "must name three nodes, each as NAME:PORT, parted by blanks");
+    if (!is_well || different.size() != membership::kSeeds ||
+        members_.size() != membership::kSeeds) {
+      report("members",
+             "must name three nodes, each as NAME:PORT, parted by blanks. A fourth or fifth "
+             "node has the same list, and its own name in cluster.self");
     }
   }
 
@@ -68,8 +86,10 @@ class ClusterChecker {
       return;
     }
     const auto addresses = parse_bind(cluster.bind);
-    const bool is_local = std::ranges::all_of(members_, peer::is_loopback) && addresses &&
-                          std::ranges::all_of(*addresses, &BindAddress::loopback);
+    const bool is_local =
+        std::ranges::all_of(members_, peer::is_loopback) &&
+        (peer::host_of(cluster.self).empty() || peer::is_loopback(cluster.self)) && addresses &&
+        std::ranges::all_of(*addresses, &BindAddress::loopback);
     if (named > 0 || !is_local) {
       report("certificate_file",
              "nodes on a network know each other by certificates: name cluster.ca_file, "

@@ -10,12 +10,6 @@
 
 namespace godwit::app {
 
-std::optional<membership::Place> ClusterPlan::place_of(std::string_view address) const {
-  const auto index =
-      static_cast<std::size_t>(std::ranges::find(members, address) - members.begin());
-  return index < members.size() ? std::optional(membership::place_at(index)) : std::nullopt;
-}
-
 std::array<std::byte, 16> agreement_of(const ClusterPlan& plan, std::uint16_t shard_count) {
   BigEndianReader id(plan.cluster->bytes);
   const HashKey key{id.number(8), id.number(8)};
@@ -49,7 +43,9 @@ std::vector<std::string> members_of(const ClusterConfig& config) {
 ClusterPlan plan_of(const ClusterConfig& config) {
   ClusterPlan plan{.members = members_of(config)};
   if (!plan.members.empty()) {
-    plan.self = plan.place_of(config.self).value();
+    plan.self = config.self;
+    plan.zone = config.zone;
+    plan.patience = std::chrono::seconds(config.replace_after_seconds);
     plan.cluster = storage::rocks::id_from_text(config.id).value();
   }
   return plan;

@@ -1,5 +1,4 @@
-// A ClusterPlan lists the names of the members and says which of them this node has. Both are fixed
-// when the cluster is created.
+// A ClusterPlan holds what the configuration says about the cluster and about this node in it.
 #pragma once
 
 #include <array>
@@ -7,7 +6,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "broker/app/config/config.h"
@@ -16,15 +14,22 @@
 
 namespace godwit::app {
 
+// This is the largest message that a cluster replicates. A log entry is sent in one piece, and the
+// heartbeats of all shards wait behind it. An entry of this size reaches two followers at 200
+// Mbit/s before a lease expires.
+inline constexpr std::size_t kClusterMessageBytesMax = std::size_t{32} << 20U;
+// A record is larger than its message, because it also holds the topic and the destinations.
+inline constexpr std::size_t kClusterRecordBytesMax =
+    kClusterMessageBytesMax + (std::size_t{1} << 20U);
+
 struct ClusterPlan {
-  std::vector<std::string> members;  // The "name:port" of each place.
-  membership::Place self{1};
+  std::vector<membership::Address> members;  // The seeds.
+  membership::Address self;
   std::optional<storage::rocks::Id> cluster;  // Unset if this node runs alone.
+  std::string zone;
+  Duration patience = std::chrono::minutes(1);  // See membership::Self.
 
   [[nodiscard]] bool is_alone() const { return !cluster.has_value(); }
-  [[nodiscard]] std::size_t places() const { return is_alone() ? 1 : members.size(); }
-  // Returns nothing if no member has this address.
-  [[nodiscard]] std::optional<membership::Place> place_of(std::string_view address) const;
 };
 
 // Returns a hash of the cluster id, the ordered members and the number of shards. A node with a

@@ -118,6 +118,11 @@ struct ClusterConfig {
   std::string certificate_file;
   std::string key_file;
   std::size_t copy_bytes_per_second = std::size_t{8} << 20U;
+  std::string zone;
+  std::uint32_t replace_after_seconds = 60;
+  std::string client_address;
+  std::uint32_t rebalance_per_second = 100;
+  bool rebalance_on_start = false;
 };
 
 // These are the limits of the process. The limits of a session and of a packet are in `session`.

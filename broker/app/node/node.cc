@@ -16,6 +16,8 @@
 namespace godwit::app {
 namespace {
 
+constexpr std::size_t kControlConnectionsMax = 8;
+
 routing::ShareStrategy strategy_of(SharedSubscriptions shared) {
   switch (shared) {
     case SharedSubscriptions::kHashTopic:
@@ -78,11 +80,17 @@ Result<std::unique_ptr<ShardStore>, Problems> open_store(const Config& config, c
     return std::make_unique<VolatileStore>(config.io_threads, config.limits.memory_budget_bytes,
                                            log);
   }
-  auto opened = NodeStore::open(config.storage, log, plan_of(config.cluster));
+  auto opened = NodeStore::open(config.storage, log, plan_of(config.cluster),
+                                strategy_of(config.mqtt.shared_subscriptions));
   if (!opened) {
     return fail(std::move(opened.error()));
   }
   return *std::move(opened);
+}
+
+// The rooms net and admin do not know each other.
+net::HttpResponse to_http(admin::Response response) {
+  return {response.status, std::move(response.content_type), std::move(response.body)};
 }
 
 std::string_view signal_name(int signal) {
@@ -120,6 +128,7 @@ Node::Node(Loaded loaded, const Needs& needs, std::unique_ptr<ShardStore> store,
       listener_probe_(service_metrics_) {
   build_io_shares();
   build_http();
+  build_control();
   build_reload();
   build_service();
 }
@@ -185,15 +194,18 @@ void Node::build_io_shares() {
   build_distributor();
 }
 
-void Node::build_distributor() {
-  std::vector<net::IoReceiver> receivers;
+std::vector<net::IoReceiver> Node::receivers() const {
+  std::vector<net::IoReceiver> all;
   for (const std::unique_ptr<IoShare>& share : shares_) {
-    receivers.push_back({&share->thread().mailbox(), &share->thread().probe()});
+    all.push_back({&share->thread().mailbox(), &share->thread().probe()});
   }
+  return all;
+}
+
+void Node::build_distributor() {
   const net::PlacementSettings settings{.rule = config_.connection_placement,
                                         .gather_connections_max = config_.gather_connections_max};
-  distributor_ =
-      std::make_unique<net::Distributor>(std::move(receivers), settings, needs_.clock.now());
+  distributor_ = std::make_unique<net::Distributor>(receivers(), settings, needs_.clock.now());
 }
 
 std::vector<net::IoMailbox*> Node::mailboxes() const {
@@ -242,7 +254,26 @@ NodeOperations::Health Node::health() const {
   return {.shards = shards_->readiness(),
           .is_old_copy = peers != nullptr && peers->old_copies().is_old_copy(),
           .lacks_space = disk != nullptr && disk->lacks_space(),
-          .others_have_space = shards_->cluster().others_have_space()};
+          .others_have_space = shards_->cluster().others_have_space(),
+          .moves_clients = steering_ != nullptr && steering_->moves_clients()};
+}
+
+admin::Cluster Node::cluster_page() const {
+  admin::Cluster page = shards_->cluster().snapshot()->page;
+  page.is_rebalancing = steering_ != nullptr && steering_->is_rebalancing();
+  return page;
+}
+
+void Node::watch_cluster() {
+  shards_->announce_delay();
+  steering_->look(shards_->readiness() == admin::Readiness::kReady);
+  if (shards_->cluster().has_retired() && needs_.stop.request("removal")) {
+    log_.warn(
+        "node_retired",
+        {{"detail",
+          "the cluster removes this node, and other nodes have its votes. Its directory is of "
+          "no use any more; with an empty one, it joins as a new node"}});
+  }
 }
 
 void Node::keep_progress() {
@@ -257,7 +288,7 @@ void Node::build_service() {
             "The option limits.memory_budget_bytes."})
       .set(static_cast<std::int64_t>(config_.limits.memory_budget_bytes));
   operations_ = std::make_unique<NodeOperations>(
-      sheets(), [this] { return health(); }, [this] { return shards_->cluster().page(); });
+      sheets(), [this] { return health(); }, [this] { return cluster_page(); });
   handlers_ = std::make_unique<admin::Handlers>(*operations_);
   sys_topics_ = std::make_unique<SysTopics>(sheets(), built_at_,
                                             config_.storage.enabled ? "quorum-fsync" : "memory");
@@ -271,12 +302,15 @@ void Node::build_service() {
       disk->look(cluster.is_full());
       cluster.set_lacks_space(disk->lacks_space());
       cluster.set_client_count(connection_limit_.taken());
+      if (const auto known = cluster.snapshot(); known->state) {
+        disk->count_nodes(known->state->nodes.size());
+      }
       shards_->watch().report();
     }
     keep_progress();
   });
   if (shards_->peers() != nullptr) {
-    service_.every(shard_server::ShardTurn::kWatchInterval, [this] { shards_->announce_delay(); });
+    service_.every(shard_server::ShardTurn::kWatchInterval, [this] { watch_cluster(); });
   }
   if (config_.sys_interval_seconds > 0) {
     service_.every(std::chrono::seconds(config_.sys_interval_seconds),
@@ -294,15 +328,29 @@ void Node::build_http() {
   }
   net::HttpServerSettings settings;
   settings.connections_max = config_.http.connections_max;
-  // The rooms net and admin do not know each other, so this converts requests and responses.
   auto handle = [this](const net::HttpRequest& request) {
-    admin::Response response = handlers_->handle({.target = request.target});
-    return net::HttpResponse{.status = response.status,
-                             .content_type = std::move(response.content_type),
-                             .body = std::move(response.body)};
+    return to_http(handlers_->handle({.target = request.target}));
   };
   http_ =
       std::make_unique<net::HttpServer>(settings, service_, std::move(handle), service_metrics_);
+}
+
+void Node::build_control() {
+  if (shards_->peers() == nullptr) {
+    return;
+  }
+  steering_ = std::make_unique<ClusterSteering>(
+      config_.cluster, ClusterSteering::Needs{shards_->cluster(), receivers(), needs_.clock,
+                                              random_, service_metrics_, log_});
+  auto handle = [this](const net::HttpRequest& request) {
+    const admin::Request its{.target = request.target};
+    return to_http(request.method == "POST" ? admin::steer(its, *steering_)
+                                            : handlers_->handle(its));
+  };
+  control_ = std::make_unique<net::HttpServer>(
+      net::HttpServerSettings{.connections_max = kControlConnectionsMax,
+                              .posts = net::HttpPosts::kServed},
+      service_, std::move(handle), control_metrics_);
 }
 
 void Node::bind_http(Problems& problems) {

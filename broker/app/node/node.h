@@ -24,6 +24,7 @@
 #include "broker/app/node/process/service_manager.h"
 #include "broker/app/node/process/stop_request.h"
 #include "broker/app/node/reload.h"
+#include "broker/app/node/shards/cluster_steering.h"
 #include "broker/app/node/shards/node_shards.h"
 #include "broker/app/node/status/operations.h"
 #include "broker/app/node/status/sys_topics.h"
@@ -71,11 +72,17 @@ class Node {
   void build_distributor();
   void build_service();
   void build_http();
+  // Builds the parts through which an operator changes a cluster.
+  void build_control();
   void build_reload();
   // Returns the mailboxes of the I/O threads, by thread index.
   [[nodiscard]] std::vector<net::IoMailbox*> mailboxes() const;
+  [[nodiscard]] std::vector<net::IoReceiver> receivers() const;
+  [[nodiscard]] admin::Cluster cluster_page() const;
   [[nodiscard]] std::vector<const MetricSheet*> sheets() const;
   [[nodiscard]] NodeOperations::Health health() const;
+  // Does what a node of a cluster has to do ten times a second.
+  void watch_cluster();
   // Writes the other nodes' progress to disk (node/shards/old_copy_watch.h), if there is a cluster.
   void keep_progress();
   void bind_http(Problems& problems);
@@ -109,11 +116,15 @@ class Node {
   std::unique_ptr<SysTopics> sys_topics_;
   std::unique_ptr<NodeOperations> operations_;
   std::unique_ptr<admin::Handlers> handlers_;
+  crypto::KernelRandom random_;
+  std::unique_ptr<ClusterSteering> steering_;  // Null if this node is alone.
+  MetricSheet control_metrics_;                // These are not served.
   net::ServiceThread service_;
   // These run on the service thread and are declared after it. They are destroyed after that thread
   // has stopped, but before `service_` is destroyed.
   Listeners listeners_;
   std::unique_ptr<net::HttpServer> http_;
+  std::unique_ptr<net::HttpServer> control_;  // Null if this node is alone.
   std::unique_ptr<Reload> reload_;
 };
 

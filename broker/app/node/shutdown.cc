@@ -3,6 +3,7 @@
 #include <memory>
 
 #include "broker/app/node/node.h"
+#include "broker/app/system/control_socket.h"
 
 namespace godwit::app {
 
@@ -20,6 +21,14 @@ void Node::start() {
   service_.start();
   if (http_ != nullptr) {
     http_->start();
+  }
+  if (control_ != nullptr) {
+    // The node serves its clients without this socket too, and another node can take the commands.
+    const auto listens = control_->listen_locally(control_socket_in(config_.storage.directory));
+    if (!listens) {
+      log_.warn("control_socket_failed", {{"what", listens.error().text}});
+    }
+    control_->start();
   }
   listeners_.start();
   operations_->set_phase(NodeOperations::Phase::kReady);

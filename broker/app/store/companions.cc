@@ -1,6 +1,7 @@
 #include "broker/app/store/companions.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <string_view>
 #include <utility>
 
@@ -50,6 +51,12 @@ Result<Companions> read_companions(const std::string& directory) {
 }
 
 bool has_companions(const std::string& directory) { return file_exists(path_in(directory)); }
+
+Result<void> remove_companions(const std::string& directory) {
+  std::error_code error;
+  std::filesystem::remove(path_in(directory), error);
+  return error ? fail(Error{path_in(directory) + ": " + error.message()}) : Result<void>();
+}
 
 Result<void> keep_companions(const std::string& directory, const Companions& companions) {
   if (const auto kept = read_companions(directory); kept && *kept == companions) {

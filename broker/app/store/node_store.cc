@@ -12,6 +12,7 @@
 #include "broker/app/store/companions.h"
 #include "broker/app/store/stored_shards.h"
 #include "broker/shard_server/common/settings.h"
+#include "broker/shard_server/members/store_conversion.h"
 #include "cluster/replica/disk/end_marker.h"
 
 namespace godwit::app {
@@ -90,7 +91,9 @@ Error wrong_cluster_text(const std::string& directory, const rocks::Id& found,
           ? "Set cluster.id as on the other nodes; the line \"cluster\" of the file FORMAT in this "
             "directory has the whole id. If cluster.id is right, a wrong volume is mounted here."
           : "It was made by a node alone, or at a first start with another cluster.id; compare "
-            "cluster.id with that of the other nodes.",
+            "cluster.id with that of the other nodes. To grow a node that ran alone into a "
+            "cluster, give all nodes the id from the line \"cluster\" of the file FORMAT in this "
+            "directory.",
       advice_on_new_store(directory))};
 }
 
@@ -102,12 +105,12 @@ Error misfit_text(const shard_server::Misfit& misfit, const ClusterPlan& plan,
       return {
           fmt::format("{}: the store was made by a node alone. Name the members that it had. {}",
                       directory, advice_on_new_store(directory))};
-    case Kind::kOtherPlace:
+    case Kind::kOtherAddress:
       return {fmt::format(
-          "{}: this is the directory of node {}, and cluster.self is node {}. Is a volume mounted "
+          "{}: this is the directory of {}, and cluster.self is {}. Is a volume mounted "
           "in the wrong place, or was the directory copied? A node that has lost its own directory "
           "starts with an empty one.",
-          directory, misfit.place.value(), plan.self.value())};
+          directory, misfit.address, plan.self)};
     case Kind::kReplaced:
       return replaced_text(directory);
     case Kind::kUnreadable:
@@ -120,7 +123,8 @@ Error misfit_text(const shard_server::Misfit& misfit, const ClusterPlan& plan,
 
 Error replaced_text(const std::string& directory) {
   return {fmt::format(
-      "{}: the cluster has replaced the node of this directory by one that came with an empty "
+      "{}: the cluster has removed the node of this directory, or has replaced it by one that came "
+      "with an empty "
       "disk. Start this node with the disk of that one, or with a new, empty directory. Keep this "
       "directory until all nodes are ready.",
       directory)};
@@ -135,15 +139,15 @@ NodeStore::NodeStore(std::unique_ptr<Ground> ground, rocks::NodeDirectory direct
       opened_(std::move(opened)),
       cycle_(*opened_.rows.store, *opened_.markers.file),
       time_(path, ground_->clock, ground_->wall_clock),
-      fingerprint_(fingerprint_of(plan_, identity().cluster)) {
-  metrics_
-      .add({MetricKind::kGauge, "godwit_cluster_nodes", "Nodes that this node's cluster has.",
-            "fingerprint", fingerprint_})
-      .set(static_cast<std::int64_t>(plan_.places()));
+      fingerprint_(fingerprint_of(plan_, identity().cluster)),
+      nodes_(metrics_.add({MetricKind::kGauge, "godwit_cluster_nodes",
+                           "Nodes that this node's cluster has.", "fingerprint", fingerprint_})) {
+  count_nodes(plan_.is_alone() ? 1 : plan_.members.size());
 }
 
 Result<std::unique_ptr<NodeStore>, Problems> NodeStore::open(const StorageConfig& config,
-                                                             const Log& log, ClusterPlan plan) {
+                                                             const Log& log, ClusterPlan plan,
+                                                             mqtt::ShareStrategy strategy) {
   auto ground = std::make_unique<Ground>(log);
   auto directory = rocks::NodeDirectory::open(config.directory, directory_options(config));
   if (!directory) {
@@ -171,7 +175,7 @@ Result<std::unique_ptr<NodeStore>, Problems> NodeStore::open(const StorageConfig
   std::unique_ptr<NodeStore> store(new NodeStore(std::move(ground), *std::move(directory),
                                                  *std::move(opened), config.directory,
                                                  std::move(plan)));
-  if (auto loaded = store->load_shards(config); !loaded) {
+  if (auto loaded = store->load_shards(config, strategy); !loaded) {
     return fail(std::move(loaded.error()));
   }
   store->look(false);
@@ -180,7 +184,8 @@ Result<std::unique_ptr<NodeStore>, Problems> NodeStore::open(const StorageConfig
 
 // --- shards --------------------------------------------------------------------------------------
 
-Result<void, Problems> NodeStore::load_shards(const StorageConfig& config) {
+Result<void, Problems> NodeStore::load_shards(const StorageConfig& config,
+                                              mqtt::ShareStrategy strategy) {
   const auto count = read_shard_count(rows(), *opened_.markers.file);
   if (!count) {
     return fail(Problems{Error{fmt::format("{}: {}", config.directory, count.error().text)},
@@ -194,6 +199,11 @@ Result<void, Problems> NodeStore::load_shards(const StorageConfig& config) {
   }
   if (shard_count_ == 0 && !plan_.is_alone()) {
     return fail(Problems{loss_text(path_, false)});
+  }
+  if (!is_new && shard_count_ == config.shards && !opened_.rows.recovery.dropped) {
+    if (auto converted = convert(strategy); !converted) {
+      return refuse_store(fmt::format("{}: {}", path_, converted.error().text));
+    }
   }
   if (plan_.is_alone() && !is_new) {
     if (auto loaded = load_found_shards(config.directory); !loaded) {
@@ -225,14 +235,47 @@ void NodeStore::create(std::uint16_t count) {
   ground_->log.info("store_made", {{"shards", std::to_string(count)}});
 }
 
+Result<void> NodeStore::convert(mqtt::ShareStrategy strategy) {
+  using shard_server::StoreMode;
+  const bool to_cluster = !plan_.is_alone();
+  if (shard_server::mode_of(rows(), *opened_.markers.file, shard_count_) !=
+      (to_cluster ? StoreMode::kAlone : StoreMode::kOnlyMember)) {
+    return {};
+  }
+  if (to_cluster && std::ranges::count(plan_.members, plan_.self) == 0) {
+    return fail(
+        Error{"the store was made by a node alone, so it can only become the first node of "
+              "a cluster. Its cluster.self must be one of cluster.members"});
+  }
+  ground_->log.info("store_converting", {{"to", to_cluster ? "cluster" : "alone"}});
+  // An earlier version would run the converted store in the wrong mode.
+  Result<void> done =
+      to_cluster ? directory_.raise_format(rocks::kFormatWithNewMembers) : remove_companions(path_);
+  if (done) {
+    const shard::ModeChange change{to_cluster, records::from_milliseconds(time()), placement_key(),
+                                   shard_count_, strategy};
+    done = shard_server::convert_store(*opened_.rows.store, *opened_.markers.file,
+                                       {change, crypto::make_hash_key(), kClusterRecordBytesMax});
+  }
+  if (!done) {
+    return fail(Error{fmt::format(
+        "the store cannot be converted: {}. It still runs with the configuration that it had",
+        done.error().text)});
+  }
+  sync_and_keep_end();
+  return {};
+}
+
 Result<void, Problems> NodeStore::load_member() {
   auto companions = shard_server::has_record(rows()) ? Companions() : read_companions(path_);
   if (!companions) {
     return fail(Problems{std::move(companions.error())});
   }
-  const shard_server::MemberStart start{.self = {.shape = {plan_.places(), shard_count_ + 1U},
-                                                 .place = plan_.self,
-                                                 .disk = identity().disk.bytes},
+  const shard_server::MemberStart start{.self = {.shape = {plan_.members, shard_count_ + 1U},
+                                                 .address = plan_.self,
+                                                 .disk = identity().disk.bytes,
+                                                 .zone = plan_.zone,
+                                                 .patience = plan_.patience},
                                         .known_disks = *std::move(companions),
                                         .has_lost_writes = opened_.rows.recovery.dropped};
   auto found = shard_server::open_member(*opened_.rows.store, *opened_.markers.file, cycle_, start);
@@ -257,7 +300,7 @@ Result<void, Problems> NodeStore::check_files() const {
 }
 
 Result<void> NodeStore::mark_format(const membership::Record& record) {
-  return record.state && record.state->version > 1
+  return record.state && !record.state->is_as_founded()
              ? directory_.raise_format(rocks::kFormatWithNewMembers)
              : Result<void>();
 }
@@ -270,7 +313,8 @@ Result<void, Problems> NodeStore::load_found_shards(const std::string& directory
   };
   if (shard_server::has_record(rows()) || std::ranges::any_of(all, is_of_a_cluster)) {
     return refuse_store(fmt::format(
-        "{}: the store was made by a node of a cluster. Name the members that it had. {}",
+        "{}: the store was made by a node of a cluster. Name the members that it had. It can run "
+        "alone when `godwit cluster remove --to-one` has removed all other nodes. {}",
         directory, advice_on_new_store(directory)));
   }
   Problems problems;

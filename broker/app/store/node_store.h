@@ -25,21 +25,24 @@
 #include "broker/app/store/node_time.h"
 #include "broker/app/store/shard_store.h"
 #include "broker/app/store/storage_probe.h"
+#include "broker/mqtt/types/share_strategy.h"
 #include "cluster/replica/disk/commit_cycle.h"
 #include "storage/rocksdb/node_directory.h"
 
 namespace godwit::app {
 
-// Returns the advice for a directory whose node the cluster has replaced.
+// Returns the advice for a directory whose node the cluster has replaced or removed.
 [[nodiscard]] Error replaced_text(const std::string& directory);
 
 class NodeStore final : public ShardStore, public EndKeeper {
  public:
   // Opens the store in the directory, or creates one. It fails, with advice, if the directory has
   // another owner or is in use, or if the store is damaged or was created with another number of
-  // shards or for another node. A node alone also fails if it lacks acknowledged data.
+  // shards or for another node. A node alone also fails if it lacks acknowledged data. The store
+  // of a node alone is converted for a cluster, and back; its shared groups then get `strategy`.
   [[nodiscard]] static Result<std::unique_ptr<NodeStore>, Problems> open(
-      const StorageConfig& config, const Log& log, ClusterPlan plan = {});
+      const StorageConfig& config, const Log& log, ClusterPlan plan = {},
+      mqtt::ShareStrategy strategy = mqtt::ShareStrategy::kRoundRobin);
 
   [[nodiscard]] NodeStore* on_disk() override { return this; }
   [[nodiscard]] std::vector<FoundReplica> take_shards() override { return std::move(shards_); }
@@ -71,6 +74,8 @@ class NodeStore final : public ShardStore, public EndKeeper {
   // restore a released ballast if there is space. `cluster_is_full` means that no majority of the
   // nodes has space, according to gossip. The service thread calls this once a second.
   void look(bool cluster_is_full);
+  // Sets the number of nodes that the metrics show. Thread: the service thread.
+  void count_nodes(std::size_t count) { nodes_.set(static_cast<std::int64_t>(count)); }
   // Returns true if less than the reserve is free on this disk. Thread: the service thread.
   [[nodiscard]] bool lacks_space() const { return lacks_space_; }
   // Returns true if this node or the cluster lacks space. Requests that would make the store grow
@@ -91,7 +96,10 @@ class NodeStore final : public ShardStore, public EndKeeper {
 
   NodeStore(std::unique_ptr<Ground> ground, storage::rocks::NodeDirectory directory,
             storage::rocks::OpenedStore opened, const std::string& path, ClusterPlan plan);
-  [[nodiscard]] Result<void, Problems> load_shards(const StorageConfig& config);
+  [[nodiscard]] Result<void, Problems> load_shards(const StorageConfig& config,
+                                                   mqtt::ShareStrategy strategy);
+  // Does nothing unless the store was last used in the other mode, and may change it.
+  [[nodiscard]] Result<void> convert(mqtt::ShareStrategy strategy);
   [[nodiscard]] Result<void, Problems> load_found_shards(const std::string& directory);
   [[nodiscard]] Result<void, Problems> load_member();
   void create(std::uint16_t count);
@@ -112,6 +120,7 @@ class NodeStore final : public ShardStore, public EndKeeper {
 
   const std::string fingerprint_;  // A metric's label points into this string.
   MetricSheet metrics_;
+  Metric& nodes_;
   StoreProbe probe_{metrics_};
   std::uint32_t looks_ = 0;  // Only the service thread uses this and the next two fields.
   bool lacks_space_ = false;

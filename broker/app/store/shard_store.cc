@@ -1,8 +1,14 @@
 #include "broker/app/store/shard_store.h"
 
+#include "base/encoding/big_endian.h"
 #include "broker/shard_server/common/settings.h"
 
 namespace godwit::app {
+
+HashKey ShardStore::placement_key() const {
+  BigEndianReader reader(cluster_id().bytes);
+  return {reader.number(8), reader.number(8)};
+}
 
 std::vector<FoundReplica> create_shards(std::uint16_t count, replica::CommitCycle& cycle,
                                         const storage::Batch& beside) {

@@ -38,6 +38,7 @@ class ShardStore {
   [[nodiscard]] virtual NodeId node() const { return NodeId(1); }
   // Returns the secret from which the placement of names in shards derives.
   [[nodiscard]] virtual const storage::rocks::Id& cluster_id() const = 0;
+  [[nodiscard]] HashKey placement_key() const;
   // Returns the time for the expiry of sessions and messages, in milliseconds since 1970.
   [[nodiscard]] virtual std::uint64_t time() const = 0;
   [[nodiscard]] virtual std::uint16_t shard_count() const = 0;

@@ -12,7 +12,7 @@
 #include "broker/app/config/print/report.h"
 #include "broker/app/system/clocks.h"
 #include "broker/app/system/exit_code.h"
-#include "broker/net/client/http_get.h"
+#include "broker/net/client/http_client.h"
 #include "cluster/peer/wire/hello.h"
 
 namespace godwit::app {
@@ -49,8 +49,9 @@ std::string replicas_cell(const Page& node) {
     return "-";
   }
   const auto count = [&](const char* name) { return count_in(replicas.at(name)); };
+  const std::uint64_t following = replicas.contains("following") ? count("following") : 0;
   return fmt::format("{} of {} vote", count("voting"),
-                     count("voting") + count("copying") + count("missing"));
+                     count("voting") + following + count("copying") + count("missing"));
 }
 
 std::string copy_line(const Page& node) {
@@ -92,12 +93,23 @@ std::string table_of(const Page& page) {
     return "This node is alone: it has no cluster.members.\n";
   }
   std::vector<TableRow> rows{{"ADDRESS", "ID", "DISK", "STATE", "REPLICAS", "LEADS", "CLIENTS"}};
+  const bool has_zones =
+      std::ranges::any_of(nodes, [](const Page& node) { return cell(node, "zone") != "-"; });
+  if (has_zones) {
+    rows.back().emplace_back("ZONE");
+  }
   std::string notes;
   for (const Page& node : nodes) {
     rows.push_back({cell(node, "address"), cell(node, "id"),
                     cell(node, "disk").substr(0, kDiskDigits), cell(node, "state"),
                     replicas_cell(node), cell(node, "shards_led"), cell(node, "clients")});
+    if (has_zones) {
+      rows.back().push_back(cell(node, "zone"));
+    }
     notes += copy_line(node);
+  }
+  if (page.value("rebalancing", Page()) == true) {
+    notes += "A rebalance moves clients.\n";
   }
   if (const Page wait = page.value("waits_for", Page()); !wait.is_null()) {
     notes += fmt::format("The cluster waits: {}\n", cell(wait, "detail"));

@@ -36,6 +36,8 @@ FrontProbe::FrontProbe(MetricSheet& sheet)
                       "Sessions that ended because their owner could no longer log in."})),
       takeovers_(&sheet.add({kCounter, "godwit_session_takeovers_total",
                              "Connections closed because their client id connected again."})),
+      moved_(&sheet.add({kCounter, "godwit_clients_moved_total",
+                         "Clients that a rebalance has sent to other nodes."})),
       subscriptions_(&sheet.add({kGauge, "godwit_subscriptions", "Subscriptions held."})),
       subscription_bytes_(&sheet.add(
           {kGauge, "godwit_subscription_bytes", "Bytes of the subscriptions held, about."})),

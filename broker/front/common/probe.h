@@ -48,6 +48,7 @@ class FrontProbe {
   void session_ended() { sessions_->decrement(); }
   void session_abandoned() { sessions_abandoned_->increment(); }
   void session_taken_over() { takeovers_->increment(); }
+  void client_moved() { moved_->increment(); }
   void subscriptions_changed(std::int64_t count) { subscriptions_->add(count); }
   void subscription_bytes_changed(std::int64_t bytes) { subscription_bytes_->add(bytes); }
 
@@ -103,6 +104,7 @@ class FrontProbe {
   Metric* sessions_;
   Metric* sessions_abandoned_;
   Metric* takeovers_;
+  Metric* moved_;
   Metric* subscriptions_;
   Metric* subscription_bytes_;
   Metric* publish_refused_;

@@ -110,9 +110,37 @@ void Lifecycle::client_left(Connection& connection, ReasonCode reason) {
 
 void Lifecycle::farewell(records::ConnectionNumber number) {
   needs_.session_end.forget_goodbye(number);
-  if (const Connection* connection = needs_.connections.find(number)) {
+  const auto moved = moving_.extract(number);
+  Connection* connection = needs_.connections.find(number);
+  if (connection != nullptr && moved) {
+    send_away(*connection, moved.mapped());
+  } else if (connection != nullptr) {
     needs_.wire.effect(CloseConnection{connection->id.index});
   }
+}
+
+void Lifecycle::move(Connection& connection, std::string_view server_reference) {
+  SessionSlot& slot = *connection.slot();
+  const bool waits_for_shard = slot.in_shard != nullptr && !slot.is_registered();
+  if (waits_for_shard) {
+    slot.in_shard->said_farewell = true;
+    moving_.emplace(slot.in_shard->connection, server_reference);
+  }
+  needs_.probe.client_moved();
+  detach(connection);
+  if (!waits_for_shard) {
+    send_away(connection, server_reference);
+  }
+}
+
+void Lifecycle::send_away(Connection& connection, std::string_view server_reference) {
+  const ReasonCode reason =
+      server_reference.empty() ? ReasonCode::kServerShuttingDown : ReasonCode::kUseAnotherServer;
+  if (mqtt::is_v5(connection.version)) {
+    send_with(connection, mqtt::Disconnect{.reason_code = reason},
+              mqtt::PropertyId::kServerReference, server_reference);
+  }
+  finish(connection, reason);
 }
 
 void Lifecycle::lost(Connection& connection) {

@@ -4,6 +4,8 @@
 // Thread: the front's. Pure.
 #pragma once
 
+#include <map>
+#include <string>
 #include <string_view>
 
 #include "base/telemetry/log.h"
@@ -40,13 +42,16 @@ class Lifecycle {
                   std::string_view explanation = {});
   // Refuses a CONNECT because this server sends its clients elsewhere (section 4.11).
   void redirect(Connection& connection);
+  // Sends a connected client to another node. The client hears of it when its session is free, so
+  // that it need not wait there. It gets 0x9C with the reference, or 0x8B if that is empty.
+  void move(Connection& connection, std::string_view server_reference);
   // Logs input that is not valid MQTT and ends the connection, as `disconnect` or `refuse` does.
   void malformed(Connection& connection, const mqtt::DecodeError& error);
   // Closes without sending a packet, for example if the first packet is no CONNECT (MQTT-3.1.0-1).
   void close_silently(Connection& connection, mqtt::ReasonCode reason);
   // Handles the client's DISCONNECT. Its code 0x00 discards the will (MQTT-3.14.4-3).
   void client_left(Connection& connection, mqtt::ReasonCode reason);
-  // Handles the shard's confirmation that it knows of this connection's DISCONNECT.
+  // Handles the shard's confirmation that it knows of this connection's DISCONNECT or move.
   void farewell(records::ConnectionNumber number);
   // Handles a network connection that has failed or was closed by the peer.
   void lost(Connection& connection);
@@ -65,12 +70,15 @@ class Lifecycle {
   void log_disconnect(const Connection& connection, mqtt::ReasonCode reason,
                       std::string_view explanation = {}) const;
   void finish(Connection& connection, mqtt::ReasonCode reason);
+  void send_away(Connection& connection, std::string_view server_reference);
   void report_closed(const Connection& connection, mqtt::ReasonCode reason);
   // Sends the packet with one text property, or without it if it would be too large for the client.
   template <class Packet>
   void send_with(Connection& connection, Packet packet, mqtt::PropertyId id, std::string_view text);
 
   Needs needs_;
+  // The server reference for each connection that is moved and waits for `farewell`.
+  std::map<records::ConnectionNumber, std::string> moving_;
   Bytes properties_;  // Scratch buffer of send_with.
 };
 

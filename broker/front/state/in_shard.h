@@ -45,9 +45,9 @@ struct InShard {
   std::optional<ArmedWill> will;
   // Another connection owns the session, so the front sends no more commands for it.
   bool is_fenced = false;
-  // The client has sent DISCONNECT. The connection is closed only when the session's shard has
-  // committed that. So a client that waits for the close finds the session as it left it, also at
-  // another node or after a crash.
+  // The client has sent DISCONNECT, or is moved. The connection is closed only when the session's
+  // shard has committed that. So a client that waits for the close finds the session as it left it,
+  // also at another node or after a crash.
   bool said_farewell = false;
   // The client may see all topics except those that begin with '$', so delivery needs no check.
   bool all_topics_allowed = false;

@@ -47,7 +47,7 @@ std::string_view take_line(std::string_view& lines) {
   return line;
 }
 
-Refused take_request_line(std::string_view line, HttpHead& head) {
+Refused take_request_line(std::string_view line, HttpPosts posts, HttpHead& head) {
   const std::size_t first = line.find(' ');
   const std::size_t last = line.rfind(' ');
   if (first == std::string_view::npos || first == last) {
@@ -68,7 +68,7 @@ Refused take_request_line(std::string_view line, HttpHead& head) {
   if (version != "HTTP/1.1" && version != "HTTP/1.0") {
     return HttpRefusal{505, "only HTTP/1.1 is spoken"};
   }
-  if (method != "GET" && method != "HEAD") {
+  if (method != "GET" && method != "HEAD" && (method != "POST" || posts == HttpPosts::kRefused)) {
     return HttpRefusal{405, "only GET and HEAD are served"};
   }
   if (target.front() != '/') {
@@ -114,6 +114,8 @@ std::string_view reason_phrase(unsigned status) {
       return "Not Found";
     case 405:
       return "Method Not Allowed";
+    case 409:
+      return "Conflict";
     case 426:
       return "Upgrade Required";
     case 431:
@@ -132,7 +134,8 @@ std::string_view reason_phrase(unsigned status) {
 }  // namespace
 
 Result<std::optional<HttpHead>, HttpRefusal> parse_http_head(std::string_view bytes,
-                                                             std::size_t head_bytes_max) {
+                                                             std::size_t head_bytes_max,
+                                                             HttpPosts posts) {
   const std::size_t end = bytes.substr(0, head_bytes_max).find(kHeadEnd);
   if (end == std::string_view::npos) {
     if (bytes.size() >= head_bytes_max) {
@@ -143,7 +146,7 @@ Result<std::optional<HttpHead>, HttpRefusal> parse_http_head(std::string_view by
   std::string_view lines = bytes.substr(0, end + kLineEnd.size());
   HttpHead head;
   head.size = end + kHeadEnd.size();
-  if (const Refused refused = take_request_line(take_line(lines), head)) {
+  if (const Refused refused = take_request_line(take_line(lines), posts, head)) {
     return fail(*refused);
   }
   auto fields = parse_http_fields(lines);

@@ -21,7 +21,7 @@ struct HttpField {
 };
 
 struct HttpRequest {
-  std::string method;  // "GET" or "HEAD".
+  std::string method;  // "GET", "HEAD" or "POST". No request has a body.
   std::string target;  // "/metrics?x=1": begins with a slash, printable ASCII.
   std::vector<HttpField> fields = {};
 };
@@ -46,10 +46,12 @@ struct HttpRefusal {
   std::string_view what;  // A literal.
 };
 
+enum class HttpPosts : bool { kRefused, kServed };
+
 // Parses the head at the start of `bytes`. Returns nothing while the head is incomplete. A head
 // that does not end within `head_bytes_max` is refused (431).
 [[nodiscard]] Result<std::optional<HttpHead>, HttpRefusal> parse_http_head(
-    std::string_view bytes, std::size_t head_bytes_max);
+    std::string_view bytes, std::size_t head_bytes_max, HttpPosts posts = HttpPosts::kRefused);
 
 // Compares without regard to case, as field names and the words in most field values require.
 [[nodiscard]] bool http_names_equal(std::string_view a, std::string_view b);

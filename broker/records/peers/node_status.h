@@ -1,12 +1,31 @@
 // The status that a node announces once a second and that other nodes pass on (P-20).
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
+#include <string>
 #include <vector>
 
 #include "base/ids.h"
 
 namespace godwit::records {
+
+inline constexpr std::size_t kClientAddressBytesMax = 300;
+
+// An operator gives this order at one node, whose status has it for some seconds.
+struct RebalanceOrder {
+  std::uint64_t id = 0;    // Random; 0 means no order.
+  std::uint32_t rate = 0;  // Connections a second that each node may move; 0 ends a rebalance.
+  friend bool operator==(const RebalanceOrder&, const RebalanceOrder&) = default;
+};
+
+// This part of a status serves to spread clients over the nodes.
+struct Rebalancing {
+  std::string client_address;  // Clients reach the node there; empty if that is not configured.
+  RebalanceOrder order;
+  bool moves_clients = false;
+  friend bool operator==(const Rebalancing&, const Rebalancing&) = default;
+};
 
 struct NodeStatus {
   NodeId node;
@@ -22,6 +41,7 @@ struct NodeStatus {
   // routes with this digest.
   std::uint64_t routes_version = 0;
   std::uint64_t routes_digest = 0;
+  Rebalancing rebalancing = {};
 
   friend bool operator==(const NodeStatus&, const NodeStatus&) = default;
 };

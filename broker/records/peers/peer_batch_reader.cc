@@ -91,6 +91,14 @@ NodeStatus read(const pb::NodeStatus& from) {
   for (const std::uint64_t node : from.reached()) {
     status.reached.emplace_back(node);
   }
+  status.rebalancing = {.order = {from.rebalance_order(), from.rebalance_rate()},
+                        .moves_clients = from.moves_clients()};
+  // The address goes to clients, where it has to be valid text.
+  const auto is_visible = [](char letter) { return letter > ' ' && letter <= '~'; };
+  if (from.client_address().size() <= kClientAddressBytesMax &&
+      std::ranges::all_of(from.client_address(), is_visible)) {
+    status.rebalancing.client_address = from.client_address();
+  }
   return status;
 }
 

@@ -115,6 +115,7 @@ class AnswerWriter {
   void operator()(const RoutesTold& /*told*/) const { CHECK(false); }
   void operator()(const LeaseState& /*lease*/) const { CHECK(false); }
   void operator()(const NodeNamed& /*named*/) const { CHECK(false); }
+  void operator()(const MoveClients& /*move*/) const { CHECK(false); }
   void operator()(const WillToMatch& /*will*/) const { CHECK(false); }
 
  private:
@@ -242,6 +243,10 @@ void write(pb::NodeStatus& to, const NodeStatus& status) {
   to.set_shards_led(status.shards_led);
   to.set_routes_version(status.routes_version);
   to.set_routes_digest(status.routes_digest);
+  to.set_client_address(status.rebalancing.client_address);
+  to.set_rebalance_order(status.rebalancing.order.id);
+  to.set_rebalance_rate(status.rebalancing.order.rate);
+  to.set_moves_clients(status.rebalancing.moves_clients);
 }
 
 }  // namespace

@@ -65,12 +65,23 @@ bool SessionDelivery::is_unwanted(const DurableSession& session, const QueueRow&
 
 // --- the session of a group ----------------------------------------------------------------------
 
+// A group has a window, and messages aside, only if it comes from a single node (change_mode.h).
 std::optional<QueueRow> SessionDelivery::take_oldest(DurableSession& group) {
-  if (group.queue.empty()) {
+  if (!group.window.empty()) {
+    const Place entry = group.window.begin();
+    const QueueRow row{.sequence = entry->sequence, .message = entry->row.message};
+    bodies_.hold(row.message.body);
+    sessions_.touch(group);
+    release_message(group, *entry);
+    remove(group, entry);
+    return row;
+  }
+  DurableSession& from = group.queue.empty() && group.aside != nullptr ? *group.aside : group;
+  if (from.queue.empty()) {
     return std::nullopt;
   }
-  sessions_.touch(group);
-  return pop(group);
+  sessions_.touch(from);
+  return pop(from);
 }
 
 std::optional<Bodies::View> SessionDelivery::take_out(DurableSession& session,

@@ -59,6 +59,14 @@ void Members::hear(const records::MemberReport& news, const records::Target& tar
   });
 }
 
+void Members::remove_all() {
+  for (const One& member : all_) {
+    changed_.insert(member.first);
+  }
+  ready_.clear();
+  all_.clear();
+}
+
 const Members::One* Members::next(std::string_view topic, std::uint64_t publisher) const {
   if (ready_.empty()) {
     return nullptr;

@@ -37,6 +37,8 @@ class Members {
   // Records that the member gets the message at position `turn` of the group's queue.
   void give(const One& member, records::QueueSequence turn);
 
+  void remove_all();
+
   [[nodiscard]] bool empty() const { return all_.empty(); }
 
   // Calls `visit(client id, row)` for each changed row. A null row means that the member has left.

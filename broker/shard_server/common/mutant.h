@@ -50,11 +50,13 @@ enum class Mutant : std::uint32_t {
   kOverlooksRegistered = 393,  // A takeover leaves a registered client connected.
   kAdmitsTooEarly = 394,       // A new leader does not wait to learn the registered clients.
   // tests/member_sim finds these bugs.
-  kPlansOnOldState = 512,    // The meta leader proposes while an earlier entry is not applied.
-  kReadyBeforeVoting = 513,  // A new replica counts as whole before it votes.
-  kTrustsLostWrites = 514,   // Replicas take part although their store has lost synced writes.
-  kKeepsFormerState = 515,   // A new replica finds the rows of the one that it replaces.
-  kFrontsForget = 516,       // The fronts lose a shard's routes while its replica is renewed.
+  kPlansOnOldState = 512,     // The meta leader proposes while an earlier entry is not applied.
+  kReadyBeforeVoting = 513,   // A new replica counts as whole before it votes.
+  kTrustsLostWrites = 514,    // Replicas take part although their store has lost synced writes.
+  kKeepsFormerState = 515,    // A new replica finds the rows of the one that it replaces.
+  kFrontsForget = 516,        // The fronts lose a shard's routes while its replica is renewed.
+  kConvertsWithoutLog = 531,  // A store changes its mode without its unsaved entries.
+  kDemotedLeaderStays = 532,  // A leader that is to lose its vote does not hand over.
   // tests/storm_sim finds this bug.
   kIgnoresDelays = 395,  // A node counts as dead in spite of its delay note.
   // These bugs also need several nodes, and tests/model finds them.

@@ -11,9 +11,11 @@ MemberProbe::MemberProbe(MetricSheet& sheet)
       version_(&sheet.add({MetricKind::kGauge, "godwit_cluster_version",
                            "Version of the members and their replicas, as this node knows it."})),
       made_(&sheet.add({MetricKind::kCounter, "godwit_replicas_renewed_total",
-                        "Empty replicas that this node has made in place of lost ones."})) {
+                        "Empty replicas that this node has made in place of lost ones."})),
+      votes_moved_(&sheet.add({MetricKind::kCounter, "godwit_cluster_vote_changes_total",
+                               "Changes of a group's voters that this node has begun."})) {
   constexpr std::array<std::string_view, membership::kConditions> kConditionNames{
-      "voting", "learning", "receiving", "missing"};
+      "voting", "learning", "receiving", "missing", "following"};
   for (std::size_t one = 0; one < replicas_.size(); ++one) {
     replicas_.at(one) = &sheet.add({MetricKind::kGauge, "godwit_replicas",
                                     "This node's replicas of the shards and of the meta group.",

@@ -20,6 +20,7 @@ class MemberProbe {
   void has(const membership::Record& record);
   void has(std::span<const membership::Condition> replicas);
   void replicas_made(std::size_t count) { made_->add(static_cast<std::int64_t>(count)); }
+  void voters_changed() { votes_moved_->increment(); }
   // Counts a wait once, when it begins.
   void waits(const std::optional<membership::Wait>& wait);
 
@@ -27,6 +28,7 @@ class MemberProbe {
   Metric* node_;
   Metric* version_;
   Metric* made_;
+  Metric* votes_moved_;
   std::array<Metric*, membership::kConditions> replicas_{};
   std::array<Metric*, membership::kObstacles> waiting_{};
   std::array<Metric*, membership::kObstacles> waits_{};

@@ -12,7 +12,6 @@ namespace godwit::shard_server {
 
 namespace {
 
-using membership::Place;
 using membership::Record;
 
 Bytes record_key() { return {std::byte{'M'}}; }
@@ -35,9 +34,9 @@ class MemberOpening {
       : rows_(rows), markers_(markers), cycle_(cycle), start_(start), found_{.self = start.self} {}
 
   [[nodiscard]] Result<FoundMember, Misfit> open() {
-    auto record = read_record();
+    auto record = read_record(rows_, start_.self.shape);
     if (!record) {
-      return fail(std::move(record.error()));
+      return fail(Misfit{.error = std::move(record.error().text)});
     }
     if (auto read = read_groups(); !read) {
       return fail(std::move(read.error()));
@@ -54,21 +53,18 @@ class MemberOpening {
   }
 
  private:
-  // Returns nothing if there is no record.
-  [[nodiscard]] Result<std::optional<Record>, Misfit> read_record() const {
-    const auto row = rows_.get(storage::Table::kNode, record_key());
-    if (!row) {
-      return fail(Misfit{.error = row.error().text});
-    }
-    if (!*row) {
-      return std::nullopt;
-    }
-    const auto value = storage::unseal(record_key(), **row);
-    auto record = value ? membership::decode_record(*value, start_.self.shape) : std::nullopt;
-    if (!record) {
-      return fail(Misfit{.error = "the record of its membership is damaged"});
-    }
-    return record;
+  [[nodiscard]] const std::vector<membership::Address>& seeds() const {
+    return start_.self.shape.seeds;
+  }
+  // Returns the number of seeds if this node is none of them.
+  [[nodiscard]] std::size_t own_index() const {
+    return static_cast<std::size_t>(std::ranges::find(seeds(), start_.self.address) -
+                                    seeds().begin());
+  }
+  [[nodiscard]] std::optional<Misfit> misfit_of(const membership::Address& address) const {
+    return address == start_.self.address
+               ? std::nullopt
+               : std::optional(Misfit{Misfit::Kind::kOtherAddress, address});
   }
 
   [[nodiscard]] Result<void, Misfit> read_groups() {
@@ -91,9 +87,7 @@ class MemberOpening {
     if (record.is_replaced()) {
       return Misfit{Misfit::Kind::kReplaced};
     }
-    const Place place = record.state ? record.state->find(record.node)->place : start_.self.place;
-    return place == start_.self.place ? std::nullopt
-                                      : std::optional(Misfit{Misfit::Kind::kOtherPlace, place});
+    return record.state ? misfit_of(record.state->find(record.node)->address) : std::nullopt;
   }
 
   [[nodiscard]] bool is_earlier_store() const {
@@ -108,12 +102,11 @@ class MemberOpening {
       return std::nullopt;
     }
     const replica::Recovery& recovery = *readable->recovery;
-    if (recovery.state.applied.configuration.members().size() != start_.self.shape.places) {
+    if (recovery.state.applied.configuration.members().size() != seeds().size() ||
+        recovery.replica.value() - 1 >= seeds().size()) {
       return Misfit{Misfit::Kind::kMadeAlone};
     }
-    const Place place(static_cast<std::uint32_t>(recovery.replica.value()));
-    return place == start_.self.place ? std::nullopt
-                                      : std::optional(Misfit{Misfit::Kind::kOtherPlace, place});
+    return misfit_of(seeds()[recovery.replica.value() - 1]);
   }
 
   // The next start would not notice the loss again, so the markers have to remember it. Group 0
@@ -128,11 +121,12 @@ class MemberOpening {
   // Writes the record of a store that has none. An earlier store that has never taken part is as
   // good as an empty one.
   [[nodiscard]] Record make_record() {
-    const bool has_met_all = start_.known_disks.size() + 1 >= start_.self.shape.places;
-    const bool is_member = is_earlier_store() && (has_met_all || has_taken_part());
+    const bool has_met_all = start_.known_disks.size() + 1 >= seeds().size();
+    const bool is_member =
+        is_earlier_store() && own_index() < seeds().size() && (has_met_all || has_taken_part());
     Record record;
     if (is_member) {
-      record = {.node = NodeId(start_.self.place.value()), .state = state_of_earlier_store()};
+      record = {.node = NodeId(own_index() + 1), .state = state_of_earlier_store()};
     }
     storage::Batch batch;
     put_record(record, batch);
@@ -150,14 +144,14 @@ class MemberOpening {
 
   // Every node derives the same first state, so the nodes need not agree on it.
   [[nodiscard]] membership::State state_of_earlier_store() const {
-    std::vector<membership::DiskId> disks(start_.self.shape.places);
+    std::vector<membership::DiskId> disks(seeds().size());
     for (const auto& [node, disk] : start_.known_disks) {
       if (node.value() >= 1 && node.value() <= disks.size()) {
         disks[node.value() - 1] = disk;
       }
     }
-    disks.at(index_of(start_.self.place)) = start_.self.disk;
-    return membership::first_state({}, disks, start_.self.shape.groups);
+    disks.at(own_index()) = start_.self.disk;
+    return membership::first_state({}, disks, start_.self.shape);
   }
 
   [[nodiscard]] bool has_taken_part() const {
@@ -165,12 +159,12 @@ class MemberOpening {
   }
 
   void take_replicas() {
-    const bool is_applicant = !found_.record.state;
-    found_.self.has_remains = is_applicant && has_taken_part();
+    const bool is_empty = !found_.record.state && !found_.record.has_data;
+    found_.self.has_remains = is_empty && has_taken_part();
     for (std::uint32_t number = 0; number < groups_.size(); ++number) {
       StoredGroup& stored = groups_[number];
       FoundReplica found{.group = raft::GroupId(number), .damage = std::move(stored.damage)};
-      if (stored.recovery && found.damage.empty() && !is_applicant) {
+      if (stored.recovery && found.damage.empty() && !is_empty) {
         cycle_.add(found.group, *stored.recovery);
         found.id = stored.recovery->replica;
         found.generation = stored.recovery->state.generation;
@@ -203,6 +197,25 @@ void put_record(const Record& record, storage::Batch& batch) {
   Bytes value = membership::encode(record);
   storage::seal(record_key(), value);
   batch.put(storage::Table::kNode, record_key(), value);
+}
+
+void remove_record(storage::Batch& batch) { batch.remove(storage::Table::kNode, record_key()); }
+
+Result<std::optional<Record>> read_record(const storage::Reader& rows,
+                                          const membership::Shape& shape) {
+  const auto row = rows.get(storage::Table::kNode, record_key());
+  if (!row) {
+    return fail(Error{row.error().text});
+  }
+  if (!*row) {
+    return std::nullopt;
+  }
+  const auto value = storage::unseal(record_key(), **row);
+  auto record = value ? membership::decode_record(*value, shape) : std::nullopt;
+  if (!record) {
+    return fail(Error{"the record of its membership is damaged"});
+  }
+  return record;
 }
 
 bool has_record(const storage::Reader& rows) {

@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -47,13 +48,13 @@ struct FoundMember {
 // A Misfit says why a node cannot start with a store.
 struct Misfit {
   enum class Kind : std::uint8_t {
-    kUnreadable,  // `error` says what cannot be read.
-    kMadeAlone,
-    kOtherPlace,  // The store belongs to the node at `place`.
-    kReplaced,    // The cluster has replaced the node of this store.
+    kUnreadable,    // `error` says what cannot be read.
+    kMadeAlone,     // It has to be converted first (store_conversion.h).
+    kOtherAddress,  // The store belongs to the node at `address`.
+    kReplaced,      // The cluster has replaced or removed the node of this store.
   };
   Kind kind = Kind::kUnreadable;
-  membership::Place place;
+  membership::Address address;
   std::string error;
 };
 
@@ -64,8 +65,12 @@ struct Misfit {
                                                       const MemberStart& start);
 
 void put_record(const membership::Record& record, storage::Batch& batch);
+void remove_record(storage::Batch& batch);
+// Returns nothing if there is no record.
+[[nodiscard]] Result<std::optional<membership::Record>> read_record(const storage::Reader& rows,
+                                                                    const membership::Shape& shape);
 
-// Returns whether the store was ever opened by a node of a cluster with a meta group.
+// Returns whether the store belongs to a node of a cluster with a meta group.
 [[nodiscard]] bool has_record(const storage::Reader& rows);
 
 }  // namespace godwit::shard_server

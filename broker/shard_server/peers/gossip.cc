@@ -1,6 +1,7 @@
 #include "broker/shard_server/peers/gossip.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "broker/shard_server/common/mutant.h"
@@ -89,23 +90,33 @@ bool Gossip::is_complete(NodeId node, Instant now) const {
   });
 }
 
+std::set<Gossip::Voters> Gossip::voters() const {
+  Voters all;
+  std::ranges::transform(members_, std::back_inserter(all), [](auto& one) { return one.first; });
+  return voters_.empty() ? std::set{all} : voters_;
+}
+
 bool Gossip::is_full(Instant now) const {
-  std::size_t with_space = 0;
-  bool lacks_space = false;
-  for (const auto& [node, member] : members_) {
-    if (is_there(node, now)) {
-      lacks_space = lacks_space || member.status.lacks_space;
-      with_space += member.status.lacks_space ? 0 : 1;
-    }
-  }
-  return lacks_space && with_space <= members_.size() / 2;
+  const auto lacks_space = [&](NodeId node) {
+    return is_there(node, now) && members_.at(node).status.lacks_space;
+  };
+  const auto has_space = [&](NodeId node) { return is_there(node, now) && !lacks_space(node); };
+  return std::ranges::any_of(voters(), [&](const Voters& some) {
+    return std::ranges::any_of(some, lacks_space) &&
+           2 * std::ranges::count_if(some, has_space) <= std::ssize(some);
+  });
 }
 
 bool Gossip::others_have_space(Instant now) const {
-  const auto with_space = std::ranges::count_if(members_, [&](const auto& one) {
-    return one.first != self_ && is_there(one.first, now) && !one.second.status.lacks_space;
+  return is_majority([&](NodeId node) {
+    return node != self_ && is_there(node, now) && !members_.at(node).status.lacks_space;
   });
-  return static_cast<std::size_t>(with_space) > members_.size() / 2;
+}
+
+bool Gossip::is_majority(const std::function<bool(NodeId)>& counts) const {
+  return std::ranges::all_of(voters(), [&](const Voters& some) {
+    return 2 * std::ranges::count_if(some, counts) > std::ssize(some);
+  });
 }
 
 bool Gossip::is_there(NodeId node, Instant now) const {

@@ -7,8 +7,11 @@
 // No guarantee to clients depends on gossip. Owned by the shard server, used on its thread. Pure.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
+#include <set>
+#include <utility>
 #include <vector>
 
 #include "base/ids.h"
@@ -30,6 +33,10 @@ class Gossip {
   // Adds a node of the cluster. The status of any other node is ignored.
   void add(NodeId node) { members_[node].status.node = node; }
   void remove(NodeId node) { members_.erase(node); }
+  // Sets the members that vote together, once for each different set that the groups have. Until
+  // then all members vote.
+  using Voters = std::vector<NodeId>;
+  void set_voters(std::set<Voters> voters) { voters_ = std::move(voters); }
   [[nodiscard]] const std::map<NodeId, Member>& members() const { return members_; }
 
   // Records whether this node reaches `node`. The shard server calls it periodically.
@@ -49,11 +56,13 @@ class Gossip {
   [[nodiscard]] bool is_complete(NodeId node, Instant now) const;
   // Returns whether this node or any other reaches `node`.
   [[nodiscard]] bool runs(NodeId node, Instant now) const;
-  // Returns whether some nodes lack disk space and the rest are not a majority that could store
-  // published messages (P-6).
+  // Returns whether some voters of a group lack disk space and the rest are not a majority that
+  // could store published messages (P-6).
   [[nodiscard]] bool is_full(Instant now) const;
-  // Returns whether the other running nodes with disk space are a majority without this node.
+  // Returns whether the other running nodes with disk space are a majority of every group.
   [[nodiscard]] bool others_have_space(Instant now) const;
+  // Returns whether the voters for which `counts` holds are a majority of every group.
+  [[nodiscard]] bool is_majority(const std::function<bool(NodeId)>& counts) const;
   // Returns whether `node` is a member that is neither stopping nor waiting for its disk.
   [[nodiscard]] bool may_lead(NodeId node) const {
     const auto found = members_.find(node);
@@ -62,12 +71,14 @@ class Gossip {
   }
 
  private:
+  [[nodiscard]] std::set<Voters> voters() const;
   // Returns whether `node` runs or became unreachable only a moment ago.
   [[nodiscard]] bool is_there(NodeId node, Instant now) const;
   [[nodiscard]] bool says_it_reaches(NodeId node, NodeId other) const;
 
   NodeId self_;
   std::map<NodeId, Member> members_;
+  std::set<Voters> voters_;
 };
 
 }  // namespace godwit::shard_server

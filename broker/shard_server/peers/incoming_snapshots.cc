@@ -14,12 +14,6 @@ using replica::SnapshotRefusal;
 
 namespace {
 
-// Returns the keys of all generations of a group's state. The range has an end even for the meta
-// group, whose prefix is the last of all.
-storage::KeyRange all_generations(raft::GroupId group) {
-  return {prefix_of(group, 0), prefix_of(group, UINT32_MAX)};
-}
-
 // Adds the removal of a range to `batch` unless the range is empty.
 Result<void, storage::StorageError> remove_if_any(const storage::Reader& store,
                                                   storage::Table table, storage::KeyRange range,
@@ -38,6 +32,10 @@ Result<void, storage::StorageError> remove_if_any(const storage::Reader& store,
 
 Bytes prefix_of(raft::GroupId group, std::uint32_t generation) {
   return records::Keys(shard_of(group), generation).prefix();
+}
+
+storage::KeyRange all_generations(raft::GroupId group) {
+  return {prefix_of(group, 0), prefix_of(group, UINT32_MAX)};
 }
 
 Result<void, storage::StorageError> IncomingSnapshots::add(const storage::Reader& store,

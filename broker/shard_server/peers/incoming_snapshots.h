@@ -25,6 +25,9 @@ namespace godwit::shard_server {
 
 // Returns the key prefix of one generation of a shard's state.
 [[nodiscard]] Bytes prefix_of(raft::GroupId group, std::uint32_t generation);
+// Returns the keys of all generations of a group's state. The range has an end even for the meta
+// group, whose prefix is the last of all.
+[[nodiscard]] storage::KeyRange all_generations(raft::GroupId group);
 
 class IncomingSnapshots {
  public:

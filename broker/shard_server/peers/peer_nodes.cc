@@ -34,10 +34,8 @@ void PeerNodes::remove(NodeId node, Answers& answers) {
 }
 
 bool PeerNodes::reaches_majority() const {
-  const std::vector<NodeId> partners = sessions_.partners();
-  const auto reached = static_cast<std::size_t>(
-      std::ranges::count_if(partners, [&](NodeId node) { return sessions_.is_open(node); }));
-  return 2 * (reached + 1) > partners.size() + 1;
+  return gossip_.is_majority(
+      [&](NodeId node) { return node == identity_.node || sessions_.is_open(node); });
 }
 
 // --- statuses ------------------------------------------------------------------------------------
@@ -51,6 +49,7 @@ void PeerNodes::look(Instant now) {
 void PeerNodes::say(records::NodeStatus status) {
   status.lacks_space = load_.lacks_space;
   status.clients = load_.clients;
+  status.rebalancing = load_.rebalancing;
   status.routes_version = routes_.version();
   status.routes_digest = routes_.digest();
   std::ranges::copy_if(sessions_.partners(), std::back_inserter(status.reached),

@@ -21,6 +21,7 @@ namespace godwit::shard_server {
 struct NodeLoad {
   std::uint64_t clients = 0;
   bool lacks_space = false;  // The disk is nearly full.
+  records::Rebalancing rebalancing = {};
 };
 
 class PeerNodes {
@@ -33,9 +34,11 @@ class PeerNodes {
   // Adds a member of the cluster. This node and known members are skipped.
   void add(NodeId node);
   void remove(NodeId node, Answers& answers);
+  // Call it when the members are added and removed.
+  void set_voters(std::set<Gossip::Voters> voters) { gossip_.set_voters(std::move(voters)); }
   // Returns false on a node that is alone, and true in a cluster of any size.
   [[nodiscard]] bool exist() const { return identity_.is_clustered; }
-  // Returns whether this node and the nodes that it reaches are a majority.
+  // Returns whether this node and the nodes that it reaches are a majority of every group.
   [[nodiscard]] bool reaches_majority() const;
 
   [[nodiscard]] PeerSessions& sessions() { return sessions_; }
@@ -48,6 +51,7 @@ class PeerNodes {
   // --- statuses (P-20) -------------------------------------------------------------------------
 
   void set_load(const NodeLoad& load) { load_ = load; }
+  [[nodiscard]] const NodeLoad& load() const { return load_; }
   // Records which nodes this one reaches at present.
   void look(Instant now);
   // Publishes this node's status. The caller fills in the fields that concern its leaders.

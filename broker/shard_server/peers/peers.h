@@ -44,9 +44,14 @@ struct ReportTo {
   membership::Report report;
 };
 
+// The streams have to dial these addresses, and to follow the ids and disks in the record.
+struct Acquaintances {
+  membership::Record record;  // As this node has stored it.
+  std::vector<membership::Address> addresses;
+};
+
 struct ToPeers {
-  // This node has stored a new record. The streams have to follow the ids and disks in it.
-  std::optional<membership::Record> record;
+  std::optional<Acquaintances> acquaintances;  // Set when they have changed.
   std::vector<ReportTo> reports;
   std::map<NodeId, replica::Frame> frames;
   std::vector<BatchTo> peer_batches;  // In sending order; peer batches of later turns follow these.

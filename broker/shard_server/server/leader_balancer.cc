@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "broker/shard_server/common/mutant.h"
+
 namespace godwit::shard_server {
 namespace {
 
@@ -33,11 +35,11 @@ void LeaderBalancer::look(Instant now) {
   peers_.look(now);
   say_status(now);
   for (LocalShard& local : shards_) {
-    if (now < next_hand_over_ && !leaving_) {
-      return;
+    if (local.ready_leadership() == nullptr || (now < next_hand_over_ && !has_to_go(local))) {
+      continue;
     }
-    const auto to = local.ready_leadership() != nullptr ? successor(local) : std::nullopt;
-    if (to && shards_.driver().transfer_leadership(group_of(local.id), *to)) {
+    if (const auto to = successor(local);
+        to && shards_.driver().transfer_leadership(group_of(local.id), *to)) {
       next_hand_over_ = now + kHandOverInterval;
       terms_.hand_over(local.id, now + kCalm);
     }
@@ -62,42 +64,49 @@ void LeaderBalancer::say_status(Instant now) {
               .shards_led = static_cast<std::uint64_t>(led)});
 }
 
+bool LeaderBalancer::has_to_go(const LocalShard& local) const {
+  const membership::LedGroup group = members_.led(group_of(local.id));
+  return leaving_ || !group.target.is_voter(group.leader);
+}
+
 std::optional<raft::ReplicaId> LeaderBalancer::successor(LocalShard& local) const {
   const raft::Raft& core = shards_.core(local.id);
-  std::vector<raft::Member> members = core.configuration().voters();  // A learner cannot lead.
-  // A new node leads the shards of the one that it has replaced.
-  std::ranges::sort(members, {}, [&](const raft::Member& member) {
-    const membership::Node* node = members_.membership().record().state->find(member.node);
-    return node != nullptr ? node->place : membership::Place();
-  });
+  const membership::LedGroup group = members_.led(group_of(local.id));
+  const std::vector<raft::Member>& voters = group.current.voters();  // A learner cannot lead.
   const Gossip& gossip = peers_.gossip();
   const NodeId self = shards_.identity().node;
+  const NodeId home = members_.home_of(local.id);
   const Instant now = shards_.now();
   const auto is_fit = [&](const raft::Member& member) {
-    return member.node != self && gossip.may_lead(member.node) && keeps_up(core, member.replica) &&
+    return member.node != self && group.target.is_voter(member.replica) &&
+           gossip.may_lead(member.node) && keeps_up(core, member.replica) &&
            local.leadership->processes().attachment_of(member.node) != records::Attachment();
   };
   const auto find = [&](const auto& is_it) {
-    const auto found = std::ranges::find_if(members, is_it);
-    return found == members.end() ? std::nullopt : std::optional(found->replica);
+    std::optional<raft::ReplicaId> found;
+    for (const raft::Member& member : voters) {
+      found = is_it(member) && (!found || member.node == home) ? member.replica : found;
+    }
+    return found;
   };
-  if (leaving_) {
-    return find(is_fit);
+  if (has_to_go(local) && (leaving_ || !planted(Mutant::kDemotedLeaderStays))) {
+    const auto fit = find(is_fit);
+    return fit ? fit : membership::next_leader(group);
   }
   if (waits_for_disk(now) || gossip.misses_somebody(now)) {
     return find([&](const raft::Member& member) {
       return is_fit(member) && gossip.is_complete(member.node, now);
     });
   }
-  // Rebalance only while all nodes are up: a new leader would have to wait all over again for the
+  // Rebalance only while all voters are up: a new leader would have to wait all over again for the
   // lease of a dead node to expire.
-  const raft::Member& home = members[local.id.value() % members.size()];
   const bool is_whole = std::ranges::all_of(
-      members, [&](const raft::Member& member) { return member.node == self || is_fit(member); });
+      voters, [&](const raft::Member& member) { return member.node == self || is_fit(member); });
   // A node that still copies other shards is busy enough.
-  const bool can_go =
-      home.node != self && gossip.is_complete(home.node, now) && !members_.is_incomplete(home.node);
-  return is_whole && can_go ? std::optional(home.replica) : std::nullopt;
+  if (!is_whole || home == self || !gossip.is_complete(home, now) || members_.is_incomplete(home)) {
+    return std::nullopt;
+  }
+  return find([&](const raft::Member& member) { return member.node == home; });
 }
 
 // A leader must write to its own disk before it answers, however fast the followers are.

@@ -1,5 +1,6 @@
 // The LeaderBalancer decides which node leads which shard. Leadership is spread over all nodes,
-// transferred before a node stops, and kept on nodes that reach all others (P-20).
+// transferred before a node stops or loses its vote, and kept on nodes that reach all others
+// (P-20).
 //
 // Owned by the shard server, used on its thread. Pure.
 #pragma once
@@ -31,6 +32,8 @@ class LeaderBalancer {
 
  private:
   void say_status(Instant now);
+  // Returns whether this node stops, or is to lose its vote in a shard that it leads.
+  [[nodiscard]] bool has_to_go(const LocalShard& local) const;
   // Returns the replica that should lead the shard instead of this node, if any.
   [[nodiscard]] std::optional<raft::ReplicaId> successor(LocalShard& local) const;
   [[nodiscard]] bool waits_for_disk(Instant now) const;

@@ -2,21 +2,26 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 #include <utility>
 
 #include "broker/shard_server/common/mutant.h"
-#include "cluster/membership/next_configuration.h"
+#include "cluster/membership/removal.h"
+#include "cluster/membership/votes.h"
 
 namespace godwit::shard_server {
 
+using membership::Address;
 using membership::Condition;
 using membership::kMetaGroup;
-using membership::Place;
 
 namespace {
 
 constexpr Duration kChangingInterval = std::chrono::milliseconds(100);
 constexpr Duration kSettledInterval = std::chrono::seconds(1);
+// A plan that was made just before a node began to stop may give it votes. The node waits this long
+// for such a plan, so that it can pass the votes on.
+constexpr Duration kNoticeOfStop = 5 * kChangingInterval;
 
 // Returns how long an obstacle has to last before an operator hears of it.
 Duration patience_with(membership::Obstacle obstacle) {
@@ -24,7 +29,8 @@ Duration patience_with(membership::Obstacle obstacle) {
     case membership::Obstacle::kReplacedDisk:
       return {};  // That node ends at once.
     case membership::Obstacle::kBehind:
-      return kOwnerLease;  // Replicas lag during the elections that follow a death.
+    case membership::Obstacle::kUnreached:
+      return kOwnerLease;  // Elections follow a death, and a new node has to be dialed.
     default:
       return std::chrono::seconds(1);  // Streams reconnect when an id changes.
   }
@@ -40,43 +46,82 @@ bool votes_in(const raft::Configuration& configuration, raft::ReplicaId replica)
          (!configuration.joint() || names(configuration.outgoing(), replica));
 }
 
+std::set<Gossip::Voters> voters_in(const membership::State& state) {
+  std::set<Gossip::Voters> all;
+  for (const raft::Configuration& target : state.placement) {
+    Gossip::Voters voters;
+    std::ranges::transform(target.voters(), std::back_inserter(voters), &raft::Member::node);
+    std::ranges::sort(voters);
+    all.insert(std::move(voters));
+  }
+  return all;
+}
+
+// The log of a group may be replayed from its first entry, so the first configuration holds.
+std::vector<replica::NewReplica> replicas_of(const membership::Change& change) {
+  std::vector<replica::NewReplica> replicas;
+  replicas.reserve(change.groups.size());
+  for (const raft::GroupId group : change.groups) {
+    replicas.push_back(
+        {group, change.replica, membership::first_configuration(change.record.state->founders)});
+  }
+  return replicas;
+}
+
 }  // namespace
 
 void MembershipDriver::start(const membership::Self& self, membership::Record record,
                              FoundReplica& meta) {
   needs_.storage.add_meta(self.shape, meta);
   membership_.emplace(self, std::move(record), needs_.random);
-  links_.resize(self.shape.places);
   follow_record();
 }
 
 // --- other nodes ---------------------------------------------------------------------------------
 
 void MembershipDriver::connected(const PeerLink& link) {
-  links_.at(index_of(link.place)) = link.to;
+  links_[link.address] = link.to;
   needs_.proposer.met(link.to, link.knows_verdicts);
   if (link.has_meta_group) {
-    membership_->connected(link.place, link.process);
+    membership_->connected(link.address, link.process);
   } else {
-    membership_->disconnected(link.place, membership::Contact::kOutdated);
+    membership_->disconnected(link.address, membership::Contact::kOutdated);
   }
   wake();
 }
 
-void MembershipDriver::disconnected(Place place, membership::Contact why) {
-  membership_->disconnected(place, why);
+void MembershipDriver::disconnected(const Address& address, membership::Contact why) {
+  links_.erase(address);
+  membership_->disconnected(address, why);
   wake();
 }
 
-void MembershipDriver::hear(Place from, const membership::ProcessId& process,
+void MembershipDriver::hear(const Address& from, const membership::ProcessId& process,
                             membership::Report report) {
   membership_->hear(from, process, std::move(report));
   wake();
 }
 
 void MembershipDriver::unreachable(NodeId node) {
-  if (const auto link = std::ranges::find(links_, node); link != links_.end()) {
-    membership_->lost(membership::place_at(static_cast<std::size_t>(link - links_.begin())));
+  for (const auto& [address, to] : links_) {
+    if (to == node) {
+      membership_->lost(address);
+    }
+  }
+}
+
+// --- the operator --------------------------------------------------------------------------------
+
+void MembershipDriver::ask_for(const membership::Removal& removal) {
+  membership_->ask_for(removal, needs_.shards.now());
+  wake();
+}
+
+void MembershipDriver::leave() {
+  if (membership_ && !leaves_since_) {
+    leaves_since_ = needs_.shards.now();
+    is_needed_ = takes_part_;  // The next look decides.
+    wake();
   }
 }
 
@@ -89,11 +134,14 @@ void MembershipDriver::look(Instant now) {
   if (const auto& state = needs_.storage.meta().state()) {
     membership_->learn(*state);
   }
-  std::vector<membership::LocalReplica> replicas;
+  membership::LocalFacts facts{.copied_bytes = needs_.storage.incoming().received_bytes(),
+                               .is_stopping = leaves_since_.has_value(),
+                               .lacks_space = needs_.peers.load().lacks_space};
   for (std::uint32_t group = 0; group < membership_->self().shape.groups; ++group) {
-    replicas.push_back(local_replica(raft::GroupId(group)));
+    facts.replicas.push_back(local_replica(raft::GroupId(group)));
   }
-  membership_->see(std::move(replicas), needs_.storage.incoming().received_bytes());
+  membership_->see(std::move(facts), now);
+  tell_acquaintances(false);
   if (auto change = membership_->take_change()) {
     write(*std::move(change));
   }
@@ -103,13 +151,13 @@ void MembershipDriver::look(Instant now) {
     propose(*decision.next);
   }
   const bool is_reconciling = takes_part_ && reconcile();
-  for (auto& [place, report] : membership_->take_reports(now)) {
-    needs_.peers.output().reports.push_back({links_.at(index_of(place)), std::move(report)});
+  for (auto& [address, report] : membership_->take_reports(now)) {
+    needs_.peers.output().reports.push_back({links_.at(address), std::move(report)});
   }
 
   note(membership_->peers());
   note(decision.wait, now);
-  is_changing_ = is_reconciling || decision.next || decision.wait || !takes_part_ ||
+  is_changing_ = is_reconciling || decision.next || decision.wait || !takes_part_ || is_needed_ ||
                  is_incomplete(membership_->record().node);
   next_look_ = now + (is_changing_ ? kChangingInterval : kSettledInterval);
 }
@@ -127,12 +175,16 @@ membership::LocalReplica MembershipDriver::local_replica(raft::GroupId group) co
   if (running->raft.hard_state().amnesiac) {
     return {running->replica, Condition::kMissing};
   }
-  if (votes_in(running->applied_configuration(), running->replica) ||
-      planted(Mutant::kReadyBeforeVoting)) {
+  const raft::Configuration& applied = running->applied_configuration();
+  const bool votes = votes_in(applied, running->replica) || planted(Mutant::kReadyBeforeVoting);
+  if (votes || applied.is_member(running->replica)) {
     // The meta group cannot commit a change without the replicas that are left.
     const bool lags =
         group != kMetaGroup && !needs_.leases.has_caught_up(shard_of(group), needs_.shards.now());
-    return {running->replica, Condition::kVotes, lags};
+    const auto& state = membership_->record().state;
+    const bool is_settled =
+        state && !applied.joint() && applied.voters() == state->placement[group.value()].voters();
+    return {running->replica, votes ? Condition::kVotes : Condition::kFollows, lags, is_settled};
   }
   return {running->replica,
           needs_.storage.incoming().is_arriving(group) ? Condition::kReceives : Condition::kLearns};
@@ -141,12 +193,9 @@ membership::LocalReplica MembershipDriver::local_replica(raft::GroupId group) co
 // --- this node's record and replicas -------------------------------------------------------------
 
 void MembershipDriver::write(membership::Change change) {
-  replica::Creation creation;
+  replica::Creation creation{.replicas = replicas_of(change)};
   put_record(change.record, creation.beside);
   for (const raft::GroupId group : change.groups) {
-    // The log of the group may be replayed from its first entry, so the first configuration holds.
-    creation.replicas.push_back(
-        {group, change.replica, membership::first_configuration(change.record.state->founders)});
     needs_.storage.give_up(group, creation.beside, needs_.router.to_fronts());
   }
   needs_.shards.queue().create(std::move(creation));
@@ -157,14 +206,13 @@ void MembershipDriver::written() {
   const membership::Change change = std::exchange(writing_, std::nullopt).value();
   membership_->written();
   follow_record();
-  for (const raft::GroupId group : change.groups) {
-    needs_.storage.begin(
-        {group, change.replica, membership::first_configuration(change.record.state->founders)});
+  for (const replica::NewReplica& created : replicas_of(change)) {
+    needs_.storage.begin(created);
   }
   if (change.replica != raft::ReplicaId(change.record.node.value())) {
     probe_.replicas_made(change.groups.size());
   }
-  needs_.peers.output().record = change.record;
+  tell_acquaintances(true);
   wake();
 }
 
@@ -190,7 +238,17 @@ void MembershipDriver::follow_record() {
   for (const membership::Node& node : record.state->nodes) {
     needs_.peers.add(node.id);
   }
+  needs_.peers.set_voters(voters_in(*record.state));
   needs_.proposer.partners_changed();
+  homes_ = membership::place_leaders(*record.state);
+}
+
+void MembershipDriver::tell_acquaintances(bool has_new_record) {
+  std::vector<Address> addresses = membership_->addresses();
+  if (has_new_record || addresses != dialed_) {
+    dialed_ = addresses;
+    needs_.peers.output().acquaintances = {membership_->record(), std::move(addresses)};
+  }
 }
 
 // --- the groups that are led here ----------------------------------------------------------------
@@ -218,17 +276,31 @@ bool MembershipDriver::reconcile() {
       continue;
     }
     differs = true;
-    // The learner has everything up to the entry that added it, and is not far behind the rest.
-    const auto has_caught_up = [&](raft::ReplicaId learner) {
-      return keeps_up(*core, learner, core->configuration_index());
-    };
-    if (const auto next = membership::next_configuration(core->configuration(), placement[number],
-                                                         has_caught_up)) {
-      // The core refuses while an earlier change is not committed.
-      static_cast<void>(needs_.shards.driver().change_configuration(group, *next));
+    const membership::LedGroup led_here = led(group);
+    // The core refuses while an earlier change is not committed, or while it hands over.
+    if (const auto next = membership::next_configuration(led_here)) {
+      const bool changes_voters = next->voters() != led_here.current.voters();
+      if (needs_.shards.driver().change_configuration(group, *next) && changes_voters) {
+        probe_.voters_changed();
+      }
+    } else if (const auto leader = membership::next_leader(led_here);
+               leader && group == kMetaGroup) {
+      // The LeaderBalancer does this for the shards.
+      static_cast<void>(needs_.shards.driver().transfer_leadership(group, *leader));
     }
   }
   return differs;
+}
+
+membership::LedGroup MembershipDriver::led(raft::GroupId group) const {
+  const replica::Group& running = *needs_.shards.driver().find_group(group);
+  const raft::Raft& core = running.raft;
+  // The replica has everything up to the latest configuration, and is not far behind the rest.
+  const auto has_caught_up = [&core](raft::ReplicaId replica) {
+    return keeps_up(core, replica, core.configuration_index());
+  };
+  return {core.configuration(), membership_->record().state->placement.at(group.value()),
+          running.replica, has_caught_up};
 }
 
 void MembershipDriver::cannot_send(raft::GroupId group) {
@@ -248,17 +320,27 @@ void MembershipDriver::cannot_send(raft::GroupId group) {
 // --- what others ask -----------------------------------------------------------------------------
 
 void MembershipDriver::note(const membership::Peers& peers) {
+  const membership::Report& own = peers.at(membership_->self().address).report;
+  probe_.has(own.replicas);
   incomplete_.clear();
-  const std::optional<membership::State>& state = membership_->record().state;
-  for (std::size_t index = 0; state && index < peers.size(); ++index) {
-    const membership::Report& report = peers[index].report;
-    const auto votes = [](Condition condition) { return condition == Condition::kVotes; };
-    if (is_member(*state, membership::place_at(index), report) &&
-        !std::ranges::all_of(report.replicas, votes)) {
-      incomplete_.push_back(report.node);
+  is_needed_ = false;
+  if (!takes_part_) {
+    return;
+  }
+  const membership::State& state = *membership_->record().state;
+  for (const membership::Node& node : state.nodes) {
+    const membership::Report* report = report_of(state, peers, node);
+    if (report != nullptr && !std::ranges::all_of(report->replicas, membership::is_whole)) {
+      incomplete_.push_back(node.id);
     }
   }
-  probe_.has(peers.at(index_of(membership_->self().place)).report.replicas);
+  const membership::Node& self = *state.find(own.node);
+  has_retired_ = may_stop_for_good(state, self, own);
+  if (leaves_since_ && needs_.peers.reaches_majority()) {
+    const bool may_get_votes = state.nodes.size() > membership::kVoters &&
+                               needs_.shards.now() < *leaves_since_ + kNoticeOfStop;
+    is_needed_ = may_get_votes || membership::is_needed(state, peers, self);
+  }
 }
 
 void MembershipDriver::note(const std::optional<membership::Wait>& wait, Instant now) {

@@ -8,6 +8,7 @@
 // Owned by the shard server, used on its thread. A node that is alone does not start it. Pure.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -21,12 +22,13 @@
 #include "broker/shard_server/server/proposer.h"
 #include "broker/shard_server/server/shard_storage.h"
 #include "cluster/membership/membership.h"
+#include "cluster/membership/next_configuration.h"
 
 namespace godwit::shard_server {
 
-// The streams to the process that answers under the name of a place.
+// The streams to the process that answers under an address.
 struct PeerLink {
-  membership::Place place;
+  membership::Address address;
   NodeId to;  // Sends use this id. It is the node's own only if that node is a member.
   membership::ProcessId process{};
   bool knows_verdicts = true;  // See LeaderRules::writes_verdicts.
@@ -54,13 +56,19 @@ class MembershipDriver {
   // --- other nodes -----------------------------------------------------------------------------
 
   void connected(const PeerLink& link);
-  void disconnected(membership::Place place, membership::Contact why);
-  void hear(membership::Place from, const membership::ProcessId& process,
+  void disconnected(const membership::Address& address, membership::Contact why);
+  void hear(const membership::Address& from, const membership::ProcessId& process,
             membership::Report report);
   // Notes that something which was sent to `node` may be lost.
   void unreachable(NodeId node);
   // Hands a group to another leader, because this node cannot read the snapshot that it must send.
   void cannot_send(raft::GroupId group);
+
+  // --- the operator ----------------------------------------------------------------------------
+
+  void ask_for(const membership::Removal& removal);
+  // Asks the cluster to move this node's votes, because it stops.
+  void leave();
 
   // --- the turn --------------------------------------------------------------------------------
 
@@ -76,8 +84,16 @@ class MembershipDriver {
 
   // Returns false for an applicant, and for a node that was replaced. Its groups must not run.
   [[nodiscard]] bool takes_part() const { return takes_part_; }
-  // Returns whether a member has reported a replica that does not vote. It may be this node.
+  // Returns whether a member has reported a replica that is missing or new. It may be this node.
   [[nodiscard]] bool is_incomplete(NodeId node) const;
+  // Returns whether this node, which leaves, has to go on for now because votes are moving.
+  [[nodiscard]] bool is_needed() const { return is_needed_; }
+  // Returns whether this node is being removed and has no votes left. It has to stop then.
+  [[nodiscard]] bool has_retired() const { return has_retired_; }
+  // Returns the node that should lead the shard.
+  [[nodiscard]] NodeId home_of(ShardId shard) const { return homes_.at(group_of(shard).value()); }
+  // Returns the group as its leader sees it. The group must be led here.
+  [[nodiscard]] membership::LedGroup led(raft::GroupId group) const;
   // Returns what the cluster waits for, unless that wait is still a normal part of a change.
   [[nodiscard]] const std::optional<membership::Wait>& wait() const { return lasting_wait_; }
   [[nodiscard]] const membership::Membership& membership() const { return membership_.value(); }
@@ -87,6 +103,7 @@ class MembershipDriver {
   void write(membership::Change change);
   // Makes the other roles exchange messages with the members that the record names.
   void follow_record();
+  void tell_acquaintances(bool has_new_record);
   void propose(const membership::State& next);
   // Returns whether a group that is led here differs from its placement.
   bool reconcile();
@@ -96,10 +113,15 @@ class MembershipDriver {
   Needs needs_;
   MemberProbe probe_;
   std::optional<membership::Membership> membership_;
-  std::vector<NodeId> links_;  // The PeerLink::to of each place.
+  std::map<membership::Address, NodeId> links_;  // The PeerLink::to of each address.
+  std::vector<membership::Address> dialed_;
+  std::vector<NodeId> homes_;  // By group.
   std::optional<membership::Change> writing_;
   bool takes_part_ = true;
   std::vector<NodeId> incomplete_;
+  std::optional<Instant> leaves_since_;
+  bool is_needed_ = false;
+  bool has_retired_ = false;
   std::optional<membership::Wait> wait_;
   Instant waits_since_;
   std::optional<membership::Wait> lasting_wait_;

@@ -284,6 +284,7 @@ void ShardServer::forget_routes_told() {
 
 void ShardServer::leave() {
   balancer_.leave();
+  members_.leave();
   leases_.ask_again();  // The new status travels with the lease requests.
 }
 
@@ -305,7 +306,7 @@ bool ShardServer::is_idle() const {
     return local.client.is_idle() || (!local.client.leader() && !somebody_will_lead);
   };
   return std::ranges::all_of(shards_, is_done) && peers_.sessions().is_all_read() &&
-         !balancer_.has_to_hand_over();
+         !balancer_.has_to_hand_over() && !members_.is_needed();
 }
 
 }  // namespace godwit::shard_server

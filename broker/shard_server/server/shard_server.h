@@ -94,12 +94,12 @@ class ShardServer final : private replica::StateMachine, private replica::Observ
   // LocalShards::for_each_route.
   void forget_routes_told();
   // Returns whether clients of this node can have sessions in every shard, and all its replicas
-  // vote. Another node may then be stopped.
+  // are whole. Another node may then be stopped.
   [[nodiscard]] bool is_ready() const {
     return leases_.is_ready() && !members_.is_incomplete(shards_.identity().node);
   }
-  // Prepares this node to stop by transferring the leadership of its shards. Once the shard server
-  // is idle, other nodes lead them if they can.
+  // Prepares this node to stop by giving up its leaderships and votes. Once the shard server is
+  // idle, other nodes have them if they can.
   void leave();
   // Returns whether no request is in progress and nothing remains to be sent.
   [[nodiscard]] bool is_idle() const;

@@ -26,7 +26,7 @@ namespace godwit::transport {
 
 struct TransportSettings {
   std::uint16_t shard_count = 0;  // Number of shards in the cluster.
-  std::size_t places = 0;         // Number of configured members.
+  std::vector<membership::Address> seeds;
   // The other node must write a chunk of a snapshot within this time.
   Duration chunk_deadline = std::chrono::minutes(1);
   std::size_t snapshot_bytes_per_second = SIZE_MAX;  // Limit for all snapshots together.
@@ -44,7 +44,7 @@ class PeerTransport final : public peer::Receiver, private SnapshotSender::Way {
   PeerTransport(const Ports& ports, const TransportSettings& settings)
       : receiver_(ports.receiver),
         shard_count_(settings.shard_count),
-        shape_{settings.places, settings.shard_count + 1U},
+        shape_{settings.seeds, settings.shard_count + 1U},
         probe_(ports.metrics),
         log_(ports.log),
         snapshot_sender_(*this, ports.clock,

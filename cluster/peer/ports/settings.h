@@ -5,8 +5,10 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
+#include "base/encoding/siphash.h"
 #include "base/time.h"
 #include "cluster/peer/wire/hello.h"
 
@@ -19,7 +21,7 @@ struct Tls {
   std::string key;
 };
 
-// Members says who this node is, and whom it expects at each address.
+// Members says who this node is, which addresses it dials, and whom it expects there.
 struct Members {
   struct One {
     std::string address;
@@ -31,10 +33,13 @@ struct Members {
   std::vector<One> all;         // This node's own address may be among them.
 };
 
-// A guest is a node of this cluster at an expected address that is not the member known there: it
-// has no id yet, or one of the two nodes is behind. The ports name it by one of these ids.
+// A guest is a node of this cluster that is not the member known at its address: it has no id yet,
+// or one of the two nodes is behind. The ports name it by one of these ids.
 inline constexpr NodeId kFirstGuest{std::uint64_t{1} << 63U};
 [[nodiscard]] constexpr bool is_guest(NodeId node) { return node >= kFirstGuest; }
+[[nodiscard]] inline NodeId guest_at(std::string_view address) {
+  return NodeId(kFirstGuest.value() | siphash({}, as_bytes(address)));
+}
 
 struct Settings {
   // Port 0 in `self.address` stands for the listening port.

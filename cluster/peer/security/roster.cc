@@ -23,7 +23,7 @@ Result<Roster::Accepted, Refusal> Roster::judge(
     return fail(Refusal::kWrongVersion);
   }
   const auto expected = std::ranges::find(expected_, other.address, &Members::One::address);
-  if (expected == expected_.end()) {
+  if (expected == expected_.end() && level < kMembershipLevel) {
     return fail(Refusal::kWrongAddress);
   }
   const auto is_its_name = [&](const std::string& name) {
@@ -38,15 +38,15 @@ Result<Roster::Accepted, Refusal> Roster::judge(
     return fail(Refusal::kNodeTwice);
   }
 
-  const bool has_the_id = other.node != NodeId() && other.node == expected->node;
+  const bool has_the_id =
+      expected != expected_.end() && other.node != NodeId() && other.node == expected->node;
   if (has_the_id && expected->disk.value_or(other.disk) == other.disk) {
     return Accepted{other.node, level};
   }
   if (level < kMembershipLevel) {
     return fail(has_the_id ? Refusal::kOtherDisk : Refusal::kUnknownNode);
   }
-  const auto index = static_cast<std::uint64_t>(expected - expected_.begin());
-  return Accepted{NodeId(kFirstGuest.value() + index), level};
+  return Accepted{guest_at(other.address), level};
 }
 
 void Roster::enter(const Identity& member) {

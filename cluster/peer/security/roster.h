@@ -2,7 +2,8 @@
 //
 // A member is identified by its address, its id and its disk together. A node with another disk has
 // not got what the member acknowledged, so it must not act as that member (P-13). It is accepted as
-// a guest, whose frames the Receiver treats with suspicion.
+// a guest, whose frames the Receiver treats with suspicion. So is a node at an unknown address,
+// which may want to join.
 //
 // The class is pure, and its owner's thread uses it.
 #pragma once

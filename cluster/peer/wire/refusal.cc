@@ -33,8 +33,8 @@ std::string_view advice_on(Refusal refusal) {
     case Refusal::kWrongVersion:
       return "upgrade the older node; an empty node is admitted only when all others are upgraded";
     case Refusal::kWrongAddress:
-      return "the name leads to another node, or is not in cluster.members; check cluster.self "
-             "and the DNS records";
+      return "the name leads to another node, or one of the two is too old to add nodes; check "
+             "cluster.self and the DNS records";
     case Refusal::kWrongCertificate:
       return "give the node a certificate for the name in its cluster.self";
     case Refusal::kOtherDisk:

@@ -1,3 +1,3 @@
 add_room_test(admin
-  SOURCES handlers_test.cc metrics_text_test.cc process_metrics_test.cc
+  SOURCES control_test.cc handlers_test.cc metrics_text_test.cc process_metrics_test.cc
   MAY_USE base)

@@ -47,15 +47,13 @@ std::string mistakes(const ClusterConfig& cluster, bool has_store = true) {
   return all;
 }
 
-TEST(ClusterConfig, has_members_of_whom_this_node_is_one) {
+TEST(ClusterConfig, has_three_members_of_whom_this_node_need_not_be_one) {
   EXPECT_THAT(mistakes(local_cluster()), IsEmpty());
   const ClusterPlan plan = plan_of(local_cluster(3));
-  EXPECT_EQ(plan.self, membership::Place(3));
-  EXPECT_EQ(plan.place_of("127.0.0.1:7001"), membership::Place(2));
-  EXPECT_EQ(plan.place_of("127.0.0.1:7003"), std::nullopt);
-  EXPECT_EQ(plan.places(), 3U);
+  EXPECT_EQ(plan.self, "127.0.0.1:7002");
+  EXPECT_EQ(plan.members.size(), 3U);
+  EXPECT_THAT(mistakes(local_cluster(4)), IsEmpty());
   EXPECT_TRUE(plan_of({}).is_alone());
-  EXPECT_EQ(plan_of({}).places(), 1U);
 }
 
 TEST(ClusterConfig, is_refused_with_all_its_mistakes) {
@@ -63,9 +61,11 @@ TEST(ClusterConfig, is_refused_with_all_its_mistakes) {
   cluster.members = "127.0.0.1:7000 127.0.0.1:7001";
   EXPECT_THAT(mistakes(cluster), HasSubstr("cluster.members: must name three nodes"));
   cluster = local_cluster();
-  cluster.self = "127.0.0.1:1";
+  cluster.self = "mq-1";
+  cluster.zone = "two words";
   cluster.id = "xyz";
-  EXPECT_THAT(mistakes(cluster), HasSubstr("cluster.self: must be one of"));
+  EXPECT_THAT(mistakes(cluster), HasSubstr("cluster.self: must be the NAME:PORT"));
+  EXPECT_THAT(mistakes(cluster), HasSubstr("cluster.zone: must have"));
   EXPECT_THAT(mistakes(cluster), HasSubstr("cluster.id: must have 32"));
   EXPECT_THAT(mistakes(local_cluster(), false), HasSubstr("storage.enabled: a cluster keeps"));
 }
@@ -79,6 +79,9 @@ TEST(ClusterConfig, asks_for_certificates_on_a_network) {
   EXPECT_THAT(mistakes(cluster), IsEmpty());
   cluster = local_cluster();
   cluster.bind = "*:7000";
+  EXPECT_THAT(mistakes(cluster), HasSubstr("certificate_file"));
+  cluster = local_cluster();
+  cluster.self = "mq-4.example:7000";
   EXPECT_THAT(mistakes(cluster), HasSubstr("certificate_file"));
 }
 
@@ -96,8 +99,8 @@ class ClusterStore : public StoreTest {
   void become_founder(int self) {
     const auto store = open_as(self);
     const auto id = static_cast<std::uint64_t>(self);
-    const membership::State state =
-        membership::first_state({}, std::array<membership::DiskId, 3>{}, config_.shards + 1U);
+    const membership::State state = membership::first_state(
+        {}, std::array<membership::DiskId, 3>{}, {store->plan().members, config_.shards + 1U});
     std::vector<replica::NewReplica> replicas;
     for (std::uint32_t group = 0; group < state.placement.size(); ++group) {
       replicas.push_back({raft::GroupId(group), raft::ReplicaId(id), state.placement[group]});
@@ -122,7 +125,7 @@ TEST_F(ClusterStore, that_is_new_has_no_id_and_no_replicas) {
 TEST_F(ClusterStore, belongs_to_one_node_of_one_cluster) {
   become_founder(2);
   EXPECT_EQ(open_as(2)->node(), NodeId(2));
-  EXPECT_THAT(start(local_cluster(1)), HasSubstr("this is the directory of node 2"));
+  EXPECT_THAT(start(local_cluster(1)), HasSubstr("this is the directory of 127.0.0.1:7001"));
   ClusterConfig other = local_cluster(2);
   other.id.back() = '0';
   EXPECT_THAT(start(other), HasSubstr("this store is of the cluster"));
@@ -130,13 +133,20 @@ TEST_F(ClusterStore, belongs_to_one_node_of_one_cluster) {
 
 // An entry has other effects on a node alone than in a cluster. A log replayed in the other
 // mode would give sessions other epochs, and acknowledged subscriptions would be gone.
-TEST_F(ClusterStore, of_a_node_alone_stays_alone_even_under_its_own_cluster_id) {
-  ClusterConfig same_id = local_cluster();
+TEST_F(ClusterStore, of_a_node_alone_changes_its_mode_only_without_a_log) {
+  ClusterConfig same_id = local_cluster(4);
   same_id.id = to_hex(open()->cluster_id().bytes);
-  write_entries(*open(), 1);
   EXPECT_THAT(start(local_cluster()), HasSubstr("this store is of the cluster"));
-  EXPECT_THAT(start(same_id), HasSubstr("the store was made by a node alone"));
-  EXPECT_EQ(open()->take_shards().back().recovered.entries.size(), 1U);
+  EXPECT_THAT(start(same_id), HasSubstr("must be one of cluster.members"));
+  same_id.self = local_cluster(2).self;
+  {
+    const auto store = NodeStore::open(config_, log_, plan_of(same_id)).value();
+    EXPECT_TRUE(store->member().record.has_data);
+    EXPECT_EQ(store->identity().format, storage::rocks::kFormatWithNewMembers);
+    const FoundReplica shard = store->take_shards().back();
+    EXPECT_EQ(shard.recovered.log_first, next(shard.recovered.applied.last.index));
+  }
+  EXPECT_EQ(start({}), "");
 }
 
 TEST_F(ClusterStore, of_an_applicant_or_a_member_is_refused_by_a_node_alone) {

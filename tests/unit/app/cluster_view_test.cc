@@ -31,23 +31,24 @@ class ClusterViewTest : public testing::Test {
                  now);
   }
   [[nodiscard]] admin::Cluster page() const {
-    return describe_cluster({{"a:1", "b:1", "c:1"}, state_, peers_, gossip_, wait_}, kLater);
+    return describe_cluster({shape_.seeds, state_, peers_, gossip_, wait_}, kLater);
   }
   [[nodiscard]] admin::ClusterNode third() const { return page().nodes.at(2); }
   static membership::DiskId disk_of(int node) { return {static_cast<std::byte>(node)}; }
   // The process at the third place reports as this node, or as an applicant if `node` is 0.
   void report_as(int node, std::vector<Condition> replicas) {
-    peers_[2] = {membership::Contact::kReports,
-                 {.disk = disk_of(node == 0 ? 9 : node),
-                  .node = NodeId(static_cast<std::uint64_t>(node)),
-                  .version = node == 0 ? 0U : 1U,
-                  .replicas = std::move(replicas),
-                  .copied_bytes = 500}};
+    peers_["c:1"] = {membership::Contact::kReports,
+                     {.disk = disk_of(node == 0 ? 9 : node),
+                      .node = NodeId(static_cast<std::uint64_t>(node)),
+                      .version = node == 0 ? 0U : 1U,
+                      .replicas = std::move(replicas),
+                      .copied_bytes = 500}};
   }
 
+  const membership::Shape shape_{{"a:1", "b:1", "c:1"}, 1};
   std::optional<membership::State> state_ =
-      membership::first_state({}, std::array{disk_of(1), disk_of(2), disk_of(3)}, 1);
-  membership::Peers peers_ = membership::Peers(3);
+      membership::first_state({}, std::array{disk_of(1), disk_of(2), disk_of(3)}, shape_);
+  membership::Peers peers_ = {{"a:1", {}}, {"b:1", {}}, {"c:1", {}}};
   std::optional<membership::Wait> wait_;
   shard_server::Gossip gossip_{NodeId(1)};
   std::uint64_t version_ = 0;
@@ -106,7 +107,7 @@ TEST_F(ClusterViewTest, numbers_nodes_by_their_places_whatever_their_ids) {
 TEST_F(ClusterViewTest, shows_an_applicant_in_place_of_the_lost_node_and_what_it_waits_for) {
   EXPECT_FALSE(page().wait);
   report_as(0, {Condition::kMissing});
-  wait_ = {membership::Obstacle::kSilent, membership::Place(2)};
+  wait_ = {membership::Obstacle::kSilent, "b:1"};
   EXPECT_EQ(third().state, "waits for admission");
   EXPECT_EQ(third().id, 0U);
   EXPECT_TRUE(third().disk.starts_with("09"));
@@ -116,9 +117,19 @@ TEST_F(ClusterViewTest, shows_an_applicant_in_place_of_the_lost_node_and_what_it
   EXPECT_TRUE(wait.detail.starts_with("b:1 does not answer."));
 }
 
+TEST_F(ClusterViewTest, lists_a_further_applicant_behind_the_members_and_no_other_stranger) {
+  peers_["0:1"].contact = membership::Contact::kReports;
+  peers_["x:1"].contact = membership::Contact::kSilent;
+  state_->nodes[2].is_retiring = true;
+  ASSERT_EQ(page().nodes.size(), 4U);
+  EXPECT_EQ(third().state, "being removed");
+  EXPECT_EQ(page().nodes[3].node, 4U);
+  EXPECT_EQ(page().nodes[3].state, "waits for admission");
+}
+
 TEST_F(ClusterViewTest, of_an_applicant_has_what_the_others_report) {
   state_.reset();
-  peers_[1].contact = membership::Contact::kOutdated;
+  peers_["b:1"].contact = membership::Contact::kOutdated;
   report_as(3, {Condition::kVotes});
   EXPECT_EQ(page().version, 0U);
   EXPECT_EQ(page().nodes[0].state, "down");

@@ -22,7 +22,8 @@ class MembershipLogTest : public testing::Test {
     return testing::AllOf(testing::StartsWith(beginning), testing::Contains('\n').Times(1));
   }
   static membership::Record record_of(std::uint64_t node, bool is_third_replaced) {
-    membership::State state = membership::first_state({}, std::array<membership::DiskId, 3>{}, 1);
+    membership::State state = membership::first_state({}, std::array<membership::DiskId, 3>{},
+                                                      {{"a:1", "b:1", "c:1"}, 1});
     state.nodes.back().id = NodeId(is_third_replaced ? 4 : 3);
     return {.node = NodeId(node), .state = std::move(state)};
   }
@@ -37,7 +38,7 @@ class MembershipLogTest : public testing::Test {
   const Instant now_{std::chrono::hours(1)};
   Lines lines_;
   std::size_t read_ = 0;
-  MembershipLog log_{{"a:1", "b:1", "c:1"}, Log(lines_)};
+  MembershipLog log_{Log(lines_)};
 };
 
 TEST_F(MembershipLogTest, says_when_a_cluster_forms_and_nothing_of_a_pledge) {
@@ -77,7 +78,7 @@ TEST_F(MembershipLogTest, has_one_line_for_all_damaged_replicas) {
 }
 
 TEST_F(MembershipLogTest, names_a_new_wait_at_once_and_a_lasting_one_each_minute) {
-  const membership::Wait silent{membership::Obstacle::kSilent, membership::Place(2)};
+  const membership::Wait silent{membership::Obstacle::kSilent, "b:1"};
   const auto of_silence = line("event=cluster_waits reason=silent address=b:1 detail=\"b:1 does");
   log_.look(silent, now_);
   EXPECT_THAT(news(), of_silence);
@@ -90,7 +91,7 @@ TEST_F(MembershipLogTest, names_a_new_wait_at_once_and_a_lasting_one_each_minute
   EXPECT_EQ(news(), "");
   log_.look(silent, later);
   EXPECT_THAT(news(), of_silence);
-  log_.look(membership::Wait{membership::Obstacle::kEmpty, membership::Place(3)}, later);
+  log_.look(membership::Wait{membership::Obstacle::kEmpty, "c:1"}, later);
   EXPECT_THAT(news(), line("event=cluster_waits reason=empty address=c:1 "));
 }
 
@@ -103,7 +104,7 @@ TEST_F(MembershipLogTest, shows_the_progress_of_a_copy_and_counts_from_its_start
   EXPECT_EQ(news(), "event=copy_started replicas=2\n");
   copy(2, 400, 6);
   copy(2, 500, 7);
-  EXPECT_EQ(news(), "event=copy_progress voting=2 replicas=3 bytes=300 seconds=5\n");
+  EXPECT_EQ(news(), "event=copy_progress whole=2 voting=2 replicas=3 bytes=300 seconds=5\n");
   copy(3, 600, 8);
   copy(3, 600, 20);
   EXPECT_EQ(news(), "event=copy_finished bytes=500 seconds=7\n");

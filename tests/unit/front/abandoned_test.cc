@@ -70,7 +70,7 @@ TEST_P(AbandonedInCluster, session_stays_while_a_node_has_an_earlier_version) {
       const std::size_t next = (place + 1) % node_count();
       const auto& other = node(next).shards().server().shards().identity();
       node(place).shards().server().members().connected(
-          {membership::place_at(next), other.node, other.process.bytes, knows_verdicts});
+          {shard_server::address_at(next), other.node, other.process.bytes, knows_verdicts});
     }
   };
   leave_session_with_message("old");

@@ -17,6 +17,10 @@ Report full_report() {
   report.reached = {NodeId(1), NodeId(2)};
   report.replicas = {Condition::kLearns, Condition::kReceives, Condition::kMissing};
   report.lagging = {raft::GroupId(1), raft::GroupId(2)};
+  report.unsettled = {raft::GroupId(2)};
+  report.removal = {NodeId(2), true};
+  report.zone = "east";
+  report.is_stopping = report.lacks_space = true;
   report.copied_bytes = std::uint64_t{1} << 40U;
   report.state = with_third_replaced();
   return report;
@@ -42,10 +46,10 @@ bool refuses_report(const std::function<void(Report&)>& change) {
 }
 
 TEST(MembershipCodec, reads_what_it_has_written) {
-  for (const State& state : {founded(), founded({}), with_third_replaced()}) {
+  for (const State& state : {founded(), founded({}), with_third_replaced(), with_added(kFourth)}) {
     EXPECT_EQ(decode_state(encode(state), kShape), state);
   }
-  for (const Record& record : {Record(), Record{.pledge = {3, disk(1)}},
+  for (const Record& record : {Record(), Record{.has_data = true}, Record{.pledge = {3, disk(1)}},
                                Record{{1, disk(1)}, NodeId(3), with_third_replaced()}}) {
     EXPECT_EQ(decode_record(encode(record), kShape), record);
   }
@@ -78,8 +82,8 @@ TEST(MembershipCodec, refuses_a_state_of_another_shape) {
   EXPECT_FALSE(refuses_state([](State& /*state*/) {}));
   EXPECT_TRUE(refuses_state([](State& state) { state.placement.pop_back(); }));
   EXPECT_TRUE(refuses_state([](State& state) { state.placement.push_back(state.placement[0]); }));
-  EXPECT_FALSE(decode_state(encode(founded()), {.places = 4, .groups = kShape.groups}));
-  EXPECT_FALSE(decode_state(encode(founded()), {.places = 2, .groups = kShape.groups}));
+  EXPECT_FALSE(decode_state(encode(founded()), {{kFirst, kFirst, kThird}, kShape.groups}));
+  EXPECT_FALSE(decode_state(encode(founded()), {{kFirst, kSecond}, kShape.groups}));
 }
 
 TEST(MembershipCodec, refuses_a_state_with_impossible_numbers) {
@@ -93,11 +97,22 @@ TEST(MembershipCodec, refuses_a_state_with_impossible_numbers) {
 }
 
 TEST(MembershipCodec, refuses_a_state_whose_nodes_contradict_each_other) {
-  EXPECT_TRUE(refuses_state([](State& state) { state.nodes[2].place = kSecond; }));
+  EXPECT_TRUE(refuses_state([](State& state) { state.nodes[2].place = Place(2); }));
   EXPECT_TRUE(refuses_state([](State& state) { state.nodes[0].place = Place(); }));
   for (const NodeId id : {NodeId(), NodeId(2)}) {
     EXPECT_TRUE(refuses_state([&](State& state) { state.nodes[2].id = id; }));
   }
+}
+
+TEST(MembershipCodec, refuses_a_further_node_without_an_address_of_its_own_and_a_sixth_node) {
+  for (const Address& address : {Address(), kFirst, Address("d 1"), Address(301, 'd')}) {
+    EXPECT_TRUE(refuses_state([&](State& state) {
+      state = with_added(kFourth);
+      state.nodes.back().address = address;
+    }));
+  }
+  EXPECT_TRUE(refuses_state(
+      [](State& state) { state = with_added("f:1", with_added(kFifth, with_added(kFourth))); }));
 }
 
 TEST(MembershipCodec, refuses_a_placement_that_is_empty_joint_or_on_a_stranger) {
@@ -109,7 +124,8 @@ TEST(MembershipCodec, refuses_a_placement_that_is_empty_joint_or_on_a_stranger) 
 }
 
 // The plan would find no replica to renew for such a node, and would raise the version for ever.
-TEST(MembershipCodec, refuses_a_placement_without_exactly_one_vote_for_each_node) {
+TEST(MembershipCodec,
+     refuses_a_placement_with_two_votes_or_without_exactly_one_replica_for_each_node) {
   const std::vector two{replica_at(1, 1), replica_at(2, 2)};
   for (const raft::Configuration& target :
        {configuration(two), configuration(two, {replica_at(3, 3)}),
@@ -135,7 +151,7 @@ TEST(MembershipCodec, refuses_a_report_that_contradicts_itself_or_the_shape) {
   EXPECT_TRUE(refuses_report([](Report& report) { report.spare = {}; }));
   EXPECT_TRUE(refuses_report([](Report& report) { ++report.version; }));
   EXPECT_TRUE(refuses_report([](Report& report) { ++report.foundation.ballot; }));
-  EXPECT_TRUE(refuses_report([](Report& report) { report.reached.resize(kShape.places + 1); }));
+  EXPECT_TRUE(refuses_report([](Report& report) { report.reached.resize(100); }));
   EXPECT_TRUE(refuses_report([](Report& report) { report.replicas.pop_back(); }));
   EXPECT_TRUE(refuses_report([](Report& report) { report.replicas.emplace_back(); }));
   EXPECT_TRUE(refuses_report(
@@ -151,8 +167,8 @@ TEST(MembershipCodec, refuses_a_spare_id_that_is_a_founders_or_that_of_no_replic
     return refuses_report([&](Report& report) { report.spare = raft::ReplicaId(id); });
   };
   EXPECT_TRUE(refuses_spare(1));
-  EXPECT_TRUE(refuses_spare(kShape.places));
-  EXPECT_FALSE(refuses_spare(kShape.places + 1));
+  EXPECT_TRUE(refuses_spare(kSeeds));
+  EXPECT_FALSE(refuses_spare(kSeeds + 1));
   EXPECT_FALSE(refuses_spare(kHuge - 1));
   EXPECT_TRUE(refuses_spare(kHuge));
 }

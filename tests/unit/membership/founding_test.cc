@@ -11,20 +11,20 @@ namespace {
 
 class Founding : public testing::Test {
  protected:
-  [[nodiscard]] FoundingStep step(Place self) const { return found(self, peers_, kShape.groups); }
-  [[nodiscard]] bool rests(Place self) const {
+  [[nodiscard]] FoundingStep step(const Address& self) const { return found(self, peers_, kShape); }
+  [[nodiscard]] bool rests(const Address& self) const {
     const FoundingStep next = step(self);
     return !next.pledge && !next.founded && !next.wait;
   }
-  void pledge(Place place, const Foundation& to) { peers_[index_of(place)].report.foundation = to; }
+  void pledge(const Address& place, const Foundation& to) { peers_[place].report.foundation = to; }
   void all_pledge() {
-    for (const Place place : {kFirst, kSecond, kThird}) {
+    for (const Address& place : {kFirst, kSecond, kThird}) {
       pledge(place, offer_);
     }
   }
 
   const Foundation offer_{1, disk(1)};
-  Peers peers_{applicant(1), applicant(2), applicant(3)};
+  Peers peers_{{kFirst, applicant(1)}, {kSecond, applicant(2)}, {kThird, applicant(3)}};
 };
 
 TEST_F(Founding, begins_with_an_offer_of_the_first_node_alone) {
@@ -52,8 +52,8 @@ TEST_F(Founding, never_takes_silence_for_consent) {
                                           std::pair(Contact::kRefuses, Obstacle::kRefuses),
                                           std::pair(Contact::kOutdated, Obstacle::kOutdated)}) {
     all_pledge();
-    peers_.back() = {contact, {}};
-    for (const Place self : {kFirst, kSecond}) {
+    peers_[kThird] = {contact, {}};
+    for (const Address& self : {kFirst, kSecond}) {
       EXPECT_EQ(step(self).wait, (Wait{obstacle, kThird}));
       EXPECT_FALSE(step(self).founded);
       EXPECT_FALSE(step(self).pledge);
@@ -63,11 +63,11 @@ TEST_F(Founding, never_takes_silence_for_consent) {
 
 TEST_F(Founding, does_not_happen_on_the_remains_of_a_store) {
   all_pledge();
-  for (const Place place : {kFirst, kSecond, kThird}) {
-    peers_[index_of(place)].report.has_remains = true;
+  for (const Address& place : {kFirst, kSecond, kThird}) {
+    peers_[place].report.has_remains = true;
     EXPECT_EQ(step(kFirst).wait, (Wait{Obstacle::kRemains, place}));
     EXPECT_FALSE(step(kFirst).founded);
-    peers_[index_of(place)].report.has_remains = false;
+    peers_[place].report.has_remains = false;
   }
 }
 
@@ -96,6 +96,25 @@ TEST_F(Founding, moves_a_pledge_only_to_a_higher_ballot) {
 TEST_F(Founding, follows_no_offer_but_that_of_the_first_node) {
   pledge(kThird, {9, disk(3)});
   EXPECT_TRUE(rests(kSecond));
+}
+
+TEST_F(Founding, is_left_to_the_seeds) {
+  all_pledge();
+  peers_[kFourth] = applicant(4);
+  EXPECT_TRUE(rests(kFourth));
+  EXPECT_EQ(step(kFirst).founded, founded());
+}
+
+TEST_F(Founding, is_left_to_a_seed_with_data_as_soon_as_the_others_are_empty) {
+  all_pledge();
+  peers_[kSecond].report.has_data = true;
+  EXPECT_TRUE(rests(kFirst));
+  EXPECT_EQ(step(kSecond).founded.value().nodes,
+            (std::vector{Node{NodeId(1), Place(2), disk(2), kSecond}}));
+  peers_[kThird].report.has_data = true;
+  EXPECT_EQ(step(kSecond).wait, (Wait{Obstacle::kHasData, kThird}));
+  peers_[kThird] = {};
+  EXPECT_EQ(step(kSecond).wait, (Wait{Obstacle::kSilent, kThird}));
 }
 
 }  // namespace

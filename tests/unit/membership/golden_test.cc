@@ -35,7 +35,17 @@ std::map<std::string, Bytes> samples_of_today() {
   of_applicant.has_remains = true;
   Report of_lagging = member(founded(), kSecond).report;
   of_lagging.lagging = {raft::GroupId(1), raft::GroupId(2)};
-  return {{"state_first", encode(founded())},
+  State grown = with_added(kFourth);
+  grown.nodes.back().is_retiring = true;
+  Report of_stopping = member(grown, kFourth).report;
+  of_stopping.is_stopping = of_stopping.lacks_space = true;
+  of_stopping.zone = "east";
+  of_stopping.unsettled = {raft::GroupId(1)};
+  of_stopping.removal = {NodeId(4), true};
+  return {{"state_grown", encode(grown)},
+          {"record_with_data", encode(Record{.has_data = true})},
+          {"report_stopping", encode(of_stopping)},
+          {"state_first", encode(founded())},
           {"state_replaced", encode(with_third_replaced())},
           {"record_empty", encode(Record())},
           {"record_pledged", encode(Record{.pledge = {1, disk(1)}})},

@@ -18,30 +18,31 @@ constexpr ProcessId kOtherProcess{std::byte{2}};
 class MembershipTest : public testing::Test, private Random {
  protected:
   // Starts a process that has reached the processes at both other places.
-  void start(Place place, std::uint64_t its_disk, const Record& record = {},
+  void start(const Address& place, std::uint64_t its_disk, const Record& record = {},
              bool has_remains = false) {
     node_.emplace(Self{kShape, place, disk(its_disk), has_remains}, record,
                   static_cast<Random&>(*this));
-    for (const Place other : {kFirst, kSecond, kThird}) {
+    for (const Address& other : {kFirst, kSecond, kThird}) {
       if (other != place) {
         node_->connected(other, kReached);
       }
     }
   }
-  void start_founder(Place place, const State& state = founded()) {
-    start(place, place.value(), {state.foundation, NodeId(place.value()), state});
-    see(raft::ReplicaId(place.value()), Condition::kVotes);
+  void start_founder(const Address& place, const State& state = founded()) {
+    const NodeId id = founded().find(place)->id;
+    start(place, id.value(), {state.foundation, id, state});
+    see(raft::ReplicaId(id.value()), Condition::kVotes);
   }
   void see(raft::ReplicaId id, Condition condition) {
-    node_->see(std::vector(kShape.groups, LocalReplica{id, condition}), 0);
+    node_->see({std::vector(kShape.groups, LocalReplica{id, condition})}, now_);
   }
   // Both replicas but that of the group 1 are those of a founder, and vote.
   void see_in_group_one(const LocalReplica& replica) {
     const LocalReplica whole{raft::ReplicaId(node_->record().node.value()), Condition::kVotes};
-    node_->see({whole, replica, whole}, 0);
+    node_->see({{whole, replica, whole}}, now_);
   }
-  void hear(Place from, const Peer& peer) { node_->hear(from, kReached, peer.report); }
-  void hear_state(Place from, const State& state, const ProcessId& process = kReached) {
+  void hear(const Address& from, const Peer& peer) { node_->hear(from, kReached, peer.report); }
+  void hear_state(const Address& from, const State& state, const ProcessId& process = kReached) {
     Report report = member(state, from).report;
     report.state = state;
     node_->hear(from, process, report);
@@ -51,10 +52,10 @@ class MembershipTest : public testing::Test, private Random {
     node_->written();
     return change;
   }
-  [[nodiscard]] Peer seen_at(Place place) const { return node_->peers().at(index_of(place)); }
-  [[nodiscard]] Report own() const { return seen_at(node_->self().place).report; }
-  std::vector<Place> reported_to() {
-    std::vector<Place> places;
+  [[nodiscard]] Peer seen_at(const Address& place) const { return node_->peers().at(place); }
+  [[nodiscard]] Report own() const { return seen_at(node_->self().address).report; }
+  std::vector<Address> reported_to() {
+    std::vector<Address> places;
     for (const auto& one : node_->take_reports(now_)) {
       places.push_back(one.first);
     }
@@ -139,14 +140,14 @@ TEST_F(MembershipTest, takes_the_place_and_the_replicas_that_the_plan_gives_it) 
   start(kThird, 9, {}, true);
   EXPECT_TRUE(own().has_remains);
   Peers view = members(founded());
-  view.back().report = own();
-  const State admitted = plan(founded(), view).next.value();
+  view[kThird].report = own();
+  const State admitted = plan(founded(), view, kShape).next.value();
   hear_state(kFirst, founded());
   hear_state(kSecond, admitted);
   const Change change = write();
   EXPECT_EQ(change.record, (Record{.node = NodeId(4), .state = admitted}));
   EXPECT_EQ(change.groups, all_groups_);
-  EXPECT_EQ(change.replica, view.back().report.spare);
+  EXPECT_EQ(change.replica, view[kThird].report.spare);
   EXPECT_FALSE(own().has_remains);
 }
 
@@ -204,13 +205,80 @@ TEST_F(MembershipTest, records_that_it_was_replaced_and_makes_nothing) {
   EXPECT_FALSE(node_->take_change());
 }
 
+TEST_F(MembershipTest, makes_no_replica_over_the_data_that_it_brings) {
+  start(kFirst, 1, {.has_data = true});
+  hear(kSecond, applicant(2));
+  hear(kThird, applicant(3));
+  const Change change = write();
+  EXPECT_EQ(change.record.node, NodeId(1));
+  EXPECT_FALSE(change.record.has_data);
+  EXPECT_TRUE(change.groups.empty());
+}
+
+// Readiness must not flap when a vote is on its way to a whole replica.
+TEST_F(MembershipTest, counts_a_replica_that_awaits_a_vote_as_whole_only_if_it_was_before) {
+  start(kThird, 9, {.node = NodeId(4), .state = with_third_replaced()});
+  see(raft::ReplicaId(109), Condition::kFollows);
+  EXPECT_EQ(own().replicas[1], Condition::kLearns);
+  see(raft::ReplicaId(109), Condition::kVotes);
+  see(raft::ReplicaId(109), Condition::kFollows);
+  EXPECT_EQ(own().replicas[1], Condition::kFollows);
+}
+
+// --- other addresses -----------------------------------------------------------------------------
+
+TEST_F(MembershipTest, dials_a_bounded_number_of_strangers_and_forgets_those_that_fall_silent) {
+  start_founder(kFirst);
+  for (std::size_t number = 0; number < 2 * kStrangersMax; ++number) {
+    hear("x:" + std::to_string(number), applicant(9));
+  }
+  node_->connected("x:0", kReached);
+  see(raft::ReplicaId(1), Condition::kVotes);
+  EXPECT_EQ(node_->addresses().size(), 2 + kStrangersMax);
+  now_ += 2 * Links::kRepeatInterval;
+  see(raft::ReplicaId(1), Condition::kVotes);
+  EXPECT_EQ(node_->addresses(), (std::vector<Address>{kSecond, kThird, "x:0"}));
+}
+
+TEST_F(MembershipTest, of_an_applicant_dials_the_members_that_a_seed_names) {
+  start(kFifth, 9);
+  hear_state(kFirst, with_added(kFourth));
+  see({}, Condition::kMissing);
+  EXPECT_EQ(node_->addresses(), (std::vector{kFirst, kSecond, kThird, kFourth}));
+}
+
+TEST_F(MembershipTest, takes_a_member_for_gone_after_long_silence_or_at_once_if_it_has_stopped) {
+  start_founder(kFirst);
+  Peer stopping = member(founded(), kThird);
+  stopping.report.is_stopping = true;
+  hear(kThird, stopping);
+  node_->disconnected(kThird, Contact::kSilent);
+  now_ += node_->self().patience - Duration(1);
+  see(raft::ReplicaId(1), Condition::kVotes);
+  EXPECT_FALSE(seen_at(kSecond).is_gone);
+  EXPECT_TRUE(seen_at(kThird).is_gone);
+  now_ += Duration(1);
+  see(raft::ReplicaId(1), Condition::kVotes);
+  EXPECT_TRUE(seen_at(kSecond).is_gone);
+}
+
+TEST_F(MembershipTest, asks_for_a_removal_for_a_limited_time) {
+  start_founder(kFirst);
+  node_->ask_for({NodeId(3), true}, now_);
+  see(raft::ReplicaId(1), Condition::kVotes);
+  EXPECT_EQ(own().removal, (Removal{NodeId(3), true}));
+  now_ += Membership::kRemovalPatience;
+  see(raft::ReplicaId(1), Condition::kVotes);
+  EXPECT_FALSE(own().removal);
+}
+
 // --- the reports of this node --------------------------------------------------------------------
 
 TEST_F(MembershipTest, reports_only_on_a_change_or_after_the_repeat_interval) {
   const std::vector both{kSecond, kThird};
   start_founder(kFirst);
   const std::uint64_t number = node_->take_reports(now_).back().second.number;
-  now_ += Membership::kRepeatInterval - Duration(1);
+  now_ += Links::kRepeatInterval - Duration(1);
   EXPECT_TRUE(reported_to().empty());
   now_ += Duration(1);
   EXPECT_GT(node_->take_reports(now_).at(0).second.number, number);

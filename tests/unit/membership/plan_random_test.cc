@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <map>
 #include <random>
 #include <set>
 
@@ -18,10 +19,10 @@ class PlannedCluster {
   // Draws a view, and follows the plan until it decides nothing more.
   void run_episode() {
     peers_ = members(state_);
-    std::ranges::for_each(peers_, [this](Peer& peer) { strike(peer); });
+    std::ranges::for_each(peers_, [this](auto& one) { strike(one.second); });
     // Each decision serves one place completely.
-    for (std::size_t step = 0; step <= kShape.places; ++step) {
-      const Decision decision = plan(state_, peers_);
+    for (std::size_t step = 0; step <= kSeeds; ++step) {
+      const Decision decision = plan(state_, peers_, kShape);
       if (!decision.next) {
         return;
       }
@@ -53,13 +54,13 @@ class PlannedCluster {
         peer.report.lagging.emplace_back(static_cast<std::uint32_t>(random_() % kShape.groups));
       }
       if (one_in(8)) {
-        peer.report.reached = {state_.nodes[random_() % kShape.places].id};
+        peer.report.reached = {state_.nodes[random_() % kSeeds].id};
       }
     }
   }
 
   [[nodiscard]] bool votes(const Node& node, std::uint32_t group) const {
-    const Peer& peer = peers_[index_of(node.place)];
+    const Peer& peer = peers_.at(node.address);
     return peer.contact == Contact::kReports && peer.report.node == node.id &&
            peer.report.version == state_.version &&
            peer.report.replicas[group] == Condition::kVotes &&
@@ -70,14 +71,14 @@ class PlannedCluster {
     EXPECT_EQ(next.version, state_.version + 1);
     EXPECT_EQ(decode_state(encode(next), kShape), next);
     for (const Node& former : state_.nodes) {
-      const NodeId id = next.at(former.place).id;
+      const NodeId id = next.find(former.address)->id;
       EXPECT_TRUE(id == former.id || nodes_.insert(id).second) << "a node id is used again";
       for (std::uint32_t group = 0; group < kShape.groups; ++group) {
         const raft::ReplicaId replica = next.replica_on(raft::GroupId(group), id);
         if (replica == state_.replica_on(raft::GroupId(group), former.id)) {
           continue;
         }
-        EXPECT_GT(replica, raft::ReplicaId(kShape.places));
+        EXPECT_GT(replica, raft::ReplicaId(kSeeds));
         EXPECT_TRUE(replicas_[group].insert(replica).second) << "a replica id is used again";
         const auto is_other_voter = [&](const Node& node) {
           return node != former && votes(node, group);
@@ -90,8 +91,8 @@ class PlannedCluster {
   // Nodes that were behind stay behind. The others learn the state and make their new replicas.
   void follow(const State& next) {
     for (const Node& node : next.nodes) {
-      Report& report = peers_[index_of(node.place)].report;
-      if (report.version != state_.version && node == state_.at(node.place)) {
+      Report& report = peers_[node.address].report;
+      if (report.version != state_.version && node == *state_.find(node.address)) {
         continue;
       }
       report.node = node.id;
@@ -111,7 +112,7 @@ class PlannedCluster {
   Peers peers_;
   std::uint64_t drawn_ = 0;
   std::set<NodeId> nodes_{NodeId(1), NodeId(2), NodeId(3)};
-  std::array<std::set<raft::ReplicaId>, kShape.groups> replicas_;
+  std::map<std::uint32_t, std::set<raft::ReplicaId>> replicas_;  // By group.
 };
 
 TEST(RandomPlan, ends_reuses_no_id_and_gives_up_no_replica_that_a_majority_needs) {
@@ -123,7 +124,7 @@ TEST(RandomPlan, ends_reuses_no_id_and_gives_up_no_replica_that_a_majority_needs
     for (int episode = 0; episode < 50; ++episode) {
       cluster.run_episode();
     }
-    admissions += cluster.state().last_node.value() - kShape.places;
+    admissions += cluster.state().last_node.value() - kSeeds;
     changes += cluster.state().version - 1;
   }
   EXPECT_GT(admissions, 200U);

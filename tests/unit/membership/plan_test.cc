@@ -17,10 +17,10 @@ class Plan : public testing::Test {
     state_ = state;
     peers_ = members(state);
   }
-  Report& at(Place place) { return peers_[index_of(place)].report; }
-  [[nodiscard]] Decision decide() const { return plan(state_, peers_); }
+  Report& at(const Address& place) { return peers_[place].report; }
+  [[nodiscard]] Decision decide() const { return plan(state_, peers_, kShape); }
   [[nodiscard]] bool rests() const { return !decide().next && !decide().wait; }
-  [[nodiscard]] bool waits(Obstacle obstacle, Place place) const {
+  [[nodiscard]] bool waits(Obstacle obstacle, const Address& place) const {
     return !decide().next && decide().wait == Wait{obstacle, place};
   }
 
@@ -31,45 +31,45 @@ class Plan : public testing::Test {
 TEST_F(Plan, leaves_a_whole_cluster_alone) { EXPECT_TRUE(rests()); }
 
 TEST_F(Plan, gives_up_no_node_for_its_silence) {
-  peers_.back() = {};
+  peers_[kThird] = {};
   EXPECT_TRUE(rests());
 }
 
 // --- admission -----------------------------------------------------------------------------------
 
 TEST_F(Plan, gives_an_applicant_the_place_a_new_id_and_all_replicas) {
-  peers_.back() = applicant(9);
+  peers_[kThird] = applicant(9);
   EXPECT_EQ(decide().next, with_third_replaced());
   EXPECT_FALSE(decide().wait);
 }
 
 TEST_F(Plan, admits_an_applicant_once) {
   know(with_third_replaced());
-  peers_.back() = applicant(9);
+  peers_[kThird] = applicant(9);
   EXPECT_TRUE(rests());
 }
 
 TEST_F(Plan, counts_ids_on_when_the_successor_is_lost_too) {
   know(with_third_replaced());
-  peers_.back() = applicant(10);
-  EXPECT_EQ(decide().next.value().at(kThird), (Node{NodeId(5), kThird, disk(10)}));
+  peers_[kThird] = applicant(10);
+  EXPECT_EQ(decide().next.value().nodes.back(), (Node{NodeId(5), Place(3), disk(10), kThird}));
 }
 
 TEST_F(Plan, takes_an_applicant_for_a_founder_only_if_it_is_pledged_and_unused) {
-  peers_.back() = applicant(3, state_.foundation);
+  peers_[kThird] = applicant(3, state_.foundation);
   EXPECT_TRUE(rests());
   at(kThird).has_remains = true;
-  EXPECT_EQ(decide().next.value().at(kThird).id, NodeId(4));
-  peers_.back() = applicant(3, {2, disk(7)});
-  EXPECT_EQ(decide().next.value().at(kThird).id, NodeId(4));
+  EXPECT_EQ(decide().next.value().find(kThird)->id, NodeId(4));
+  peers_[kThird] = applicant(3, {2, disk(7)});
+  EXPECT_EQ(decide().next.value().find(kThird)->id, NodeId(4));
 
   know(founded({}));  // Such a cluster is older than pledges.
-  peers_.back() = applicant(3);
-  EXPECT_EQ(decide().next.value().at(kThird).id, NodeId(4));
+  peers_[kThird] = applicant(3);
+  EXPECT_EQ(decide().next.value().find(kThird)->id, NodeId(4));
 }
 
 TEST_F(Plan, admits_nobody_whose_spare_id_another_replica_has) {
-  peers_.back() = applicant(9);
+  peers_[kThird] = applicant(9);
   at(kThird).spare = raft::ReplicaId(1);
   EXPECT_FALSE(decide().next);
 }
@@ -77,23 +77,23 @@ TEST_F(Plan, admits_nobody_whose_spare_id_another_replica_has) {
 // --- obstacles -----------------------------------------------------------------------------------
 
 TEST_F(Plan, waits_for_a_node_that_the_majority_needs) {
-  peers_.back() = applicant(9);
+  peers_[kThird] = applicant(9);
   for (const auto& [contact, obstacle] : {std::pair(Contact::kSilent, Obstacle::kSilent),
                                           std::pair(Contact::kRefuses, Obstacle::kRefuses),
                                           std::pair(Contact::kOutdated, Obstacle::kOutdated)}) {
-    peers_[1] = {contact, {}};
+    peers_[kSecond] = {contact, {}};
     EXPECT_TRUE(waits(obstacle, kSecond)) << name_of(obstacle);
   }
 }
 
 TEST_F(Plan, admits_neither_of_two_applicants) {
-  peers_[1] = applicant(8);
-  peers_[2] = applicant(9);
+  peers_[kSecond] = applicant(8);
+  peers_[kThird] = applicant(9);
   EXPECT_TRUE(waits(Obstacle::kEmpty, kThird));
 }
 
 TEST_F(Plan, admits_nobody_while_one_group_lacks_a_voting_majority) {
-  peers_.back() = applicant(9);
+  peers_[kThird] = applicant(9);
   for (const Condition condition :
        {Condition::kLearns, Condition::kReceives, Condition::kMissing}) {
     at(kSecond).replicas.back() = condition;
@@ -107,7 +107,7 @@ TEST_F(Plan, admits_nobody_while_one_group_lacks_a_voting_majority) {
 TEST_F(Plan, admits_nobody_while_another_copy_lags) {
   at(kSecond).lagging = {raft::GroupId(2)};
   EXPECT_TRUE(rests());
-  peers_.back() = applicant(9);
+  peers_[kThird] = applicant(9);
   EXPECT_TRUE(waits(Obstacle::kBehind, kSecond));
   at(kSecond).lagging.clear();
   EXPECT_EQ(decide().next, with_third_replaced());
@@ -119,27 +119,27 @@ TEST_F(Plan, names_an_absent_node_rather_than_one_that_lags) {
     know(founded());
     at(kThird).replicas[1] = Condition::kMissing;
     at(lagging).lagging = {raft::GroupId(1)};
-    peers_[index_of(absent)] = {};
+    peers_[absent] = {};
     EXPECT_TRUE(waits(Obstacle::kSilent, absent));
   }
 }
 
 TEST_F(Plan, replaces_no_node_that_another_one_still_reaches) {
-  peers_.back() = applicant(9);
+  peers_[kThird] = applicant(9);
   at(kSecond).reached = {NodeId(1), NodeId(3)};
   EXPECT_TRUE(waits(Obstacle::kStillRuns, kThird));
 }
 
 TEST_F(Plan, names_the_disk_of_a_node_that_was_replaced) {
   know(with_third_replaced());
-  peers_.back() = member(founded(), kThird);
+  peers_[kThird] = member(founded(), kThird);
   EXPECT_TRUE(waits(Obstacle::kReplacedDisk, kThird));
 }
 
 TEST_F(Plan, names_the_disk_of_another_cluster) {
-  peers_.back() = member(founded({1, disk(7)}), kThird);
+  peers_[kThird] = member(founded({1, disk(7)}), kThird);
   EXPECT_TRUE(waits(Obstacle::kOtherCluster, kThird));
-  peers_.back() = member(state_, kThird);
+  peers_[kThird] = member(state_, kThird);
   at(kThird).disk = disk(7);
   EXPECT_TRUE(waits(Obstacle::kOtherCluster, kThird));
 }
@@ -189,13 +189,73 @@ TEST_F(Plan, renews_no_replica_while_another_copy_of_its_group_lags) {
 TEST_F(Plan, records_a_disk_that_was_unknown_only_when_all_places_report) {
   state_.nodes[1].disk = {};
   for (const Contact contact : {Contact::kSilent, Contact::kRefuses, Contact::kOutdated}) {
-    peers_.back() = {contact, {}};
+    peers_[kThird] = {contact, {}};
     EXPECT_TRUE(rests());
   }
-  peers_.back() = member(state_, kThird);
+  peers_[kThird] = member(state_, kThird);
   State next = founded();
   next.version = 2;
   EXPECT_EQ(decide().next, next);
+}
+
+// --- further nodes -------------------------------------------------------------------------------
+
+class Growth : public Plan {
+ protected:
+  // The applicant has the disk that `with_added` expects, and hears all members.
+  void apply(const Address& address) {
+    peers_[address] = applicant(state_.last_node.value() + 11);
+    for (const Node& node : state_.nodes) {
+      at(address).reached.push_back(node.id);
+    }
+  }
+};
+
+TEST_F(Growth, gives_a_new_node_a_replica_of_each_group_and_no_vote) {
+  apply(kFourth);
+  EXPECT_EQ(decide().next, with_added(kFourth));
+  EXPECT_EQ(decide().next->nodes.back().place, Place(4));
+}
+
+TEST_F(Growth, goes_on_beside_a_dead_node_but_not_beside_an_outdated_or_unreached_one) {
+  apply(kFourth);
+  std::erase(at(kFourth).reached, NodeId(3));
+  EXPECT_TRUE(waits(Obstacle::kUnreached, kThird));
+  peers_[kThird] = {Contact::kOutdated, {}};
+  EXPECT_TRUE(waits(Obstacle::kOutdated, kThird));
+  peers_[kThird] = {};
+  EXPECT_EQ(decide().next, with_added(kFourth));
+}
+
+TEST_F(Growth, takes_no_node_that_lacks_space_or_has_data) {
+  apply(kFourth);
+  at(kFourth).lacks_space = true;
+  EXPECT_TRUE(waits(Obstacle::kLacksSpace, kFourth));
+  at(kFourth).has_data = true;
+  EXPECT_TRUE(waits(Obstacle::kHasData, kFourth));
+  peers_.erase(kFourth);
+  peers_[kThird] = applicant(3, state_.foundation);
+  at(kThird).has_data = true;
+  EXPECT_TRUE(waits(Obstacle::kHasData, kThird));
+}
+
+TEST_F(Growth, ends_at_five_nodes) {
+  know(with_added(kFifth, with_added(kFourth)));
+  know(decide().next.value());  // The votes are spread.
+  apply("f:1");
+  EXPECT_TRUE(waits(Obstacle::kFull, "f:1"));
+}
+
+TEST_F(Growth, gives_a_seed_its_own_place_back) {
+  know(first_state({1, disk(2)}, Place(2), kShape));
+  apply(kFirst);
+  EXPECT_EQ(decide().next.value().nodes.front(), (Node{NodeId(2), Place(1), disk(12), kFirst}));
+}
+
+TEST_F(Growth, replaces_no_node_that_has_the_only_vote) {
+  know(with_added(kSecond, first_state({1, disk(1)}, Place(1), kShape)));
+  peers_[kFirst] = applicant(9);
+  EXPECT_TRUE(waits(Obstacle::kOnlyVote, kFirst));
 }
 
 // --- reports about another state -----------------------------------------------------------------
@@ -203,7 +263,7 @@ TEST_F(Plan, records_a_disk_that_was_unknown_only_when_all_places_report) {
 // The votes in such a report may be those of replicas that the state has given up since.
 TEST_F(Plan, counts_no_votes_of_a_node_that_knows_another_version) {
   know(with_third_replaced());
-  peers_.front() = applicant(10);
+  peers_[kFirst] = applicant(10);
   EXPECT_TRUE(decide().next);
   at(kSecond).version = 1;
   EXPECT_TRUE(rests());
@@ -219,7 +279,7 @@ TEST_F(Plan, renews_nothing_for_a_stale_report) {
 }
 
 TEST_F(Plan, does_not_blame_a_member_of_a_newer_state) {
-  peers_.back() = member(with_third_replaced(), kThird);
+  peers_[kThird] = member(with_third_replaced(), kThird);
   EXPECT_TRUE(rests());
 }
 

@@ -1,5 +1,5 @@
 // The server of these tests is a socket on the loopback, whose bytes the test writes.
-#include "broker/net/client/http_get.h"
+#include "broker/net/client/http_client.h"
 
 #include <arpa/inet.h>
 #include <gtest/gtest.h>
@@ -84,14 +84,13 @@ TEST_F(HttpGetTest, refuses_a_response_that_is_too_long) {
 }
 
 TEST_F(HttpGetTest, refuses_any_other_status) {
-  for (const char* response :
-       {"HTTP/1.1 404 Not Found\r\n\r\n", "HTTP/1.0 2000 OK\r\n\r\n", "HTTP/1.\r\n\r\n"}) {
+  for (const char* response : {"HTTP/1.1 404 Not Found\r\n\r\n", "HTTP/1.0 2000 OK\r\n\r\n"}) {
     EXPECT_EQ(outcome_of(response), ": it does not have that page") << response;
   }
 }
 
 TEST_F(HttpGetTest, refuses_what_is_not_http) {
-  for (const char* response : {"", "SSH-2.0\r\n\r\n", "HTTP/1.1 200 OK\r\n"}) {
+  for (const char* response : {"", "SSH-2.0\r\n\r\n", "HTTP/1.\r\n\r\n", "HTTP/1.1 200 OK\r\n"}) {
     EXPECT_EQ(outcome_of(response), ": it does not answer in HTTP") << response;
   }
 }

@@ -16,14 +16,16 @@ Settings with_meta_group(std::uint64_t number) {
   return settings;
 }
 
+NodeId as_guest(const TestNode& node) { return guest_at(node.address()); }
+
 // The member has the id 1. It knows the node 3 at the address of the applicant, which has no id.
 class Guests : public testing::Test {
  protected:
   Guests() {
     member_.connect({{applicant_.address(), NodeId(3), std::nullopt}});
     applicant_.connect({{member_.address(), NodeId(), std::nullopt}});
-    member_.wait_for_peer(kFirstGuest);
-    applicant_.wait_for_peer(kFirstGuest);
+    member_.wait_for_peer(as_guest(applicant_));
+    applicant_.wait_for_peer(as_guest(member_));
   }
 
   // Returns the id under which `receiver` gets what `sender` sends to `to`. Streams that begin anew
@@ -44,8 +46,8 @@ class Guests : public testing::Test {
 };
 
 TEST_F(Guests, exchange_frames_under_the_id_of_a_guest_and_count_as_no_peer) {
-  EXPECT_EQ(arrives_as(applicant_, kFirstGuest, member_), kFirstGuest);
-  EXPECT_EQ(arrives_as(member_, kFirstGuest, applicant_), kFirstGuest);
+  EXPECT_EQ(arrives_as(applicant_, as_guest(member_), member_), as_guest(applicant_));
+  EXPECT_EQ(arrives_as(member_, as_guest(applicant_), applicant_), as_guest(member_));
   EXPECT_EQ(member_.wait_for_outcome(member_.send(NodeId(3), StreamKind::kRaft, "x")),
             Outcome::kNotConnected);
   EXPECT_EQ(member_.metric("godwit_peers_up"), 0);
@@ -61,12 +63,12 @@ TEST_F(Guests, become_members_on_both_sides_without_a_restart) {
   EXPECT_EQ(arrives_as(applicant_, member_.id(), member_), NodeId(4));
   EXPECT_EQ(arrives_as(member_, NodeId(4), applicant_), member_.id());
   EXPECT_EQ(member_.metric("godwit_peers_up"), 1);
-  EXPECT_EQ(member_.processes(NodeId(4)).back(), member_.processes(kFirstGuest).front());
+  EXPECT_EQ(member_.processes(NodeId(4)).back(), member_.processes(as_guest(applicant_)).front());
 }
 
 TEST_F(Guests, stay_guests_under_a_new_id_until_the_other_node_knows_that_id) {
   applicant_.connect_as({.self = NodeId(4), .all = {member_.member()}});
-  EXPECT_EQ(arrives_as(applicant_, member_.id(), member_), kFirstGuest);
+  EXPECT_EQ(arrives_as(applicant_, member_.id(), member_), as_guest(applicant_));
 
   member_.connect({{applicant_.address(), NodeId(4), std::nullopt}});
   member_.wait_for_peer(NodeId(4));
@@ -79,13 +81,13 @@ TEST(FormerMember, becomes_a_guest_while_its_streams_are_open) {
   TestNode two(with_meta_group(2));
   introduce({&one, &two});
   one.connect({{two.address(), NodeId(4), std::nullopt}});
-  one.wait_for_peer(kFirstGuest);
+  one.wait_for_peer(as_guest(two));
   one.wait_for_peer_gone(two.id());
   for (int attempt = 0; attempt < 1'000 && one.messages().empty(); ++attempt) {
     two.wait_for_peer(one.id());
     static_cast<void>(two.wait_for_outcome(two.send(one.id(), StreamKind::kRaft, "x")));
   }
-  EXPECT_EQ(one.messages().at(0).from, kFirstGuest);
+  EXPECT_EQ(one.messages().at(0).from, as_guest(two));
 }
 
 // Otherwise a process that merely claims the name of a member could keep that member out.

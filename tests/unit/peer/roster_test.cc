@@ -24,7 +24,7 @@ Roster::Accepted as_member(std::uint64_t number, std::uint32_t level = kMembersh
 
 // Returns how the node at the address of the node `number` is accepted if it is not that node.
 Roster::Accepted as_guest(std::uint64_t number) {
-  return {NodeId(kFirstGuest.value() + number - 1), kMembershipLevel};
+  return {guest_at(node(number, 1).address), kMembershipLevel};
 }
 
 class RosterTest : public testing::Test {
@@ -67,11 +67,15 @@ TEST_F(RosterTest, says_the_id_and_the_lowest_level_that_it_was_given_last) {
   EXPECT_EQ(roster_.self().features, node(1, 1).features);
 }
 
-TEST_F(RosterTest, refuses_another_cluster_and_strangers) {
+TEST_F(RosterTest, refuses_another_cluster_and_takes_a_stranger_for_a_guest) {
   Identity other = node(2, 1);
   other.cluster.back() = std::byte{1};
   EXPECT_EQ(roster_.judge(other, {}), fail(Refusal::kWrongCluster));
-  EXPECT_EQ(roster_.judge(node(4, 1), {}), fail(Refusal::kWrongAddress));
+  EXPECT_EQ(roster_.judge(without_meta_group(node(4, 1)), {}), fail(Refusal::kWrongAddress));
+  EXPECT_EQ(roster_.judge(node(4, 1), {}), as_guest(4));
+  EXPECT_NE(as_guest(4), as_guest(5));
+  EXPECT_EQ(roster_.judge(node(4, 1), std::vector<std::string>{"node-2"}),
+            fail(Refusal::kWrongCertificate));
 }
 
 TEST_F(RosterTest, asks_for_the_name_in_the_certificate) {

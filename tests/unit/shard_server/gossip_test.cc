@@ -127,5 +127,17 @@ TEST_F(GossipTest, is_not_complete_where_one_of_the_others_is_missed) {
   EXPECT_FALSE(gossip_.is_complete(kThird, kStart));
 }
 
+TEST(GossipOfFive, counts_only_the_space_of_nodes_that_vote_together) {
+  Gossip gossip(NodeId(1));
+  for (std::uint64_t node = 2; node <= 5; ++node) {
+    gossip.add(NodeId(node));
+    gossip.hear({.node = NodeId(node), .version = 1, .lacks_space = node >= 4}, Instant());
+  }
+  gossip.set_voters({{NodeId(1), NodeId(2), NodeId(4)}, {NodeId(2), NodeId(3), NodeId(5)}});
+  EXPECT_FALSE(gossip.is_full(Instant()));
+  gossip.set_voters({{NodeId(1), NodeId(2), NodeId(3)}, {NodeId(1), NodeId(4), NodeId(5)}});
+  EXPECT_TRUE(gossip.is_full(Instant()));
+}
+
 }  // namespace
 }  // namespace godwit::shard_server

@@ -58,7 +58,7 @@ class ReplacementTest : public testing::Test {
   }
   // Returns the last report of `node` that the node `at` has.
   membership::Report report_of(std::size_t node, std::size_t at) {
-    return cluster_.server(at).members().membership().peers().at(node).report;
+    return cluster_.server(at).members().membership().peers().at(address_at(node)).report;
   }
   Leadership& leadership() { return *cluster_.server(0).shards().leadership(kShard); }
   // Returns whether the leader of kShard has granted a lease on routes that may still last.
@@ -268,7 +268,6 @@ TEST_F(ReplacementTest, a_node_reports_its_shards_as_lagging_while_it_has_no_lea
 
 // A node with the disk of another cluster may have the id of any member.
 TEST_F(ReplacementTest, a_guest_that_reports_the_id_of_a_member_does_not_make_that_incomplete) {
-  constexpr membership::Place kPlace(3);
   constexpr NodeId kGuest(std::uint64_t{1} << 63U);
   membership::Report report = report_of(2, 2);
   report.replicas.back() = membership::Condition::kLearns;
@@ -276,8 +275,8 @@ TEST_F(ReplacementTest, a_guest_that_reports_the_id_of_a_member_does_not_make_th
   MembershipDriver& members = cluster_.server(0).members();
   const auto hear_from = [&](NodeId link, NodeId claimed) {
     report.node = claimed;
-    members.connected({kPlace, link, process(99).bytes});
-    members.hear(kPlace, process(99).bytes, report);
+    members.connected({address_at(2), link, process(99).bytes});
+    members.hear(address_at(2), process(99).bytes, report);
     cluster_.round();
     ASSERT_EQ(report_of(2, 0), report);
   };
@@ -316,7 +315,7 @@ TEST(EmptyNodes, found_a_cluster_only_when_all_of_them_answer) {
   cluster.rounds(kRoundsOfTenSeconds);
   EXPECT_FALSE(cluster.server(0).members().takes_part());
   EXPECT_EQ(cluster.server(0).members().wait(),
-            (membership::Wait{membership::Obstacle::kSilent, membership::Place(3)}));
+            (membership::Wait{membership::Obstacle::kSilent, address_at(2)}));
   cluster.cut_off(2, false);
   EXPECT_TRUE(cluster.until([&] { return cluster.is_whole(); })) << cluster.problem();
   EXPECT_EQ(cluster.server(0).members().wait(), std::nullopt);

@@ -62,7 +62,7 @@ class StoredMemberTest : public testing::Test {
   storage::LossyStore rows_;
   storage::MemoryMarkerStore markers_;
   std::optional<replica::CommitCycle> cycle_;
-  MemberStart start_{.self = {{3, kGroups}, membership::Place(2), disk_id(2)}};
+  MemberStart start_{.self = {{{"a:1", "b:1", "c:1"}, kGroups}, "b:1", disk_id(2)}};
 };
 
 TEST_F(StoredMemberTest, an_empty_store_becomes_that_of_an_applicant_without_replicas) {
@@ -80,9 +80,10 @@ TEST_F(StoredMemberTest, an_empty_store_becomes_that_of_an_applicant_without_rep
 TEST_F(StoredMemberTest, an_earlier_store_gets_its_record_and_the_meta_group_once) {
   make_earlier_store();
   start_.known_disks = {{NodeId(1), disk_id(1)}, {NodeId(3), disk_id(3)}};
-  const membership::Record record{.node = NodeId(2),
-                                  .state = membership::first_state(
-                                      {}, std::array{disk_id(1), disk_id(2), disk_id(3)}, kGroups)};
+  const membership::Record record{
+      .node = NodeId(2),
+      .state = membership::first_state({}, std::array{disk_id(1), disk_id(2), disk_id(3)},
+                                       start_.self.shape)};
   const FoundMember first = open().value();
   EXPECT_EQ(first.record, record);
   EXPECT_EQ(running(first), kGroups);
@@ -170,12 +171,12 @@ TEST_F(StoredMemberTest, the_store_of_another_place_is_refused_with_and_without_
   make_earlier_store();
   take_part(1);
   for (const bool has_it : {false, true}) {
-    start_.self.place = membership::Place(3);
+    start_.self.address = "c:1";
     const Misfit misfit = open().error();
-    EXPECT_EQ(misfit.kind, Misfit::Kind::kOtherPlace);
-    EXPECT_EQ(misfit.place, membership::Place(2));
+    EXPECT_EQ(misfit.kind, Misfit::Kind::kOtherAddress);
+    EXPECT_EQ(misfit.address, "b:1");
     EXPECT_EQ(has_record(rows_), has_it);
-    start_.self.place = membership::Place(2);
+    start_.self.address = "b:1";
     EXPECT_TRUE(open());
   }
 }

@@ -16,7 +16,7 @@ class GuestsTest : public testing::Test, PeerEventReceiver, peer::Sender, Clock,
  protected:
   static constexpr NodeId kMember{2};
   static constexpr peer::Id kProcess{std::byte{7}};
-  static constexpr TransportSettings kSettings{.shard_count = 2, .places = 3};
+  static inline const TransportSettings kSettings{.shard_count = 2, .seeds = {"a:1", "b:1", "c:1"}};
 
   GuestsTest() { there_.open(*this); }
 

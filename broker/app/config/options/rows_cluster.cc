@@ -1,5 +1,6 @@
 #include <array>
 
+#include "broker/admin/control.h"
 #include "broker/app/config/options/field.h"
 #include "broker/app/config/options/rows.h"
 
@@ -10,15 +11,18 @@ constexpr std::array kClusterRows = {
     Option{
         .name = "cluster.members",
         .type = OptionType::kText,
-        .help = "All three nodes, as `NAME:PORT` parted by blanks: the same on each, in the same "
-                "order. Names are looked up again at each attempt to connect. Empty: this node is "
+        .help = "The first three nodes, as `NAME:PORT` parted by blanks: the same on all nodes, in "
+                "the same order. They found the cluster, and further nodes ask them. Names are "
+                "looked up again at each attempt to connect. Empty: this node is "
                 "alone.",
         .field = OPTION_FIELD(config.cluster.members),
     },
     Option{
         .name = "cluster.self",
         .type = OptionType::kText,
-        .help = "Which of the members this node is.",
+        .help =
+            "The `NAME:PORT` at which the other nodes reach this one: one of `cluster.members`, "
+            "or that of a fourth or fifth node.",
         .field = OPTION_FIELD(config.cluster.self),
     },
     Option{
@@ -63,6 +67,46 @@ constexpr std::array kClusterRows = {
         .help = "How fast this node sends snapshots to nodes that are new or far behind. A higher "
                 "rate fills them sooner, and slows clients down meanwhile.",
         .field = OPTION_FIELD(config.cluster.copy_bytes_per_second),
+    },
+    Option{
+        .name = "cluster.zone",
+        .type = OptionType::kText,
+        .help = "A name for what may fail together with this node, such as a rack or an "
+                "availability zone. With four or five nodes, the votes of a shard go to as many "
+                "zones as possible. Empty: this node shares a zone with no other.",
+        .field = OPTION_FIELD(config.cluster.zone),
+    },
+    Option{
+        .name = "cluster.replace_after_seconds",
+        .type = OptionType::kSeconds,
+        .min = 1,
+        .max = 86'400,
+        .help = "With four or five nodes: how long a node may be silent before others take its "
+                "votes. It gets votes again when it is back.",
+        .field = OPTION_FIELD(config.cluster.replace_after_seconds),
+    },
+    Option{
+        .name = "cluster.client_address",
+        .type = OptionType::kText,
+        .help = "Where clients reach this very node, as `NAME:PORT`. A rebalance sends it to MQTT "
+                "5.0 clients as the Server Reference. Leave it empty behind a load balancer.",
+        .field = OPTION_FIELD(config.cluster.client_address),
+    },
+    Option{
+        .name = "cluster.rebalance_per_second",
+        .type = OptionType::kInteger,
+        .min = 1,
+        .max = admin::kRebalanceRateMax,
+        .help = "How many clients each node moves in a second during a rebalance that begins at "
+                "this node, unless `godwit cluster rebalance --rate` says otherwise.",
+        .field = OPTION_FIELD(config.cluster.rebalance_per_second),
+    },
+    Option{
+        .name = "cluster.rebalance_on_start",
+        .type = OptionType::kBoolean,
+        .help = "Whether this node begins a rebalance when it first becomes ready. In a rollout, "
+                "that moves clients after each node.",
+        .field = OPTION_FIELD(config.cluster.rebalance_on_start),
     },
 };
 

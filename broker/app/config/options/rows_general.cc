@@ -48,7 +48,9 @@ constexpr std::array kGeneralRows = {
         .type = OptionType::kSeconds,
         .min = 0,
         .max = 3'600,
-        .help = "How long a stop waits for what is still to be written to clients.",
+        .help =
+            "How long a stop waits for what is still to be written to clients, and for other nodes "
+            "to take over.",
         .field = OPTION_FIELD(config.drain_seconds),
     },
     Option{

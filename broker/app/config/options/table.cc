@@ -63,7 +63,7 @@ constexpr std::array kSections = {
     Section{.name = "storage",
             .help = "Where persistent sessions and their messages are stored: see `storage.md`."},
     Section{.name = "cluster",
-            .help = "Three nodes that keep everything together: see `docs/clustering.md`."},
+            .help = "Up to five nodes that keep everything together: see `docs/clustering.md`."},
     Section{.name = "limits",
             .help = "Everything has a bound; what happens beyond it is in `limits.md`."},
 };

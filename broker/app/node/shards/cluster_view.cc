@@ -1,8 +1,10 @@
 #include "broker/app/node/shards/cluster_view.h"
-#include "base/encoding/hex.h"
 
 #include <algorithm>
 #include <utility>
+
+#include "base/encoding/hex.h"
+#include "cluster/membership/votes.h"
 
 namespace godwit::app {
 namespace {
@@ -32,6 +34,7 @@ admin::ClusterReplicas describe_replicas(const membership::Report& report) {
   for (std::uint32_t group = 0; group < report.replicas.size(); ++group) {
     const Condition condition = report.replicas[group];
     ++(condition == Condition::kVotes     ? replicas.voting
+       : condition == Condition::kFollows ? replicas.following
        : condition == Condition::kMissing ? replicas.missing
                                           : replicas.copying);
     if (condition == Condition::kReceives && raft::GroupId(group) != membership::kMetaGroup) {
@@ -41,7 +44,7 @@ admin::ClusterReplicas describe_replicas(const membership::Report& report) {
   return replicas;
 }
 
-// Describes a process that is not the member at its place, or any process if this node has no
+// Describes a process that is not the member at its address, or any process if this node has no
 // state.
 void describe_by_report(const membership::Peer& peer, admin::ClusterNode& one) {
   if (peer.contact != membership::Contact::kReports) {
@@ -51,6 +54,7 @@ void describe_by_report(const membership::Peer& peer, admin::ClusterNode& one) {
   one.id = peer.report.node.value();
   one.disk = to_hex(peer.report.disk);
   one.state = peer.report.is_applicant() ? "waits for admission" : "up";
+  one.zone = peer.report.zone;
   one.replicas = describe_replicas(peer.report);
 }
 
@@ -59,7 +63,7 @@ void describe_member(const ClusterFacts& facts, const membership::Node& node, In
   const shard_server::Gossip::Member& member = facts.gossip.members().at(node.id);
   one.id = node.id.value();
   one.disk = to_hex(node.disk);
-  one.state = state_of(facts.gossip, member, now);
+  one.state = node.is_retiring ? "being removed" : state_of(facts.gossip, member, now);
   if (!facts.gossip.runs(node.id, now)) {
     return;  // The node's clients and shards have moved to other nodes, which count them.
   }
@@ -71,57 +75,111 @@ void describe_member(const ClusterFacts& facts, const membership::Node& node, In
     }
   }
   std::ranges::sort(one.reaches);
-  if (const auto& report = facts.peers.at(index_of(node.place)).report;
-      is_member(*facts.state, node.place, report)) {
-    one.replicas = describe_replicas(report);
+  one.moves_clients = member.status.rebalancing.moves_clients;
+  if (const membership::Report* report = report_of(*facts.state, facts.peers, node)) {
+    one.zone = report->zone;
+    one.replicas = describe_replicas(*report);
   }
+}
+
+// Returns the members, or the seeds if this node has no state. Applicants follow them.
+std::vector<admin::ClusterNode> list_nodes(const ClusterFacts& facts) {
+  std::vector<admin::ClusterNode> nodes;
+  std::uint64_t last = facts.seeds.size();
+  for (std::size_t index = 0; facts.state && index < facts.state->nodes.size(); ++index) {
+    const membership::Node& node = facts.state->nodes[index];
+    nodes.push_back({.node = node.place.value(), .address = node.address});
+    last = std::max(last, nodes.back().node);
+  }
+  for (const auto& [address, peer] : facts.peers) {
+    const auto seed = std::ranges::find(facts.seeds, address);
+    const bool is_seed = seed != facts.seeds.end();
+    const bool reports = peer.contact == membership::Contact::kReports;
+    if (facts.state ? reports && peer.report.is_applicant() && facts.state->find(address) == nullptr
+                    : reports || is_seed) {
+      const auto index = static_cast<std::uint64_t>(seed - facts.seeds.begin());
+      nodes.push_back({.node = is_seed ? index + 1 : ++last, .address = address});
+    }
+  }
+  std::ranges::sort(nodes, {}, &admin::ClusterNode::node);
+  return nodes;
+}
+
+std::vector<records::NodeStatus> serving_nodes(const ClusterFacts& facts) {
+  std::vector<records::NodeStatus> serving;
+  for (std::size_t index = 0; facts.state && index < facts.state->nodes.size(); ++index) {
+    const membership::Node& node = facts.state->nodes[index];
+    const records::NodeStatus& status = facts.gossip.members().at(node.id).status;
+    if (status.version > 0 &&
+        standing_of(*facts.state, facts.peers, node) == membership::Standing::kFit) {
+      serving.push_back(status);
+    }
+  }
+  return serving;
 }
 
 }  // namespace
 
 admin::Cluster describe_cluster(const ClusterFacts& facts, Instant now) {
-  admin::Cluster page{.version = facts.state ? facts.state->version : 0};
-  for (std::size_t index = 0; index < facts.addresses.size(); ++index) {
-    admin::ClusterNode one{.node = index + 1, .address = facts.addresses[index]};
-    const membership::Peer& peer = facts.peers.at(index);
+  admin::Cluster page{.nodes = list_nodes(facts),
+                      .version = facts.state ? facts.state->version : 0};
+  for (admin::ClusterNode& one : page.nodes) {
+    const membership::Peer& peer = peer_at(facts.peers, one.address);
     if (!facts.state ||
         (peer.contact == membership::Contact::kReports && peer.report.is_applicant())) {
       describe_by_report(peer, one);
     } else {
-      describe_member(facts, facts.state->nodes.at(index), now, one);
+      describe_member(facts, *facts.state->find(one.address), now, one);
     }
-    page.nodes.push_back(std::move(one));
   }
   if (const auto& wait = facts.wait) {
-    const std::string& address = facts.addresses.at(index_of(wait->place));
-    page.wait = {std::string(name_of(wait->obstacle)), address, describe(wait->obstacle, address)};
+    page.wait = {std::string(name_of(wait->obstacle)), wait->address,
+                 describe(wait->obstacle, wait->address)};
   }
   return page;
 }
 
 std::optional<membership::Report> ClusterView::exchange(shard_server::ShardServer& shard_server,
                                                         Instant now) {
+  shard_server::MembershipDriver& members = shard_server.members();
+  has_retired_.store(members.has_retired(), std::memory_order_relaxed);
   if (now < next_) {
     return std::nullopt;
   }
   next_ = now + kInterval;
-  shard_server.set_load({.clients = clients_, .lacks_space = lacks_space_});
   is_full_ = shard_server.gossip().is_full(now);
   others_have_space_ = shard_server.gossip().others_have_space(now);
 
-  const membership::Membership& membership = shard_server.members().membership();
-  membership::Peers peers = membership.peers();
-  admin::Cluster page = describe_cluster({addresses_, membership.record().state, peers,
-                                          shard_server.gossip(), shard_server.members().wait()},
-                                         now);
+  const membership::Membership& own = members.membership();
+  auto snapshot = std::make_shared<Snapshot>(
+      Snapshot{.self = own.record().node, .state = own.record().state, .peers = own.peers()});
+  const ClusterFacts facts{own.self().shape.seeds, snapshot->state, snapshot->peers,
+                           shard_server.gossip(), members.wait()};
+  snapshot->page = describe_cluster(facts, now);
+  snapshot->serving = serving_nodes(facts);
+
   const std::lock_guard lock(mutex_);
-  page_ = std::move(page);
-  return std::move(peers.at(index_of(membership.self().place)).report);
+  snapshot_ = snapshot;
+  shard_server.set_load({clients_, lacks_space_, rebalancing_});
+  if (const auto removal = std::exchange(removal_, std::nullopt)) {
+    members.ask_for(*removal);
+  }
+  return snapshot->peers.at(own.self().address).report;
 }
 
-admin::Cluster ClusterView::page() const {
+std::shared_ptr<const ClusterView::Snapshot> ClusterView::snapshot() const {
   const std::lock_guard lock(mutex_);
-  return page_;
+  return snapshot_;
+}
+
+void ClusterView::ask_for(const membership::Removal& removal) {
+  const std::lock_guard lock(mutex_);
+  removal_ = removal;
+}
+
+void ClusterView::set_rebalancing(records::Rebalancing rebalancing) {
+  const std::lock_guard lock(mutex_);
+  rebalancing_ = std::move(rebalancing);
 }
 
 }  // namespace godwit::app

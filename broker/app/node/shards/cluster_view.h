@@ -1,9 +1,11 @@
 // ClusterView passes status between the service thread and the shard server once a second. The
-// admin pages get the status of all nodes, and the shard server gets this node's status for gossip.
+// admin pages get the status of all nodes, and the shard server gets this node's status for gossip
+// and the operator's requests.
 #pragma once
 
 #include <atomic>
 #include <cstdint>
+#include <memory>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -18,7 +20,7 @@ namespace godwit::app {
 
 // ClusterFacts holds this node's view of the cluster. The references last for one call.
 struct ClusterFacts {
-  const std::vector<std::string>& addresses;      // By place.
+  const std::vector<membership::Address>& seeds;
   const std::optional<membership::State>& state;  // An applicant has none.
   const membership::Peers& peers;
   const shard_server::Gossip& gossip;
@@ -30,8 +32,16 @@ struct ClusterFacts {
 
 class ClusterView {
  public:
-  explicit ClusterView(const ClusterPlan& plan)
-      : addresses_(plan.members), others_have_space_(!plan.is_alone()) {}
+  // A Snapshot is what the shard server knew at the last exchange.
+  struct Snapshot {
+    admin::Cluster page;
+    NodeId self;
+    std::optional<membership::State> state;  // An applicant has none.
+    membership::Peers peers;
+    std::vector<records::NodeStatus> serving;  // The nodes that can take clients.
+  };
+
+  explicit ClusterView(const ClusterPlan& plan) : others_have_space_(!plan.is_alone()) {}
 
   // Returns this node's own report whenever it has acted. Thread: the shard server's.
   std::optional<membership::Report> exchange(shard_server::ShardServer& shard_server, Instant now);
@@ -39,7 +49,12 @@ class ClusterView {
   void hurry() { next_ = Instant::min(); }
 
   // Thread: any.
-  [[nodiscard]] admin::Cluster page() const;
+  [[nodiscard]] std::shared_ptr<const Snapshot> snapshot() const;
+  // Returns true if this node is being removed, and has to stop now.
+  [[nodiscard]] bool has_retired() const { return has_retired_; }
+  void ask_for(const membership::Removal& removal);
+  // The other nodes learn this by gossip.
+  void set_rebalancing(records::Rebalancing rebalancing);
   // Sets the number of clients connected to this node. The other nodes learn it by gossip.
   void set_client_count(std::uint64_t count) { clients_ = count; }
   // Sets whether this node's disk is nearly full. The other nodes learn it by gossip.
@@ -50,15 +65,17 @@ class ClusterView {
   [[nodiscard]] bool others_have_space() const { return others_have_space_; }
 
  private:
-  const std::vector<std::string> addresses_;
+  std::atomic<bool> has_retired_ = false;
   std::atomic<std::uint64_t> clients_ = 0;
   std::atomic<bool> lacks_space_ = false;
   std::atomic<bool> is_full_ = false;
   std::atomic<bool> others_have_space_;
   Instant next_ = Instant::min();  // Used only by the shard server's thread.
 
-  mutable std::mutex mutex_;
-  admin::Cluster page_;
+  mutable std::mutex mutex_;  // Guards the following fields.
+  std::shared_ptr<const Snapshot> snapshot_ = std::make_shared<Snapshot>();
+  std::optional<membership::Removal> removal_;
+  records::Rebalancing rebalancing_;
 };
 
 }  // namespace godwit::app

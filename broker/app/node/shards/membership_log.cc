@@ -16,6 +16,11 @@ void MembershipLog::start(const membership::Record& record, bool has_remains) {
               {{"detail",
                 "the store has lost the record of its membership, so the rest of it is not used. "
                 "It is removed when the other nodes admit this one anew. Check the disk"}});
+  } else if (record.has_data) {
+    log_.info("cluster_forming",
+              {{"detail",
+                "this node has run alone; it founds a cluster with its data and lets clients in "
+                "when the other two of cluster.members run with empty directories"}});
   } else if (!record.state) {
     log_.info("cluster_forming",
               {{"detail",
@@ -39,21 +44,41 @@ void MembershipLog::found(std::span<const shard_server::FoundReplica> replicas) 
 
 void MembershipLog::changed(const membership::Record& record) {
   const membership::Record former = std::exchange(record_, record);
-  if (!record.state) {
-    return;
-  }
-  if (!former.state && record.node.value() <= record.state->founders) {
+  if (former.state) {
+    compare(*former.state, record.state.value());
+  } else if (record.state && record.node.value() <= record.state->founders) {
     log_.info("cluster_formed", {{"nodes", std::to_string(record.state->nodes.size())}});
-  } else if (!former.state) {
+  } else if (record.state) {
     log_.info("node_admitted", {{"id", std::to_string(record.node.value())},
-                                {"detail", "this node takes the place of a lost one"}});
+                                {"detail", "this node copies all shards from the others"}});
   }
-  for (const membership::Node& node : former.state ? former.state->nodes : record.state->nodes) {
-    if (const NodeId now = record.state->at(node.place).id; now != node.id) {
-      log_.warn("node_replaced", {{"address", addresses_.at(index_of(node.place))},
-                                  {"former_id", std::to_string(node.id.value())},
-                                  {"id", std::to_string(now.value())}});
+}
+
+void MembershipLog::compare(const membership::State& former, const membership::State& state) const {
+  for (const membership::Node& node : state.nodes) {
+    const membership::Node* before = former.find(node.address);
+    const std::string id = std::to_string(node.id.value());
+    if (before == nullptr) {
+      log_.info("node_added", {{"address", node.address}, {"id", id}});
+    } else if (before->id != node.id) {
+      log_.warn("node_replaced", {{"address", node.address},
+                                  {"former_id", std::to_string(before->id.value())},
+                                  {"id", id}});
+    } else if (node.is_retiring && !before->is_retiring) {
+      log_.info("node_removing", {{"address", node.address}, {"id", id}});
     }
+  }
+  for (const membership::Node& node : former.nodes) {
+    if (state.find(node.address) == nullptr) {
+      log_.info("node_removed",
+                {{"address", node.address}, {"id", std::to_string(node.id.value())}});
+    }
+  }
+  if (const std::size_t votes = state.votes_of(record_.node);
+      votes != former.votes_of(record_.node)) {
+    log_.info("votes_moved", {{"from", std::to_string(former.votes_of(record_.node))},
+                              {"to", std::to_string(votes)},
+                              {"groups", std::to_string(state.placement.size())}});
   }
 }
 
@@ -63,16 +88,16 @@ void MembershipLog::look(const std::optional<membership::Wait>& wait, Instant no
     return;
   }
   next_wait_line_ = now + kWaitInterval;
-  const std::string& address = addresses_.at(index_of(wait->place));
+  const std::string& address = wait->address;
   log_.warn("cluster_waits", {{"reason", name_of(wait->obstacle)},
                               {"address", address},
                               {"detail", describe(wait->obstacle, address)}});
 }
 
 void MembershipLog::look(const membership::Report& own, Instant now) {
-  const auto voting = std::ranges::count(own.replicas, Condition::kVotes);
+  const auto whole = std::ranges::count_if(own.replicas, membership::is_whole);
   const auto missing = std::ranges::count(own.replicas, Condition::kMissing);
-  const auto copying = std::ssize(own.replicas) - voting - missing;
+  const auto copying = std::ssize(own.replicas) - whole - missing;
   if (!copy_ && copying > 0) {
     copy_ = {now, now + kProgressInterval, own.copied_bytes};
     log_.info("copy_started", {{"replicas", std::to_string(copying)}});
@@ -88,7 +113,9 @@ void MembershipLog::look(const membership::Report& own, Instant now) {
     return;
   }
   copy_->next_line = now + kProgressInterval;
-  log_.info("copy_progress", {{"voting", std::to_string(voting)},
+  const auto voting = std::ranges::count(own.replicas, Condition::kVotes);
+  log_.info("copy_progress", {{"whole", std::to_string(whole)},
+                              {"voting", std::to_string(voting)},
                               {"replicas", std::to_string(own.replicas.size())},
                               {"bytes", bytes},
                               {"seconds", seconds}});

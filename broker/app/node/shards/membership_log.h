@@ -7,8 +7,7 @@
 #include <cstdint>
 #include <optional>
 #include <span>
-#include <string>
-#include <vector>
+#include <utility>
 
 #include "base/telemetry/log.h"
 #include "base/time.h"
@@ -22,9 +21,7 @@ class MembershipLog {
   static constexpr Duration kProgressInterval = std::chrono::seconds(5);
   static constexpr Duration kWaitInterval = std::chrono::minutes(1);
 
-  // `addresses` has the address of each place.
-  MembershipLog(std::vector<std::string> addresses, Log log)
-      : addresses_(std::move(addresses)), log_(std::move(log)) {}
+  explicit MembershipLog(Log log) : log_(std::move(log)) {}
 
   void start(const membership::Record& record, bool has_remains = false);
   // Writes one line for all damaged replicas among these.
@@ -42,7 +39,8 @@ class MembershipLog {
     std::uint64_t bytes_before = 0;
   };
 
-  const std::vector<std::string> addresses_;
+  void compare(const membership::State& former, const membership::State& state) const;
+
   const Log log_;
   membership::Record record_;
   std::optional<membership::Wait> wait_;

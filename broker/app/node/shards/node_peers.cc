@@ -32,8 +32,7 @@ std::string listen_address(const std::string& bind) {
 }  // namespace
 
 NodePeers::NodePeers(const ClusterConfig& config, const Self& self, const Needs& needs)
-    : plan_(self.plan),
-      log_(needs.sink),
+    : log_(needs.sink),
       shard_count_(self.shard_count),
       directory_(self.directory),
       old_copies_({.directory = self.directory,
@@ -43,7 +42,7 @@ NodePeers::NodePeers(const ClusterConfig& config, const Self& self, const Needs&
       grpc_log_(needs.sink, log_metrics_, clock_),
       transport_({needs.receiver, clock_, metrics_, needs.sink},
                  {.shard_count = self.shard_count,
-                  .places = self.plan.places(),
+                  .seeds = self.plan.members,
                   .snapshot_bytes_per_second = config.copy_bytes_per_second}) {}
 
 Result<std::unique_ptr<NodePeers>, Problems> NodePeers::listen(
@@ -73,23 +72,22 @@ Result<std::unique_ptr<NodePeers>, Problems> NodePeers::listen(
   return node;
 }
 
-void NodePeers::follow(const membership::Record& record) {
+void NodePeers::follow(const shard_server::Acquaintances& known) {
+  const membership::Record& record = known.record;
   // A node of an earlier version knows the founders only, and takes any other id for one of them.
-  const bool is_as_founded = record.state && record.state->version == 1;
+  const bool is_as_founded = record.state && record.state->is_as_founded();
   peer::Members members{.self = record.node,
                         .level_min = is_as_founded ? 1 : peer::kMembershipLevel};
-  for (const std::string& address : plan_.members) {
-    members.all.push_back({.address = address});
-  }
   Companions companions;
   std::map<NodeId, std::string> addresses;
-  for (const membership::Node& node :
-       record.state ? record.state->nodes : std::vector<membership::Node>()) {
-    peer::Members::One& one = members.all.at(index_of(node.place));
-    one.node = node.id;
-    addresses[node.id] = one.address;
-    if (node.id != record.node && node.disk != membership::kUnknownDisk) {
-      one.disk = companions[node.id] = node.disk;
+  for (const membership::Address& address : known.addresses) {
+    peer::Members::One& one = members.all.emplace_back(peer::Members::One{.address = address});
+    if (const membership::Node* node = record.state ? record.state->find(address) : nullptr) {
+      one.node = node->id;
+      addresses[node->id] = address;
+      if (node->disk != membership::kUnknownDisk) {
+        one.disk = companions[node->id] = node->disk;
+      }
     }
   }
   if (const auto kept = keep_companions(directory_, companions); !kept) {

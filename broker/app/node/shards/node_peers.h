@@ -27,14 +27,6 @@
 
 namespace godwit::app {
 
-// This is the largest message that a cluster replicates. A log entry is sent in one piece, and the
-// heartbeats of all shards wait behind it. An entry of this size reaches two followers at 200
-// Mbit/s before a lease expires.
-inline constexpr std::size_t kClusterMessageBytesMax = std::size_t{32} << 20U;
-// A record is larger than its message, because it also holds the topic and the destinations.
-inline constexpr std::size_t kClusterRecordBytesMax =
-    kClusterMessageBytesMax + (std::size_t{1} << 20U);
-
 class NodePeers {
  public:
   // These objects must outlive NodePeers.
@@ -59,8 +51,8 @@ class NodePeers {
   NodePeers(const NodePeers&) = delete;
   NodePeers& operator=(const NodePeers&) = delete;
 
-  // Dials the members that the record names. The shard server's thread calls it for each later one.
-  void follow(const membership::Record& record);
+  // Dials these addresses. After the start, the shard server's thread calls it for each change.
+  void follow(const shard_server::Acquaintances& known);
   void stop();
   // Thread: any.
   void renew(const peer::Tls& certificate) { peers_->renew(certificate); }
@@ -86,7 +78,6 @@ class NodePeers {
  private:
   NodePeers(const ClusterConfig& config, const Self& self, const Needs& needs);
 
-  const ClusterPlan plan_;
   const Log log_;
   const std::uint16_t shard_count_;
   const std::string directory_;

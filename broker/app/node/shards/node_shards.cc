@@ -10,7 +10,6 @@
 #include <thread>
 #include <utility>
 
-#include "base/encoding/big_endian.h"
 #include "broker/app/system/exit_code.h"
 #include "broker/shard_server/driver_options.h"
 
@@ -49,7 +48,7 @@ shard_server::ServerIdentity make_identity(const ShardStore& store, std::uint16_
 std::uint64_t entries_in(const std::vector<FoundReplica>& replicas) {
   std::uint64_t entries = 0;
   for (const FoundReplica& one : replicas) {
-    if (!one.recovered.applied.configuration.is_voter(one.id)) {
+    if (!one.recovered.applied.configuration.is_member(one.id)) {
       return UINT64_MAX;
     }
     entries += replica::end_of(one.recovered).index.value();
@@ -90,10 +89,11 @@ NodeShards::NodeShards(ShardStore& store, const Config& config, const Log& log)
       turn_(shard_server_, *this, config.io_threads),
       watch_(shard_server_.probe(), log),
       cluster_(store.plan()),
-      membership_log_(store.plan().members, log) {
+      membership_log_(log) {
   if (NodeStore* disk = store.on_disk()) {
     commit_thread_.emplace(CommitThread::Needs{
         .cycle = disk->cycle(), .end_keeper = *disk, .receiver = *this, .clock = clock_});
+    cluster_.set_lacks_space(disk->lacks_space());
   }
   for (std::uint16_t thread = 0; thread < config.io_threads; ++thread) {
     ports_.push_back(make_port(ThreadIndex(thread)));
@@ -190,13 +190,11 @@ void NodeShards::write_here(const std::vector<replica::CommitWork>& works) {
 }
 
 front::ShardSettings NodeShards::settings() const {
-  const auto& cluster = store_.cluster_id().bytes;
   front::ShardSettings settings{.count = store_.shard_count(),
                                 .node = store_.node(),
                                 .is_clustered = !store_.plan().is_alone(),
                                 .is_in_memory = store_.on_disk() == nullptr};
-  BigEndianReader reader(cluster);
-  settings.placement_key = {reader.number(8), reader.number(8)};
+  settings.placement_key = store_.placement_key();
   if (settings.is_clustered) {
     settings.record_bytes_max = kClusterMessageBytesMax;
   }
@@ -251,7 +249,8 @@ void NodeShards::start() {
     commit_thread_->start();
   }
   if (peers_ != nullptr) {
-    peers_->follow(shard_server_.members().membership().record());
+    const membership::Membership& own = shard_server_.members().membership();
+    peers_->follow({own.record(), own.addresses()});
   }
 }
 

@@ -118,8 +118,8 @@ class NodeShards final : private CommitReceiver,
   void write(std::vector<replica::CommitWork> work) override;
   void send(shard_server::ToPeers to_peers) override;
   void answer(ThreadIndex front, std::vector<records::Answer>& answers) override;
-  // Acts on a record that this node has stored. It ends the process of a replaced node.
-  void follow(const membership::Record& record);
+  // Acts on the record that this node has stored. It ends the process of a replaced node.
+  void follow(const shard_server::Acquaintances& known);
 
   [[noreturn]] void fail_with(const std::string& text) const;
 

@@ -91,11 +91,6 @@ class NodeShards::Here final : public front::ShardPort {
     }
   }
 
-  // The streams exist only with the configured members.
-  [[nodiscard]] membership::Place place_of(const std::string& address) const {
-    return shards_.store_.plan().place_of(address).value();
-  }
-
   void take(records::ShardMail& mail) {
     if (!mail.empty()) {
       shards_.shard_server_.take(mail);
@@ -147,7 +142,7 @@ class NodeShards::Here final : public front::ShardPort {
   }
   void take(const transport::Met& met) {
     shards_.shard_server_.members().connected(
-        {.place = place_of(met.peer.address),
+        {.address = met.peer.address,
          .to = met.peer.node,
          .process = met.peer.process,
          .knows_verdicts = met.level >= peer::kVerdictLevel,
@@ -155,12 +150,10 @@ class NodeShards::Here final : public front::ShardPort {
     shards_.peers_->old_copies().meet(met.peer.node, met.level);
   }
   void take(const transport::Parted& parted) {
-    shards_.shard_server_.members().disconnected(place_of(parted.address),
-                                                 contact_after(parted.refusal));
+    shards_.shard_server_.members().disconnected(parted.address, contact_after(parted.refusal));
   }
   void take(transport::ReportFrom& from) {
-    shards_.shard_server_.members().hear(place_of(from.address), from.process,
-                                         std::move(from.report));
+    shards_.shard_server_.members().hear(from.address, from.process, std::move(from.report));
   }
   void take(const transport::ProgressFrom& from) { shards_.peers_->old_copies().hear(from); }
   void take(const transport::Unreachable& lost) { shards_.shard_server_.unreachable(lost.node); }
@@ -190,15 +183,16 @@ void NodeShards::write(std::vector<replica::CommitWork> work) {
 }
 
 void NodeShards::send(shard_server::ToPeers to_peers) {
-  if (to_peers.record) {
-    follow(*to_peers.record);
+  if (to_peers.acquaintances) {
+    follow(*to_peers.acquaintances);
   }
   if (peers_ != nullptr) {
     peers_->send(std::move(to_peers));
   }
 }
 
-void NodeShards::follow(const membership::Record& record) {
+void NodeShards::follow(const shard_server::Acquaintances& known) {
+  const membership::Record& record = known.record;
   if (const auto marked = store_.on_disk()->mark_format(record); !marked) {
     log_.error("disk_failed", {{"what", marked.error().text}});
     std::_Exit(kExitDisk);
@@ -209,7 +203,7 @@ void NodeShards::follow(const membership::Record& record) {
     std::_Exit(kExitUsage);
   }
   membership_log_.changed(record);
-  peers_->follow(record);
+  peers_->follow(known);
   cluster_.hurry();
 }
 

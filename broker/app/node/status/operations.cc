@@ -16,6 +16,9 @@ admin::Readiness NodeOperations::readiness() const {
     return health.is_old_copy && health.shards == Readiness::kLeaders ? Readiness::kOldCopy
                                                                       : health.shards;
   }
+  if (health.moves_clients) {
+    return Readiness::kRebalancing;
+  }
   // If no node accepts publishes, all nodes stay ready, so that subscribers can fetch the messages
   // that fill the disks.
   return health.lacks_space && health.others_have_space ? Readiness::kDiskSpace : Readiness::kReady;

@@ -24,6 +24,7 @@ class NodeOperations final : public admin::Operations {
     bool is_old_copy = false;
     bool lacks_space = false;
     bool others_have_space = false;
+    bool moves_clients = false;
   };
   using HealthNow = std::function<Health()>;
   using Cluster = std::function<admin::Cluster()>;

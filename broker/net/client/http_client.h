@@ -1,5 +1,5 @@
-// Fetches one small page over plain HTTP. The call blocks its thread, and is meant for the command
-// line.
+// Makes one small request over plain HTTP. The calls block their thread, and are meant for the
+// command line.
 #pragma once
 
 #include <cstddef>
@@ -9,6 +9,7 @@
 #include "base/result.h"
 #include "base/time.h"
 #include "broker/net/client/client_socket.h"
+#include "broker/net/layers/http_message.h"
 
 namespace godwit::net {
 
@@ -18,5 +19,9 @@ inline constexpr std::size_t kPageBytesMax = std::size_t{4} << 20U;
 // sentence that names the server.
 [[nodiscard]] Result<std::string> http_get(const ServerAddress& server, std::string_view path,
                                            const Clock& clock, Instant deadline);
+
+// Sends a request to the Unix socket at `path`, and returns the status and body of any response.
+[[nodiscard]] Result<HttpResponse> http_locally(const std::string& path, const HttpRequest& request,
+                                                const Clock& clock, Instant deadline);
 
 }  // namespace godwit::net

@@ -1,0 +1,212 @@
+#include "broker/app/tools/cluster_change.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <functional>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <thread>
+#include <utility>
+#include <vector>
+
+#include "broker/app/config/load.h"
+#include "broker/app/config/print/report.h"
+#include "broker/app/node/shards/rebalancer.h"
+#include "broker/app/system/clocks.h"
+#include "broker/app/system/control_socket.h"
+#include "broker/app/system/exit_code.h"
+#include "broker/net/client/http_client.h"
+#include "cluster/membership/membership.h"
+
+namespace godwit::app {
+
+namespace {
+
+using ClusterPage = nlohmann::json;
+
+constexpr Duration kAnswerDeadline = std::chrono::seconds(10);
+constexpr Duration kPollInterval = std::chrono::milliseconds(200);
+
+// A step of a command gives the line to show, and an exit code if the command is over.
+struct Progress {
+  std::string line;
+  std::optional<int> exit_code = {};
+};
+
+int complain(std::string_view text) {
+  fmt::print(stderr, "godwit: {}\n", text);
+  return kExitFailure;
+}
+
+// A LocalNode is the node that runs on a directory of this machine.
+class LocalNode {
+ public:
+  [[nodiscard]] static Result<LocalNode, Problems> find(const ConfigSources& sources,
+                                                        const std::string& directory) {
+    if (!directory.empty()) {
+      return LocalNode(directory);
+    }
+    auto config = load_config(sources);
+    if (!config) {
+      return fail(std::move(config.error()));
+    }
+    return LocalNode(config->storage.directory);
+  }
+
+  // Returns the line with which the node has agreed.
+  [[nodiscard]] Result<std::string> post(std::string target) const {
+    auto response = ask({"POST", std::move(target)});
+    if (!response) {
+      return fail(Error{response.error().text +
+                        "\nRun this on the machine of a running node of a cluster, as root or as "
+                        "its user. --directory names its storage.directory."});
+    }
+    std::string line = response->body.substr(0, response->body.find('\n'));
+    return response->status == 200 ? Result<std::string>(line) : fail(Error{std::move(line)});
+  }
+
+  // Shows each new line of `step`, which reads the page /cluster, and returns its exit code. The
+  // result is empty if the node no longer answers.
+  [[nodiscard]] std::optional<int> follow(
+      const std::function<Progress(const ClusterPage&)>& step) const {
+    for (std::string shown;; std::this_thread::sleep_for(kPollInterval)) {
+      const auto response = ask({"GET", "/cluster"});
+      Progress progress;
+      try {
+        progress = step(ClusterPage::parse(response ? response->body : ""));
+      } catch (const ClusterPage::exception&) {
+        return std::nullopt;
+      }
+      if (progress.exit_code.value_or(kExitOk) != kExitOk) {
+        return complain(progress.line);
+      }
+      if (!progress.line.empty() && std::exchange(shown, progress.line) != progress.line) {
+        fmt::print("{}\n", progress.line);
+        std::fflush(stdout);
+      }
+      if (progress.exit_code) {
+        return progress.exit_code;
+      }
+    }
+  }
+
+  [[nodiscard]] Instant now() const { return BootClock().now(); }
+
+ private:
+  explicit LocalNode(const std::string& directory) : socket_(control_socket_in(directory)) {}
+
+  [[nodiscard]] Result<net::HttpResponse> ask(const net::HttpRequest& request) const {
+    return net::http_locally(socket_, request, BootClock(), now() + kAnswerDeadline);
+  }
+
+  std::string socket_;
+};
+
+// A RemovalWatch reads from the pages of a node how far a removal has come.
+struct RemovalWatch {
+  Progress step(const ClusterPage& page, Instant now) {
+    const ClusterPage& nodes = page.at("nodes");
+    const auto node = std::find_if(nodes.begin(), nodes.end(), [&](const ClusterPage& one) {
+      return one.at("address") == address;
+    });
+    id = id.is_null() && node != nodes.end() ? node->at("id") : id;
+    if (node == nodes.end() || node->at("id") != id) {
+      return {address + " is removed.", kExitOk};
+    }
+    has_begun = node->at("state") == "being removed";
+    if (!has_begun) {
+      return now < begins_by ? Progress()
+                             : Progress{
+                                   "nothing was removed: the cluster has no majority, or has "
+                                   "changed meanwhile. See `godwit cluster status`.",
+                                   kExitFailure};
+    }
+    const ClusterPage& wait = page.at("waits_for");
+    return {wait.is_null() ? address + " gives up its votes and its clients."
+                           : "The removal waits: " + wait.at("detail").get<std::string>()};
+  }
+
+  std::string address;
+  Instant begins_by;
+  ClusterPage id = {};  // An empty node may take the address at once, under another id.
+  bool has_begun = false;
+};
+
+Progress rebalance_step(const ClusterPage& page) {
+  std::vector<std::uint64_t> clients;
+  for (const ClusterPage& node : page.at("nodes")) {
+    const ClusterPage& replicas = node.at("replicas");
+    if (node.at("state") == "up" && !replicas.is_null() && replicas.at("copying") == 0) {
+      clients.push_back(node.at("clients").get<std::uint64_t>());
+    }
+  }
+  const std::string counts = fmt::format("Connections: {}", fmt::join(clients, ", "));
+  if (page.at("rebalancing") == true) {
+    return {counts};
+  }
+  if (!clients.empty() && is_balanced(std::ranges::min(clients), std::ranges::max(clients))) {
+    return {counts + ". They are even.", kExitOk};
+  }
+  return {counts +
+              ". They stay uneven. Either the rebalance was ended, or the clients that were moved "
+              "came back to the same node or not at all. They have to connect through a load "
+              "balancer that asks /readyz, or to follow cluster.client_address.",
+          kExitFailure};
+}
+
+}  // namespace
+
+int run_cluster_remove(const ClusterRemoveCommand& command) {
+  const auto is_of_address = [](char letter) {
+    return letter > ' ' && letter <= '~' && letter != '&';
+  };
+  if (!std::ranges::all_of(command.name, is_of_address)) {
+    return report({Error{"NAME must be the address of a node, such as mq-4.example:7000"}});
+  }
+  const auto node = LocalNode::find(command.sources, command.directory);
+  if (!node) {
+    return report(node.error());
+  }
+  const auto address =
+      node->post(fmt::format("/cluster/remove?name={}&to_one={:d}", command.name, command.to_one));
+  if (!address) {
+    return complain(address.error().text);
+  }
+  // The node passes the request on within a second, and shows the result within another.
+  RemovalWatch watch{
+      *address, node->now() + membership::Membership::kRemovalPatience + std::chrono::seconds(3)};
+  const auto exit_code =
+      node->follow([&](const ClusterPage& page) { return watch.step(page, node->now()); });
+  if (exit_code) {
+    return *exit_code;
+  }
+  if (!watch.has_begun) {
+    return complain(
+        "this node has ended. `godwit cluster status` at another one shows the result.");
+  }
+  fmt::print("This node has ended. The others complete the removal.\n");
+  return kExitOk;
+}
+
+int run_cluster_rebalance(const ClusterRebalanceCommand& command) {
+  const auto node = LocalNode::find(command.sources, command.directory);
+  if (!node) {
+    return report(node.error());
+  }
+  const std::optional<std::uint32_t> rate = command.stop ? 0 : command.rate;
+  const auto begun =
+      node->post("/cluster/rebalance" + (rate ? fmt::format("?rate={}", *rate) : ""));
+  if (!begun) {
+    return complain(begun.error().text);
+  }
+  if (command.stop) {
+    fmt::print("The nodes end the rebalance within some seconds.\n");
+    return kExitOk;
+  }
+  const auto exit_code = node->follow(rebalance_step);
+  return exit_code ? *exit_code : complain("this node has ended. The others go on without it.");
+}
+
+}  // namespace godwit::app

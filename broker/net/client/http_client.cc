@@ -1,0 +1,103 @@
+#include "broker/net/client/http_client.h"
+
+#include <fmt/format.h>
+#include <poll.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+
+#include <array>
+#include <cerrno>
+#include <charconv>
+#include <system_error>
+#include <utility>
+
+#include "broker/net/sockets/local_path.h"
+
+namespace godwit::net {
+
+namespace {
+
+// Reads until the server closes the connection.
+Result<std::string> read_response(int socket, const Clock& clock, Instant deadline) {
+  std::string response;
+  std::array<char, 16'384> buffer{};
+  while (response.size() <= kPageBytesMax) {
+    const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - clock.now());
+    pollfd polled{.fd = socket, .events = POLLIN, .revents = 0};
+    if (left.count() <= 0 || ::poll(&polled, 1, static_cast<int>(left.count())) == 0) {
+      return fail(Error{"it does not answer in time"});
+    }
+    const ssize_t count = ::recv(socket, buffer.data(), buffer.size(), 0);
+    if (count == 0) {
+      return response;
+    }
+    if (count > 0) {
+      response.append(buffer.data(), static_cast<std::size_t>(count));
+    } else if (errno != EAGAIN && errno != EINTR) {
+      return fail(Error{std::generic_category().message(errno)});
+    }
+  }
+  return fail(Error{"its answer is too long"});
+}
+
+Result<HttpResponse> parse_response(const std::string& text) {
+  constexpr std::string_view kEndOfHead = "\r\n\r\n";
+  constexpr std::size_t kStatusAt = std::string_view("HTTP/1.1 ").size();
+  const std::size_t end = text.find(kEndOfHead);
+  HttpResponse response;
+  if (!text.starts_with("HTTP/1.") || end == std::string::npos || end < kStatusAt ||
+      std::from_chars(&text[kStatusAt], &text[end], response.status).ec != std::errc()) {
+    return fail(Error{"it does not answer in HTTP"});
+  }
+  response.body = text.substr(end + kEndOfHead.size());
+  return response;
+}
+
+// HTTP/1.0 rules out a chunked body. A new socket has room for the whole request.
+Result<HttpResponse> exchange(const OwnedSocket& socket, const HttpRequest& request,
+                              std::string_view host, const Clock& clock, Instant deadline) {
+  const std::string text =
+      fmt::format("{} {} HTTP/1.0\r\nHost: {}\r\n\r\n", request.method, request.target, host);
+  if (::send(socket.descriptor(), text.data(), text.size(), MSG_NOSIGNAL) < 0) {
+    return fail(Error{std::generic_category().message(errno)});
+  }
+  const auto response = read_response(socket.descriptor(), clock, deadline);
+  return response ? parse_response(*response) : fail(response.error());
+}
+
+}  // namespace
+
+Result<std::string> http_get(const ServerAddress& server, std::string_view path, const Clock& clock,
+                             Instant deadline) {
+  const auto socket = connect_to(server, clock, deadline);
+  if (!socket) {
+    return fail(socket.error());
+  }
+  const std::string host = address_text(server);
+  auto response = exchange(*socket, {"GET", std::string(path)}, host, clock, deadline);
+  if (!response || response->status != 200) {
+    return fail(
+        Error{fmt::format("cannot get {} from {}: {}", path, host,
+                          response ? "it does not have that page" : response.error().text)});
+  }
+  return std::move(response->body);
+}
+
+Result<HttpResponse> http_locally(const std::string& path, const HttpRequest& request,
+                                  const Clock& clock, Instant deadline) {
+  const auto local = LocalPath::open(path);
+  if (!local) {
+    return fail(local.error());
+  }
+  sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
+  local->text().copy(address.sun_path, sizeof(address.sun_path) - 1);
+  const OwnedSocket socket(::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0),
+                           nullptr);
+  const bool is_connected =
+      ::connect(socket.descriptor(), reinterpret_cast<sockaddr*>(&address), sizeof(address)) == 0;
+  auto response = is_connected ? exchange(socket, request, "localhost", clock, deadline)
+                               : fail(Error{std::generic_category().message(errno)});
+  return response ? std::move(response) : fail(Error{path + ": " + response.error().text});
+}
+
+}  // namespace godwit::net

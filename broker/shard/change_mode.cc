@@ -1,0 +1,55 @@
+#include "broker/shard/change_mode.h"
+
+#include "broker/session/session_key.h"
+
+namespace godwit::shard {
+
+records::Entry last_entry(const Shard& shard, const ModeChange& change) {
+  records::Entry entry{.time = change.time};
+  for (const auto& [attachment, row] : shard.lanes().attachments()) {
+    entry.commands.emplace_back(records::OwnerLost{attachment});
+  }
+  return entry;
+}
+
+records::Entry first_entry(Shard& shard, const ModeChange& change, GroupSet& wanted) {
+  records::Entry entry{.time = change.time};
+  shard.sessions().for_each([&](const DurableSession& session) {
+    records::Subscribe again{.by = {session.number, session.row.epoch}};
+    for (auto [filter, options] : session.shared) {
+      const records::GroupId id(session::hash_of(change.placement_key, session.row.tenant, filter));
+      options.group.reset();
+      options.is_barred = false;  // The rules are checked when the client connects.
+      if (change.to_cluster) {
+        options.group = {id, records::shard_of(id, change.shard_count), change.strategy};
+      }
+      if (options.qos != mqtt::Qos::kAtMostOnce) {
+        wanted.emplace(session.row.tenant, id);
+      }
+      again.subscriptions.push_back({filter, std::move(options)});
+    }
+    if (!again.subscriptions.empty()) {
+      entry.commands.emplace_back(std::move(again));
+    }
+  });
+  return entry;
+}
+
+void adapt_groups(Shard& shard, const ModeChange& change, const GroupSet& wanted) {
+  shard.sessions().for_each([&](DurableSession& session) {
+    const auto group = records::group_of(session.row.client_id);
+    if (!group || session.row.ended) {
+      return;
+    }
+    if (!change.to_cluster && session.members != nullptr) {
+      session.members->remove_all();
+    }
+    session.row.expires.reset();
+    if (change.to_cluster && !wanted.contains({session.row.tenant, *group})) {
+      session.row.expires = shard.time();
+    }
+    shard.sessions().touch(session);
+  });
+}
+
+}  // namespace godwit::shard

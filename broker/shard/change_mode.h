@@ -1,0 +1,36 @@
+// A shard's state has two forms. On a single node, the home of a shared group knows its members; in
+// a cluster, the group's shard does. These functions make the entries and changes that bring a
+// state from one form to the other. No process may run the shard meanwhile.
+//
+// The functions are pure.
+#pragma once
+
+#include <set>
+#include <utility>
+
+#include "broker/shard/shard.h"
+
+namespace godwit::shard {
+
+struct ModeChange {
+  bool to_cluster = false;
+  records::ShardTime time;
+  HashKey placement_key;  // The ids of groups derive from it (P-17).
+  std::uint16_t shard_count = 1;
+  mqtt::ShareStrategy strategy = mqtt::ShareStrategy::kRoundRobin;
+};
+
+using GroupSet = std::set<std::pair<TenantId, records::GroupId>>;
+
+// Returns the last entry of the former mode. It ends all attachments, because node ids begin anew.
+[[nodiscard]] records::Entry last_entry(const Shard& shard, const ModeChange& change);
+
+// Returns the first entry of the new mode, which subscribes each member of a group again. In a
+// cluster that reports the member to its group. The groups that have members are added to `wanted`.
+[[nodiscard]] records::Entry first_entry(Shard& shard, const ModeChange& change, GroupSet& wanted);
+
+// Call it after the first entries of all shards. A single node forgets the members. In a cluster, a
+// group that is not `wanted` ends with the next entry.
+void adapt_groups(Shard& shard, const ModeChange& change, const GroupSet& wanted);
+
+}  // namespace godwit::shard

@@ -1,0 +1,155 @@
+#include "cluster/membership/links.h"
+
+#include <algorithm>
+
+namespace godwit::membership {
+
+namespace {
+
+// A stranger that this node cannot reach stays for as long as it repeats its report.
+constexpr Duration kStrangerPatience = Links::kRepeatInterval + std::chrono::seconds(2);
+
+}  // namespace
+
+void Links::expect(const std::vector<Address>& addresses) {
+  for (auto& [address, link] : links_) {
+    link.is_expected = false;
+  }
+  for (const Address& address : addresses) {
+    if (address != self_) {
+      links_[address].is_expected = true;
+    }
+  }
+}
+
+void Links::look(const State* state, Instant now) {
+  for (auto& [address, link] : links_) {
+    link.quiet_since = link.quiet_since.value_or(now);
+    if (const Node* node = state != nullptr ? state->find(address) : nullptr) {
+      look_for_member(link, *state, *node, now);
+    }
+  }
+  std::erase_if(links_, [&](const auto& one) {
+    const Link& link = one.second;
+    return !link.is_expected && link.report() == nullptr &&
+           (!link.heard || link.heard->is_stopping || now >= *link.quiet_since + kStrangerPatience);
+  });
+}
+
+// A member is gone at once if it has said that it stops, or if an empty node has its address.
+void Links::look_for_member(Link& link, const State& state, const Node& node, Instant now) const {
+  const Report* report = link.report();
+  if (report != nullptr && (is_member(state, node, *report) || report->disk == node.disk)) {
+    link.absent_since.reset();
+    link.is_gone = false;
+    return;
+  }
+  link.absent_since = link.absent_since.value_or(now);
+  const bool has_stopped =
+      link.heard && link.heard->is_stopping && is_member(state, node, *link.heard);
+  link.is_gone = has_stopped || (report != nullptr && report->is_applicant()) ||
+                 now - *link.absent_since >= patience_;
+}
+
+Links::Link* Links::find(const Address& address) {
+  const auto found = links_.find(address);
+  return found == links_.end() ? nullptr : &found->second;
+}
+
+void Links::connected(const Address& address, const ProcessId& process) {
+  if (Link* link = find(address)) {
+    link->contact = Contact::kReports;
+    link->process = process;
+    link->told.reset();
+  }
+}
+
+void Links::disconnected(const Address& address, Contact why) {
+  if (Link* link = find(address)) {
+    link->contact = why;
+  }
+}
+
+void Links::hear(const Address& from, const ProcessId& process, Report report) {
+  const auto is_stranger = [](const auto& one) { return !one.second.is_expected; };
+  if (!links_.contains(from) &&
+      (from == self_ ||
+       std::cmp_greater_equal(std::ranges::count_if(links_, is_stranger), kStrangersMax))) {
+    return;
+  }
+  Link& link = links_[from];
+  const bool is_late = link.heard && link.reporter == process && link.heard->number > report.number;
+  if (is_late || (link.report() != nullptr && link.process != process)) {
+    return;
+  }
+  link.reporter = process;
+  link.heard = std::move(report);
+  link.quiet_since.reset();
+}
+
+void Links::lost(const Address& address) {
+  if (Link* link = find(address)) {
+    link->told.reset();
+  }
+}
+
+std::vector<std::pair<Address, Report>> Links::take_reports(const Report& own,
+                                                            const std::optional<State>& state,
+                                                            Instant now) {
+  std::vector<std::pair<Address, Report>> reports;
+  for (auto& [address, link] : links_) {
+    if (link.contact != Contact::kReports) {
+      continue;
+    }
+    Report report = own;
+    if (const Report* heard = link.report(); heard != nullptr && heard->version < own.version) {
+      report.state = state;
+    }
+    if (link.told != report || now >= link.repeat_at) {
+      link.told = report;
+      link.repeat_at = now + kRepeatInterval;
+      report.number = ++reports_;
+      reports.emplace_back(address, std::move(report));
+    }
+  }
+  return reports;
+}
+
+std::vector<Address> Links::addresses() const {
+  std::vector<Address> all;
+  all.reserve(links_.size());
+  for (const auto& [address, link] : links_) {
+    all.push_back(address);
+  }
+  return all;
+}
+
+const Report* Links::report_from(const Address& address) const {
+  const auto found = links_.find(address);
+  return found == links_.end() ? nullptr : found->second.report();
+}
+
+void Links::for_each_report(const std::function<void(const Report&)>& visit) const {
+  for (const auto& [address, link] : links_) {
+    if (const Report* report = link.report()) {
+      visit(*report);
+    }
+  }
+}
+
+Peers Links::peers() const {
+  Peers all;
+  for (const auto& [address, link] : links_) {
+    Peer& peer = all[address];
+    peer.is_gone = link.is_gone;
+    if (const Report* report = link.report()) {
+      peer.contact = Contact::kReports;
+      peer.report = *report;
+    } else if (link.contact != Contact::kReports) {
+      peer.contact = link.contact;
+    }
+  }
+  return all;
+}
+
+}  // namespace godwit::membership

@@ -1,0 +1,36 @@
+#include "cluster/membership/report.h"
+
+#include <algorithm>
+
+namespace godwit::membership {
+
+const Peer& peer_at(const Peers& peers, const Address& address) {
+  static const Peer kSilent;
+  const auto found = peers.find(address);
+  return found == peers.end() ? kSilent : found->second;
+}
+
+bool is_member(const State& state, const Node& node, const Report& report) {
+  return !report.is_applicant() && report.foundation == state.foundation &&
+         report.node == node.id && node.may_have(report.disk);
+}
+
+const Report* report_of(const State& state, const Peers& peers, const Node& node) {
+  const Peer& peer = peer_at(peers, node.address);
+  return peer.contact == Contact::kReports && is_member(state, node, peer.report) ? &peer.report
+                                                                                  : nullptr;
+}
+
+const Report* current_report_of(const State& state, const Peers& peers, const Node& node) {
+  const Report* report = report_of(state, peers, node);
+  return report != nullptr && report->version == state.version ? report : nullptr;
+}
+
+bool is_reached(const State& state, const Peers& peers, const Node& node) {
+  return std::ranges::any_of(state.nodes, [&](const Node& other) {
+    const Report* report = current_report_of(state, peers, other);
+    return report != nullptr && std::ranges::count(report->reached, node.id) > 0;
+  });
+}
+
+}  // namespace godwit::membership
