@@ -5,8 +5,9 @@
   mutants.py --clean DIR       checks that no program or library of a build has a planted bug
 
 A bug is found when a scenario (build/mutants/bin/raft_scenarios) or a simulator (godwit_sim,
-godwit_session_sim, godwit_server_sim, godwit_member_sim, godwit_node_sim, godwit_cluster_sim,
-godwit_storm_sim, model_check_nodes, model_check_store, N seeds each) fails with it, also by a CHECK. Fails if one survives.
+godwit_session_sim, godwit_server_sim, godwit_member_sim, godwit_scale_sim, godwit_node_sim,
+godwit_cluster_sim, godwit_storm_sim, model_check_nodes, model_check_store, N seeds each) fails with it, also by a
+CHECK. Fails if one survives.
 """
 
 import argparse
@@ -31,7 +32,8 @@ OF_SNAPSHOTS = {211, 359, 360, 361}
 # These bugs need several brokers.
 OF_THE_CLUSTER = {*range(332, 337), 340, 341, *range(362, 400), *range(412, 430)}
 OF_THE_MODEL = {*range(382, 385), *range(417, 421)}  # These bugs show without any fault.
-OF_MEMBERSHIP = range(500, 600)  # These bugs need disks that vanish.
+OF_MEMBERSHIP = range(500, 520)  # These bugs need disks that vanish.
+OF_SCALING = range(520, 600)  # These bugs need nodes that come and go.
 OF_STORMS = {395, 427}  # These bugs need a load that makes a node slow.
 OF_THE_STORE = {422, 423}  # These bugs show without any fault, in a single node with its store.
 # These bugs run only when they are named. They take tens of thousands of seeds or are never found,
@@ -106,6 +108,8 @@ def find(mutant, options):
     found = None
     if mutant.number in OF_SNAPSHOTS:
         return find_by_seed("godwit_server_sim", mutant, options, SECONDS_MAX)
+    if mutant.number in OF_SCALING:
+        return find_by_seed("godwit_scale_sim", mutant, options, SECONDS_MAX)
     if mutant.number in OF_MEMBERSHIP:
         return find_by_seed("godwit_member_sim", mutant, options, SECONDS_MAX)
     if mutant.number in OF_STORMS:

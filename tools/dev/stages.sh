@@ -2,7 +2,7 @@
 # The stages of `./dev test`. Each is a function stage_<name> that builds what it needs.
 
 readonly SIMULATORS=(raft_scenarios godwit_sim godwit_session_sim godwit_server_sim godwit_member_sim
-  godwit_node_sim godwit_cluster_sim godwit_storm_sim model_check_store model_check_nodes)
+  godwit_scale_sim godwit_node_sim godwit_cluster_sim godwit_storm_sim model_check_store model_check_nodes)
 # The simulators are built once, with planted bugs that are all off until a flag names one.
 readonly SIMULATORS_BIN=build/mutants/bin
 
@@ -102,6 +102,7 @@ stage_sim() {
   searched "simulator: sessions over crashes" godwit_session_sim --count 3000
   searched "simulator: replicas that come back by snapshots" godwit_server_sim --count 300
   searched "simulator: disks that vanish" godwit_member_sim --count 1500
+  searched "simulator: nodes that come and go" godwit_scale_sim --count 400
   searched "simulator: a broker and its clients over crashes" godwit_node_sim --count 2500
   searched "simulator: three brokers and their clients" godwit_cluster_sim --count 1500
   searched "simulator: storms" godwit_storm_sim --count 16

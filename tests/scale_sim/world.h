@@ -1,0 +1,12 @@
+// One run of the simulator of scaling. A seed decides everything; README.md lists the events.
+#pragma once
+
+#include <cstdint>
+
+#include "tests/testkit/seeds.h"
+
+namespace godwit::scale_sim {
+
+[[nodiscard]] testkit::SeedOutcome run_world(std::uint64_t seed, bool readable);
+
+}  // namespace godwit::scale_sim
