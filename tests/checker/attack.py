@@ -18,7 +18,7 @@ from harness.broker import PortSource
 
 TOP = pathlib.Path(__file__).resolve().parents[2]
 sys.path.append(str(TOP / "tools"))
-from local_cluster import LocalCluster, Ports  # noqa: E402
+from local_cluster import NODES_MAX, LocalCluster, Ports  # noqa: E402
 
 EVIDENCE = TOP / "build" / "checker"
 # The queues of offline sessions must not drop messages, because the judge would count them as lost.
@@ -31,8 +31,8 @@ HURRY_SECONDS = (0.1, 0.6)
 # After this share of the faults, the run waits until clients and rates are back to normal, because
 # the judge must see a recovery.
 CALM_SHARE = 0.5
-HEAD = ("row", "fault", "in flight", "answered after s", "acknowledged", "lost", "again", "with cause",
-        "elections", "rate before")
+HEAD = ("row", "fault", "in flight", "answered after s", "pause s", "acknowledged", "lost", "again",
+        "with cause", "elections", "rate before")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -97,8 +97,8 @@ class Found:
         after = part.get("answered_after")
         return (number, name, str(part.get("in_flight", "")),
                 "" if after is None else "never" if after < 0 else f"{after:.1f}",
-                f"{part['acknowledged']:,}", str(part["lost"]), str(part["duplicated"]),
-                str(part["again"] - part["duplicated"]), elections, rate)
+                f"{part['pause']:.1f}", f"{part['acknowledged']:,}", str(part["lost"]),
+                str(part["duplicated"]), str(part["again"] - part["duplicated"]), elections, rate)
 
     def sentence(self) -> str:
         return {0: "nothing was wrong", 1: "FAILED", 3: "NOT JUDGED: too little happened"}[self.status]
@@ -117,7 +117,7 @@ def make_cluster(godwit: pathlib.Path, folder: pathlib.Path, users: pathlib.Path
     """Returns a cluster whose nodes reach each other through the ports of Links, or directly."""
     source = PortSource()
     ports = [Ports(source.take(), source.take(), source.take(), source.take() if on_links else None)
-             for _ in range(3)]
+             for _ in range(NODES_MAX)]
     settings = [*SETTINGS, "--password-file", str(users)]
     return LocalCluster(str(godwit), folder, ports, settings)
 
@@ -158,7 +158,7 @@ def attack(plan: Plan, programs: Programs, folder: pathlib.Path) -> Found:
     # The relays take CPU time from the nodes, and so limit the rate.
     on_links = any(fault.on_links for fault in plan.faults)
     cluster = make_cluster(programs.godwit, folder, user_file(programs.godwit, folder), on_links)
-    relays = Links(cluster.nodes) if on_links else contextlib.nullcontext()
+    relays = Links(cluster.all_nodes) if on_links else contextlib.nullcontext()
     struck = []
     trouble = ""
     with ground_of(plan, cluster, programs) as ground, relays as links:

@@ -29,6 +29,8 @@ class Nemesis:
     def __init__(self, cluster, links, crowd, seed: int, ground=None):
         """`ground` is needed only for disk faults."""
         self.nodes = cluster.nodes
+        self.spares = cluster.all_nodes[len(cluster.nodes):]  # These run only during a fault.
+        self.godwit = cluster.godwit
         self.links = links
         self.crowd = crowd
         self.chance = random.Random(seed)

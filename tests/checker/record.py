@@ -15,7 +15,7 @@ PAGE = TOP / "docs" / "durability.md"
 BEGIN = "<!-- made by ./dev check-cluster --write -->"
 HEAD = ("Row", "Fault", "Struck", "In flight", "Acknowledged", "Lost", "Again, with cause",
         "Again, without", "All answered after, median", "longest", "Healed: all in after, longest",
-        "as much as before, longest")
+        "as much as before, longest", "Pause, longest")
 HEALING = ("all_in_after", "as_usual_after")
 COLUMNS = ("struck", "in_flight", "acknowledged", "lost", "with_cause", "without")
 
@@ -29,6 +29,7 @@ def of(part: dict) -> dict:
         "without": part["duplicated"],
         # This histogram counts faults by seconds until all answers came; "inf" means never.
         "answered_after": {"inf" if after < 0 else f"{after:.1f}": 1},
+        "pause": {f"{part['pause']:.1f}": 1},
         # The healing time is unknown if the next fault came first.
         **{name: {f"{part[name]:.1f}": 1} for name in HEALING if part[name] >= 0},
     }
@@ -62,7 +63,7 @@ def table(sums: dict) -> list:
         if found:
             numbers = [f"{found[name]:,}" for name in COLUMNS]
             lines.append(line([fault.row, fault.told, *numbers, *seconds(found["answered_after"]),
-                               *(seconds(found.get(name, {}))[1] for name in HEALING)]))
+                               *(seconds(found.get(name, {}))[1] for name in (*HEALING, "pause"))]))
     return lines
 
 

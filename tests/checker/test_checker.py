@@ -22,7 +22,7 @@ from harness.broker import Broker, PortSource  # noqa: E402
 GODWIT = programs.find_godwit(os.environ.get("GODWIT_BIN"))
 CHECKER = GODWIT and GODWIT.parent / "godwit_checker"
 BROKERS = settings.load(programs.BENCH / "bench.toml").brokers
-SECONDS_MAX = 60
+SECONDS_MAX = 120
 NO_DISKS = ground.why_not()
 NO_GODWIT = "there is no godwit: build the release, or set GODWIT_BIN"
 # An attack with too little in flight proves nothing, so the test tries up to this many.
@@ -40,6 +40,9 @@ class Cluster(unittest.TestCase):
 
     def test_keeps_its_word_when_a_node_loses_its_disk(self):
         self.attack("lose-disk")
+
+    def test_keeps_its_word_while_nodes_come_and_go(self):
+        self.attack("grow", "scale", "shrink", "alone")
 
     def test_keeps_its_word_and_its_leaders_in_a_storm(self):
         self.attack("storm")

@@ -17,7 +17,8 @@ import strikes  # noqa: E402
 
 def part(in_flight=200, after=1.25, lost=0, healed=-1) -> dict:
     return {"in_flight": in_flight, "answered_after": after, "acknowledged": 1000, "lost": lost,
-            "again": 7, "duplicated": 0, "all_in_after": healed, "as_usual_after": healed}
+            "again": 7, "duplicated": 0, "all_in_after": healed, "as_usual_after": healed,
+            "pause": 0.42}
 
 
 def run(*parts, elections=1):
@@ -37,12 +38,12 @@ class Record(unittest.TestCase):
         record.add(self.path, run(part(), part(after=0.31)))
         record.add(self.path, run(part(after=-1)))
         [line] = record.table(counts.load(self.path))[2:]
-        self.assertIn("| 3 | 600 | 3,000 | 0 | 21 | 0 | 1.2 s | never |  |  |", line)
+        self.assertIn("| 3 | 600 | 3,000 | 0 | 21 | 0 | 1.2 s | never |  |  | 0.4 s |", line)
 
     def test_says_how_long_healing_took_where_it_was_seen(self):
         record.add(self.path, run(part(healed=2.04), part(), part(healed=0.5)))
         [line] = record.table(counts.load(self.path))[2:]
-        self.assertTrue(line.endswith("| 2.0 s | 2.0 s |"), line)
+        self.assertTrue(line.endswith("| 2.0 s | 2.0 s | 0.4 s |"), line)
 
     def test_leaves_out_what_met_too_little_but_never_a_loss(self):
         record.add(self.path, run(part(in_flight=99), part(in_flight=99, lost=4)))

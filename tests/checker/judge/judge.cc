@@ -43,6 +43,7 @@ void print_part(const Judge& judge, const Verdict& verdict, std::size_t i) {
         .number("as_usual_after", seconds_between(fault.healed_ns, fault.as_usual_ns));
   }
   line.count("acknowledged", part.acknowledged)
+      .number("pause", static_cast<double>(part.pause_ns) / kSecond)
       .count("refused", part.refused)
       .count("deliveries", part.deliveries)
       .count("again", part.again)

@@ -56,6 +56,9 @@ void Tally::see_answer(const Event& event, const Bench& bench, Part& part) {
   const bool is_later =
       publish != nullptr && publish->received_by > 0 && publish->received_by != event.connection;
   part.completed += is_later ? 1 : 0;
+  if (publish != nullptr && publish->repeats == 0 && !is_later) {
+    part.pause_ns = std::max(part.pause_ns, event.at_ns - publish->invoked_ns);
+  }
 }
 
 void Tally::see_delivery(const Event& event, const Bench& bench, Part& part) {

@@ -26,6 +26,8 @@ struct Part {
   std::uint64_t completed = 0;   // PUBREL resent by a publisher on a new connection.
   std::uint64_t wraps = 0;       // Wrap-arounds of packet ids.
   std::uint64_t claimed = 0;     // Sessions that another user asked for in vain.
+  // The longest time until a publish was answered on the connection on which it was sent.
+  std::uint64_t pause_ns = 0;
 };
 
 class Tally final : public Rule {

@@ -50,6 +50,4 @@ GAPS = [
     Gap("R05", "nodes stand still", "for six to nine seconds; for half a second and for a minute a node "
         "alone (tests/faults)"),
     Gap("R07", "nodes of two versions", "without load: tests/clients/test_mixed_versions.py"),
-    Gap("R09", "members come and go",
-        "a lost node is replaced (R08); the addresses of a cluster stay as they are", "not done"),
 ]
