@@ -45,7 +45,7 @@ metadata:
   name: godwit
   labels: {app: godwit}
 spec:
-  replicas: 3
+  replicas: 3  # Or 4 or 5, with nothing else changed: see docs/operations/scaling.md.
   serviceName: godwit-nodes
   # They wait for each other at the first start, so they must not start one by one.
   podManagementPolicy: Parallel
@@ -116,7 +116,7 @@ spec:
             periodSeconds: 2
             failureThreshold: 2
           lifecycle:
-            # Nobody new is sent here by the time SIGTERM comes; that drains and stops, and never leaves.
+            # Nobody new is sent here by the time SIGTERM comes; the node then gives its votes away, and stays a member.
             preStop:
               exec: {command: [sleep, "5"]}
           resources:

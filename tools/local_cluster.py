@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Runs a cluster of three Godwit nodes on this machine, for `./dev cluster` and for tests.
+"""Runs a cluster of three to five Godwit nodes on this machine, for `./dev cluster` and for tests.
 
     cluster = LocalCluster(godwit, folder)
     cluster.start()
@@ -24,7 +24,8 @@ import urllib.error
 import urllib.request
 from typing import Any
 
-NODES = 3
+NODES = 3  # These found the cluster.
+NODES_MAX = 5
 READY_SECONDS = 60
 LOOK_SECONDS = 0.2
 
@@ -41,7 +42,7 @@ class Ports:
 
 def in_a_row(first=Ports()):
     """Returns consecutive ports for all nodes, beginning with `first`."""
-    return [Ports(first.mqtt + i, first.http + i, first.cluster + i) for i in range(NODES)]
+    return [Ports(first.mqtt + i, first.http + i, first.cluster + i) for i in range(NODES_MAX)]
 
 
 class Node:
@@ -68,6 +69,10 @@ class Node:
     def runs(self):
         return self.process is not None and self.process.poll() is None
 
+    @property
+    def address(self) -> str:
+        return f"127.0.0.1:{self.ports.cluster}"
+
     def page(self, name):
         """Returns a page of the node's HTTP server, or "" after an error or a timeout."""
         try:
@@ -87,11 +92,11 @@ class Node:
 
     def replicas(self) -> dict[str, Any]:
         """Returns what the node says about its own replicas, or nothing if it does not say yet."""
-        nodes = self.view().get("nodes")
-        return (nodes[self.number - 1].get("replicas") or {}) if nodes else {}
+        own = [one for one in self.view().get("nodes", ()) if one["address"] == self.address]
+        return (own[0].get("replicas") or {}) if own else {}
 
     def is_whole(self) -> bool:
-        """Returns whether the node has a replica of every group, and all of them vote."""
+        """Returns whether the node has a replica of every group, and none of them is new."""
         replicas = self.replicas()
         return bool(replicas) and replicas["copying"] == replicas["missing"] == 0
 
@@ -123,12 +128,14 @@ class Node:
 class LocalCluster:
     """Nodes on loopback addresses that accept every client of this machine."""
 
-    def __init__(self, godwit, folder, ports=None, arguments=()):
+    def __init__(self, godwit, folder, ports=None, arguments=(), count=NODES):
+        """There is a node for each of `ports`. The first `count` are `nodes`, which start."""
         folder = pathlib.Path(folder)
         ports = ports or in_a_row()
-        members = " ".join(f"127.0.0.1:{one.cluster}" for one in ports)
+        members = " ".join(f"127.0.0.1:{one.cluster}" for one in ports[:NODES])
         cluster_id = self._cluster_id(folder)
-        self.nodes = []
+        self.godwit = godwit
+        self.all_nodes = []
         for number, its in enumerate(ports, start=1):
             settings = {
                 "cluster.members": members,
@@ -142,7 +149,8 @@ class LocalCluster:
             for name, value in settings.items():
                 command += ["--set", f"{name}={value}"]
             command += arguments
-            self.nodes.append(Node(number, command, folder / f"node-{number}", its))
+            self.all_nodes.append(Node(number, command, folder / f"node-{number}", its))
+        self.nodes = self.all_nodes[:count]
 
     @staticmethod
     def _cluster_id(folder):
@@ -177,21 +185,22 @@ class LocalCluster:
 
     def stop(self):
         """Stops all nodes gracefully and at the same time."""
-        for node in self.nodes:
+        for node in self.all_nodes:
             node.stop()
-        for node in self.nodes:
+        for node in self.all_nodes:
             node.wait()
 
 
 class Console:
     """Says when a node ends or is ready again, and obeys the lines of standard input."""
 
-    COMMANDS = "Type `kill 2` to kill node 2, `start 2` to start it again, `status` to see all nodes."
+    COMMANDS = ("Type `kill 2` or `stop 2` to end node 2, `start 2` to start it again, `start 4` to add a "
+                "node, `remove 4` to take it out, `rebalance` to spread the clients, `status` to see all.")
 
     def __init__(self, godwit: str, nodes: list[Node]) -> None:
         self._godwit = godwit
         self._nodes = {str(node.number): node for node in nodes}
-        self._running = set(nodes)
+        self._running = {node for node in nodes if node.runs}
         self._starting: dict[Node, str] = {}  # What each of them was last said to wait for.
         self._has_input = sys.stdin is not None
         self._typed = b""
@@ -232,26 +241,32 @@ class Console:
 
     def _obey(self, words: list[str]) -> None:
         node = self._nodes.get(words[1]) if len(words) == 2 else None
-        if words == ["status"]:
-            self._show_status()
+        if words in (["status"], ["rebalance"]):
+            self._ask_cluster(words)
+        elif node and words[0] == "remove":
+            self._ask_cluster(["remove", node.address], but=node)
         elif node and words[0] == "kill" and node.runs:
             node.kill()
+        elif node and words[0] == "stop" and node.runs:
+            node.stop()
         elif node and words[0] == "start" and not node.runs:
             node.start()
             self._running.add(node)
             self._starting[node] = ""
-        elif node and words[0] in ("kill", "start"):
+        elif node and words[0] in ("kill", "stop", "start"):
             self._say(f"node {node.number} {'runs already' if node.runs else 'does not run'}")
         elif words:
             self._say(self.COMMANDS)
 
-    def _show_status(self) -> None:
-        node = next((node for node in self._nodes.values() if node.runs), None)
+    def _ask_cluster(self, words: list[str], but: Node | None = None) -> None:
+        """Runs `godwit cluster` against a node that runs."""
+        node = next((node for node in self._nodes.values() if node.runs and node is not but), None)
         if node is None:
             self._say("no node runs")
             return
-        subprocess.run([self._godwit, "cluster", "status", "--http", f"127.0.0.1:{node.ports.http}"],
-                       stdin=subprocess.DEVNULL, check=False)
+        where = (["--http", f"127.0.0.1:{node.ports.http}"] if words == ["status"]
+                 else ["--directory", str(node.folder)])
+        subprocess.run([self._godwit, "cluster", *words, *where], stdin=subprocess.DEVNULL, check=False)
 
     def _look(self) -> None:
         for node in [node for node in self._running if not node.runs]:
@@ -260,7 +275,7 @@ class Console:
             code = node.process.returncode
             how = f"by signal {-code}" if code < 0 else f"with exit code {code}; see {node.log}"
             self._say(f"node {node.number} has ended {how}. `start {node.number}` starts it again; "
-                      f"if you delete {node.folder} first, the other two fill it.")
+                      f"if you delete {node.folder} first, the others fill it.")
         for node, told in list(self._starting.items()):
             if node.is_ready():
                 del self._starting[node]
@@ -272,9 +287,9 @@ class Console:
 
 def main():
     parser = argparse.ArgumentParser(
-        prog="./dev cluster", description="Three nodes on this machine; Ctrl-C stops them."
+        prog="./dev cluster", description="A cluster on this machine; Ctrl-C stops it."
     )
-    parser.add_argument("nodes", nargs="?", type=int, choices=[NODES], default=NODES)
+    parser.add_argument("nodes", nargs="?", type=int, choices=range(NODES, NODES_MAX + 1), default=NODES)
     parser.add_argument("--godwit", required=True, help=argparse.SUPPRESS)
     parser.add_argument("--folder", default="godwit-cluster", help="where they keep their data")
     parser.add_argument("--port", type=int, default=Ports.mqtt, help="of the first; the others follow")
@@ -288,7 +303,7 @@ def main():
     for ending in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(ending, signal.default_int_handler)
     ports = in_a_row(Ports(arguments.port, arguments.http_port, arguments.cluster_port))
-    cluster = LocalCluster(arguments.godwit, arguments.folder, ports)
+    cluster = LocalCluster(arguments.godwit, arguments.folder, ports, count=arguments.nodes)
     cluster.start()
     try:
         cluster.wait_until_ready()
@@ -298,7 +313,7 @@ def main():
                 f"http://127.0.0.1:{node.ports.http}/metrics   data {node.folder}   log {node.log}"
             )
         print("Ctrl-C stops them; what they keep stays for the next time.", flush=True)
-        Console(arguments.godwit, cluster.nodes).run()
+        Console(arguments.godwit, cluster.all_nodes).run()
     except KeyboardInterrupt:
         print("\nstopping")
     except RuntimeError as error:

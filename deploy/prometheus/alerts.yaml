@@ -36,8 +36,8 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} of three nodes answer: {{ $labels.job }} {{ $labels.fingerprint }}"
-          action: "Clients go on with the other two. Bring it back before another one fails: then nothing is acknowledged."
+          summary: "{{ $value }} nodes answer, and the cluster has more: {{ $labels.job }} {{ $labels.fingerprint }}"
+          action: "Clients go on with the others. Bring it back before another one fails. If it is gone for good, run `godwit cluster remove`."
       - alert: GodwitShardsWithoutLeader
         expr: |
           sum by (job, namespace, cluster, fingerprint) (
@@ -57,18 +57,21 @@ groups:
           summary: "Only {{ $value }} shards have a leader: {{ $labels.job }} {{ $labels.fingerprint }}"
           action: "Their clients wait. A majority of the nodes has to run and reach each other: see peer_unreachable in the logs."
       - alert: GodwitNodeNotReady
-        expr: max without (reason) (godwit_not_ready) == 1
+        expr: max without (reason) (godwit_not_ready{reason!="rebalancing"}) == 1
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} runs but is not ready for clients"
           action: "Its /readyz and godwit_not_ready say why. docs/clustering.md explains each reason."
       - alert: GodwitNodesCutOff
-        expr: godwit_peers_up < 2
+        expr: |
+          godwit_peers_up < ignoring (fingerprint) (godwit_cluster_nodes - 1)
+          or
+          (godwit_peers_up < 2 unless ignoring (fingerprint) godwit_cluster_nodes)
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} reaches {{ $value }} of two other nodes"
+          summary: "{{ $labels.instance }} reaches only {{ $value }} other nodes"
           action: "Look at the other nodes and the network between them; the log says peer_unreachable and why."
       - alert: GodwitNodeRefused
         expr: godwit_peers_refusing > 0
@@ -89,8 +92,17 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} says that a node or shard cannot be replaced: {{ $labels.reason }}"
+          summary: "{{ $labels.instance }} says that a change of the cluster cannot go on: {{ $labels.reason }}"
           action: "`godwit cluster status` names the node that is in the way, and says what to do."
+      - alert: GodwitClusterHasOneVote
+        # A node alone has no godwit_peers_up.
+        expr: |
+          max by (job, namespace, cluster, fingerprint) (godwit_cluster_nodes and ignoring (fingerprint) godwit_peers_up) < 3
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "A cluster has only {{ $value }} nodes, and one of them votes: {{ $labels.job }} {{ $labels.fingerprint }}"
+          action: "An acknowledged message may be on one disk only. Add nodes, or go on to one node: see docs/operations/scaling.md."
       - alert: GodwitPeerHandshakesFail
         expr: irate(godwit_peer_handshakes_failed_total[5m]) > 0 and godwit_peer_handshakes_failed_total
         for: 2m

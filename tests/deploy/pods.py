@@ -133,6 +133,13 @@ class Pods:
     def _ip(self, space, *words):
         run("ip", "-n", self._space(space), *words)
 
+    def scale_up(self, count: int):
+        """Makes further pods, and starts them."""
+        for number in range(self._count, count):
+            self._count += 1
+            self._connect(number)
+            self.start(number)
+
     def _connect(self, number: int):
         run("ip", "netns", "add", self._space(number))
         self._ip("fabric", "link", "add", f"pod{number}", "type", "veth", "peer", "name", "eth0",
@@ -218,17 +225,19 @@ class Pods:
                 f"{context['runAsUser']}:{context['runAsGroup']}",
                 "\n".join(f"{folder} {path}" for path, folder in volumes.items()), *command]
 
-    def start(self, number: int):
+    def _command(self, number: int, arguments) -> tuple[list, dict]:
         environment = self.manifest.environment(self.name(number), self._secrets)
-        arguments = self.manifest.container["args"]
         if self._image_root:
             command = self._in_image(number, ENTRYPOINT, *arguments)
         else:
             command = self.inside(number, self._program, *arguments)
             environment = {name: self._placed(number, value) for name, value in environment.items()}
+        return command, {"PATH": os.environ["PATH"], **environment}
+
+    def start(self, number: int):
+        command, environment = self._command(number, self.manifest.container["args"])
         with open(self._folder / f"{self.name(number)}.log", "ab") as log:
-            self.processes[number] = subprocess.Popen(
-                command, env={"PATH": os.environ["PATH"], **environment}, stderr=log)
+            self.processes[number] = subprocess.Popen(command, env=environment, stderr=log)
 
     def probe(self, number: int, name: str) -> bool:
         get = self.manifest.container[name]["httpGet"]
@@ -239,6 +248,11 @@ class Pods:
         url = f"http://{self._addresses[number]}:{port}{get['path']}"
         return subprocess.run(self.inside(number, "python3", "-c", script, url), check=False,
                               capture_output=True).returncode == 0
+
+    def execute(self, number: int, *arguments) -> subprocess.CompletedProcess:
+        """Runs godwit in a pod, as `kubectl exec` does."""
+        command, environment = self._command(number, arguments)
+        return subprocess.run(command, env=environment, check=False, capture_output=True, text=True)
 
     def lose_volume(self, number: int):
         """Gives a pod that does not run a new, empty volume."""

@@ -50,7 +50,7 @@ class Fleet:
 
     def add(self, name, job="godwit", has_fingerprint=True, leads=(22, 21, 21)):
         for number, led in enumerate(leads, start=1):
-            metrics = {**WELL, "godwit_shards_led": led}
+            metrics = {**WELL, "godwit_shards_led": led, "godwit_peers_up": len(leads) - 1}
             if has_fingerprint:
                 metrics[f"godwit_cluster_nodes fingerprint={name}"] = len(leads)
             if len(leads) == 1:
@@ -135,6 +135,20 @@ class Alerts(unittest.TestCase):
         fleet.nodes["a1"]["godwit_not_ready reason=other_nodes"] = during(1, 2, 1)
         fleet.nodes["a1"]["godwit_not_ready reason=leaders"] = during(2, 6, 1)
         self.expect(fleet, {2.5: [], 3.5: ["NodeNotReady job=godwit instance=a1"], 6.5: []})
+
+    def test_five_nodes_ring_when_two_are_scaled_away_until_they_are_removed(self):
+        fleet = Fleet().add("a", leads=(22, 21, 21, 0, 0))
+        fleet.nodes["a1"]["godwit_not_ready reason=rebalancing"] = during(0, 4, 1)
+        fleet.lose(4, "a4", "a5")
+        for name in ("a1", "a2", "a3"):
+            fleet.nodes[name]["godwit_peers_up"] = during(0, 4, 4, otherwise=2)
+            fleet.nodes[name]["godwit_cluster_nodes fingerprint=a"] = during(0, 8, 5, otherwise=3)
+        cut_off = [f"NodesCutOff job=godwit instance=a{number}" for number in (1, 2, 3)]
+        self.expect(fleet, {3.5: [], 6: ["NodeDown job=godwit fingerprint=a", *cut_off], 9: []})
+
+    def test_two_nodes_ring_after_half_an_hour(self):
+        fleet = Fleet().add("a", leads=(64, 0)).add("alone", leads=[64])
+        self.expect(fleet, {20: [], 35: ["ClusterHasOneVote job=godwit fingerprint=a"]})
 
     def test_a_replacement_that_waits_rings(self):
         fleet = Fleet().add("a")

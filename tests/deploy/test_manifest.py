@@ -1,5 +1,6 @@
 """Runs three pods on one machine, as the manifest describes them."""
 
+import concurrent.futures
 import os
 import pathlib
 import secrets
@@ -43,7 +44,7 @@ class StatefulSet(unittest.TestCase):
         manifest = Manifest(TOP / "deploy" / "kubernetes.yaml")
         service = manifest.set["spec"]["serviceName"]
         name = manifest.set["metadata"]["name"]
-        make_certificates(folder / "certificates", [f"{name}-{i}.{service}" for i in range(3)])
+        make_certificates(folder / "certificates", [f"{name}-{i}.{service}" for i in range(5)])
         (folder / "users").mkdir()
         subprocess.run([program(), "passwd", folder / "users" / "passwords", "device",
                         "--stdin"], input=b"secret\n", check=True, capture_output=True)
@@ -105,6 +106,23 @@ class StatefulSet(unittest.TestCase):
         while words not in self.pods.log(number):
             self.assertLess(time.monotonic(), deadline, self.pods.log(number))
             time.sleep(0.1)
+
+    def test_pods_scale_to_five_and_back(self):
+        for number in range(3):
+            self.pods.start(number)
+        self.wait_until_ready(range(3))
+        self.pods.scale_up(5)
+        self.wait_until_ready([3, 4])
+        self.hears(4, 0)
+        self.wait_for_log(4, "event=votes_moved")
+
+        with concurrent.futures.ThreadPoolExecutor() as both:
+            self.assertEqual(list(both.map(self.pods.stop, (3, 4))), [0, 0])
+        for name in map(self.pods.name, (4, 3)):
+            done = self.pods.execute(0, "cluster", "remove", name)
+            self.assertIn(f"{name}.godwit-nodes:7000 is removed.", done.stdout, done.stderr)
+        self.pods.kill(0)
+        self.hears(1, 2)
 
     def test_pods_outlive_late_and_wrong_names_and_a_lost_volume(self):
         # The last pod has no name yet, so no cluster is founded.
