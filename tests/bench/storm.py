@@ -2,7 +2,7 @@
 """Measures loads that must not move a leader, and prints the tables of docs/performance.md.
 
   storm.py                 all parts, about forty minutes
-  storm.py --parts curve   one part: curve, table, large, passwords, replacement or idle
+  storm.py --parts curve   one part: curve, table, large, passwords, replacement, rebalance or idle
   storm.py --write         also puts the tables of these parts into the page
 
 Exit status: 0 fine, also when a figure is missed; 1 a leader or a message was lost; 2 it could not
@@ -23,7 +23,7 @@ from collections.abc import Iterator
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE), str(HERE.parent / "faults")]
 
-from harness import measure, procfs, programs, replacement, settings, storms  # noqa: E402
+from harness import measure, procfs, programs, rebalance, replacement, settings, storms  # noqa: E402
 from harness.broker import Broker, PortSource  # noqa: E402
 from harness.cluster import Cluster  # noqa: E402
 from marks import line, replaced  # noqa: E402
@@ -176,6 +176,20 @@ class Bench:
                       f"{seen['elapsed_s']:.1f} s", f"{before / 1000:.1f} ms", f"{during / 1000:.1f} ms",
                       f"{during / before:.2f} ×"])]
 
+    def rebalance(self) -> list[str]:
+        head = ["Clients", "Reconnects", "Took", "Connections afterwards", "p99 of others, before",
+                "meanwhile", "Ratio"]
+        cluster = Cluster(None, {"@GODWIT@": str(self._godwit)}, self._ports)
+        cluster.name_nodes_to_clients()
+        with cluster:
+            seen = rebalance.of_one_full_node(measure.Load(self._load, cluster), cluster, str(self._godwit))
+        self._note("rebalance", seen | {"quorums_lost": 0, "needless_elections": 0})
+        before, during = seen["others_p99_us"], seen["others_beside_p99_us"]
+        return [line(head), line(["---:"] * len(head)),
+                line([f"{rebalance.CLIENTS:,}", f"{seen['reconnects']:,}", f"{seen['elapsed_s']:.0f} s",
+                      " / ".join(f"{count:,}" for count in seen["connections"]), f"{before / 1000:.1f} ms",
+                      f"{during / 1000:.1f} ms", f"{during / before:.2f} ×"])]
+
     def idle(self) -> list[str]:
         """The programs run side by side, so that a change of the machine's load meets both."""
         named = {"this one": self._godwit} | ({"earlier": self._earlier} if self._earlier else {})
@@ -196,7 +210,7 @@ class Bench:
         return lines
 
 
-PARTS = ("curve", "table", "large", "passwords", "replacement", "idle")
+PARTS = ("curve", "table", "large", "passwords", "replacement", "rebalance", "idle")
 
 
 def milliseconds(microseconds: float) -> str:

@@ -55,6 +55,15 @@ def status_of(node, *flags):
     return run("cluster", "status", "--http", f"{HOST}:{node.ports.http}", *flags)
 
 
+def steer(node, *words):
+    """Runs `godwit cluster` on the machine of the node."""
+    return run("cluster", *words, "--directory", str(node.folder))
+
+
+def votes_of(*nodes):
+    return [node.replicas().get("voting", 0) for node in nodes]
+
+
 def set_aside(node):
     """Kills the node and moves its directory away. Returns where it is now."""
     node.kill()
@@ -138,10 +147,10 @@ class MembersTest(unittest.TestCase):
     def new_folder(self):
         return pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="godwit-members-")))
 
-    def make_nodes(self, settings=None, folder=None):
-        """Returns three nodes that have not started."""
-        ports = [Ports(*reserve_ports(3)) for _ in range(NODES)]
-        nodes = LocalCluster(program(), folder or self.new_folder(), ports, SMALL).nodes
+    def make_nodes(self, settings=None, folder=None, count=NODES):
+        """Returns nodes that have not started. The first three are cluster.members."""
+        ports = [Ports(*reserve_ports(3)) for _ in range(count)]
+        nodes = LocalCluster(program(), folder or self.new_folder(), ports, SMALL).all_nodes
         for node in nodes:
             node.command = with_settings(node.command, settings or {})
             self._watch(node)
@@ -193,6 +202,33 @@ class MembersTest(unittest.TestCase):
     def wait_until_whole(self, *nodes):
         self.wait(lambda: all(node.is_ready() and node.is_whole() for node in nodes),
                   "the nodes to be ready with all replicas")
+
+    def wait_until_even(self, *nodes):
+        """Waits until these nodes are ready, share all votes, and know that of each other."""
+        def is_even():
+            votes = votes_of(*nodes)
+            seen = [{one["address"]: (one["replicas"] or {}).get("voting")
+                     for one in node.view().get("nodes", ()) if one["state"] == "up"} for node in nodes]
+            return (sum(votes) == 3 * GROUPS and max(votes) - min(votes) <= 1
+                    and all(node.is_ready() and node.is_whole() for node in nodes)
+                    and all(one == dict(zip(map(address_of, nodes), votes)) for one in seen))
+
+        self.wait(is_even, "the nodes to share the votes")
+
+    def stop(self, *nodes):
+        """Stops the nodes gracefully and together."""
+        for node in nodes:
+            node.stop()
+        self.expect_end(*nodes)
+
+    def expect_end(self, *nodes):
+        self.wait(lambda: not any(node.runs for node in nodes), "the nodes to end")
+        self.assertEqual([node.process.returncode for node in nodes], [0] * len(nodes))
+
+    def remove(self, asked, node, *flags):
+        done = steer(asked, "remove", address_of(node), *flags)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertIn(f"{address_of(node)} is removed.", done.stdout)
 
     def wait_for_event(self, node, name, **fields):
         return self.wait(lambda: events(node, name, **fields), f"{name} {fields} at node {node.number}")[0]

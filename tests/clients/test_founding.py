@@ -72,9 +72,9 @@ class WrongSettings(MembersTest):
         self.expect_refused_until_corrected(self.make_nodes(), {"storage.shards": 8},
                                             "wrong_cluster", "storage.shards")
 
-    def test_a_name_that_is_no_member(self):
+    def test_a_name_that_is_none(self):
         node = self.make_nodes()[0]
-        node.command = with_settings(node.command, {"cluster.self": f"{HOST}:{node.ports.mqtt}"})
+        node.command = with_settings(node.command, {"cluster.self": HOST})
         self.expect_no_start(node, "cluster.self", "cluster.members")
 
     def test_names_that_lead_to_other_nodes(self):

@@ -145,7 +145,7 @@ class SlowCopy(MembersTest):
         self.assertGreaterEqual(int(finished["bytes"]), BULK_TOPICS * BULK_BYTES)
         self.assertTrue(events(third, "copy_started"))
         progress = events(third, "copy_progress")[0]
-        self.assertLess(int(progress["voting"]), int(progress["replicas"]))
+        self.assertLess(int(progress["whole"]), int(progress["replicas"]))
         self.assertGreater(int(progress["bytes"]), 0)
         self.data.check_all(third)
 

@@ -41,6 +41,11 @@ class Cluster:
         self.nodes = self._cluster.nodes
         self.home = self.nodes[0]
 
+    def name_nodes_to_clients(self) -> None:
+        """Call it before the start. Earlier versions do not know the option."""
+        for node in self.nodes:
+            node.command += ["--set", f"cluster.client_address=127.0.0.1:{node.ports.mqtt}"]
+
     def __enter__(self):
         try:
             self._cluster.start()
