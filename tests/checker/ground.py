@@ -72,4 +72,4 @@ class Ground:
     def _bring_home(node, place: Place):
         node.folder.unlink()
         with contextlib.suppress(OSError):  # The run may have ended in the middle of a fault.
-            shutil.copytree(place.folder, node.folder)
+            shutil.copytree(place.folder, node.folder, ignore=shutil.ignore_patterns("control"))

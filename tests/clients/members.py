@@ -64,6 +64,11 @@ def votes_of(*nodes):
     return [node.replicas().get("voting", 0) for node in nodes]
 
 
+def copy_folder(node, to):
+    """Copies a node's directory without the socket that a killed node leaves there."""
+    return shutil.copytree(node.folder, to, ignore=shutil.ignore_patterns("control"))
+
+
 def set_aside(node):
     """Kills the node and moves its directory away. Returns where it is now."""
     node.kill()

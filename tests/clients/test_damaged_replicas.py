@@ -1,9 +1,8 @@
 """A node of a cluster gives up damaged replicas and copies them anew, if the others are whole."""
 
-import shutil
 import unittest
 
-from members import GROUPS, Data, MembersTest, ids_seen_by, put_back, set_aside
+from members import GROUPS, Data, MembersTest, copy_folder, ids_seen_by, put_back, set_aside
 
 MARKERS = "markers"  # Without this file a node cannot tell whether its logs are complete.
 
@@ -30,7 +29,7 @@ class DamagedReplicas(MembersTest):
         first, second, third = self.nodes
         for node in (second, third):
             node.kill()
-        whole = shutil.copytree(second.folder, second.folder.with_suffix(".whole"))
+        whole = copy_folder(second, second.folder.with_suffix(".whole"))
         for node in (second, third):
             (node.folder / MARKERS).unlink()
             node.start()
@@ -75,7 +74,7 @@ class DamagedReplicas(MembersTest):
     def test_an_old_copy_is_cast_out_and_copied_anew(self):
         first, _, third = self.nodes
         third.kill()
-        backup = shutil.copytree(third.folder, third.folder.with_suffix(".backup"))
+        backup = copy_folder(third, third.folder.with_suffix(".backup"))
         third.start()
         self.wait_until_whole(*self.nodes)
         # Without the first node, nothing is acknowledged that the third does not have.

@@ -49,7 +49,7 @@ class LocalCluster(unittest.TestCase):
 
         wait_until(lambda: any("`kill 2`" in line for line in command.lines()), "the commands")
         type_in("start 2", "node 2 runs already")
-        type_in("kill 4", "Type `kill 2`")
+        type_in("kill 9", "Type `kill 2`")
         type_in("kill 2", f"if you delete {folder}/node-2 first")
         shutil.rmtree(f"{folder}/node-2")
         type_in("start 2", "node 2 is ready")

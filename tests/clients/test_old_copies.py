@@ -6,6 +6,7 @@ import unittest
 
 from broker import parse_logfmt
 from broker_cluster import BrokerCluster
+from members import copy_folder
 from raw_client import RawClient
 
 SECONDS_MAX = 60
@@ -54,7 +55,7 @@ class OldCopies(unittest.TestCase):
         for node in nodes:
             node.kill()
         for node in (first, second):
-            shutil.copytree(node.folder, node.folder.with_suffix(".copy"))
+            copy_folder(node, node.folder.with_suffix(".copy"))
         for node in nodes:
             node.start()
         self.wait_until(lambda: all(node.is_ready() for node in nodes))

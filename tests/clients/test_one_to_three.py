@@ -6,7 +6,7 @@ import shutil
 import unittest
 
 import mqtt_packets as mqtt
-from members import (GROUPS, KEPT, Data, MembersTest, address_of, ids_seen_by, put_back, votes_of,
+from members import (GROUPS, KEPT, Data, MembersTest, address_of, copy_folder, ids_seen_by, put_back, votes_of,
                      with_settings)
 from raw_client import RawClient
 
@@ -106,7 +106,7 @@ class OneToThree(MembersTest):
     def test_a_backup_from_before_does_not_found_a_second_cluster(self):
         first = self.start_alone()
         self.stop(first)
-        backup = shutil.copytree(first.folder, self.new_folder() / "backup")
+        backup = copy_folder(first, self.new_folder() / "backup")
         self.start(*self.nodes)
         self.wait_until_even(*self.nodes)
         data = Data(self, first)

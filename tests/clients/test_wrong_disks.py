@@ -3,7 +3,7 @@
 import shutil
 import unittest
 
-from members import Data, MembersTest, events, ids_seen_by, put_back, set_aside
+from members import Data, MembersTest, copy_folder, events, ids_seen_by, put_back, set_aside
 
 
 class WrongDisks(MembersTest):
@@ -49,7 +49,7 @@ class WrongDisks(MembersTest):
     def test_a_disk_that_was_copied_from_another_node(self):
         _, second, third = self.nodes
         second.kill()
-        copy = shutil.copytree(second.folder, second.folder.with_suffix(".copy"))
+        copy = copy_folder(second, second.folder.with_suffix(".copy"))
         second.start()
         put_back(third, copy)
         self.expect_no_start(third, "this is the directory of node 2", "starts with an empty one")
@@ -66,7 +66,7 @@ class WrongDisks(MembersTest):
         put_back(third, old)
         self.expect_no_start(third, "store_is_replaced", "or with a new, empty directory")
         # The store remembers it, so that the next start needs no other node to tell.
-        self.expect_no_start(third, "the cluster has replaced the node of this directory")
+        self.expect_no_start(third, "the cluster has removed the node of this directory, or has replaced it")
         self.assertEqual(len(events(third, "store_is_replaced")), 1)
         put_back(third, new)
         third.start()
@@ -82,7 +82,7 @@ class WrongDisks(MembersTest):
         third = self.nodes[2]
         twin = self.make_twin(third)
         third.kill()
-        shutil.copytree(third.folder, twin.folder)
+        copy_folder(third, twin.folder)
         third.start()
         self.wait_until_whole(*self.nodes)
         self.wait(lambda: all(node.view()["nodes"][2]["reaches"] == [1, 2] for node in self.nodes),

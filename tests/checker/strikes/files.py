@@ -25,7 +25,7 @@ def empty(folder: pathlib.Path):
 def copy_of(folder: pathlib.Path):
     """Copies the folder, and yields a function that restores the copy."""
     with tempfile.TemporaryDirectory(prefix="checker-copy-") as copy:
-        shutil.copytree(folder, copy, dirs_exist_ok=True)
+        shutil.copytree(folder, copy, dirs_exist_ok=True, ignore=shutil.ignore_patterns("control"))
 
         def bring_back():
             empty(folder)
