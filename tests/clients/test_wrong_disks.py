@@ -3,7 +3,7 @@
 import shutil
 import unittest
 
-from members import Data, MembersTest, copy_folder, events, ids_seen_by, put_back, set_aside
+from members import Data, MembersTest, address_of, copy_folder, events, ids_seen_by, put_back, set_aside
 
 
 class WrongDisks(MembersTest):
@@ -52,7 +52,7 @@ class WrongDisks(MembersTest):
         copy = copy_folder(second, second.folder.with_suffix(".copy"))
         second.start()
         put_back(third, copy)
-        self.expect_no_start(third, "this is the directory of node 2", "starts with an empty one")
+        self.expect_no_start(third, f"this is the directory of {address_of(second)}", "starts with an empty one")
         shutil.rmtree(third.folder)
         third.start()
         self.expect_unharmed((1, 2, 4))
