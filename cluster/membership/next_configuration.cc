@@ -31,8 +31,9 @@ std::vector<raft::Member> next_voters(const LedGroup& group) {
   }
   const std::size_t needed = std::min(group.current.voters().size(), group.target.voters().size());
   if (voters.size() < needed) {
-    std::ranges::stable_partition(
-        going, [&](const raft::Member& one) { return group.has_caught_up(one.replica); });
+    std::stable_partition(going.begin(), going.end(), [&](const raft::Member& one) {
+      return group.has_caught_up(one.replica);
+    });
     going.resize(needed - voters.size());
     voters.insert(voters.end(), going.begin(), going.end());
   }
