@@ -10,6 +10,7 @@
 #include <span>
 #include <vector>
 
+#include "base/encoding/siphash.h"
 #include "base/ids.h"
 #include "base/telemetry/metrics.h"
 #include "broker/app/config/cluster_plan.h"
