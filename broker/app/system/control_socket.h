@@ -1,5 +1,5 @@
 // A node of a cluster takes commands on a Unix socket in its directory (broker/admin/control.h).
-// Whoever may use that directory may give them.
+// The socket accepts commands from every user who has access to that directory.
 #pragma once
 
 #include <string>
