@@ -77,15 +77,14 @@ class DamagedReplicas(MembersTest):
         backup = copy_folder(third, third.folder.with_suffix(".backup"))
         third.start()
         self.wait_until_whole(*self.nodes)
-        # Without the first node, nothing is acknowledged that the third does not have.
-        first.kill()
-        self.data.check(third)
+        # Only a leader that outlives the kill knows what the third node had acknowledged. Leaders
+        # that are spread evenly stay where they are, and each SUBACK waits for the third node.
+        self.wait(lambda: [one["shards_led"] for one in first.view()["nodes"]] == [2, 1, 1],
+                  "the leaders to be spread")
         later = Data(self, third, "later")
-        first.start()
-        self.wait_until_whole(*self.nodes)
         put_back(third, backup)
         third.start()
-        self.wait(lambda: third.metric("godwit_store_old_copy"), "the old copy to be noticed")
+        self.wait_for_event(third, "node_cast_out")
         self.wait(lambda: third.metric("godwit_replicas_renewed_total"), "new replicas")
         self.wait_until_whole(*self.nodes)
         later.check(third)
