@@ -162,9 +162,10 @@ void IncomingStream::confirm() {
 }
 
 void IncomingStream::pulse() {
-  if (state_ == State::kOpen && !writing_ && common_.has_pulses_with(peer_)) {
+  if (state_ == State::kOpen && !writing_ && !has_written_ && common_.has_pulses_with(peer_)) {
     write(encode_pulse());
   }
+  has_written_ = false;
 }
 
 void IncomingStream::look_after(Duration delay) {
@@ -172,7 +173,7 @@ void IncomingStream::look_after(Duration delay) {
 }
 
 void IncomingStream::write(Bytes message) {
-  writing_ = true;
+  writing_ = has_written_ = true;
   stream_.Write(to_buffer(std::move(message)), written_.tag());
 }
 

@@ -34,7 +34,7 @@ class IncomingStream {
   IncomingStream(Common& common, Owner& owner, grpc::AsyncGenericService& service);
 
   void look(Instant now);
-  // Sends a pulse if the stream is open, is not writing, and the other node supports pulses.
+  // Sends a pulse if the stream was quiet since the last call and the other node knows pulses.
   void pulse();
   void close();
 
@@ -84,6 +84,7 @@ class IncomingStream {
   State state_ = State::kWaiting;
   bool reading_ = false;  // These four flags mean that such a gRPC operation is pending.
   bool writing_ = false;
+  bool has_written_ = false;  // A write has begun since the last call of `pulse`.
   bool finishing_ = false;
   bool watching_ = false;
 

@@ -40,7 +40,7 @@ void OutgoingStream::send(NodeId to, SendToken token, Bytes frames) {
 }
 
 void OutgoingStream::pulse() {
-  if (is_open() && has_pulses_ && !writing_) {
+  if (!std::exchange(has_written_, false) && is_open() && has_pulses_ && !writing_) {
     writing_ = true;
     stream_->Write(to_buffer(encode_pulse()), written_.tag());
   }
@@ -146,7 +146,7 @@ void OutgoingStream::write_next() {
   if (auto batch = queue_.next(credit_bytes_)) {
     const grpc::ByteBuffer buffer = to_buffer(std::move(batch->parts));
     common_.probe.batch_sent(kind_, buffer.Length());
-    writing_ = true;
+    writing_ = has_written_ = true;
     stream_->Write(buffer, written_.tag());
   }
 }

@@ -37,7 +37,7 @@ class OutgoingStream {
 
   // The stream must be open.
   void send(NodeId to, SendToken token, Bytes frames);
-  // Sends a pulse if the stream is open, is not writing, and the other node supports pulses.
+  // Sends a pulse if the stream was quiet since the last call and the other node knows pulses.
   void pulse();
   void close();
 
@@ -86,6 +86,7 @@ class OutgoingStream {
   bool starting_ = true;  // These three flags mean that such a gRPC operation is pending.
   bool reading_ = false;
   bool writing_ = false;
+  bool has_written_ = false;  // A batch has begun since the last call of `pulse`.
 
   std::optional<Refusal> refusal_;  // The reason, if this node refused the stream.
   NodeId to_;

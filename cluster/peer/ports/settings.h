@@ -62,7 +62,7 @@ struct Settings {
   // A silent connection is pinged, and closed if the ping is not answered.
   Duration ping_interval = std::chrono::seconds(3);
   Duration ping_deadline = std::chrono::seconds(3);
-  // Pulses are frequent enough that one late pulse causes no ping.
+  // A stream is quiet for less than two of these intervals, so a late pulse causes no ping.
   [[nodiscard]] Duration pulse_interval() const { return ping_interval / 3; }
 };
 
