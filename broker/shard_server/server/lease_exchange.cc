@@ -16,7 +16,7 @@ constexpr Duration kLookInterval = std::chrono::milliseconds(100);
 void LeaseExchange::keep(Instant now) {
   for (auto& [node, requests] : requests_) {
     for (LeaseRequest& request : requests) {
-      if (request.answered.size() < shards_.size() && peers_.sessions().is_open(node)) {
+      if (request.open > 0 && peers_.sessions().is_open(node)) {
         grant(node, request, now);
       }
     }
@@ -41,21 +41,28 @@ void LeaseExchange::keep(Instant now) {
 
 void LeaseExchange::grant(NodeId node, LeaseRequest& request, Instant now) {
   for (LocalShard& local : shards_) {
+    Reply& reply = request.replies[local.id.value()];
+    if (reply == Reply::kFinal) {
+      continue;
+    }
     if (!local.leadership) {
-      request.answered.insert(local.id);  // Another node replies, or the next request gets it.
+      reply = Reply::kFinal;  // Another node replies, or the next request gets it.
+      --request.open;
       continue;
     }
     Leadership& leadership = *local.leadership;
     const auto confirmed = shards_.core(local.id).quorum_confirmed_at();
     const bool is_leader =
         (confirmed && *confirmed >= request.received) || planted(Mutant::kLeaseWithoutQuorum);
-    if (!is_leader || !leadership.knows_all() || request.answered.contains(local.id)) {
+    if (!is_leader || !leadership.knows_all()) {
       continue;
     }
     const bool is_attached = leadership.is_attached(node);
-    if (!(is_attached ? request.answered : request.unattached).insert(local.id).second) {
+    if (!is_attached && reply == Reply::kUnattached) {
       continue;
     }
+    reply = is_attached ? Reply::kFinal : Reply::kUnattached;
+    request.open -= is_attached ? 1 : 0;
     const bool routes = is_attached && follows_closely(local.id, node) &&
                         !leadership.replies().waits_for(node, now);
     leadership.granted_leases().allow(node, now, routes);
@@ -145,7 +152,7 @@ void LeaseExchange::forget(NodeId node) {
 
 void LeaseExchange::hear_request(NodeId from, std::uint64_t number) {
   std::deque<LeaseRequest>& requests = requests_[from];
-  requests.push_back({.number = number, .received = shards_.now()});
+  requests.push_back({number, shards_.now(), std::vector<Reply>(shards_.size()), shards_.size()});
   if (requests.size() > kLeaseRequestsMax) {
     requests.pop_front();
   }

@@ -7,7 +7,6 @@
 
 #include <deque>
 #include <map>
-#include <set>
 #include <vector>
 
 #include "broker/shard_server/common/leases.h"
@@ -55,13 +54,17 @@ class LeaseExchange {
   void hurry_routes();
 
  private:
+  enum class Reply : std::uint8_t {
+    kNone,
+    kUnattached,  // The process is not attached. The shard replies again once it is.
+    kFinal,
+  };
   // A lease request of another process. It is open until every shard that is led here has replied.
   struct LeaseRequest {
     std::uint64_t number = 0;
     Instant received;
-    std::set<ShardId> answered;
-    // These shards have replied that the process is not attached. They reply again once it is.
-    std::set<ShardId> unattached;
+    std::vector<Reply> replies;  // By shard.
+    std::size_t open = 0;        // So many replies are not kFinal.
   };
 
   void grant(NodeId node, LeaseRequest& request, Instant now);
