@@ -39,7 +39,8 @@ KILL_AFTER_SECONDS = 3
 MEMORY_SECONDS = 15
 PASSWORD = "the same for all"
 EMPTY_LOSSES = 3
-IDLE_ROUNDS = 5
+IDLE_ROUNDS = 8
+REBALANCES = 3  # The p99 of a shared disk changes severalfold from one minute to the next.
 HARM = ("lost", "damaged", "sessions_lost", "quorums_lost", "needless_elections")
 
 
@@ -179,26 +180,35 @@ class Bench:
     def rebalance(self) -> list[str]:
         head = ["Clients", "Reconnects", "Took", "Connections afterwards", "p99 of others, before",
                 "meanwhile", "Ratio"]
-        cluster = Cluster(None, {"@GODWIT@": str(self._godwit)}, self._ports)
-        cluster.name_nodes_to_clients()
-        with cluster:
-            seen = rebalance.of_one_full_node(measure.Load(self._load, cluster), cluster, str(self._godwit))
-        self._note("rebalance", seen | {"quorums_lost": 0, "needless_elections": 0})
-        before, during = seen["others_p99_us"], seen["others_beside_p99_us"]
-        return [line(head), line(["---:"] * len(head)),
-                line([f"{rebalance.CLIENTS:,}", f"{seen['reconnects']:,}", f"{seen['elapsed_s']:.0f} s",
-                      " / ".join(f"{count:,}" for count in seen["connections"]), f"{before / 1000:.1f} ms",
-                      f"{during / 1000:.1f} ms", f"{during / before:.2f} ×"])]
+        lines = [line(head), line(["---:"] * len(head))]
+        ratios = []
+        for _ in range(REBALANCES):
+            cluster = Cluster(None, {"@GODWIT@": str(self._godwit)}, self._ports)
+            cluster.name_nodes_to_clients()
+            with cluster:
+                seen = rebalance.of_one_full_node(measure.Load(self._load, cluster), cluster, str(self._godwit))
+            self._note("rebalance", seen | {"quorums_lost": 0, "needless_elections": 0})
+            before, during = seen["others_p99_us"], seen["others_beside_p99_us"]
+            ratios.append(during / before)
+            lines.append(line([f"{rebalance.CLIENTS:,}", f"{seen['reconnects']:,}", f"{seen['elapsed_s']:.0f} s",
+                               " / ".join(f"{count:,}" for count in seen["connections"]),
+                               f"{before / 1000:.1f} ms", f"{during / 1000:.1f} ms", f"{ratios[-1]:.2f} ×"]))
+        return [*lines, "", f"The median of the ratios is {statistics.median(ratios):.2f}."]
 
-    def idle(self) -> list[str]:
+    def _idle_round(self, programs_in_order: list[pathlib.Path]) -> list[float]:
         """The programs run side by side, so that a change of the machine's load meets both."""
-        named = {"this one": self._godwit} | ({"earlier": self._earlier} if self._earlier else {})
         with contextlib.ExitStack() as stack:
             clusters = [stack.enter_context(Cluster(None, {"@GODWIT@": str(program)}, self._ports))
-                        for program in named.values()]
+                        for program in programs_in_order]
             for cluster in clusters:
                 storms.wait_until_calm(cluster)
-            rounds = [replacement.idle_cpu_shares(clusters, self._idle_seconds) for _ in range(IDLE_ROUNDS)]
+            return replacement.idle_cpu_shares(clusters, self._idle_seconds)
+
+    def idle(self) -> list[str]:
+        """Each round has new clusters, because their timers fall together differently at each start."""
+        named = {"this one": self._godwit} | ({"earlier": self._earlier} if self._earlier else {})
+        orders = [-1 if number % 2 else 1 for number in range(IDLE_ROUNDS)]
+        rounds = [self._idle_round(list(named.values())[::order])[::order] for order in orders]
         shares = dict(zip(named, zip(*rounds)))
         head = ["Program", f"Three idle nodes take of one core, median of {IDLE_ROUNDS}", "least", "most"]
         lines = [line(head), line(["---"] + ["---:"] * 3)]
@@ -225,7 +235,7 @@ def main() -> int:
     parser.add_argument("--mebibytes", type=int, default=1024, help="queued in the part replacement")
     parser.add_argument("--earlier", type=pathlib.Path, metavar="PATH",
                         help="another godwit, with which the part idle compares")
-    parser.add_argument("--idle-seconds", type=float, default=20, help="of each round of the part idle")
+    parser.add_argument("--idle-seconds", type=float, default=10, help="of each round of the part idle")
     parser.add_argument("--write", action="store_true", help="put the tables into the page")
     arguments = parser.parse_args()
     godwit = programs.find_godwit(arguments.godwit)
