@@ -17,6 +17,8 @@ namespace godwit::shard_server {
   // The heartbeats of 64 groups are most of an idle node's work. Three heartbeats may be lost
   // before a follower starts an election.
   options.raft.heartbeat_interval = std::chrono::milliseconds(250);
+  // The leader's lease then lasts for two heartbeats.
+  options.raft.lost_leader_percent = 60;
   options.raft.tells_commits = false;
   // A group has two entries in flight. The data of all groups for a slow node must fit its stream.
   options.raft.in_flight_bytes_max = std::size_t{1} << 20U;

@@ -114,6 +114,13 @@ void Raft::unreachable(ReplicaId replica) {
   }
 }
 
+void Raft::lost(ReplicaId replica, Instant now) {
+  self_.now = std::max(self_.now, now);
+  if (auto* follower = std::get_if<Follower>(&role_)) {
+    follower->lost(self_, replica);
+  }
+}
+
 void Raft::delayed(ReplicaId replica, Instant now) {
   self_.now = std::max(self_.now, now);
   if (auto* leading = std::get_if<Leader>(&role_)) {

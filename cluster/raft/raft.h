@@ -62,6 +62,9 @@ class Raft {
   // Reports that messages to `replica` did not arrive. A leader then sends it one append at a time
   // until it answers.
   void unreachable(ReplicaId replica);
+  // Reports that the connection to `replica` has ended, as it does when a process dies. If that is
+  // the leader, the next election begins sooner (Options::lost_leader_percent).
+  void lost(ReplicaId replica, Instant now);
   // Reports that `replica`, which may be this one, is running but late with its messages. A
   // follower then waits longer for that leader, and a leader for its quorum. No lease or read
   // relies on this.

@@ -138,6 +138,18 @@ void Driver::unreachable(NodeId node) {
   }
 }
 
+void Driver::lost(NodeId node) {
+  const Instant now = ports_.clock.now();
+  for (const auto& [id, one] : groups_) {
+    for (const raft::Member& member : one->raft.configuration().members()) {
+      if (member.node == node) {
+        one->raft.lost(member.replica, now);
+        touch(*one);
+      }
+    }
+  }
+}
+
 void Driver::delayed(NodeId node) {
   const Instant now = ports_.clock.now();
   for (const auto& [id, one] : groups_) {

@@ -85,6 +85,8 @@ class Driver {
                      std::optional<raft::LogPosition> sent);
   // Reports that a frame to `node` was lost, or that `node` cannot be reached.
   void unreachable(NodeId node);
+  // Reports that the connections to `node` have ended. Its Raft options must be those of this node.
+  void lost(NodeId node);
   // Reports that `node`, which may be this node, is running but sends its messages late.
   void delayed(NodeId node);
 

@@ -112,7 +112,13 @@ void Node::receive(NodeIndex from, replica::Frame frame) {
 }
 
 void Node::unreachable(NodeIndex node) {
-  later([node](Process& process) { process.driver->unreachable(id_of(node)); });
+  // The other node may well run and lead, so an early election must respect its lease.
+  later([node, hurries = around_.plan.driver.raft.lost_leader_percent < 100](Process& process) {
+    process.driver->unreachable(id_of(node));
+    if (hurries) {
+      process.driver->lost(id_of(node));
+    }
+  });
 }
 
 void Node::request(Request request) {

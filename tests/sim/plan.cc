@@ -16,6 +16,7 @@ void choose_bounds(Plan& plan, Chance& chance) {
   raft.heartbeat_interval = milliseconds(chance.between(20, 60));
   raft.election_timeout_min = raft.heartbeat_interval * chance.between(4, 8);
   raft.election_timeout_max = raft.election_timeout_min * 2;
+  raft.lost_leader_percent = raft.heartbeat_interval / milliseconds(1) % 2 == 0 ? 60 : 100;
   raft.append_bytes_max = chance.one_in(2) ? chance.between(64, 512) : 256UL * 1024;
   raft.append_entries_max = chance.one_in(2) ? chance.between(1, 20) : 1024;
   raft.in_flight_appends_max = chance.between(1, 16);

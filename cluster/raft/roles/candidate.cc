@@ -7,7 +7,9 @@
 namespace godwit::raft {
 
 Candidate::Candidate(Self& self, CampaignKind kind)
-    : kind_(kind), deadline_(self.now + self.draw_election_timeout()) {
+    : kind_(kind),
+      deadline_(self.now +
+                (self.hurries() ? 2 * self.hurry_step() : self.draw_election_timeout())) {
   const VoteRequest request{
       .last = self.log.last(), .pre_vote = kind.pre_vote, .transfer = kind.transfer};
   for (const Member& member : self.configuration().members()) {

@@ -57,6 +57,30 @@ void Follower::delayed(Self& self, ReplicaId replica) {
   }
 }
 
+// Messages of the leader may still be on their way. They restart the short timeout, and so do its
+// heartbeats if the connection comes back.
+void Follower::lost(Self& self, ReplicaId replica) {
+  if (replica != leader_) {
+    return;
+  }
+  self.hurries_until = self.now + self.options.election_timeout_max;
+  const Instant may_vote =
+      std::max(self.now, self.heard_leader_at + self.options.shortest_timeout());
+  deadline_ = std::min(deadline_, may_vote + place_in_line(self));
+}
+
+// The line begins with another voter in each group, so that the survivors share the groups. Even
+// the first one waits a little, because the others may have heard the leader a little later.
+Duration Follower::place_in_line(const Self& self) const {
+  std::uint32_t others = 0;
+  std::uint32_t place = self.group.value();
+  for (const Member& voter : self.configuration().voters()) {
+    others += voter.replica != leader_ ? 1 : 0;
+    place += voter.replica != leader_ && voter.replica < self.replica ? 1 : 0;
+  }
+  return self.hurry_step() / 4 + self.hurry_step() * (place % std::max(others, 1U));
+}
+
 Transition Follower::tick(Self& self) {
   if (self.now < deadline_) {
     return Stay{};

@@ -36,12 +36,18 @@ class Follower {
   [[nodiscard]] bool hear(Self& self, ReplicaId from);
   void delayed(Self& self, ReplicaId replica);
   void unreachable(ReplicaId replica) { has_lost_leader_ = has_lost_leader_ || replica == leader_; }
+  void lost(Self& self, ReplicaId replica);
   // Starts an election at the next tick, because there is no leader to wait for.
   void stand_at_once(const Self& self) { deadline_ = self.now; }
   // Restarts the election timeout, for example to give a candidate time after voting for it.
-  void wait_again(Self& self) { deadline_ = self.now + self.draw_election_timeout(); }
+  void wait_again(Self& self) {
+    deadline_ = self.now + (self.hurries() ? self.options.shortest_timeout() + place_in_line(self)
+                                           : self.draw_election_timeout());
+  }
 
  private:
+  // Returns how long this voter lets the others go first, if they hurry.
+  [[nodiscard]] Duration place_in_line(const Self& self) const;
   // Adopts the leader's commit index, as far as this log is known to match the leader's.
   void learn_commit(Self& self, LogIndex commit) const;
   void reject(Self& self, const AppendRequest& request) const;

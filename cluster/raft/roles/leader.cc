@@ -135,7 +135,7 @@ std::optional<Instant> Leader::lease_until(const Self& self) const {
   }
   // No replica that answered that round votes before this time, even if its clock is a little fast.
   return *rounds_.confirmed_at() +
-         self.options.election_timeout_min * (100 - self.options.lease_margin_percent) / 100;
+         self.options.shortest_timeout() * (100 - self.options.lease_margin_percent) / 100;
 }
 
 }  // namespace godwit::raft

@@ -37,6 +37,7 @@ void Self::enter(Term term) {
   CHECK(term > hard_state_.term && term <= kTermMax);
   hard_state_.term = term;
   hard_state_.vote = ReplicaId(0);
+  hurries_until = Instant::min();
   hard_state_changed_ = !planted(Mutant::kForgetsTerm);
 }
 

@@ -58,10 +58,15 @@ class Self {
   // --- time ------------------------------------------------------------------------------------
 
   [[nodiscard]] Duration draw_election_timeout();
+  // Returns whether the connection to this term's leader has ended a moment ago.
+  [[nodiscard]] bool hurries() const { return now < hurries_until; }
+  // Voters that hurry stand one after the other, this far apart. Random times would often collide.
+  [[nodiscard]] Duration hurry_step() const { return options.election_timeout_min / 8; }
   // Returns whether it is too soon to vote for another replica: a leader was heard recently, or may
   // have been just before a restart (thesis, section 4.2.3). The leader's lease relies on this.
   [[nodiscard]] bool heard_leader_recently() const {
-    return now < heard_leader_at + options.election_timeout_min;
+    return now < heard_leader_at +
+                     (hurries() ? options.shortest_timeout() : options.election_timeout_min);
   }
 
   // --- for ready() -----------------------------------------------------------------------------
@@ -85,6 +90,7 @@ class Self {
   ConfigurationHistory configurations;
   Instant now;
   Instant heard_leader_at;
+  Instant hurries_until = Instant::min();
   std::vector<ReadState> reads;
   std::vector<ReadToken> lost_reads;
   std::vector<Fetch> fetches;

@@ -12,15 +12,18 @@ namespace godwit::raft {
 struct Options {
   Duration heartbeat_interval = std::chrono::milliseconds(100);
   // A follower starts an election after a random time without a leader, between these two values.
-  // Until the minimum has passed it votes for nobody; the leader's lease relies on this.
+  // Until the minimum has passed it votes for nobody.
   Duration election_timeout_min = std::chrono::milliseconds(1000);
   Duration election_timeout_max = std::chrono::milliseconds(2000);
+  // If the connection to the leader has ended (Raft::lost), a follower waits only for this
+  // percentage of the minimum before it votes or stands. The leader's lease relies on that time.
+  unsigned lost_leader_percent = 100;
   // The longest wait for a replica whose node reports that it is only late (Raft::delayed).
   Duration delay_max = std::chrono::seconds(5);
   // If true, followers learn of each commit at once. If false, they learn of it with the next
   // message or on Raft::tell_commit; an idle group then sends half as much for an entry.
   bool tells_commits = true;
-  // The leader's lease is shorter than election_timeout_min by this percentage. The clock rates of
+  // The leader's lease is shorter than `shortest_timeout` by this percentage. The clock rates of
   // two nodes may differ by half of it.
   unsigned lease_margin_percent = 10;
 
@@ -37,6 +40,10 @@ struct Options {
   // Applied entries stay in memory for slow followers while the log there is within this size.
   std::size_t log_cache_bytes_max = std::size_t{1024} * 1024;
   std::size_t reads_max = 4096;  // Limit on reads that wait for their round to be confirmed.
+
+  [[nodiscard]] Duration shortest_timeout() const {
+    return election_timeout_min * lost_leader_percent / 100;
+  }
 };
 
 }  // namespace godwit::raft
