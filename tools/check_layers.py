@@ -81,7 +81,7 @@ SUB_ROOMS = {
     "broker/records": "protobuf commands peers rows",
     "broker/routing": "prints retained tree",
     "broker/shard": "store state delivery",
-    "broker/shard_server": "common client replica leader peers members server",
+    "broker/shard_server": "common client replica leader peers members backup server",
     "cluster/peer": "support wire flow ports security",
     "cluster/raft": "types state roles",
     "cluster/replica": "ports disk snapshots",

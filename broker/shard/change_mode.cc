@@ -12,6 +12,17 @@ records::Entry last_entry(const Shard& shard, const ModeChange& change) {
   return entry;
 }
 
+records::Entry release_entry(Shard& shard, const ModeChange& change) {
+  records::Entry entry{.time = change.time};
+  shard.sessions().for_each([&](const DurableSession& session) {
+    for (const auto& [packet_id, row] : session.received_qos2) {
+      entry.commands.emplace_back(
+          records::Qos2Release{{session.number, session.row.epoch}, packet_id});
+    }
+  });
+  return entry;
+}
+
 records::Entry first_entry(Shard& shard, const ModeChange& change, GroupSet& wanted) {
   records::Entry entry{.time = change.time};
   shard.sessions().for_each([&](const DurableSession& session) {

@@ -25,6 +25,10 @@ using GroupSet = std::set<std::pair<TenantId, records::GroupId>>;
 // Returns the last entry of the former mode. It ends all attachments, because node ids begin anew.
 [[nodiscard]] records::Entry last_entry(const Shard& shard, const ModeChange& change);
 
+// Returns an entry that releases the packet ids of all QoS 2 publishes. A restored state needs it:
+// clients have released them since the backup, and a new message with such an id would be dropped.
+[[nodiscard]] records::Entry release_entry(Shard& shard, const ModeChange& change);
+
 // Returns the first entry of the new mode, which subscribes each member of a group again. In a
 // cluster that reports the member to its group. The groups that have members are added to `wanted`.
 [[nodiscard]] records::Entry first_entry(Shard& shard, const ModeChange& change, GroupSet& wanted);

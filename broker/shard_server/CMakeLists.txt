@@ -1,5 +1,6 @@
 add_room(shard_server
   SOURCES shard_turn.cc
+          backup/backup_format.cc backup/backup_intake.cc backup/backup_source.cc
           client/lane.cc client/shard_client.cc
           common/command_size.cc common/leases.cc common/probe.cc
           leader/leadership.cc leader/proposals.cc leader/queue_guard.cc leader/registrar.cc
@@ -14,6 +15,7 @@ add_room(shard_server
           server/membership_driver.cc server/performer.cc server/proposer.cc
           server/retained_barriers.cc server/shard_server.cc server/shard_storage.cc
   HEADERS driver_options.h shard_turn.h
+          backup/backup_format.h backup/backup_intake.h backup/backup_source.h
           client/lane.h client/shard_client.h
           common/command_size.h common/leases.h common/mutant.h common/probe.h
           common/refused_publishers.h common/request.h common/settings.h

@@ -29,6 +29,11 @@ class Outboxes {
   [[nodiscard]] records::LaneSequence last(const records::Destination& destination) const {
     return records::LaneSequence(next(destination).value() - 1);
   }
+  // Returns the sequence of the newest message that has left the outbox, or 0.
+  [[nodiscard]] records::LaneSequence last_done(const records::Destination& destination) const {
+    const auto found = boxes_.find(destination);
+    return records::LaneSequence(found == boxes_.end() ? 0 : found->second.first.value() - 1);
+  }
   // Removes and returns the rows up to `done.sequence`, which the destination has acknowledged.
   [[nodiscard]] std::vector<records::OutboxRow> done(const records::OutboxDone& done);
 

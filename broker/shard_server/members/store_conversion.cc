@@ -59,10 +59,13 @@ class ConvertedShard {
     generation_ = (*recovery)->state.generation;
     last_ = replica::end_of((*recovery)->recovered);
     const shard::ModeChange& change = conversion_.change;
-    auto done = load(!change.to_cluster);
+    auto done = load(change.to_cluster == conversion_.is_restored);
     done = done ? replay((*recovery)->recovered.entries) : done;
+    if (done && conversion_.is_restored) {
+      done = append(shard::release_entry(*shard_, change));
+    }
     done = done ? append(shard::last_entry(*shard_, change)) : done;
-    if (!done) {
+    if (!done || conversion_.is_restored) {
       return done;
     }
     former_rows_ = &overlay_.push(shard_->flush());
@@ -71,8 +74,10 @@ class ConvertedShard {
   }
 
   void write(const shard::GroupSet& wanted, storage::Batch& batch) {
-    shard::adapt_groups(*shard_, conversion_.change, wanted);
-    batch.append(*former_rows_);
+    if (!conversion_.is_restored) {
+      shard::adapt_groups(*shard_, conversion_.change, wanted);
+      batch.append(*former_rows_);
+    }
     batch.append(shard_->flush());
     const raft::GroupId group = group_of(id_);
     const storage::KeyRange log = replica::log_range(group, raft::LogIndex(0));

@@ -20,6 +20,9 @@ struct Conversion {
   shard::ModeChange change;
   HashKey hash_key;                      // The hash key of this process.
   std::size_t row_bytes_max = SIZE_MAX;  // A larger row could not be sent to another node.
+  // The store comes from a backup and has the mode of `change` already. Its shared groups stay as
+  // they are, and its packet ids are released.
+  bool is_restored = false;
 };
 
 enum class StoreMode : std::uint8_t {

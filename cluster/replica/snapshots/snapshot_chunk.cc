@@ -41,8 +41,8 @@ Bytes begin_chunk(SnapshotId snapshot, std::uint32_t number, ChunkKind kind) {
 
 void seal_chunk(Bytes& chunk) { put_big_endian(chunk, crc32c(chunk), kChecksumBytes); }
 
-Result<Chunk, SnapshotRefusal> read_chunk(ByteView bytes) {
-  if (bytes.size() > kChunkBytesMax) {
+Result<Chunk, SnapshotRefusal> read_chunk(ByteView bytes, std::size_t bytes_max) {
+  if (bytes.size() > bytes_max) {
     return fail(SnapshotRefusal::kTooLarge);
   }
   if (bytes.size() < kChecksumBytes) {

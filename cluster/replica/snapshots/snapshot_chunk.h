@@ -67,7 +67,8 @@ struct Chunk {
 // Returns the header of a chunk. The caller appends the body and then calls `seal_chunk`.
 [[nodiscard]] Bytes begin_chunk(SnapshotId snapshot, std::uint32_t number, ChunkKind kind);
 void seal_chunk(Bytes& chunk);
-[[nodiscard]] Result<Chunk, SnapshotRefusal> read_chunk(ByteView bytes);
+[[nodiscard]] Result<Chunk, SnapshotRefusal> read_chunk(ByteView bytes,
+                                                        std::size_t bytes_max = kChunkBytesMax);
 
 // A row in the body of a chunk.
 struct StateRowView {

@@ -46,14 +46,14 @@ SnapshotSource::SnapshotSource(SnapshotId snapshot, const raft::Message& message
   encode(message, message_);
 }
 
-Result<std::optional<Bytes>, StorageError> SnapshotSource::next() {
+Result<std::optional<Bytes>, StorageError> SnapshotSource::next(std::size_t bytes_max) {
   if (ended_) {
     return std::nullopt;
   }
   if (number_ == 0) {
     Bytes chunk = begin_chunk(snapshot_, number_, ChunkKind::kBegin);
     append(chunk, message_);
-    return finish(std::move(chunk));
+    return finish(std::move(chunk), bytes_max);
   }
   Bytes chunk = begin_chunk(snapshot_, number_, ChunkKind::kRows);
   const std::uint64_t rows_before = rows_;
@@ -61,12 +61,12 @@ Result<std::optional<Bytes>, StorageError> SnapshotSource::next() {
     return fail(filled.error());
   }
   if (rows_ > rows_before) {
-    return finish(std::move(chunk));
+    return finish(std::move(chunk), bytes_max);
   }
   ended_ = true;
   chunk = begin_chunk(snapshot_, number_, ChunkKind::kEnd);
   put_big_endian(chunk, rows_, 8);
-  return finish(std::move(chunk));
+  return finish(std::move(chunk), bytes_max);
 }
 
 Result<void, StorageError> SnapshotSource::fill(Bytes& chunk) {
@@ -98,9 +98,10 @@ Result<void, StorageError> SnapshotSource::fill(Bytes& chunk) {
   return {};
 }
 
-Result<std::optional<Bytes>, StorageError> SnapshotSource::finish(Bytes chunk) {
+Result<std::optional<Bytes>, StorageError> SnapshotSource::finish(Bytes chunk,
+                                                                  std::size_t bytes_max) {
   seal_chunk(chunk);
-  if (chunk.size() > kChunkBytesMax) {  // Every receiver would refuse this chunk.
+  if (chunk.size() > bytes_max) {  // Every receiver would refuse this chunk.
     return fail(StorageError{storage::ErrorKind::kDamaged, "a row is too long for a snapshot"});
   }
   ++number_;

@@ -34,13 +34,15 @@ class SnapshotSource {
 
   // Returns the next chunk, or nothing after the last one. An error comes from this node's disk and
   // makes the source unusable.
-  [[nodiscard]] Result<std::optional<Bytes>, storage::StorageError> next();
+  [[nodiscard]] Result<std::optional<Bytes>, storage::StorageError> next(
+      std::size_t bytes_max = kChunkBytesMax);
 
  private:
   // Appends rows of the current and the following tables until the chunk is full. It appends at
   // least one row if any is left.
   [[nodiscard]] Result<void, storage::StorageError> fill(Bytes& chunk);
-  [[nodiscard]] Result<std::optional<Bytes>, storage::StorageError> finish(Bytes chunk);
+  [[nodiscard]] Result<std::optional<Bytes>, storage::StorageError> finish(Bytes chunk,
+                                                                           std::size_t bytes_max);
 
   SnapshotId snapshot_;
   Bytes message_;

@@ -1,0 +1,73 @@
+// A BackupSource makes a backup from one fixed view of a node's rows (docs/internals/backup.md).
+//
+// It applies each shard's whole log to its saved state. Shards forward messages to each other, and
+// a node may have the end of one log but not of another. So the source then compares what each
+// shard has sent with what its receiver has taken. If they differ, its owner takes a later view.
+//
+// Only one shard is in memory at a time. The class is pure, and any one thread may use it.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "base/encoding/siphash.h"
+#include "broker/records/ids.h"
+#include "broker/shard_server/backup/backup_format.h"
+#include "cluster/replica/snapshots/snapshot_source.h"
+#include "storage/overlay.h"
+
+namespace godwit::shard_server {
+
+class BackupSource {
+ public:
+  // `rows` does not change, and outlives this object.
+  BackupSource(const storage::Reader& rows, const BackupHeader& header, const HashKey& hash_key)
+      : rows_(rows), header_(header), hash_key_(hash_key) {}
+
+  // Call one of the next two functions for each shard. An error says what is damaged.
+  [[nodiscard]] bool has_read_all() const { return shards_.size() == header_.shard_count; }
+  // Applies the log up to the entry `last`, as far as it goes.
+  [[nodiscard]] Result<void> read_shard(raft::LogIndex last = raft::LogIndex(UINT64_MAX));
+  // The shard is empty in the backup.
+  void skip_shard();
+
+  // Returns whether each log reaches the index in `before`, and ends in the term in `after`. An
+  // earlier term may have entries that a later leader has replaced. Both may be empty.
+  [[nodiscard]] bool lies_between(std::span<const raft::LogPosition> before,
+                                  std::span<const raft::LogPosition> after) const;
+  // Returns whether every message that a shard has forwarded is in its outbox or at its receiver,
+  // and no receiver has a message that its sender does not know.
+  [[nodiscard]] bool is_consistent() const;
+  // Makes the receivers expect what the senders have. Returns how many messages are lost by that.
+  std::uint64_t make_consistent();
+
+  // Returns the next record that follows `begin_backup`, or nothing after the last one.
+  [[nodiscard]] Result<std::optional<Bytes>> next();
+
+ private:
+  // These sequences describe the lanes between a shard and one other shard.
+  struct LaneEnds {
+    records::LaneSequence done;   // The outbox has dropped the messages up to this one.
+    records::LaneSequence sent;   // This is the last message that entered the outbox.
+    records::LaneSequence taken;  // This is the last message that came from the other shard.
+  };
+  struct ReadShard {
+    replica::StateRow state;
+    std::unique_ptr<storage::Overlay> rows;  // They include the effects of the log.
+    std::vector<LaneEnds> lanes;             // By the other shard.
+  };
+  // Returns the nearest value for `taken` that fits the sender.
+  [[nodiscard]] records::LaneSequence fitting(std::size_t sender, std::size_t receiver) const;
+
+  const storage::Reader& rows_;
+  const BackupHeader header_;
+  const HashKey hash_key_;
+  std::vector<ReadShard> shards_;
+  std::uint16_t next_shard_ = 0;
+  std::optional<replica::SnapshotSource> chunks_;
+  bool has_ended_ = false;
+};
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,123 @@
+// A backup notices shards that do not fit each other, and its reader notices every damage.
+#include <gtest/gtest.h>
+
+#include "broker/records/rows/keys.h"
+#include "broker/records/rows/row_codec.h"
+#include "broker/shard_server/backup/backup_intake.h"
+#include "broker/shard_server/backup/backup_source.h"
+#include "storage/seal.h"
+#include "tests/testkit/node_kit.h"
+
+namespace godwit::shard_server {
+namespace {
+
+constexpr BackupHeader kBackupHeader{.shard_count = 2, .made_at_ms = 5, .node_time_ms = 6};
+
+class BackupTest : public testing::Test {
+ protected:
+  // The intake of a backup begins by creating empty replicas.
+  BackupTest() { const BackupIntake replicas(disk_.store, disk_.markers, kBackupHeader); }
+
+  // Shard 0 has forwarded `done` messages to shard 1, which has taken `taken`.
+  void forward(std::uint64_t done, std::uint64_t taken) {
+    storage::Batch batch;
+    for (const auto& [key, last] :
+         {std::pair(records::Keys(ShardId(0), 0).destination(ShardId(1)), done),
+          std::pair(records::Keys(ShardId(1), 0).lane(records::lane_of(ShardId(0))), taken)}) {
+      Bytes row = records::encode(records::LaneRow{records::LaneSequence(last)});
+      storage::seal(key, row);
+      batch.put(storage::Table::kShard, key, row);
+    }
+    disk_.store.write(batch, storage::Sync::kYes);
+  }
+
+  static std::unique_ptr<BackupSource> read(const Disk& disk) {
+    auto source = std::make_unique<BackupSource>(disk.store, kBackupHeader, HashKey());
+    while (!source->has_read_all() && source->read_shard()) {
+    }
+    EXPECT_TRUE(source->has_read_all());
+    return source;
+  }
+
+  static Bytes bytes_of(BackupSource& source) {
+    Bytes all = begin_backup(kBackupHeader, {{AccessFile::kRules, "rules"}});
+    while (const auto record = source.next().value()) {
+      append(all, *record);
+    }
+    return all;
+  }
+
+  // Feeds the bytes one by one. Returns whether they are a whole backup.
+  static bool restore(ByteView bytes, Disk& disk) {
+    BackupParser parser;
+    std::optional<BackupIntake> intake;
+    for (std::size_t at = 0; at < bytes.size(); ++at) {
+      parser.add(bytes.subspan(at, 1));
+      const auto record = parser.next();
+      if (!record || (*record && intake && !intake->take(**record))) {
+        return false;
+      }
+      if (*record && !intake) {
+        EXPECT_EQ(read_backup_header((*record)->body), kBackupHeader);
+        intake.emplace(disk.store, disk.markers, kBackupHeader);
+      }
+    }
+    return intake && intake->finish({}, {}) && intake->files().at(AccessFile::kRules) == "rules";
+  }
+
+  Disk disk_;
+};
+
+TEST_F(BackupTest, is_consistent_only_if_the_receiver_has_what_the_sender_has_dropped) {
+  for (const std::uint64_t taken : {4U, 5U, 6U}) {
+    forward(5, taken);
+    EXPECT_EQ(read(disk_)->is_consistent(), taken == 5) << taken;
+  }
+}
+
+TEST_F(BackupTest, is_made_consistent_at_a_loss_that_it_names) {
+  for (const auto& [taken, lost] : {std::pair(2U, 3U), std::pair(9U, 0U)}) {
+    forward(5, taken);
+    const auto source = read(disk_);
+    EXPECT_EQ(source->make_consistent(), lost);
+    Disk restored;
+    ASSERT_TRUE(restore(bytes_of(*source), restored));
+    EXPECT_TRUE(read(restored)->is_consistent());
+  }
+}
+
+TEST_F(BackupTest, needs_logs_that_are_long_enough_and_of_the_current_term) {
+  const auto source = read(disk_);
+  const std::array<raft::LogPosition, 2> same{};
+  const std::array later{raft::LogPosition(), raft::LogPosition{raft::Term(1), raft::LogIndex(1)}};
+  EXPECT_TRUE(source->lies_between(same, same));
+  EXPECT_FALSE(source->lies_between(later, same));
+  EXPECT_FALSE(source->lies_between(same, later));
+}
+
+TEST_F(BackupTest, goes_on_without_a_shard_that_is_lost) {
+  forward(5, 5);
+  BackupSource source(disk_.store, kBackupHeader, HashKey());
+  ASSERT_TRUE(source.read_shard());
+  source.skip_shard();
+  EXPECT_EQ(source.make_consistent(), 5U);
+  Disk restored;
+  ASSERT_TRUE(restore(bytes_of(source), restored));
+  EXPECT_TRUE(read(restored)->is_consistent());
+}
+
+TEST_F(BackupTest, is_refused_with_any_byte_changed_or_missing) {
+  forward(5, 5);
+  const Bytes whole = bytes_of(*read(disk_));
+  for (std::size_t at = 0; at < whole.size(); ++at) {
+    Disk after_cut;
+    EXPECT_FALSE(restore(ByteView(whole).first(at), after_cut)) << at;
+    Bytes changed = whole;
+    changed[at] ^= std::byte{1};
+    Disk after_change;
+    EXPECT_FALSE(restore(changed, after_change)) << at;
+  }
+}
+
+}  // namespace
+}  // namespace godwit::shard_server
