@@ -1,8 +1,11 @@
-// Implements the requests that change a running cluster. They have no login, so the application
-// serves them only on a Unix socket in the node's directory.
+// Implements the requests that change a running cluster, and those for a backup. They have no
+// login, so the application serves them only on a Unix socket in the node's directory.
 //
 //   POST /cluster/remove?name=NAME[&to_one=1]   the body is the full address of that node
 //   POST /cluster/rebalance[?rate=N]            a rate of 0 ends a rebalance
+//   POST /backup/begin                          the body is the id of the backup
+//   POST /backup/next?id=N                      200: its next bytes, if any are ready; 410: its end
+//   POST /backup/cancel?id=N
 //
 // A refusal has the status 409, and its body says why.
 //
@@ -32,7 +35,17 @@ class Steering {
   [[nodiscard]] virtual Result<void> rebalance(std::optional<std::uint32_t> rate) = 0;
 };
 
-// Answers a POST.
-[[nodiscard]] Response steer(const Request& request, Steering& steering);
+// The application implements this port too, and under the same rules.
+class Backups {
+ public:
+  virtual ~Backups() = default;
+  [[nodiscard]] virtual Result<std::uint64_t> begin() = 0;
+  // Returns no bytes if none are ready, and nothing after the last ones.
+  [[nodiscard]] virtual Result<std::optional<std::string>> next(std::uint64_t id) = 0;
+  virtual void cancel(std::uint64_t id) = 0;
+};
+
+// Answers a POST. `steering` is null on a node that is alone.
+[[nodiscard]] Response steer(const Request& request, Steering* steering, Backups& backups);
 
 }  // namespace godwit::admin

@@ -85,6 +85,7 @@ Response cluster(const Operations& operations) {
   }
   return json({{"nodes", std::move(nodes)},
                {"version", cluster.version},
+               {"level", cluster.level},
                {"rebalancing", cluster.is_rebalancing},
                {"waits_for", cluster.wait ? json_of(*cluster.wait) : Json()}});
 }

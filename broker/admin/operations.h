@@ -58,6 +58,7 @@ struct ClusterWait {
 struct Cluster {
   std::vector<ClusterNode> nodes;  // Empty for a standalone node.
   std::uint64_t version = 0;       // Rises with each change of the members or their replicas.
+  std::uint32_t level = 0;         // The feature level; 0 if the node is no member of a cluster.
   std::optional<ClusterWait> wait;
   bool is_rebalancing = false;
 };

@@ -8,7 +8,7 @@ add_custom_target(app_revision BYPRODUCTS "${revision_file}" COMMAND ${write_rev
 add_room(app
   SOURCES run.cc
           cli/cli.cc cli/connection_flags.cc cli/source_flags.cc
-          cli/subcommands/cluster.cc
+          cli/subcommands/backup.cc cli/subcommands/cluster.cc
           cli/subcommands/config.cc cli/subcommands/generated.cc cli/subcommands/import.cc
           cli/subcommands/passwd.cc cli/subcommands/pub_sub.cc cli/subcommands/recover.cc
           cli/subcommands/serve.cc cli/subcommands/version.cc
@@ -28,7 +28,7 @@ add_room(app
           node/current_logins.cc node/listen_problem.cc node/listeners.cc node/node.cc
           node/reload.cc node/serve.cc node/shutdown.cc node/start_log.cc
           node/process/log_output.cc node/process/log_sink.cc node/process/service_manager.cc
-          node/shards/cluster_view.cc node/shards/leader_watch.cc
+          node/shards/backup_job.cc node/shards/cluster_view.cc node/shards/leader_watch.cc
           node/shards/membership_log.cc node/shards/node_peers.cc
           node/shards/node_shards.cc node/shards/old_copy_watch.cc node/shards/progress_ledger.cc
           node/shards/cluster_steering.cc node/shards/rebalancer.cc node/shards/shard_ports.cc
@@ -36,13 +36,15 @@ add_room(app
           pub_sub/debug.cc pub_sub/format.cc pub_sub/json.cc pub_sub/lines.cc pub_sub/properties.cc
           pub_sub/publish.cc pub_sub/session.cc pub_sub/stream.cc pub_sub/subscribe.cc
           pub_sub/url.cc
+          store/backup_files.cc
           store/commit_thread.cc store/companions.cc store/disk_failure.cc store/node_store.cc
           store/node_time.cc store/shard_store.cc store/volatile_store.cc
           store/storage_probe.cc store/stored_shards.cc
           system/clocks.cc system/early_signals.cc system/file.cc system/open_files.cc
           system/pem_file.cc system/text_decode.cc system/version.cc
-          tools/ask_password.cc tools/cluster_change.cc tools/cluster_status.cc
-          tools/passwd.cc tools/recover.cc
+          tools/ask_password.cc tools/backup.cc tools/cluster_change.cc tools/cluster_status.cc
+          tools/local_node.cc tools/offline_store.cc tools/passwd.cc tools/recover.cc
+          tools/restore.cc
           tools/import/access.cc tools/import/acl.cc tools/import/conf.cc tools/import/import.cc
           tools/import/listeners.cc tools/import/notes.cc tools/import/options.cc
           tools/import/passwords.cc tools/import/settings.cc
@@ -62,13 +64,14 @@ add_room(app
           node/reload.h node/serve.h node/start_log.h
           node/process/log_output.h node/process/log_sink.h node/process/service_manager.h
           node/process/stop_request.h
-          node/shards/cluster_steering.h node/shards/rebalancer.h
+          node/shards/backup_job.h node/shards/cluster_steering.h node/shards/rebalancer.h
           node/shards/cluster_view.h node/shards/leader_watch.h
           node/shards/membership_log.h node/shards/node_peers.h
           node/shards/node_shards.h node/shards/old_copy_watch.h node/shards/progress_ledger.h
           node/status/metric_sums.h node/status/operations.h node/status/sys_topics.h
           pub_sub/debug.h pub_sub/format.h pub_sub/json.h pub_sub/lines.h pub_sub/properties.h
           pub_sub/pub_sub.h pub_sub/session.h pub_sub/stream.h pub_sub/url.h
+          store/backup_files.h
           store/commit_thread.h store/companions.h store/disk_failure.h store/node_store.h
           store/node_time.h store/shard_store.h store/volatile_store.h
           store/storage_probe.h store/stored_shards.h
@@ -76,8 +79,8 @@ add_room(app
           system/early_signals.h system/exit_code.h system/file.h
           system/open_files.h system/password_limits.h system/pem_file.h system/text_decode.h
           system/version.h
-          tools/ask_password.h tools/cluster_change.h tools/cluster_status.h
-          tools/passwd.h tools/recover.h
+          tools/ask_password.h tools/backup.h tools/cluster_change.h tools/cluster_status.h
+          tools/local_node.h tools/offline_store.h tools/passwd.h tools/recover.h
           tools/import/access.h tools/import/acl.h tools/import/conf.h tools/import/import.h
           tools/import/listeners.h tools/import/notes.h tools/import/options.h
           tools/import/passwords.h tools/import/settings.h

@@ -17,6 +17,7 @@
 #include "broker/app/system/exit_code.h"
 #include "broker/app/system/open_files.h"
 #include "broker/app/system/version.h"
+#include "broker/app/tools/backup.h"
 #include "broker/app/tools/cluster_change.h"
 #include "broker/app/tools/cluster_status.h"
 #include "broker/app/tools/import/import.h"
@@ -35,6 +36,8 @@ struct RunCommand {
   int operator()(const ServeCommand& command) const { return run_serve(command); }
   int operator()(const PasswdCommand& command) const { return run_passwd(command); }
   int operator()(const RecoverCommand& command) const { return run_recover(command); }
+  int operator()(const BackupCommand& command) const { return run_backup(command); }
+  int operator()(const RestoreCommand& command) const { return run_restore(command); }
   int operator()(const ClusterStatusCommand& command) const { return run_cluster_status(command); }
   int operator()(const ClusterRemoveCommand& command) const { return run_cluster_remove(command); }
   int operator()(const ClusterRebalanceCommand& command) const {

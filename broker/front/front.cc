@@ -278,7 +278,8 @@ void Front::publish_internal(std::string_view topic, std::string_view payload, T
   parts_->take_own_mail(turn.now);
 }
 
-void Front::stop(std::span<const records::WillToMatch> waiting_wills, Turn& turn) {
+void Front::stop(std::span<const records::WillToMatch> waiting_wills, Turn& turn,
+                 std::string_view server_reference) {
   if (std::exchange(parts_->stopping, true)) {
     return;
   }
@@ -292,7 +293,7 @@ void Front::stop(std::span<const records::WillToMatch> waiting_wills, Turn& turn
     if (connection.is<Closed>() || connection.is<HandedOver>()) {
       return;
     }
-    parts_->lifecycle.disconnect(connection, mqtt::ReasonCode::kServerShuttingDown);
+    parts_->lifecycle.stop(connection, server_reference);
   });
   parts_->take_own_mail(turn.now);
 }

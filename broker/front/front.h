@@ -132,8 +132,9 @@ class Front {
   void publish_internal(std::string_view topic, std::string_view payload, Turn& turn);
   // Stops accepting connections, publishes wills, sends 0x8B to 5.0 clients, and closes each
   // connection once its write buffer is written. `connection_count` reaches 0 when that is done.
-  // `waiting_wills` is the result of ShardPort::leave.
-  void stop(std::span<const records::WillToMatch> waiting_wills, Turn& turn);
+  // `waiting_wills` is the result of ShardPort::leave. With a `server_reference`, the code is 0x9C.
+  void stop(std::span<const records::WillToMatch> waiting_wills, Turn& turn,
+            std::string_view server_reference = {});
 
   // The following functions return the output of the turn. The caller empties the effects and swaps
   // the outgoing batches with empty ones. `take_dirty` moves the connections whose write buffer has

@@ -65,7 +65,9 @@ void Links::connected(const Address& address, const ProcessId& process) {
 }
 
 void Links::disconnected(const Address& address, Contact why) {
-  if (Link* link = find(address)) {
+  // A node that was last seen with an earlier version may come back with that version.
+  Link* link = find(address);
+  if (link != nullptr && (link->contact != Contact::kOutdated || why != Contact::kSilent)) {
     link->contact = why;
   }
 }

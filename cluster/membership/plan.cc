@@ -48,6 +48,9 @@ class Planner {
                             &Planner::add_node}) {
       if (auto next = (this->*step)()) {
         ++next->version;
+        if (const Node* outdated = next->level() > state_.level() ? shut_out_by(*next) : nullptr) {
+          return {.wait = Wait{Obstacle::kOutdated, outdated->address}};
+        }
         return {.next = std::move(next)};
       }
     }
@@ -57,6 +60,14 @@ class Planner {
  private:
   [[nodiscard]] const Report* current_report(const Node& node) const {
     return current_report_of(state_, peers_, node);
+  }
+
+  // Returns a node that is to stay, and whose version does not know the level of `next`.
+  [[nodiscard]] const Node* shut_out_by(const State& next) const {
+    const auto found = std::ranges::find_if(next.nodes, [&](const Node& node) {
+      return !node.is_retiring && peer_at(peers_, node.address).contact == Contact::kOutdated;
+    });
+    return found != next.nodes.end() ? &*found : nullptr;
   }
 
   // Keeps the first reason to wait.
@@ -281,9 +292,6 @@ class Planner {
       return Wait{Obstacle::kLacksSpace, address};
     }
     for (const Node& node : state_.nodes) {
-      if (peer_at(peers_, node.address).contact == Contact::kOutdated) {
-        return Wait{Obstacle::kOutdated, node.address};
-      }
       if (report_of(state_, peers_, node) != nullptr &&
           std::ranges::count(applicant.reached, node.id) == 0) {
         return Wait{Obstacle::kUnreached, node.address};

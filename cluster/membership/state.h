@@ -27,6 +27,11 @@ inline constexpr std::size_t kVoters = 3;
 
 inline constexpr std::size_t kSeeds = 3;
 
+// The feature level of a cluster says what its nodes may rely on. It rises with the first use of a
+// feature, and not with an upgrade, so a cluster can be rolled back until then.
+inline constexpr std::uint32_t kFirstLevel = 1;    // Every version knows the cluster.
+inline constexpr std::uint32_t kChangesLevel = 2;  // Its nodes or replicas have changed.
+
 // An Address is the "name:port" of a node. A new node takes it over from a lost one.
 using Address = std::string;
 
@@ -86,8 +91,10 @@ struct State {
   [[nodiscard]] raft::ReplicaId replica_on(raft::GroupId group, NodeId node) const;
   // Returns the number of groups that should have a voter on the node.
   [[nodiscard]] std::size_t votes_of(NodeId node) const;
-  // Returns whether versions from before the meta group would know the cluster.
-  [[nodiscard]] bool is_as_founded() const { return version == 1 && founders == kVoters; }
+  // Returns the feature level that a program needs for this state. It never falls.
+  [[nodiscard]] std::uint32_t level() const {
+    return version == 1 && founders == kVoters ? kFirstLevel : kChangesLevel;
+  }
 
   friend bool operator==(const State&, const State&) = default;
 };

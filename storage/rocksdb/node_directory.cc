@@ -213,6 +213,12 @@ Result<void> NodeDirectory::found(const Identity& identity, Fatal& fatal) {
   return done;
 }
 
+Result<void> NodeDirectory::remove_store() {
+  identity_.reset();
+  const Result<void> renamed = rename_file(file(kFormat), file(kFormatUnfinished));
+  return renamed ? clear_unfinished() : renamed;
+}
+
 Result<void> NodeDirectory::raise_format(unsigned format) {
   Identity raised = identity_.value();
   if (std::exchange(raised.format, format) >= format) {

@@ -58,6 +58,8 @@ class NodeDirectory {
   // Creates an empty store with this identity. After a crash, the store is either complete or
   // treated as absent. The directory must not have an identity yet.
   [[nodiscard]] Result<void> found(const Identity& identity, Fatal& fatal);
+  // Removes the store, which must not be open. A crash leaves it whole, or treated as absent.
+  [[nodiscard]] Result<void> remove_store();
   // Rewrites FORMAT if it names a lower format. A crash leaves the old or the new file.
   [[nodiscard]] Result<void> raise_format(unsigned format);
 

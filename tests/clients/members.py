@@ -94,8 +94,11 @@ class Data:
     MESSAGES = [(1, b"first"), (1, b"second"), (2, b"third")]
 
     def __init__(self, test, node, name="data"):
+        """Without a node, the data is taken to be there already."""
         self._test = test
         self._names = [f"{name}-{number}" for number in range(self.CLIENTS)]
+        if node is None:
+            return
         for client_id in self._names:
             with RawClient(node.ports.mqtt) as client:
                 client.connect(client_id, **KEPT)

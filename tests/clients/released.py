@@ -1,6 +1,7 @@
 """Finds the program of the first release, for tests of compatibility."""
 
 import lzma
+import subprocess
 import unittest
 
 from broker import TOP
@@ -16,3 +17,13 @@ def first_release():
     if not packed.exists():
         raise unittest.SkipTest(f"there is no {packed}; `./dev previous {FIRST_RELEASE}` builds one")
     return lzma.decompress(packed.read_bytes())
+
+
+def first_release_in(folder):
+    """Returns the path of a copy of that program. Skips the test if it does not run here."""
+    copy = folder / "godwit"
+    copy.write_bytes(first_release())
+    copy.chmod(0o755)
+    if subprocess.run([copy, "version"], capture_output=True, check=False).returncode != 0:
+        raise unittest.SkipTest("the released program is built for another system")
+    return copy

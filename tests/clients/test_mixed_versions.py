@@ -1,22 +1,16 @@
 """Nodes of the first release run beside nodes of this version, which admit nobody meanwhile."""
 
-import subprocess
 import unittest
 
-from broker import program
-from members import Data, MembersTest, address_of, ids_seen_by, lose_disk, status_of
-from released import first_release
+from broker import program, run
+from members import Data, MembersTest, address_of, ids_seen_by, lose_disk, set_aside, status_of
+from released import first_release_in
 
 
 class MixedVersions(MembersTest):
     def setUp(self):
         super().setUp()
-        old = self.new_folder() / "godwit"
-        old.write_bytes(first_release())
-        old.chmod(0o755)
-        if subprocess.run([old, "version"], capture_output=True, check=False).returncode != 0:
-            self.skipTest("the released program is built for another system")
-        self.old, self.new = str(old), program()
+        self.old, self.new = str(first_release_in(self.new_folder())), program()
         self.nodes = self.make_nodes()
 
     def start_with(self, *programs):
@@ -45,15 +39,36 @@ class MixedVersions(MembersTest):
             self.wait_until_ready(*self.nodes)
             data.check(node)
         self.wait_until_whole(*self.nodes)
+        self.assertEqual(second.view()["level"], 1)
         lose_disk(first)
         first.start()
         self.wait_until_whole(*self.nodes)
+        self.wait_for_event(second, "cluster_level_raised", to="2")
+        self.assertEqual(second.metric("godwit_cluster_level"), 2)
         self.assertEqual(ids_seen_by(first), [4, 2, 3])
         oldest.check_all(first)
         # The old program would take the new node for the lost one.
         second.kill()
         second.command[0] = self.old
         self.expect_no_start(second, "format version 2", "or a newer one")
+        # Nor does it get in with an empty directory.
+        set_aside(second)
+        second.start()
+        self.expect_refusal(third, "wrong_version", "")
+        self.assertFalse(second.is_ready())
+
+    def test_a_backup_of_a_store_of_the_first_release(self):
+        self.start_with(self.old, self.old, self.old)
+        data = Data(self, self.nodes[0])
+        self.change(self.nodes[0], self.new)
+        self.wait_until_ready(*self.nodes)
+        file, folder = self.new_folder() / "backup", self.nodes[0].folder
+        self.assertEqual(run("backup", str(file), "--directory", str(folder)).returncode, 0)
+        for node in self.nodes:
+            lose_disk(node)
+        self.assertEqual(run("restore", str(file), "--directory", str(folder)).returncode, 0)
+        self.start_with(self.new, self.new, self.new)
+        data.check_all(self.nodes[2])
 
     def test_an_empty_node_waits_for_the_upgrade_of_the_last_old_one(self):
         first, second, third = self.nodes

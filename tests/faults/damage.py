@@ -84,7 +84,7 @@ class Damage(Story):
 
     @staticmethod
     def _copy(stage: Scene, backup: str):
-        shutil.copytree(stage.broker.directory / "data", f"{backup}/data")
+        shutil.copytree(stage.broker.directory / "data", f"{backup}/data", ignore=shutil.ignore_patterns("control"))
         shutil.copy(stage.journal, f"{backup}/journal")
 
     @staticmethod

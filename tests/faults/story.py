@@ -90,7 +90,7 @@ class Story:
         if self._evidence is None:
             return
         shutil.rmtree(self._evidence, ignore_errors=True)
-        shutil.copytree(broker.directory, self._evidence / "broker")
+        shutil.copytree(broker.directory, self._evidence / "broker", ignore=shutil.ignore_patterns("control"))
         shutil.copy(journal, self._evidence / "journal")
 
 

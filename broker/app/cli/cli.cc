@@ -99,10 +99,11 @@ class CommandLine {
   bool version_flag_ = false;
   std::deque<std::string> names_;  // Storage for the rewritten words.
   // The help lists the subcommands in this order.
-  const std::array<std::unique_ptr<Subcommand>, 11> subcommands_ = {
-      add_serve(app_),      add_config(app_), add_passwd(app_),  add_recover(app_),
-      add_cluster(app_),    add_import(app_), add_pub(app_),     add_sub(app_),
-      add_completion(app_), add_man(app_),    add_version(app_),
+  const std::array<std::unique_ptr<Subcommand>, 13> subcommands_ = {
+      add_serve(app_),   add_config(app_),  add_passwd(app_),     add_backup(app_),
+      add_restore(app_), add_recover(app_), add_cluster(app_),    add_import(app_),
+      add_pub(app_),     add_sub(app_),     add_completion(app_), add_man(app_),
+      add_version(app_),
   };
 };
 

@@ -30,6 +30,20 @@ struct RecoverCommand {
   bool accept_loss = false;  // If false, nothing is changed.
 };
 
+struct BackupCommand {
+  ConfigSources sources;
+  std::string directory;    // Empty: that of the configuration.
+  std::string file;         // "-" stands for standard output.
+  bool is_stopped = false;  // The command reads the store itself.
+  bool accept_loss = false;
+};
+
+struct RestoreCommand {
+  std::string file;  // "-" stands for standard input.
+  std::string directory;
+  std::string access_files;  // The folder for users and rules. Empty: they are not written.
+};
+
 struct ClusterStatusCommand {
   std::string address = "localhost:9883";  // Where a node serves HTTP.
   bool json = false;                       // If false, the output is a table.
@@ -79,10 +93,10 @@ struct PrintCommand {
 };
 
 using Command =
-    std::variant<ServeCommand, PasswdCommand, RecoverCommand, ClusterStatusCommand,
-                 ClusterRemoveCommand, ClusterRebalanceCommand, ImportCommand, ConfigCheckCommand,
-                 ConfigShowCommand, ConfigSampleCommand, ConfigReferenceCommand, PubCommand,
-                 SubCommand, VersionCommand, PrintCommand>;
+    std::variant<ServeCommand, PasswdCommand, RecoverCommand, BackupCommand, RestoreCommand,
+                 ClusterStatusCommand, ClusterRemoveCommand, ClusterRebalanceCommand, ImportCommand,
+                 ConfigCheckCommand, ConfigShowCommand, ConfigSampleCommand, ConfigReferenceCommand,
+                 PubCommand, SubCommand, VersionCommand, PrintCommand>;
 
 // Parses the arguments. A command that reads a configuration gets `environment` in its sources.
 [[nodiscard]] Command parse_command_line(int argc, const char* const* argv,

@@ -31,9 +31,14 @@ class Subcommand {
   [[nodiscard]] virtual std::optional<Command> chosen() const = 0;
 };
 
+// Adds the flags that say which node of this machine takes a command.
+void add_node_flags(CLI::App& app, ConfigSources& sources, std::string& directory);
+
 [[nodiscard]] std::unique_ptr<Subcommand> add_serve(CLI::App& root);
 [[nodiscard]] std::unique_ptr<Subcommand> add_config(CLI::App& root);
 [[nodiscard]] std::unique_ptr<Subcommand> add_passwd(CLI::App& root);
+[[nodiscard]] std::unique_ptr<Subcommand> add_backup(CLI::App& root);
+[[nodiscard]] std::unique_ptr<Subcommand> add_restore(CLI::App& root);
 [[nodiscard]] std::unique_ptr<Subcommand> add_recover(CLI::App& root);
 [[nodiscard]] std::unique_ptr<Subcommand> add_cluster(CLI::App& root);
 [[nodiscard]] std::unique_ptr<Subcommand> add_import(CLI::App& root);

@@ -120,8 +120,9 @@ struct ClusterConfig {
   std::size_t copy_bytes_per_second = std::size_t{8} << 20U;
   std::string zone;
   std::uint32_t replace_after_seconds = 60;
+  std::uint32_t lease_milliseconds = 5000;
   std::string client_address;
-  std::uint32_t rebalance_per_second = 100;
+  std::uint32_t rebalance_per_second = 50;
   bool rebalance_on_start = false;
 };
 

@@ -306,6 +306,7 @@ void Node::build_service() {
         disk->count_nodes(known->state->nodes.size());
       }
       shards_->watch().report();
+      backups_->look();
     }
     keep_progress();
   });
@@ -336,15 +337,20 @@ void Node::build_http() {
 }
 
 void Node::build_control() {
-  if (shards_->peers() == nullptr) {
+  if (store_->on_disk() == nullptr) {
     return;
   }
-  steering_ = std::make_unique<ClusterSteering>(
-      config_.cluster, ClusterSteering::Needs{shards_->cluster(), receivers(), needs_.clock,
-                                              random_, service_metrics_, log_});
+  backups_ = std::make_unique<BackupJob>(BackupJob::Needs{
+      *store_->on_disk(), shards_->cluster(), [this] { return reload_->running().access; },
+      needs_.clock, service_metrics_, log_});
+  if (shards_->peers() != nullptr) {
+    steering_ = std::make_unique<ClusterSteering>(
+        config_.cluster, ClusterSteering::Needs{shards_->cluster(), receivers(), needs_.clock,
+                                                random_, service_metrics_, log_});
+  }
   auto handle = [this](const net::HttpRequest& request) {
     const admin::Request its{.target = request.target};
-    return to_http(request.method == "POST" ? admin::steer(its, *steering_)
+    return to_http(request.method == "POST" ? admin::steer(its, steering_.get(), *backups_)
                                             : handlers_->handle(its));
   };
   control_ = std::make_unique<net::HttpServer>(

@@ -24,6 +24,7 @@
 #include "broker/app/node/process/service_manager.h"
 #include "broker/app/node/process/stop_request.h"
 #include "broker/app/node/reload.h"
+#include "broker/app/node/shards/backup_job.h"
 #include "broker/app/node/shards/cluster_steering.h"
 #include "broker/app/node/shards/node_shards.h"
 #include "broker/app/node/status/operations.h"
@@ -72,7 +73,7 @@ class Node {
   void build_distributor();
   void build_service();
   void build_http();
-  // Builds the parts through which an operator changes a cluster.
+  // Builds the parts through which an operator changes a cluster, or makes a backup.
   void build_control();
   void build_reload();
   // Returns the mailboxes of the I/O threads, by thread index.
@@ -118,13 +119,14 @@ class Node {
   std::unique_ptr<admin::Handlers> handlers_;
   crypto::KernelRandom random_;
   std::unique_ptr<ClusterSteering> steering_;  // Null if this node is alone.
+  std::unique_ptr<BackupJob> backups_;         // Null without a disk.
   MetricSheet control_metrics_;                // These are not served.
   net::ServiceThread service_;
   // These run on the service thread and are declared after it. They are destroyed after that thread
   // has stopped, but before `service_` is destroyed.
   Listeners listeners_;
   std::unique_ptr<net::HttpServer> http_;
-  std::unique_ptr<net::HttpServer> control_;  // Null if this node is alone.
+  std::unique_ptr<net::HttpServer> control_;  // Null without a disk.
   std::unique_ptr<Reload> reload_;
 };
 

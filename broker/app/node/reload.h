@@ -74,6 +74,7 @@ class Reload {
   void everything();
   // Reloads the certificates if a TLS file has changed or the ticket key is due for replacement.
   void look_at_tls_files();
+  [[nodiscard]] const Config& running() const { return running_; }
 
  private:
   // The ticket key is replaced at this age, so that earlier TLS sessions cannot be decrypted.

@@ -23,7 +23,7 @@ void Node::start() {
     http_->start();
   }
   if (control_ != nullptr) {
-    // The node serves its clients without this socket too, and another node can take the commands.
+    // The node serves its clients without this socket too.
     const auto listens = control_->listen_locally(control_socket_in(config_.storage.directory));
     if (!listens) {
       log_.warn("control_socket_failed", {{"what", listens.error().text}});
@@ -42,9 +42,10 @@ void Node::stop() {
   // 1. /readyz returns 503 to turn load balancers away, and no new connection is accepted.
   operations_->set_phase(NodeOperations::Phase::kStopping);
   listeners_.close();
-  // 2. All fronts stop at once: they publish wills, send 0x8B to clients, and write pending output.
+  // 2. All fronts stop at once: they publish wills, send clients away, and write pending output.
+  const std::string successor = shards_->cluster().successor();
   for (const std::unique_ptr<IoShare>& share : shares_) {
-    share->thread().begin_stop();
+    share->thread().begin_stop(successor);
   }
   for (const std::unique_ptr<IoShare>& share : shares_) {
     share->thread().join();

@@ -300,7 +300,7 @@ Result<void, Problems> NodeStore::check_files() const {
 }
 
 Result<void> NodeStore::mark_format(const membership::Record& record) {
-  return record.state && !record.state->is_as_founded()
+  return record.state && record.state->level() > membership::kFirstLevel
              ? directory_.raise_format(rocks::kFormatWithNewMembers)
              : Result<void>();
 }

@@ -36,7 +36,21 @@ std::optional<Times> read_times(const std::string& path) {
   return Times{node, reader.number(kNumberBytes)};
 }
 
+Bytes encode_times(const Times& times) {
+  Bytes value;
+  put_big_endian(value, times.node, kNumberBytes);
+  put_big_endian(value, times.wall, kNumberBytes);
+  storage::seal(as_bytes(kClockFile), value);
+  return value;
+}
+
 }  // namespace
+
+Result<void> NodeTime::set(const std::string& directory, std::uint64_t node_ms,
+                           std::uint64_t wall_ms) {
+  return storage::rocks::write_file(directory + "/" + std::string(kClockFile),
+                                    as_text(encode_times({node_ms, wall_ms})));
+}
 
 NodeTime::NodeTime(const std::string& directory, const Clock& clock, const WallClock& wall)
     : clock_(clock),
@@ -66,16 +80,11 @@ std::uint64_t NodeTime::now() const {
 }
 
 void NodeTime::keep() {
-  Bytes value;
-  put_big_endian(value, now(), kNumberBytes);
   // The wall clock of a machine that has just booted may be years behind. Its later correction must
   // not count as elapsed time.
   const bool may_be_unset = clock_.now() - started_ < std::chrono::hours(1);
-  put_big_endian(value,
-                 may_be_unset ? std::max(wall_.milliseconds_since_1970(), least_wall_)
-                              : wall_.milliseconds_since_1970(),
-                 kNumberBytes);
-  storage::seal(as_bytes(kClockFile), value);
+  const std::uint64_t wall = wall_.milliseconds_since_1970();
+  const Bytes value = encode_times({now(), may_be_unset ? std::max(wall, least_wall_) : wall});
   // If the write fails, the next start uses the times that were written before.
   static_cast<void>(file_ && storage::rocks::write_at(file_.get(), value, 0));
 }

@@ -22,6 +22,10 @@ class NodeTime {
   // outlive this object.
   NodeTime(const std::string& directory, const Clock& clock, const WallClock& wall);
 
+  // Creates the file for a store whose time was `node_ms` at the Unix time `wall_ms`.
+  [[nodiscard]] static Result<void> set(const std::string& directory, std::uint64_t node_ms,
+                                        std::uint64_t wall_ms);
+
   // Returns milliseconds since 1970, if the wall clock was right when the store was created.
   [[nodiscard]] std::uint64_t now() const;
   // Writes both times to the file; call it once a second. It does not sync, because the last

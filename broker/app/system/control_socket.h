@@ -1,4 +1,4 @@
-// A node of a cluster takes commands on a Unix socket in its directory (broker/admin/control.h).
+// A node with a disk takes commands on a Unix socket in its directory (broker/admin/control.h).
 // The socket accepts commands from every user who has access to that directory.
 #pragma once
 

@@ -11,13 +11,11 @@
 #include <utility>
 #include <vector>
 
-#include "broker/app/config/load.h"
 #include "broker/app/config/print/report.h"
 #include "broker/app/node/shards/rebalancer.h"
 #include "broker/app/system/clocks.h"
-#include "broker/app/system/control_socket.h"
 #include "broker/app/system/exit_code.h"
-#include "broker/net/client/http_client.h"
+#include "broker/app/tools/local_node.h"
 #include "cluster/membership/membership.h"
 
 namespace godwit::app {
@@ -26,7 +24,6 @@ namespace {
 
 using ClusterPage = nlohmann::json;
 
-constexpr Duration kAnswerDeadline = std::chrono::seconds(10);
 constexpr Duration kPollInterval = std::chrono::milliseconds(200);
 
 // A step of a command gives the line to show, and an exit code if the command is over.
@@ -35,74 +32,30 @@ struct Progress {
   std::optional<int> exit_code = {};
 };
 
-int complain(std::string_view text) {
-  fmt::print(stderr, "godwit: {}\n", text);
-  return kExitFailure;
+// Shows each new line of `step`, which reads the page /cluster, and returns its exit code. The
+// result is empty if the node no longer answers.
+std::optional<int> follow(const LocalNode& node,
+                          const std::function<Progress(const ClusterPage&)>& step) {
+  for (std::string shown;; std::this_thread::sleep_for(kPollInterval)) {
+    const auto response = node.ask({"GET", "/cluster"});
+    Progress progress;
+    try {
+      progress = step(ClusterPage::parse(response ? response->body : ""));
+    } catch (const ClusterPage::exception&) {
+      return std::nullopt;
+    }
+    if (progress.exit_code.value_or(kExitOk) != kExitOk) {
+      return complain(progress.line);
+    }
+    if (!progress.line.empty() && std::exchange(shown, progress.line) != progress.line) {
+      fmt::print("{}\n", progress.line);
+      std::fflush(stdout);
+    }
+    if (progress.exit_code) {
+      return progress.exit_code;
+    }
+  }
 }
-
-// A LocalNode is the node that runs on a directory of this machine.
-class LocalNode {
- public:
-  [[nodiscard]] static Result<LocalNode, Problems> find(const ConfigSources& sources,
-                                                        const std::string& directory) {
-    if (!directory.empty()) {
-      return LocalNode(directory);
-    }
-    auto config = load_config(sources);
-    if (!config) {
-      return fail(std::move(config.error()));
-    }
-    return LocalNode(config->storage.directory);
-  }
-
-  // Returns the line with which the node has agreed.
-  [[nodiscard]] Result<std::string> post(std::string target) const {
-    auto response = ask({"POST", std::move(target)});
-    if (!response) {
-      return fail(Error{response.error().text +
-                        "\nRun this on the machine of a running node of a cluster, as root or as "
-                        "its user. --directory names its storage.directory."});
-    }
-    std::string line = response->body.substr(0, response->body.find('\n'));
-    return response->status == 200 ? Result<std::string>(line) : fail(Error{std::move(line)});
-  }
-
-  // Shows each new line of `step`, which reads the page /cluster, and returns its exit code. The
-  // result is empty if the node no longer answers.
-  [[nodiscard]] std::optional<int> follow(
-      const std::function<Progress(const ClusterPage&)>& step) const {
-    for (std::string shown;; std::this_thread::sleep_for(kPollInterval)) {
-      const auto response = ask({"GET", "/cluster"});
-      Progress progress;
-      try {
-        progress = step(ClusterPage::parse(response ? response->body : ""));
-      } catch (const ClusterPage::exception&) {
-        return std::nullopt;
-      }
-      if (progress.exit_code.value_or(kExitOk) != kExitOk) {
-        return complain(progress.line);
-      }
-      if (!progress.line.empty() && std::exchange(shown, progress.line) != progress.line) {
-        fmt::print("{}\n", progress.line);
-        std::fflush(stdout);
-      }
-      if (progress.exit_code) {
-        return progress.exit_code;
-      }
-    }
-  }
-
-  [[nodiscard]] Instant now() const { return BootClock().now(); }
-
- private:
-  explicit LocalNode(const std::string& directory) : socket_(control_socket_in(directory)) {}
-
-  [[nodiscard]] Result<net::HttpResponse> ask(const net::HttpRequest& request) const {
-    return net::http_locally(socket_, request, BootClock(), now() + kAnswerDeadline);
-  }
-
-  std::string socket_;
-};
 
 // A RemovalWatch reads from the pages of a node how far a removal has come.
 struct RemovalWatch {
@@ -175,10 +128,10 @@ int run_cluster_remove(const ClusterRemoveCommand& command) {
     return complain(address.error().text);
   }
   // The node passes the request on within a second, and shows the result within another.
-  RemovalWatch watch{
-      *address, node->now() + membership::Membership::kRemovalPatience + std::chrono::seconds(3)};
+  RemovalWatch watch{*address, BootClock().now() + membership::Membership::kRemovalPatience +
+                                   std::chrono::seconds(3)};
   const auto exit_code =
-      node->follow([&](const ClusterPage& page) { return watch.step(page, node->now()); });
+      follow(*node, [&](const ClusterPage& page) { return watch.step(page, BootClock().now()); });
   if (exit_code) {
     return *exit_code;
   }
@@ -205,7 +158,7 @@ int run_cluster_rebalance(const ClusterRebalanceCommand& command) {
     fmt::print("The nodes end the rebalance within some seconds.\n");
     return kExitOk;
   }
-  const auto exit_code = node->follow(rebalance_step);
+  const auto exit_code = follow(*node, rebalance_step);
   return exit_code ? *exit_code : complain("this node has ended. The others go on without it.");
 }
 

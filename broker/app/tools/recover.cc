@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <array>
 #include <cstdio>
-#include <cstdlib>
 #include <string>
 #include <utility>
 
@@ -13,9 +12,8 @@
 #include "broker/app/store/companions.h"
 #include "broker/app/store/stored_shards.h"
 #include "broker/app/system/exit_code.h"
-#include "broker/app/system/file.h"
+#include "broker/app/tools/offline_store.h"
 #include "broker/shard_server/common/settings.h"
-#include "storage/rocksdb/node_directory.h"
 
 namespace godwit::app {
 namespace {
@@ -42,17 +40,6 @@ Error others_count_on_it(const std::string& directory) {
                   "is damaged from the others. If it does not start, move the directory away.",
                   directory)};
 }
-
-class EndWithCode final : public rocks::Fatal {
- public:
-  [[noreturn]] void end(std::string_view what) override {
-    fmt::print(stderr,
-               "godwit: the disk failed: {}\nIf the disk is well, a file is damaged: restore a "
-               "backup, or begin with an empty directory.\n",
-               what);
-    std::_Exit(kExitDisk);
-  }
-};
 
 // Recovery examines an opened store, prints its findings, and accepts a loss if told to.
 class Recovery {
@@ -170,25 +157,16 @@ class Recovery {
 }  // namespace
 
 Result<RecoverOutcome, Problems> recover_store(const RecoverCommand& command, const Say& say) {
-  if (!file_exists(command.directory)) {
-    return refuse_recovery(fmt::format("{}: there is no such directory", command.directory));
-  }
-  // Opening takes the directory's lock, which ensures that no node is running on it.
-  auto directory = rocks::NodeDirectory::open(command.directory, {});
-  if (!directory) {
-    return refuse_recovery(std::move(directory.error().text));
-  }
-  if (!directory->identity()) {
-    return refuse_recovery(fmt::format("{}: there is no store yet", command.directory));
+  OfflineStore store(
+      "If the disk is well, a file is damaged: restore a backup, or begin with an empty "
+      "directory.");
+  if (auto found = store.find(command.directory); !found) {
+    return refuse_recovery(std::move(found.error().text));
   }
   if (command.accept_loss && has_companions(command.directory)) {
     return fail(Problems{others_count_on_it(command.directory)});
   }
-  EndWithCode fatal;
-  rocks::RowsOptions options;
-  options.accept_damaged_log = command.accept_loss;
-  auto opened = directory->open_store({}, options, fatal);
-  if (!opened) {
+  if (auto opened = store.open({.accept_damaged_log = command.accept_loss}); !opened) {
     Problems problems{std::move(opened.error())};
     if (command.accept_loss) {
       problems.push_back(no_way_on(command.directory));
@@ -196,10 +174,10 @@ Result<RecoverOutcome, Problems> recover_store(const RecoverCommand& command, co
     return fail(std::move(problems));
   }
   // A shard that cannot be read to its end would look like one that lacks its newest entries.
-  if (auto whole = opened->rows.store->verify_checksums(); !whole) {
+  if (auto whole = store.rows().verify_checksums(); !whole) {
     return fail(Problems{Error{std::move(whole.error().text)}, no_way_on(command.directory)});
   }
-  return Recovery(command, *opened, say).run();
+  return Recovery(command, store.opened(), say).run();
 }
 
 int run_recover(const RecoverCommand& command) {

@@ -133,6 +133,15 @@ void Lifecycle::move(Connection& connection, std::string_view server_reference) 
   }
 }
 
+void Lifecycle::stop(Connection& connection, std::string_view server_reference) {
+  if (server_reference.empty() || !connection.is<Open>()) {
+    disconnect(connection, ReasonCode::kServerShuttingDown);
+    return;
+  }
+  detach(connection);
+  send_away(connection, server_reference);
+}
+
 void Lifecycle::send_away(Connection& connection, std::string_view server_reference) {
   const ReasonCode reason =
       server_reference.empty() ? ReasonCode::kServerShuttingDown : ReasonCode::kUseAnotherServer;

@@ -45,6 +45,8 @@ class Lifecycle {
   // Sends a connected client to another node. The client hears of it when its session is free, so
   // that it need not wait there. It gets 0x9C with the reference, or 0x8B if that is empty.
   void move(Connection& connection, std::string_view server_reference);
+  // Ends a connection at once, with the same codes, because this node stops.
+  void stop(Connection& connection, std::string_view server_reference);
   // Logs input that is not valid MQTT and ends the connection, as `disconnect` or `refuse` does.
   void malformed(Connection& connection, const mqtt::DecodeError& error);
   // Closes without sending a packet, for example if the first packet is no CONNECT (MQTT-3.1.0-1).

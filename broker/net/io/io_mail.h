@@ -60,7 +60,9 @@ struct PolicyChanged {
 };
 
 // Tells the thread to stop and to finish by the drain deadline.
-struct Stop {};
+struct Stop {
+  std::string server_reference;  // Where the clients should go; it may be empty.
+};
 
 using IoMail = std::variant<front::MailBatch, NewSocket, HandedOver, AuthenticationDone,
                             InternalPublishes, PolicyChanged, ShardAnswers, Stop>;

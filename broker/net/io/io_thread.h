@@ -86,7 +86,9 @@ class IoThread final : public AuthenticationReply {
 
   void start();
   // Makes the thread notify its clients, drain, and end by the drain deadline.
-  void begin_stop() { mailbox_.post_always(Stop{}); }
+  void begin_stop(const std::string& server_reference = {}) {
+    mailbox_.post_always(Stop{server_reference});
+  }
   void join() { runner_.join(); }
 
   // Runs one turn of the loop and waits at most `longest`. Returns false when the thread has

@@ -157,14 +157,14 @@ void IoThread::take(ShardAnswers& answers, front::Turn& turn) {
   needs_.front.answers(answers.all, turn);
 }
 
-void IoThread::take(Stop& /*stop*/, front::Turn& turn) {
+void IoThread::take(Stop& stop, front::Turn& turn) {
   if (phase_ != Phase::kRunning) {
     return;
   }
   phase_ = Phase::kDraining;
   drained_by_ = add_saturating(turn.now, settings_.drain_deadline);
   // The shards learn of the stop now, because vanished clients may delay the drain.
-  needs_.front.stop(needs_.shards.leave(), turn);
+  needs_.front.stop(needs_.shards.leave(), turn, stop.server_reference);
 }
 
 front::PeerInfo IoThread::peer(std::string address, std::uint16_t listener) const {

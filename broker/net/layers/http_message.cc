@@ -116,6 +116,8 @@ std::string_view reason_phrase(unsigned status) {
       return "Method Not Allowed";
     case 409:
       return "Conflict";
+    case 410:
+      return "Gone";
     case 426:
       return "Upgrade Required";
     case 431:

@@ -42,6 +42,7 @@ struct NodeStatus {
   std::uint64_t routes_version = 0;
   std::uint64_t routes_digest = 0;
   Rebalancing rebalancing = {};
+  std::uint64_t started_ms = 0;  // The process started at this Unix time; 0 if it does not say.
 
   friend bool operator==(const NodeStatus&, const NodeStatus&) = default;
 };

@@ -87,7 +87,8 @@ NodeStatus read(const pb::NodeStatus& from) {
                     .clients = from.clients(),
                     .shards_led = from.shards_led(),
                     .routes_version = from.routes_version(),
-                    .routes_digest = from.routes_digest()};
+                    .routes_digest = from.routes_digest(),
+                    .started_ms = from.started_ms()};
   for (const std::uint64_t node : from.reached()) {
     status.reached.emplace_back(node);
   }
@@ -108,6 +109,7 @@ class PeerBatchReader {
 
   void read_questions(pb::PeerBatch& from, PeerBatch& peer_batch) {
     peer_batch.lease_request = from.lease_request();
+    peer_batch.lease_length = std::chrono::milliseconds(from.lease_ms());
     for (const pb::RoutesKnown& known : from.routes_known()) {
       peer_batch.routes_known.push_back({shard(known.shard()), known.index()});
     }

@@ -124,6 +124,7 @@ class AnswerWriter {
 
 void write_questions(pb::PeerBatch& to, PeerBatch& peer_batch) {
   to.set_lease_request(peer_batch.lease_request);
+  to.set_lease_ms(static_cast<std::uint32_t>(peer_batch.lease_length.count()));
   for (const RoutesKnown& known : peer_batch.routes_known) {
     pb::RoutesKnown& one = *to.add_routes_known();
     one.set_shard(known.shard.value());
@@ -243,6 +244,7 @@ void write(pb::NodeStatus& to, const NodeStatus& status) {
   to.set_shards_led(status.shards_led);
   to.set_routes_version(status.routes_version);
   to.set_routes_digest(status.routes_digest);
+  to.set_started_ms(status.started_ms);
   to.set_client_address(status.rebalancing.client_address);
   to.set_rebalance_order(status.rebalancing.order.id);
   to.set_rebalance_rate(status.rebalancing.order.rate);

@@ -16,7 +16,7 @@ std::uint64_t Leases::ask(NodeId node, Instant now) {
   if (now < asked.next) {
     return 0;
   }
-  asked.next = now + kLeaseInterval;
+  asked.next = now + interval();
   asked.at.push_back(now);
   if (asked.at.size() > kLeaseRequestsMax) {
     asked.at.pop_front();
@@ -32,17 +32,17 @@ void Leases::renewed(NodeId by, const records::Lease& lease) {
   }
   const Instant at = asked.at[asked.at.size() - 1 - later];
   Held& its = held(lease.shard);
-  raise(its, its.lease.owns_sessions_until, at + kOwnerLease);
+  raise(its, its.lease.owns_sessions_until, at + length_);
   if (lease.routes > 0) {
-    its.routes = {LogIndex(lease.routes), at + kRoutesValidity};
+    its.routes = {LogIndex(lease.routes), at + routes_length()};
   }
 }
 
 void Leases::leads(ShardId shard, Instant confirmed) {
   Held& its = held(shard);
-  if (confirmed + kOwnerLease >= its.lease.owns_sessions_until + kLeaseInterval / 2) {
-    raise(its, its.lease.owns_sessions_until, confirmed + kOwnerLease);
-    raise(its, its.lease.knows_routes_until, confirmed + kRoutesValidity);
+  if (confirmed + length_ >= its.lease.owns_sessions_until + interval() / 2) {
+    raise(its, its.lease.owns_sessions_until, confirmed + length_);
+    raise(its, its.lease.knows_routes_until, confirmed + routes_length());
   }
 }
 
@@ -74,6 +74,13 @@ bool Leases::may_own(ShardId shard, Instant now) const {
 bool Leases::knows_routes(ShardId shard, Instant now) const {
   const auto found = held_.find(shard);
   return found != held_.end() && now < found->second.lease.knows_routes_until;
+}
+
+Instant Leases::has_all_until(ShardId shard) const {
+  const auto found = held_.find(shard);
+  return found != held_.end() && found->second.lease.knows_routes_until != Instant::min()
+             ? found->second.lease.knows_routes_until - routes_length()
+             : Instant::min();
 }
 
 std::vector<records::LeaseState> Leases::take_news() {
@@ -112,9 +119,9 @@ GrantedLeases::Allowed GrantedLeases::of(NodeId node) const {
   return found != nodes_.end() ? found->second : Allowed{begin_, begin_, {}};
 }
 
-bool GrantedLeases::has_lost_sessions(NodeId node, Instant now) const {
+bool GrantedLeases::has_lost_sessions(NodeId node, Instant now, Duration length) const {
   return now >= of(node).sessions +
-                    with_margin(planted(Mutant::kLeaderImpatient) ? kLeaseInterval : kOwnerLease);
+                    with_margin(planted(Mutant::kLeaderImpatient) ? kLeaseInterval : length);
 }
 
 bool GrantedLeases::knows_routes(NodeId node, LogIndex index, Instant now) const {

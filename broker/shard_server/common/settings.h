@@ -49,6 +49,8 @@ struct ServerLimits {
   // The expiry interval of sessions without a connection is lowered to this value whenever a
   // process attaches to a shard led here.
   std::uint32_t session_expiry_seconds_max = UINT32_MAX;
+  // This process owns sessions for so long without hearing from their leader (leases.h).
+  Duration lease = std::chrono::seconds(5);
 };
 
 struct ServerIdentity {

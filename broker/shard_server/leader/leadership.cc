@@ -204,9 +204,10 @@ AttachedProcess* Leadership::attach(const shard::Attached& attached) {
   return process;
 }
 
-void Leadership::dismiss_lost_owners(Instant now) {
+void Leadership::dismiss_lost_owners(const LeaseLengths& lengths, Instant now) {
   for (const auto& [attachment, row] : shard().lanes().attachments()) {
-    if (row.node != needs_.identity.node && granted_leases_.has_lost_sessions(row.node, now) &&
+    if (row.node != needs_.identity.node &&
+        granted_leases_.has_lost_sessions(row.node, now, lengths.of(row.node, row.process)) &&
         processes_.mark_lost(attachment)) {
       propose(records::OwnerLost{attachment});
       if (planted(Mutant::kForgetsAttachRequests)) {

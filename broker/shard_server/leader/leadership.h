@@ -79,7 +79,7 @@ class Leadership {
   // Records a process's attachment and returns the process, or null if it has not asked to attach.
   AttachedProcess* attach(const shard::Attached& attached);
   // Ends the attachment of each process whose lease has expired (P-7).
-  void dismiss_lost_owners(Instant now);
+  void dismiss_lost_owners(const LeaseLengths& lengths, Instant now);
 
   [[nodiscard]] AttachedProcesses& processes() { return processes_; }
   [[nodiscard]] GrantedLeases& granted_leases() { return granted_leases_; }

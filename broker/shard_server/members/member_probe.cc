@@ -10,6 +10,8 @@ MemberProbe::MemberProbe(MetricSheet& sheet)
                         "The id that the cluster has given to this node, or 0."})),
       version_(&sheet.add({MetricKind::kGauge, "godwit_cluster_version",
                            "Version of the members and their replicas, as this node knows it."})),
+      level_(&sheet.add({MetricKind::kGauge, "godwit_cluster_level",
+                         "The feature level that a version needs to be a node of this cluster."})),
       made_(&sheet.add({MetricKind::kCounter, "godwit_replicas_renewed_total",
                         "Empty replicas that this node has made in place of lost ones."})),
       votes_moved_(&sheet.add({MetricKind::kCounter, "godwit_cluster_vote_changes_total",
@@ -34,6 +36,7 @@ MemberProbe::MemberProbe(MetricSheet& sheet)
 void MemberProbe::has(const membership::Record& record) {
   node_->set(static_cast<std::int64_t>(record.node.value()));
   version_->set(static_cast<std::int64_t>(record.state ? record.state->version : 0));
+  level_->set(record.state ? record.state->level() : 0);
 }
 
 void MemberProbe::has(std::span<const membership::Condition> replicas) {

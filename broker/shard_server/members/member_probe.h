@@ -27,6 +27,7 @@ class MemberProbe {
  private:
   Metric* node_;
   Metric* version_;
+  Metric* level_;
   Metric* made_;
   Metric* votes_moved_;
   std::array<Metric*, membership::kConditions> replicas_{};

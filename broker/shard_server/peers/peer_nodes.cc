@@ -50,6 +50,7 @@ void PeerNodes::say(records::NodeStatus status) {
   status.lacks_space = load_.lacks_space;
   status.clients = load_.clients;
   status.rebalancing = load_.rebalancing;
+  status.started_ms = records::to_milliseconds(identity_.wall_at_start);
   status.routes_version = routes_.version();
   status.routes_digest = routes_.digest();
   std::ranges::copy_if(sessions_.partners(), std::back_inserter(status.reached),

@@ -17,6 +17,7 @@ namespace {
 // of an attachment, and the reader refuses that Opened only while it has no lease (P-7).
 PeerBatch take_leases(PeerBatch& draft) {
   PeerBatch urgent{.lease_request = std::exchange(draft.lease_request, 0),
+                   .lease_length = std::exchange(draft.lease_length, {}),
                    .statuses = std::exchange(draft.statuses, {})};
   const bool all_prolong = draft.attach_replies.empty() &&
                            std::ranges::none_of(draft.leases, [](const records::Lease& lease) {

@@ -117,7 +117,7 @@ void BatchExchange::meet(NodeId node) {
 // Reads the parts that concern no single shard.
 void BatchExchange::read_as_node(NodeId from, PeerBatch& peer_batch) {
   if (peer_batch.lease_request > 0) {
-    needs_.leases.hear_request(from, peer_batch.lease_request);
+    needs_.leases.hear_request(from, peer_batch);
   }
   if (peer_batch.node_routes.version > 0) {
     needs_.peers.routes().hear(from, peer_batch.node_routes, needs_.router.to_fronts());

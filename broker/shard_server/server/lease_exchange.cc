@@ -84,7 +84,7 @@ bool LeaseExchange::follows_closely(ShardId shard, NodeId node) const {
 void LeaseExchange::look(LocalShard& local, Instant now) {
   if (Leadership* leadership = local.ready_leadership()) {
     confirm(local.id);
-    leadership->dismiss_lost_owners(now);
+    leadership->dismiss_lost_owners(lengths_, now);
   } else if (!local.leadership && !held_.may_own(local.id, now)) {
     local.client.attach_again_if_late(now, router_.to_fronts());
   }
@@ -125,6 +125,7 @@ void LeaseExchange::ask(Instant now) {
     }
     records::PeerBatch& draft = peers_.sessions().to(node);
     draft.lease_request = request;
+    draft.lease_length = std::chrono::ceil<std::chrono::milliseconds>(held_.length());
     draft.statuses = peers_.gossip().told();
     for (const LocalShard& local : shards_) {
       if (local.client.leader() == node) {
@@ -148,11 +149,20 @@ void LeaseExchange::meet(NodeId node) {
 void LeaseExchange::forget(NodeId node) {
   requests_.erase(node);
   held_.forget(node);
+  lengths_.forget(node);
 }
 
-void LeaseExchange::hear_request(NodeId from, std::uint64_t number) {
+void LeaseExchange::has_new_leader(ShardId shard) {
+  if (!held_.may_own(shard, shards_.now() + held_.length() - 2 * held_.interval())) {
+    ask_again();
+  }
+}
+
+void LeaseExchange::hear_request(NodeId from, const records::PeerBatch& peer_batch) {
+  lengths_.hear(from, peer_batch.from, peer_batch.lease_length);
   std::deque<LeaseRequest>& requests = requests_[from];
-  requests.push_back({number, shards_.now(), std::vector<Reply>(shards_.size()), shards_.size()});
+  requests.push_back({peer_batch.lease_request, shards_.now(), std::vector<Reply>(shards_.size()),
+                      shards_.size()});
   if (requests.size() > kLeaseRequestsMax) {
     requests.pop_front();
   }

@@ -18,7 +18,7 @@ namespace godwit::shard_server {
 class LeaseExchange {
  public:
   LeaseExchange(LocalShards& shards, PeerNodes& peers, AnswerRouter& router)
-      : shards_(shards), peers_(peers), router_(router) {}
+      : shards_(shards), peers_(peers), router_(router), held_(shards.limits().lease) {}
 
   // Grants the requested leases, acts on expired ones, and tells the fronts. Call it in each turn.
   void keep(Instant now);
@@ -29,6 +29,8 @@ class LeaseExchange {
   [[nodiscard]] bool has_caught_up(ShardId shard, Instant now) const {
     return held_.knows_routes(shard, now);
   }
+  // Returns a time until which the replica here has applied all that was acknowledged.
+  [[nodiscard]] Instant has_all_until(ShardId shard) const { return held_.has_all_until(shard); }
 
   // --- other nodes -----------------------------------------------------------------------------
 
@@ -40,7 +42,9 @@ class LeaseExchange {
   void meet(NodeId node);
   // Drops the requests to and from a former member.
   void forget(NodeId node);
-  void hear_request(NodeId from, std::uint64_t number);
+  // Asks at once if this process has missed a renewal, because the shard had no leader.
+  void has_new_leader(ShardId shard);
+  void hear_request(NodeId from, const records::PeerBatch& peer_batch);
   void hear(NodeId from, const records::Lease& lease);
 
   // --- routes ----------------------------------------------------------------------------------
@@ -81,6 +85,7 @@ class LeaseExchange {
   PeerNodes& peers_;
   AnswerRouter& router_;
   Leases held_;
+  LeaseLengths lengths_;
   std::map<NodeId, std::deque<LeaseRequest>> requests_;  // Each node's latest requests.
   Instant next_look_ = Instant::min();                   // Next check for expired leases.
   bool has_caught_up_ = false;

@@ -80,7 +80,7 @@ void MembershipDriver::start(const membership::Self& self, membership::Record re
 // --- other nodes ---------------------------------------------------------------------------------
 
 void MembershipDriver::connected(const PeerLink& link) {
-  links_[link.address] = link.to;
+  links_[link.address] = link;
   needs_.proposer.met(link.to, link.knows_verdicts);
   if (link.has_meta_group) {
     membership_->connected(link.address, link.process);
@@ -91,7 +91,9 @@ void MembershipDriver::connected(const PeerLink& link) {
 }
 
 void MembershipDriver::disconnected(const Address& address, membership::Contact why) {
-  links_.erase(address);
+  if (const auto link = links_.extract(address); link && link.mapped().allows_early_election) {
+    needs_.shards.driver().lost(link.mapped().to);
+  }
   membership_->disconnected(address, why);
   wake();
 }
@@ -103,8 +105,8 @@ void MembershipDriver::hear(const Address& from, const membership::ProcessId& pr
 }
 
 void MembershipDriver::unreachable(NodeId node) {
-  for (const auto& [address, to] : links_) {
-    if (to == node) {
+  for (const auto& [address, link] : links_) {
+    if (link.to == node) {
       membership_->lost(address);
     }
   }
@@ -152,7 +154,7 @@ void MembershipDriver::look(Instant now) {
   }
   const bool is_reconciling = takes_part_ && reconcile();
   for (auto& [address, report] : membership_->take_reports(now)) {
-    needs_.peers.output().reports.push_back({links_.at(address), std::move(report)});
+    needs_.peers.output().reports.push_back({links_.at(address).to, std::move(report)});
   }
 
   note(membership_->peers());

@@ -33,6 +33,7 @@ struct PeerLink {
   membership::ProcessId process{};
   bool knows_verdicts = true;  // See LeaderRules::writes_verdicts.
   bool has_meta_group = true;
+  bool allows_early_election = true;  // See raft::Raft::lost.
 };
 
 class MembershipDriver {
@@ -90,6 +91,10 @@ class MembershipDriver {
   [[nodiscard]] bool is_needed() const { return is_needed_; }
   // Returns whether this node is being removed and has no votes left. It has to stop then.
   [[nodiscard]] bool has_retired() const { return has_retired_; }
+  // Returns a time until which the replica here has applied all that was acknowledged.
+  [[nodiscard]] Instant has_all_until(ShardId shard) const {
+    return needs_.leases.has_all_until(shard);
+  }
   // Returns the node that should lead the shard.
   [[nodiscard]] NodeId home_of(ShardId shard) const { return homes_.at(group_of(shard).value()); }
   // Returns the group as its leader sees it. The group must be led here.
@@ -113,7 +118,7 @@ class MembershipDriver {
   Needs needs_;
   MemberProbe probe_;
   std::optional<membership::Membership> membership_;
-  std::map<membership::Address, NodeId> links_;  // The PeerLink::to of each address.
+  std::map<membership::Address, PeerLink> links_;
   std::vector<membership::Address> dialed_;
   std::vector<NodeId> homes_;  // By group.
   std::optional<membership::Change> writing_;

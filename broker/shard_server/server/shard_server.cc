@@ -203,6 +203,9 @@ void ShardServer::role_changed(raft::GroupId group, const raft::RoleChange& chan
     local.step_down(router_.to_fronts());
     local.client.serve(shards_.leader_of(local.id), router_.to_fronts());
     lanes_.follows(local.id);
+    if (local.client.leader()) {
+      leases_.has_new_leader(local.id);
+    }
   }
 }
 

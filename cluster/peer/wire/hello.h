@@ -33,11 +33,14 @@ inline constexpr std::uint32_t kDelayLevel = 3;
 // From this level on, nodes have a meta group, and send reports on the status stream. They accept
 // streams from nodes that are not members (security/roster.h).
 inline constexpr std::uint32_t kMembershipLevel = 4;
+// From this level on, a leader's lease is so short that its followers may elect early when its
+// streams end (raft::Options::lost_leader_percent).
+inline constexpr std::uint32_t kEarlyElectionLevel = 5;
 
 // The range of feature levels that a version of Godwit supports.
 struct FeatureRange {
   std::uint32_t min = 1;
-  std::uint32_t max = 4;
+  std::uint32_t max = 5;
   friend bool operator==(const FeatureRange&, const FeatureRange&) = default;
 };
 

@@ -8,9 +8,10 @@
 namespace godwit::admin {
 namespace {
 
-class Control : public testing::Test, private Steering {
+class Control : public testing::Test, private Steering, private Backups {
  protected:
-  Response post(std::string_view target) { return steer({target}, *this); }
+  Response post(std::string_view target) { return steer({target}, this, *this); }
+  Response post_alone(std::string_view target) { return steer({target}, nullptr, *this); }
 
   std::vector<std::string> asked_;
 
@@ -23,7 +24,25 @@ class Control : public testing::Test, private Steering {
     asked_.push_back(rate ? std::to_string(*rate) : "usual");
     return {};
   }
+  Result<std::uint64_t> begin() override { return 7; }
+  Result<std::optional<std::string>> next(std::uint64_t id) override {
+    if (id == 0) {
+      return fail(Error{"Unknown."});
+    }
+    return id == 7 ? std::optional<std::string>("bytes") : std::nullopt;
+  }
+  void cancel(std::uint64_t id) override { asked_.push_back(std::to_string(id)); }
 };
+
+TEST_F(Control, serves_backups_and_nothing_else_on_a_node_alone) {
+  EXPECT_EQ(post_alone("/backup/begin").body, "7\n");
+  EXPECT_EQ(post_alone("/backup/next?id=7").body, "bytes");
+  EXPECT_EQ(post_alone("/backup/next?id=8").status, 410U);
+  EXPECT_EQ(post_alone("/backup/next?id=7x").status, 409U);
+  EXPECT_EQ(post_alone("/backup/cancel?id=7").status, 200U);
+  EXPECT_EQ(post_alone("/cluster/rebalance").status, 409U);
+  EXPECT_EQ(asked_, std::vector<std::string>{"7"});
+}
 
 TEST_F(Control, passes_on_what_the_query_says) {
   EXPECT_EQ(post("/cluster/remove?to_one=1&name=[::1]:7000").body, "whole\n");

@@ -291,6 +291,7 @@ TEST_F(MembershipTest, reports_again_after_a_loss_or_to_a_new_process_and_never_
   start_founder(kFirst);
   node_->disconnected(kThird, Contact::kOutdated);
   EXPECT_EQ(reported_to(), std::vector{kSecond});
+  node_->disconnected(kThird, Contact::kSilent);  // It may come back with the same version.
   EXPECT_EQ(seen_at(kThird).contact, Contact::kOutdated);
   node_->lost(kSecond);
   EXPECT_EQ(reported_to(), std::vector{kSecond});

@@ -40,12 +40,35 @@ TEST_F(LeadersTest, stay_where_they_are_while_a_node_is_away) {
   EXPECT_EQ(leaders().size(), kNodes);
 }
 
+TEST_F(LeadersTest, are_elected_within_a_second_of_a_crash) {
+  cluster_.rounds(kRoundsOfTenSeconds);
+  ASSERT_EQ(cluster_.leader(ShardId(2)), 2U);
+  cluster_.crash(2, 0);
+  cluster_.rounds(kRoundsOfTenSeconds / 10 - 1);
+  EXPECT_TRUE(cluster_.leader(ShardId(2)));
+}
+
 TEST_F(LeadersTest, go_elsewhere_before_a_node_stops) {
   cluster_.rounds(kRoundsOfTenSeconds);
   ASSERT_TRUE(leaders().contains(0));
   cluster_.server(0).leave();
   EXPECT_TRUE(cluster_.until([&] { return cluster_.server(0).is_idle(); }));
   EXPECT_FALSE(leaders().contains(0));
+}
+
+// P-7: the new leader of the dead node's shard knows the length of its lease too.
+TEST(Leaders, end_an_attachment_a_tenth_after_its_short_lease) {
+  ServerCluster cluster(1, {.lease = std::chrono::seconds(2)}, [](const records::Answer&) {});
+  cluster.rounds(kRoundsOfTenSeconds);
+  const Instant crashed = cluster.now();
+  cluster.crash(2, 0);
+  for (const ShardId shard : {ShardId(0), ShardId(2)}) {
+    const shard::Lanes& lanes = cluster.server(0).shards().replica(shard).shard().lanes();
+    ASSERT_TRUE(cluster.until([&] { return !lanes.is_attached(NodeId(3)); }));
+    EXPECT_GT(cluster.now() - crashed, std::chrono::milliseconds(1'700));
+    EXPECT_LT(cluster.now() - crashed, std::chrono::milliseconds(3'600));
+    EXPECT_TRUE(lanes.is_attached(NodeId(2)));
+  }
 }
 
 // The two stopping nodes do not transfer leadership to each other.

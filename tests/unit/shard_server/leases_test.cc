@@ -50,5 +50,29 @@ TEST_F(LeasesTest, take_no_answer_to_what_was_not_asked) {
   }
 }
 
+TEST(ShortLeases, are_asked_for_more_often_and_cover_routes_no_longer) {
+  Leases leases(seconds(2));
+  leases.renewed(kLeader, {.shard = kShard, .request = leases.ask(kLeader, kStart), .routes = 1});
+  EXPECT_EQ(leases.has_all_until(kShard), Instant::min());
+  leases.knows(kShard, raft::LogIndex(1));
+  EXPECT_EQ(leases.has_all_until(kShard), kStart);
+  EXPECT_TRUE(leases.knows_routes(kShard, kStart + seconds(2) - Duration(1)));
+  EXPECT_FALSE(leases.knows_routes(kShard, kStart + seconds(2)));
+  EXPECT_FALSE(leases.may_own(kShard, kStart + seconds(2)));
+  EXPECT_GT(leases.ask(kLeader, kStart + std::chrono::milliseconds(400)), 0U);
+}
+
+TEST(ShortLeases, count_only_for_the_process_that_has_named_them) {
+  const records::LaneId named = records::lane_of(ShardId(1));
+  LeaseLengths lengths;
+  lengths.hear(kLeader, named, seconds(3));
+  EXPECT_EQ(lengths.of(kLeader, named), seconds(3));
+  EXPECT_EQ(lengths.of(kLeader, records::lane_of(ShardId(2))), kOwnerLease);
+  for (const Duration wrong : {seconds(0), seconds(1), seconds(60)}) {
+    lengths.hear(kLeader, named, wrong);
+    EXPECT_EQ(lengths.of(kLeader, named), kOwnerLease);
+  }
+}
+
 }  // namespace
 }  // namespace godwit::shard_server

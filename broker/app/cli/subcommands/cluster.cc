@@ -33,17 +33,6 @@ constexpr const char* kRebalanceFooter =
     "\n\nExit codes: 0 done, 1 the connections stay uneven, or no node answered, 2 the command "
     "line or the configuration is wrong.";
 
-// Adds the flags that say which node takes a command.
-template <class Change>
-void add_node_flags(CLI::App& app, Change& command) {
-  app.add_option("-c,--config", command.sources.file,
-                 "The configuration of the node on this machine")
-      ->type_name("FILE");
-  app.add_option("--directory", command.directory,
-                 "Its storage.directory, if the configuration is not to be read")
-      ->type_name("FOLDER");
-}
-
 class ClusterSubcommand final : public Subcommand {
  public:
   explicit ClusterSubcommand(CLI::App& root)
@@ -69,7 +58,7 @@ class ClusterSubcommand final : public Subcommand {
         ->required();
     remove_.add_flag("--to-one", remove_command_.to_one,
                      "Agree to fewer than three nodes, of which only one votes");
-    add_node_flags(remove_, remove_command_);
+    add_node_flags(remove_, remove_command_.sources, remove_command_.directory);
 
     rebalance_.footer(kRebalanceFooter);
     CLI::Option* rate =
@@ -81,7 +70,7 @@ class ClusterSubcommand final : public Subcommand {
             ->check(CLI::Range(1U, admin::kRebalanceRateMax));
     rebalance_.add_flag("--stop", rebalance_command_.stop, "End the rebalance that is under way")
         ->excludes(rate);
-    add_node_flags(rebalance_, rebalance_command_);
+    add_node_flags(rebalance_, rebalance_command_.sources, rebalance_command_.directory);
   }
 
   [[nodiscard]] std::optional<Command> chosen() const override {
@@ -105,6 +94,14 @@ class ClusterSubcommand final : public Subcommand {
 };
 
 }  // namespace
+
+void add_node_flags(CLI::App& app, ConfigSources& sources, std::string& directory) {
+  app.add_option("-c,--config", sources.file, "The configuration of the node on this machine")
+      ->type_name("FILE");
+  app.add_option("--directory", directory,
+                 "Its storage.directory, if the configuration is not to be read")
+      ->type_name("FOLDER");
+}
 
 std::unique_ptr<Subcommand> add_cluster(CLI::App& root) {
   return std::make_unique<ClusterSubcommand>(root);

@@ -3,6 +3,7 @@
 #include "broker/admin/control.h"
 #include "broker/app/config/options/field.h"
 #include "broker/app/config/options/rows.h"
+#include "broker/shard_server/common/leases.h"
 
 namespace godwit::app {
 namespace {
@@ -86,10 +87,21 @@ constexpr std::array kClusterRows = {
         .field = OPTION_FIELD(config.cluster.replace_after_seconds),
     },
     Option{
+        .name = "cluster.lease_milliseconds",
+        .type = OptionType::kInteger,
+        .min = shard_server::kOwnerLeaseMin / std::chrono::milliseconds(1),
+        .max = shard_server::kOwnerLease / std::chrono::milliseconds(1),
+        .help = "How long this node serves its clients without hearing from the leader of their "
+                "shard. If it dies, they wait a tenth longer than this for another node. With a "
+                "shorter lease, a shorter stall of any node disconnects them. Nodes may differ.",
+        .field = OPTION_FIELD(config.cluster.lease_milliseconds),
+    },
+    Option{
         .name = "cluster.client_address",
         .type = OptionType::kText,
-        .help = "Where clients reach this very node, as `NAME:PORT`. A rebalance sends it to MQTT "
-                "5.0 clients as the Server Reference. Leave it empty behind a load balancer.",
+        .help = "Where clients reach this very node, as `NAME:PORT`. Other nodes send it to MQTT "
+                "5.0 clients as the Server Reference, in a rebalance and when they stop. Leave it "
+                "empty behind a load balancer.",
         .field = OPTION_FIELD(config.cluster.client_address),
     },
     Option{

@@ -118,11 +118,23 @@ std::vector<records::NodeStatus> serving_nodes(const ClusterFacts& facts) {
   return serving;
 }
 
+void note_progress(shard_server::ShardServer& shard_server, Instant now,
+                   ClusterView::Snapshot& snapshot) {
+  snapshot.has_all_until = now;
+  for (const shard_server::LocalShard& local : shard_server.shards()) {
+    snapshot.applied.push_back(
+        {shard_server.shards().core(local.id).term(), local.replica->applied()});
+    snapshot.has_all_until =
+        std::min(snapshot.has_all_until, shard_server.members().has_all_until(local.id));
+  }
+}
+
 }  // namespace
 
 admin::Cluster describe_cluster(const ClusterFacts& facts, Instant now) {
   admin::Cluster page{.nodes = list_nodes(facts),
-                      .version = facts.state ? facts.state->version : 0};
+                      .version = facts.state ? facts.state->version : 0,
+                      .level = facts.state ? facts.state->level() : 0};
   for (admin::ClusterNode& one : page.nodes) {
     const membership::Peer& peer = peer_at(facts.peers, one.address);
     if (!facts.state ||
@@ -143,6 +155,7 @@ std::optional<membership::Report> ClusterView::exchange(shard_server::ShardServe
                                                         Instant now) {
   shard_server::MembershipDriver& members = shard_server.members();
   has_retired_.store(members.has_retired(), std::memory_order_relaxed);
+  look_for_successor(shard_server);
   if (now < next_) {
     return std::nullopt;
   }
@@ -157,6 +170,7 @@ std::optional<membership::Report> ClusterView::exchange(shard_server::ShardServe
                            shard_server.gossip(), members.wait()};
   snapshot->page = describe_cluster(facts, now);
   snapshot->serving = serving_nodes(facts);
+  note_progress(shard_server, now, *snapshot);
 
   const std::lock_guard lock(mutex_);
   snapshot_ = snapshot;
@@ -165,6 +179,32 @@ std::optional<membership::Report> ClusterView::exchange(shard_server::ShardServe
     members.ask_for(*removal);
   }
   return snapshot->peers.at(own.self().address).report;
+}
+
+// In a rollout, the node that started last is the one that stops last. So no client that follows
+// the reference is sent away more than twice.
+void ClusterView::look_for_successor(shard_server::ShardServer& shard_server) {
+  const records::NodeStatus* youngest = nullptr;
+  for (const auto& [node, member] : shard_server.gossip().members()) {
+    const records::NodeStatus& status = member.status;
+    if (node != shard_server.shards().identity().node &&
+        !status.rebalancing.client_address.empty() && !member.lost_at && !status.is_leaving &&
+        !shard_server.members().is_incomplete(node) &&
+        (youngest == nullptr || status.started_ms > youngest->started_ms)) {
+      youngest = &status;
+    }
+  }
+  const std::string_view address =
+      youngest != nullptr ? youngest->rebalancing.client_address : std::string_view();
+  if (address != successor_) {
+    const std::lock_guard lock(mutex_);
+    successor_ = address;
+  }
+}
+
+std::string ClusterView::successor() const {
+  const std::lock_guard lock(mutex_);
+  return successor_;
 }
 
 std::shared_ptr<const ClusterView::Snapshot> ClusterView::snapshot() const {

@@ -39,6 +39,10 @@ class ClusterView {
     std::optional<membership::State> state;  // An applicant has none.
     membership::Peers peers;
     std::vector<records::NodeStatus> serving;  // The nodes that can take clients.
+    // Each shard's current term, and the index that its replica here has applied. That includes all
+    // that was acknowledged until `has_all_until`, and no later term had a leader then.
+    std::vector<raft::LogPosition> applied;
+    Instant has_all_until = Instant::min();
   };
 
   explicit ClusterView(const ClusterPlan& plan) : others_have_space_(!plan.is_alone()) {}
@@ -52,6 +56,8 @@ class ClusterView {
   [[nodiscard]] std::shared_ptr<const Snapshot> snapshot() const;
   // Returns true if this node is being removed, and has to stop now.
   [[nodiscard]] bool has_retired() const { return has_retired_; }
+  // Returns the client address of the node that should get the clients if this one stops, or "".
+  [[nodiscard]] std::string successor() const;
   void ask_for(const membership::Removal& removal);
   // The other nodes learn this by gossip.
   void set_rebalancing(records::Rebalancing rebalancing);
@@ -65,6 +71,8 @@ class ClusterView {
   [[nodiscard]] bool others_have_space() const { return others_have_space_; }
 
  private:
+  void look_for_successor(shard_server::ShardServer& shard_server);
+
   std::atomic<bool> has_retired_ = false;
   std::atomic<std::uint64_t> clients_ = 0;
   std::atomic<bool> lacks_space_ = false;
@@ -76,6 +84,7 @@ class ClusterView {
   std::shared_ptr<const Snapshot> snapshot_ = std::make_shared<Snapshot>();
   std::optional<membership::Removal> removal_;
   records::Rebalancing rebalancing_;
+  std::string successor_;  // Only the shard server's thread writes it, and may read it unguarded.
 };
 
 }  // namespace godwit::app

@@ -55,6 +55,11 @@ void MembershipLog::changed(const membership::Record& record) {
 }
 
 void MembershipLog::compare(const membership::State& former, const membership::State& state) const {
+  if (state.level() > former.level()) {
+    log_.warn("cluster_level_raised",
+              {{"to", std::to_string(state.level())},
+               {"detail", "versions below this feature level no longer start with this store"}});
+  }
   for (const membership::Node& node : state.nodes) {
     const membership::Node* before = former.find(node.address);
     const std::string id = std::to_string(node.id.value());

@@ -75,7 +75,7 @@ Result<std::unique_ptr<NodePeers>, Problems> NodePeers::listen(
 void NodePeers::follow(const shard_server::Acquaintances& known) {
   const membership::Record& record = known.record;
   // A node of an earlier version knows the founders only, and takes any other id for one of them.
-  const bool is_as_founded = record.state && record.state->is_as_founded();
+  const bool is_as_founded = record.state && record.state->level() == membership::kFirstLevel;
   peer::Members members{.self = record.node,
                         .level_min = is_as_founded ? 1 : peer::kMembershipLevel};
   Companions companions;

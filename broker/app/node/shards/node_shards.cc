@@ -26,7 +26,8 @@ shard_server::ServerLimits make_limits(const Config& config, const ClusterPlan& 
   return {.waiting_bytes_max = std::size_t{256} << 20U,
           .record_bytes_max = plan.is_alone() ? records::kRecordBytesMax : kClusterRecordBytesMax,
           .session_bytes_max = config.limits.memory_budget_bytes,
-          .session_expiry_seconds_max = config.limits.session.session_expiry_seconds_max};
+          .session_expiry_seconds_max = config.limits.session.session_expiry_seconds_max,
+          .lease = std::chrono::milliseconds(config.cluster.lease_milliseconds)};
 }
 
 shard_server::ServerIdentity make_identity(const ShardStore& store, std::uint16_t thread_count,
@@ -95,6 +96,10 @@ NodeShards::NodeShards(ShardStore& store, const Config& config, const Log& log)
         .cycle = disk->cycle(), .end_keeper = *disk, .receiver = *this, .clock = clock_});
     cluster_.set_lacks_space(disk->lacks_space());
   }
+  // The very first status has the address, because the next node of a rollout stops right after it.
+  const records::Rebalancing reachable{.client_address = config.cluster.client_address};
+  cluster_.set_rebalancing(reachable);
+  shard_server_.set_load({.rebalancing = reachable});
   for (std::uint16_t thread = 0; thread < config.io_threads; ++thread) {
     ports_.push_back(make_port(ThreadIndex(thread)));
   }

@@ -146,7 +146,8 @@ class NodeShards::Here final : public front::ShardPort {
          .to = met.peer.node,
          .process = met.peer.process,
          .knows_verdicts = met.level >= peer::kVerdictLevel,
-         .has_meta_group = met.level >= peer::kMembershipLevel});
+         .has_meta_group = met.level >= peer::kMembershipLevel,
+         .allows_early_election = met.level >= peer::kEarlyElectionLevel});
     shards_.peers_->old_copies().meet(met.peer.node, met.level);
   }
   void take(const transport::Parted& parted) {

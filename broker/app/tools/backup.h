@@ -1,0 +1,12 @@
+// `godwit backup` writes the data of a node or its cluster to one file, and `godwit restore` makes
+// a store from that file (docs/operations/backup.md). Both return the exit code.
+#pragma once
+
+#include "broker/app/cli/cli.h"
+
+namespace godwit::app {
+
+[[nodiscard]] int run_backup(const BackupCommand& command);
+[[nodiscard]] int run_restore(const RestoreCommand& command);
+
+}  // namespace godwit::app
