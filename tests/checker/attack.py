@@ -39,6 +39,7 @@ HEAD = ("row", "fault", "in flight", "answered after s", "pause s", "acknowledge
 class Programs:
     godwit: pathlib.Path
     checker: pathlib.Path
+    previous: pathlib.Path | None = None  # An earlier godwit.
 
 
 @dataclasses.dataclass(frozen=True)
@@ -169,7 +170,7 @@ def attack(plan: Plan, programs: Programs, folder: pathlib.Path) -> Found:
             ports = [node.ports.mqtt for node in cluster.nodes]
             with Crowd(str(programs.checker), history, ports, seed=plan.seed, rate=plan.rate,
                        readers=plan.readers, thief=THIEF) as crowd:
-                harm = Nemesis(cluster, links, crowd, plan.seed, ground)
+                harm = Nemesis(cluster, links, crowd, plan.seed, ground, programs.previous)
                 for fault in faults_of(plan, harm):
                     struck.append(Struck(fault, harm.some(fault.victims)))
                     strike(struck[-1], cluster, harm, crowd)

@@ -26,8 +26,9 @@ class NodeFailed(Exception):
 class Nemesis:
     """Injects faults into nodes, and repairs the nodes afterwards."""
 
-    def __init__(self, cluster, links, crowd, seed: int, ground=None):
-        """`ground` is needed only for disk faults."""
+    def __init__(self, cluster, links, crowd, seed: int, ground=None, previous=None):
+        """`ground` is needed only for disk faults, and `previous` only for upgrades."""
+        self.previous = previous
         self.nodes = cluster.nodes
         self.spares = cluster.all_nodes[len(cluster.nodes):]  # These run only during a fault.
         self.godwit = cluster.godwit
@@ -138,6 +139,7 @@ class Fault:
     elects: bool = True  # The fault must cause an election.
     on_disks: bool = False  # The fault needs faulty disks (ground.py), and therefore root.
     on_links: bool = True  # If no fault of a run needs the relays of links.py, the nodes do without.
+    needs_previous: bool = False  # The fault runs an earlier program, which has to know the cluster's level.
 
 
 @dataclasses.dataclass(frozen=True)

@@ -36,8 +36,10 @@ def parse_arguments():
                         help="so long new faults begin (120); the last one and the end come on top")
     parser.add_argument("--strikes", type=int, default=attack.Plan.strikes_max, metavar="N",
                         help="end after so many faults, if --seconds are not over before")
-    parser.add_argument("--faults", default=",".join(strikes.BY_NAME), metavar="A,B",
-                        help="only these, in turn")
+    parser.add_argument("--faults", metavar="A,B", help="only these, in turn; else all but the upgrades",
+                        default=",".join(fault.name for fault in strikes.FAULTS if not fault.needs_previous))
+    parser.add_argument("--previous", type=pathlib.Path, metavar="PATH",
+                        help="the earlier broker of the upgrades, such as that of ./dev previous 59292b3")
     parser.add_argument("--seed", type=int, metavar="S",
                         help="decides who the clients are and what strikes when; else another each time")
     parser.add_argument("--rate", type=int, default=1500, metavar="N",
@@ -67,6 +69,8 @@ def chosen(arguments) -> list:
     unknown = [name for name in names if name not in strikes.BY_NAME]
     if unknown or not names:
         fail(f"no fault {', '.join(unknown) or 'at all'}; --list names them")
+    if arguments.previous is None and any(strikes.BY_NAME[name].needs_previous for name in names):
+        fail("an upgrade needs --previous")
     return possible([strikes.BY_NAME[name] for name in names])
 
 
@@ -81,7 +85,7 @@ def possible(faults: list) -> list:
 
 
 def find_programs(arguments) -> attack.Programs:
-    programs = attack.Programs(arguments.godwit, arguments.godwit.parent / "godwit_checker")
+    programs = attack.Programs(arguments.godwit, arguments.godwit.parent / "godwit_checker", arguments.previous)
     for program in (programs.godwit, programs.checker):
         if not program.exists():
             fail(f"there is no {program}; ./dev check-cluster builds it")

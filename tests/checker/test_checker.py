@@ -4,17 +4,20 @@ import os
 import pathlib
 import shutil
 import sys
+import tempfile
 import time
 import unittest
 
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE), str(HERE.parent / "bench"), str(HERE.parent / "faults")]
+sys.path.append(str(HERE.parent / "clients"))
 
 import attack  # noqa: E402
 import ground  # noqa: E402
 import strikes  # noqa: E402
 import tricks  # noqa: E402
 from crowd import judged  # noqa: E402
+from released import first_release_in  # noqa: E402
 from tamper import Tamper  # noqa: E402
 from harness import programs, settings  # noqa: E402
 from harness.broker import Broker, PortSource  # noqa: E402
@@ -44,6 +47,10 @@ class Cluster(unittest.TestCase):
     def test_keeps_its_word_while_nodes_come_and_go(self):
         self.attack("grow", "scale", "shrink", "alone")
 
+    def test_keeps_its_word_through_a_roll_back_and_an_upgrade(self):
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.attack("upgrade", previous=first_release_in(folder))
+
     def test_keeps_its_word_and_its_leaders_in_a_storm(self):
         self.attack("storm")
 
@@ -51,13 +58,13 @@ class Cluster(unittest.TestCase):
     def test_keeps_its_word_when_all_disks_forget_what_they_may(self):
         self.attack("forget-all")
 
-    def attack(self, *names):
+    def attack(self, *names, previous=None):
         faults = [strikes.BY_NAME[name] for name in names]
         for seed in range(1, ATTACKS_MAX + 1):
             plan = attack.Plan(seed, faults, SECONDS_MAX, strikes_max=len(faults))
             folder = attack.EVIDENCE / f"test-{names[0]}-{seed}"
             shutil.rmtree(folder, ignore_errors=True)  # A failed run leaves its folder.
-            found = attack.attack(plan, attack.Programs(GODWIT, CHECKER), folder)
+            found = attack.attack(plan, attack.Programs(GODWIT, CHECKER, previous), folder)
             told = f"{folder}: --seed {seed} --faults {','.join(names)}\n{found.table()}"
             self.assertEqual(found.wrong, [], told)
             shutil.rmtree(folder)

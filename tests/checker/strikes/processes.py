@@ -49,5 +49,4 @@ FAULTS = [
 GAPS = [
     Gap("R05", "nodes stand still", "for six to nine seconds; for half a second and for a minute a node "
         "alone (tests/faults)"),
-    Gap("R07", "nodes of two versions", "without load: tests/clients/test_mixed_versions.py"),
 ]
