@@ -23,7 +23,8 @@ from collections.abc import Iterator
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE), str(HERE.parent / "faults")]
 
-from harness import measure, procfs, programs, rebalance, replacement, settings, storms  # noqa: E402
+from harness import (  # noqa: E402
+    backup, failover, measure, procfs, programs, rebalance, replacement, settings, storms)
 from harness.broker import Broker, PortSource  # noqa: E402
 from harness.cluster import Cluster  # noqa: E402
 from marks import line, replaced  # noqa: E402
@@ -40,6 +41,9 @@ MEMORY_SECONDS = 15
 PASSWORD = "the same for all"
 EMPTY_LOSSES = 3
 IDLE_ROUNDS = 8
+LEASES_MILLISECONDS = (5000, 2500, 2000)
+KILLS = 3
+STALLS = (1, 2, 3)
 REBALANCES = 3  # The p99 of a shared disk changes severalfold from one minute to the next.
 HARM = ("lost", "damaged", "sessions_lost", "quorums_lost", "needless_elections")
 
@@ -53,6 +57,7 @@ class Bench:
         self._ports = PortSource()
         self._users = arguments.users
         self._mebibytes = arguments.mebibytes
+        self._sessions = arguments.sessions
         self._earlier = arguments.earlier
         self._idle_seconds = arguments.idle_seconds
         self.harm: list[str] = []
@@ -195,6 +200,37 @@ class Bench:
                                f"{before / 1000:.1f} ms", f"{during / 1000:.1f} ms", f"{ratios[-1]:.2f} ×"]))
         return [*lines, "", f"The median of the ratios is {statistics.median(ratios):.2f}."]
 
+    def failover(self) -> list[str]:
+        head = ["Lease", "Kill: its clients are back after, median", "longest", "Others pause, longest",
+                "Others cut off", *(f"Stall of {seconds} s: its clients / others cut off" for seconds in STALLS)]
+        lines = [line(head), line(["---:"] * len(head))]
+        for lease in LEASES_MILLISECONDS:
+            cluster = Cluster(None, {"@GODWIT@": str(self._godwit)}, self._ports)
+            for node in cluster.nodes:
+                node.command += ["--set", f"cluster.lease_milliseconds={lease}"]
+            with cluster:
+                kills = [failover.of_a_kill(cluster) for _ in range(KILLS)]
+                stalls = [failover.of_a_stall(cluster, seconds) for seconds in STALLS]
+            back = [seconds for kill in kills for seconds in kill["back_s"]]
+            lines.append(line([f"{lease / 1000:g} s", f"{statistics.median(back):.1f} s", f"{max(back):.1f} s",
+                               f"{max(kill['pause_s'] for kill in kills):.2f} s",
+                               str(sum(kill["others_cut"] for kill in kills)),
+                               *(f"{its} / {others}" for its, others in stalls)]))
+        return lines
+
+    def backup(self) -> list[str]:
+        head = ["Sessions, and as many messages", "File", "Backup", "Restore", "Memory of the node, before", "after",
+                "p99 of others, before", "meanwhile", "Ratio"]
+        with self._cluster() as (load, cluster):
+            seen = backup.of_a_full_cluster(load, cluster, str(self._godwit), self._sessions)
+        self._note("backup", seen | {"elapsed_s": seen["backup_s"], "quorums_lost": 0, "needless_elections": 0})
+        before, during = seen["others_p99_us"], seen["others_beside_p99_us"]
+        return [line(head), line(["---:"] * len(head)),
+                line([f"{self._sessions:,}", f"{seen['bytes'] >> 20:,} MiB", f"{seen['backup_s']:.1f} s",
+                      f"{seen['restore_s']:.1f} s", f"{seen['ram_bytes'] >> 20:,} MiB",
+                      f"{seen['ram_bytes_after'] >> 20:,} MiB", f"{before / 1000:.1f} ms", f"{during / 1000:.1f} ms",
+                      f"{during / before:.2f} ×"])]
+
     def _idle_round(self, programs_in_order: list[pathlib.Path]) -> list[float]:
         """The programs run side by side, so that a change of the machine's load meets both."""
         with contextlib.ExitStack() as stack:
@@ -220,7 +256,7 @@ class Bench:
         return lines
 
 
-PARTS = ("curve", "table", "large", "passwords", "replacement", "rebalance", "idle")
+PARTS = ("curve", "table", "large", "passwords", "replacement", "rebalance", "failover", "backup", "idle")
 
 
 def milliseconds(microseconds: float) -> str:
@@ -233,6 +269,7 @@ def main() -> int:
     parser.add_argument("--parts", nargs="+", choices=PARTS, default=PARTS)
     parser.add_argument("--users", type=int, default=SIZES[-1], help="of the part passwords")
     parser.add_argument("--mebibytes", type=int, default=1024, help="queued in the part replacement")
+    parser.add_argument("--sessions", type=int, default=1_000_000, help="of the part backup")
     parser.add_argument("--earlier", type=pathlib.Path, metavar="PATH",
                         help="another godwit, with which the part idle compares")
     parser.add_argument("--idle-seconds", type=float, default=10, help="of each round of the part idle")
