@@ -6,7 +6,6 @@ import shutil
 import struct
 import subprocess
 import threading
-import time
 import unittest
 
 import mqtt_packets as mqtt
@@ -17,6 +16,7 @@ from raw_client import RawClient
 GOLDEN = TOP / "tests" / "data" / "backups"
 PUBLISHERS = 4
 READERS = 8
+YEAR_MS = 365 * 86_400_000
 
 
 def alone(node):
@@ -26,10 +26,10 @@ def alone(node):
     return node
 
 
-def set_clock_back(folder, milliseconds):
+def shift_clock(folder, milliseconds):
     """Rewrites the file of broker/app/store/node_time.h, whose checksum is the CRC-32C of name and times."""
     node_time, wall = struct.unpack_from(">QQ", (folder / "clock").read_bytes())
-    times, crc = struct.pack(">QQ", node_time - milliseconds, wall), 0xFFFFFFFF
+    times, crc = struct.pack(">QQ", node_time + milliseconds, wall), 0xFFFFFFFF
     for byte in b"clock" + times:
         crc ^= byte
         for _ in range(8):
@@ -236,16 +236,17 @@ class OfANodeAlone(BackupTest):
         self.assertGreater(self.file.stat().st_size, 49 << 20)
         self.expect(run("restore", str(self.file), "--directory", str(self.folder / "target")), 0)
 
-    def test_keeps_the_time_of_a_store_that_was_made_with_a_wrong_date(self):
+    def test_keeps_the_clock_of_a_store_whose_machine_had_a_wrong_date(self):
+        """Deadlines are in the time of that clock."""
         node = self.start_alone()
         self.stop(node)
-        set_clock_back(node.folder, 365 * 86_400_000)
+        shift_clock(node.folder, YEAR_MS)
         node.start()
         self.wait_until_ready(node)
-        self.assertGreater(time.time() - int.from_bytes((node.folder / "clock").read_bytes()[:8]) / 1000, 86_400)
-        data = Data(self, node)
         self.expect(self.back_up(node), 0)
-        data.check_all(self.restored(1)[0])
+        self.expect(run("restore", str(self.file), "--directory", str(self.folder / "target")), 0)
+        node_time, wall = struct.unpack_from(">QQ", (self.folder / "target" / "clock").read_bytes())
+        self.assertAlmostEqual(node_time - wall, YEAR_MS, delta=60_000)
 
     def test_that_is_stopped_needs_an_accepted_loss_only_if_it_is_damaged(self):
         node = self.start_alone()

@@ -215,6 +215,7 @@ void Crowd::obey(const std::string& line, std::uint64_t now) {
     }
     stage_ = Stage::kReturning;
     gives_up_at_ns_ = now + options_.patience_seconds * kSecond;
+    renewals_end_ns_ = now + kPatienceRenewals * options_.patience_seconds * kSecond;
   }
   say(verb.c_str());
 }
@@ -228,6 +229,11 @@ void Crowd::on_connected(bench::Connection& connection) {
 }
 
 bool Crowd::on_packet(bench::Connection& connection, const bench::Frame& frame) {
+  // A reader with a small Receive Maximum may need minutes for what a long run has queued.
+  if (renewals_end_ns_ > 0 && frame.type() == bench::PacketType::kPublish) {
+    gives_up_at_ns_ =
+        std::min(bench::now_ns(), renewals_end_ns_) + options_.patience_seconds * kSecond;
+  }
   return connection.index == clients_.size()
              ? thief_.on_packet(frame)
              : clients_[connection.index]->on_packet(connection, frame);

@@ -36,6 +36,7 @@ class Crowd final : public bench::PacketSink {
   void on_lost(bench::Connection& connection) override;
 
  private:
+  static constexpr std::uint64_t kPatienceRenewals = 10;
   enum class Stage : std::uint8_t {
     kArriving,  // Until all clients have connected and subscribed.
     kLiving,
@@ -67,6 +68,7 @@ class Crowd final : public bench::PacketSink {
   std::uint64_t fault_by_ns_ = 0;
   std::uint64_t calm_by_ns_ = 0;  // Deadline of the wait for recovery; 0 means no wait.
   std::uint64_t gives_up_at_ns_ = 0;
+  std::uint64_t renewals_end_ns_ = 0;  // Until then, each delivery renews the patience.
   std::string input_;
 };
 
