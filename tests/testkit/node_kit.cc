@@ -77,7 +77,9 @@ membership::DiskId Disk::id() const {
 replica::DriverOptions test_driver_options() {
   replica::DriverOptions options;
   options.log_entries_kept = 4;
-  options.raft.tells_commits = false;  // As in a node.
+  // These two options are as in a node.
+  options.raft.tells_commits = false;
+  options.raft.lost_leader_percent = 60;
   options.snapshots_max = 2;
   return options;
 }
