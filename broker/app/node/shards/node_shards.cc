@@ -250,6 +250,7 @@ Result<void, Problems> NodeShards::listen(const ClusterConfig& config,
 }
 
 void NodeShards::start() {
+  has_started_ = true;
   if (commit_thread_) {
     commit_thread_->start();
   }
@@ -299,7 +300,8 @@ void NodeShards::finished(std::vector<shard_server::Finished> finished) {
 }
 
 bool NodeShards::has_room() const {
-  return peer_events_waiting_.load(std::memory_order_relaxed) < kPeerEventsWaitingMax;
+  return has_started_ &&
+         peer_events_waiting_.load(std::memory_order_relaxed) < kPeerEventsWaitingMax;
 }
 
 void NodeShards::hear(std::vector<transport::PeerEvent> events) {

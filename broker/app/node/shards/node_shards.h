@@ -59,7 +59,7 @@ class NodeShards final : private CommitReceiver,
   // before the front has clients.
   void introduce(front::Front& front);
 
-  // Listens for the other nodes of a cluster, which are accepted from `start` on. The error lists
+  // Listens for the other nodes of a cluster, which are heard from `start` on. The error lists
   // all problems.
   [[nodiscard]] Result<void, Problems> listen(const ClusterConfig& config,
                                               const ClusterCertificate& certificate, LogSink& sink);
@@ -138,6 +138,7 @@ class NodeShards final : private CommitReceiver,
   std::unique_ptr<Inbox> inbox_;               // Null before `connect`.
   std::vector<net::IoMailbox*> mailboxes_;
   std::vector<std::unique_ptr<front::ShardPort>> ports_;
+  std::atomic<bool> has_started_ = false;  // What other nodes send waits until then.
   std::atomic<std::size_t> peer_events_waiting_ = 0;
   std::atomic<admin::Readiness> readiness_ = admin::Readiness::kReady;
   std::atomic<bool> is_over_ = false;  // The stopping shard server has finished all its work.
