@@ -83,7 +83,8 @@ Result<void> rename_file(const std::string& from, const std::string& to) {
   if (::rename(from.c_str(), to.c_str()) != 0) {
     return fail(system_error(from, "cannot rename to " + to));
   }
-  return sync_folder(std::filesystem::path(to).parent_path().string());
+  const std::string folder = std::filesystem::path(to).parent_path().string();
+  return sync_folder(folder.empty() ? "." : folder);
 }
 
 Result<void> sync_folder(const std::string& path) {
