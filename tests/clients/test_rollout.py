@@ -16,6 +16,11 @@ class Rollout(MembersTest):
         self.assertEqual(client.connect(client_id, **KEPT).reason, 0)
         return client
 
+    def wait_until_seen(self, node, is_up, nodes):
+        """A rollout notices readiness by a probe, which leaves the nodes time to notice it too."""
+        self.wait(lambda: all((other.view()["nodes"][node.number - 1]["state"] == "up") == is_up
+                              for other in nodes if other is not node), "the other nodes to notice")
+
     def roll(self, count):
         """The second rollout follows the first at once, as a roll-back may."""
         nodes = self.make_nodes(count=count)
@@ -37,11 +42,23 @@ class Rollout(MembersTest):
                     clients[name] = self.connect(name, ports[name])
                     moves[name] += 1
                 self.expect_end(node)
+                self.wait_until_seen(node, False, nodes)
                 node.start()
                 self.wait_until_ready(*nodes)
+                self.wait_until_seen(node, True, nodes)
             self.assertLessEqual(max(moves.values()), 2, moves)
             for client in clients.values():
                 client.ping()
+
+    def test_of_a_node_that_is_dialed_while_it_starts(self):
+        """Many threads make the start slow between the moment of listening and that of serving."""
+        nodes = self.start_nodes()
+        nodes[2].command += ["--set", "io_threads=64"]
+        for _ in range(10):
+            nodes[2].kill()
+            nodes[2].start()
+            self.wait(lambda: nodes[2].is_ready() or not nodes[2].runs, "the start")
+            self.assertIsNone(nodes[2].process.poll())
 
     def test_of_three_nodes(self):
         self.roll(3)

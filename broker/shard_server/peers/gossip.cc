@@ -30,7 +30,8 @@ void Gossip::see(NodeId node, bool is_reached, Instant now) {
 void Gossip::say(records::NodeStatus status) {
   records::NodeStatus& ours = members_.at(self_).status;
   status.node = self_;
-  status.version = ours.version + 1;
+  // The time makes even the first status of a process newer than the last of the one before.
+  status.version = std::max(ours.version + 1, status.started_ms);
   ours = std::move(status);
 }
 

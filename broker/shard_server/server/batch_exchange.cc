@@ -100,6 +100,7 @@ void BatchExchange::receive(NodeId from, PeerBatch peer_batch) {
 }
 
 void BatchExchange::meet(NodeId node) {
+  needs_.peers.look(needs_.shards.now());
   needs_.lanes.forget_gaps();
   needs_.leases.meet(node);
   needs_.peers.routes().meet(node);

@@ -139,5 +139,15 @@ TEST(GossipOfFive, counts_only_the_space_of_nodes_that_vote_together) {
   EXPECT_TRUE(gossip.is_full(Instant()));
 }
 
+TEST(Statuses, of_a_new_process_count_from_the_first_one) {
+  Gossip hearer(NodeId(1));
+  hearer.add(NodeId(2));
+  for (const std::uint64_t started_ms : {1'000U, 2'000U}) {
+    Gossip process(NodeId(2));
+    process.say({.started_ms = started_ms});
+    EXPECT_TRUE(hearer.hear(process.told().at(0), Instant()));
+  }
+}
+
 }  // namespace
 }  // namespace godwit::shard_server
