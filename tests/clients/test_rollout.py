@@ -18,8 +18,9 @@ class Rollout(MembersTest):
 
     def wait_until_seen(self, node, is_up, nodes):
         """A rollout notices readiness by a probe, which leaves the nodes time to notice it too."""
-        self.wait(lambda: all((other.view()["nodes"][node.number - 1]["state"] == "up") == is_up
-                              for other in nodes if other is not node), "the other nodes to notice")
+        self.wait(lambda: all((one["state"] == "up") == is_up for other in nodes if other is not node
+                              for one in other.view()["nodes"] if one["address"] == node.address),
+                  "the other nodes to notice")
 
     def roll(self, count):
         """The second rollout follows the first at once, as a roll-back may."""
