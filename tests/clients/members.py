@@ -47,6 +47,12 @@ def with_settings(command, settings):
     return words
 
 
+def alone(command):
+    """Returns the command of a node without the options of its cluster."""
+    gone = {at + shift for at, word in enumerate(command) if word.startswith("cluster.") for shift in (-1, 0)}
+    return [word for at, word in enumerate(command) if at not in gone]
+
+
 def ids_seen_by(node):
     return [one["id"] for one in node.view().get("nodes", ())]
 

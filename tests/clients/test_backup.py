@@ -10,20 +10,13 @@ import unittest
 
 import mqtt_packets as mqtt
 from broker import TOP, program, run
-from members import KEPT, Data, MembersTest, events, lose_disk
+from members import KEPT, Data, MembersTest, alone, events, lose_disk
 from raw_client import RawClient
 
 GOLDEN = TOP / "tests" / "data" / "backups"
 PUBLISHERS = 4
 READERS = 8
 YEAR_MS = 365 * 86_400_000
-
-
-def alone(node):
-    """Takes the cluster out of the node's command."""
-    gone = {at + shift for at, word in enumerate(node.command) if word.startswith("cluster.") for shift in (-1, 0)}
-    node.command = [word for at, word in enumerate(node.command) if at not in gone]
-    return node
 
 
 def shift_clock(folder, milliseconds):
@@ -57,12 +50,15 @@ class BackupTest(MembersTest):
         lines = (place / "node-1" / "FORMAT").read_text().splitlines()
         (place / "cluster-id").write_text(next(line.split()[1] for line in lines if line.startswith("cluster ")))
         nodes = self.make_nodes(folder=place, count=max(count, 3))[:count]
-        self.start(*(nodes if count > 1 else [alone(nodes[0])]))
+        if count == 1:
+            nodes[0].command = alone(nodes[0].command)
+        self.start(*nodes)
         self.wait_until_ready(*nodes)
         return nodes
 
     def start_alone(self, settings=None):
-        node = alone(self.make_nodes(settings)[0])
+        node = self.make_nodes(settings)[0]
+        node.command = alone(node.command)
         node.start()
         self.wait_until_ready(node)
         return node

@@ -6,17 +6,12 @@ import shutil
 import unittest
 
 import mqtt_packets as mqtt
-from members import (GROUPS, KEPT, Data, MembersTest, address_of, copy_folder, ids_seen_by, put_back, votes_of,
+from members import (GROUPS, KEPT, Data, MembersTest, address_of, alone, copy_folder, ids_seen_by, put_back, votes_of,
                      with_settings)
 from raw_client import RawClient
 
 JOBS = 40
 WINDOW = 5
-
-
-def alone(command):
-    gone = {at + shift for at, word in enumerate(command) if word.startswith("cluster.") for shift in (-1, 0)}
-    return [word for at, word in enumerate(command) if at not in gone]
 
 
 def cluster_id_in(folder):
