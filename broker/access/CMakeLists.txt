@@ -6,7 +6,7 @@ add_room(access
           passwords/password_line.cc passwords/scram_message.cc passwords/scram_verifier.cc
           passwords/stand_ins.cc
           rules/policy.cc rules/rule.cc rules/rule_parser.cc
-  HEADERS lines.h principal.h secret_bytes.h sha256.h
+  HEADERS bans.h lines.h principal.h secret_bytes.h sha256.h
           authentication/authentication.h authentication/authentication_methods.h
           authentication/authenticator.h authentication/authenticators.h
           authentication/login_cache.h authentication/logins.h authentication/scram_sha256.h

@@ -1,5 +1,19 @@
 add_room(admin
-  SOURCES control.cc handlers.cc metrics_text.cc process_metrics.cc
-  HEADERS control.h handlers.h metrics_text.h operations.h process_metrics.h readiness.h
-  MAY_USE base
-  PACKAGES nlohmann_json::nlohmann_json prometheus-cpp::core)
+  SOURCES handlers.cc json.cc metrics_text.cc process_metrics.cc tokens.cc workers.cc
+          agent/agent.cc agent/node_status.cc agent/scans.cc agent/stored_access.cc
+          agent/trace_logs.cc agent/visits.cc
+          api/api.cc api/arguments.cc api/call.cc api/openapi.cc api/route.cc
+          api/routes/access_routes.cc api/routes/client_routes.cc api/routes/explanation.cc
+          api/routes/list_routes.cc api/routes/lookup.cc api/routes/message_routes.cc
+          api/routes/node_routes.cc api/routes/publishing.cc api/routes/session_change.cc
+          api/routes/trace_routes.cc
+  HEADERS cluster_page.h control.h handlers.h json.h metrics_text.h operations.h process_metrics.h
+          readiness.h tokens.h workers.h
+          agent/agent.h agent/host.h agent/node_status.h agent/problem.h agent/questions.h
+          agent/scans.h agent/stored_access.h agent/trace_logs.h agent/visits.h
+          api/api.h api/arguments.h api/call.h api/openapi.h api/route.h
+          api/routes/explanation.h api/routes/lookup.h api/routes/publishing.h
+          api/routes/session_change.h
+  MAY_USE base mqtt access session records shard front
+  PACKAGES fmt::fmt prometheus-cpp::core
+  PUBLIC_PACKAGES nlohmann_json::nlohmann_json)

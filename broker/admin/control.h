@@ -1,13 +1,4 @@
-// Implements the requests that change a running cluster, and those for a backup. They have no
-// login, so the application serves them only on a Unix socket in the node's directory.
-//
-//   POST /cluster/remove?name=NAME[&to_one=1]   the body is the full address of that node
-//   POST /cluster/rebalance[?rate=N]            a rate of 0 ends a rebalance
-//   POST /backup/begin                          the body is the id of the backup
-//   POST /backup/next?id=N                      200: its next bytes, if any are ready; 410: its end
-//   POST /backup/cancel?id=N
-//
-// A refusal has the status 409, and its body says why.
+// The administration changes a running cluster and makes backups through these ports.
 //
 // Owner: the application. Thread: the service thread.
 #pragma once
@@ -18,7 +9,6 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "broker/admin/handlers.h"
 
 namespace godwit::admin {
 
@@ -33,6 +23,8 @@ class Steering {
   [[nodiscard]] virtual Result<std::string> remove(std::string_view name, bool to_one) = 0;
   // Without a rate, the configured one holds.
   [[nodiscard]] virtual Result<void> rebalance(std::optional<std::uint32_t> rate) = 0;
+  // Asks for the feature level that shuts the first release out. Returns true if it holds already.
+  [[nodiscard]] virtual bool raise_level() = 0;
 };
 
 // The application implements this port too, and under the same rules.
@@ -44,8 +36,5 @@ class Backups {
   [[nodiscard]] virtual Result<std::optional<std::string>> next(std::uint64_t id) = 0;
   virtual void cancel(std::uint64_t id) = 0;
 };
-
-// Answers a POST. `steering` is null on a node that is alone.
-[[nodiscard]] Response steer(const Request& request, Steering* steering, Backups& backups);
 
 }  // namespace godwit::admin

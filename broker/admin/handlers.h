@@ -13,6 +13,8 @@
 
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "broker/admin/operations.h"
 
@@ -27,6 +29,7 @@ struct Response {
   unsigned status = 200;
   std::string content_type;
   std::string body;
+  std::vector<std::pair<std::string, std::string>> fields = {};  // Further header fields.
 };
 
 class Handlers {

@@ -7,6 +7,8 @@ add_custom_target(app_revision BYPRODUCTS "${revision_file}" COMMAND ${write_rev
 
 add_room(app
   SOURCES run.cc
+          bench/bench.cc bench/fleet.cc bench/ledger.cc bench/report.cc
+          cli/subcommands/bench.cc cli/subcommands/ctl.cc
           cli/cli.cc cli/connection_flags.cc cli/source_flags.cc
           cli/subcommands/backup.cc cli/subcommands/cluster.cc
           cli/subcommands/config.cc cli/subcommands/generated.cc cli/subcommands/import.cc
@@ -25,7 +27,9 @@ add_room(app
           load/access_load.cc load/hash_renewal.cc load/loaded.cc load/tls_load.cc load/warnings.cc
           manual/cli_tree.cc manual/completion.cc manual/completion_fish.cc
           manual/completion_values.cc manual/completion_zsh.cc manual/man_page.cc
-          node/current_logins.cc node/listen_problem.cc node/listeners.cc node/node.cc
+          node/admin/administration.cc node/admin/current_logins.cc node/admin/live_access.cc
+          node/admin/node_host.cc
+          node/listen_problem.cc node/listeners.cc node/node.cc
           node/reload.cc node/serve.cc node/shutdown.cc node/start_log.cc
           node/process/log_output.cc node/process/log_sink.cc node/process/service_manager.cc
           node/shards/backup_job.cc node/shards/cluster_view.cc node/shards/leader_watch.cc
@@ -43,13 +47,15 @@ add_room(app
           system/clocks.cc system/early_signals.cc system/file.cc system/open_files.cc
           system/pem_file.cc system/text_decode.cc system/version.cc
           tools/ask_password.cc tools/backup.cc tools/cluster_change.cc tools/cluster_status.cc
-          tools/local_node.cc tools/offline_store.cc tools/passwd.cc tools/recover.cc
-          tools/restore.cc
+          tools/running_node.cc tools/offline_store.cc tools/passwd.cc tools/recover.cc
+          tools/restore.cc tools/table_text.cc
+          tools/ctl/console.cc tools/ctl/ctl.cc tools/ctl/live_views.cc tools/ctl/token.cc
           tools/import/access.cc tools/import/acl.cc tools/import/conf.cc tools/import/import.cc
           tools/import/listeners.cc tools/import/notes.cc tools/import/options.cc
           tools/import/passwords.cc tools/import/settings.cc
           "${revision_file}"
   HEADERS run.h
+          bench/bench.h bench/fleet.h bench/latencies.h bench/ledger.h bench/report.h
           cli/cli.h cli/connection_flags.h cli/source_flags.h cli/subcommand.h
           config/address.h config/changes.h config/check.h config/check_cluster.h
           config/cluster_plan.h config/config.h config/listener_kind.h config/load.h
@@ -60,7 +66,9 @@ add_room(app
           config/sources/setting.h config/sources/toml_cause.h config/sources/value.h
           load/access_load.h load/hash_renewal.h load/loaded.h load/tls_load.h load/warnings.h
           manual/cli_tree.h manual/completion.h manual/completion_values.h manual/man_page.h
-          node/current_logins.h node/io_share.h node/listen_problem.h node/listeners.h node/node.h
+          node/admin/administration.h node/admin/current_logins.h node/admin/live_access.h
+          node/admin/node_host.h
+          node/io_share.h node/listen_problem.h node/listeners.h node/node.h
           node/reload.h node/serve.h node/start_log.h
           node/process/log_output.h node/process/log_sink.h node/process/service_manager.h
           node/process/stop_request.h
@@ -80,7 +88,9 @@ add_room(app
           system/open_files.h system/password_limits.h system/pem_file.h system/text_decode.h
           system/version.h
           tools/ask_password.h tools/backup.h tools/cluster_change.h tools/cluster_status.h
-          tools/local_node.h tools/offline_store.h tools/passwd.h tools/recover.h
+          tools/running_node.h tools/offline_store.h tools/passwd.h tools/recover.h
+          tools/table_text.h
+          tools/ctl/console.h tools/ctl/ctl.h tools/ctl/live_views.h tools/ctl/token.h
           tools/import/access.h tools/import/acl.h tools/import/conf.h tools/import/import.h
           tools/import/listeners.h tools/import/notes.h tools/import/options.h
           tools/import/passwords.h tools/import/settings.h

@@ -20,6 +20,8 @@
 #include "broker/app/tools/backup.h"
 #include "broker/app/tools/cluster_change.h"
 #include "broker/app/tools/cluster_status.h"
+#include "broker/app/tools/ctl/ctl.h"
+#include "broker/app/tools/ctl/token.h"
 #include "broker/app/tools/import/import.h"
 #include "broker/app/tools/passwd.h"
 #include "broker/app/tools/recover.h"
@@ -35,6 +37,9 @@ int print(std::FILE* to, std::string_view text) {
 struct RunCommand {
   int operator()(const ServeCommand& command) const { return run_serve(command); }
   int operator()(const PasswdCommand& command) const { return run_passwd(command); }
+  int operator()(const TokenCommand& command) const { return run_token(command); }
+  int operator()(const CtlCommand& command) const { return run_ctl(command); }
+  int operator()(const BenchCommand& command) const { return run_bench(command); }
   int operator()(const RecoverCommand& command) const { return run_recover(command); }
   int operator()(const BackupCommand& command) const { return run_backup(command); }
   int operator()(const RestoreCommand& command) const { return run_restore(command); }

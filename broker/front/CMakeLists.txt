@@ -4,18 +4,20 @@ add_room(front
           connections/auth_flow.cc connections/client_ids.cc connections/connect_flow.cc
           connections/lifecycle.cc connections/registry.cc connections/session_end.cc
           connections/session_on_demand.cc connections/session_opens.cc connections/session_start.cc
-          connections/client_mover.cc connections/takeovers.cc
+          connections/takeovers.cc
+          connections/steering/client_mover.cc connections/steering/directory.cc
+          connections/steering/steering.cc
           connections/admission/admission.cc connections/admission/admission_report.cc
           connections/admission/admission_window.cc
           delivery/delivery.cc delivery/mailroom.cc delivery/publish_layouts.cc
-          delivery/share_ledger.cc delivery/wire.cc
+          delivery/packet_trace.cc delivery/share_ledger.cc delivery/wire.cc
           fanout/fanout.cc fanout/forwarding.cc fanout/long_fanouts.cc fanout/receivers.cc
           fanout/subscriptions.cc fanout/wills.cc
           fanout/shared/group_storage.cc fanout/shared/shared_groups.cc
           fanout/shared/shared_subscriptions.cc fanout/shared/stored_groups.cc
           packets/ack_flow.cc packets/durable_exchange.cc packets/large_publishes.cc
           packets/places.cc packets/publish_flow.cc packets/route_wait.cc packets/subscribe_flow.cc
-          packets/subscribe_order.cc packets/subscribe_replies.cc
+          packets/operator_publishes.cc packets/subscribe_order.cc packets/subscribe_replies.cc
           retained/retained.cc retained/retained_home.cc retained/retained_reads.cc
           retained/retained_to_shard.cc
           shards/message_bytes.cc shards/pending_acks.cc shards/pending_retained.cc
@@ -28,23 +30,25 @@ add_room(front
           connections/auth_flow.h connections/client_ids.h connections/connect_flow.h
           connections/lifecycle.h connections/registry.h connections/session_end.h
           connections/session_on_demand.h connections/session_opens.h connections/session_start.h
-          connections/client_mover.h connections/takeovers.h
+          connections/takeovers.h
+          connections/steering/client_mover.h connections/steering/directory.h
+          connections/steering/steering.h
           connections/admission/admission.h connections/admission/admission_report.h
           connections/admission/admission_window.h connections/admission/patience.h
           delivery/delivery.h delivery/mail.h delivery/mailroom.h delivery/publish_layouts.h
-          delivery/share_ledger.h delivery/wire.h
+          delivery/packet_trace.h delivery/share_ledger.h delivery/wire.h
           fanout/fanout.h fanout/forwarding.h fanout/long_fanouts.h fanout/publish_source.h
           fanout/receivers.h fanout/subscriptions.h fanout/wills.h
           fanout/shared/group_nodes.h fanout/shared/group_storage.h fanout/shared/shared_groups.h
           fanout/shared/shared_subscriptions.h
           packets/ack_flow.h packets/durable_exchange.h packets/large_publishes.h packets/places.h
           packets/publish_flow.h packets/route_wait.h packets/subscribe_flow.h
-          packets/subscribe_order.h packets/subscribe_replies.h
+          packets/operator_publishes.h packets/subscribe_order.h packets/subscribe_replies.h
           retained/retained.h retained/retained_home.h
           shards/held_leases.h shards/message_bytes.h shards/pending_acks.h
           shards/pending_retained.h shards/shard_link.h shards/shard_port.h shards/shard_publisher.h
           shards/when_done.h
-          state/connect_packet.h state/connection.h state/in_shard.h state/peer.h
+          state/closings.h state/connect_packet.h state/connection.h state/in_shard.h state/peer.h
           state/pending_connect.h state/session_table.h state/timers.h state/topic_aliases.h
           state/write_buffer.h
   MAY_USE base mqtt session routing access records)

@@ -140,6 +140,9 @@ std::uint32_t packet_size_max(const Connection& connection, const FrontSettings&
 }
 
 void dispatch(Parts& parts, Connection& connection, const mqtt::Frame& frame, Instant now) {
+  if (parts.probe.traces() != nullptr) [[unlikely]] {
+    trace_received(*parts.probe.traces(), connection, frame);
+  }
   if (frame.type != PacketType::kPublish) {
     parts.probe.other_packet_received();
   }

@@ -30,6 +30,7 @@ std::optional<ConnectionIndex> Front::accept(PeerInfo peer, Turn& turn) {
 }
 
 ConnectionIndex Front::adopt(PeerInfo peer, std::unique_ptr<PendingConnect> connect, Turn& turn) {
+  parts_->turn_time = turn.now;
   Connection& connection = parts_->add_connection(std::move(peer), turn.now);
   identified(connection.id.index, std::move(connect->peer), turn);
   if (parts_->stopping) {
@@ -62,6 +63,7 @@ std::string_view Front::peer_address(ConnectionIndex index) const {
 
 std::size_t Front::receive(ConnectionIndex index, std::span<const std::byte> input, Turn& turn) {
   Connection& connection = parts_->connections.at(index);
+  parts_->turn_time = turn.now;
   Parts::InputShare& share = parts_->input_share_of(connection);
   std::size_t used = 0;
   while (used < input.size()) {
@@ -142,6 +144,7 @@ void Front::written(ConnectionIndex index, std::size_t count, Turn& turn) {
 }
 
 void Front::lost(ConnectionIndex index, Turn& turn) {
+  parts_->turn_time = turn.now;
   Connection& connection = parts_->connections.at(index);
   if (connection.is<AwaitShard>()) {
     parts_->admission.hung_up(connection.id, turn.now);
@@ -172,6 +175,7 @@ std::optional<std::size_t> Front::take_departures() { return parts_->admission.t
 ConnectionId Front::id_of(ConnectionIndex index) const { return parts_->connections.at(index).id; }
 
 void Front::authenticated(ConnectionId id, access::AuthenticationResult result, Turn& turn) {
+  parts_->turn_time = turn.now;
   Connection* connection = parts_->connections.find(id);
   if (connection != nullptr) {
     take_authentication(*parts_, *connection, std::move(result), turn.now);
@@ -180,6 +184,7 @@ void Front::authenticated(ConnectionId id, access::AuthenticationResult result, 
 }
 
 void Front::answers(const std::vector<records::Answer>& answers, Turn& turn) {
+  parts_->turn_time = turn.now;
   for (const records::Answer& answer : answers) {
     take_answer(*parts_, answer, turn.now);
     parts_->take_own_mail(turn.now);
@@ -228,6 +233,7 @@ void Front::mail(MailBatch& batch, Turn& turn) {
 bool Front::wants_mail() const { return !parts_->mail_waits; }
 
 void Front::tick(Turn& turn) {
+  parts_->turn_time = turn.now;
   parts_->timers.advance(turn.begun, [&](const ConnectionId& id) {
     if (Connection* connection = parts_->connections.find(id)) {
       connection_due(*parts_, *connection, turn.begun);
@@ -296,6 +302,21 @@ void Front::stop(std::span<const records::WillToMatch> waiting_wills, Turn& turn
     parts_->lifecycle.stop(connection, server_reference);
   });
   parts_->take_own_mail(turn.now);
+}
+
+Directory& Front::directory(Turn& turn) {
+  parts_->turn_time = turn.now;
+  return parts_->directory;
+}
+
+Steering& Front::steering(Turn& turn) {
+  parts_->turn_time = turn.now;
+  return parts_->steering;
+}
+
+OperatorPublishes& Front::operator_publishes(Turn& turn) {
+  parts_->turn_time = turn.now;
+  return parts_->operator_publishes;
 }
 
 void Front::take_dirty(std::vector<ConnectionIndex>& out) {

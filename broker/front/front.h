@@ -42,6 +42,10 @@
 
 namespace godwit::front {
 
+class Directory;
+class OperatorPublishes;
+class Steering;
+
 // The caller makes one Turn per pass of its loop.
 struct Turn {
   Instant now;          // Updated when input arrives: the process may have been paused.
@@ -135,6 +139,11 @@ class Front {
   // `waiting_wills` is the result of ShardPort::leave. With a `server_reference`, the code is 0x9C.
   void stop(std::span<const records::WillToMatch> waiting_wills, Turn& turn,
             std::string_view server_reference = {});
+
+  // These give an operator's requests access to the front, for one call before `tick`.
+  [[nodiscard]] Directory& directory(Turn& turn);
+  [[nodiscard]] Steering& steering(Turn& turn);
+  [[nodiscard]] OperatorPublishes& operator_publishes(Turn& turn);
 
   // The following functions return the output of the turn. The caller empties the effects and swaps
   // the outgoing batches with empty ones. `take_dirty` moves the connections whose write buffer has

@@ -13,6 +13,7 @@ Front::Parts::Parts(const FrontSettings& its_settings,
     : settings(its_settings),
       policy(*its_policy),
       log(its_log),
+      turn_time(now),
       probe(metrics),
       index(settings.hash_key),
       routes(settings.hash_key),
@@ -46,7 +47,8 @@ Front::Parts::Parts(const FrontSettings& its_settings,
       subscribe_order(connections, pending_acks, wire),
       session_end({sessions, client_ids, subscriptions, delivery, shared, retained, link,
                    pending_acks, probe}),
-      lifecycle({settings, connections, client_ids, session_end, wire, link, probe, log}),
+      lifecycle(
+          {settings, connections, client_ids, session_end, wire, link, probe, log, turn_time}),
       session_start({settings, policy, sessions, subscriptions, shared, retained, long_fanouts,
                      lifecycle, timers, wire, probe}),
       session_opens({settings, connections, sessions, client_ids, admission, on_demand,
@@ -63,7 +65,11 @@ Front::Parts::Parts(const FrontSettings& its_settings,
                subscribe_order, admission, wire}),
       publish_flow({settings, policy, fanout, retained, places, durable, shards, pending_acks,
                     lifecycle, probe}),
-      ack_flow({settings, delivery, ledger, retained, durable, lifecycle, wire, probe}) {}
+      ack_flow({settings, delivery, ledger, retained, durable, lifecycle, wire, probe}),
+      directory({settings, sessions, index, groups, retained_home, lifecycle, turn_time}),
+      steering({settings, connections, sessions, subscriptions, retained, delivery, lifecycle, link,
+                probe, turn_time}),
+      operator_publishes({settings, fanout, retained_home, pending_acks, probe, turn_time}) {}
 
 Connection& Front::Parts::add_connection(PeerInfo peer, Instant now) {
   Connection& connection = connections.add(now);

@@ -8,14 +8,17 @@
 #include <vector>
 
 #include "broker/front/connections/auth_flow.h"
-#include "broker/front/connections/client_mover.h"
 #include "broker/front/connections/connect_flow.h"
+#include "broker/front/connections/steering/client_mover.h"
+#include "broker/front/connections/steering/directory.h"
+#include "broker/front/connections/steering/steering.h"
 #include "broker/front/connections/takeovers.h"
 #include "broker/front/fanout/shared/group_nodes.h"
 #include "broker/front/fanout/wills.h"
 #include "broker/front/front.h"
 #include "broker/front/packets/ack_flow.h"
 #include "broker/front/packets/large_publishes.h"
+#include "broker/front/packets/operator_publishes.h"
 #include "broker/front/packets/publish_flow.h"
 #include "broker/front/packets/route_wait.h"
 #include "broker/front/packets/subscribe_flow.h"
@@ -69,9 +72,10 @@ struct Front::Parts {
            settings.limits.write_buffer_max + settings.limits.codec.maximum_packet_size;
   }
 
-  FrontSettings settings;  // Only the id of the node changes, once (records::NodeNamed).
+  FrontSettings settings;  // Only the bans and the id of the node change (records::NodeNamed).
   access::Policy policy;   // Replaced as a whole; the parts below refer to this member.
   const Log log;
+  Instant turn_time;  // Calls that can end a connection set it, for what an operator is told.
   FrontProbe probe;
 
   routing::TopicIndex index;
@@ -121,6 +125,9 @@ struct Front::Parts {
   DurableExchange durable;
   PublishFlow publish_flow;
   AckFlow ack_flow;
+  Directory directory;
+  Steering steering;
+  OperatorPublishes operator_publishes;
 
   // The mail batch in progress, and the number of bytes of its publishes that are processed.
   MailBatch mail;

@@ -80,7 +80,7 @@ void stored(Parts& parts, const PendingRetained::Write& write, Instant now) {
     return;
   }
   if (!parts.leases.knew_all_since(write.routed, now)) {
-    disconnect(parts, parts.pending_acks.connection_of(write.waiter.number));
+    disconnect(parts, parts.pending_acks.fail(write.waiter.number));
   }
   parts.pending_acks.part_done(write.waiter.number);
 }
@@ -137,7 +137,7 @@ void done(Parts& parts, ShardWaiter waiter, Instant now) {
 
 void publish_refused(Parts& parts, std::uint64_t pending_ack) {
   if (pending_ack != 0) {
-    disconnect(parts, parts.pending_acks.connection_of(pending_ack));
+    disconnect(parts, parts.pending_acks.fail(pending_ack));
     parts.pending_acks.part_done(pending_ack);
   }
 }

@@ -1,5 +1,6 @@
 #include "broker/net/http_server.h"
 
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -16,6 +17,7 @@
 #include <asio/use_awaitable.hpp>
 #include <asio/write.hpp>
 #include <cerrno>
+#include <cstring>
 #include <deque>
 #include <list>
 #include <optional>
@@ -43,14 +45,40 @@ constexpr std::size_t kDiscardMax = std::size_t{64} << 10U;
 constexpr auto kHttpExhaustedPause = std::chrono::milliseconds(100);
 constexpr Duration kSweepMax = std::chrono::seconds(1);
 
+// Returns the address of a TCP peer, or the user id of a process on this machine.
+std::string peer_text(AnySocket& socket) {
+  asio::error_code error;
+  const auto any = socket.remote_endpoint(error);
+  asio::ip::tcp::endpoint tcp;
+  if (!error && any.protocol().family() != AF_UNIX && any.size() <= tcp.capacity()) {
+    std::memcpy(tcp.data(), any.data(), any.size());
+    return endpoint_text(tcp);
+  }
+  ucred process{};
+  socklen_t size = sizeof(process);
+  const bool is_known =
+      !error && ::getsockopt(socket.native_handle(), SOL_SOCKET, SO_PEERCRED, &process, &size) == 0;
+  return is_known ? "uid " + std::to_string(process.uid) : "unknown";
+}
+
 }  // namespace
 
 // Each connection stores its deadline, and one periodic sweep checks them all. A timer per
 // connection would need shared ownership, because it may fire while its connection ends.
 struct HttpServer::Parts {
   struct Connection {
-    explicit Connection(AnySocket its_socket) : socket(std::move(its_socket)) {}
+    Connection(AnySocket its_socket, std::uint64_t its_number)
+        : socket(std::move(its_socket)), number(its_number), wake(socket.get_executor()) {}
+    void close() {
+      asio::error_code ignored;
+      socket.close(ignored);  // The pending operation fails, which ends the coroutine.
+      wake.cancel();
+    }
     AnySocket socket;
+    const std::uint64_t number;
+    asio::steady_timer wake;  // It never expires; the reply of the HttpService cancels it.
+    std::optional<HttpResponse> reply;
+    bool is_admitted = false;  // The HttpService has accepted the head of the current request.
     SteadyTime deadline;
     std::string received;  // Not yet parsed; at most head_bytes_max.
   };
@@ -69,6 +97,8 @@ struct HttpServer::Parts {
   asio::awaitable<void> serve(Place place);
   // Returns false when the connection must end.
   asio::awaitable<bool> serve_one(Connection* connection);
+  asio::awaitable<bool> delegate_one(Connection* connection, HttpHead head);
+  asio::awaitable<bool> read_body(Connection* connection, HttpHead* head);
   asio::awaitable<bool> read_more(Connection* connection);
   asio::awaitable<bool> answer(Connection* connection, HttpResponse response, bool with_body,
                                bool keep_alive);
@@ -76,6 +106,7 @@ struct HttpServer::Parts {
   // client could lose the response.
   asio::awaitable<void> discard_rest(Connection* connection);
   void add(AnySocket socket);
+  void take_reply(std::uint64_t number, HttpResponse reply);
   void close();
 
   const HttpServerSettings settings;
@@ -84,7 +115,10 @@ struct HttpServer::Parts {
   HttpProbe probe;
   std::deque<AnyAcceptor> acceptors;
   std::optional<LocalPath> local;  // The Unix socket, if there is one.
-  std::list<Connection> connections;
+  std::optional<std::string> prefix;
+  HttpService* delegate = nullptr;
+  std::list<Connection> connections;  // The connection whose request began last is last.
+  std::uint64_t last_number = 0;
   asio::steady_timer sweep_timer;
   bool closed = false;
 };
@@ -110,10 +144,16 @@ asio::awaitable<void> HttpServer::Parts::accept_from(AnyAcceptor* acceptor) {
 void HttpServer::Parts::add(AnySocket socket) {
   if (connections.size() >= settings.connections_max) {
     probe.connection_refused();
-    return;
+    const auto slowest = std::ranges::find_if(connections, [](const Connection& one) {
+      return !one.is_admitted && one.socket.is_open();
+    });
+    if (slowest == connections.end()) {
+      return;
+    }
+    slowest->close();
   }
   probe.connection_opened();
-  const Place place = connections.emplace(connections.end(), std::move(socket));
+  const Place place = connections.emplace(connections.end(), std::move(socket), ++last_number);
   asio::co_spawn(service.context(), serve(place), asio::detached);
 }
 
@@ -126,9 +166,8 @@ asio::awaitable<void> HttpServer::Parts::sweep() {
     co_await sweep_timer.async_wait(asio::redirect_error(asio::use_awaitable, error));
     const SteadyTime now = std::chrono::steady_clock::now();
     for (Connection& connection : connections) {
-      // Closing makes the pending operation fail, which ends the connection's coroutine.
       if (connection.deadline <= now) {
-        connection.socket.close(error);
+        connection.close();
       }
     }
   }
@@ -138,6 +177,8 @@ asio::awaitable<void> HttpServer::Parts::serve(Place place) {
   bool goes_on = true;
   while (goes_on && !closed) {
     goes_on = co_await serve_one(&*place);
+    place->is_admitted = false;
+    connections.splice(connections.end(), connections, place);
   }
   connections.erase(place);
   probe.connection_closed();
@@ -150,7 +191,7 @@ asio::awaitable<bool> HttpServer::Parts::serve_one(Connection* connection) {
   }
   connection->deadline = std::chrono::steady_clock::now() + settings.request_deadline;
   while (true) {
-    auto head = parse_http_head(connection->received, settings.head_bytes_max, settings.posts);
+    auto head = parse_http_head(connection->received, settings.head_bytes_max, prefix);
     if (!head) {
       if (co_await answer(connection, response_to(head.error()), true, false)) {
         co_await discard_rest(connection);
@@ -160,9 +201,74 @@ asio::awaitable<bool> HttpServer::Parts::serve_one(Connection* connection) {
     if (head->has_value()) {
       const HttpHead& parsed = **head;
       connection->received.erase(0, parsed.size);
+      if (prefix && parsed.request.target.starts_with(*prefix)) {
+        co_return co_await delegate_one(connection, parsed);
+      }
       const bool sent = co_await answer(connection, handler(parsed.request),
                                         parsed.request.method != "HEAD", parsed.keep_alive);
       co_return sent&& parsed.keep_alive;
+    }
+    if (!co_await read_more(connection)) {
+      co_return false;
+    }
+  }
+}
+
+asio::awaitable<bool> HttpServer::Parts::delegate_one(Connection* connection, HttpHead head) {
+  const bool with_body = head.request.method != "HEAD";
+  std::string peer = peer_text(connection->socket);
+  if (auto refusal = delegate->screen(head, peer)) {
+    if (co_await answer(connection, *std::move(refusal), with_body, false)) {
+      co_await discard_rest(connection);
+    }
+    co_return false;
+  }
+  connection->is_admitted = true;
+  if (!co_await read_body(connection, &head)) {
+    co_return false;
+  }
+  connection->deadline = std::chrono::steady_clock::now() + settings.service_deadline;
+  delegate->serve(std::move(head.request), std::move(peer),
+                  [this, number = connection->number](HttpResponse reply) {
+                    service.post([this, number, its = std::move(reply)]() mutable {
+                      take_reply(number, std::move(its));
+                    });
+                  });
+  asio::error_code error;
+  connection->wake.expires_at(SteadyTime::max());
+  co_await connection->wake.async_wait(asio::redirect_error(asio::use_awaitable, error));
+  std::optional<HttpResponse> reply = std::exchange(connection->reply, std::nullopt);
+  if (!reply) {
+    co_return false;
+  }
+  const bool sent = co_await answer(connection, *std::move(reply), with_body, head.keep_alive);
+  co_return sent&& head.keep_alive;
+}
+
+void HttpServer::Parts::take_reply(std::uint64_t number, HttpResponse reply) {
+  const auto connection = std::ranges::find(connections, number, &Connection::number);
+  if (connection != connections.end()) {
+    connection->reply = std::move(reply);
+    connection->wake.cancel();
+  }
+}
+
+asio::awaitable<bool> HttpServer::Parts::read_body(Connection* connection, HttpHead* head) {
+  constexpr std::string_view kContinue = "HTTP/1.1 100 Continue\r\n\r\n";
+  const std::size_t size = head->body_bytes.value();
+  const std::string* expects = find_field(head->request.fields, "Expect");
+  asio::error_code error;
+  if (expects != nullptr && !head->version_1_0 && list_has(*expects, "100-continue")) {
+    co_await asio::async_write(connection->socket, asio::buffer(kContinue),
+                               asio::redirect_error(asio::use_awaitable, error));
+  }
+  std::string& body = head->request.body;
+  while (true) {
+    const std::size_t taken = std::min(size - body.size(), connection->received.size());
+    body.append(connection->received, 0, taken);
+    connection->received.erase(0, taken);
+    if (body.size() == size) {
+      co_return connection->socket.is_open();
     }
     if (!co_await read_more(connection)) {
       co_return false;
@@ -212,7 +318,7 @@ void HttpServer::Parts::close() {
     acceptor.close(ignored);
   }
   for (Connection& connection : connections) {
-    connection.socket.close(ignored);
+    connection.close();
   }
   sweep_timer.cancel();
   if (local) {
@@ -263,6 +369,11 @@ Result<void> HttpServer::listen_locally(const std::string& path) {
   parts_->acceptors.push_back(std::move(acceptor));
   parts_->local = *std::move(local);
   return {};
+}
+
+void HttpServer::delegate(std::string prefix, HttpService& service) {
+  parts_->prefix = std::move(prefix);
+  parts_->delegate = &service;
 }
 
 void HttpServer::start() {

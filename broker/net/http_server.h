@@ -1,7 +1,8 @@
-// HttpServer is a small HTTP/1.1 server for the admin pages, such as metrics and health.
+// HttpServer is a small HTTP/1.1 server for the admin pages, such as metrics and health, and for
+// the administration.
 //
 // The header size, the number of connections, the idle time, and the time for a request and its
-// response are all limited. The server is not meant for public access: it has no TLS and no login.
+// response are all limited. The server has no TLS.
 //
 // Owner: the application. It destroys the server after stopping the service thread and before
 // destroying that thread. Thread: the owner's for the constructor, listen and start, in this order;
@@ -12,7 +13,9 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
+#include <string_view>
 
 #include "base/result.h"
 #include "base/telemetry/metrics.h"
@@ -25,16 +28,31 @@ namespace godwit::net {
 
 struct HttpServerSettings {
   std::size_t head_bytes_max = std::size_t{8} << 10U;
-  // Connections beyond this number are closed at once.
+  // A connection beyond this number takes the place of the one that has waited longest for its
+  // client, so that slow clients cannot keep the probes out.
   std::size_t connections_max = 100;
   // A connection may stay idle this long after the end of its last request.
   Duration idle_deadline = std::chrono::seconds(10);
   // A request may take this long from its first byte to its last, and so may the response.
   Duration request_deadline = std::chrono::seconds(10);
-  HttpPosts posts = HttpPosts::kRefused;
+  // An HttpService has this long for its response.
+  Duration service_deadline = std::chrono::seconds(30);
 };
 
 using HttpHandler = std::function<HttpResponse(const HttpRequest&)>;
+
+// An HttpService takes requests with any method and with bodies, and may answer later. The server
+// calls it on the service thread.
+class HttpService {
+ public:
+  virtual ~HttpService() = default;
+  // Returns a refusal, before any of the body is read. It must refuse a body of unknown length.
+  [[nodiscard]] virtual std::optional<HttpResponse> screen(const HttpHead& head,
+                                                           std::string_view peer) = 0;
+  // Any thread may call `reply` once, for as long as the server exists.
+  virtual void serve(HttpRequest request, std::string peer,
+                     std::function<void(HttpResponse)> reply) = 0;
+};
 
 class HttpServer {
  public:
@@ -48,6 +66,8 @@ class HttpServer {
   // Binds a Unix socket that only this user and root may use. It replaces any socket at the path,
   // and `close` removes it.
   [[nodiscard]] Result<void> listen_locally(const std::string& path);
+  // Leaves the targets that begin with `prefix` to `service`, which outlives the server.
+  void delegate(std::string prefix, HttpService& service);
   void start();
   // Closes all connections. This also happens when the service thread stops.
   void close();

@@ -138,7 +138,7 @@ AuthenticationProbe::AuthenticationProbe(MetricSheet& sheet)
 HttpProbe::HttpProbe(MetricSheet& sheet)
     : open_(&sheet.add({kGauge, "godwit_http_connections", "HTTP connections now open."})),
       refused_(&sheet.add({kCounter, "godwit_http_connections_refused_total",
-                           "HTTP connections closed at once because there were too many."})) {
+                           "HTTP connections closed because there were too many."})) {
   constexpr std::array<std::string_view, 3> kClasses{"2xx", "4xx", "5xx"};
   for (std::size_t i = 0; i < kClasses.size(); ++i) {
     answered_[i] =

@@ -1,5 +1,7 @@
 #include "broker/routing/topic_index.h"
 
+#include <algorithm>
+
 #include <bit>
 
 #include "base/check.h"
@@ -66,5 +68,18 @@ void TopicIndex::match(TenantId tenant, mqtt::TopicName topic, std::vector<Match
 
 std::size_t TopicIndex::size() const { return tree_->size(); }
 std::size_t TopicIndex::bytes() const { return tree_->bytes(); }
+
+std::vector<std::uint32_t> subscribers_in(const std::vector<Match>& matches, std::uint32_t from,
+                                          std::uint32_t end) {
+  std::vector<std::uint32_t> numbers;
+  for (const Match& match : matches) {
+    if (const std::uint32_t number = match.subscriber.value(); number >= from && number < end) {
+      numbers.push_back(number);
+    }
+  }
+  std::ranges::sort(numbers);
+  numbers.erase(std::unique(numbers.begin(), numbers.end()), numbers.end());
+  return numbers;
+}
 
 }  // namespace godwit::routing

@@ -32,6 +32,10 @@ struct Match {
   SubscriptionBits bits;
 };
 
+// Returns the number of each subscriber in a range once, in ascending order.
+[[nodiscard]] std::vector<std::uint32_t> subscribers_in(const std::vector<Match>& matches,
+                                                        std::uint32_t from, std::uint32_t end);
+
 class TopicIndex {
  public:
   explicit TopicIndex(HashKey key);

@@ -27,6 +27,10 @@ class MessageQueue {
   }
 
   [[nodiscard]] const OutgoingMessage& front() const { return ring_[head_]; }
+  // Returns the message that has `index` older ones before it.
+  [[nodiscard]] const OutgoingMessage& at(std::size_t index) const {
+    return ring_[(head_ + index) & (ring_.size() - 1)];
+  }
   OutgoingMessage pop();
   // Removes and returns, in order, the messages of the shared subscription `share`, or of all
   // shared subscriptions if `share` is 0.

@@ -5,12 +5,14 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <variant>
 #include <vector>
 
 #include "base/bytes.h"
 #include "broker/records/session_event.h"
+#include "broker/session/traces.h"
 
 namespace godwit::shard {
 
@@ -84,6 +86,7 @@ struct Dropped {
   std::uint64_t expired = 0;
   std::uint64_t session_ended = 0;
   std::uint64_t not_authorized = 0;
+  std::uint64_t cleared = 0;
 };
 
 struct Effects {
@@ -92,6 +95,8 @@ struct Effects {
   Dropped dropped;
   std::uint64_t sessions_expired = 0;
   std::uint64_t sessions_abandoned = 0;  // Sessions ended because their user cannot log in.
+  // The owner sets this while an operator traces; `clear` keeps it. The traces hear of each drop.
+  std::shared_ptr<const session::Traces> traces;
 
   void clear() {
     events.clear();

@@ -93,6 +93,8 @@ class Shard {
   [[nodiscard]] Sessions& sessions() { return sessions_; }
 
  private:
+  friend class Directory;  // It only reads.
+
   // Each command has one overload, in shard_*.cc.
   void operator()(const records::Attach& attach);
   void operator()(const records::Open& open);
@@ -110,6 +112,7 @@ class Shard {
   void operator()(const records::OwnerLost& lost);
   void operator()(const records::RetainedBatch& batch);
   void operator()(const records::GroupAssign& assign);
+  void operator()(const records::Purge& purge);
 
   void begin_entry(records::ShardTime time, std::size_t entry_bytes);
   // Makes the connection of `open` the owner of the session.
@@ -167,8 +170,6 @@ class Shard {
     std::optional<records::BodyRef> body;
   };
   void give_copy(Published& published, DurableSession& session, records::QueuedMessage copy);
-  // Says whether the entry that is being applied denies this topic to the session.
-  [[nodiscard]] bool is_denied(std::string_view topic, records::SessionNumber session) const;
   void give_to_subscribers(const records::MessageRecord& message, Published& published);
   // Gives the message to each group that it names, if the group's session is in this shard.
   void give_to_groups(const records::MessageRecord& message, Published& published);

@@ -14,6 +14,17 @@ using records::MessageRecord;
 using records::Qos2Row;
 using storage::Table;
 
+namespace {
+
+bool is_denied(const std::vector<records::Denial>& denials, std::string_view topic,
+               records::SessionNumber session) {
+  const auto found = std::ranges::lower_bound(denials, topic, {}, &records::Denial::topic);
+  return found != denials.end() && found->topic == topic &&
+         std::ranges::binary_search(found->sessions, session);
+}
+
+}  // namespace
+
 // --- publishes -----------------------------------------------------------------------------------
 
 void Shard::operator()(const records::PublishBatch& batch) {
@@ -97,21 +108,19 @@ void Shard::give_copy(Published& published, DurableSession& session, records::Qu
   delivery_.give(session, std::move(copy));
 }
 
-bool Shard::is_denied(std::string_view topic, records::SessionNumber session) const {
-  const auto found = std::ranges::lower_bound(denials_, topic, {}, &records::Denial::topic);
-  return found != denials_.end() && found->topic == topic &&
-         std::ranges::binary_search(found->sessions, session);
-}
-
 void Shard::give_to_subscribers(const MessageRecord& message, Published& published) {
   for (Receiver& receiver : sessions_.match(message.tenant, message.topic, message.publisher)) {
     const mqtt::Qos qos = mqtt::lower(message.qos, receiver.bits.granted_qos());
     if (qos != mqtt::Qos::kAtMostOnce) {  // QoS 0 does not go through a log.
       note_live(message, *receiver.session);
       // A message that is sent at once is checked by the client's node, whose rules may be newer.
-      if (!denials_.empty() && !delivery_.sends_at_once(*receiver.session) &&
-          is_denied(message.topic.text(), receiver.session->number)) {
+      if (!denials_.empty() && !SessionDelivery::sends_at_once(*receiver.session) &&
+          is_denied(denials_, message.topic.text(), receiver.session->number)) {
         ++effects_->dropped.not_authorized;
+        if (effects_->traces != nullptr) {
+          effects_->traces->note_drop({receiver.session->row.client_id, {}, message.topic},
+                                      "not_authorized");
+        }
         continue;
       }
       give_copy(published, *receiver.session,

@@ -334,6 +334,19 @@ void Shard::end_session(DurableSession& session) {
   sessions_.end(session);
 }
 
+void Shard::operator()(const records::Purge& purge) {
+  DurableSession* session = sessions_.find(purge.by.session);
+  if (session == nullptr || session->row.ended) {
+    return;
+  }
+  if (!purge.ends_session) {
+    delivery_.purge(*session, purge);
+  } else if (session->row.epoch == purge.by.epoch && !session->connected() &&
+             session->row.formers.empty()) {
+    end_session(*session);
+  }
+}
+
 // --- wills and subscriptions ---------------------------------------------------------------------
 
 void Shard::arm_will(DurableSession& session, const std::optional<records::Will>& will) {

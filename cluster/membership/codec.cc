@@ -188,6 +188,7 @@ Bytes encode(const Report& report) {
     message.mutable_removal()->set_node(report.removal->node.value());
     message.mutable_removal()->set_to_one(report.removal->to_one);
   }
+  message.set_needs_level(report.needs_level);
   message.set_spare(report.spare.value());
   message.set_copied_bytes(report.copied_bytes);
   if (report.state) {
@@ -231,6 +232,7 @@ std::optional<Report> decode_report(ByteView bytes, const Shape& shape) {
                 .is_stopping = message.is_stopping(),
                 .lacks_space = message.lacks_space(),
                 .zone = message.zone(),
+                .needs_level = message.needs_level(),
                 .spare = raft::ReplicaId(message.spare()),
                 .copied_bytes = message.copied_bytes()};
   for (const std::uint64_t node : message.reached()) {

@@ -80,6 +80,9 @@ void Membership::see(LocalFacts facts, Instant now) {
   if (asked == nullptr || asked->is_retiring || now >= removal_ends_) {
     removal_.reset();
   }
+  if (!newest_ || newest_->level() > kFirstLevel || now >= level_request_ends_) {
+    level_request_ends_.reset();
+  }
 }
 
 Condition Membership::condition_of(raft::GroupId group, const LocalReplica& replica) const {
@@ -180,6 +183,7 @@ Report Membership::own_report() const {
                 .lacks_space = facts_.lacks_space,
                 .zone = self_.zone,
                 .removal = removal_,
+                .needs_level = level_request_ends_.has_value(),
                 .spare = spare_,
                 .copied_bytes = facts_.copied_bytes};
   links_.for_each_report([&](const Report& heard) {

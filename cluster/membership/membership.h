@@ -59,7 +59,7 @@ struct Change {
 
 class Membership {
  public:
-  // A removal is asked for during this time, so that it does not begin when nobody expects it.
+  // A change is asked for during this time, so that it does not begin when nobody expects it.
   static constexpr Duration kRemovalPatience = std::chrono::seconds(10);
 
   // `record` is what the disk has. `random` outlives this object.
@@ -76,6 +76,8 @@ class Membership {
   void learn(const State& state);
   // Asks the meta leader for a removal, which that judges again.
   void ask_for(const Removal& removal, Instant now);
+  // Asks the meta leader to raise the feature level.
+  void ask_for_level(Instant now) { level_request_ends_ = now + kRemovalPatience; }
   // Call it before `take_change`.
   void see(LocalFacts facts, Instant now);
   void written();
@@ -120,6 +122,7 @@ class Membership {
   raft::ReplicaId spare_;
   std::optional<Removal> removal_;
   Instant removal_ends_;
+  std::optional<Instant> level_request_ends_;
 };
 
 }  // namespace godwit::membership

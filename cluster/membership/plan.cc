@@ -45,7 +45,7 @@ class Planner {
 
   [[nodiscard]] Decision decide() {
     for (const auto step : {&Planner::move_votes, &Planner::mend_members, &Planner::advance_removal,
-                            &Planner::add_node}) {
+                            &Planner::add_node, &Planner::raise_level}) {
       if (auto next = (this->*step)()) {
         ++next->version;
         if (const Node* outdated = next->level() > state_.level() ? shut_out_by(*next) : nullptr) {
@@ -68,6 +68,17 @@ class Planner {
       return !node.is_retiring && peer_at(peers_, node.address).contact == Contact::kOutdated;
     });
     return found != next.nodes.end() ? &*found : nullptr;
+  }
+
+  // Every version after the first has the higher level, so the state stays as it is.
+  [[nodiscard]] std::optional<State> raise_level() {
+    const auto asks = [&](const Node& node) {
+      const Report* report = report_of(state_, peers_, node);
+      return report != nullptr && report->needs_level;
+    };
+    return state_.level() == kFirstLevel && std::ranges::any_of(state_.nodes, asks)
+               ? std::optional(state_)
+               : std::nullopt;
   }
 
   // Keeps the first reason to wait.

@@ -23,7 +23,8 @@ struct Decision {
 };
 
 // Each decision makes one kind of change, and the first of these that is possible: votes move
-// (votes.h), a member is replaced or renewed, a removal advances (removal.h), a node is added.
+// (votes.h), a member is replaced or renewed, a removal advances (removal.h), a node is added,
+// the feature level rises.
 [[nodiscard]] Decision plan(const State& state, const Peers& peers, const Shape& shape);
 
 // Returns whether the applicant at the node's address is that node, and only has to learn it.

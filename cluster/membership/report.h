@@ -70,6 +70,7 @@ struct Report {
   // The whole replicas of these groups have applied other voters than the placement names.
   std::vector<raft::GroupId> unsettled;
   std::optional<Removal> removal;
+  bool needs_level = false;  // An operator is about to store what needs kChangesLevel.
   // The process gives this id to each replica that it makes. It is random and lives only in that
   // process's memory, so no replica is ever made twice under one id.
   raft::ReplicaId spare;

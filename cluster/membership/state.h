@@ -30,7 +30,7 @@ inline constexpr std::size_t kSeeds = 3;
 // The feature level of a cluster says what its nodes may rely on. It rises with the first use of a
 // feature, and not with an upgrade, so a cluster can be rolled back until then.
 inline constexpr std::uint32_t kFirstLevel = 1;    // Every version knows the cluster.
-inline constexpr std::uint32_t kChangesLevel = 2;  // Its nodes or replicas have changed.
+inline constexpr std::uint32_t kChangesLevel = 2;  // The first release cannot be a node.
 
 // An Address is the "name:port" of a node. A new node takes it over from a lost one.
 using Address = std::string;

@@ -166,11 +166,25 @@ def get(port, path):
     return urllib.request.urlopen(f"http://127.0.0.1:{port}{path}", timeout=DEADLINE_SECONDS)
 
 
+def api(port):
+    """Returns (each route of the API with each argument, the fields of its answers)."""
+    with get(port, "/api/v1/openapi.json") as answer:
+        document = json.load(answer)
+    routes = set()
+    for path, operations in document["paths"].items():
+        for method, operation in operations.items():
+            body = operation.get("requestBody", {}).get("content", {}).get("application/json", {}).get("schema", {})
+            arguments = [one["name"] for one in operation.get("parameters", ())] + list(body.get("properties", ()))
+            routes |= {f"{method.upper()} /api/v1{path}{end}" for end in ("", *(f": {one}" for one in arguments))}
+    return routes, {f"/api/v1: {name}.{field}" for name, schema in document["components"]["schemas"].items()
+                    for field in schema["properties"]}
+
+
 def http(port):
     """Returns (the routes, the keys of their JSON)."""
-    routes, names = set(), set()
+    routes, names = api(port)
     with get(port, "/") as answer:
-        paths = re.findall(r"^(/\S*)", answer.read().decode(), re.MULTILINE)
+        paths = re.findall(r"^(/(?!api/)\S*)", answer.read().decode(), re.MULTILINE)
     for path in paths:
         with get(port, path) as answer:
             kind = answer.headers["Content-Type"]
@@ -204,10 +218,12 @@ def printed_messages(port):
 def sys_topics(port):
     with RawClient(port, version=mqtt.V311) as client:
         client.connect("reader")
-        client.subscribe("$SYS/#")
+        client.send_subscribe("$SYS/#")
         topics, rounds = set(), 0
         while rounds < 2:  # By then the retained messages have arrived too.
-            message = client.expect(mqtt.PUBLISH)
+            message = client.receive()
+            if message.kind == mqtt.SUBACK:  # A message may come before it.
+                continue
             topics.add(message.topic)
             rounds += message.topic == "$SYS/broker/uptime" and not message.retain
         return topics

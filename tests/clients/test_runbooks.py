@@ -52,6 +52,11 @@ class Runbooks(unittest.TestCase):
     def test_backup(self):
         self.follow([blocks_of("scaling.md")[0], *blocks_of("backup.md")])
 
+    def test_administration(self):
+        printed = self.follow([blocks_of("scaling.md")[0], *blocks_of("administration.md")])
+        for answer in ("queued", "normal_disconnection", "The session has ended.", "dropped   cleared", "is removed."):
+            self.assertIn(answer, printed)
+
     def test_upgrade(self):
         self.follow([blocks_of("scaling.md")[0], *blocks_of("upgrade.md")],
                     OLD=str(first_release_in(self.folder)), NEW=str(program()))

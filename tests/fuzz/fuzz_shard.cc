@@ -186,7 +186,11 @@ class Player {
     }
   }
   records::Command rare() {
-    switch (script_.choice(6)) {
+    switch (script_.choice(7)) {
+      case 6:
+        return records::Purge{owned(), script_.choice(2) == 0,
+                              records::QueueSequence(script_.choice(9)),
+                              static_cast<std::uint32_t>(script_.choice(9))};
       case 0:
         return records::WillSet{owned(), will()};
       case 1:

@@ -1,7 +1,8 @@
 // Logins says whether the owner of a session can still log in. If not, the session ends when
 // another user connects with its client id (P-17).
 //
-// Any thread may call it. It is called only when two different users use the same client id.
+// Any thread may call it. It is called when a user has logged in, and when two different users
+// use the same client id.
 #pragma once
 
 #include <cstdint>

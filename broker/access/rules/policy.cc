@@ -36,6 +36,7 @@ struct Policy::Rules {
   }
 
   bool everything_allowed = false;
+  bool allows_the_rest = false;  // This is the verdict if no rule applies.
   std::vector<Rule> rules;
   std::map<std::string, Positions, std::less<>> of_user;
   std::map<std::string, Positions, std::less<>> of_client;
@@ -215,7 +216,28 @@ Result<std::shared_ptr<const Policy>, std::vector<Error>> Policy::parse(
 std::shared_ptr<const Policy> Policy::allow_all() {
   auto rules = std::make_shared<Rules>();
   rules->everything_allowed = true;
+  rules->allows_the_rest = true;
   return std::shared_ptr<const Policy>(new Policy(std::move(rules)));
+}
+
+std::shared_ptr<const Policy> Policy::behind(const Policy& first) const {
+  auto rules = std::make_shared<Rules>(*first.rules_);
+  for (const Rule& rule : rules_->rules) {
+    rules->add(rule);
+  }
+  rules->allows_the_rest = rules_->allows_the_rest;
+  return std::shared_ptr<const Policy>(new Policy(std::move(rules)));
+}
+
+std::optional<std::string> Policy::deciding_rule(const Subject& subject, Action action,
+                                                 mqtt::TopicName topic) const {
+  Concerned concerned(*rules_, subject, action);
+  while (const Rule* rule = concerned.next()) {
+    if (matches(*rule, subject, topic)) {
+      return line_of(*rule);
+    }
+  }
+  return std::nullopt;
 }
 
 bool Policy::allows_all() const { return rules_->everything_allowed; }
@@ -230,7 +252,7 @@ bool Policy::authorize(const Subject& subject, Action action, mqtt::TopicName to
       return rule->allow;
     }
   }
-  return false;
+  return rules_->allows_the_rest;
 }
 
 // The result is exact, because a finite set of topics represents all topics. For a rule R and a
@@ -238,7 +260,7 @@ bool Policy::authorize(const Subject& subject, Action action, mqtt::TopicName to
 // each level where both have a wildcard. An earlier rule that matches t has wildcards at these
 // levels too, and so matches every topic of n levels that the filter and R match. So if R decides
 // any topic of that length, it decides t: the verdicts on these t, over all R and n, are all
-// verdicts that occur. The default comes last, as a rule that denies everything. All lengths above
+// verdicts that occur. The default comes last, as a rule that decides everything. All lengths above
 // the longest pattern behave alike.
 //
 // The search ends as soon as both verdicts have been seen, or at the first rule that covers the
@@ -275,7 +297,7 @@ FilterAccess Policy::authorize_filter(const Subject& subject, mqtt::TopicFilter 
       return verdicts.access();
     }
   }
-  ask(wanted, false);
+  ask(wanted, rules_->allows_the_rest);
   return verdicts.access();
 }
 

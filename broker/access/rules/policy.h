@@ -20,6 +20,8 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -45,11 +47,16 @@ class Policy {
       std::string_view text, std::string_view file_name);
   // Returns a policy that allows everything, for development mode and tests.
   [[nodiscard]] static std::shared_ptr<const Policy> allow_all();
+  // Returns a policy that asks the rules of `first` before those of this policy.
+  [[nodiscard]] std::shared_ptr<const Policy> behind(const Policy& first) const;
   // Says whether this is the allow_all() policy, which applies without a rule file.
   [[nodiscard]] bool allows_all() const;
   [[nodiscard]] bool authorize(const Subject& subject, Action action, mqtt::TopicName topic) const;
   [[nodiscard]] FilterAccess authorize_filter(const Subject& subject,
                                               mqtt::TopicFilter filter) const;
+  // Returns the rule that decides, as a line of a file. Returns nothing if no rule applies.
+  [[nodiscard]] std::optional<std::string> deciding_rule(const Subject& subject, Action action,
+                                                         mqtt::TopicName topic) const;
 
  private:
   struct Rules;

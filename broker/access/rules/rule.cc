@@ -1,5 +1,8 @@
 #include "broker/access/rules/rule.h"
 
+#include <array>
+#include <utility>
+
 #include <algorithm>
 
 namespace godwit::access {
@@ -67,6 +70,23 @@ bool matches(const Rule& rule, const Subject& subject, mqtt::TopicName topic) {
     }
   }
   return !levels.next(given);
+}
+
+std::string line_of(const Rule& rule) {
+  constexpr std::array<std::string_view, 5> kWho{"user ", "client ", "anonymous", "authenticated",
+                                                 "everyone"};
+  constexpr std::array<std::string_view, 5> kLevels{"", "+", "#", "%c", "%u"};
+  std::string line = rule.allow ? "allow " : "deny ";
+  line.append(kWho.at(static_cast<std::size_t>(rule.who))).append(rule.name);
+  line += !rule.subscribe ? " publish" : rule.publish ? " any" : " subscribe";
+  char separator = ' ';
+  for (const PatternLevel& level : rule.pattern) {
+    line += std::exchange(separator, '/');
+    line += level.kind == PatternLevel::Kind::kLiteral
+                ? std::string_view(level.text)
+                : kLevels.at(static_cast<std::size_t>(level.kind));
+  }
+  return line;
 }
 
 }  // namespace godwit::access

@@ -56,4 +56,7 @@ struct Rule {
 // `$`. Allocates nothing.
 [[nodiscard]] bool matches(const Rule& rule, const Subject& subject, mqtt::TopicName topic);
 
+// Returns the rule in the words of a file, for people. Names are not quoted.
+[[nodiscard]] std::string line_of(const Rule& rule);
+
 }  // namespace godwit::access

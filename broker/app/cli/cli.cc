@@ -20,8 +20,8 @@ namespace {
 
 constexpr const char* kProgramFooter =
     "`godwit COMMAND --help` says more.\n\nExit codes: 0 done, 1 something failed while running, "
-    "2 the command line, the configuration or the start is wrong, 3 the disk failed; 27 `godwit "
-    "sub --timeout`.";
+    "2 the command line, the configuration or the start is wrong, 3 the disk failed; 4 to 6 "
+    "`godwit ctl`; 27 `godwit sub --timeout`.";
 
 // Holds all subcommands and finds the chosen one.
 class CommandLine {
@@ -99,11 +99,11 @@ class CommandLine {
   bool version_flag_ = false;
   std::deque<std::string> names_;  // Storage for the rewritten words.
   // The help lists the subcommands in this order.
-  const std::array<std::unique_ptr<Subcommand>, 13> subcommands_ = {
-      add_serve(app_),   add_config(app_),  add_passwd(app_),     add_backup(app_),
-      add_restore(app_), add_recover(app_), add_cluster(app_),    add_import(app_),
-      add_pub(app_),     add_sub(app_),     add_completion(app_), add_man(app_),
-      add_version(app_),
+  const std::array<std::unique_ptr<Subcommand>, 16> subcommands_ = {
+      add_serve(app_),   add_config(app_),     add_passwd(app_),  add_token(app_),
+      add_ctl(app_),     add_backup(app_),     add_restore(app_), add_recover(app_),
+      add_cluster(app_), add_import(app_),     add_pub(app_),     add_sub(app_),
+      add_bench(app_),   add_completion(app_), add_man(app_),     add_version(app_),
   };
 };
 

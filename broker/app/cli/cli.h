@@ -2,11 +2,14 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <variant>
 
 #include "broker/access/passwords/scram_verifier.h"
+#include "broker/admin/api/route.h"
+#include "broker/app/bench/bench.h"
 #include "broker/app/config/load.h"
 #include "broker/app/pub_sub/pub_sub.h"
 
@@ -30,8 +33,33 @@ struct RecoverCommand {
   bool accept_loss = false;  // If false, nothing is changed.
 };
 
+// A command goes to this node over HTTP, if `address` is not empty.
+struct RemoteNode {
+  std::string address;
+  std::string token_file;
+};
+
+struct TokenCommand {
+  std::string file;
+  std::string name;
+  std::string role = "look";
+  bool erase = false;
+};
+
+struct CtlCommand {
+  ConfigSources sources;
+  std::string directory;
+  RemoteNode remote;
+  const admin::Route* route = nullptr;                // It is null for `godwit ctl top`.
+  std::map<std::string, std::string> arguments = {};  // A flag that is set has the text "true".
+  bool json = false;
+  bool from_standard_input = false;  // The password or payload comes from there.
+  std::uint32_t frames = 0;          // `top` ends after so many; 0 means never.
+};
+
 struct BackupCommand {
   ConfigSources sources;
+  RemoteNode remote;
   std::string directory;    // Empty: that of the configuration.
   std::string file;         // "-" stands for standard output.
   bool is_stopped = false;  // The command reads the store itself.
@@ -49,10 +77,10 @@ struct ClusterStatusCommand {
   bool json = false;                       // If false, the output is a table.
 };
 
-// The commands that change a cluster speak to the node that runs on a directory.
 struct ClusterRemoveCommand {
   ConfigSources sources;
   std::string directory;  // Empty: that of the configuration.
+  RemoteNode remote;
   std::string name;
   bool to_one = false;
 };
@@ -60,6 +88,7 @@ struct ClusterRemoveCommand {
 struct ClusterRebalanceCommand {
   ConfigSources sources;
   std::string directory;
+  RemoteNode remote;
   std::optional<std::uint32_t> rate;
   bool stop = false;
 };
@@ -96,7 +125,8 @@ using Command =
     std::variant<ServeCommand, PasswdCommand, RecoverCommand, BackupCommand, RestoreCommand,
                  ClusterStatusCommand, ClusterRemoveCommand, ClusterRebalanceCommand, ImportCommand,
                  ConfigCheckCommand, ConfigShowCommand, ConfigSampleCommand, ConfigReferenceCommand,
-                 PubCommand, SubCommand, VersionCommand, PrintCommand>;
+                 PubCommand, SubCommand, BenchCommand, TokenCommand, CtlCommand, VersionCommand,
+                 PrintCommand>;
 
 // Parses the arguments. A command that reads a configuration gets `environment` in its sources.
 [[nodiscard]] Command parse_command_line(int argc, const char* const* argv,

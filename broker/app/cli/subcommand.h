@@ -31,12 +31,16 @@ class Subcommand {
   [[nodiscard]] virtual std::optional<Command> chosen() const = 0;
 };
 
-// Adds the flags that say which node of this machine takes a command.
-void add_node_flags(CLI::App& app, ConfigSources& sources, std::string& directory);
+// Adds the flags that say which node takes a command.
+void add_node_flags(CLI::App& app, ConfigSources& sources, std::string& directory,
+                    RemoteNode& remote);
 
 [[nodiscard]] std::unique_ptr<Subcommand> add_serve(CLI::App& root);
 [[nodiscard]] std::unique_ptr<Subcommand> add_config(CLI::App& root);
 [[nodiscard]] std::unique_ptr<Subcommand> add_passwd(CLI::App& root);
+[[nodiscard]] std::unique_ptr<Subcommand> add_token(CLI::App& root);
+[[nodiscard]] std::unique_ptr<Subcommand> add_ctl(CLI::App& root);
+[[nodiscard]] std::unique_ptr<Subcommand> add_bench(CLI::App& root);
 [[nodiscard]] std::unique_ptr<Subcommand> add_backup(CLI::App& root);
 [[nodiscard]] std::unique_ptr<Subcommand> add_restore(CLI::App& root);
 [[nodiscard]] std::unique_ptr<Subcommand> add_recover(CLI::App& root);

@@ -83,6 +83,7 @@ inline constexpr std::string_view kHttpOff = "off";
 struct HttpConfig {
   std::string bind = "localhost:9883";  // Or kHttpOff.
   std::uint32_t connections_max = 100;
+  std::string tokens_file;  // Empty: only the socket in the directory serves the administration.
 };
 
 struct AccessConfig {
@@ -92,8 +93,11 @@ struct AccessConfig {
   std::uint16_t authentication_threads = 1;
 };
 
+enum class LogFormat : std::uint8_t { kLogfmt, kJson };
+
 struct LogConfig {
   LogLevel level = LogLevel::kInfo;
+  LogFormat format = LogFormat::kLogfmt;
 };
 
 // The location and the size limits of the node's persistent data.

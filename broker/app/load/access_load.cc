@@ -57,26 +57,35 @@ access::AuthenticationMethods make_methods(const access::PasswordFile& users,
   return access::AuthenticationMethods(std::move(methods));
 }
 
-access::Anonymous anonymous_of(const AccessConfig& config) {
+access::Anonymous anonymous_of(const AccessConfig& config, bool has_stored_users) {
   if (!config.allow_anonymous) {
     return access::Anonymous::kNobody;
   }
-  return config.password_file.empty() ? access::Anonymous::kEverybody
-                                      : access::Anonymous::kWithoutName;
+  return config.password_file.empty() && !has_stored_users ? access::Anonymous::kEverybody
+                                                           : access::Anonymous::kWithoutName;
 }
 
 }  // namespace
 
-std::shared_ptr<const access::Authenticators> make_authenticators(const Access& access,
+std::shared_ptr<const access::Authenticators> make_authenticators(const access::PasswordFile& users,
                                                                   const AccessConfig& config,
-                                                                  const AuthenticatorPorts& ports) {
+                                                                  const AuthenticatorPorts& ports,
+                                                                  bool has_stored_users) {
   const auto hasher =
-      std::make_shared<RenewingHasher>(ports.hasher, config.password_file, access.users, ports.log);
+      std::make_shared<RenewingHasher>(ports.hasher, config.password_file, users, ports.log);
   auto made = std::make_shared<const access::Authenticators>(access::Authenticators{
-      .passwords = {access.users, {*hasher, ports.sha256}, anonymous_of(config)},
-      .methods = make_methods(access.users, ports)});
+      .passwords = {users, {*hasher, ports.sha256}, anonymous_of(config, has_stored_users)},
+      .methods = make_methods(users, ports)});
   // The hasher lives as long as the authenticators that use it.
   return {std::make_shared<std::pair<decltype(hasher), decltype(made)>>(hasher, made), made.get()};
+}
+
+Result<admin::Tokens, Problems> load_tokens(const std::string& file) {
+  const auto text = file.empty() ? std::string() : read_text_file(file, kTokensFileBytesMax);
+  if (!text) {
+    return fail(Problems{text.error()});
+  }
+  return admin::Tokens::parse(*text, file);
 }
 
 Result<Access, Problems> load_access(const AccessConfig& config) {

@@ -1,4 +1,4 @@
-// Reads the password file and the rules file.
+// Reads the password file, the rules file and the tokens file.
 #pragma once
 
 #include <functional>
@@ -11,6 +11,7 @@
 #include "broker/access/authentication/authenticators.h"
 #include "broker/access/passwords/password_file.h"
 #include "broker/access/rules/policy.h"
+#include "broker/admin/tokens.h"
 #include "broker/app/config/config.h"
 #include "broker/app/config/sources/setting.h"
 
@@ -27,6 +28,10 @@ struct Access {
 // may do everything, except that the front reserves $SYS for itself.
 [[nodiscard]] Result<Access, Problems> load_access(const AccessConfig& config);
 
+inline constexpr std::size_t kTokensFileBytesMax = std::size_t{1} << 20U;
+// Returns no tokens for an empty path.
+[[nodiscard]] Result<admin::Tokens, Problems> load_tokens(const std::string& file);
+
 // Authentication needs these services. They outlive the authenticators that use them.
 struct AuthenticatorPorts {
   const access::PasswordHasher& hasher;
@@ -35,8 +40,10 @@ struct AuthenticatorPorts {
   const Log& log;
 };
 
-// The result offers SCRAM if at least one user has a verifier.
+// The result offers SCRAM if at least one user has a verifier. With `has_stored_users`, it checks
+// names even without a password file and without users, so that a removed user stays out.
 [[nodiscard]] std::shared_ptr<const access::Authenticators> make_authenticators(
-    const Access& access, const AccessConfig& config, const AuthenticatorPorts& ports);
+    const access::PasswordFile& users, const AccessConfig& config, const AuthenticatorPorts& ports,
+    bool has_stored_users = false);
 
 }  // namespace godwit::app

@@ -11,7 +11,11 @@ Result<LoadedFiles, Problems> load_files(const Config& config,
                                          const net::TlsTicketKey& ticket_key) {
   auto access = load_access(config.access);
   auto certificates = load_certificates(config, ticket_key);
+  auto tokens = load_tokens(config.http.tokens_file);
   Problems problems;
+  if (!tokens) {
+    add_problems(tokens.error(), problems);
+  }
   if (!access) {
     add_problems(access.error(), problems);
   }
@@ -21,7 +25,7 @@ Result<LoadedFiles, Problems> load_files(const Config& config,
   if (!problems.empty()) {
     return fail(std::move(problems));
   }
-  return LoadedFiles{std::move(*access), std::move(*certificates)};
+  return LoadedFiles{std::move(*access), std::move(*certificates), std::move(*tokens)};
 }
 
 Result<Loaded, Problems> load_all(const ConfigSources& sources,
@@ -35,7 +39,7 @@ Result<Loaded, Problems> load_all(const ConfigSources& sources,
     return fail(std::move(files.error()));
   }
   return Loaded{std::move(config->config), std::move(*files), std::move(config->ignored_variables),
-                std::move(config->deprecated_options)};
+                std::move(config->deprecated_options), std::move(config->origins)};
 }
 
 Result<void> check_data_folder(const Config& config) {

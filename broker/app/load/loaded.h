@@ -2,6 +2,7 @@
 // files that it names.
 #pragma once
 
+#include "broker/admin/tokens.h"
 #include "broker/app/config/load.h"
 #include "broker/app/load/access_load.h"
 #include "broker/app/load/tls_load.h"
@@ -12,6 +13,7 @@ namespace godwit::app {
 struct LoadedFiles {
   Access access;
   Certificates certificates;
+  admin::Tokens tokens = {};
 };
 
 struct Loaded {
@@ -19,6 +21,7 @@ struct Loaded {
   LoadedFiles files;
   std::vector<std::string> ignored_variables = {};   // One warning for each ignored variable.
   std::vector<std::string> deprecated_options = {};  // One warning for each that is given.
+  Origins origins = {};
 };
 
 // Loads all reloadable files. The error lists the problems of all of them.

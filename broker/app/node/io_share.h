@@ -27,7 +27,8 @@ class IoShare {
     net::AuthenticationService& authentication;
     front::ShardPort& shards;
     const Clock& clock;
-    const Log& log;
+    const Log& log;  // This is the log of the front.
+    const Log& net_log;
   };
 
   IoShare(const IoShareSettings& settings, const Needs& needs)
@@ -38,7 +39,7 @@ class IoShare {
                                   .authentication = needs.authentication,
                                   .clock = needs.clock,
                                   .metrics = metrics_,
-                                  .log = needs.log}) {}
+                                  .log = needs.net_log}) {}
 
   [[nodiscard]] net::IoThread& thread() { return thread_; }
   // Call this only before the thread starts.

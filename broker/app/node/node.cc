@@ -16,7 +16,7 @@
 namespace godwit::app {
 namespace {
 
-constexpr std::size_t kControlConnectionsMax = 8;
+constexpr std::size_t kControlConnectionsMax = 32;
 
 routing::ShareStrategy strategy_of(SharedSubscriptions shared) {
   switch (shared) {
@@ -88,11 +88,6 @@ Result<std::unique_ptr<ShardStore>, Problems> open_store(const Config& config, c
   return *std::move(opened);
 }
 
-// The rooms net and admin do not know each other.
-net::HttpResponse to_http(admin::Response response) {
-  return {response.status, std::move(response.content_type), std::move(response.body)};
-}
-
 std::string_view signal_name(int signal) {
   switch (signal) {
     case SIGTERM:
@@ -117,7 +112,7 @@ Node::Node(Loaded loaded, const Needs& needs, std::unique_ptr<ShardStore> store,
       built_at_(needs.clock.now()),
       store_(std::move(store)),
       shards_(std::move(shards)),
-      logins_(config_, make_authenticators(files_.access, config_.access, ports_)),
+      logins_(config_, make_authenticators(files_.access.users, config_.access, ports_)),
       pool_({.threads = config_.access.authentication_threads,
              .queue_max = config_.limits.waiting_logins_max,
              .cache_key = random_key()},
@@ -125,27 +120,29 @@ Node::Node(Loaded loaded, const Needs& needs, std::unique_ptr<ShardStore> store,
       connections_max_(connections_that_fit(config_.limits.connections_max,
                                             raise_open_files_limit(), files_of_others(config_))),
       connection_limit_(connections_max_),
-      listener_probe_(service_metrics_) {
+      listener_probe_(service_metrics_),
+      access_(files_.access, config_.access,
+              {ports_, needs.clock, pool_, logins_, *shards_, service_}) {
   build_io_shares();
   build_http();
   build_control();
-  build_reload();
+  build_administration(std::move(loaded.origins));
   build_service();
 }
 
 Result<std::unique_ptr<Node>, Problems> Node::build(Loaded loaded, const Needs& needs) {
-  auto store = open_store(loaded.config, Log(needs.sink));
+  auto store = open_store(loaded.config, Log(needs.sink.of(LogRoom::kStorage)));
   if (!store) {
     return fail(std::move(store.error()));
   }
-  auto shards =
-      NodeShards::load(**store, loaded.config, *loaded.files.access.policy, Log(needs.sink));
+  auto shards = NodeShards::load(**store, loaded.config, *loaded.files.access.policy,
+                                 Log(needs.sink.of(LogRoom::kShards)));
   if (!shards) {
     return fail(std::move(shards.error()));
   }
   if (!(*store)->plan().is_alone()) {
-    if (auto listens =
-            (*shards)->listen(loaded.config.cluster, loaded.files.certificates.cluster, needs.sink);
+    if (auto listens = (*shards)->listen(loaded.config.cluster, loaded.files.certificates.cluster,
+                                         needs.sink.of(LogRoom::kPeer));
         !listens) {
       return fail(std::move(listens.error()));
     }
@@ -158,7 +155,7 @@ Result<std::unique_ptr<Node>, Problems> Node::build(Loaded loaded, const Needs& 
                          .limit = node->connection_limit_,
                          .distributor = *node->distributor_,
                          .probe = node->listener_probe_,
-                         .log = node->log_},
+                         .log = node->net_log_},
                         problems);
   node->bound_ = node->listeners_.bound();
   node->bind_http(problems);
@@ -172,6 +169,7 @@ void Node::build_io_shares() {
   IoShareSettings settings{.front = front_settings(config_, crypto::make_hash_key()),
                            .thread = thread_settings(config_)};
   settings.front.logins = &logins_;
+  settings.front.own_records = &access_;
   settings.front.shards = shards_->settings();
   shards_->use(logins_);
   for (std::uint16_t index = 0; index < config_.io_threads; ++index) {
@@ -182,7 +180,8 @@ void Node::build_io_shares() {
                                  .authentication = pool_,
                                  .shards = shards_->port(ThreadIndex(index)),
                                  .clock = needs_.clock,
-                                 .log = log_}));
+                                 .log = Log(needs_.sink.of(LogRoom::kFront)),
+                                 .net_log = net_log_}));
   }
   shards_->connect(mailboxes(), shares_.front()->thread().waker());
   for (const std::unique_ptr<IoShare>& share : shares_) {
@@ -191,6 +190,7 @@ void Node::build_io_shares() {
   for (const std::unique_ptr<IoShare>& share : shares_) {
     share->thread().connect(mailboxes());
   }
+  access_.connect(mailboxes());
   build_distributor();
 }
 
@@ -216,26 +216,32 @@ std::vector<net::IoMailbox*> Node::mailboxes() const {
   return all;
 }
 
-void Node::build_reload() {
-  reload_ = std::make_unique<Reload>(config_, files_, needs_.ticket_key,
-                                     Reload::Needs{.sources = needs_.sources,
-                                                   .ports = ports_,
-                                                   .clock = needs_.clock,
-                                                   .sink = needs_.sink,
-                                                   .log = log_,
-                                                   .pool = pool_,
-                                                   .logins = logins_,
-                                                   .mailboxes = mailboxes(),
-                                                   .listeners = listeners_,
-                                                   .shards = *shards_,
-                                                   .metrics = service_metrics_});
+void Node::build_administration(Origins origins) {
+  operations_ = std::make_unique<NodeOperations>(
+      sheets(), [this] { return health(); }, [this] { return cluster_page(); });
+  administration_ = std::make_unique<Administration>(
+      NodeHost::Needs{needs_.clock, needs_.sink, *shards_, service_, access_, *operations_,
+                      steering_.get(), backups_.get(), mailboxes(), config_.cluster.self,
+                      [this] { return reload_->everything(); },
+                      [this] { return reload_->shown(); }},
+      sha256_, service_metrics_);
+  administration_->set_tokens(files_.tokens);
+  for (net::HttpServer* server : {http_.get(), control_.get()}) {
+    if (server != nullptr) {
+      administration_->serve_by(*server, server == control_.get());
+    }
+  }
+  reload_ = std::make_unique<Reload>(
+      LoadedConfig{config_, std::move(origins)}, files_, needs_.ticket_key,
+      Reload::Needs{needs_.sources, needs_.clock, needs_.sink, log_, access_, *administration_,
+                    listeners_, *shards_, service_metrics_});
   if (config_.tls.reload_check_seconds > 0 && first_expiry_seconds(files_.certificates) != 0) {
     service_.every(std::chrono::seconds(config_.tls.reload_check_seconds),
                    [this] { reload_->look_at_tls_files(); });
   }
 }
 
-// Call this only after all parts that have metrics are built, so that the sheets are complete.
+// A reader that lists the rows of these sheets must wait until all parts are built.
 std::vector<const MetricSheet*> Node::sheets() const {
   std::vector<const MetricSheet*> all = {&service_metrics_, &pool_metrics_};
   for (const std::unique_ptr<IoShare>& share : shares_) {
@@ -287,8 +293,6 @@ void Node::build_service() {
       .add({MetricKind::kGauge, "godwit_memory_budget_bytes",
             "The option limits.memory_budget_bytes."})
       .set(static_cast<std::int64_t>(config_.limits.memory_budget_bytes));
-  operations_ = std::make_unique<NodeOperations>(
-      sheets(), [this] { return health(); }, [this] { return cluster_page(); });
   handlers_ = std::make_unique<admin::Handlers>(*operations_);
   sys_topics_ = std::make_unique<SysTopics>(sheets(), built_at_,
                                             config_.storage.enabled ? "quorum-fsync" : "memory");
@@ -297,6 +301,7 @@ void Node::build_service() {
     needs_.sink.report_suppressed();
     distributor_->look(needs_.clock.now());
     sys_topics_->sample();
+    administration_->look();
     if (NodeStore* disk = store_->on_disk()) {
       ClusterView& cluster = shards_->cluster();
       disk->look(cluster.is_full());
@@ -349,14 +354,11 @@ void Node::build_control() {
                                                 random_, service_metrics_, log_});
   }
   auto handle = [this](const net::HttpRequest& request) {
-    const admin::Request its{.target = request.target};
-    return to_http(request.method == "POST" ? admin::steer(its, steering_.get(), *backups_)
-                                            : handlers_->handle(its));
+    return to_http(handlers_->handle({.target = request.target}));
   };
   control_ = std::make_unique<net::HttpServer>(
-      net::HttpServerSettings{.connections_max = kControlConnectionsMax,
-                              .posts = net::HttpPosts::kServed},
-      service_, std::move(handle), control_metrics_);
+      net::HttpServerSettings{.connections_max = kControlConnectionsMax}, service_,
+      std::move(handle), control_metrics_);
 }
 
 void Node::bind_http(Problems& problems) {

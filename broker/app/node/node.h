@@ -17,7 +17,7 @@
 #include "broker/access/crypto/sha256.h"
 #include "broker/admin/handlers.h"
 #include "broker/app/load/loaded.h"
-#include "broker/app/node/current_logins.h"
+#include "broker/app/node/admin/current_logins.h"
 #include "broker/app/node/io_share.h"
 #include "broker/app/node/listeners.h"
 #include "broker/app/node/process/log_sink.h"
@@ -41,7 +41,7 @@ class Node {
  public:
   struct Needs {
     const Clock& clock;
-    LogfmtSink& sink;
+    ProcessLog& sink;
     StopRequest& stop;             // Signals request the stop through this.
     const ConfigSources& sources;  // A reload (SIGHUP) reads them again.
     const net::TlsTicketKey& ticket_key;
@@ -73,9 +73,9 @@ class Node {
   void build_distributor();
   void build_service();
   void build_http();
-  // Builds the parts through which an operator changes a cluster, or makes a backup.
+  // Builds the socket in the directory, and the parts that change a cluster or make a backup.
   void build_control();
-  void build_reload();
+  void build_administration(Origins origins);
   // Returns the mailboxes of the I/O threads, by thread index.
   [[nodiscard]] std::vector<net::IoMailbox*> mailboxes() const;
   [[nodiscard]] std::vector<net::IoReceiver> receivers() const;
@@ -94,6 +94,8 @@ class Node {
   const LoadedFiles files_;  // The files as they were read at the start.
   const Needs needs_;
   const Log log_;
+  const Log access_log_{needs_.sink.of(LogRoom::kAccess)};
+  const Log net_log_{needs_.sink.of(LogRoom::kNet)};
   const Instant built_at_;
   std::vector<BoundAddress> bound_;
   bool started_ = false;
@@ -103,7 +105,7 @@ class Node {
 
   crypto::Argon2PasswordHasher hasher_;
   crypto::OpensslSha256 sha256_;
-  const AuthenticatorPorts ports_{hasher_, sha256_, crypto::fill_random, log_};
+  const AuthenticatorPorts ports_{hasher_, sha256_, crypto::fill_random, access_log_};
   CurrentLogins logins_;
   MetricSheet pool_metrics_;
   net::AuthenticationPool pool_;
@@ -122,11 +124,13 @@ class Node {
   std::unique_ptr<BackupJob> backups_;         // Null without a disk.
   MetricSheet control_metrics_;                // These are not served.
   net::ServiceThread service_;
+  LiveAccess access_;
   // These run on the service thread and are declared after it. They are destroyed after that thread
   // has stopped, but before `service_` is destroyed.
   Listeners listeners_;
   std::unique_ptr<net::HttpServer> http_;
   std::unique_ptr<net::HttpServer> control_;  // Null without a disk.
+  std::unique_ptr<Administration> administration_;
   std::unique_ptr<Reload> reload_;
 };
 

@@ -6,6 +6,8 @@
 #include "broker/access/crypto/kernel_random.h"
 #include "broker/app/config/changes.h"
 #include "broker/app/config/check.h"
+#include "broker/app/config/options/table.h"
+#include "broker/app/config/print/show.h"
 #include "broker/app/load/warnings.h"
 #include "broker/app/node/shards/node_shards.h"
 
@@ -38,6 +40,16 @@ UserChanges compare_users(const access::PasswordFile& before, const access::Pass
   }
   changes.removed = before.size() + changes.added - now.size();
   return changes;
+}
+
+void take_reloadable_origins(const Config& config, const Origins& from, Origins& to) {
+  for (const Option& option : options()) {
+    const Section& section = section_of(option);
+    const std::size_t count = section.repeatable() ? section.size(config) : 1;
+    for (std::size_t instance = 0; option.reloadable && instance < count; ++instance) {
+      to.note(option.name, instance, from.of(option.name, instance));
+    }
+  }
 }
 
 }  // namespace
@@ -75,10 +87,11 @@ void ReloadProbe::tls_is_as_before() {
 
 void ReloadProbe::set_failed() { failed_->set(configuration_failed_ || tls_failed_ ? 1 : 0); }
 
-Reload::Reload(Config running, const LoadedFiles& files, const net::TlsTicketKey& ticket_key,
+Reload::Reload(LoadedConfig running, const LoadedFiles& files, const net::TlsTicketKey& ticket_key,
                const Needs& needs)
     : needs_(needs),
-      running_(std::move(running)),
+      running_(std::move(running.config)),
+      origins_(std::move(running.origins)),
       probe_(needs.metrics),
       ticket_key_(ticket_key),
       ticket_key_since_(needs.clock.now()),
@@ -88,12 +101,13 @@ Reload::Reload(Config running, const LoadedFiles& files, const net::TlsTicketKey
   probe_.first_expiry(first_expiry_seconds(files.certificates));
 }
 
-void Reload::everything() {
+std::string Reload::shown() const { return show_toml({running_, origins_}, Shown::kAll); }
+
+admin::ReloadFacts Reload::everything() {
   needs_.log.info("reloading");
   const auto wanted = load_config_with_origins(needs_.sources);
   if (!wanted) {
-    refuse(wanted.error());
-    return;
+    return refuse(wanted.error());
   }
   // Options that need a restart keep their values, and the reloaded options must be valid with
   // them.
@@ -107,8 +121,7 @@ void Reload::everything() {
     add_problems(files.error(), problems);
   }
   if (!problems.empty()) {
-    refuse(problems);
-    return;
+    return refuse(problems);
   }
   const ConfigChanges changes = compare_configs(running_, wanted->config);
   const UserChanges users = compare_users(users_, files->access.users);
@@ -118,11 +131,23 @@ void Reload::everything() {
                               users.changed + (has_new_rules ? 1U : 0U) +
                               (has_new_certificates ? 1U : 0U);
   apply(next, *files);
+  take_reloadable_origins(running_, wanted->origins, origins_);
+  admin::ReloadFacts facts{.applied = true};
+  for (const auto& [name, has_changed] :
+       {std::pair("users", users.added + users.removed + users.changed > 0),
+        {"rules", has_new_rules},
+        {"certificates", has_new_certificates}}) {
+    if (has_changed) {
+      facts.changed.emplace_back(name);
+    }
+  }
   for (const OptionChange& change : changes.reloadable) {
+    facts.changed.push_back(change.name);
     needs_.log.info("option_changed",
                     {{"option", change.name}, {"before", change.before}, {"now", change.after}});
   }
   for (const OptionChange& change : changes.restart) {
+    facts.need_restart.push_back(change.name);
     needs_.log.warn(
         "restart_needed",
         {{"option", change.name}, {"running", change.before}, {"wanted", change.after}});
@@ -134,30 +159,28 @@ void Reload::everything() {
                                {"users_changed", std::to_string(users.changed)},
                                {"rules", has_new_rules ? "changed" : "same"},
                                {"certificates", has_new_certificates ? "changed" : "same"}});
+  return facts;
 }
 
-void Reload::refuse(const Problems& problems) {
+admin::ReloadFacts Reload::refuse(const Problems& problems) {
+  admin::ReloadFacts facts;
   for (const Error& problem : problems) {
+    facts.problems.push_back(problem.text);
     needs_.log.error("reload_refused", {{"problem", problem.text}});
   }
   probe_.configuration(false);
+  return facts;
 }
 
 void Reload::apply(const Config& wanted, const LoadedFiles& files) {
   running_ = wanted;
   needs_.sink.set_level(wanted.log.level);
-  needs_.logins.replace(make_authenticators(files.access, wanted.access, needs_.ports));
-  needs_.pool.replace(needs_.logins.authenticators());
+  needs_.sink.set_format(wanted.log.format);
+  needs_.access.set_files(files.access, wanted.access);
+  needs_.administration.set_tokens(files.tokens);
   users_ = files.access.users;
+  rules_ = files.access.rules;
   log_warnings(needs_.log, files.access);
-  // The policy is sent only if the rules have changed, because it makes the fronts and shards check
-  // every subscription again.
-  if (std::exchange(rules_, files.access.rules) != files.access.rules) {
-    needs_.shards.set_policy(*files.access.policy);
-    for (net::IoMailbox* mailbox : needs_.mailboxes) {
-      mailbox->post_always(net::PolicyChanged{*files.access.policy});
-    }
-  }
   take(files.certificates);
   probe_.configuration(true);
 }

@@ -18,15 +18,11 @@
 #include "broker/app/config/load.h"
 #include "broker/app/load/access_load.h"
 #include "broker/app/load/loaded.h"
-#include "broker/app/node/current_logins.h"
+#include "broker/app/node/admin/administration.h"
 #include "broker/app/node/listeners.h"
 #include "broker/app/node/process/log_sink.h"
-#include "broker/net/authentication_pool.h"
-#include "broker/net/io/io_mail.h"
 
 namespace godwit::app {
-
-class NodeShards;
 
 class ReloadProbe {
  public:
@@ -55,37 +51,38 @@ class Reload {
   // These objects must outlive Reload.
   struct Needs {
     const ConfigSources& sources;
-    const AuthenticatorPorts& ports;
     const Clock& clock;
-    LogfmtSink& sink;
+    ProcessLog& sink;
     const Log& log;
-    net::AuthenticationPool& pool;
-    CurrentLogins& logins;
-    std::vector<net::IoMailbox*> mailboxes;
+    LiveAccess& access;
+    Administration& administration;
     Listeners& listeners;
     NodeShards& shards;
     MetricSheet& metrics;
   };
   // `running` and `files` are what the broker was started with.
-  Reload(Config running, const LoadedFiles& files, const net::TlsTicketKey& ticket_key,
+  Reload(LoadedConfig running, const LoadedFiles& files, const net::TlsTicketKey& ticket_key,
          const Needs& needs);
 
   // Reloads the configuration and all its files. Blocks while the files are read.
-  void everything();
+  admin::ReloadFacts everything();
   // Reloads the certificates if a TLS file has changed or the ticket key is due for replacement.
   void look_at_tls_files();
   [[nodiscard]] const Config& running() const { return running_; }
+  // Returns the running configuration as `godwit config show` prints one.
+  [[nodiscard]] std::string shown() const;
 
  private:
   // The ticket key is replaced at this age, so that earlier TLS sessions cannot be decrypted.
   static constexpr Duration kTicketKeyAge = std::chrono::hours(24);
 
-  void refuse(const Problems& problems);
+  admin::ReloadFacts refuse(const Problems& problems);
   void apply(const Config& wanted, const LoadedFiles& files);
   void take(const Certificates& certificates);
 
   const Needs needs_;
   Config running_;
+  Origins origins_;
   ReloadProbe probe_;
   net::TlsTicketKey ticket_key_;
   Instant ticket_key_since_;

@@ -30,7 +30,8 @@ int run(const ConfigSources& sources, Loaded loaded, const net::TlsTicketKey& ti
   const BootClock clock;
   const SystemWallClock wall_clock;
   DescriptorOutput output(STDERR_FILENO);
-  LogfmtSink sink(output, clock, wall_clock, config.log.level);
+  ProcessLog sink(output, clock, wall_clock, config.log.level);
+  sink.set_format(config.log.format);
   const Log log(sink);
   // A broker in development mode ends when its terminal closes.
   const bool hang_up_ends = config.profile == Profile::kDevelopment && !is_under_nohup;

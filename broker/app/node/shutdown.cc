@@ -10,6 +10,7 @@ namespace godwit::app {
 void Node::start() {
   started_ = true;
   // Each part starts before the parts that send requests to it.
+  administration_->start(sheets());
   pool_.start();
   shards_->start();
   for (const std::unique_ptr<IoShare>& share : shares_) {
@@ -42,6 +43,7 @@ void Node::stop() {
   // 1. /readyz returns 503 to turn load balancers away, and no new connection is accepted.
   operations_->set_phase(NodeOperations::Phase::kStopping);
   listeners_.close();
+  administration_->stop();  // Its requests need all other threads.
   // 2. All fronts stop at once: they publish wills, send clients away, and write pending output.
   const std::string successor = shards_->cluster().successor();
   for (const std::unique_ptr<IoShare>& share : shares_) {

@@ -1,5 +1,5 @@
-// A node with a disk takes commands on a Unix socket in its directory (broker/admin/control.h).
-// The socket accepts commands from every user who has access to that directory.
+// A node with a disk serves the administration on a Unix socket in its directory. It needs no
+// token there, because only root and the node's own user may use the socket.
 #pragma once
 
 #include <string>

@@ -7,5 +7,9 @@ inline constexpr int kExitOk = 0;
 inline constexpr int kExitFailure = 1;  // Something failed while running.
 inline constexpr int kExitUsage = 2;    // Command line, configuration or start-up is wrong.
 inline constexpr int kExitDisk = 3;     // The disk failed during a write.
+// `godwit ctl` has these as well.
+inline constexpr int kExitNotFound = 4;
+inline constexpr int kExitIncomplete = 5;  // The part of a node is missing.
+inline constexpr int kExitDenied = 6;      // The token is missing or wrong, or its role too small.
 
 }  // namespace godwit::app

@@ -20,8 +20,9 @@
 #include "broker/app/store/stored_shards.h"
 #include "broker/app/system/clocks.h"
 #include "broker/app/system/exit_code.h"
-#include "broker/app/tools/local_node.h"
 #include "broker/app/tools/offline_store.h"
+#include "broker/app/tools/running_node.h"
+#include "broker/app/tools/table_text.h"
 #include "broker/shard_server/backup/backup_source.h"
 #include "broker/shard_server/members/stored_member.h"
 
@@ -104,24 +105,25 @@ class BackupOutput {
   Instant next_line_ = BootClock().now() + kBackupProgressInterval;
 };
 
-Result<void> fetch_backup(const LocalNode& node, BackupOutput& output) {
-  const auto id = node.post("/backup/begin");
-  if (!id) {
-    return fail(id.error());
+Result<void> fetch_backup(const RunningNode& node, BackupOutput& output) {
+  const auto begun = node.call("POST", "backups");
+  if (!begun) {
+    return fail(Error{begun.error().text});
   }
+  const std::string path = "backups/" + admin::percent_encoded(cell_of(*begun, "id"));
   while (true) {
-    const auto response = node.ask({"POST", "/backup/next?id=" + *id});
-    if (!response) {
+    const auto bytes = node.fetch({"POST", std::string(admin::kApiPrefix) + path + "/next"});
+    if (!bytes && bytes.error().status == 0) {
       return fail(Error{"the node no longer answers, so the backup is not whole."});
     }
-    if (response->status != 200) {
-      return response->status == 410 ? Result<void>() : fail(Error{line_of(*response)});
+    if (!bytes) {
+      return bytes.error().status == 410 ? Result<void>() : fail(Error{bytes.error().text});
     }
-    if (auto written = output.write(as_bytes(response->body)); !written) {
-      static_cast<void>(node.post("/backup/cancel?id=" + *id));  // Otherwise it ends by itself.
+    if (auto written = output.write(as_bytes(*bytes)); !written) {
+      static_cast<void>(node.call("DELETE", path));  // Otherwise it ends by itself.
       return written;
     }
-    if (response->body.empty()) {
+    if (bytes->empty()) {
       std::this_thread::sleep_for(kBackupPollInterval);
     }
   }
@@ -204,8 +206,9 @@ Result<void> read_stopped_node(const Config& config, bool accept_loss, BackupOut
 }  // namespace
 
 int run_backup(const BackupCommand& command) {
-  Result<Config, Problems> config =
-      command.directory.empty() ? load_config(command.sources) : Config();
+  Result<Config, Problems> config = command.directory.empty() && command.remote.address.empty()
+                                        ? load_config(command.sources)
+                                        : Config();
   if (!config) {
     return report(config.error());
   }
@@ -215,6 +218,10 @@ int run_backup(const BackupCommand& command) {
   if (!config->storage.enabled) {
     return report({Error{"storage.enabled is false, so the node has no store to back up"}});
   }
+  const auto node = RunningNode::find(command.sources, config->storage.directory, command.remote);
+  if (!node) {
+    return report(node.error());
+  }
   BackupOutput output(command.file);
   if (auto opened = output.open(); !opened) {
     return report({std::move(opened.error())});
@@ -222,9 +229,8 @@ int run_backup(const BackupCommand& command) {
   // A closed pipe and a limit on the size of files become errors of a write.
   static_cast<void>(std::signal(SIGPIPE, SIG_IGN));
   static_cast<void>(std::signal(SIGXFSZ, SIG_IGN));
-  Result<void> done = command.is_stopped
-                          ? read_stopped_node(*config, command.accept_loss, output)
-                          : fetch_backup(LocalNode(config->storage.directory), output);
+  Result<void> done = command.is_stopped ? read_stopped_node(*config, command.accept_loss, output)
+                                         : fetch_backup(*node, output);
   done = done ? output.finish() : done;
   return done ? kExitOk : complain(done.error().text);
 }

@@ -15,7 +15,8 @@
 #include "broker/app/node/shards/rebalancer.h"
 #include "broker/app/system/clocks.h"
 #include "broker/app/system/exit_code.h"
-#include "broker/app/tools/local_node.h"
+#include "broker/app/tools/running_node.h"
+#include "broker/app/tools/table_text.h"
 #include "cluster/membership/membership.h"
 
 namespace godwit::app {
@@ -34,13 +35,13 @@ struct Progress {
 
 // Shows each new line of `step`, which reads the page /cluster, and returns its exit code. The
 // result is empty if the node no longer answers.
-std::optional<int> follow(const LocalNode& node,
+std::optional<int> follow(const RunningNode& node,
                           const std::function<Progress(const ClusterPage&)>& step) {
   for (std::string shown;; std::this_thread::sleep_for(kPollInterval)) {
-    const auto response = node.ask({"GET", "/cluster"});
+    const auto response = node.fetch({"GET", "/cluster"});
     Progress progress;
     try {
-      progress = step(ClusterPage::parse(response ? response->body : ""));
+      progress = step(ClusterPage::parse(response.value_or("")));
     } catch (const ClusterPage::exception&) {
       return std::nullopt;
     }
@@ -118,18 +119,19 @@ int run_cluster_remove(const ClusterRemoveCommand& command) {
   if (!std::ranges::all_of(command.name, is_of_address)) {
     return report({Error{"NAME must be the address of a node, such as mq-4.example:7000"}});
   }
-  const auto node = LocalNode::find(command.sources, command.directory);
+  const auto node = RunningNode::find(command.sources, command.directory, command.remote);
   if (!node) {
     return report(node.error());
   }
-  const auto address =
-      node->post(fmt::format("/cluster/remove?name={}&to_one={:d}", command.name, command.to_one));
-  if (!address) {
-    return complain(address.error().text);
+  const auto begun =
+      node->call("POST", "cluster/remove", {{"name", command.name}, {"to_one", command.to_one}});
+  if (!begun) {
+    return complain(begun.error().text);
   }
   // The node passes the request on within a second, and shows the result within another.
-  RemovalWatch watch{*address, BootClock().now() + membership::Membership::kRemovalPatience +
-                                   std::chrono::seconds(3)};
+  RemovalWatch watch{
+      cell_of(*begun, "address"),
+      BootClock().now() + membership::Membership::kRemovalPatience + std::chrono::seconds(3)};
   const auto exit_code =
       follow(*node, [&](const ClusterPage& page) { return watch.step(page, BootClock().now()); });
   if (exit_code) {
@@ -144,13 +146,12 @@ int run_cluster_remove(const ClusterRemoveCommand& command) {
 }
 
 int run_cluster_rebalance(const ClusterRebalanceCommand& command) {
-  const auto node = LocalNode::find(command.sources, command.directory);
+  const auto node = RunningNode::find(command.sources, command.directory, command.remote);
   if (!node) {
     return report(node.error());
   }
   const std::optional<std::uint32_t> rate = command.stop ? 0 : command.rate;
-  const auto begun =
-      node->post("/cluster/rebalance" + (rate ? fmt::format("?rate={}", *rate) : ""));
+  const auto begun = node->call("POST", "cluster/rebalance", {{"rate", admin::json_of(rate)}});
   if (!begun) {
     return complain(begun.error().text);
   }

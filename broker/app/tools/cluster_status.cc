@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cstdio>
 #include <nlohmann/json.hpp>
 #include <optional>
@@ -12,15 +11,15 @@
 #include "broker/app/config/print/report.h"
 #include "broker/app/system/clocks.h"
 #include "broker/app/system/exit_code.h"
+#include "broker/app/tools/running_node.h"
+#include "broker/app/tools/table_text.h"
 #include "broker/net/client/http_client.h"
-#include "cluster/peer/wire/hello.h"
 
 namespace godwit::app {
 
 namespace {
 
 using Page = nlohmann::json;
-using TableRow = std::vector<std::string>;
 
 constexpr Duration kStatusDeadline = std::chrono::seconds(10);
 constexpr std::size_t kDiskDigits = 8;
@@ -70,23 +69,6 @@ std::string copy_line(const Page& node) {
       shards.empty() ? "" : fmt::format("; shards on their way: {}", fmt::join(shards, ", ")));
 }
 
-std::string aligned(const std::vector<TableRow>& rows) {
-  std::vector<std::size_t> widths(rows.front().size());
-  for (const TableRow& row : rows) {
-    for (std::size_t column = 0; column < row.size(); ++column) {
-      widths[column] = std::max(widths[column], row[column].size());
-    }
-  }
-  std::string text;
-  for (const TableRow& row : rows) {
-    for (std::size_t column = 0; column + 1 < row.size(); ++column) {
-      text += fmt::format("{:<{}}  ", row[column], widths[column]);
-    }
-    text += row.back() + '\n';
-  }
-  return text;
-}
-
 std::string table_of(const Page& page) {
   const auto nodes = page.at("nodes").get<std::vector<Page>>();
   if (nodes.empty()) {
@@ -114,17 +96,7 @@ std::string table_of(const Page& page) {
   if (const Page wait = page.value("waits_for", Page()); !wait.is_null()) {
     notes += fmt::format("The cluster waits: {}\n", cell(wait, "detail"));
   }
-  return aligned(rows) + (notes.empty() ? "" : "\n" + notes);
-}
-
-std::optional<net::ServerAddress> server_at(std::string_view address) {
-  net::ServerAddress server{.host = std::string(peer::host_of(address))};
-  const std::string_view port = address.substr(address.rfind(':') + 1);
-  const auto [end, error] = std::from_chars(port.begin(), port.end(), server.port);
-  const bool is_address = !server.host.empty() && visible(server.host) == server.host &&
-                          server.host.find_first_of(" /") == std::string::npos &&
-                          error == std::errc() && end == port.end() && server.port != 0;
-  return is_address ? std::optional(server) : std::nullopt;
+  return TableLayout().lines_of(rows) + (notes.empty() ? "" : "\n" + notes);
 }
 
 }  // namespace

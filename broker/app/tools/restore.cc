@@ -17,8 +17,8 @@
 #include "broker/app/system/exit_code.h"
 #include "broker/app/system/file.h"
 #include "broker/app/tools/backup.h"
-#include "broker/app/tools/local_node.h"
 #include "broker/app/tools/offline_store.h"
+#include "broker/app/tools/running_node.h"
 #include "broker/shard_server/backup/backup_intake.h"
 
 namespace godwit::app {

@@ -8,6 +8,10 @@ namespace {
 constexpr auto kCounter = MetricKind::kCounter;
 constexpr auto kGauge = MetricKind::kGauge;
 constexpr std::array<std::string_view, 3> kQosValues{"0", "1", "2"};
+constexpr std::array<std::string_view, 8> kDropValues{
+    "queue_full",     "write_buffer_full", "too_large",        "expired",
+    "not_authorized", "memory_budget",     "refused_by_share", "cleared"};
+static_assert(kDropValues.size() == static_cast<std::size_t>(DropReason::kCount));
 
 // Adds a row for each named reason code that can end a connection. Other codes share one row.
 void add_by_reason(MetricSheet& sheet, MetricName name, std::array<Metric*, 256>& rows) {
@@ -24,6 +28,8 @@ void add_by_reason(MetricSheet& sheet, MetricName name, std::array<Metric*, 256>
 }
 
 }  // namespace
+
+std::string_view name_of(DropReason why) { return kDropValues.at(static_cast<std::size_t>(why)); }
 
 FrontProbe::FrontProbe(MetricSheet& sheet)
     : connections_(&sheet.add({kGauge, "godwit_connections", "MQTT connections now open."})),
@@ -80,10 +86,6 @@ FrontProbe::FrontProbe(MetricSheet& sheet)
                                 "Packets other than PUBLISH received from clients."});
   other_sent_ = &sheet.add(
       {kCounter, "godwit_other_packets_sent_total", "Packets other than PUBLISH sent to clients."});
-  constexpr std::array<std::string_view, 7> kDropValues{
-      "queue_full",     "write_buffer_full", "too_large",       "expired",
-      "not_authorized", "memory_budget",     "refused_by_share"};
-  static_assert(kDropValues.size() == static_cast<std::size_t>(DropReason::kCount));
   for (std::size_t i = 0; i < kDropValues.size(); ++i) {
     dropped_[i] =
         &sheet.add({kCounter, "godwit_messages_dropped_total",

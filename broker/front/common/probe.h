@@ -7,10 +7,14 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
+#include <string_view>
+#include <utility>
 
 #include "base/telemetry/metrics.h"
 #include "broker/mqtt/types/reason_code.h"
 #include "broker/mqtt/types/types.h"
+#include "broker/session/traces.h"
 
 namespace godwit::front {
 
@@ -23,8 +27,12 @@ enum class DropReason : std::uint8_t {
   kNotAuthorized,    // The rules do not let the subscriber see this topic.
   kMemoryBudget,     // QoS 0 while the process is over its budget.
   kRefusedByShare,   // No connected member of a shared group could take it.
+  kCleared,          // An operator has cleared the queue.
   kCount,
 };
+
+// Returns the label of godwit_messages_dropped_total.
+[[nodiscard]] std::string_view name_of(DropReason why);
 
 // An action that the access rules denied to a client.
 enum class DeniedAction : std::uint8_t { kPublish, kSubscribe, kWill, kCount };
@@ -91,6 +99,10 @@ class FrontProbe {
   void will_published() { wills_->increment(); }
   void denied(DeniedAction action) { denied_[static_cast<std::size_t>(action)]->increment(); }
 
+  // Returns null unless an operator traces (delivery/packet_trace.h).
+  [[nodiscard]] const session::Traces* traces() const { return traces_.get(); }
+  void set_traces(std::shared_ptr<const session::Traces> traces) { traces_ = std::move(traces); }
+
   [[nodiscard]] std::size_t memory_bytes() const {
     return static_cast<std::size_t>(queued_bytes_->read() + in_flight_bytes_->read() +
                                     write_buffer_bytes_->read() + alias_bytes_->read() +
@@ -99,6 +111,7 @@ class FrontProbe {
   }
 
  private:
+  std::shared_ptr<const session::Traces> traces_;
   Metric* connections_;
   Metric* connects_accepted_;
   Metric* sessions_;

@@ -5,11 +5,14 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
+#include <string_view>
 
 #include "base/encoding/siphash.h"
 #include "base/ids.h"
 #include "base/telemetry/metrics.h"
 #include "broker/access/authentication/logins.h"
+#include "broker/access/bans.h"
 #include "broker/front/common/offers.h"
 #include "broker/records/shard_mail.h"
 #include "broker/routing/retained/retained_store.h"
@@ -58,6 +61,18 @@ struct ShardSettings {
   const Metric* session_bytes = nullptr;
 };
 
+// The broker stores its own records, such as bans, as retained messages of this tenant. They are
+// thus replicated and backed up like any message, and no client can reach them.
+inline constexpr TenantId kOwnTenant{UINT32_MAX};
+
+// The home of a record's key reports each new value to this port, on its own thread.
+class OwnRecords {
+ public:
+  virtual ~OwnRecords() = default;
+  // An empty value removes the record.
+  virtual void stored(std::string_view key, std::string_view value) = 0;
+};
+
 struct FrontSettings {
   ThreadIndex self;
   std::uint16_t thread_count = 1;
@@ -76,6 +91,8 @@ struct FrontSettings {
   std::size_t memory_budget_bytes = std::size_t{2} << 30U;
   // This object outlives the front. If it is null, every owner of a session can log in.
   const access::Logins* logins = nullptr;
+  OwnRecords* own_records = nullptr;         // It outlives the front, and may be null.
+  std::shared_ptr<const access::Bans> bans;  // It is null if there are none.
 
   // Returns true if a front that uses this much memory exceeds its share of the budget.
   [[nodiscard]] bool is_over_budget(std::size_t bytes) const {

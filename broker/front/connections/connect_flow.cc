@@ -58,6 +58,10 @@ void ConnectFlow::connect(Connection& connection, const mqtt::Frame& frame, Inst
     needs_.lifecycle.refuse(connection, packet->client_id.substr(0, logged_bytes), refusal);
     return;
   }
+  // This check spares the password's hash. `ask_owner` checks the name that the client has proven.
+  if (is_banned(connection, packet->client_id, {}, now)) {
+    return;
+  }
   if (!needs_.admission.has_room_for(packet->keep_alive_seconds, now)) {
     needs_.lifecycle.refuse(connection, packet->client_id, ReasonCode::kServerBusy, kTooManyWait);
     return;
@@ -97,6 +101,17 @@ ReasonCode ConnectFlow::check(const mqtt::Connect& packet) const {
     return ReasonCode::kRetainNotSupported;  // MQTT-3.2.2-13
   }
   return ReasonCode::kSuccess;
+}
+
+bool ConnectFlow::is_banned(Connection& connection, std::string_view client_id,
+                            std::string_view user_name, Instant now) {
+  const access::Bans* bans = needs_.settings.bans.get();
+  if (bans == nullptr ||
+      !bans->find({client_id, user_name, session::host_in(connection.address)}, now)) {
+    return false;
+  }
+  needs_.lifecycle.refuse(connection, client_id, ReasonCode::kBanned);
+  return true;
 }
 
 std::string ConnectFlow::make_client_id() {
@@ -161,6 +176,18 @@ void ConnectFlow::adopted(Connection& connection, std::unique_ptr<PendingConnect
 
 void ConnectFlow::ask_owner(Connection& connection, std::unique_ptr<PendingConnect> connect,
                             Instant now) {
+  if (is_banned(connection, connect->key.client_id.view(), connect->principal.user_name.view(),
+                now)) {
+    return;
+  }
+  // An operator may have removed the user while the password was checked.
+  if (const std::string_view user = connect->principal.user_name.view();
+      !user.empty() && connection.certificate_name == nullptr &&
+      needs_.settings.logins != nullptr && !needs_.settings.logins->can_log_in({user, false})) {
+    needs_.lifecycle.refuse(connection, connect->key.client_id.view(),
+                            ReasonCode::kBadUserNameOrPassword);
+    return;
+  }
   const auto answer = needs_.client_ids.request(connect->key, connection.id);
   connection.state = AwaitOpen{std::move(connect)};
   if (answer) {

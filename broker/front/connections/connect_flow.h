@@ -51,6 +51,9 @@ class ConnectFlow {
   [[nodiscard]] bool has_waiting() const { return !take_overs_.empty(); }
 
  private:
+  // Refuses a banned client.
+  [[nodiscard]] bool is_banned(Connection& connection, std::string_view client_id,
+                               std::string_view user_name, Instant now);
   // Returns the reason to refuse this CONNECT before authentication, or kSuccess.
   [[nodiscard]] mqtt::ReasonCode check(const mqtt::Connect& packet) const;
   [[nodiscard]] std::string make_client_id();

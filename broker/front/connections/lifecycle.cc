@@ -37,6 +37,7 @@ void Lifecycle::refuse(Connection& connection, std::string_view client_id, Reaso
                            {"client", client_id},
                            {"reason", mqtt::reason_code_name(reason)},
                            {"detail", explanation}});
+  note(connection, client_id, {ClosedBy::kBroker, reason, explanation});
   needs_.probe.connect_refused(reason);
   if (mqtt::is_v5(connection.version) || mqtt::connack_return_code(reason)) {
     send_with(connection, mqtt::Connack{.reason_code = reason}, mqtt::PropertyId::kReasonString,
@@ -60,6 +61,7 @@ void Lifecycle::redirect(Connection& connection) {
 void Lifecycle::disconnect(Connection& connection, ReasonCode reason,
                            std::string_view explanation) {
   log_disconnect(connection, reason, explanation);
+  note(connection, client_id_of(connection), {ClosedBy::kBroker, reason, explanation});
   // E-116: 3.x clients never get a DISCONNECT. MQTT-3.14.0-1: no client gets one before CONNACK.
   if (connection.is<Open>() && mqtt::is_v5(connection.version)) {
     send_with(connection, mqtt::Disconnect{.reason_code = reason}, mqtt::PropertyId::kReasonString,
@@ -86,6 +88,7 @@ void Lifecycle::malformed(Connection& connection, const mqtt::DecodeError& error
 
 void Lifecycle::close_silently(Connection& connection, ReasonCode reason) {
   log_disconnect(connection, reason);
+  note(connection, client_id_of(connection), {ClosedBy::kBroker, reason});
   detach(connection);
   finish(connection, reason);
 }
@@ -93,6 +96,7 @@ void Lifecycle::close_silently(Connection& connection, ReasonCode reason) {
 void Lifecycle::client_left(Connection& connection, ReasonCode reason) {
   SessionSlot* slot = connection.slot();
   CHECK(slot != nullptr);
+  note(connection, client_id_of(connection), {ClosedBy::kClient, reason});
   connection.silenced = true;
   InShard* in_shard = slot->in_shard.get();
   if (in_shard != nullptr) {
@@ -127,6 +131,8 @@ void Lifecycle::move(Connection& connection, std::string_view server_reference) 
     moving_.emplace(slot.in_shard->connection, server_reference);
   }
   needs_.probe.client_moved();
+  note(connection, client_id_of(connection),
+       {ClosedBy::kBroker, ReasonCode::kUseAnotherServer, "a rebalance has moved the client"});
   detach(connection);
   if (!waits_for_shard) {
     send_away(connection, server_reference);
@@ -158,6 +164,7 @@ void Lifecycle::lost(Connection& connection) {
   if (connection.is<Closed>() || connection.is<HandedOver>()) {
     return;
   }
+  note(connection, client_id_of(connection), {ClosedBy::kNetwork, ReasonCode::kUnspecifiedError});
   detach(connection);
   needs_.probe.connection_closed(ReasonCode::kUnspecifiedError);
   connection.state = Closed{};
@@ -173,6 +180,27 @@ void Lifecycle::log_disconnect(const Connection& connection, ReasonCode reason,
                            {"client", client_id_of(connection)},
                            {"reason", mqtt::reason_code_name(reason)},
                            {"detail", explanation}});
+}
+
+void Lifecycle::note(const Connection& connection, std::string_view client_id,
+                     const Ending& ending) {
+  if (const session::Traces* traces = needs_.probe.traces()) {
+    traces->note({client_id, connection.address}, "closed", [&] {
+      return "by the " + std::string(name_of(ending.by)) + ": " +
+             std::string(reason_of(ending.by, ending.reason)) +
+             (ending.detail.empty() ? "" : ", " + std::string(ending.detail));
+    });
+  }
+  if (client_id.empty()) {
+    return;
+  }
+  Closings::One& one = (connection.is<Open>() ? closings_ : refusals_).add();
+  one.client_id = client_id;
+  one.address = connection.address;
+  one.detail = ending.detail;
+  one.at = needs_.now;
+  one.by = ending.by;
+  one.reason = ending.reason;
 }
 
 void Lifecycle::finish(Connection& connection, ReasonCode reason) {
@@ -208,6 +236,7 @@ void Lifecycle::take_over(SessionSlot& slot) {
     needs_.wire.send(old, mqtt::Disconnect{.reason_code = ReasonCode::kSessionTakenOver});
   }
   log_disconnect(old, ReasonCode::kSessionTakenOver);
+  note(old, client_id_of(old), {ClosedBy::kBroker, ReasonCode::kSessionTakenOver});
   finish(old, ReasonCode::kSessionTakenOver);
   needs_.session_end.end(slot);
 }

@@ -11,6 +11,7 @@
 #include "base/telemetry/log.h"
 #include "broker/front/connections/session_end.h"
 #include "broker/front/delivery/wire.h"
+#include "broker/front/state/closings.h"
 #include "broker/mqtt/types/error.h"
 
 namespace godwit::front {
@@ -26,6 +27,7 @@ class Lifecycle {
     ShardLink& link;
     FrontProbe& probe;
     const Log& log;
+    const Instant& now;  // The time of the current turn.
   };
   explicit Lifecycle(const Needs& needs) : needs_(needs) {}
 
@@ -66,7 +68,19 @@ class Lifecycle {
   // Tells the shard, in a cluster, that this connection no longer waits for its session to open.
   void forget_open(const Connection& connection);
 
+  // These remember the latest ends of connections that had a session, and of those that had none.
+  // Refusals stand apart, so that a flood of them hides no client's last disconnection.
+  [[nodiscard]] const Closings& closings() const { return closings_; }
+  [[nodiscard]] const Closings& refusals() const { return refusals_; }
+
  private:
+  struct Ending {
+    ClosedBy by;
+    mqtt::ReasonCode reason;
+    std::string_view detail = {};
+  };
+  // Remembers and traces the end of a connection, before that is detached from its client id.
+  void note(const Connection& connection, std::string_view client_id, const Ending& ending);
   // Ends the connection's session, or its wait for one.
   void detach(Connection& connection);
   void log_disconnect(const Connection& connection, mqtt::ReasonCode reason,
@@ -81,6 +95,8 @@ class Lifecycle {
   Needs needs_;
   // The server reference for each connection that is moved and waits for `farewell`.
   std::map<records::ConnectionNumber, std::string> moving_;
+  Closings closings_;
+  Closings refusals_;
   Bytes properties_;  // Scratch buffer of send_with.
 };
 

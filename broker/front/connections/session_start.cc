@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "broker/front/common/mutant.h"
+#include "broker/session/facts.h"
 
 namespace godwit::front {
 
@@ -53,6 +54,8 @@ void SessionStart::take_subscriptions(SessionSlot& slot,
 void SessionStart::begin(Connection& connection, const PendingConnect& connect, SessionSlot& slot,
                          bool session_present, Instant now) {
   slot.connection = &connection;
+  slot.connected_at_seconds =
+      static_cast<std::uint32_t>(session::whole_seconds(now.time_since_epoch()));
   if (connection.certificate_name != nullptr) {
     slot.session.by_certificate = true;
   }

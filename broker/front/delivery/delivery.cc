@@ -21,11 +21,23 @@ session::OutgoingMessage outgoing(const Grant& grant, PublishLayouts& layouts) {
   return copy;
 }
 
+[[gnu::cold, gnu::noinline]] void trace_delivery(const session::Traces& traces,
+                                                 const Connection& connection,
+                                                 const mqtt::Publish& publish,
+                                                 const DeliveryFlags& flags) {
+  mqtt::Publish sent = publish;
+  sent.qos = flags.qos;
+  sent.retain = flags.retain;
+  sent.dup = flags.dup;
+  sent.packet_id = flags.packet_id;
+  trace_sent(traces, connection, sent);
+}
+
 }  // namespace
 
 Outcome Delivery::deliver(SessionSlot& slot, const Grant& grant, PublishLayouts& layouts) {
   if (!grant.all_topics_allowed && !may_see(slot, layouts.publish().topic)) {
-    return cannot(DropReason::kNotAuthorized, grant);
+    return cannot(*slot.connection, layouts.publish().topic, DropReason::kNotAuthorized, grant);
   }
   Connection& connection = *slot.connection;
   if (grant.qos == Qos::kAtMostOnce) {
@@ -42,7 +54,7 @@ Outcome Delivery::deliver(SessionSlot& slot, const Grant& grant, PublishLayouts&
                       .tailoring = tailor(connection, layouts, grant.qos, grant.identifiers)};
   if (!fits(connection, layouts, flags)) {
     // MQTT-3.1.2-25: the message is discarded as if it had been delivered.
-    return cannot(DropReason::kTooLarge, grant);
+    return cannot(connection, layouts.publish().topic, DropReason::kTooLarge, grant);
   }
   // Only a shared group's message is worth copying for the window.
   flags.packet_id =
@@ -76,8 +88,7 @@ Outcome Delivery::deliver_from_shard(SessionSlot& slot, const mqtt::Publish& pub
     if (is_of_group && !(flags.dup && flags.qos == Qos::kExactlyOnce)) {
       return Outcome::kForbidden;
     }
-    probe_->message_dropped(DropReason::kNotAuthorized);
-    return Outcome::kDone;
+    return drop(*slot.connection, publish.topic, DropReason::kNotAuthorized);
   }
   Connection& connection = *slot.connection;
   single_.begin(publish, 1, now);
@@ -85,18 +96,26 @@ Outcome Delivery::deliver_from_shard(SessionSlot& slot, const mqtt::Publish& pub
   tailored.tailoring =
       tailor(connection, single_, flags.qos, flags.tailoring.subscription_identifiers);
   if (!fits(connection, single_, tailored)) {
-    probe_->message_dropped(DropReason::kTooLarge);
-    return Outcome::kDone;
+    return drop(connection, publish.topic, DropReason::kTooLarge);
   }
   send(connection, single_, tailored);
   return Outcome::kHeld;
 }
 
-Outcome Delivery::cannot(DropReason why, const Grant& grant) {
+Outcome Delivery::cannot(const Connection& connection, mqtt::TopicName topic, DropReason why,
+                         const Grant& grant) {
   if (grant.share != 0) {
     return why == DropReason::kNotAuthorized ? Outcome::kForbidden : Outcome::kRefused;
   }
+  return drop(connection, topic, why);
+}
+
+Outcome Delivery::drop(const Connection& connection, mqtt::TopicName topic, DropReason why) {
   probe_->message_dropped(why);
+  if (probe_->traces() != nullptr) {
+    probe_->traces()->note_drop({client_id_of(connection), connection.address, topic},
+                                name_of(why));
+  }
   return Outcome::kDone;
 }
 
@@ -119,6 +138,9 @@ mqtt::PublishTailoring Delivery::tailor(const Connection& connection, PublishLay
 void Delivery::send(Connection& connection, PublishLayouts& layouts, const DeliveryFlags& flags) {
   layouts.send(*wire_, connection, flags);
   probe_->publish_sent(flags.qos);
+  if (probe_->traces() != nullptr) [[unlikely]] {
+    trace_delivery(*probe_->traces(), connection, layouts.publish(), flags);
+  }
   const mqtt::PublishTailoring& tailoring = flags.tailoring;
   if (tailoring.topic_alias != 0 && !tailoring.omit_topic) {
     // E-047: an alias is set only when the packet that carries it is sent.
@@ -144,19 +166,17 @@ mqtt::PacketId Delivery::put_in_flight(session::Session& session,
 Outcome Delivery::deliver_at_most_once(Connection& connection, const Grant& grant,
                                        PublishLayouts& layouts) {
   if (connection.write_buffer.size() >= settings_->limits.write_buffer_max) {
-    probe_->message_dropped(DropReason::kWriteBufferFull);
-    return Outcome::kDone;
+    return drop(connection, layouts.publish().topic, DropReason::kWriteBufferFull);
   }
   if (!connection.write_buffer.empty() && settings_->is_over_budget(probe_->memory_bytes())) {
-    probe_->message_dropped(DropReason::kMemoryBudget);
-    return Outcome::kDone;
+    return drop(connection, layouts.publish().topic, DropReason::kMemoryBudget);
   }
   const DeliveryFlags flags{
       .qos = Qos::kAtMostOnce,
       .retain = grant.retain,
       .tailoring = tailor(connection, layouts, Qos::kAtMostOnce, grant.identifiers)};
   if (!fits(connection, layouts, flags)) {
-    return cannot(DropReason::kTooLarge, grant);
+    return cannot(connection, layouts.publish().topic, DropReason::kTooLarge, grant);
   }
   send(connection, layouts, flags);
   return Outcome::kDone;
@@ -165,8 +185,7 @@ Outcome Delivery::deliver_at_most_once(Connection& connection, const Grant& gran
 Outcome Delivery::queue(SessionSlot& slot, const Grant& grant, PublishLayouts& layouts) {
   // E-076: a message with an expiry interval of 0 is never queued; it is sent at once or dropped.
   if (layouts.publish().message_expiry_interval == 0U) {
-    probe_->message_dropped(DropReason::kExpired);
-    return Outcome::kDone;
+    return drop(*slot.connection, layouts.publish().topic, DropReason::kExpired);
   }
   session::MessageQueue& queue = slot.session.queue;
   session::OutgoingMessage newest = outgoing(grant, layouts);
@@ -186,7 +205,7 @@ Outcome Delivery::queue(SessionSlot& slot, const Grant& grant, PublishLayouts& l
       ledger_->returned(slot, oldest, false);
       continue;
     }
-    probe_->message_dropped(DropReason::kQueueFull);
+    drop(*slot.connection, oldest.message->topic(), DropReason::kQueueFull);
     ledger_->finished(slot, oldest.share, oldest.kept);
   }
   probe_->queue_changed(as_delta(queue.size()) - as_delta(messages),
@@ -245,7 +264,7 @@ void Delivery::let_go(SessionSlot& slot, const session::OutgoingMessage& outgoin
     ledger_->returned(slot, outgoing, true);
     return;
   }
-  probe_->message_dropped(why);
+  drop(*slot.connection, outgoing.message->topic(), why);
   ledger_->finished(slot, outgoing.share, outgoing.kept);
 }
 
@@ -257,6 +276,16 @@ void Delivery::return_shared(SessionSlot& slot, std::uint16_t share) {
   for (const session::OutgoingMessage& outgoing : queue.take_shared(share)) {
     probe_->queue_changed(-1, -as_delta(outgoing.size_bytes()));
     ledger_->returned(slot, outgoing, false);
+  }
+  queue_is_empty(slot);
+}
+
+void Delivery::clear(SessionSlot& slot) {
+  while (!slot.session.queue.empty()) {
+    const session::OutgoingMessage first = slot.session.queue.pop();
+    probe_->queue_changed(-1, -as_delta(first.size_bytes()));
+    drop(*slot.connection, first.message->topic(), DropReason::kCleared);
+    ledger_->finished(slot, first.share, first.kept);
   }
   queue_is_empty(slot);
 }

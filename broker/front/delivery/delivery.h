@@ -74,6 +74,8 @@ class Delivery {
   void pump(SessionSlot& slot, Instant now);
   // Returns the queued messages of `share` to their group. 0 means all shares.
   void return_shared(SessionSlot& slot, std::uint16_t share);
+  // Drops all queued messages for an operator. Messages in flight stay.
+  void clear(SessionSlot& slot);
   // Discards the queue and the window of a session that ends.
   void forget(SessionSlot& slot);
 
@@ -81,7 +83,10 @@ class Delivery {
   Outcome deliver_at_most_once(Connection& connection, const Grant& grant, PublishLayouts& layouts);
   Outcome queue(SessionSlot& slot, const Grant& grant, PublishLayouts& layouts);
   // Drops a message that this subscriber cannot have, or refuses it if it is from a shared group.
-  Outcome cannot(DropReason why, const Grant& grant);
+  Outcome cannot(const Connection& connection, mqtt::TopicName topic, DropReason why,
+                 const Grant& grant);
+  // Counts and traces a drop.
+  Outcome drop(const Connection& connection, mqtt::TopicName topic, DropReason why);
   // Drops a queued message that cannot be sent, or returns it to its group unless it has expired.
   void let_go(SessionSlot& slot, const session::OutgoingMessage& outgoing, DropReason why);
   [[nodiscard]] bool window_has_room(const session::Session& session) const;

@@ -6,7 +6,6 @@ namespace godwit::front {
 
 void Wire::send_ack(Connection& connection, mqtt::PacketType type, mqtt::PacketId id,
                     mqtt::ReasonCode reason) {
-  probe_->other_packet_sent();
   // Section 3.4.2.1: reason code and properties may be left out if the code is success. 3.x has
   // neither, so one form of four bytes serves every version.
   const auto first =
@@ -14,12 +13,12 @@ void Wire::send_ack(Connection& connection, mqtt::PacketType type, mqtt::PacketI
   const std::array<std::byte, 5> packet{std::byte(first), std::byte{2}, std::byte(id.value() >> 8U),
                                         std::byte(id.value() & 0xFFU), std::byte(reason)};
   if (reason == mqtt::ReasonCode::kSuccess || !mqtt::is_v5(connection.version)) {
-    append(connection, ByteView(packet).first(4));
+    append_packet(connection, ByteView(packet).first(4));
     return;
   }
   std::array<std::byte, 5> with_reason = packet;
   with_reason[1] = std::byte{3};
-  append(connection, with_reason);
+  append_packet(connection, with_reason);
 }
 
 void Wire::grew(Connection& connection, std::size_t bytes) {

@@ -10,6 +10,7 @@
 #include "base/bytes.h"
 #include "broker/front/common/effects.h"
 #include "broker/front/common/probe.h"
+#include "broker/front/delivery/packet_trace.h"
 #include "broker/front/state/connection.h"
 #include "broker/mqtt/codec/encoder.h"
 
@@ -28,8 +29,7 @@ class Wire {
     if (scratch_.size() > connection.maximum_packet_size) {
       return false;
     }
-    probe_->other_packet_sent();
-    append(connection, scratch_);
+    append_packet(connection, scratch_);
     return true;
   }
   // Sends a PUBACK, PUBREC, PUBREL or PUBCOMP in its shortest form.
@@ -52,6 +52,14 @@ class Wire {
   [[nodiscard]] std::size_t output_bytes() const { return output_bytes_; }
 
  private:
+  // Appends, counts and traces one packet that is no PUBLISH.
+  void append_packet(Connection& connection, ByteView packet) {
+    probe_->other_packet_sent();
+    append(connection, packet);
+    if (probe_->traces() != nullptr) [[unlikely]] {
+      trace_sent(*probe_->traces(), connection, packet);
+    }
+  }
   void grew(Connection& connection, std::size_t bytes);
 
   FrontProbe* probe_;

@@ -164,6 +164,9 @@ bool Forwarding::hand_to_shards(const mqtt::Publish& publish, const mqtt::Publis
     if (!is_fanned_out) {
       waits->pending_acks->fanout = pending_ack;
     }
+  } else if (answers != 0 && source.ticket.whom == FanoutTicket::For::kOperator) {
+    pending_ack = needs_.pending_acks.add_without_client(
+        answers, publish.topic.text().size() + publish.payload.size());
   }
   needs_.shards.send(publish, from, pending_ack);
   return pending_ack != 0;

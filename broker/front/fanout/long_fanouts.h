@@ -25,7 +25,7 @@ namespace godwit::front {
 
 // A FanoutTicket names the party that waits for the end of a long fan-out.
 struct FanoutTicket {
-  enum class For : std::uint8_t { kNobody, kClient, kMail, kShard };
+  enum class For : std::uint8_t { kNobody, kClient, kMail, kShard, kOperator };
   For whom = For::kNobody;
   // With kClient, these fields identify the publish to acknowledge.
   ConnectionId connection;

@@ -155,6 +155,12 @@ bool PublishFlow::is_too_much_for_disk(const mqtt::Publish& publish) const {
 
 void PublishFlow::refuse(Connection& connection, const mqtt::Publish& publish, ReasonCode reason) {
   needs_.probe.publish_refused();
+  if (const session::Traces* traces = needs_.probe.traces()) {
+    traces->note({client_id_of(connection), connection.address, publish.topic}, "refused", [&] {
+      return std::string(mqtt::reason_code_name(reason)) +
+             " topic=" + session::Traces::shortened(publish.topic);
+    });
+  }
   if (publish.qos == Qos::kAtMostOnce) {
     return;
   }

@@ -81,6 +81,12 @@ void RetainedHome::set(TenantId tenant, const mqtt::Publish& publish, Instant re
 }
 
 void RetainedHome::load(TenantId tenant, const mqtt::Publish& publish, Instant received) {
+  if (tenant == kOwnTenant) {
+    if (settings_->own_records != nullptr) {
+      settings_->own_records->stored(publish.topic.text(), as_text(publish.payload));
+    }
+    return;
+  }
   if (planted(Mutant::kDropsBeyondLimit) && store_.is_full_for(tenant, publish.topic, 0)) {
     return;
   }

@@ -35,6 +35,21 @@ std::uint64_t PendingAcks::add(Connection& connection, const PendingAck& pending
   return number;
 }
 
+std::uint64_t PendingAcks::add_without_client(std::uint32_t parts, std::size_t bytes) {
+  // No connection has this index.
+  const ConnectionId nobody{ConnectionIndex(UINT32_MAX), 0};
+  entries_.push_back({.pending_ack = {.parts = parts, .bytes = bytes}, .connection = nobody});
+  bytes_ += bytes;
+  return next_number() - 1;
+}
+
+Connection* PendingAcks::fail(std::uint64_t number) {
+  if (const auto report = reports_.find(number); report != reports_.end()) {
+    report->second.is_safe = false;
+  }
+  return connection_of(number);
+}
+
 void PendingAcks::tell(Connection& connection, const PendingAck& pending_ack) {
   wire_->send_ack(connection, pending_ack.type, pending_ack.packet_id, pending_ack.reason);
 }
@@ -66,6 +81,8 @@ void PendingAcks::part_done(std::uint64_t number) {
       line.held_back = false;
       wire_->effect(ResumeInput{connection->id.index});
     }
+  } else if (const auto report = reports_.extract(number)) {
+    report.mapped().done(report.mapped().is_safe);
   }
   drop_told();
   waiting_.done_before(first_);

@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <map>
 #include <set>
 #include <utility>
 #include <vector>
@@ -41,6 +42,14 @@ class PendingAcks {
   // Queues the acknowledgement behind the client's earlier ones and returns its number. If no
   // earlier one waits and no reply is missing, sends the acknowledgement at once and returns 0.
   std::uint64_t add(Connection& connection, const PendingAck& pending_ack);
+  // Adds a publish of an operator, and returns its number. The caller then calls `report_to`.
+  std::uint64_t add_without_client(std::uint32_t parts, std::size_t bytes);
+  // Calls `done` when that publish has all its replies. The argument says whether it is safe.
+  void report_to(std::uint64_t number, std::function<void(bool)> done) {
+    reports_[number].done = std::move(done);
+  }
+  // Notes that the publish may not be safe. Returns its connection, which must be closed, or null.
+  [[nodiscard]] Connection* fail(std::uint64_t number);
   [[nodiscard]] std::uint64_t next_number() const { return first_ + entries_.size(); }
   // Returns true if the client has an unsent acknowledgement for this packet id.
   [[nodiscard]] bool waits(const Connection& connection, mqtt::PacketId packet_id);
@@ -78,6 +87,11 @@ class PendingAcks {
     bool told = false;
   };
 
+  struct Report {
+    std::function<void(bool)> done;
+    bool is_safe = true;
+  };
+
   [[nodiscard]] Entry& at(std::uint64_t number) { return entries_[number - first_]; }
   void tell(Connection& connection, const PendingAck& pending_ack);
   // Sends the client's acknowledgements in order, and stops at the first that still has to wait.
@@ -92,6 +106,7 @@ class PendingAcks {
   std::uint64_t first_ = 1;  // The number of the first entry.
   std::size_t bytes_ = 0;
   std::set<ConnectionId> held_back_;
+  std::map<std::uint64_t, Report> reports_;  // Publishes of an operator, by number.
   WhenDone waiting_;
 };
 

@@ -55,6 +55,7 @@ struct SessionSlot {
   // These two fields merge several matches of one subscriber, and are valid within one publish.
   std::uint64_t match_stamp = 0;
   std::uint32_t match_position = 0;
+  std::uint32_t connected_at_seconds = 0;  // This is an Instant in whole seconds.
 };
 
 // Returns true if the session gets this message from its shard, so the front must not deliver it.
@@ -94,6 +95,8 @@ class SessionTable {
   // Returns null if the session has ended, even if another session has its slot now.
   [[nodiscard]] SessionSlot* find(routing::Subscriber subscriber, std::uint32_t generation);
   [[nodiscard]] std::size_t size() const { return size_; }
+  // Returns a number above that of every session.
+  [[nodiscard]] std::uint32_t end() const { return static_cast<std::uint32_t>(slots_.all.size()); }
 
   // Visits every session. `visit` must not add or remove sessions.
   template <class Visit>

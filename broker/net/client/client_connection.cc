@@ -15,7 +15,6 @@
 namespace godwit::net {
 namespace {
 
-constexpr std::size_t kReadBytes = std::size_t{64} << 10U;
 // At most this many bytes go through a stream at a time, so that its buffers stay small.
 constexpr std::size_t kEncodeBytesMax = std::size_t{64} << 10U;
 // Reading pauses at this much unsent output: more input would only cause more replies.
@@ -36,13 +35,14 @@ std::string error_text(int error) { return std::generic_category().message(error
 }  // namespace
 
 ClientConnection::ClientConnection(client::Client& client, client::ClientEvents& events,
-                                   const Clock& clock, std::unique_ptr<Stream> stream)
+                                   const Clock& clock, std::unique_ptr<Stream> stream,
+                                   std::size_t read_bytes)
     : client_(client),
       events_(events),
       clock_(clock),
       stream_(std::move(stream)),
       buffers_(stream_ == nullptr ? 0 : kReadBytes),
-      read_buffer_(kReadBytes) {}
+      read_buffer_(read_bytes) {}
 
 Result<void> ClientConnection::open(const ServerAddress& server, Instant deadline) {
   CHECK(!socket_);

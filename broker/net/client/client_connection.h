@@ -27,9 +27,12 @@ namespace godwit::net {
 
 class ClientConnection final : private DecodedSink {
  public:
+  static constexpr std::size_t kReadBytes = std::size_t{64} << 10U;
+
   // `stream` holds the layers between the socket and the packets; it is null for plain TCP.
+  // One read takes at most `read_bytes`.
   ClientConnection(client::Client& client, client::ClientEvents& events, const Clock& clock,
-                   std::unique_ptr<Stream> stream = nullptr);
+                   std::unique_ptr<Stream> stream = nullptr, std::size_t read_bytes = kReadBytes);
   ClientConnection(const ClientConnection&) = delete;
   ClientConnection& operator=(const ClientConnection&) = delete;
   ~ClientConnection() override = default;
@@ -42,6 +45,9 @@ class ClientConnection final : private DecodedSink {
   // `others` is ready (their `revents` are filled as by poll), at the client's deadline, or at
   // `until`. Returns false once the connection has ended and nothing more can be done for it.
   [[nodiscard]] bool turn(Instant until, std::span<pollfd> others = {});
+
+  // Returns the socket, for a caller that waits for many connections; -1 once it is closed.
+  [[nodiscard]] int descriptor() const { return socket_.descriptor(); }
 
   // Returns true if some output has not been sent.
   [[nodiscard]] bool has_output() const;

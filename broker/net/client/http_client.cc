@@ -5,6 +5,7 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <charconv>
@@ -17,14 +18,18 @@ namespace godwit::net {
 
 namespace {
 
+bool is_ready(int socket, short events, const Clock& clock, Instant deadline) {
+  const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - clock.now());
+  pollfd polled{.fd = socket, .events = events, .revents = 0};
+  return left.count() > 0 && ::poll(&polled, 1, static_cast<int>(left.count())) != 0;
+}
+
 // Reads until the server closes the connection.
 Result<std::string> read_response(int socket, const Clock& clock, Instant deadline) {
   std::string response;
   std::array<char, 16'384> buffer{};
   while (response.size() <= kPageBytesMax) {
-    const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - clock.now());
-    pollfd polled{.fd = socket, .events = POLLIN, .revents = 0};
-    if (left.count() <= 0 || ::poll(&polled, 1, static_cast<int>(left.count())) == 0) {
+    if (!is_ready(socket, POLLIN, clock, deadline)) {
       return fail(Error{"it does not answer in time"});
     }
     const ssize_t count = ::recv(socket, buffer.data(), buffer.size(), 0);
@@ -53,14 +58,29 @@ Result<HttpResponse> parse_response(const std::string& text) {
   return response;
 }
 
-// HTTP/1.0 rules out a chunked body. A new socket has room for the whole request.
+// Stops early if the server closes, because its response then says why.
+void send_request(int socket, std::string_view rest, const Clock& clock, Instant deadline) {
+  while (!rest.empty() && is_ready(socket, POLLOUT, clock, deadline)) {
+    const ssize_t count = ::send(socket, rest.data(), rest.size(), MSG_NOSIGNAL);
+    if (count < 0 && errno != EAGAIN && errno != EINTR) {
+      return;
+    }
+    rest.remove_prefix(static_cast<std::size_t>(std::max<ssize_t>(count, 0)));
+  }
+}
+
+// HTTP/1.0 rules out a chunked body.
 Result<HttpResponse> exchange(const OwnedSocket& socket, const HttpRequest& request,
                               std::string_view host, const Clock& clock, Instant deadline) {
-  const std::string text =
-      fmt::format("{} {} HTTP/1.0\r\nHost: {}\r\n\r\n", request.method, request.target, host);
-  if (::send(socket.descriptor(), text.data(), text.size(), MSG_NOSIGNAL) < 0) {
-    return fail(Error{std::generic_category().message(errno)});
+  std::string text =
+      fmt::format("{} {} HTTP/1.0\r\nHost: {}\r\n", request.method, request.target, host);
+  for (const auto& [name, value] : request.fields) {
+    text += fmt::format("{}: {}\r\n", name, value);
   }
+  if (!request.body.empty()) {
+    text += fmt::format("Content-Length: {}\r\n", request.body.size());
+  }
+  send_request(socket.descriptor(), text + "\r\n" + request.body, clock, deadline);
   const auto response = read_response(socket.descriptor(), clock, deadline);
   return response ? parse_response(*response) : fail(response.error());
 }
@@ -81,6 +101,17 @@ Result<std::string> http_get(const ServerAddress& server, std::string_view path,
                           response ? "it does not have that page" : response.error().text)});
   }
   return std::move(response->body);
+}
+
+Result<HttpResponse> http_remotely(const ServerAddress& server, const HttpRequest& request,
+                                   const Clock& clock, Instant deadline) {
+  const auto socket = connect_to(server, clock, deadline);
+  if (!socket) {
+    return fail(socket.error());
+  }
+  const std::string host = address_text(server);
+  auto response = exchange(*socket, request, host, clock, deadline);
+  return response ? std::move(response) : fail(Error{host + ": " + response.error().text});
 }
 
 Result<HttpResponse> http_locally(const std::string& path, const HttpRequest& request,

@@ -13,14 +13,18 @@
 
 namespace godwit::net {
 
-inline constexpr std::size_t kPageBytesMax = std::size_t{4} << 20U;
+inline constexpr std::size_t kPageBytesMax = std::size_t{32} << 20U;
 
 // Returns the body of a response with status 200. `path` must be visible ASCII. The error is a
 // sentence that names the server.
 [[nodiscard]] Result<std::string> http_get(const ServerAddress& server, std::string_view path,
                                            const Clock& clock, Instant deadline);
 
-// Sends a request to the Unix socket at `path`, and returns the status and body of any response.
+// These send a request to a server, or to the Unix socket at `path`. They return the status and
+// body of any response. The request's fields must be valid.
+[[nodiscard]] Result<HttpResponse> http_remotely(const ServerAddress& server,
+                                                 const HttpRequest& request, const Clock& clock,
+                                                 Instant deadline);
 [[nodiscard]] Result<HttpResponse> http_locally(const std::string& path, const HttpRequest& request,
                                                 const Clock& clock, Instant deadline);
 

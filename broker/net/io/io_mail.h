@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <variant>
@@ -9,7 +10,6 @@
 
 #include "base/threads/mailbox.h"
 #include "broker/access/authentication/authenticator.h"
-#include "broker/access/rules/policy.h"
 #include "broker/front/delivery/mail.h"
 #include "broker/front/front.h"
 #include "broker/front/state/pending_connect.h"
@@ -54,9 +54,10 @@ struct ShardAnswers {
   std::vector<records::Answer> all;
 };
 
-// This policy is passed to Front::set_policy.
-struct PolicyChanged {
-  access::Policy policy;
+// The thread calls this function with its front. New access rules and an operator's requests arrive
+// in this way. A thread that has ended drops it.
+struct FrontCall {
+  std::function<void(front::Front&, front::Turn&)> call;
 };
 
 // Tells the thread to stop and to finish by the drain deadline.
@@ -65,7 +66,7 @@ struct Stop {
 };
 
 using IoMail = std::variant<front::MailBatch, NewSocket, HandedOver, AuthenticationDone,
-                            InternalPublishes, PolicyChanged, ShardAnswers, Stop>;
+                            InternalPublishes, FrontCall, ShardAnswers, Stop>;
 using IoMailbox = Mailbox<IoMail>;
 
 }  // namespace godwit::net

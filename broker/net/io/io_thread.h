@@ -164,7 +164,7 @@ class IoThread final : public AuthenticationReply {
   void take(HandedOver& moved, front::Turn& turn);
   void take(AuthenticationDone& done, front::Turn& turn);
   void take(InternalPublishes& publishes, front::Turn& turn);
-  void take(PolicyChanged& changed, front::Turn& turn);
+  void take(FrontCall& call, front::Turn& turn);
   void take(ShardAnswers& answers, front::Turn& turn);
   void take(Stop& stop, front::Turn& turn);
 

@@ -148,8 +148,9 @@ void IoThread::take(InternalPublishes& publishes, front::Turn& turn) {
   }
 }
 
-void IoThread::take(PolicyChanged& changed, front::Turn& turn) {
-  needs_.front.set_policy(changed.policy, turn);
+void IoThread::take(FrontCall& call, front::Turn& turn) {
+  turn.now = needs_.clock.now();
+  call.call(needs_.front, turn);
 }
 
 void IoThread::take(ShardAnswers& answers, front::Turn& turn) {

@@ -1,6 +1,8 @@
 #include "broker/net/layers/http_message.h"
 
 #include <algorithm>
+#include <array>
+#include <charconv>
 #include <string>
 #include <utility>
 
@@ -47,7 +49,12 @@ std::string_view take_line(std::string_view& lines) {
   return line;
 }
 
-Refused take_request_line(std::string_view line, HttpPosts posts, HttpHead& head) {
+bool is_open(std::string_view target, std::optional<std::string_view> open_below) {
+  return open_below && target.starts_with(*open_below);
+}
+
+Refused take_request_line(std::string_view line, std::optional<std::string_view> open_below,
+                          HttpHead& head) {
   const std::size_t first = line.find(' ');
   const std::size_t last = line.rfind(' ');
   if (first == std::string_view::npos || first == last) {
@@ -68,7 +75,7 @@ Refused take_request_line(std::string_view line, HttpPosts posts, HttpHead& head
   if (version != "HTTP/1.1" && version != "HTTP/1.0") {
     return HttpRefusal{505, "only HTTP/1.1 is spoken"};
   }
-  if (method != "GET" && method != "HEAD" && (method != "POST" || posts == HttpPosts::kRefused)) {
+  if (method != "GET" && method != "HEAD" && !is_open(target, open_below)) {
     return HttpRefusal{405, "only GET and HEAD are served"};
   }
   if (target.front() != '/') {
@@ -81,15 +88,30 @@ Refused take_request_line(std::string_view line, HttpPosts posts, HttpHead& head
   return std::nullopt;
 }
 
+// Returns nothing for a text that is no number, and SIZE_MAX for a number that is too large.
+std::optional<std::size_t> length_in(std::string_view digits) {
+  std::size_t length = SIZE_MAX;
+  const auto [end, error] = std::from_chars(digits.begin(), digits.end(), length);
+  return end == digits.end() && !digits.empty() ? std::optional(length) : std::nullopt;
+}
+
 // Checks and applies the fields that describe the message itself.
-Refused judge_fields(HttpHead& head) {
+Refused judge_fields(HttpHead& head, bool takes_body) {
   unsigned hosts = 0;
+  unsigned lengths = 0;
   for (const auto& [name, value] : head.request.fields) {
     if (http_names_equal(name, "Host")) {
       ++hosts;
-    } else if (http_names_equal(name, "Transfer-Encoding") ||
-               (http_names_equal(name, "Content-Length") && value != "0")) {
-      return bad_request("a body is not expected");
+    } else if (const bool is_length = http_names_equal(name, "Content-Length");
+               is_length || http_names_equal(name, "Transfer-Encoding")) {
+      head.body_bytes = is_length ? length_in(value) : std::nullopt;
+      if (!takes_body && head.body_bytes != 0U) {
+        return bad_request("a body is not expected");
+      }
+      // RFC 9112 section 6.3: a proxy might take another end of the body than this server.
+      if (takes_body && (++lengths > 1 || (is_length && !head.body_bytes))) {
+        return bad_request("the length of the body is not clear");
+      }
     } else if (http_names_equal(name, "Connection")) {
       head.keep_alive = !list_has(value, "close") &&
                         (head.keep_alive || (head.version_1_0 && list_has(value, "keep-alive")));
@@ -102,42 +124,11 @@ Refused judge_fields(HttpHead& head) {
   return std::nullopt;
 }
 
-std::string_view reason_phrase(unsigned status) {
-  switch (status) {
-    case 200:
-      return "OK";
-    case 400:
-      return "Bad Request";
-    case 403:
-      return "Forbidden";
-    case 404:
-      return "Not Found";
-    case 405:
-      return "Method Not Allowed";
-    case 409:
-      return "Conflict";
-    case 410:
-      return "Gone";
-    case 426:
-      return "Upgrade Required";
-    case 431:
-      return "Request Header Fields Too Large";
-    case 500:
-      return "Internal Server Error";
-    case 503:
-      return "Service Unavailable";
-    case 505:
-      return "HTTP Version Not Supported";
-    default:
-      return "Unknown";
-  }
-}
-
 }  // namespace
 
-Result<std::optional<HttpHead>, HttpRefusal> parse_http_head(std::string_view bytes,
-                                                             std::size_t head_bytes_max,
-                                                             HttpPosts posts) {
+Result<std::optional<HttpHead>, HttpRefusal> parse_http_head(
+    std::string_view bytes, std::size_t head_bytes_max,
+    std::optional<std::string_view> open_below) {
   const std::size_t end = bytes.substr(0, head_bytes_max).find(kHeadEnd);
   if (end == std::string_view::npos) {
     if (bytes.size() >= head_bytes_max) {
@@ -148,7 +139,7 @@ Result<std::optional<HttpHead>, HttpRefusal> parse_http_head(std::string_view by
   std::string_view lines = bytes.substr(0, end + kLineEnd.size());
   HttpHead head;
   head.size = end + kHeadEnd.size();
-  if (const Refused refused = take_request_line(take_line(lines), posts, head)) {
+  if (const Refused refused = take_request_line(take_line(lines), open_below, head)) {
     return fail(*refused);
   }
   auto fields = parse_http_fields(lines);
@@ -156,7 +147,7 @@ Result<std::optional<HttpHead>, HttpRefusal> parse_http_head(std::string_view by
     return fail(fields.error());
   }
   head.request.fields = std::move(*fields);
-  if (const Refused refused = judge_fields(head)) {
+  if (const Refused refused = judge_fields(head, is_open(head.request.target, open_below))) {
     return fail(*refused);
   }
   return std::optional<HttpHead>(std::move(head));
@@ -209,6 +200,28 @@ bool list_has(std::string_view list, std::string_view word, HttpCase letters) {
   return false;
 }
 
+std::string_view reason_phrase(unsigned status) {
+  using Phrase = std::pair<unsigned, std::string_view>;
+  static constexpr auto kPhrases = std::to_array<Phrase>({{200, "OK"},
+                                                          {400, "Bad Request"},
+                                                          {401, "Unauthorized"},
+                                                          {403, "Forbidden"},
+                                                          {404, "Not Found"},
+                                                          {405, "Method Not Allowed"},
+                                                          {409, "Conflict"},
+                                                          {410, "Gone"},
+                                                          {411, "Length Required"},
+                                                          {413, "Content Too Large"},
+                                                          {426, "Upgrade Required"},
+                                                          {431, "Request Header Fields Too Large"},
+                                                          {500, "Internal Server Error"},
+                                                          {503, "Service Unavailable"},
+                                                          {504, "Gateway Timeout"},
+                                                          {505, "HTTP Version Not Supported"}});
+  const auto* found = std::ranges::find(kPhrases, status, &Phrase::first);
+  return found == kPhrases.end() ? "Unknown" : found->second;
+}
+
 HttpResponse response_to(const HttpRefusal& refusal) {
   return {refusal.status, "text/plain; charset=utf-8", std::string(refusal.what) + '\n'};
 }
@@ -218,12 +231,15 @@ std::string format_http(const HttpResponse& response, bool with_body, bool keep_
   text += reason_phrase(response.status);
   text += kLineEnd;
   // RFC 9110 section 15.5.6.
-  if (response.status == 405) {
+  if (response.status == 405 && find_field(response.fields, "Allow") == nullptr) {
     text += "Allow: GET, HEAD\r\n";
   }
   // RFC 9110 section 15.5.22, RFC 6455 section 4.4.
   if (response.status == 426) {
     text += "Upgrade: websocket\r\nSec-WebSocket-Version: 13\r\n";
+  }
+  for (const auto& [name, value] : response.fields) {
+    text.append(name).append(": ").append(value).append(kLineEnd);
   }
   text += "Content-Type: " + response.content_type + "\r\n";
   text += "Content-Length: " + std::to_string(response.body.size()) + "\r\n";

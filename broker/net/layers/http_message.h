@@ -1,8 +1,8 @@
 // Parses HTTP/1.1 requests and formats responses. Pure.
 //
-// Only the parts of RFC 9112 that a GET needs are supported, for an administrator's request or a
-// WebSocket upgrade: no request bodies, no chunks. Everything else is refused with a status, and
-// the connection is then closed.
+// The parts of RFC 9112 that an administrator's request or a WebSocket upgrade needs are supported.
+// A body needs a Content-Length. Everything else is refused with a status, and the connection is
+// then closed.
 #pragma once
 
 #include <cstddef>
@@ -21,23 +21,26 @@ struct HttpField {
 };
 
 struct HttpRequest {
-  std::string method;  // "GET", "HEAD" or "POST". No request has a body.
+  std::string method;  // Such as "GET".
   std::string target;  // "/metrics?x=1": begins with a slash, printable ASCII.
   std::vector<HttpField> fields = {};
+  std::string body = {};
 };
 
 struct HttpResponse {
   unsigned status = 200;
   std::string content_type;
   std::string body;
+  std::vector<HttpField> fields = {};  // Further fields, with values that the broker has made.
 };
 
 // The head of one request.
 struct HttpHead {
   HttpRequest request;
   bool version_1_0 = false;
-  bool keep_alive = true;  // The client wants to keep the connection open.
-  std::size_t size = 0;    // Length in bytes, including the empty line.
+  bool keep_alive = true;                     // The client wants to keep the connection open.
+  std::size_t size = 0;                       // Length in bytes, including the empty line.
+  std::optional<std::size_t> body_bytes = 0;  // It is empty if the body comes in chunks.
 };
 
 // The reason why a request is refused.
@@ -46,12 +49,12 @@ struct HttpRefusal {
   std::string_view what;  // A literal.
 };
 
-enum class HttpPosts : bool { kRefused, kServed };
-
 // Parses the head at the start of `bytes`. Returns nothing while the head is incomplete. A head
-// that does not end within `head_bytes_max` is refused (431).
+// that does not end within `head_bytes_max` is refused (431). Any request other than a GET or HEAD
+// without a body is refused too, unless `open_below` is the start of its target.
 [[nodiscard]] Result<std::optional<HttpHead>, HttpRefusal> parse_http_head(
-    std::string_view bytes, std::size_t head_bytes_max, HttpPosts posts = HttpPosts::kRefused);
+    std::string_view bytes, std::size_t head_bytes_max,
+    std::optional<std::string_view> open_below = {});
 
 // Compares without regard to case, as field names and the words in most field values require.
 [[nodiscard]] bool http_names_equal(std::string_view a, std::string_view b);
@@ -67,6 +70,8 @@ enum class HttpCase : bool { kIgnored, kMatters };
 // Parses the fields of a message whose first line was removed. Each line ends with CRLF.
 [[nodiscard]] Result<std::vector<HttpField>, HttpRefusal> parse_http_fields(std::string_view lines);
 
+// Returns "Not Found" for 404.
+[[nodiscard]] std::string_view reason_phrase(unsigned status);
 [[nodiscard]] HttpResponse response_to(const HttpRefusal& refusal);
 
 // Formats status line, headers and body. HEAD has `with_body` false but still gets the length.

@@ -232,9 +232,18 @@ struct GroupAssign {
   friend bool operator==(const GroupAssign&, const GroupAssign&) = default;
 };
 
+// An operator ends a session whose client is absent, or drops the start of a queue.
+struct Purge {
+  Owned by;
+  bool ends_session = false;
+  QueueSequence before;
+  std::uint32_t messages_max = 0;
+  friend bool operator==(const Purge&, const Purge&) = default;
+};
+
 using Command = std::variant<Attach, Open, Fenced, Close, Subscribe, Unsubscribe, PublishBatch,
                              Qos2Receive, Qos2Release, Acks, WillSet, WillFire, OutboxDone,
-                             OwnerLost, RetainedBatch, GroupAssign>;
+                             OwnerLost, RetainedBatch, GroupAssign, Purge>;
 
 // The leader's access rules do not let these sessions see this topic.
 struct Denial {

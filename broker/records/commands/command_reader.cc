@@ -146,6 +146,10 @@ class CommandReader {
                        fields_.narrow<ShardId>(from.member_shard()),
                        std::move(*from.mutable_client_id()), std::move(*from.mutable_filter())};
   }
+  Command read(const pb::Purge& from) {
+    return Purge{owned(from), from.ends_session(), QueueSequence(from.before()),
+                 from.messages_max()};
+  }
 
  private:
   FieldReader& fields_;
@@ -219,6 +223,8 @@ std::optional<Command> read(FieldReader& fields, pb::Command& from) {
       return reader.read(*from.mutable_retained_batch());
     case pb::Command::kGroupAssign:
       return reader.read(*from.mutable_group_assign());
+    case pb::Command::kPurge:
+      return reader.read(from.purge());
     case pb::Command::COMMAND_NOT_SET:
       return std::nullopt;
   }

@@ -161,6 +161,13 @@ class Writer {
     to.set_client_id(std::move(assign.client_id));
     to.set_filter(std::move(assign.filter));
   }
+  void operator()(const Purge& purge) {
+    pb::Purge& to = *to_.mutable_purge();
+    set_owned(to, purge.by);
+    to.set_ends_session(purge.ends_session);
+    to.set_before(purge.before.value());
+    to.set_messages_max(purge.messages_max);
+  }
 
  private:
   pb::Command& to_;

@@ -148,7 +148,7 @@ void SessionDelivery::take_from_aside(DurableSession& group) {
       return;
     }
     if (has_expired(*body, now_)) {
-      drop(aside, row.message);
+      drop(aside, row.message, "expired");
       ++effects_->dropped.expired;
       continue;
     }

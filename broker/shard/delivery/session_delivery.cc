@@ -74,9 +74,11 @@ void SessionDelivery::put_in_queue(DurableSession& session, QueueRow row) {
     }
   }
   session.row.queued_bytes += size;
-  ++sessions_.queued().messages;
-  sessions_.queued().bytes += static_cast<std::int64_t>(size);
   session.queue.push(std::move(row));
+  Queued& queued = sessions_.queued();
+  ++queued.messages;
+  queued.bytes += static_cast<std::int64_t>(size);
+  queued.bounds[session.slot.value()] = static_cast<std::uint32_t>(session.queue.size());
 }
 
 std::optional<QueueRow> SessionDelivery::pop(DurableSession& session) {
@@ -100,7 +102,7 @@ std::size_t SessionDelivery::window_max(const DurableSession& session) {
   return std::min<std::size_t>(kPacketIdsMax, 2 * std::size_t{session.row.receive_maximum});
 }
 
-bool SessionDelivery::has_room(const DurableSession& session) const {
+bool SessionDelivery::has_room(const DurableSession& session) {
   return session.deliverable() && session.to_resend == 0 &&
          session.used < session.row.receive_maximum &&
          session.window.size() < window_max(session) &&
@@ -145,7 +147,7 @@ void SessionDelivery::fill(DurableSession& session) {
     if (body && is_unwanted(session, *row, *body)) {
       leave_to_others(session, row->message);
     } else if (body && has_expired(*body, now_) && !planted(Mutant::kNeverExpires)) {
-      drop(session, row->message);
+      drop(session, row->message, "expired");
       ++effects_->dropped.expired;
     } else if (body) {
       put_in_window(session, *std::move(row));
@@ -161,7 +163,34 @@ void SessionDelivery::fill(DurableSession& session) {
   }
 }
 
-void SessionDelivery::drop(const DurableSession& session, const QueuedMessage& message) {
+void SessionDelivery::purge(DurableSession& session, const records::Purge& purge) {
+  sessions_.touch(session);
+  for (std::uint32_t left = purge.messages_max; left > 0 && !session.queue.empty(); --left) {
+    const QueueRow* first = session.queue.front(sessions_.store_of(session));
+    if (first == nullptr || first->sequence >= purge.before) {
+      break;
+    }
+    drop(session, pop(session)->message, "cleared");
+    ++effects_->dropped.cleared;
+  }
+  if (session.deliverable()) {
+    fill(session);
+  }
+}
+
+void SessionDelivery::drop(const DurableSession& session, const QueuedMessage& message,
+                           std::string_view reason) {
+  const bool is_traced =
+      effects_->traces != nullptr && effects_->traces->may_follow(session.row.client_id);
+  if (const auto body = is_traced ? bodies_.read(message.body) : std::nullopt) {
+    BigEndianReader reader(body->record);
+    const bool is_client = !session.row.client_id.starts_with('\0');
+    effects_->traces->note_drop(
+        {is_client ? session.row.client_id : std::string_view(),
+         {},
+         records::take_record(reader).value_or(records::MessageRecord()).topic},
+        reason);
+  }
   if (auto share = share_of(message)) {
     ++finished_[{session.number, *share}];
     if (session.connected()) {
@@ -172,7 +201,7 @@ void SessionDelivery::drop(const DurableSession& session, const QueuedMessage& m
 }
 
 void SessionDelivery::drop_for_room(DurableSession& session, const QueuedMessage& message) {
-  drop(session, message);
+  drop(session, message, "queue_full");
   ++session.row.dropped_messages;
   ++effects_->dropped.queue_full;
 }

@@ -40,7 +40,7 @@ class SessionDelivery {
   // body; a dropped copy holds none.
   void give(DurableSession& session, records::QueuedMessage message);
   // Says whether the next copy would go into the window instead of the queue.
-  [[nodiscard]] bool sends_at_once(const DurableSession& session) const {
+  [[nodiscard]] static bool sends_at_once(const DurableSession& session) {
     return session.queue.empty() && has_room(session);
   }
 
@@ -50,6 +50,9 @@ class SessionDelivery {
 
   // Resends the packets that the current connection was sent and has not acknowledged.
   void tell_again(const DurableSession& session, Effects& effects);
+
+  // Drops the queued messages that `purge` names. Messages in flight stay.
+  void purge(DurableSession& session, const records::Purge& purge);
 
   void acknowledge(DurableSession& session, records::Ack ack);
   // Applies an acknowledgement from a former connection. Only a PUBACK counts: at QoS 2 the client
@@ -82,7 +85,7 @@ class SessionDelivery {
   // Assigns the next free packet id (MQTT-2.2.1-4).
   [[nodiscard]] static mqtt::PacketId next_packet_id(DurableSession& session);
   [[nodiscard]] static std::size_t window_max(const DurableSession& session);
-  [[nodiscard]] bool has_room(const DurableSession& session) const;
+  [[nodiscard]] static bool has_room(const DurableSession& session);
   void fill(DurableSession& session);
   void resend(DurableSession& session);
   // Puts the message into the window with the next free packet id, and sends it.
@@ -116,7 +119,8 @@ class SessionDelivery {
   // Returns the filter of the shared subscription that brought the message, if there is one.
   [[nodiscard]] std::optional<std::string> share_of(const records::QueuedMessage& message) const;
   // Drops a message. If it came from a shared group, the group may give this member another.
-  void drop(const DurableSession& session, const records::QueuedMessage& message);
+  void drop(const DurableSession& session, const records::QueuedMessage& message,
+            std::string_view reason);
   void drop_for_room(DurableSession& session, const records::QueuedMessage& message);
 
   const records::Keys& keys_;

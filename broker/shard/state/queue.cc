@@ -62,6 +62,37 @@ bool Queue::read_page(const QueueStore& store) {
   return true;
 }
 
+std::vector<QueueRow> Queue::peek(const QueueStore& store, std::size_t count) const {
+  std::vector<QueueRow> rows(reading_.begin(), reading_.end());
+  const std::size_t written = std::min(count, reading_.size() + stored_);
+  while (rows.size() < written) {
+    const records::QueueSequence first =
+        rows.empty() ? head_.row : records::after(rows.back().sequence);
+    const std::size_t before = rows.size();
+    store.reader.first(Table::kQueue,
+                       storage::with_prefix_from(
+                           store.keys.pages(store.session),
+                           store.keys.page(store.session, rows.empty() ? head_.page : first)),
+                       [&](ByteView key, ByteView value) {
+                         auto read = records::decode_page(value, records::sequence_of(key));
+                         for (QueueRow& row : std::move(read).value_or(QueuePage())) {
+                           if (row.sequence >= first) {
+                             rows.push_back(std::move(row));
+                           }
+                         }
+                       });
+    if (rows.size() == before) {
+      return rows;
+    }
+  }
+  for (const QueueRow* row = unwritten_.begin(); row != unwritten_.end() && rows.size() < count;
+       ++row) {
+    rows.push_back(*row);
+  }
+  rows.resize(std::min(rows.size(), count));
+  return rows;
+}
+
 Queue::Head Queue::head() const {
   return reading_.empty() ? head_ : Head{head_.page, reading_.front().sequence};
 }

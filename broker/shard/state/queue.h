@@ -46,6 +46,9 @@ class Queue {
   [[nodiscard]] const records::QueueRow* front(const QueueStore& store);
   // Removes the first row. Call front() before it.
   records::QueueRow pop(const QueueStore& store);
+  // Returns the first `count` rows and changes nothing. A failed read ends the result early.
+  [[nodiscard]] std::vector<records::QueueRow> peek(const QueueStore& store,
+                                                    std::size_t count) const;
 
   // Writes the rows that are only in memory as pages.
   void flush(const QueueStore& store, storage::Batch& to);

@@ -152,10 +152,14 @@ DurableSession& Sessions::add(std::unique_ptr<DurableSession> session) {
   if (free_slots_.empty()) {
     free_slots_.push_back(static_cast<std::uint32_t>(by_slot_.size()));
     by_slot_.push_back(nullptr);
+    queued_.bounds.push_back(0);
+    has_shared_.push_back(false);
   }
   session->slot = routing::Subscriber(free_slots_.back());
   free_slots_.pop_back();
   by_slot_[session->slot.value()] = session.get();
+  queued_.bounds[session->slot.value()] = static_cast<std::uint32_t>(session->queue.size());
+  has_shared_[session->slot.value()] = false;
   if (!session->row.ended) {
     by_key_[session::make_key(hash_key_, session->row.tenant, session->row.client_id)] =
         session.get();
@@ -279,6 +283,7 @@ void Sessions::index(DurableSession& session, mqtt::TopicFilter filter,
                      const records::SubscriptionRecord& options) {
   if (filter.is_shared()) {
     const bool is_new = session.shared.insert_or_assign(std::string(filter.text()), options).second;
+    has_shared_[session.slot.value()] = true;
     shared_bytes_ += is_new ? shared_cost(filter.text()) : 0;
     return;
   }

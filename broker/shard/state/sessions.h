@@ -29,10 +29,12 @@ struct Receiver {
 // shard of its group. Messages at QoS 0 do not go through a log.
 [[nodiscard]] bool brings_messages(const records::Subscribe::One& subscription);
 
-// The totals of the queues of all sessions, for metrics.
+// The sizes of the queues of all sessions, for metrics and for the administration.
 struct Queued {
   std::int64_t messages = 0;
   std::int64_t bytes = 0;
+  // The queue of a slot has at most so many messages. A scan thus need not read each session.
+  std::vector<std::uint32_t> bounds;
 };
 
 class Sessions {
@@ -110,6 +112,8 @@ class Sessions {
   }
 
  private:
+  friend class Directory;  // It only reads.
+
   DurableSession& add(std::unique_ptr<DurableSession> session);
   void load_sessions();
   void load_subscriptions();
@@ -143,6 +147,7 @@ class Sessions {
   std::size_t id_bytes_ = 0;      // Total size of the client ids in `by_key_`.
   std::size_t shared_bytes_ = 0;  // Memory of shared subscriptions.
   std::vector<DurableSession*> by_slot_;
+  std::vector<bool> has_shared_;  // The session of a slot has had a shared subscription.
   std::vector<std::uint32_t> free_slots_;
   routing::TopicIndex index_;
   routing::TopicIndex group_index_;  // Sessions of shared groups in a cluster, by filter.

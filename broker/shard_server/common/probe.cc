@@ -34,6 +34,9 @@ Probe::Probe(MetricSheet& sheet)
       not_authorized_(&sheet.add({kCounter, "godwit_messages_dropped_total",
                                   "Messages not delivered to a matching subscriber.", "reason",
                                   "not_authorized"})),
+      cleared_(
+          &sheet.add({kCounter, "godwit_messages_dropped_total",
+                      "Messages not delivered to a matching subscriber.", "reason", "cleared"})),
       node_full_(
           &sheet.add({kCounter, "godwit_messages_dropped_total",
                       "Messages not delivered to a matching subscriber.", "reason", "node_full"})),

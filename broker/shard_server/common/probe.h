@@ -53,6 +53,7 @@ class Probe {
     queue_full_->add(static_cast<std::int64_t>(effects.dropped.queue_full));
     expired_->add(static_cast<std::int64_t>(effects.dropped.expired));
     not_authorized_->add(static_cast<std::int64_t>(effects.dropped.not_authorized));
+    cleared_->add(static_cast<std::int64_t>(effects.dropped.cleared));
     sessions_expired_->add(static_cast<std::int64_t>(effects.sessions_expired));
     sessions_abandoned_->add(static_cast<std::int64_t>(effects.sessions_abandoned));
   }
@@ -85,6 +86,7 @@ class Probe {
   Metric* queue_full_;
   Metric* expired_;
   Metric* not_authorized_;
+  Metric* cleared_;
   Metric* node_full_;
   Metric* overtaken_;
   Metric* relayed_;

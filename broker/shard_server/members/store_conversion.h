@@ -1,8 +1,8 @@
 // Converts the store of a single node into that of a cluster's first node, and back
 // (docs/internals/membership.md). An entry has other effects in a cluster than on a single node, so
 // no log may be replayed in the other mode. A conversion therefore applies all logs, changes the
-// states (broker/shard/change_mode.h) and removes the logs. It writes all that with the membership
-// record in one synced batch, so a crash leaves the store wholly in one mode.
+// states (broker/shard/maintenance/change_mode.h) and removes the logs. It writes all that with the
+// membership record in one synced batch, so a crash leaves the store wholly in one mode.
 //
 // The function is pure. Only the thread that starts the node calls it, before the store is read.
 #pragma once
@@ -10,7 +10,7 @@
 #include <cstddef>
 
 #include "base/result.h"
-#include "broker/shard/change_mode.h"
+#include "broker/shard/maintenance/change_mode.h"
 #include "storage/marker_store.h"
 #include "storage/store.h"
 

@@ -119,6 +119,11 @@ void MembershipDriver::ask_for(const membership::Removal& removal) {
   wake();
 }
 
+void MembershipDriver::ask_for_level() {
+  membership_->ask_for_level(needs_.shards.now());
+  wake();
+}
+
 void MembershipDriver::leave() {
   if (membership_ && !leaves_since_) {
     leaves_since_ = needs_.shards.now();

@@ -68,6 +68,7 @@ class MembershipDriver {
   // --- the operator ----------------------------------------------------------------------------
 
   void ask_for(const membership::Removal& removal);
+  void ask_for_level();
   // Asks the cluster to move this node's votes, because it stops.
   void leave();
 

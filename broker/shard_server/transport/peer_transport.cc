@@ -23,6 +23,7 @@ constexpr std::uint16_t kChunkWord = 1;
 constexpr std::uint16_t kProgressNote = 2;
 constexpr std::uint16_t kDelayNote = 3;  // It has no body.
 constexpr std::uint16_t kReport = 4;
+constexpr std::uint16_t kCall = 5;
 
 // Most sends need no token, because an outcome names the node and the stream. Only on the raft
 // stream is there a token: the size of the send.
@@ -108,6 +109,10 @@ bool PeerTransport::post(NodeId to, StreamKind stream, std::uint16_t kind, ByteV
   peer::Frames frames;
   frames.add({.kind = kind}, body);
   return sender_->send(to, stream, kNoToken, frames);
+}
+
+bool PeerTransport::send_call(NodeId to, ByteView body) {
+  return post(to, StreamKind::kStatus, kCall, body);
 }
 
 bool PeerTransport::send_frame(NodeId to, const replica::Frame& frame) {
@@ -255,6 +260,9 @@ bool PeerTransport::read_status(const peer::Received& received, const peer::Fram
   if (frame.header.kind == kReport) {
     return read_report(received, frame, events);
   }
+  if (frame.header.kind == kCall) {
+    return calls_.receive(received.from, frame.body);
+  }
   if (frame.header.kind != kProgressNote) {
     return read_word(received.from, frame);
   }
@@ -291,6 +299,9 @@ bool PeerTransport::read_word(NodeId from, const peer::Frame& frame) {
 
 void PeerTransport::peer_up(const peer::Identity& peer, std::uint32_t level) {
   backlogs_.set_listens(peer.node, level >= peer::kDelayLevel && !peer::is_guest(peer.node));
+  if (!peer::is_guest(peer.node)) {
+    calls_.up(peer.node, level);
+  }
   std::vector<PeerEvent> events;
   events.emplace_back(Met{peer, level});
   receiver_.hear(std::move(events));
@@ -298,6 +309,7 @@ void PeerTransport::peer_up(const peer::Identity& peer, std::uint32_t level) {
 
 void PeerTransport::peer_down(const peer::Identity& peer) {
   incoming_parts_.erase(peer.node);
+  calls_.down(peer.node);
   backlogs_.set_listens(peer.node, false);
   snapshot_sender_.lost(peer.node);
   tell_unreachable({peer.node}, receiver_);

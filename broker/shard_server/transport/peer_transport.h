@@ -15,6 +15,7 @@
 #include "broker/shard_server/peers/peers.h"
 #include "broker/shard_server/transport/backlogs.h"
 #include "broker/shard_server/transport/batch_parts.h"
+#include "broker/shard_server/transport/calls.h"
 #include "broker/shard_server/transport/peer_event.h"
 #include "broker/shard_server/transport/probe.h"
 #include "broker/shard_server/transport/snapshot_sender.h"
@@ -47,6 +48,8 @@ class PeerTransport final : public peer::Receiver, private SnapshotSender::Way {
         shape_{settings.seeds, settings.shard_count + 1U},
         probe_(ports.metrics),
         log_(ports.log),
+        calls_([this](NodeId to, ByteView body) { return send_call(to, body); },
+               static_cast<std::uint64_t>(ports.clock.now().time_since_epoch().count())),
         snapshot_sender_(*this, ports.clock,
                          {settings.chunk_deadline, settings.snapshot_bytes_per_second}) {}
 
@@ -65,6 +68,7 @@ class PeerTransport final : public peer::Receiver, private SnapshotSender::Way {
   // goes to all nodes if `is_late`, and otherwise only to nodes with a long backlog of entries.
   // Returns whether any note was sent. Thread: any.
   [[nodiscard]] bool announce_delay(bool is_late);
+  [[nodiscard]] Calls& calls() { return calls_; }
 
  private:
   // These functions implement peer::Receiver.
@@ -80,6 +84,7 @@ class PeerTransport final : public peer::Receiver, private SnapshotSender::Way {
 
   // Each of these returns false if the data is not sent.
   [[nodiscard]] bool post(NodeId to, peer::StreamKind stream, std::uint16_t kind, ByteView body);
+  [[nodiscard]] bool send_call(NodeId to, ByteView body);
   [[nodiscard]] bool send_frame(NodeId to, const replica::Frame& frame);
   [[nodiscard]] bool send_messages(NodeId to, peer::Frames& frames);
   [[nodiscard]] bool send_peer_batch(shard_server::BatchTo peer_batch);
@@ -103,6 +108,7 @@ class PeerTransport final : public peer::Receiver, private SnapshotSender::Way {
   peer::Sender* sender_ = nullptr;               // Set by `open`.
   std::map<NodeId, BatchParts> incoming_parts_;  // Incoming peer batches; peer thread only.
   Backlogs backlogs_;
+  Calls calls_;
   SnapshotSender snapshot_sender_;
 };
 

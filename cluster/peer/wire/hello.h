@@ -36,11 +36,14 @@ inline constexpr std::uint32_t kMembershipLevel = 4;
 // From this level on, a leader's lease is so short that its followers may elect early when its
 // streams end (raft::Options::lost_leader_percent).
 inline constexpr std::uint32_t kEarlyElectionLevel = 5;
+// From this level on, nodes answer an operator's calls on the status stream, and replicas apply the
+// command Purge (broker/admin).
+inline constexpr std::uint32_t kAdministrationLevel = 6;
 
 // The range of feature levels that a version of Godwit supports.
 struct FeatureRange {
   std::uint32_t min = 1;
-  std::uint32_t max = 5;
+  std::uint32_t max = 6;
   friend bool operator==(const FeatureRange&, const FeatureRange&) = default;
 };
 

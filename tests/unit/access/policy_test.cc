@@ -261,5 +261,22 @@ TEST(Policy, usual_slips_are_named) {
                           HasSubstr("a comment begins with #")));
 }
 
+TEST(PolicyBehind, asks_the_first_rules_first_and_keeps_its_own_answer_for_the_rest) {
+  const Subject ada{kAda, "a"};
+  const auto first = parsed("deny user ada publish a/b\nallow user ada publish c\n");
+  const auto of_file = parsed("allow everyone publish a/#\n")->behind(*first);
+  const auto of_none = Policy::allow_all()->behind(*first);
+  for (const auto& policy : {of_file, of_none}) {
+    EXPECT_FALSE(may(*policy, ada, Action::kPublish, "a/b"));
+    EXPECT_TRUE(may(*policy, ada, Action::kPublish, "a/c"));
+    EXPECT_TRUE(may(*policy, ada, Action::kPublish, "c"));
+    EXPECT_EQ(policy->deciding_rule(ada, Action::kPublish, mqtt::TopicName::from_checked("a/b")),
+              "deny user ada publish a/b");
+  }
+  EXPECT_FALSE(may(*of_file, ada, Action::kPublish, "d"));
+  EXPECT_TRUE(may(*of_none, ada, Action::kPublish, "d"));
+  EXPECT_FALSE(of_none->allows_all());
+}
+
 }  // namespace
 }  // namespace godwit::access

@@ -1,6 +1,6 @@
 add_room_test(app
   SOURCES address_test.cc cli_pub_sub_test.cc cli_test.cc cluster_status_test.cc cluster_test.cc
-          cluster_view_test.cc membership_log_test.cc rebalancer_test.cc
+          bench_test.cc cluster_view_test.cc membership_log_test.cc rebalancer_test.cc
           config_changes_test.cc config_hostile_test.cc config_listeners_test.cc
           config_sample_test.cc config_show_test.cc config_test.cc environment_test.cc file_test.cc
           generated_test.cc hash_renewal_test.cc import_acl_test.cc import_test.cc log_sink_test.cc

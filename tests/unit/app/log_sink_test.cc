@@ -48,7 +48,7 @@ struct LogSinkTest : ::testing::Test {
   CollectedOutput output;
   ManualClock clock;
   FixedWallClock wall_clock;
-  LogfmtSink sink{output, clock, wall_clock, LogLevel::kInfo};
+  ProcessLog sink{output, clock, wall_clock, LogLevel::kInfo};
   Log log{sink};
 };
 

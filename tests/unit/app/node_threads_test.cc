@@ -48,7 +48,8 @@ class RunningNode {
                                    .authentication = authentication_,
                                    .shards = shards_->port(ThreadIndex(index)),
                                    .clock = clock_,
-                                   .log = log}));
+                                   .log = log,
+                                   .net_log = log}));
       mailboxes.push_back(&shares_.back()->thread().mailbox());
     }
     shards_->connect(mailboxes, shares_.front()->thread().waker());

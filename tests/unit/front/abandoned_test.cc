@@ -61,6 +61,12 @@ TEST_P(Abandoned, session_stays_while_its_owner_can_log_in) {
   EXPECT_EQ(metric("godwit_sessions_abandoned_total"), 0);
 }
 
+// The password check has used the users of an earlier moment.
+TEST_P(Abandoned, a_user_who_is_removed_during_the_login_is_refused) {
+  removed_.names = {"new"};
+  EXPECT_EQ(answer_to_new_user(), ReasonCode::kBadUserNameOrPassword);
+}
+
 class AbandonedInCluster : public Abandoned {};
 
 // A replica of an earlier version would keep the session and differ from the others permanently.
@@ -108,7 +114,6 @@ TEST_P(Abandoned, anonymous_session_makes_way_for_a_clean_start) {
 TEST_P(Abandoned, connected_owner_is_taken_over_and_leaves_its_will_under_its_own_name) {
   TestClient& watcher = connect("watcher", ConnectSpec{});
   subscribe_to(watcher, "will");
-  removed_.names = {"old"};
   int count = 0;
   for (ConnectSpec spec : {ConnectSpec{}, persistent_v5()}) {
     for (const bool has_will : {false, true}) {
@@ -116,7 +121,9 @@ TEST_P(Abandoned, connected_owner_is_taken_over_and_leaves_its_will_under_its_ow
       if (has_will) {
         spec.will = testkit::WillSpec{.qos = mqtt::Qos::kAtLeastOnce, .delay_seconds = 600};
       }
+      removed_.names = {};
       TestClient& before = connect(id, of_user("old", spec));
+      removed_.names = {"old"};
       connect(id, of_user("new"));
       EXPECT_EQ(before.expect<mqtt::Disconnect>().reason_code, ReasonCode::kSessionTakenOver) << id;
       EXPECT_EQ(watcher.take_publishes().size(), has_will ? 1U : 0U) << id;

@@ -20,7 +20,7 @@ Report full_report() {
   report.unsettled = {raft::GroupId(2)};
   report.removal = {NodeId(2), true};
   report.zone = "east";
-  report.is_stopping = report.lacks_space = true;
+  report.is_stopping = report.lacks_space = report.needs_level = true;
   report.copied_bytes = std::uint64_t{1} << 40U;
   report.state = with_third_replaced();
   return report;

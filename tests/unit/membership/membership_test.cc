@@ -262,14 +262,17 @@ TEST_F(MembershipTest, takes_a_member_for_gone_after_long_silence_or_at_once_if_
   EXPECT_TRUE(seen_at(kSecond).is_gone);
 }
 
-TEST_F(MembershipTest, asks_for_a_removal_for_a_limited_time) {
+TEST_F(MembershipTest, asks_for_a_removal_and_a_level_for_a_limited_time) {
   start_founder(kFirst);
   node_->ask_for({NodeId(3), true}, now_);
+  node_->ask_for_level(now_);
   see(raft::ReplicaId(1), Condition::kVotes);
   EXPECT_EQ(own().removal, (Removal{NodeId(3), true}));
+  EXPECT_TRUE(own().needs_level);
   now_ += Membership::kRemovalPatience;
   see(raft::ReplicaId(1), Condition::kVotes);
   EXPECT_FALSE(own().removal);
+  EXPECT_FALSE(own().needs_level);
 }
 
 // --- the reports of this node --------------------------------------------------------------------

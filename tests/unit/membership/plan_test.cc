@@ -185,6 +185,19 @@ TEST_F(Plan, renews_no_replica_while_another_copy_of_its_group_lags) {
   EXPECT_EQ(decide().next.value().replica_on(raft::GroupId(1), NodeId(2)), raft::ReplicaId(202));
 }
 
+TEST_F(Plan, raises_the_level_once_on_request_but_not_beside_an_outdated_node) {
+  at(kSecond).needs_level = true;
+  peers_[kThird] = {Contact::kOutdated, {}};
+  EXPECT_TRUE(waits(Obstacle::kOutdated, kThird));
+  peers_[kThird] = {};
+  State next = founded();
+  next.version = 2;
+  ASSERT_EQ(decide().next, next);
+  EXPECT_EQ(next.level(), kChangesLevel);
+  state_ = next;
+  EXPECT_FALSE(decide().next);
+}
+
 // A new state would shut out a node of an earlier version.
 TEST_F(Plan, records_a_disk_that_was_unknown_only_when_all_places_report) {
   state_.nodes[1].disk = {};

@@ -117,7 +117,7 @@ TEST_F(HttpServerTest, an_unfinished_request_is_closed) {
   EXPECT_TRUE(client.receive_text_until_end().empty());
 }
 
-TEST_F(HttpServerTest, connections_beyond_the_bound_are_closed_and_others_served) {
+TEST_F(HttpServerTest, a_connection_beyond_the_bound_replaces_the_one_that_has_waited_longest) {
   start({.connections_max = 2});
   Peer first = connect();
   first.send(kGet);
@@ -125,9 +125,12 @@ TEST_F(HttpServerTest, connections_beyond_the_bound_are_closed_and_others_served
   Peer second = connect();
   second.send(kGet);
   static_cast<void>(second.receive_some());
-  EXPECT_TRUE(connect().receive_text_until_end().empty());
-  first.send(kGetAndClose);
-  EXPECT_TRUE(first.receive_text_until_end().starts_with("HTTP/1.1 200 "));
+  Peer third = connect();
+  EXPECT_TRUE(first.at_end());
+  for (Peer* one : {&second, &third}) {
+    one->send(kGetAndClose);
+    EXPECT_TRUE(one->receive_text_until_end().starts_with("HTTP/1.1 200 "));
+  }
 }
 
 TEST_F(HttpServerTest, stopping_cuts_open_connections) {

@@ -76,5 +76,11 @@ TEST(CommandCodec, survives_whatever_is_cut_or_changed) {
   }
 }
 
+TEST(CommandCodec, gives_back_a_purge) {
+  const Entry entry{from_milliseconds(1),
+                    {Purge{{SessionNumber(7), Epoch(3)}, true, QueueSequence(9), 11}, Purge{}}};
+  EXPECT_TRUE(decode_entry(encode(entry)).value().commands == entry.commands);
+}
+
 }  // namespace
 }  // namespace godwit::records

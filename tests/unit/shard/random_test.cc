@@ -72,6 +72,10 @@ class Draw {
                                      .identifier = static_cast<std::uint32_t>(below(4)),
                                      .retained_pending = one_in(3)}}}};
       case 5:
+        if (one_in(3)) {
+          return records::Purge{by, one_in(3), records::QueueSequence(below(60)),
+                                static_cast<std::uint32_t>(below(8))};
+        }
         return records::Unsubscribe{by, {filter()}};
       case 6:
         return records::Qos2Receive{

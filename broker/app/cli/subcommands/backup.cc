@@ -10,7 +10,8 @@ namespace godwit::app {
 namespace {
 
 constexpr const char* kBackupFooter =
-    "Run it on the machine of any one node, as root or as the user of that node. The backup has "
+    "Run it on the machine of any one node, as root or as the user of that node, or elsewhere with "
+    "--http and a token. The backup has "
     "all sessions, queues, retained messages and wills that were acknowledged when the command "
     "began, and the files with users and rules. It has cluster.id too, so keep it secret."
     "\n\nExit codes: 0 done, 1 the backup is not whole, 2 the command line or the configuration is "
@@ -29,9 +30,10 @@ class BackupSubcommand final : public Subcommand {
     app_.add_option("file", command_.file, "Where the backup goes; - for standard output")
         ->type_name("FILE")
         ->required();
-    add_node_flags(app_, command_.sources, command_.directory);
+    add_node_flags(app_, command_.sources, command_.directory, command_.remote);
     CLI::Option* stopped = app_.add_flag("--stopped", command_.is_stopped,
-                                         "Read the directory of a node that does not run");
+                                         "Read the directory of a node that does not run")
+                               ->excludes("--http");
     app_.add_flag("--accept-loss", command_.accept_loss,
                   "Go on although that directory may lack something that was acknowledged")
         ->needs(stopped);

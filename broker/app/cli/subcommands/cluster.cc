@@ -12,7 +12,7 @@ namespace {
 
 constexpr const char* kClusterFooter =
     "`status` works from any machine. `remove` and `rebalance` run on the machine of any node, as "
-    "root or as the user of that node."
+    "root or as the user of that node, or elsewhere with --http and a token."
     "\n\nExit codes: 0 done, 1 the node did not answer or the output could not be written, 2 the "
     "command line is wrong.";
 constexpr const char* kStatusFooter =
@@ -58,7 +58,8 @@ class ClusterSubcommand final : public Subcommand {
         ->required();
     remove_.add_flag("--to-one", remove_command_.to_one,
                      "Agree to fewer than three nodes, of which only one votes");
-    add_node_flags(remove_, remove_command_.sources, remove_command_.directory);
+    add_node_flags(remove_, remove_command_.sources, remove_command_.directory,
+                   remove_command_.remote);
 
     rebalance_.footer(kRebalanceFooter);
     CLI::Option* rate =
@@ -70,7 +71,8 @@ class ClusterSubcommand final : public Subcommand {
             ->check(CLI::Range(1U, admin::kRebalanceRateMax));
     rebalance_.add_flag("--stop", rebalance_command_.stop, "End the rebalance that is under way")
         ->excludes(rate);
-    add_node_flags(rebalance_, rebalance_command_.sources, rebalance_command_.directory);
+    add_node_flags(rebalance_, rebalance_command_.sources, rebalance_command_.directory,
+                   rebalance_command_.remote);
   }
 
   [[nodiscard]] std::optional<Command> chosen() const override {
@@ -95,12 +97,20 @@ class ClusterSubcommand final : public Subcommand {
 
 }  // namespace
 
-void add_node_flags(CLI::App& app, ConfigSources& sources, std::string& directory) {
+void add_node_flags(CLI::App& app, ConfigSources& sources, std::string& directory,
+                    RemoteNode& remote) {
   app.add_option("-c,--config", sources.file, "The configuration of the node on this machine")
       ->type_name("FILE");
   app.add_option("--directory", directory,
                  "Its storage.directory, if the configuration is not to be read")
       ->type_name("FOLDER");
+  CLI::Option* http =
+      app.add_option("--http", remote.address, "Ask the node with this http.bind instead")
+          ->type_name("HOST:PORT")
+          ->excludes("--directory");
+  app.add_option("--token-file", remote.token_file, "A file with the token for that node")
+      ->type_name("FILE")
+      ->needs(http);
 }
 
 std::unique_ptr<Subcommand> add_cluster(CLI::App& root) {

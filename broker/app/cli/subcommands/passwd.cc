@@ -1,4 +1,4 @@
-// `godwit passwd`.
+// `godwit passwd` and `godwit token`.
 
 #include <CLI/App.hpp>
 #include <CLI/Config.hpp>
@@ -46,7 +46,44 @@ class Passwd final : public Subcommand {
   PasswdCommand command_;
 };
 
+constexpr const char* kTokenFooter =
+    "Prints a new token once, and keeps only its hash in the file. An earlier token of that name "
+    "ends. Name the file in http.tokens_file of every node, and reload them. The role look may "
+    "read, steer may also change clients and messages, and all may also change users, rules and "
+    "the "
+    "cluster.\n\n"
+    "Exit codes: 0 done, 1 the token could not be printed, 2 the command line or the file is "
+    "wrong.";
+
+class TokenSubcommand final : public Subcommand {
+ public:
+  explicit TokenSubcommand(CLI::App& root)
+      : app_(*root.add_subcommand("token", "Make or remove a token for the administration")) {
+    app_.footer(kTokenFooter);
+    app_.add_option("FILE", command_.file, "The tokens file; made if need be")->required();
+    app_.add_option("NAME", command_.name, "Who uses the token; the audit lines say it")
+        ->required();
+    CLI::Option* role = app_.add_option("--role", command_.role, "What the token allows")
+                            ->type_name("look|steer|all")
+                            ->check(CLI::IsMember({"look", "steer", "all"}))
+                            ->capture_default_str();
+    app_.add_flag("--delete", command_.erase, "Remove the token")->excludes(role);
+  }
+
+  [[nodiscard]] std::optional<Command> chosen() const override {
+    return app_.parsed() ? std::optional<Command>(command_) : std::nullopt;
+  }
+
+ private:
+  CLI::App& app_;
+  TokenCommand command_;
+};
+
 }  // namespace
+
+std::unique_ptr<Subcommand> add_token(CLI::App& root) {
+  return std::make_unique<TokenSubcommand>(root);
+}
 
 std::unique_ptr<Subcommand> add_passwd(CLI::App& root) { return std::make_unique<Passwd>(root); }
 

@@ -57,10 +57,10 @@ constexpr std::array kGeneralRows = {
         .name = "http.bind",
         .type = OptionType::kAddress,
         .flag = "--http-bind",
-        .help = "Where `/metrics`, `/livez`, `/readyz`, `/version` and `/cluster` are served, "
-                "written as "
-                "`listener.tcp.bind`; `off`: nowhere. There is no login: keep it off networks that "
-                "you do not trust.",
+        .help =
+            "Where `/metrics`, `/livez`, `/readyz`, `/version`, `/cluster` and the administration "
+            "are served, written as `listener.tcp.bind`; `off`: nowhere. There is no TLS, and only "
+            "the administration has a login: keep it off networks that you do not trust.",
         .field = OPTION_FIELD(config.http.bind),
     },
     Option{
@@ -68,8 +68,17 @@ constexpr std::array kGeneralRows = {
         .type = OptionType::kInteger,
         .min = 1,
         .max = 10'000,
-        .help = "HTTP connections at the same time; more are closed at once.",
+        .help = "HTTP connections at the same time; one more closes the one that has waited "
+                "longest for its client.",
         .field = OPTION_FIELD(config.http.connections_max),
+    },
+    Option{
+        .name = "http.tokens_file",
+        .type = OptionType::kPath,
+        .reloadable = true,
+        .help = "Tokens for the administration over HTTP, written by `godwit token`. Empty: only "
+                "`godwit ctl` on the node's own machine is served.",
+        .field = OPTION_FIELD(config.http.tokens_file),
     },
     Option{
         .name = "mqtt.shared_subscriptions",
@@ -156,6 +165,15 @@ constexpr std::array kGeneralRows = {
         .flag = "--log-level",
         .help = "The least important lines that are written.",
         .field = OPTION_FIELD(config.log.level),
+    },
+    Option{
+        .name = "log.format",
+        .type = OptionType::kChoice,
+        .choices = "logfmt json",
+        .reloadable = true,
+        .help = "How a line is written: as `key=value` pairs, or as one JSON object with the same "
+                "keys.",
+        .field = OPTION_FIELD(config.log.format),
     },
 };
 

@@ -4,17 +4,72 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <ctime>
+#include <nlohmann/json.hpp>
 #include <string>
 
 namespace godwit::app {
 namespace {
 
 constexpr Duration kReportEvery = std::chrono::seconds(1);
-constexpr std::array<std::string_view, 6> kLevelNames = {"trace", "debug", "info",
-                                                         "warn",  "error", "off"};
+
+// Takes the first value off a line of format_logfmt, and undoes its escapes.
+std::string take_logfmt_value(std::string_view& line) {
+  std::string value;
+  const char end = line.starts_with('"') ? '"' : ' ';
+  std::size_t at = end == '"' ? 1 : 0;
+  for (; at < line.size() && line[at] != end; ++at) {
+    if (line.substr(at).starts_with("\\x")) {
+      unsigned char byte = 0;
+      const std::string_view digits = line.substr(at + 2, 2);
+      std::from_chars(digits.begin(), digits.end(), byte, 16);
+      value += static_cast<char>(byte);
+      at += 3;
+    } else {
+      value += line[at += line[at] == '\\' ? 1 : 0];
+    }
+  }
+  line.remove_prefix(std::min(line.size(), at + (end == '"' ? 2 : 1)));
+  return value;
+}
+
+// All values are texts. A key that comes again gets an underscore, so that none is lost.
+std::string logfmt_as_json(std::string_view line) {
+  nlohmann::ordered_json object;
+  while (!line.empty()) {
+    std::string key(line.substr(0, line.find('=')));
+    line.remove_prefix(std::min(line.size(), key.size() + 1));
+    while (object.contains(key)) {
+      key += '_';
+    }
+    object[key] = take_logfmt_value(line);
+  }
+  return object.dump(-1, ' ', /*ensure_ascii=*/true, nlohmann::json::error_handler_t::replace);
+}
 
 }  // namespace
+
+ProcessLog::ProcessLog(LogOutput& output, const Clock& clock, const WallClock& wall_clock,
+                       LogLevel level)
+    : output_(&output), clock_(&clock), wall_clock_(&wall_clock) {
+  for (Room& room : rooms_) {
+    room.log = this;
+  }
+  set_level(level);
+}
+
+void ProcessLog::set_level(LogLevel level) {
+  for (std::size_t room = 0; room < rooms_.size(); ++room) {
+    set_level(static_cast<LogRoom>(room), level);
+  }
+}
+
+void ProcessLog::set_level(LogRoom room, LogLevel level) {
+  if (room != LogRoom::kAudit) {
+    rooms_.at(static_cast<std::size_t>(room)).least = level;
+  }
+}
 
 std::string utc_text(std::chrono::system_clock::time_point time) {
   const auto since_epoch =
@@ -28,7 +83,7 @@ std::string utc_text(std::chrono::system_clock::time_point time) {
                      milliseconds);
 }
 
-void LogfmtSink::write(LogLevel level, std::string_view line, std::string_view event,
+void ProcessLog::write(LogLevel level, std::string_view line, std::string_view event,
                        bool rate_limited) {
   const Instant now = clock_->now();
   const std::lock_guard lock(mutex_);
@@ -39,13 +94,13 @@ void LogfmtSink::write(LogLevel level, std::string_view line, std::string_view e
   emit(level, line);
 }
 
-void LogfmtSink::report_suppressed() {
+void ProcessLog::report_suppressed() {
   const Instant now = clock_->now();
   const std::lock_guard lock(mutex_);
   report_suppressed_locked(now);
 }
 
-bool LogfmtSink::admit(std::string_view event, Instant now) {
+bool ProcessLog::admit(std::string_view event, Instant now) {
   auto found = buckets_.find(event);
   if (found == buckets_.end()) {
     const std::string_view name = buckets_.size() < kNamesMax ? event : "other";
@@ -65,7 +120,7 @@ bool LogfmtSink::admit(std::string_view event, Instant now) {
   return false;
 }
 
-void LogfmtSink::report_suppressed_locked(Instant now) {
+void ProcessLog::report_suppressed_locked(Instant now) {
   if (now < next_report_) {
     return;
   }
@@ -93,10 +148,10 @@ void LogfmtSink::report_suppressed_locked(Instant now) {
   }
 }
 
-void LogfmtSink::emit(LogLevel level, std::string_view line) {
-  const std::string text = fmt::format("time={} level={} {}\n", utc_text(wall_clock_->now()),
-                                       kLevelNames.at(static_cast<std::size_t>(level)), line);
-  if (!output_->write_line(text)) {
+void ProcessLog::emit(LogLevel level, std::string_view line) {
+  const std::string text = fmt::format("time={} level={} {}", utc_text(wall_clock_->now()),
+                                       kLogLevelNames.at(static_cast<std::size_t>(level)), line);
+  if (!output_->write_line((format_ == LogFormat::kJson ? logfmt_as_json(text) : text) + '\n')) {
     ++lost_;
   }
 }

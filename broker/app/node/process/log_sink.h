@@ -1,4 +1,5 @@
-// The log of the process: one logfmt line per event, with time (UTC, milliseconds) and level.
+// The log of the process: one line per event, with time (UTC, milliseconds) and level. A line is
+// logfmt, or a JSON object with the same keys. Each room writes to a sink with a level of its own.
 //
 //   time=2026-01-31T12:00:00.123Z level=info event=ready version=0.1.0
 //
@@ -8,6 +9,7 @@
 // Thread: any.
 #pragma once
 
+#include <array>
 #include <atomic>
 #include <cstdint>
 #include <functional>
@@ -18,12 +20,30 @@
 
 #include "base/telemetry/log.h"
 #include "base/time.h"
+#include "broker/app/config/config.h"
 #include "broker/app/node/process/log_output.h"
 #include "broker/app/system/clocks.h"
 
 namespace godwit::app {
 
-class LogfmtSink final : public LogSink {
+// The order is that of admin::kLogRooms. The audit has no name there, and keeps the level info.
+enum class LogRoom : std::uint8_t {
+  kApp,
+  kAccess,
+  kAdmin,
+  kFront,
+  kNet,
+  kPeer,
+  kShards,
+  kStorage,
+  kAudit
+};
+
+inline constexpr std::array<std::string_view, 6> kLogLevelNames{"trace", "debug", "info",
+                                                                "warn",  "error", "off"};
+
+// As a sink, this is the room kApp.
+class ProcessLog final : public LogSink {
  public:
   static constexpr std::int64_t kRatePerSecond = 10;
   static constexpr std::int64_t kBurst = 50;
@@ -31,18 +51,30 @@ class LogfmtSink final : public LogSink {
   static constexpr std::size_t kNamesMax = 1024;
 
   // `output` and both clocks outlive the sink.
-  LogfmtSink(LogOutput& output, const Clock& clock, const WallClock& wall_clock, LogLevel level)
-      : output_(&output), clock_(&clock), wall_clock_(&wall_clock), level_(level) {}
+  ProcessLog(LogOutput& output, const Clock& clock, const WallClock& wall_clock, LogLevel level);
 
   void write(LogLevel level, std::string_view line, std::string_view event,
              bool rate_limited) override;
-  [[nodiscard]] LogLevel level() const override { return level_.load(std::memory_order_relaxed); }
-  void set_level(LogLevel level) { level_.store(level, std::memory_order_relaxed); }
+  [[nodiscard]] LogLevel level() const override { return rooms_.front().level(); }
+  [[nodiscard]] LogSink& of(LogRoom room) { return rooms_.at(static_cast<std::size_t>(room)); }
+  // Sets the level of all rooms, or of one.
+  void set_level(LogLevel level);
+  void set_level(LogRoom room, LogLevel level);
+  void set_format(LogFormat format) { format_ = format; }
 
   // Reports suppressed lines if a second has passed. It runs once a second and in every `write`.
   void report_suppressed();
 
  private:
+  struct Room final : LogSink {
+    void write(LogLevel its_level, std::string_view line, std::string_view event,
+               bool rate_limited) override {
+      log->write(its_level, line, event, rate_limited);
+    }
+    [[nodiscard]] LogLevel level() const override { return least.load(std::memory_order_relaxed); }
+    ProcessLog* log = nullptr;
+    std::atomic<LogLevel> least = LogLevel::kInfo;
+  };
   // Each event name has one token bucket.
   struct Bucket {
     Instant counted_until;
@@ -57,7 +89,8 @@ class LogfmtSink final : public LogSink {
   LogOutput* const output_;
   const Clock* const clock_;
   const WallClock* const wall_clock_;
-  std::atomic<LogLevel> level_;
+  std::array<Room, static_cast<std::size_t>(LogRoom::kAudit) + 1> rooms_;
+  std::atomic<LogFormat> format_ = LogFormat::kLogfmt;
 
   // A line is written under the lock: lines stay whole, and the wait for the output is bounded.
   std::mutex mutex_;

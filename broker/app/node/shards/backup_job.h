@@ -1,6 +1,6 @@
 // The BackupJob makes the backups of a running node, one at a time (docs/internals/backup.md). Its
 // thread reads a snapshot of the store at the lowest priority. `godwit backup` fetches the bytes
-// over the control socket, and the thread waits while they are not fetched.
+// through the administration, and the thread waits while they are not fetched.
 //
 // The node owns it. The service thread calls the functions of admin::Backups.
 #pragma once

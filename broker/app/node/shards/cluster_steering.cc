@@ -40,6 +40,15 @@ ClusterSteering::ClusterSteering(ClusterConfig config, Needs needs)
   }
 }
 
+bool ClusterSteering::raise_level() {
+  const auto known = needs_.view.snapshot();
+  if (known->state && known->state->level() >= membership::kChangesLevel) {
+    return true;
+  }
+  needs_.view.ask_for_level();
+  return false;
+}
+
 // --- removals ------------------------------------------------------------------------------------
 
 Result<std::string> ClusterSteering::remove(std::string_view name, bool to_one) {

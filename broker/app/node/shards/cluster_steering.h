@@ -35,6 +35,7 @@ class ClusterSteering final : public admin::Steering {
 
   [[nodiscard]] Result<std::string> remove(std::string_view name, bool to_one) override;
   [[nodiscard]] Result<void> rebalance(std::optional<std::uint32_t> rate) override;
+  [[nodiscard]] bool raise_level() override;
 
   // Call it ten times a second. `is_ready` says whether this node takes clients.
   void look(bool is_ready);

@@ -178,6 +178,9 @@ std::optional<membership::Report> ClusterView::exchange(shard_server::ShardServe
   if (const auto removal = std::exchange(removal_, std::nullopt)) {
     members.ask_for(*removal);
   }
+  if (needs_level_.exchange(false)) {
+    members.ask_for_level();
+  }
   return snapshot->peers.at(own.self().address).report;
 }
 

@@ -59,6 +59,7 @@ class ClusterView {
   // Returns the client address of the node that should get the clients if this one stops, or "".
   [[nodiscard]] std::string successor() const;
   void ask_for(const membership::Removal& removal);
+  void ask_for_level() { needs_level_ = true; }
   // The other nodes learn this by gossip.
   void set_rebalancing(records::Rebalancing rebalancing);
   // Sets the number of clients connected to this node. The other nodes learn it by gossip.
@@ -78,6 +79,7 @@ class ClusterView {
   std::atomic<bool> lacks_space_ = false;
   std::atomic<bool> is_full_ = false;
   std::atomic<bool> others_have_space_;
+  std::atomic<bool> needs_level_ = false;
   Instant next_ = Instant::min();  // Used only by the shard server's thread.
 
   mutable std::mutex mutex_;  // Guards the following fields.

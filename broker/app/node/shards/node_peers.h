@@ -58,6 +58,7 @@ class NodePeers {
   void renew(const peer::Tls& certificate) { peers_->renew(certificate); }
 
   // Thread: any.
+  [[nodiscard]] transport::Calls& calls() { return transport_.calls(); }
   [[nodiscard]] bool announce_delay(bool is_late) { return transport_.announce_delay(is_late); }
 
   // --- calls on the shard server's thread --------------------------------------------------------

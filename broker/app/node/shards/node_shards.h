@@ -14,6 +14,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string_view>
@@ -53,8 +54,9 @@ class NodeShards final : private CommitReceiver,
   void connect(std::vector<net::IoMailbox*> mailboxes, Waker& waker);
   // Call this before `start`. `logins` outlives the I/O threads.
   void use(const access::Logins& logins) { shard_server_.use(&logins); }
-  // Replaces the access rules. Call this after `connect`. Thread: any.
-  void set_policy(const access::Policy& policy) { inbox_->post_always(policy); }
+  // Runs `call` on the shard server's thread, between two turns. Thread: any, after `connect`.
+  using Call = std::function<void(shard_server::ShardServer&)>;
+  void post(Call call) { inbox_->post_always(std::move(call)); }
   // Gives a front the subscriptions of persistent sessions and the retained messages. Call this
   // before the front has clients.
   void introduce(front::Front& front);
@@ -98,7 +100,7 @@ class NodeShards final : private CommitReceiver,
   // A front sends this when it has no more requests.
   struct Goodbye {};
   using InboxItem = std::variant<records::ShardMail, std::vector<shard_server::Finished>,
-                                 std::vector<transport::PeerEvent>, access::Policy, Goodbye>;
+                                 std::vector<transport::PeerEvent>, Call, Goodbye>;
   using Inbox = Mailbox<InboxItem>;
 
   NodeShards(ShardStore& store, const Config& config, const Log& log);

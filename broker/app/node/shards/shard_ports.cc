@@ -113,8 +113,8 @@ class NodeShards::Here final : public front::ShardPort {
         }
       } else if (auto* events = std::get_if<std::vector<transport::PeerEvent>>(&item)) {
         take_events(*events);
-      } else if (const auto* policy = std::get_if<access::Policy>(&item)) {
-        shards_.shard_server_.set_policy(*policy);
+      } else if (const auto* call = std::get_if<Call>(&item)) {
+        (*call)(shards_.shard_server_);
       } else {
         ++said_goodbye_;
       }

@@ -33,6 +33,7 @@
 #include "broker/records/group_list.h"
 #include "broker/routing/shared_group.h"
 #include "broker/routing/topic_index.h"
+#include "broker/session/facts.h"
 
 namespace godwit::front {
 
@@ -87,6 +88,14 @@ class SharedGroups {
   void claim_refused(std::uint64_t claim, Instant now);
 
   [[nodiscard]] std::size_t size() const { return by_id_.size(); }
+  // Counts the group's messages that wait in this front's memory.
+  [[nodiscard]] session::QueueFacts waiting_in(std::uint64_t id) {
+    const Group* group = find(id);
+    return group == nullptr
+               ? session::QueueFacts()
+               : session::QueueFacts{.messages = group->queue.size() + group->aside.size(),
+                                     .bytes = group->queue_bytes};
+  }
 
  private:
   static constexpr std::uint32_t kGroupBit = 0x8000'0000U;

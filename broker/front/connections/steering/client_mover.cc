@@ -1,4 +1,4 @@
-#include "broker/front/connections/client_mover.h"
+#include "broker/front/connections/steering/client_mover.h"
 
 #include <array>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "broker/app/node/current_logins.h"
+#include "broker/app/node/admin/current_logins.h"
 
 #include <utility>
 

@@ -1,4 +1,4 @@
-#include "broker/shard/change_mode.h"
+#include "broker/shard/maintenance/change_mode.h"
 
 #include "broker/session/session_key.h"
 

@@ -23,7 +23,7 @@ class CurrentLogins final : public access::Logins {
 
  private:
   const access::CertificateNames certificates_;
-  // A mutex is cheap enough here, because queries are rare.
+  // A mutex is cheap enough here, because a query comes with a login.
   mutable std::mutex mutex_;
   std::shared_ptr<const access::Authenticators> authenticators_;  // Guarded by mutex_.
 };

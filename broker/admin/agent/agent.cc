@@ -1,0 +1,202 @@
+#include "broker/admin/agent/agent.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/admin/agent/scans.h"
+#include "broker/front/connections/steering/directory.h"
+#include "broker/front/connections/steering/steering.h"
+#include "broker/front/packets/operator_publishes.h"
+
+namespace godwit::admin {
+namespace {
+
+// A node has this long to apply a record that a majority has stored.
+constexpr Duration kRecordTime = std::chrono::seconds(2);
+
+bool is_filter_or_empty(std::string_view text) {
+  return text.empty() || !mqtt::TopicFilter::check(text, {.topic_levels_max = UINT16_MAX});
+}
+
+}  // namespace
+
+void Agent::take(std::string question, const Host::Reply& reply) {
+  if (!workers_.post([this, its = std::move(question), reply] { reply(answer(its)); })) {
+    reply(std::nullopt);
+  }
+}
+
+template <class Question, class... Others>
+Outcome<std::string> Agent::dispatch(const Envelope& question) {
+  if (question.name != Fields<Question>::kName) {
+    if constexpr (sizeof...(Others) > 0) {
+      return dispatch<Others...>(question);
+    }
+    return problem(kUnavailable, "The node runs a version that does not know this request.");
+  }
+  const auto parsed = parse_as<Question>(question.body);
+  if (!parsed) {
+    return problem(kInvalid, "The node cannot read the request.");
+  }
+  const auto reply = reply_to(*parsed);
+  if (!reply) {
+    return fail(reply.error());
+  }
+  return text_of(json_of(*reply));
+}
+
+std::string Agent::answer(std::string_view question) {
+  auto body =
+      dispatch<LookQuestion, SteerQuestion, ConnectionsQuestion, BacklogsQuestion, TraceStart,
+               TraceRead, StatusQuestion, RecordQuestion, ConfigurationQuestion, ReloadQuestion,
+               LogLevelsQuestion>(parse_as<Envelope>(question).value_or(Envelope()));
+  return text_of(json_of(body ? Envelope{.body = *std::move(body)}
+                              : Envelope{std::string(body.error().kind.name), body.error().detail,
+                                         body.error().kind.status}));
+}
+
+void Agent::look() {
+  traces_.look();
+  status_.look();
+}
+
+void Agent::stop() {
+  visits_.stop();
+  workers_.stop();
+}
+
+std::string Agent::own_name() const {
+  const std::vector<Member> members = host_.members();
+  return std::ranges::find_if(members, &Member::is_self)->name;
+}
+
+// --- clients -------------------------------------------------------------------------------------
+
+Outcome<LookReply> Agent::reply_to(const LookQuestion& question) {
+  const std::shared_ptr<const AccessState> access = host_.access();
+  LookReply reply;
+  const auto visited = visits_.fronts([&](front::Front& front, front::Turn& turn) {
+    front::Directory& directory = front.directory(turn);
+    keep_later(reply.closed, directory.last_closing(question.client_id));
+    keep_later(reply.refused, directory.last_refusal(question.client_id));
+    if (const session::SessionView* view = directory.find(question.client_id)) {
+      reply.connection = view->connection();
+      reply.in_front = look_at(*view, question, *access->policy);
+      reply.is_over_budget = front.operator_publishes(turn).is_over_budget();
+    }
+  });
+  return after(visited, reply);
+}
+
+Outcome<SteerReply> Agent::reply_to(const SteerQuestion& question) {
+  using Act = front::Steering::Act;
+  const auto act = static_cast<Act>(question.act);
+  if (act > Act::kUnsubscribe || !is_filter_or_empty(question.filter) ||
+      (act == Act::kUnsubscribe) == question.filter.empty()) {
+    return problem(kInvalid, "The node does not know this act.");
+  }
+  const front::Steering::Order order{act, question.client_id,
+                                     records::SessionNumber(question.session),
+                                     mqtt::TopicFilter::from_checked(question.filter)};
+  SteerReply reply;
+  const auto visited = visits_.fronts([&](front::Front& front, front::Turn& turn) {
+    reply.effect =
+        std::max(reply.effect, static_cast<std::uint8_t>(front.steering(turn).carry_out(order)));
+  });
+  return after(visited, reply);
+}
+
+Outcome<ConnectionsReply> Agent::reply_to(const ConnectionsQuestion& question) {
+  ConnectionsReply reply;
+  PageRoom room(question.limit);
+  Scan scan{.where = Scan::Where::kFronts, .from = question.from, .room = &room};
+  const auto next = run_scan(host_, visits_, scan, [&](const session::SessionView& view) {
+    if (!is_selected(view, question.selection)) {
+      return 0;
+    }
+    reply.items.push_back(view.connection().value());
+    room.take(view.client_id().size() + view.user().size());
+    return 1;
+  });
+  if (!next) {
+    return fail(next.error());
+  }
+  reply.next = *next;
+  return reply;
+}
+
+Outcome<BacklogsReply> Agent::reply_to(const BacklogsQuestion& question) {
+  auto items = largest_backlogs(host_, visits_, Scan::Where::kFronts, question);
+  if (!items) {
+    return fail(items.error());
+  }
+  return BacklogsReply{*std::move(items)};
+}
+
+// --- traces --------------------------------------------------------------------------------------
+
+Outcome<Nothing> Agent::reply_to(const TraceStart& question) {
+  if (!is_filter_or_empty(question.filter)) {
+    return problem(kInvalid, "The filter is not valid.");
+  }
+  Nothing reply;
+  if (const auto begun = traces_.start(question, question.shards_at == own_name()); !begun) {
+    return fail(begun.error());
+  }
+  // Each thread takes its calls in order, so the trace runs when these have returned.
+  const auto visited = visits_.fronts([](front::Front& /*front*/, front::Turn& /*turn*/) {});
+  return after(visited ? visits_.part(0, [](session::SessionDirectory& /*shard*/) {}) : visited,
+               reply);
+}
+
+Outcome<TraceReply> Agent::reply_to(const TraceRead& question) {
+  const auto own = std::ranges::find(question.from, own_name(), &TraceCursor::node);
+  return traces_.read(question.id, own == question.from.end() ? 0 : own->next, question.ends_it);
+}
+
+// --- the node ------------------------------------------------------------------------------------
+
+Outcome<NodeFacts> Agent::reply_to(const StatusQuestion& /*question*/) {
+  NodeFacts reply;
+  return after(visits_.service([&] { reply = status_.facts(); }), reply);
+}
+
+Outcome<Nothing> Agent::reply_to(const RecordQuestion& question) {
+  const auto is_in_force = [&] {
+    const std::shared_ptr<const AccessState> access = host_.access();
+    const StoredAccess::Entry* entry = access->stored.find(question.key);
+    return (entry != nullptr ? StoredAccess::value_of(entry->record) : "") == question.value;
+  };
+  for (const Instant until = host_.now() + kRecordTime; !is_in_force();) {
+    if (!visits_.pause(until)) {
+      return problem(kUnavailable,
+                     "The node is behind, and applies the change when it catches up.");
+    }
+  }
+  // The fronts have the new rules and bans when they have taken these calls.
+  Nothing reply;
+  return after(visits_.fronts([](front::Front& /*front*/, front::Turn& /*turn*/) {}), reply);
+}
+
+Outcome<ConfigurationReply> Agent::reply_to(const ConfigurationQuestion& /*question*/) {
+  ConfigurationReply reply;
+  return after(visits_.service([&] { reply.toml = host_.configuration(); }), reply);
+}
+
+Outcome<ReloadFacts> Agent::reply_to(const ReloadQuestion& /*question*/) {
+  ReloadFacts reply;
+  return after(visits_.service([&] { reply = host_.reload(); }), reply);
+}
+
+Outcome<LogLevelsReply> Agent::reply_to(const LogLevelsQuestion& question) {
+  LogLevelsReply reply;
+  const auto visited = visits_.service([&] {
+    if (question.change) {
+      host_.set_log_level(question.change->room, question.change->level);
+    }
+    reply.levels = host_.log_levels();
+  });
+  return after(visited, reply);
+}
+
+}  // namespace godwit::admin

@@ -1,0 +1,75 @@
+// The Agent answers the questions about its node (questions.h). It never waits for another node's
+// agent, so nodes that ask each other at the same time cannot block each other.
+//
+// The application owns it. Each function says which thread may call it.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "broker/admin/agent/host.h"
+#include "broker/admin/agent/node_status.h"
+#include "broker/admin/agent/trace_logs.h"
+#include "broker/admin/agent/visits.h"
+#include "broker/admin/workers.h"
+
+namespace godwit::admin {
+
+// A question and its answer each travel in one of these, with `body` as JSON.
+struct Envelope {
+  std::string name;     // This names the type of a question, or the kind of a problem.
+  std::string body;     // The answer to a question that has failed has its detail here.
+  unsigned status = 0;  // It is not 0 if the question has failed.
+};
+GODWIT_FIELDS(Envelope, name, body, status);
+
+class Agent {
+ public:
+  explicit Agent(Host& host) : host_(host), visits_(host), traces_(host), status_(host) {}
+
+  // Takes the question of another node, and does not block. Thread: any.
+  void take(std::string question, const Host::Reply& reply);
+  // Returns the answer. Only threads that may block call it.
+  [[nodiscard]] std::string answer(std::string_view question);
+  // The service thread calls it once a second.
+  void look();
+  // Returns when no question is being answered. The threads of the node must still run.
+  void stop();
+
+  [[nodiscard]] Host& host() { return host_; }
+  [[nodiscard]] Visits& visits() { return visits_; }
+  [[nodiscard]] std::string own_name() const;
+
+ private:
+  template <class Question, class... Others>
+  [[nodiscard]] Outcome<std::string> dispatch(const Envelope& question);
+
+  [[nodiscard]] Outcome<LookReply> reply_to(const LookQuestion& question);
+  [[nodiscard]] Outcome<SteerReply> reply_to(const SteerQuestion& question);
+  [[nodiscard]] Outcome<ConnectionsReply> reply_to(const ConnectionsQuestion& question);
+  [[nodiscard]] Outcome<BacklogsReply> reply_to(const BacklogsQuestion& question);
+  [[nodiscard]] Outcome<Nothing> reply_to(const TraceStart& question);
+  [[nodiscard]] Outcome<TraceReply> reply_to(const TraceRead& question);
+  [[nodiscard]] Outcome<NodeFacts> reply_to(const StatusQuestion& question);
+  [[nodiscard]] Outcome<Nothing> reply_to(const RecordQuestion& question);
+  [[nodiscard]] Outcome<ConfigurationReply> reply_to(const ConfigurationQuestion& question);
+  [[nodiscard]] Outcome<ReloadFacts> reply_to(const ReloadQuestion& question);
+  [[nodiscard]] Outcome<LogLevelsReply> reply_to(const LogLevelsQuestion& question);
+
+  Host& host_;
+  Visits visits_;
+  TraceLogs traces_;
+  NodeStatus status_;
+  Workers workers_{"admin-agent"};
+};
+
+// Returns `value` if the visit that has filled it in took place.
+template <class T>
+[[nodiscard]] Outcome<T> after(const Outcome<void>& visit, T& value) {
+  if (!visit) {
+    return fail(visit.error());
+  }
+  return std::move(value);
+}
+
+}  // namespace godwit::admin

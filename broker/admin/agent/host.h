@@ -1,0 +1,111 @@
+// The administration reaches its node through this port. The application implements it.
+//
+// Any thread may call a function, unless its comment says otherwise. None of those blocks.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/encoding/siphash.h"
+#include "broker/admin/agent/stored_access.h"
+#include "broker/admin/control.h"
+#include "broker/admin/operations.h"
+#include "broker/front/front.h"
+#include "broker/shard/shard.h"
+
+namespace godwit::admin {
+
+inline constexpr std::string_view kAloneName = "local";
+
+struct Member {
+  NodeId id;
+  std::string name;  // This is its address in the cluster, or kAloneName.
+  bool is_self = false;
+  bool is_earlier = false;  // It was last seen with a version without administration.
+};
+
+struct ShardFacts {
+  std::uint16_t shard = 0;
+  std::optional<std::string> leader;
+  std::uint64_t term = 0;
+  std::uint64_t applied = 0;  // This is the last entry that the replica here has applied.
+  std::vector<std::string> voters;
+  std::uint64_t sessions = 0;
+  std::uint64_t queued_messages = 0;
+  std::uint64_t queued_bytes = 0;
+};
+
+struct ReloadFacts {
+  bool applied = false;
+  std::vector<std::string> changed;
+  std::vector<std::string> need_restart;
+  std::vector<std::string> problems;
+};
+
+inline constexpr std::string_view kLogRooms = "app access admin front net peer shards storage";
+
+struct LogLevelFacts {
+  std::string room;
+  std::string level;
+};
+
+// These facts do not change while the process runs.
+struct HostShape {
+  std::uint16_t front_count = 1;
+  std::uint16_t shard_count = 1;
+  bool is_clustered = false;
+  HashKey placement_key;
+  std::uint64_t process = 0;  // This number is chosen at random.
+  Instant started;
+};
+
+class Host {
+ public:
+  virtual ~Host() = default;
+
+  [[nodiscard]] virtual const HostShape& shape() const = 0;
+  [[nodiscard]] virtual Instant now() const = 0;
+  [[nodiscard]] virtual std::uint64_t milliseconds_since_1970() const = 0;
+  [[nodiscard]] virtual std::uint64_t random() = 0;
+  // Returns the sum of all rows of a metric.
+  [[nodiscard]] virtual std::uint64_t metric(std::string_view name) const = 0;
+  [[nodiscard]] virtual std::shared_ptr<const AccessState> access() const = 0;
+  // This one blocks for some 20 ms.
+  [[nodiscard]] virtual Result<std::string> hash(std::string_view password, bool for_scram) = 0;
+
+  // Returns all members, sorted by name. This node is always among them.
+  [[nodiscard]] virtual std::vector<Member> members() const = 0;
+  // `reply` is called once on any thread, with nothing if no answer will come.
+  using Reply = std::function<void(std::optional<std::string>)>;
+  virtual void call(NodeId to, const std::string& question, Reply reply) = 0;
+
+  // These run a function on the thread that owns its arguments. A thread that has ended drops it.
+  virtual void on_front(ThreadIndex thread,
+                        std::function<void(front::Front&, front::Turn&)> call) = 0;
+  virtual void on_shard(ShardId shard,
+                        std::function<void(shard::Shard&, records::ShardTime now)> call) = 0;
+  virtual void on_service(std::function<void()> call) = 0;
+  virtual void describe_shards(std::function<void(std::vector<ShardFacts>)> take) = 0;
+  // Sends a command to the shard's leader, unless there is none by `until`. No reply comes.
+  virtual void request(ShardId shard, records::Command command, Instant until) = 0;
+  virtual void trace_shards(std::shared_ptr<const session::Traces> traces) = 0;
+
+  // --- only on the service thread ----------------------------------------------------------------
+
+  [[nodiscard]] virtual const Operations& operations() const = 0;
+  [[nodiscard]] virtual Steering* steering() = 0;  // It is null on a node that is alone.
+  [[nodiscard]] virtual Backups* backups() = 0;    // It is null without a disk.
+  [[nodiscard]] virtual ReloadFacts reload() = 0;
+  // Returns the running configuration as TOML, without secrets.
+  [[nodiscard]] virtual std::string configuration() const = 0;
+  [[nodiscard]] virtual std::vector<LogLevelFacts> log_levels() const = 0;
+  // `room` is a word of kLogRooms, or "all".
+  virtual void set_log_level(std::string_view room, std::string_view level) = 0;
+};
+
+}  // namespace godwit::admin

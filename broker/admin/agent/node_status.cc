@@ -1,0 +1,87 @@
+#include "broker/admin/agent/node_status.h"
+
+#include <algorithm>
+#include <array>
+
+#include "broker/admin/process_metrics.h"
+
+namespace godwit::admin {
+namespace {
+
+constexpr Duration kDroppingTime = std::chrono::minutes(1);
+constexpr std::uint64_t kCertificateSecondsMin = std::uint64_t{14} * 86'400;
+
+// Each of these alarms is in force while its metric is not 0.
+struct MetricAlarm {
+  std::string_view metric;
+  const char* name;
+  const char* detail;
+};
+constexpr std::array kMetricAlarms{
+    MetricAlarm{"godwit_store_space_low", "disk_space_low",
+                "Publishes at QoS 1 and 2 are refused. Enlarge the disk, or clear long queues."},
+    MetricAlarm{"godwit_store_old_copy", "store_is_old_copy",
+                "The store lacks what this node had acknowledged. Give it an empty directory."},
+    MetricAlarm{"godwit_config_reload_failed", "reload_failed",
+                "The earlier configuration is in use. A reload names the problems."},
+    MetricAlarm{"godwit_peers_refusing", "node_refused",
+                "Another node refuses this one. The log says why."},
+    MetricAlarm{"godwit_lanes_lost_total", "lane_lost",
+                "A shard takes no publishes of this process any more. Restart the node."},
+};
+
+}  // namespace
+
+void NodeStatus::look() {
+  const std::uint64_t dropped = host_.metric("godwit_messages_dropped_total");
+  if (std::exchange(dropped_, dropped) != dropped) {
+    dropping_until_ = host_.now() + kDroppingTime;
+  }
+}
+
+std::vector<AlarmFacts> NodeStatus::alarms() const {
+  std::vector<AlarmFacts> all;
+  const auto* why =
+      std::ranges::find(kNotReady, host_.operations().readiness(), &NotReady::readiness);
+  if (why != kNotReady.end()) {
+    all.push_back({"not_ready", {}, "The node takes no clients: " + std::string(why->text) + '.'});
+  }
+  for (const MetricAlarm& alarm : kMetricAlarms) {
+    if (host_.metric(alarm.metric) != 0) {
+      all.push_back({alarm.name, {}, alarm.detail});
+    }
+  }
+  if (const auto wait = host_.operations().cluster().wait) {
+    all.push_back({"cluster_waits", {}, wait->detail});
+  }
+  const std::uint64_t expiry = host_.metric("godwit_tls_certificate_expiry_timestamp_seconds");
+  if (expiry != 0 && expiry < host_.milliseconds_since_1970() / 1'000 + kCertificateSecondsMin) {
+    all.push_back({"certificate_expires", {}, "A certificate ends within 14 days. Renew it."});
+  }
+  if (host_.now() < dropping_until_) {
+    all.push_back({"messages_dropped",
+                   {},
+                   "Messages were dropped in the last minute. A trace says for whom, and why."});
+  }
+  return all;
+}
+
+NodeFacts NodeStatus::facts() const {
+  return {.version = host_.operations().version().version,
+          .ready = host_.operations().readiness() == Readiness::kReady,
+          .uptime_seconds = session::whole_seconds(host_.now() - host_.shape().started),
+          .connections = host_.metric("godwit_connections"),
+          .sessions = host_.metric("godwit_sessions"),
+          .subscriptions = host_.metric("godwit_subscriptions"),
+          .queued_messages = host_.metric("godwit_queue_messages"),
+          .retained_messages = host_.metric("godwit_retained_messages"),
+          .received = host_.metric("godwit_publish_received_total"),
+          .sent = host_.metric("godwit_publish_sent_total"),
+          .dropped = host_.metric("godwit_messages_dropped_total"),
+          .refused = host_.metric("godwit_publish_refused_total"),
+          .shards_led = host_.metric("godwit_shards_led"),
+          .memory_bytes = read_process_metrics().resident_memory_bytes,
+          .alarms = alarms()};
+}
+
+}  // namespace godwit::admin

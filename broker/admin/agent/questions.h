@@ -1,0 +1,271 @@
+// These are the questions that one node asks another for an operator, and their replies. They
+// travel as JSON, so a later version may add fields and questions. A node asks itself in the same
+// way.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "broker/admin/agent/host.h"
+#include "broker/admin/json.h"
+#include "broker/session/facts.h"
+
+namespace godwit::admin {
+
+GODWIT_FIELDS(session::MessageFacts, topic, qos, retain, payload_bytes, payload, encoding,
+              truncated, expires_in_seconds);
+GODWIT_FIELDS(session::SubscriptionFacts, filter, qos, no_local, retain_as_published, identifier);
+GODWIT_FIELDS(session::QueueFacts, messages, bytes, messages_max, bytes_max, in_flight,
+              in_flight_max, sends_at_once, dropped);
+GODWIT_FIELDS(session::SessionFacts, client_id, user, connected, node, shard,
+              expiry_interval_seconds, absent_seconds, expires_in_seconds, subscriptions, queue);
+GODWIT_FIELDS(session::ConnectionFacts, client_id, user, node, address, protocol, connected_seconds,
+              idle_seconds, keep_alive_seconds, session_expiry_seconds, subscriptions, unsent_bytes,
+              unsent_bytes_max, maximum_packet_size, input_waits_for);
+GODWIT_FIELDS(session::ClosingFacts, node, address, by, reason, detail, milliseconds_ago);
+GODWIT_FIELDS(session::WillFacts, message, delay_seconds);
+GODWIT_FIELDS(session::QueuedFacts, state, packet_id, message);
+GODWIT_FIELDS(ShardFacts, shard, leader, term, applied, voters, sessions, queued_messages,
+              queued_bytes);
+GODWIT_FIELDS(ReloadFacts, applied, changed, need_restart, problems);
+GODWIT_FIELDS(LogLevelFacts, room, level);
+
+struct Nothing {
+  bool ok = true;
+};
+GODWIT_FIELDS(Nothing, ok);
+
+// --- one client ----------------------------------------------------------------------------------
+
+// This is what a front or a shard has of a session.
+struct Holding {
+  session::SessionFacts session;
+  bool holds_state = false;
+  std::optional<session::WillFacts> will;
+  std::vector<session::SubscriptionFacts> subscriptions;
+  std::optional<std::string> more_after;  // Further subscriptions follow this filter.
+  std::vector<session::QueuedFacts> messages;
+  // The rules of this node say whether the client may see the topic of the question.
+  bool may_see = true;
+  std::optional<std::string> rule;
+};
+GODWIT_FIELDS(Holding, session, holds_state, will, subscriptions, more_after, messages, may_see,
+              rule);
+
+struct LookReply {
+  std::optional<session::ConnectionFacts> connection;
+  std::optional<Holding> in_front;
+  std::optional<session::ClosingFacts> closed;
+  std::optional<session::ClosingFacts> refused;
+  bool is_over_budget = false;
+};
+GODWIT_FIELDS(LookReply, connection, in_front, closed, refused, is_over_budget);
+
+struct LookQuestion {
+  using Reply = LookReply;
+  std::string client_id;
+  std::string topic;  // If it is not empty, only matching subscriptions are listed.
+  std::string after;  // Only subscriptions behind this filter are listed.
+  std::uint32_t subscriptions_max = 0;
+  std::uint32_t messages_max = 0;
+  std::uint32_t payload_bytes_max = 0;
+};
+GODWIT_FIELDS(LookQuestion, client_id, topic, after, subscriptions_max, messages_max,
+              payload_bytes_max);
+
+// The numbers are those of front::Steering.
+struct SteerReply {
+  std::uint8_t effect = 0;
+};
+GODWIT_FIELDS(SteerReply, effect);
+
+struct SteerQuestion {
+  using Reply = SteerReply;
+  std::uint8_t act = 0;
+  std::string client_id;
+  std::uint64_t session = 0;
+  std::string filter;
+};
+GODWIT_FIELDS(SteerQuestion, act, client_id, session, filter);
+
+// --- lists ---------------------------------------------------------------------------------------
+
+// A scan continues at this slot of this part (Visits::part).
+struct Position {
+  std::uint64_t process = 0;  // Slots mean nothing to another process. 0 means the start.
+  std::uint32_t part = 0;
+  std::uint32_t slot = 0;
+};
+GODWIT_FIELDS(Position, process, part, slot);
+
+// A session has to fit every text that is not empty.
+struct Selection {
+  std::string search;  // The client id contains this text.
+  std::string user;
+  std::string host;
+};
+GODWIT_FIELDS(Selection, search, user, host);
+
+struct ConnectionsReply {
+  std::vector<session::ConnectionFacts> items;
+  std::optional<Position> next;
+};
+GODWIT_FIELDS(ConnectionsReply, items, next);
+
+struct ConnectionsQuestion {
+  using Reply = ConnectionsReply;
+  Selection selection;
+  Position from;
+  std::uint32_t limit = 0;
+};
+GODWIT_FIELDS(ConnectionsQuestion, selection, from, limit);
+
+struct BacklogFacts {
+  std::string client_id;
+  bool connected = false;
+  std::uint64_t messages = 0;
+  std::uint64_t bytes = 0;
+  std::uint64_t unsent_bytes = 0;
+  std::optional<std::uint64_t> dropped;
+};
+GODWIT_FIELDS(BacklogFacts, client_id, connected, messages, bytes, unsent_bytes, dropped);
+
+struct BacklogsReply {
+  std::vector<BacklogFacts> items;
+};
+GODWIT_FIELDS(BacklogsReply, items);
+
+// Asks for the largest backlogs in the fronts.
+struct BacklogsQuestion {
+  using Reply = BacklogsReply;
+  std::uint32_t limit = 0;
+  bool of_connected = false;  // Only connected clients count, and their unsent bytes too.
+};
+GODWIT_FIELDS(BacklogsQuestion, limit, of_connected);
+
+// --- traces --------------------------------------------------------------------------------------
+
+struct TraceStart {
+  using Reply = Nothing;
+  std::string id;
+  std::string client_id;
+  std::string filter;
+  std::string host;
+  std::uint32_t seconds = 0;
+  std::uint32_t per_second = 0;
+  std::string shards_at;  // Every node has all shards, so only this one reports their drops.
+};
+GODWIT_FIELDS(TraceStart, id, client_id, filter, host, seconds, per_second, shards_at);
+
+struct TraceEventFacts {
+  std::uint64_t time_ms = 0;  // It counts from 1970, by the clock of its node.
+  std::string node;
+  std::string client_id;
+  std::string address;
+  std::string kind;
+  std::string text;
+};
+GODWIT_FIELDS(TraceEventFacts, time_ms, node, client_id, address, kind, text);
+
+struct TraceReply {
+  bool is_known = false;
+  bool has_ended = false;  // No event follows these.
+  std::vector<TraceEventFacts> events;
+  std::uint64_t next = 0;
+  std::uint64_t left_out = 0;
+};
+GODWIT_FIELDS(TraceReply, is_known, has_ended, events, next, left_out);
+
+struct TraceCursor {
+  std::string node;
+  std::uint64_t next = 0;
+};
+GODWIT_FIELDS(TraceCursor, node, next);
+
+struct TraceRead {
+  using Reply = TraceReply;
+  std::string id;
+  std::vector<TraceCursor> from;
+  bool ends_it = false;
+};
+GODWIT_FIELDS(TraceRead, id, from, ends_it);
+
+// --- the node ------------------------------------------------------------------------------------
+
+struct AlarmFacts {
+  std::string name;
+  std::string node;
+  std::string detail;
+};
+GODWIT_FIELDS(AlarmFacts, name, node, detail);
+
+// The counters count since the start of the process. In a cluster, a session in a shard counts at
+// the shard's leader.
+struct NodeFacts {
+  std::string node;
+  std::string version;
+  bool ready = false;
+  std::uint64_t uptime_seconds = 0;
+  std::uint64_t connections = 0;
+  std::uint64_t sessions = 0;
+  std::uint64_t subscriptions = 0;
+  std::uint64_t queued_messages = 0;
+  std::uint64_t retained_messages = 0;
+  std::uint64_t received = 0;
+  std::uint64_t sent = 0;
+  std::uint64_t dropped = 0;
+  std::uint64_t refused = 0;
+  std::uint64_t shards_led = 0;
+  std::uint64_t memory_bytes = 0;
+  std::vector<AlarmFacts> alarms;
+};
+GODWIT_FIELDS(NodeFacts, node, version, ready, uptime_seconds, connections, sessions, subscriptions,
+              queued_messages, retained_messages, received, sent, dropped, refused, shards_led,
+              memory_bytes, alarms);
+
+struct StatusQuestion {
+  using Reply = NodeFacts;
+  bool ok = true;
+};
+GODWIT_FIELDS(StatusQuestion, ok);
+
+// The reply comes when this record is in force on the node.
+struct RecordQuestion {
+  using Reply = Nothing;
+  std::string key;
+  std::string value;  // It is empty for a record that is removed.
+};
+GODWIT_FIELDS(RecordQuestion, key, value);
+
+struct ConfigurationReply {
+  std::string toml;
+};
+GODWIT_FIELDS(ConfigurationReply, toml);
+
+struct ConfigurationQuestion {
+  using Reply = ConfigurationReply;
+  bool ok = true;
+};
+GODWIT_FIELDS(ConfigurationQuestion, ok);
+
+struct ReloadQuestion {
+  using Reply = ReloadFacts;
+  bool ok = true;
+};
+GODWIT_FIELDS(ReloadQuestion, ok);
+
+struct LogLevelsReply {
+  std::vector<LogLevelFacts> levels;
+};
+GODWIT_FIELDS(LogLevelsReply, levels);
+
+struct LogLevelsQuestion {
+  using Reply = LogLevelsReply;
+  std::optional<LogLevelFacts> change;
+};
+GODWIT_FIELDS(LogLevelsQuestion, change);
+
+}  // namespace godwit::admin

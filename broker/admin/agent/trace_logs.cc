@@ -1,0 +1,135 @@
+#include "broker/admin/agent/trace_logs.h"
+
+#include <algorithm>
+#include <deque>
+#include <utility>
+
+#include "broker/admin/agent/scans.h"
+#include "broker/front/connections/steering/steering.h"
+
+namespace godwit::admin {
+
+class TraceLogs::Log final : public session::TraceSink {
+ public:
+  Log(const Host& host, std::uint32_t per_second) : host_(host), per_second_(per_second) {}
+
+  bool admit() override {
+    const Instant now = host_.now();
+    const std::lock_guard lock(mutex_);
+    if (now >= second_ends_) {
+      second_ends_ = now + std::chrono::seconds(1);
+      admitted_ = 0;
+    }
+    const bool has_room = admitted_ < per_second_;
+    ++(has_room ? admitted_ : left_out_);
+    return has_room;
+  }
+
+  void add(session::TraceEvent event) override {
+    constexpr std::size_t kClientIdBytesMax = 1'024;
+    TraceEventFacts facts{.time_ms = host_.milliseconds_since_1970(),
+                          .client_id = event.client_id.substr(0, kClientIdBytesMax),
+                          .address = std::move(event.address),
+                          .kind = std::move(event.kind),
+                          .text = std::move(event.text)};
+    const std::lock_guard lock(mutex_);
+    events_.push_back(std::move(facts));
+    if (events_.size() > kEventsMax) {
+      events_.pop_front();
+      left_out_ += first_++ >= read_ ? 1 : 0;
+    }
+  }
+
+  [[nodiscard]] TraceReply read(std::uint64_t from, bool is_running) {
+    constexpr std::size_t kEventsOfReplyMax = 1'000;
+    const std::lock_guard lock(mutex_);
+    const std::uint64_t end = first_ + events_.size();
+    TraceReply reply{
+        .is_known = true, .next = std::clamp(from, first_, end), .left_out = left_out_};
+    for (PageRoom room(kEventsOfReplyMax); reply.next < end && !room.is_full(); ++reply.next) {
+      const TraceEventFacts& event = reply.events.emplace_back(events_[reply.next - first_]);
+      room.take(event.client_id.size() + event.text.size());
+    }
+    read_ = std::max(read_, reply.next);
+    reply.has_ended = !is_running && reply.next == end;
+    return reply;
+  }
+
+ private:
+  const Host& host_;
+  const std::uint32_t per_second_;
+  std::mutex mutex_;  // Guards the following fields.
+  std::deque<TraceEventFacts> events_;
+  std::uint64_t first_ = 0;  // This is the number of the first kept event.
+  std::uint64_t read_ = 0;   // Somebody has read the events below this number.
+  Instant second_ends_;
+  std::uint64_t admitted_ = 0;
+  std::uint64_t left_out_ = 0;
+};
+
+Outcome<void> TraceLogs::start(const TraceStart& order, bool with_shards) {
+  const std::lock_guard lock(mutex_);
+  const auto runs = [](const auto& one) { return one.second.is_running; };
+  if (std::ranges::count_if(all_, runs) >= std::ptrdiff_t{kRunningMax}) {
+    return problem(kRefused, std::to_string(kRunningMax) + " traces run already. Stop one first.");
+  }
+  if (all_.size() >= kKeptMax) {
+    all_.erase(std::ranges::min_element(all_, {}, [](const auto& one) {
+      return std::pair(one.second.is_running, one.second.ends);
+    }));
+  }
+  const auto log = std::make_shared<Log>(host_, order.per_second);
+  all_.insert_or_assign(order.id, Kept{.trace = {order.client_id, order.filter, order.host, log},
+                                       .log = log,
+                                       .with_shards = with_shards,
+                                       .ends = host_.now() + std::chrono::seconds(order.seconds)});
+  announce();
+  return {};
+}
+
+TraceReply TraceLogs::read(const std::string& id, std::uint64_t from, bool ends_it) {
+  const std::lock_guard lock(mutex_);
+  const auto found = all_.find(id);
+  if (found == all_.end()) {
+    return {};
+  }
+  if (ends_it && std::exchange(found->second.is_running, false)) {
+    found->second.ends = host_.now();
+    announce();
+  }
+  return found->second.log->read(from, found->second.is_running);
+}
+
+void TraceLogs::look() {
+  const std::lock_guard lock(mutex_);
+  const Instant now = host_.now();
+  bool has_changed = false;
+  for (auto& [id, kept] : all_) {
+    has_changed = (now >= kept.ends && std::exchange(kept.is_running, false)) || has_changed;
+  }
+  std::erase_if(all_, [&](const auto& one) { return now >= one.second.ends + kKeptTime; });
+  if (has_changed) {
+    announce();
+  }
+}
+
+void TraceLogs::announce() {
+  const auto running = [&](bool for_shards) {
+    std::vector<session::Trace> some;
+    for (const auto& [id, kept] : all_) {
+      if (kept.is_running && (kept.with_shards || !for_shards)) {
+        some.push_back(kept.trace);
+      }
+    }
+    return some.empty() ? nullptr : std::make_shared<const session::Traces>(std::move(some));
+  };
+  host_.trace_shards(running(true));
+  for (std::uint16_t thread = 0; thread < host_.shape().front_count; ++thread) {
+    host_.on_front(ThreadIndex(thread),
+                   [traces = running(false)](front::Front& front, front::Turn& turn) {
+                     front.steering(turn).set_traces(traces);
+                   });
+  }
+}
+
+}  // namespace godwit::admin

@@ -1,0 +1,48 @@
+// TraceLogs runs the traces of one node, and keeps their events until an operator reads them.
+//
+// Any thread may call it; mutexes guard its state.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+
+#include "broker/admin/agent/problem.h"
+#include "broker/admin/agent/questions.h"
+
+namespace godwit::admin {
+
+class TraceLogs {
+ public:
+  static constexpr std::size_t kRunningMax = 4;
+  static constexpr std::size_t kKeptMax = 16;       // A further trace replaces one that has ended.
+  static constexpr std::size_t kEventsMax = 5'000;  // A further event replaces the oldest.
+  static constexpr Duration kKeptTime = std::chrono::minutes(10);
+
+  explicit TraceLogs(Host& host) : host_(host) {}
+
+  [[nodiscard]] Outcome<void> start(const TraceStart& order, bool with_shards);
+  [[nodiscard]] TraceReply read(const std::string& id, std::uint64_t from, bool ends_it);
+  // Ends the traces whose time is over. Call it once a second.
+  void look();
+
+ private:
+  class Log;
+  struct Kept {
+    session::Trace trace;
+    std::shared_ptr<Log> log;
+    bool with_shards = false;
+    bool is_running = true;
+    Instant ends;
+  };
+
+  // Gives fronts and shards the running traces. The caller holds the mutex.
+  void announce();
+
+  Host& host_;
+  std::mutex mutex_;
+  std::map<std::string, Kept> all_;  // Guarded by mutex_.
+};
+
+}  // namespace godwit::admin

@@ -1,0 +1,106 @@
+#include "broker/admin/agent/visits.h"
+
+#include <condition_variable>
+#include <mutex>
+#include <thread>
+
+#include "broker/front/connections/steering/directory.h"
+#include "broker/session/session_key.h"
+#include "broker/shard/maintenance/directory.h"
+
+namespace godwit::admin {
+namespace {
+
+struct Appointment {
+  std::mutex mutex;  // The visited thread holds it while the call runs.
+  std::condition_variable kept;
+  bool is_over = false;
+};
+
+// `post` hands a function to the other thread.
+template <class Post, class... Arguments>
+Outcome<void> keep_appointment(const Post& post, const std::function<void(Arguments...)>& call) {
+  const auto appointment = std::make_shared<Appointment>();
+  post([appointment, &call](Arguments... arguments) {
+    const std::lock_guard lock(appointment->mutex);
+    if (!std::exchange(appointment->is_over, true)) {
+      call(std::forward<Arguments>(arguments)...);
+      appointment->kept.notify_one();
+    }
+  });
+  std::unique_lock lock(appointment->mutex);
+  appointment->kept.wait_for(lock, Visits::kTurnDeadline, [&] { return appointment->is_over; });
+  if (!std::exchange(appointment->is_over, true)) {
+    return problem(kUnavailable, "A thread of the node is too busy to answer. Try again.");
+  }
+  return {};
+}
+
+}  // namespace
+
+Outcome<void> Visits::front(ThreadIndex thread,
+                            const std::function<void(front::Front&, front::Turn&)>& call) {
+  return keep_appointment([&](auto its) { host_.on_front(thread, std::move(its)); }, call);
+}
+
+Outcome<void> Visits::fronts(const std::function<void(front::Front&, front::Turn&)>& call) {
+  for (std::uint16_t thread = 0; thread < host_.shape().front_count; ++thread) {
+    if (auto visited = front(ThreadIndex(thread), call); !visited) {
+      return visited;
+    }
+  }
+  return {};
+}
+
+Outcome<void> Visits::shard(ShardId shard,
+                            const std::function<void(shard::Shard&, records::ShardTime)>& call) {
+  return keep_appointment([&](auto its) { host_.on_shard(shard, std::move(its)); }, call);
+}
+
+Outcome<void> Visits::service(const std::function<void()>& call) {
+  return keep_appointment([&](auto its) { host_.on_service(std::move(its)); }, call);
+}
+
+Outcome<std::vector<ShardFacts>> Visits::describe_shards() {
+  std::vector<ShardFacts> all;
+  const auto visited = keep_appointment(
+      [&](auto its) { host_.describe_shards(std::move(its)); },
+      std::function([&](std::vector<ShardFacts> described) { all = std::move(described); }));
+  if (!visited) {
+    return fail(visited.error());
+  }
+  return all;
+}
+
+std::uint32_t Visits::part_count() const {
+  return std::uint32_t{host_.shape().shard_count} + host_.shape().front_count;
+}
+
+Outcome<void> Visits::part(std::uint32_t part,
+                           const std::function<void(session::SessionDirectory&)>& call) {
+  const std::uint16_t shards = host_.shape().shard_count;
+  if (part >= shards) {
+    return front(ThreadIndex(static_cast<std::uint16_t>(part - shards)),
+                 [&](front::Front& its, front::Turn& turn) { call(its.directory(turn)); });
+  }
+  return shard(ShardId(static_cast<std::uint16_t>(part)),
+               [&](shard::Shard& its, records::ShardTime now) {
+                 shard::Directory directory(its, now);
+                 call(directory);
+               });
+}
+
+std::uint64_t Visits::hash_of(std::string_view name) const {
+  return session::hash_of(host_.shape().placement_key, TenantId(), name);
+}
+
+ShardId Visits::shard_of(std::string_view name) const {
+  return ShardId(static_cast<std::uint16_t>(hash_of(name) % host_.shape().shard_count));
+}
+
+bool Visits::pause(Instant until) const {
+  std::this_thread::sleep_for(std::chrono::milliseconds(2));
+  return !is_stopping_ && host_.now() < until;
+}
+
+}  // namespace godwit::admin

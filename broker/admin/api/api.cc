@@ -1,0 +1,176 @@
+#include "broker/admin/api/api.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/encoding/plain_text.h"
+#include "broker/admin/api/arguments.h"
+#include "broker/admin/api/call.h"
+#include "broker/admin/api/openapi.h"
+
+namespace godwit::admin {
+namespace {
+
+constexpr std::string_view kDone = "done";
+// A request that has waited this long for a thread is not begun, since its caller may have left.
+constexpr Duration kWaitingTime = std::chrono::seconds(8);
+
+tl::unexpected<Problem> too_busy() {
+  return problem(kUnavailable, "The node stops, or too many requests wait. Try again.");
+}
+
+// Returns the arguments that are no secret and no payload.
+std::string audited_arguments(const Route& route, Json arguments) {
+  constexpr std::size_t kTextBytesMax = 1'024;
+  for (const Parameter& parameter : route.parameters) {
+    if (parameter.is_private) {
+      arguments.erase(std::string(parameter.name));
+    }
+  }
+  for (Json& value : arguments) {
+    if (value.is_string() && value.get_ref<const std::string&>().size() > kTextBytesMax) {
+      value = value.get_ref<const std::string&>().substr(0, kTextBytesMax) + "...";
+    }
+  }
+  return text_of(arguments);
+}
+
+}  // namespace
+
+Api::Api(const Needs& needs) : needs_(needs) {
+  for (const std::string_view outcome :
+       {kDone, kInvalid.name, kUnauthenticated.name, kForbidden.name, kNotFound.name,
+        kWrongMethod.name, kRefused.name, kGone.name, kNoLength.name, kTooLarge.name,
+        kUnavailable.name, kUnconfirmed.name}) {
+    outcomes_[outcome] = &needs.metrics.add({MetricKind::kCounter, "godwit_admin_requests_total",
+                                             "Requests to the administration, by their outcome.",
+                                             "outcome", outcome});
+  }
+}
+
+Outcome<Operator> Api::authenticate(const ApiRequest& request) const {
+  constexpr std::string_view kScheme = "bearer ";
+  if (request.is_local) {
+    return Operator{"(local)", Role::kAll};
+  }
+  if (tokens_.empty()) {
+    return problem(kUnauthenticated,
+                   "This node knows no token. Make one with `godwit token`, and name its file in "
+                   "http.tokens_file.");
+  }
+  const std::string_view field = request.authorization;
+  if (in_lower_case(field.substr(0, kScheme.size())) != kScheme) {
+    return problem(kUnauthenticated, "Send the header field `Authorization: Bearer TOKEN`.");
+  }
+  const Operator* who =
+      tokens_.find(needs_.sha256.hash(as_bytes(without_blanks(field.substr(kScheme.size())))));
+  if (who == nullptr) {
+    return problem(kUnauthenticated, "The token is not in this node's http.tokens_file.");
+  }
+  return *who;
+}
+
+Outcome<Api::Admitted> Api::admit(const ApiRequest& request) const {
+  auto who = authenticate(request);
+  if (!who) {
+    return fail(std::move(who.error()));
+  }
+  const std::vector<const Route*> here = routes_at(request.target);
+  const auto route =
+      std::ranges::find(here, request.method == "HEAD" ? "GET" : request.method, &Route::method);
+  if (here.empty()) {
+    return problem(kNotFound, "There is no such path. /api/v1/openapi.json lists what there is.");
+  }
+  if (route == here.end()) {
+    return problem(kWrongMethod, "The header field Allow lists the methods of this path.");
+  }
+  if (who->role < (*route)->role) {
+    return problem(kForbidden, fmt::format("This needs the role {}, and the token {} has {}.",
+                                           name_of((*route)->role), who->name, name_of(who->role)));
+  }
+  if (!request.body_bytes) {
+    return problem(kNoLength, "A body in chunks is not taken.");
+  }
+  // Only a publish needs a large body.
+  constexpr std::size_t kSmallBodyBytesMax = std::size_t{256} << 10U;
+  const std::size_t bytes_max = (*route)->path == "publish" ? kBodyBytesMax : kSmallBodyBytesMax;
+  if (*request.body_bytes > bytes_max) {
+    return problem(kTooLarge, fmt::format("This request takes at most {} bytes.", bytes_max));
+  }
+  return Admitted{*route, *std::move(who)};
+}
+
+std::optional<Response> Api::screen(const ApiRequest& request) {
+  if (request.target == std::string(kApiPrefix) + "openapi.json" &&
+      (request.method == "GET" || request.method == "HEAD")) {
+    return count(Response{200, "application/json", openapi_document()});
+  }
+  const auto admitted = admit(request);
+  return admitted ? std::nullopt : std::optional(refuse(request, admitted.error()));
+}
+
+Response Api::refuse(const ApiRequest& request, const Problem& why) {
+  if (why.kind.status == kUnauthenticated.status || why.kind.status == kForbidden.status) {
+    needs_.log.client_event(LogLevel::kWarn, "admin_refused",
+                            {{"peer", request.peer}, {"detail", why.detail}});
+  }
+  Response response = count(fail(why));
+  if (why.kind.status == kWrongMethod.status) {
+    std::vector<std::string_view> methods;
+    std::ranges::transform(routes_at(request.target), std::back_inserter(methods), &Route::method);
+    response.fields.emplace_back("Allow", fmt::to_string(fmt::join(methods, ", ")));
+  } else if (why.kind.status == kUnauthenticated.status) {
+    response.fields.emplace_back("WWW-Authenticate", "Bearer");
+  }
+  return response;
+}
+
+void Api::serve(ApiRequest request, std::function<void(Response)> reply) {
+  // The tokens may have changed while the body arrived.
+  auto admitted = admit(request);
+  if (!admitted) {
+    reply(refuse(request, admitted.error()));
+    return;
+  }
+  const Instant until = needs_.agent.host().now() + kWaitingTime;
+  if (!workers_.post([this, its = *std::move(admitted), whole = std::move(request), reply, until] {
+        const bool is_late =
+            needs_.agent.visits().is_stopping() || needs_.agent.host().now() > until;
+        reply(is_late ? count(too_busy()) : run(its, whole));
+      })) {
+    reply(count(too_busy()));
+  }
+}
+
+Response Api::run(const Admitted& admitted, const ApiRequest& request) {
+  const Route& route = *admitted.route;
+  const auto arguments = read_arguments(route, request.target, request.body);
+  if (!arguments) {
+    return count(fail(arguments.error()));
+  }
+  Outcome<Response> outcome = route.handler->respond(Call(needs_.agent, *arguments));
+  if (route.is_audited) {
+    needs_.audit.info("admin_act", {{"who", admitted.who.name},
+                                    {"peer", request.peer},
+                                    {"act", fmt::format("{} {}", route.method, route.path)},
+                                    {"arguments", audited_arguments(route, *arguments)},
+                                    {"outcome", outcome ? kDone : outcome.error().kind.name}});
+  }
+  return count(std::move(outcome));
+}
+
+Response Api::count(Outcome<Response> outcome) {
+  {
+    const std::lock_guard lock(metrics_mutex_);
+    outcomes_.at(outcome ? kDone : outcome.error().kind.name)->increment();
+  }
+  Response response = outcome ? *std::move(outcome)
+                              : Response{outcome.error().kind.status, "application/problem+json",
+                                         problem_document(outcome.error())};
+  response.fields.emplace_back("X-Content-Type-Options", "nosniff");
+  return response;
+}
+
+}  // namespace godwit::admin

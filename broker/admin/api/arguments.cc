@@ -1,0 +1,227 @@
+#include "broker/admin/api/arguments.h"
+
+#include <arpa/inet.h>
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+
+#include "broker/mqtt/text/topic.h"
+#include "broker/mqtt/text/utf8.h"
+
+namespace godwit::admin {
+namespace {
+
+using Type = Parameter::Type;
+
+std::vector<std::string_view> segments_of(std::string_view target) {
+  return split(target.substr(0, target.find('?')).substr(kApiPrefix.size()), '/');
+}
+
+// In a query, "+" stands for a blank.
+std::optional<std::string> percent_decoded(std::string_view text, bool is_query) {
+  std::string decoded;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    if (text[at] != '%') {
+      decoded += is_query && text[at] == '+' ? ' ' : text[at];
+      continue;
+    }
+    const std::string_view digits = text.substr(at + 1, 2);
+    unsigned char byte = 0;
+    if (digits.size() != 2 ||
+        std::from_chars(digits.begin(), digits.end(), byte, 16).ptr != digits.end()) {
+      return std::nullopt;
+    }
+    decoded += static_cast<char>(byte);
+    at += 2;
+  }
+  return decoded;
+}
+
+// Gives a text of the target the type that it would have in a body.
+Json typed_argument(const Parameter& parameter, const std::string& text) {
+  std::uint64_t number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (parameter.type == Type::kNumber && error == std::errc() && end == text.data() + text.size()) {
+    return number;
+  }
+  if (parameter.type == Type::kFlag && (text == "true" || text == "false")) {
+    return text == "true";
+  }
+  return text;
+}
+
+// Returns what is wrong with a text, or nothing.
+std::optional<std::string> fault_of_text(const Parameter& parameter, Json& value) {
+  constexpr mqtt::CodecLimits kLimits{.topic_levels_max = UINT16_MAX};
+  const std::string text = value.get<std::string>();
+  if (text.size() < parameter.min || (text.empty() && parameter.is_required)) {
+    return "must not be empty";
+  }
+  if (text.size() > parameter.max) {
+    return fmt::format("has more than {} bytes", parameter.max);
+  }
+  // The JSON library has checked the UTF-8 of a body, and a payload may have U+0000.
+  if (!parameter.is_private && mqtt::find_invalid_utf8(text)) {
+    return "must be UTF-8 without U+0000";
+  }
+  if (parameter.type == Type::kTopic && mqtt::TopicName::check(text, kLimits)) {
+    return "must be a topic name, which has no wildcard";
+  }
+  if (parameter.type == Type::kFilter && mqtt::TopicFilter::check(text, kLimits)) {
+    return "must be a topic filter, in which + and # are whole levels";
+  }
+  if (parameter.type == Type::kChoice &&
+      std::ranges::count(split(parameter.choices, ' '), text) == 0) {
+    return fmt::format("must be one of: {}", parameter.choices);
+  }
+  if (parameter.type == Type::kHost) {
+    const auto host = normal_host(text);
+    value = host.value_or("");
+    return host ? std::nullopt : std::optional("must be an IP address, without a port");
+  }
+  return std::nullopt;
+}
+
+std::optional<std::string> fault_of(const Parameter& parameter, Json& value) {
+  if (parameter.type == Type::kFlag) {
+    return value.is_boolean() ? std::nullopt : std::optional("must be true or false");
+  }
+  if (parameter.type != Type::kNumber) {
+    return value.is_string() ? fault_of_text(parameter, value) : "must be a text";
+  }
+  if (!value.is_number_unsigned() || value.get<std::uint64_t>() < parameter.min ||
+      value.get<std::uint64_t>() > parameter.max) {
+    return fmt::format("must be a whole number from {} to {}", parameter.min, parameter.max);
+  }
+  return std::nullopt;
+}
+
+Outcome<const Parameter*> parameter_in(const Route& route, Route::Place place,
+                                       std::string_view name) {
+  std::vector<std::string_view> names;
+  for (const Parameter& parameter : route.parameters) {
+    // The body takes the arguments of the query too, because the head of a request is small.
+    const Route::Place own = route.place_of(parameter);
+    if ((own == place || (own == Route::Place::kQuery && place == Route::Place::kBody)) &&
+        names.emplace_back(parameter.name) == name) {
+      return &parameter;
+    }
+  }
+  constexpr std::size_t kShownBytesMax = 64;
+  return problem(
+      kInvalid,
+      fmt::format("`{}` is not known in the {}, which takes {}.", name.substr(0, kShownBytesMax),
+                  place == Route::Place::kBody ? "body" : "query",
+                  names.empty() ? "nothing" : fmt::to_string(fmt::join(names, ", "))));
+}
+
+Outcome<void> read_escaped(const Route& route, Route::Place place, std::string_view name,
+                           std::string_view escaped, Json& all) {
+  const auto parameter = parameter_in(route, place, name);
+  if (!parameter) {
+    return fail(parameter.error());
+  }
+  const auto text = percent_decoded(escaped, place == Route::Place::kQuery);
+  if (!text || all.contains(name)) {
+    return problem(kInvalid, fmt::format("`{}` comes twice, or has a % without two digits.", name));
+  }
+  if ((*parameter)->type == Type::kFilter && std::ranges::count(split(*text, '/'), " ") > 0 &&
+      escaped.find('+') != std::string_view::npos) {
+    return problem(kInvalid, "In a query, write the wildcard + as %2B, and a blank as %20.");
+  }
+  all[std::string(name)] = typed_argument(**parameter, *text);
+  return {};
+}
+
+Outcome<void> read_target(const Route& route, std::string_view target, Json& all) {
+  const std::vector<std::string_view> given = segments_of(target);
+  const std::vector<std::string_view> wanted = split(route.path, '/');
+  Outcome<void> read;
+  for (std::size_t index = 0; index < wanted.size() && read; ++index) {
+    if (wanted[index].starts_with('{')) {
+      read = read_escaped(route, Route::Place::kPath,
+                          wanted[index].substr(1, wanted[index].size() - 2), given[index], all);
+    }
+  }
+  const std::size_t mark = target.find('?');
+  for (const std::string_view pair :
+       split(mark == std::string_view::npos ? "" : target.substr(mark + 1), '&')) {
+    const std::string_view name = pair.substr(0, pair.find('='));
+    if (read && !pair.empty()) {
+      read = read_escaped(route, Route::Place::kQuery, name,
+                          pair.substr(std::min(pair.size(), name.size() + 1)), all);
+    }
+  }
+  return read;
+}
+
+Outcome<void> read_body(const Route& route, std::string_view body, Json& all) {
+  std::optional<Json> object = parse_json(body.empty() ? "{}" : body);
+  if (!object || !object->is_object()) {
+    return problem(kInvalid, "The body must be one JSON object.");
+  }
+  for (const auto& member : object->items()) {
+    if (const auto known = parameter_in(route, Route::Place::kBody, member.key()); !known) {
+      return fail(known.error());
+    }
+    if (!member.value().is_null()) {
+      all[member.key()] = std::move(member.value());
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+std::vector<const Route*> routes_at(std::string_view target) {
+  const std::vector<std::string_view> given = segments_of(target);
+  std::vector<const Route*> found;
+  for (const Route& route : routes()) {
+    if (std::ranges::equal(split(route.path, '/'), given, [](auto wanted, auto segment) {
+          return wanted.starts_with('{') || wanted == segment;
+        })) {
+      found.push_back(&route);
+    }
+  }
+  return found;
+}
+
+Outcome<Json> read_arguments(const Route& route, std::string_view target, std::string_view body) {
+  Json all = Json::object();
+  Outcome<void> read = read_target(route, target, all);
+  read = read ? read_body(route, body, all) : read;
+  if (!read) {
+    return fail(read.error());
+  }
+  for (const Parameter& parameter : route.parameters) {
+    const std::string name(parameter.name);
+    if (all.contains(name)) {
+      if (const auto fault = fault_of(parameter, all[name])) {
+        return problem(kInvalid, fmt::format("`{}` {}.", name, *fault));
+      }
+    } else if (parameter.is_required) {
+      return problem(kInvalid, fmt::format("`{}` is missing. {}.", name, parameter.help));
+    } else if (parameter.fallback) {
+      all[name] = *parameter.fallback;
+    }
+  }
+  return Outcome<Json>(tl::in_place, std::move(all));
+}
+
+std::optional<std::string> normal_host(const std::string& text) {
+  constexpr std::string_view kMapped = "::ffff:";
+  std::array<char, INET6_ADDRSTRLEN> written{};
+  in6_addr address{};
+  for (const int family : {AF_INET, AF_INET6}) {
+    if (::inet_pton(family, text.c_str(), &address) == 1) {
+      const std::string host = ::inet_ntop(family, &address, written.data(), written.size());
+      const bool is_mapped = host.starts_with(kMapped) && host.find('.') != std::string::npos;
+      return host.substr(is_mapped ? kMapped.size() : 0);
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace godwit::admin

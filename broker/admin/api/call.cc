@@ -1,0 +1,135 @@
+#include "broker/admin/api/call.h"
+
+#include <algorithm>
+#include <future>
+#include <memory>
+
+#include "base/encoding/base64.h"
+
+namespace godwit::admin {
+namespace {
+
+// Another node has this long for its answer. It is a little more than a visit there may take.
+constexpr Duration kAnswerTime = std::chrono::seconds(3);
+
+std::string with_letters_swapped(std::string text, std::string_view from, std::string_view to) {
+  for (char& letter : text) {
+    const std::size_t at = from.find(letter);
+    letter = at == std::string_view::npos ? letter : to[at];
+  }
+  return text;
+}
+
+}  // namespace
+
+Gathered<std::string> Call::exchange(const Envelope& question, const std::string& only) const {
+  using Answer = std::optional<std::string>;
+  const std::string text = text_of(json_of(question));
+  std::vector<Member> members = host().members();
+  std::erase_if(members, [&](const Member& one) { return !only.empty() && one.name != only; });
+  std::vector<std::future<Answer>> answers(members.size());
+  for (std::size_t index = 0; index < members.size(); ++index) {
+    if (!members[index].is_self) {
+      const auto promise = std::make_shared<std::promise<Answer>>();
+      answers[index] = promise->get_future();
+      host().call(members[index].id, text,
+                  [promise](Answer answer) { promise->set_value(std::move(answer)); });
+    }
+  }
+  const auto deadline = std::chrono::steady_clock::now() + kAnswerTime;
+  const Answer own =
+      std::ranges::any_of(members, &Member::is_self) ? agent_.answer(text) : Answer();
+  Gathered<std::string> all;
+  for (std::size_t index = 0; index < members.size(); ++index) {
+    const Member& member = members[index];
+    if (!member.is_self && answers[index].wait_until(deadline) != std::future_status::ready) {
+      all.missing.push_back({member.name, "It does not answer in time."});
+      continue;
+    }
+    const Answer answer = member.is_self ? own : answers[index].get();
+    auto envelope = answer ? parse_as<Envelope>(*answer) : std::nullopt;
+    if (!envelope) {
+      all.missing.push_back({member.name, member.is_earlier
+                                              ? "It runs a version without administration."
+                                              : "It cannot be reached."});
+    } else if (envelope->status != 0) {
+      all.is_gone = all.is_gone || envelope->status == kGone.status;
+      all.missing.push_back({member.name, std::move(envelope->body)});
+    } else {
+      all.replies.emplace_back(member.name, std::move(envelope->body));
+    }
+  }
+  return all;
+}
+
+Outcome<std::string> Call::chosen_node() const {
+  const std::string name = text("node");
+  std::string names;
+  for (const Member& member : host().members()) {
+    if (name.empty() || member.name == name) {
+      return name;
+    }
+    names += (names.empty() ? "" : ", ") + member.name;
+  }
+  return problem(kNotFound, "There is no such node. The nodes are: " + names + '.');
+}
+
+void Call::note_if_behind(std::vector<Missing>& missing) const {
+  Readiness readiness = Readiness::kStarting;
+  static_cast<void>(visits().service([&] { readiness = host().operations().readiness(); }));
+  if (readiness != Readiness::kReady && readiness != Readiness::kDiskSpace &&
+      readiness != Readiness::kRebalancing) {
+    missing.push_back({own_name(), "It is not ready, so what it has stored may be out of date."});
+  }
+}
+
+Outcome<void> Call::require_current() const {
+  std::vector<Missing> missing;
+  note_if_behind(missing);
+  if (!missing.empty()) {
+    return problem(kUnavailable, "Nothing is changed." + sentences_about(missing));
+  }
+  return {};
+}
+
+Outcome<void> Call::raise_level() const {
+  for (const Member& member : host().members()) {
+    if (member.is_earlier) {
+      return problem(kRefused, "Every node must know this change. Node " + member.name +
+                                   " runs an earlier version.");
+    }
+  }
+  bool is_raised = !host().shape().is_clustered;
+  for (const Instant until = host().now() + kChangeTime / 2; !is_raised;) {
+    if (!visits().service([&] { is_raised = host().steering()->raise_level(); }) ||
+        (!is_raised && !visits().pause(until))) {
+      return problem(kUnavailable,
+                     "Nothing is changed. The cluster has not raised its feature level, for which "
+                     "it needs a majority. `godwit cluster status` says what it waits for.");
+    }
+  }
+  return {};
+}
+
+tl::unexpected<Problem> Call::bad_cursor() {
+  return problem(kInvalid, "`cursor` must be the field `next` of a page of this list.");
+}
+
+Outcome<std::string> Call::cursor() const {
+  const auto bytes = from_base64(with_letters_swapped(text("cursor"), "-_~", "+/="));
+  return bytes ? Outcome<std::string>(std::string(as_text(*bytes))) : bad_cursor();
+}
+
+std::string cursor_for(std::string_view text) {
+  return with_letters_swapped(to_base64(as_bytes(text)), "+/=", "-_~");
+}
+
+std::string sentences_about(const std::vector<Missing>& missing) {
+  std::string text;
+  for (const Missing& one : missing) {
+    text += " Node " + one.node + ": " + one.reason;
+  }
+  return text;
+}
+
+}  // namespace godwit::admin

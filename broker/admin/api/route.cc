@@ -1,0 +1,49 @@
+#include "broker/admin/api/route.h"
+
+#include "base/encoding/hex.h"
+
+namespace godwit::admin {
+
+Route::Place Route::place_of(const Parameter& parameter) const {
+  if (path.find('{' + std::string(parameter.name) + '}') != std::string_view::npos) {
+    return Place::kPath;
+  }
+  return method == "POST" || method == "PUT" ? Place::kBody : Place::kQuery;
+}
+
+std::vector<Route> joined(std::initializer_list<std::vector<Route>> lists) {
+  std::vector<Route> all;
+  for (const std::vector<Route>& some : lists) {
+    all.insert(all.end(), some.begin(), some.end());
+  }
+  return all;
+}
+
+std::span<const Route> routes() {
+  static const std::vector<Route> kAll = joined({list_routes(), client_routes(), message_routes(),
+                                                 trace_routes(), access_routes(), node_routes()});
+  return kAll;
+}
+
+std::vector<std::string_view> split(std::string_view text, char separator) {
+  std::vector<std::string_view> parts;
+  for (std::size_t at = 0; !text.empty() && at <= text.size(); at += parts.back().size() + 1) {
+    parts.push_back(text.substr(at, text.find(separator, at) - at));
+  }
+  return parts;
+}
+
+std::string percent_encoded(std::string_view text) {
+  std::string encoded;
+  for (const char letter : text) {
+    if ((letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z') ||
+        (letter >= '0' && letter <= '9') || letter == '-' || letter == '_' || letter == '~') {
+      encoded += letter;
+    } else {
+      encoded += '%' + to_hex(as_bytes(std::string_view(&letter, 1)));
+    }
+  }
+  return encoded;
+}
+
+}  // namespace godwit::admin

@@ -1,0 +1,69 @@
+// A Route describes one request of the administration. The server, the OpenAPI document and the
+// commands of `godwit ctl` are all made from this one description.
+//
+// The values are immutable, and any thread may read them. The header includes no JSON library.
+#pragma once
+
+#include <cstdint>
+#include <initializer_list>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "broker/admin/tokens.h"
+
+namespace godwit::admin {
+
+inline constexpr std::string_view kApiPrefix = "/api/v1/";
+
+struct Parameter {
+  enum class Type : std::uint8_t { kText, kTopic, kFilter, kHost, kChoice, kNumber, kFlag };
+  std::string_view name;
+  Type type = Type::kText;
+  std::string_view help;
+  bool is_required = false;       // It is an argument of the command, and no flag.
+  bool is_private = false;        // The audit line leaves it out.
+  std::string_view choices = {};  // They are separated by blanks.
+  std::uint64_t min = 0;
+  std::uint64_t max = UINT32_MAX;  // This bounds a number, or the bytes of a text.
+  std::optional<std::uint64_t> fallback = {};
+};
+
+struct Handler;
+
+struct Route {
+  std::string_view method;
+  std::string_view path;  // It follows kApiPrefix, and names parameters as {id}.
+  Role role = Role::kLook;
+  std::string_view command;  // These words follow `godwit ctl`; a route may have none.
+  std::string_view summary;
+  std::vector<Parameter> parameters = {};
+  // A table shows these fields of the response's `items`. "queue.bytes" names a field of a field.
+  std::string_view columns = {};
+  const Handler* handler = nullptr;
+  bool is_audited = method != "GET";
+
+  enum class Place : std::uint8_t { kPath, kQuery, kBody };
+  [[nodiscard]] Place place_of(const Parameter& parameter) const;
+};
+
+[[nodiscard]] std::span<const Route> routes();
+
+// Each of these is in the file of its name in routes/.
+[[nodiscard]] std::vector<Route> client_routes();
+[[nodiscard]] std::vector<Route> list_routes();
+[[nodiscard]] std::vector<Route> message_routes();
+[[nodiscard]] std::vector<Route> trace_routes();
+[[nodiscard]] std::vector<Route> access_routes();
+[[nodiscard]] std::vector<Route> node_routes();
+
+[[nodiscard]] std::vector<Route> joined(std::initializer_list<std::vector<Route>> lists);
+
+// Returns the parts of a text between the separators. An empty text has none.
+[[nodiscard]] std::vector<std::string_view> split(std::string_view text, char separator);
+// Escapes all bytes but letters, digits and "-_~".
+[[nodiscard]] std::string percent_encoded(std::string_view text);
+
+}  // namespace godwit::admin

@@ -1,0 +1,354 @@
+// These routes show and change users, rules and bans. A change is stored on a majority like a
+// message, so a node that is away or joins later gets it too. The files stay as they are.
+#include <fmt/format.h>
+
+#include <map>
+
+#include "broker/access/lines.h"
+#include "broker/admin/agent/scans.h"
+#include "broker/admin/api/arguments.h"
+#include "broker/admin/api/routes/publishing.h"
+
+namespace godwit::admin {
+
+struct UserFacts {
+  std::string name;
+  std::string source;  // "file", "stored", or "removed" for a user who is kept out.
+  bool in_file = false;
+};
+GODWIT_FIELDS(UserFacts, name, source, in_file);
+
+struct RuleFacts {
+  std::string source;  // "stored", "file", or "default" for what holds if no rule applies.
+  std::optional<std::string> name;
+  std::optional<std::uint64_t> line;
+  std::string rule;
+};
+GODWIT_FIELDS(RuleFacts, source, name, line, rule);
+
+struct BanFacts {
+  std::string kind;
+  std::string name;
+  std::optional<std::uint64_t> expires_in_seconds;
+  std::string reason;
+};
+GODWIT_FIELDS(BanFacts, kind, name, expires_in_seconds, reason);
+
+struct RulesCursor {
+  std::string after;       // This is the last stored rule that was listed.
+  std::uint64_t line = 0;  // This is the last line of the file that was listed.
+};
+GODWIT_FIELDS(RulesCursor, after, line);
+
+namespace {
+
+// Without `text`, the record is removed.
+Outcome<Done> store_record(const Call& call, std::string_view kind, const std::string& name,
+                           const std::optional<std::string>& text, std::string message) {
+  Publication record{.topic = StoredAccess::key_of(kind, name), .retain = true};
+  AccessRecord value{name, text.value_or("")};
+  if (call.has("seconds")) {
+    record.expiry_seconds = call.number("seconds");
+    value.ends =
+        call.host().milliseconds_since_1970() + std::uint64_t{1'000} * *record.expiry_seconds;
+  }
+  record.payload = text ? StoredAccess::value_of(value) : "";
+  const std::shared_ptr<const AccessState> access = call.host().access();
+  const bool is_stored = access->stored.find(record.topic) != nullptr;
+  if (text && !is_stored && access->stored.size() >= StoredAccess::kRecordsMax) {
+    return problem(kRefused,
+                   fmt::format("{} users, rules and bans are stored. Put more into files.",
+                               StoredAccess::kRecordsMax));
+  }
+  // The first release would store the record, and ignore it.
+  Outcome<void> stored = text ? call.raise_level() : Outcome<void>();
+  // A removal is published in any case, because this node may not know the record yet.
+  stored = stored ? publish_all(call, front::kOwnTenant, {record}) : stored;
+  if (!stored) {
+    return fail(stored.error());
+  }
+  if (!text && !is_stored) {
+    return problem(kNotFound, fmt::format("No {} of this name is stored.", kind));
+  }
+  return Done{std::move(message), call.ask(RecordQuestion{record.topic, record.payload}).missing};
+}
+
+// --- users ---------------------------------------------------------------------------------------
+
+Outcome<Page<UserFacts>> list_users(const Call& call) {
+  const auto after = call.cursor();
+  if (!after) {
+    return fail(after.error());
+  }
+  const std::shared_ptr<const AccessState> access = call.host().access();
+  const std::size_t limit = call.number("limit");
+  const access::PasswordFile::Hashes& hashes = access->file_users->hashes();
+  std::map<std::string, UserFacts> users;
+  for (auto one = hashes.upper_bound(*after); one != hashes.end() && users.size() <= limit; ++one) {
+    users[one->first] = {one->first, "file", true};
+  }
+  for (const auto& [key, entry] : access->stored.all(kUserRecord, *after)) {
+    const std::string& name = entry.record.name;
+    users[name] = {name, entry.record.text.empty() ? "removed" : "stored", hashes.contains(name)};
+  }
+  Page<UserFacts> page;
+  for (auto& [name, user] : users) {
+    if (page.items.size() == limit) {
+      page.next = cursor_for(page.items.back().name);
+      break;
+    }
+    page.items.push_back(std::move(user));
+  }
+  call.note_if_behind(page.missing);
+  return page;
+}
+
+Outcome<Done> set_user(const Call& call) {
+  const std::string name = call.text("name");
+  if (!access::PasswordFile::valid_user_name(name)) {
+    return problem(kInvalid, "A user name has 1 to 256 bytes, without `:` and control characters.");
+  }
+  auto hash = call.host().hash(call.text("password"), call.flag("scram"));
+  if (!hash) {
+    return problem(kUnavailable, std::move(hash.error().text));
+  }
+  return store_record(call, kUserRecord, name, *hash, "The user can log in with this password.");
+}
+
+// The record stays without a hash, because the password file of any node may have the name.
+Outcome<Done> remove_user(const Call& call) {
+  const std::string name = call.text("name");
+  const std::shared_ptr<const AccessState> access = call.host().access();
+  if (access->file_users->find(name) == nullptr &&
+      access->stored.find(StoredAccess::key_of(kUserRecord, name)) == nullptr) {
+    const auto current = call.require_current();
+    return current ? problem(kNotFound, "This node knows no user of this name.")
+                   : fail(current.error());
+  }
+  return store_record(call, kUserRecord, name, "", "The user is removed and disconnected.");
+}
+
+Outcome<Done> reset_user(const Call& call) {
+  return store_record(call, kUserRecord, call.text("name"), std::nullopt,
+                      "Only the password file decides about this user.");
+}
+
+// --- rules ---------------------------------------------------------------------------------------
+
+Outcome<Page<RuleFacts>> list_rules(const Call& call) {
+  auto at = call.cursor_as<RulesCursor>();
+  if (!at) {
+    return fail(at.error());
+  }
+  const std::shared_ptr<const AccessState> access = call.host().access();
+  Page<RuleFacts> page;
+  call.note_if_behind(page.missing);
+  PageRoom room(call.number("limit"));
+  const auto add = [&](RuleFacts rule) {
+    if (room.is_full()) {
+      page.next = cursor_for(text_of(json_of(*at)));
+      return false;
+    }
+    *at = {rule.name.value_or(at->after), rule.line.value_or(at->line)};
+    room.take(rule.rule.size());
+    page.items.push_back(std::move(rule));
+    return true;
+  };
+  for (const auto& [key, entry] : access->stored.all(kRuleRecord, at->after)) {
+    if (!add({"stored", entry.record.name, {}, entry.record.text})) {
+      return page;
+    }
+  }
+  access::Lines lines(access->file_rules != nullptr ? *access->file_rules : std::string_view());
+  for (std::string_view line; lines.next(line);) {
+    const std::string_view rule = without_blanks(line);
+    if (lines.number() > at->line && !rule.empty() && !rule.starts_with('#') &&
+        !add({"file", {}, lines.number(), std::string(rule)})) {
+      return page;
+    }
+  }
+  add({"default", {}, {}, access->file_rules != nullptr ? "deny the rest" : "allow the rest"});
+  return page;
+}
+
+Outcome<Done> set_rule(const Call& call) {
+  const std::string rule(without_blanks(call.text("rule")));
+  if (rule.empty() || rule.starts_with('#') || rule.find_first_of("\r\n") != std::string::npos) {
+    return problem(kInvalid, "`rule` must be one line, such as: deny user ann publish alarms/#");
+  }
+  if (const auto parsed = access::Policy::parse(rule, "rule"); !parsed) {
+    return problem(kInvalid, parsed.error().front().text);
+  }
+  return store_record(call, kRuleRecord, call.text("name"), rule, "The rule is in force.");
+}
+
+Outcome<Done> remove_rule(const Call& call) {
+  return store_record(call, kRuleRecord, call.text("name"), std::nullopt, "The rule is removed.");
+}
+
+// --- bans ----------------------------------------------------------------------------------------
+
+Outcome<Page<BanFacts>> list_bans(const Call& call) {
+  const auto after = call.cursor();
+  if (!after) {
+    return fail(after.error());
+  }
+  const std::shared_ptr<const AccessState> access = call.host().access();
+  const Instant now = call.host().now();
+  Page<BanFacts> page;
+  for (const auto& [key, entry] : access->stored.all(kBanRecord, *after)) {
+    if (page.items.size() == call.number("limit")) {
+      page.next = cursor_for(page.items.back().kind + ':' + page.items.back().name);
+      break;
+    }
+    const std::string& name = entry.record.name;
+    if (entry.deadline > now) {
+      page.items.push_back({name.substr(0, name.find(':')), name.substr(name.find(':') + 1),
+                            entry.deadline == kNever
+                                ? std::nullopt
+                                : std::optional(session::whole_seconds(entry.deadline - now)),
+                            entry.record.text});
+    }
+  }
+  call.note_if_behind(page.missing);
+  return page;
+}
+
+template <bool IsSet>
+Outcome<Done> change_ban(const Call& call) {
+  const std::string kind = call.text("kind");
+  const auto name = kind == "address" ? normal_host(call.text("name")) : call.text("name");
+  if (!name) {
+    return problem(kInvalid, "`name` must be an IP address, without a port.");
+  }
+  return store_record(
+      call, kBanRecord, kind + ':' + *name,
+      IsSet ? std::optional(call.text("reason")) : std::nullopt,
+      IsSet ? "The ban is in force, and its clients are disconnected." : "The ban is lifted.");
+}
+
+constexpr std::uint64_t kRecordTextBytesMax = 1'024;
+
+std::vector<Route> user_routes() {
+  constexpr Parameter kName{
+      .name = "name", .help = "The user name", .is_required = true, .max = 256};
+  return {
+      {.method = "GET",
+       .path = "users",
+       .command = "users list",
+       .summary = "List the users: those of this node's password file, and the stored ones",
+       .parameters = {kLimitParameter, kCursorParameter},
+       .columns = "name source in_file",
+       .handler = &kHandler<list_users>},
+      {.method = "PUT",
+       .path = "users/{name}",
+       .role = Role::kAll,
+       .command = "users set",
+       .summary = "Add a user or change a password, on all nodes",
+       .parameters = {kName,
+                      {.name = "password",
+                       .help = "The password",
+                       .is_required = true,
+                       .is_private = true,
+                       .max = kRecordTextBytesMax},
+                      {"scram", Parameter::Type::kFlag,
+                       "Let the user log in by SCRAM-SHA-256 too"}},
+       .handler = &kHandler<set_user>},
+      {.method = "DELETE",
+       .path = "users/{name}",
+       .role = Role::kAll,
+       .command = "users remove",
+       .summary = "Remove and disconnect a user on all nodes, also one of the password file",
+       .parameters = {kName},
+       .handler = &kHandler<remove_user>},
+      {.method = "DELETE",
+       .path = "users/{name}/stored",
+       .role = Role::kAll,
+       .command = "users reset",
+       .summary = "Forget what is stored about a user, so that the password file decides again",
+       .parameters = {kName},
+       .handler = &kHandler<reset_user>},
+  };
+}
+
+std::vector<Route> rule_routes() {
+  constexpr Parameter kName{
+      .name = "name",
+      .help = "The name of the rule; stored rules apply in the order of names",
+      .is_required = true,
+      .max = 256};
+  return {
+      {.method = "GET",
+       .path = "rules",
+       .command = "rules list",
+       .summary = "List the access rules in the order in which they apply",
+       .parameters = {kLimitParameter, kCursorParameter},
+       .columns = "source name line rule",
+       .handler = &kHandler<list_rules>},
+      {.method = "PUT",
+       .path = "rules/{name}",
+       .role = Role::kAll,
+       .command = "rules set",
+       .summary = "Add or change a rule on all nodes; it applies before those of the file",
+       .parameters = {kName,
+                      {.name = "rule",
+                       .help = "One line as in a rules file",
+                       .is_required = true,
+                       .max = kRecordTextBytesMax}},
+       .handler = &kHandler<set_rule>},
+      {.method = "DELETE",
+       .path = "rules/{name}",
+       .role = Role::kAll,
+       .command = "rules remove",
+       .summary = "Remove a stored rule on all nodes",
+       .parameters = {kName},
+       .handler = &kHandler<remove_rule>},
+  };
+}
+
+std::vector<Route> ban_routes() {
+  constexpr Parameter kKind{.name = "kind",
+                            .type = Parameter::Type::kChoice,
+                            .help = "What is banned",
+                            .is_required = true,
+                            .choices = "client user address"};
+  constexpr Parameter kName{.name = "name",
+                            .help = "The client id, user name or IP address",
+                            .is_required = true,
+                            .max = kRecordTextBytesMax};
+  return {
+      {.method = "GET",
+       .path = "bans",
+       .command = "bans list",
+       .summary = "List the bans in force",
+       .parameters = {kLimitParameter, kCursorParameter},
+       .columns = "kind name expires_in_seconds reason",
+       .handler = &kHandler<list_bans>},
+      {.method = "PUT",
+       .path = "bans/{kind}/{name}",
+       .role = Role::kSteer,
+       .command = "bans add",
+       .summary = "Disconnect a client, user or address, and keep it out of all nodes",
+       .parameters = {kKind,
+                      kName,
+                      {.name = "seconds",
+                       .type = Parameter::Type::kNumber,
+                       .help = "How long the ban lasts; else until it is removed",
+                       .min = 1},
+                      {.name = "reason", .help = "A note for others", .max = kRecordTextBytesMax}},
+       .handler = &kHandler<change_ban<true>>},
+      {.method = "DELETE",
+       .path = "bans/{kind}/{name}",
+       .role = Role::kSteer,
+       .command = "bans remove",
+       .summary = "Lift a ban",
+       .parameters = {kKind, kName},
+       .handler = &kHandler<change_ban<false>>},
+  };
+}
+
+}  // namespace
+
+std::vector<Route> access_routes() { return joined({user_routes(), rule_routes(), ban_routes()}); }
+
+}  // namespace godwit::admin

@@ -1,0 +1,40 @@
+// `explain` says what would become of a message that is published now, for one client. It follows
+// the order of the broker's own decisions (docs/ARCHITECTURE.md, "The life of a PUBLISH").
+//
+// The function is pure, and any thread may call it.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "broker/admin/api/routes/lookup.h"
+#include "broker/front/packets/operator_publishes.h"
+
+namespace godwit::admin {
+
+struct Situation {
+  front::OperatorPublishes::Outline message;
+  std::optional<std::uint32_t> expiry_seconds = {};
+  bool is_own_message = false;  // The client itself publishes.
+  std::optional<front::Objection> objection = {};
+  // This is set if the rules deny the topic to the publisher. It is empty if no rule applies.
+  std::optional<std::string> publisher_denied_by = {};
+  bool has_leaders = true;
+  std::optional<access::BanKind> ban = {};
+  Lookup client = {};  // It lists only the subscriptions that match.
+};
+
+struct Explanation {
+  // This is "delivered", "queued", "shared", "dropped", "refused", "unrouted" or "unknown".
+  std::string outcome;
+  std::string reason;  // For a drop, this is the label of godwit_messages_dropped_total.
+  std::string detail;
+  std::optional<session::SubscriptionFacts> subscription = {};
+  std::vector<Missing> missing = {};
+};
+GODWIT_FIELDS(Explanation, outcome, reason, detail, subscription, missing);
+
+[[nodiscard]] Explanation explain(const Situation& situation);
+
+}  // namespace godwit::admin

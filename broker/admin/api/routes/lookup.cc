@@ -1,0 +1,60 @@
+#include "broker/admin/api/routes/lookup.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/admin/agent/scans.h"
+
+namespace godwit::admin {
+
+Outcome<Lookup> look_up(const Call& call, const LookQuestion& question) {
+  Gathered<LookReply> gathered = call.ask(question);
+  Lookup found{.missing = std::move(gathered.missing)};
+  for (auto& [node, reply] : gathered.replies) {
+    for (const auto field : {&LookReply::closed, &LookReply::refused}) {
+      if (reply.*field) {
+        (reply.*field)->node = node;
+        keep_later(found.fronts.*field, std::move(reply.*field));
+      }
+    }
+    // During a takeover two nodes may have a connection. The newer one counts.
+    const std::optional<session::ConnectionFacts>& known = found.fronts.connection;
+    if (reply.connection && reply.in_front &&
+        (!known || reply.connection->connected_seconds < known->connected_seconds)) {
+      reply.connection->node = node;
+      reply.in_front->session.node = node;
+      found.fronts.connection = std::move(reply.connection);
+      found.fronts.in_front = std::move(reply.in_front);
+      found.fronts.is_over_budget = reply.is_over_budget;
+    }
+  }
+  const std::shared_ptr<const AccessState> access = call.host().access();
+  const auto visited = call.visits().part(
+      call.visits().shard_of(question.client_id).value(), [&](session::SessionDirectory& shard) {
+        if (const session::SessionView* view = shard.find(question.client_id)) {
+          found.in_shard = look_at(*view, question, *access->policy);
+        }
+      });
+  if (found.in_shard) {
+    name_node(found.in_shard->session, call.host().members());
+  }
+  call.note_if_behind(found.missing);
+  return after(visited, found);
+}
+
+void name_node(session::SessionFacts& session, const std::vector<Member>& members) {
+  const auto member = std::ranges::find(members, NodeId(session.node_id), &Member::id);
+  if (session.connected && member != members.end()) {
+    session.node = member->name;
+  }
+}
+
+tl::unexpected<Problem> no_such_client(const std::vector<Missing>& missing) {
+  if (missing.empty()) {
+    return problem(kNotFound, "No client with this id is connected or has a session.");
+  }
+  return problem(kUnavailable,
+                 "The client is not found, but a part is missing." + sentences_about(missing));
+}
+
+}  // namespace godwit::admin

@@ -1,0 +1,35 @@
+// A Lookup is all that the cluster knows of one client id: its connection from whichever node has
+// it, and its session from this node's replica of the shard.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "broker/admin/api/call.h"
+
+namespace godwit::admin {
+
+struct Lookup {
+  LookReply fronts;  // The replies of all nodes are merged here.
+  std::optional<Holding> in_shard;
+  std::vector<Missing> missing;
+
+  // Returns the holder of subscriptions and queue, or null if there is no session.
+  [[nodiscard]] const Holding* holding() const {
+    const std::optional<Holding>& in_front = fronts.in_front;
+    if (in_front && (in_front->holds_state || !in_shard)) {
+      return &*in_front;
+    }
+    return in_shard ? &*in_shard : nullptr;
+  }
+};
+
+[[nodiscard]] Outcome<Lookup> look_up(const Call& call, const LookQuestion& question);
+
+// Sets the field `node` of a session in a shard.
+void name_node(session::SessionFacts& session, const std::vector<Member>& members);
+
+// Returns kNotFound, or kUnavailable if a missing node may have the client.
+[[nodiscard]] tl::unexpected<Problem> no_such_client(const std::vector<Missing>& missing);
+
+}  // namespace godwit::admin

@@ -1,0 +1,312 @@
+// These routes show and change nodes: their health, configuration and logs, the cluster, and
+// backups.
+#include "broker/admin/api/call.h"
+#include "broker/admin/cluster_page.h"
+
+namespace godwit::admin {
+
+struct Configuration {
+  std::string node;
+  std::string toml;
+};
+GODWIT_FIELDS(Configuration, node, toml);
+
+struct NodeReload {
+  std::string node;
+  ReloadFacts reload;
+};
+GODWIT_FIELDS(NodeReload, node, reload);
+
+struct NodeLogLevel {
+  std::string node;
+  std::string room;
+  std::string level;
+};
+GODWIT_FIELDS(NodeLogLevel, node, room, level);
+
+struct RemovalBegun {
+  std::string address;
+};
+GODWIT_FIELDS(RemovalBegun, address);
+
+struct BackupBegun {
+  std::uint64_t id = 0;
+};
+GODWIT_FIELDS(BackupBegun, id);
+
+namespace {
+
+// Asks the node that the argument `node` names, or all, and makes a list of the replies.
+template <class Item, class Question, class Add>
+Outcome<Page<Item>> list_by_node(const Call& call, const Question& question, const Add& add) {
+  const auto only = call.chosen_node();
+  if (!only) {
+    return fail(only.error());
+  }
+  auto gathered = call.ask(question, *only);
+  Page<Item> page{.missing = std::move(gathered.missing)};
+  for (auto& [node, reply] : gathered.replies) {
+    add(node, std::move(reply), page.items);
+  }
+  return page;
+}
+
+Outcome<Page<NodeFacts>> list_nodes(const Call& call) {
+  return list_by_node<NodeFacts>(call, StatusQuestion(),
+                                 [](const std::string& node, NodeFacts facts, auto& items) {
+                                   for (AlarmFacts& alarm : facts.alarms) {
+                                     alarm.node = node;
+                                   }
+                                   items.emplace_back(std::move(facts)).node = node;
+                                 });
+}
+
+Outcome<Page<AlarmFacts>> list_alarms(const Call& call) {
+  auto nodes = list_nodes(call);
+  if (!nodes) {
+    return fail(nodes.error());
+  }
+  Page<AlarmFacts> page{.missing = nodes->missing};
+  for (const Missing& away : nodes->missing) {
+    page.items.push_back({"node_away", away.node, away.reason});
+  }
+  for (const NodeFacts& node : nodes->items) {
+    page.items.insert(page.items.end(), node.alarms.begin(), node.alarms.end());
+  }
+  return page;
+}
+
+Outcome<Configuration> show_configuration(const Call& call) {
+  const auto only = call.chosen_node();
+  if (!only) {
+    return fail(only.error());
+  }
+  auto gathered = call.ask(ConfigurationQuestion(), only->empty() ? call.own_name() : *only);
+  if (gathered.replies.empty()) {
+    return problem(kUnavailable, "There is no answer." + sentences_about(gathered.missing));
+  }
+  return Configuration{gathered.replies.front().first, gathered.replies.front().second.toml};
+}
+
+Outcome<Page<NodeReload>> reload_nodes(const Call& call) {
+  return list_by_node<NodeReload>(call, ReloadQuestion(),
+                                  [](const std::string& node, ReloadFacts reload, auto& items) {
+                                    items.push_back({node, std::move(reload)});
+                                  });
+}
+
+Outcome<Page<NodeLogLevel>> log_levels(const Call& call) {
+  LogLevelsQuestion question;
+  if (call.has("level")) {
+    question.change = {call.has("room") ? call.text("room") : "all", call.text("level")};
+  }
+  return list_by_node<NodeLogLevel>(
+      call, question, [&](const std::string& node, const LogLevelsReply& reply, auto& items) {
+        for (const LogLevelFacts& one : reply.levels) {
+          if (!call.has("room") || one.room == call.text("room")) {
+            items.push_back({node, one.room, one.level});
+          }
+        }
+      });
+}
+
+// --- the cluster ---------------------------------------------------------------------------------
+
+Outcome<ClusterFacts> show_cluster(const Call& call) {
+  ClusterFacts page;
+  return after(call.visits().service([&] { page = page_of(call.host().operations().cluster()); }),
+               page);
+}
+
+Outcome<Page<ShardFacts>> list_shards(const Call& call) {
+  auto all = call.visits().describe_shards();
+  if (!all) {
+    return fail(all.error());
+  }
+  Page<ShardFacts> page{.items = *std::move(all)};
+  call.note_if_behind(page.missing);
+  return page;
+}
+
+// Calls `use` with a port of the service thread. `port_of` returns null if the node lacks it.
+template <class Port, class Use>
+auto use_port(const Call& call, Port* (Host::*port_of)(), const char* lacking, const Use& use)
+    -> Outcome<typename decltype(use(std::declval<Port&>()))::value_type> {
+  decltype(use(std::declval<Port&>())) result = fail(Error{lacking});
+  const auto visited = call.visits().service([&] {
+    if (Port* port = (call.host().*port_of)()) {
+      result = use(*port);
+    }
+  });
+  if (!visited || !result) {
+    return visited ? problem(kRefused, std::move(result.error().text)) : fail(visited.error());
+  }
+  return *std::move(result);
+}
+
+constexpr const char* kNoCluster = "this node runs alone, and is no node of a cluster";
+constexpr const char* kNoStore = "storage.enabled is false, so the node has no store to back up";
+
+Outcome<RemovalBegun> remove_node(const Call& call) {
+  return use_port(call, &Host::steering, kNoCluster, [&](Steering& port) -> Result<RemovalBegun> {
+    auto address = port.remove(call.text("name"), call.flag("to_one"));
+    return address ? Result<RemovalBegun>(RemovalBegun{*address}) : fail(address.error());
+  });
+}
+
+Outcome<Done> rebalance_clients(const Call& call) {
+  return use_port(call, &Host::steering, kNoCluster, [&](Steering& port) -> Result<Done> {
+    const auto begun =
+        port.rebalance(call.has("rate") ? std::optional(call.number("rate")) : std::nullopt);
+    return begun ? Result<Done>(Done{"The nodes follow within some seconds."})
+                 : fail(begun.error());
+  });
+}
+
+Outcome<BackupBegun> begin_backup(const Call& call) {
+  return use_port(call, &Host::backups, kNoStore, [](Backups& port) -> Result<BackupBegun> {
+    const auto id = port.begin();
+    return id ? Result<BackupBegun>(BackupBegun{*id}) : fail(id.error());
+  });
+}
+
+Outcome<Response> continue_backup(const Call& call) {
+  auto bytes = use_port(call, &Host::backups, kNoStore,
+                        [&](Backups& port) { return port.next(call.long_number("id")); });
+  if (!bytes || !*bytes) {
+    return bytes ? problem(kGone, "The backup is whole.") : fail(bytes.error());
+  }
+  return Response{200, "application/octet-stream", **std::move(bytes)};
+}
+
+Outcome<Done> cancel_backup(const Call& call) {
+  return use_port(call, &Host::backups, kNoStore, [&](Backups& port) -> Result<Done> {
+    port.cancel(call.long_number("id"));
+    return Done{"The backup has ended."};
+  });
+}
+
+std::vector<Route> health_routes() {
+  return {
+      {.method = "GET",
+       .path = "nodes",
+       .command = "nodes",
+       .summary = "Show how each node is",
+       .parameters = {kNodeParameter},
+       .columns = "node version ready uptime_seconds connections sessions queued_messages "
+                  "shards_led memory_bytes alarms",
+       .handler = &kHandler<list_nodes>},
+      {.method = "GET",
+       .path = "alarms",
+       .command = "alarms",
+       .summary = "List the alarms in force",
+       .parameters = {kNodeParameter},
+       .columns = "name node detail",
+       .handler = &kHandler<list_alarms>},
+      {.method = "GET",
+       .path = "shards",
+       .command = "shards",
+       .summary = "List the shards with their leaders and voters, as this node knows them",
+       .columns = "shard leader term applied sessions queued_messages voters",
+       .handler = &kHandler<list_shards>},
+      {.method = "GET",
+       .path = "cluster",
+       .summary = "Show the members and their replicas, as /cluster does",
+       .handler = &kHandler<show_cluster>},
+  };
+}
+
+std::vector<Route> setting_routes() {
+  constexpr Parameter kRoom{.name = "room",
+                            .type = Parameter::Type::kChoice,
+                            .help = "Only this part of the broker",
+                            .choices = kLogRooms};
+  return {
+      {.method = "GET",
+       .path = "config",
+       .command = "config show",
+       .summary = "Show the configuration with which a node runs, without secrets",
+       .parameters = {{.name = "node", .help = "The node with this address; else the one asked"}},
+       .handler = &kHandler<show_configuration>},
+      {.method = "POST",
+       .path = "config/reload",
+       .role = Role::kAll,
+       .command = "config reload",
+       .summary = "Make all nodes read their configuration and files again, as SIGHUP does",
+       .parameters = {kNodeParameter},
+       .columns = "node reload.applied reload.changed reload.need_restart reload.problems",
+       .handler = &kHandler<reload_nodes>},
+      {.method = "GET",
+       .path = "log-levels",
+       .command = "log show",
+       .summary = "Show the log levels",
+       .parameters = {kRoom, kNodeParameter},
+       .columns = "node room level",
+       .handler = &kHandler<log_levels>},
+      {.method = "PUT",
+       .path = "log-levels",
+       .role = Role::kSteer,
+       .command = "log set",
+       .summary = "Set the log level of all nodes until their next reload or start",
+       .parameters = {{.name = "level",
+                       .type = Parameter::Type::kChoice,
+                       .help = "The least important lines that are written",
+                       .is_required = true,
+                       .choices = "trace debug info warn error off"},
+                      kRoom,
+                      kNodeParameter},
+       .columns = "node room level",
+       .handler = &kHandler<log_levels>},
+  };
+}
+
+// `godwit cluster` and `godwit backup` use these routes, and follow the work to its end.
+std::vector<Route> long_work_routes() {
+  using enum Parameter::Type;
+  constexpr Parameter kId{
+      .name = "id", .type = kNumber, .help = "The id of the backup", .is_required = true};
+  return {
+      {.method = "POST",
+       .path = "cluster/remove",
+       .role = Role::kAll,
+       .summary = "Begin to take a node out of the cluster for good",
+       .parameters = {{"name", kText, "Its address, its host, or the first label of that", true},
+                      {"to_one", kFlag, "Agree to fewer than three nodes"}},
+       .handler = &kHandler<remove_node>},
+      {.method = "POST",
+       .path = "cluster/rebalance",
+       .role = Role::kSteer,
+       .summary = "Begin to spread the clients evenly over the nodes",
+       .parameters = {{.name = "rate",
+                       .type = kNumber,
+                       .help = "Clients that each node moves in a second; 0 ends the rebalance",
+                       .max = kRebalanceRateMax}},
+       .handler = &kHandler<rebalance_clients>},
+      {.method = "POST",
+       .path = "backups",
+       .role = Role::kAll,
+       .summary = "Begin a backup at this node",
+       .handler = &kHandler<begin_backup>},
+      {.method = "POST",
+       .path = "backups/{id}/next",
+       .role = Role::kAll,
+       .summary = "Fetch the next bytes of a backup, which may be none yet; 410 follows the last",
+       .parameters = {kId},
+       .handler = &kHandler<continue_backup>,
+       .is_audited = false},
+      {.method = "DELETE",
+       .path = "backups/{id}",
+       .role = Role::kAll,
+       .summary = "Give up a backup",
+       .parameters = {kId},
+       .handler = &kHandler<cancel_backup>},
+  };
+}
+
+}  // namespace
+
+std::vector<Route> node_routes() {
+  return joined({health_routes(), setting_routes(), long_work_routes()});
+}
+
+}  // namespace godwit::admin

@@ -1,0 +1,182 @@
+#include "broker/admin/api/routes/session_change.h"
+
+#include <algorithm>
+#include <array>
+
+#include "broker/admin/api/routes/lookup.h"
+
+namespace godwit::admin {
+namespace {
+
+using Act = front::Steering::Act;
+using Effect = front::Steering::Effect;
+
+// One entry drops at most this many messages, so that it does not hold up its shard.
+constexpr std::uint32_t kPurgedMessagesMax = 2'048;
+// An attempt is repeated after this time, or as soon as the session has changed.
+constexpr Duration kAttemptTime = std::chrono::milliseconds(500);
+
+// This is what the replica on this node has of the session.
+struct Mark {
+  records::Owned by;  // The session is 0 if there is none.
+  bool is_connected = false;
+  bool has_filter = false;
+  records::QueueSequence next_sequence;
+  std::optional<records::QueueSequence> first_queued;
+
+  [[nodiscard]] bool exists() const { return by.session != records::SessionNumber(); }
+  friend bool operator==(const Mark&, const Mark&) = default;
+};
+
+class SessionChange {
+ public:
+  SessionChange(const Call& call, Act act)
+      : call_(call),
+        act_(act),
+        client_id_(call.text("client_id")),
+        filter_(call.text("filter")),
+        shard_(call.visits().shard_of(client_id_)),
+        until_(call.host().now() + kChangeTime) {}
+
+  Outcome<Done> run() {
+    const auto current = act_ == Act::kDisconnect ? Outcome<void>() : call_.require_current();
+    Outcome<Mark> mark = current ? read() : fail(current.error());
+    Effect effect = Effect::kNoClient;
+    // A front may know the session a moment before the replica on this node does.
+    while (mark && (effect = ask_fronts(*mark)) == Effect::kLeftToShard && !mark->exists()) {
+      if (!call_.visits().pause(until_)) {
+        return unconfirmed();
+      }
+      mark = read();
+    }
+    if (!mark) {
+      return fail(mark.error());
+    }
+    if (effect == Effect::kDone && act_ != Act::kEndSession) {
+      return done();
+    }
+    if (act_ == Act::kDisconnect) {
+      return missing_.empty() ? problem(kNotFound, "No client with this id is connected.")
+                              : no_such_client(missing_);
+    }
+    if (!mark->exists() && effect != Effect::kNothing) {
+      return effect == Effect::kDone ? done() : no_such_client(missing_);
+    }
+    if (act_ == Act::kUnsubscribe && !mark->has_filter && effect != Effect::kLeftToShard) {
+      return problem(kNotFound, "The session has no subscription with this filter.");
+    }
+    return see_through(*mark);
+  }
+
+ private:
+  [[nodiscard]] Outcome<Mark> read() const {
+    Mark mark;
+    const auto visited = call_.visits().shard(shard_, [&](shard::Shard& shard, auto /*now*/) {
+      shard::Sessions& sessions = shard.sessions();
+      if (const shard::DurableSession* session = sessions.find(TenantId(), client_id_)) {
+        mark = {{session->number, session->row.epoch},
+                session->connected(),
+                !filter_.empty() && sessions.subscription(*session, filter_),
+                session->row.next_sequence};
+        if (act_ == Act::kClearQueue) {
+          for (const auto& first : session->queue.peek(sessions.store_of(*session), 1)) {
+            mark.first_queued = first.sequence;
+          }
+        }
+      }
+    });
+    return after(visited, mark);
+  }
+
+  Effect ask_fronts(const Mark& mark) {
+    auto gathered = call_.ask(SteerQuestion{static_cast<std::uint8_t>(act_), client_id_,
+                                            mark.by.session.value(), filter_});
+    missing_ = std::move(gathered.missing);
+    Effect effect = Effect::kNoClient;
+    for (const auto& [node, reply] : gathered.replies) {
+      effect = std::max(effect, static_cast<Effect>(reply.effect));
+    }
+    return effect;
+  }
+
+  [[nodiscard]] bool is_reached(const Mark& first, const Mark& mark) const {
+    if (mark.by.session != first.by.session) {
+      return true;
+    }
+    if (act_ == Act::kClearQueue) {
+      return !mark.first_queued || *mark.first_queued >= first.next_sequence;
+    }
+    return act_ == Act::kUnsubscribe && !mark.has_filter;
+  }
+
+  // Repeats the attempt until the shard shows the change. The fronts have been asked once.
+  Outcome<Done> see_through(const Mark& first) {
+    std::optional<Mark> tried;
+    if (first.is_connected && act_ != Act::kClearQueue) {
+      tried = first;
+    }
+    Instant again = call_.host().now() + kAttemptTime;
+    Outcome<Mark> mark = first;
+    for (; mark && !is_reached(first, *mark); mark = read()) {
+      mark->next_sequence = first.next_sequence;  // New messages are no reason to try again.
+      if (tried != *mark || call_.host().now() >= again) {
+        if (const auto begun = attempt(*mark); !begun) {
+          return fail(begun.error());
+        }
+        tried = *mark;
+        again = call_.host().now() + kAttemptTime;
+      }
+      if (!call_.visits().pause(until_)) {
+        return unconfirmed();
+      }
+    }
+    return mark ? done() : unconfirmed();
+  }
+
+  Outcome<void> attempt(const Mark& mark) {
+    if (mark.is_connected && act_ != Act::kClearQueue) {
+      ask_fronts(mark);
+      return {};
+    }
+    if (act_ == Act::kUnsubscribe) {
+      call_.host().request(shard_, records::Unsubscribe{mark.by, {filter_}}, until_);
+      return {};
+    }
+    // A replica of the first release would stop at this command.
+    if (auto raised = call_.raise_level(); !raised) {
+      return raised;
+    }
+    call_.host().request(
+        shard_,
+        records::Purge{mark.by, act_ == Act::kEndSession, mark.next_sequence, kPurgedMessagesMax},
+        until_);
+    return {};
+  }
+
+  [[nodiscard]] Outcome<Done> done() const {
+    constexpr std::array<const char*, 4> kMessages{
+        "The client is disconnected.", "The session has ended.",
+        "The queue is cleared. Messages in flight stay.", "The subscription is removed."};
+    return Done{kMessages.at(static_cast<std::size_t>(act_)), missing_};
+  }
+  [[nodiscard]] Outcome<Done> unconfirmed() const {
+    return problem(kUnconfirmed, "The change is not stored on a majority yet. Repeat the request." +
+                                     sentences_about(missing_));
+  }
+
+  const Call& call_;
+  const Act act_;
+  const std::string client_id_;
+  const std::string filter_;
+  const ShardId shard_;
+  const Instant until_;
+  std::vector<Missing> missing_;
+};
+
+}  // namespace
+
+Outcome<Done> change_session(const Call& call, front::Steering::Act act) {
+  return SessionChange(call, act).run();
+}
+
+}  // namespace godwit::admin

@@ -1,0 +1,90 @@
+#include "broker/admin/tokens.h"
+
+#include <algorithm>
+#include <set>
+
+#include "base/encoding/hex.h"
+#include "broker/access/lines.h"
+
+namespace godwit::admin {
+namespace {
+
+std::string_view take_token_part(std::string_view& line) {
+  const std::string_view part = line.substr(0, line.find(':'));
+  line.remove_prefix(std::min(line.size(), part.size() + 1));
+  return without_blanks(part);
+}
+
+}  // namespace
+
+std::optional<Role> role_named(std::string_view name) {
+  const auto* found = std::ranges::find(kRoleNames, name);
+  if (found == kRoleNames.end()) {
+    return std::nullopt;
+  }
+  return static_cast<Role>(found - kRoleNames.begin());
+}
+
+bool Tokens::is_name(std::string_view name) {
+  constexpr std::size_t kBytesMax = 64;
+  return !name.empty() && name.size() <= kBytesMax &&
+         in_lower_case(name).find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789._@-") ==
+             std::string::npos;
+}
+
+Result<Tokens, std::vector<Error>> Tokens::parse(std::string_view text,
+                                                 std::string_view file_name) {
+  Tokens tokens;
+  std::set<std::string_view> names;
+  std::vector<Error> errors;
+  access::Lines lines(text);
+  for (std::string_view line; lines.next(line);) {
+    std::string_view rest = without_blanks(line);
+    if (rest.empty() || rest.starts_with('#')) {
+      continue;
+    }
+    const std::string_view name = take_token_part(rest);
+    const std::optional<Role> role = role_named(take_token_part(rest));
+    const std::string hash = in_lower_case(without_blanks(rest));
+    const char* fault = nullptr;
+    if (!is_name(name) || hash.size() != 2 * sizeof(access::Digest256) ||
+        hash.find_first_not_of("0123456789abcdef") != std::string::npos) {
+      fault = "this is no line of `godwit token`, which writes NAME:ROLE:HASH";
+    } else if (!role) {
+      fault = "the role must be look, steer or all";
+    } else if (!names.insert(name).second ||
+               !tokens.by_hash_.emplace(hash, Operator{std::string(name), *role}).second) {
+      fault = "an earlier line has the same name or the same token";
+    }
+    if (fault != nullptr) {
+      errors.push_back(
+          access::error_at(file_name, lines.number(), access::with_odd_character(fault, line)));
+    }
+  }
+  if (!errors.empty()) {
+    return fail(std::move(errors));
+  }
+  return tokens;
+}
+
+std::string Tokens::line_of(const Operator& who, const access::Digest256& hash) {
+  return who.name + ':' + std::string(name_of(who.role)) + ':' + to_hex(hash) + '\n';
+}
+
+std::string Tokens::without(std::string_view text, std::string_view name) {
+  std::string kept;
+  access::Lines lines(text);
+  for (std::string_view line; lines.next(line);) {
+    if (std::string_view rest = line; take_token_part(rest) != name) {
+      kept.append(line).append("\n");
+    }
+  }
+  return kept;
+}
+
+const Operator* Tokens::find(const access::Digest256& hash) const {
+  const auto found = by_hash_.find(to_hex(hash));
+  return found == by_hash_.end() ? nullptr : &found->second;
+}
+
+}  // namespace godwit::admin

@@ -1,0 +1,54 @@
+// Tokens holds the tokens of the administration. `godwit token` writes their file, which has one
+// line for each: `name:role:sha256`. A token is 256 random bits, so a fast hash protects it.
+//
+// The class is a pure value.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "broker/access/sha256.h"
+
+namespace godwit::admin {
+
+// Each role may do what the earlier ones may.
+enum class Role : std::uint8_t { kLook, kSteer, kAll };
+inline constexpr std::array<std::string_view, 3> kRoleNames{"look", "steer", "all"};
+
+[[nodiscard]] constexpr std::string_view name_of(Role role) {
+  return kRoleNames.at(static_cast<std::size_t>(role));
+}
+[[nodiscard]] std::optional<Role> role_named(std::string_view name);
+
+struct Operator {
+  std::string name;
+  Role role = Role::kLook;
+};
+
+class Tokens {
+ public:
+  // Reports all errors at once, each with file and line.
+  [[nodiscard]] static Result<Tokens, std::vector<Error>> parse(std::string_view text,
+                                                                std::string_view file_name);
+  // A name has 1 to 64 letters, digits and the characters "._@-".
+  [[nodiscard]] static bool is_name(std::string_view name);
+  // Returns the line for a token, with its line end.
+  [[nodiscard]] static std::string line_of(const Operator& who, const access::Digest256& hash);
+  // Returns the text of a file without the line of this name. Comments stay.
+  [[nodiscard]] static std::string without(std::string_view text, std::string_view name);
+
+  // Returns null for an unknown token. The time of the search tells only about the hash.
+  [[nodiscard]] const Operator* find(const access::Digest256& hash) const;
+  [[nodiscard]] bool empty() const { return by_hash_.empty(); }
+
+ private:
+  std::map<std::string, Operator> by_hash_;
+};
+
+}  // namespace godwit::admin

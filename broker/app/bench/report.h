@@ -1,0 +1,31 @@
+// The result of `godwit bench`, for people and as JSON. The functions are pure.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "broker/app/bench/latencies.h"
+#include "broker/app/bench/ledger.h"
+
+namespace godwit::app {
+
+struct BenchResult {
+  Tally tally;
+  std::uint64_t lost = 0;
+  Duration connecting{};
+  Duration publishing{};
+  std::optional<Duration> draining;  // The absent devices took so long to get all.
+  // Both count from when a message was due, so a broker that holds publishers back gains nothing.
+  Latencies acknowledgement;
+  Latencies delivery;
+
+  [[nodiscard]] bool is_faultless() const {
+    return lost + tally.refused + tally.repeated + tally.out_of_order + tally.foreign == 0 &&
+           tally.acknowledged == tally.published;
+  }
+};
+
+[[nodiscard]] std::string bench_text(const BenchResult& result);
+[[nodiscard]] std::string bench_json(const BenchResult& result);
+
+}  // namespace godwit::app

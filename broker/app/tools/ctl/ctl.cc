@@ -1,0 +1,224 @@
+#include "broker/app/tools/ctl/ctl.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <cstdio>
+
+#include "base/encoding/base64.h"
+#include "base/encoding/plain_text.h"
+#include "broker/admin/api/api.h"
+#include "broker/app/config/print/report.h"
+#include "broker/app/system/file.h"
+#include "broker/app/tools/ask_password.h"
+#include "broker/app/tools/ctl/live_views.h"
+#include "broker/app/tools/table_text.h"
+#include "broker/mqtt/text/utf8.h"
+
+namespace godwit::app {
+namespace {
+
+using Arguments = std::map<std::string, std::string>;
+
+bool takes(const admin::Route& route, std::string_view name) {
+  return std::ranges::count(route.parameters, name, &admin::Parameter::name) > 0;
+}
+
+std::optional<std::uint64_t> whole_number_in(std::string_view text) {
+  std::uint64_t number = 0;
+  const auto [end, error] = std::from_chars(text.begin(), text.end(), number);
+  return error == std::errc() && end == text.end() ? std::optional(number) : std::nullopt;
+}
+
+// Adds the password or the payload, which may come from standard input.
+Result<void> complete_arguments(const CtlCommand& command, Arguments& arguments) {
+  if (takes(*command.route, "password")) {
+    const auto password =
+        command.from_standard_input ? read_password_line(0) : ask_password_twice();
+    if (!password) {
+      return fail(password.error());
+    }
+    arguments["password"] = as_text(password->view());
+  } else if (command.from_standard_input) {
+    auto payload = read_file_bytes("/dev/stdin", admin::Api::kBodyBytesMax / 2);
+    if (!payload || arguments.contains("payload")) {
+      return fail(payload ? Error{"give the payload or --stdin, not both"} : payload.error());
+    }
+    arguments["payload"] = *std::move(payload);
+  }
+  if (arguments.contains("payload") && arguments["encoding"] != "base64") {
+    arguments["payload"] = to_base64(as_bytes(arguments["payload"]));
+    arguments["encoding"] = "base64";
+  }
+  for (const auto& [name, text] : arguments) {
+    if (mqtt::find_invalid_utf8(text)) {
+      return fail(Error{name + ": must be UTF-8"});
+    }
+  }
+  return {};
+}
+
+// The node checks the values.
+Result<admin::Json, ApiFailure> send_route(const RunningNode& node, const admin::Route& route,
+                                           const Arguments& arguments) {
+  using enum admin::Parameter::Type;
+  constexpr std::size_t kQueryTextBytesMax = 512;  // A longer text travels in the body.
+  std::string path(route.path);
+  std::string query;
+  admin::Json body = admin::Json::object();
+  for (const admin::Parameter& parameter : route.parameters) {
+    const auto given = arguments.find(std::string(parameter.name));
+    if (given == arguments.end()) {
+      continue;
+    }
+    const auto& [name, text] = *given;
+    const admin::Route::Place place = route.place_of(parameter);
+    if (place == admin::Route::Place::kPath) {
+      path.replace(path.find('{' + name + '}'), name.size() + 2, admin::percent_encoded(text));
+    } else if (place == admin::Route::Place::kQuery && text.size() <= kQueryTextBytesMax) {
+      query += (query.empty() ? '?' : '&') + name + '=' + admin::percent_encoded(text);
+    } else if (parameter.type == kFlag) {
+      body[name] = text == "true";
+    } else if (const auto number = whole_number_in(text); number && parameter.type == kNumber) {
+      body[name] = *number;
+    } else {
+      body[name] = text;
+    }
+  }
+  return node.call(route.method, path + query, body);
+}
+
+// Prints page after page, so that memory does not grow with the list.
+void print_pages(const RunningNode& node, const CtlCommand& command, Arguments arguments,
+                 Console& console) {
+  constexpr std::uint64_t kPageMax = 1'000;
+  const admin::Route& route = *command.route;
+  const auto limit = whole_number_in(arguments.emplace("limit", "100").first->second);
+  if (!limit) {
+    return console.fail_with({"--limit: must be a whole number", 400});
+  }
+  TableLayout layout;
+  std::vector<TableRow> rows{heading_of(route.columns)};
+  std::string json = "{\"items\":[";
+  std::uint64_t count = 0;
+  for (bool has_more = true; has_more;) {
+    arguments["limit"] =
+        std::to_string(*limit == 0 ? kPageMax : std::min(*limit - count, kPageMax));
+    const auto page = send_route(node, route, arguments);
+    if (!page) {
+      return console.fail_with(page.error());
+    }
+    console.note_missing(*page);
+    for (const admin::Json& item : page->at("items")) {
+      json += command.json ? (count == 0 ? "\n" : ",\n") + admin::text_of(item) : "";
+      rows.push_back(command.json ? TableRow() : row_of(item, route.columns));
+      ++count;
+    }
+    const bool is_cut = *limit != 0 && count >= *limit && !page->at("next").is_null();
+    has_more = !is_cut && !page->at("next").is_null();
+    arguments["cursor"] = has_more ? page->at("next").get<std::string>() : "";
+    if (has_more && rows.size() < kPageMax) {
+      continue;
+    }
+    json += has_more ? ""
+                     : fmt::format("],\n\"more\":{},\"missing\":{}}}\n", is_cut,
+                                   admin::text_of(console.missing()));
+    if (!console.print(command.json ? std::exchange(json, {}) : layout.lines_of(rows))) {
+      return;
+    }
+    rows.clear();
+    if (is_cut && !command.json) {
+      fmt::print(stderr, "There may be more. --limit 0 lists all.\n");
+    }
+  }
+}
+
+// The node deletes for some seconds at a time.
+Result<admin::Json, ApiFailure> delete_until_done(const RunningNode& node,
+                                                  const admin::Route& route, Arguments arguments) {
+  for (std::uint64_t deleted = 0;;) {
+    auto answer = send_route(node, route, arguments);
+    if (!answer) {
+      return answer;
+    }
+    deleted += answer->at("deleted").get<std::uint64_t>();
+    if (answer->at("next").is_null()) {
+      (*answer)["deleted"] = deleted;
+      return answer;
+    }
+    arguments["cursor"] = answer->at("next").get<std::string>();
+    fmt::print(stderr, "{} are deleted so far.\n", deleted);
+  }
+}
+
+std::string answer_for_people(const admin::Route& route, admin::Json answer) {
+  if (answer.contains("message")) {
+    return cell_of(answer, "message") + '\n';
+  }
+  if (answer.contains("toml")) {
+    std::string text;
+    for (const auto line : admin::split(answer.at("toml").get_ref<const std::string&>(), '\n')) {
+      text += printable(line) + '\n';
+    }
+    return text;
+  }
+  answer.erase("next");
+  std::string text = fields_of(answer);
+  if (!route.columns.empty()) {
+    std::vector<TableRow> rows{heading_of(route.columns)};
+    for (const admin::Json& item : answer.at("items")) {
+      rows.push_back(row_of(item, route.columns));
+    }
+    text += (text.empty() ? "" : "\n") + TableLayout().lines_of(rows);
+  }
+  return text;
+}
+
+void run_route(const RunningNode& node, const CtlCommand& command, Console& console) {
+  const admin::Route& route = *command.route;
+  Arguments arguments = command.arguments;
+  if (const auto completed = complete_arguments(command, arguments); !completed) {
+    return console.fail_with({completed.error().text, 400});
+  }
+  if (takes(route, "cursor") && route.method == "GET") {
+    return print_pages(node, command, std::move(arguments), console);
+  }
+  const auto answer = route.command == "retained delete" ? delete_until_done(node, route, arguments)
+                                                         : send_route(node, route, arguments);
+  if (!answer) {
+    return console.fail_with(answer.error());
+  }
+  console.note_missing(*answer);
+  if (route.command == "trace") {
+    return follow_trace(node, answer->at("id").get<std::string>(), command.json, console);
+  }
+  console.print(command.json ? admin::text_of(*answer) + '\n' : answer_for_people(route, *answer));
+  for (const admin::Json& item : answer->value("items", admin::Json::array())) {
+    if (cell_of(item, "reload.applied") == "no") {
+      console.fail_with({"node " + cell_of(item, "node") + " keeps its earlier configuration."});
+    }
+  }
+}
+
+}  // namespace
+
+int run_ctl(const CtlCommand& command) {
+  const auto node = RunningNode::find(command.sources, command.directory, command.remote);
+  if (!node) {
+    return report(node.error());
+  }
+  Console console;
+  try {
+    if (command.route == nullptr) {
+      show_top(*node, command.frames, console);
+    } else {
+      run_route(*node, command, console);
+    }
+  } catch (const admin::Json::exception&) {
+    console.fail_with({"the answer is not that of a Godwit node"});
+  }
+  return console.exit_code();
+}
+
+}  // namespace godwit::app

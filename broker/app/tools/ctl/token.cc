@@ -1,0 +1,49 @@
+#include "broker/app/tools/ctl/token.h"
+
+#include <cstdio>
+
+#include "base/encoding/hex.h"
+#include "broker/access/crypto/kernel_random.h"
+#include "broker/access/crypto/sha256.h"
+#include "broker/app/config/print/report.h"
+#include "broker/app/load/access_load.h"
+#include "broker/app/system/exit_code.h"
+#include "broker/app/system/file.h"
+
+namespace godwit::app {
+
+int run_token(const TokenCommand& command) {
+  if (!admin::Tokens::is_name(command.name)) {
+    return report({Error{"NAME has 1 to 64 letters, digits and the characters . _ @ -"}});
+  }
+  const FolderLock lock(command.file);
+  const Result<std::string> before = file_exists(command.file) || command.erase
+                                         ? read_text_file(command.file, kTokensFileBytesMax)
+                                         : std::string();
+  if (!before) {
+    return report({before.error()});
+  }
+  if (const auto parsed = admin::Tokens::parse(*before, command.file); !parsed) {
+    return report(parsed.error());
+  }
+  std::string text = admin::Tokens::without(*before, command.name);
+  if (command.erase && text.size() >= before->size()) {
+    return report({Error{command.file + ": there is no token `" + command.name + '`'}});
+  }
+  access::Digest256 secret;
+  crypto::fill_random(secret);
+  // The prefix lets scanners of source code recognise a token.
+  const std::string token = "godwit_" + to_hex(secret);
+  if (!command.erase) {
+    text += admin::Tokens::line_of({command.name, admin::role_named(command.role).value()},
+                                   crypto::OpensslSha256().hash(as_bytes(token)));
+  }
+  if (const auto written = replace_file(command.file, text, {.overwrite_if_mounted = true});
+      !written) {
+    return report({written.error()});
+  }
+  const bool is_told = command.erase || (std::puts(token.c_str()) >= 0 && std::fflush(stdout) == 0);
+  return is_told ? kExitOk : kExitFailure;
+}
+
+}  // namespace godwit::app

@@ -1,0 +1,48 @@
+// A RunningNode is a node that a command speaks to: through the socket in its directory on this
+// machine, or over HTTP with a token. The calls block.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "broker/admin/json.h"
+#include "broker/app/cli/cli.h"
+#include "broker/net/client/client_socket.h"
+#include "broker/net/layers/http_message.h"
+
+namespace godwit::app {
+
+struct ApiFailure {
+  std::string text;
+  unsigned status = 0;  // It is 0 if the node has not answered.
+};
+
+class RunningNode {
+ public:
+  // Reads the configuration if neither a directory nor an address is given.
+  [[nodiscard]] static Result<RunningNode, Problems> find(const ConfigSources& sources,
+                                                          const std::string& directory,
+                                                          const RemoteNode& remote);
+
+  // Returns the body of a response with the status 200.
+  [[nodiscard]] Result<std::string, ApiFailure> fetch(net::HttpRequest request) const;
+  // `path` follows admin::kApiPrefix. The result is an object.
+  [[nodiscard]] Result<admin::Json, ApiFailure> call(std::string_view method, std::string_view path,
+                                                     const admin::Json& body = {}) const;
+
+ private:
+  RunningNode() = default;
+
+  std::string socket_;
+  std::optional<net::ServerAddress> server_;
+  std::string token_;
+};
+
+// Returns nothing unless the text is HOST:PORT.
+[[nodiscard]] std::optional<net::ServerAddress> server_at(std::string_view address);
+
+// Prints why a command has failed while it ran, and returns the exit code for that.
+[[nodiscard]] int complain(std::string_view text);
+
+}  // namespace godwit::app

@@ -1,0 +1,85 @@
+#include "broker/front/connections/steering/steering.h"
+
+#include <string>
+#include <utility>
+
+namespace godwit::front {
+namespace {
+
+// Returns the proven user name, which is empty before the authentication has ended.
+std::string_view user_name_of(const Connection& connection) {
+  if (const SessionSlot* slot = connection.slot()) {
+    return slot->session.principal.user_name.view();
+  }
+  if (const auto* waiting = std::get_if<AwaitShard>(&connection.state)) {
+    return waiting->connect->principal.user_name.view();
+  }
+  const auto* asking = std::get_if<AwaitOpen>(&connection.state);
+  return asking != nullptr ? asking->connect->principal.user_name.view() : std::string_view();
+}
+
+}  // namespace
+
+Steering::Effect Steering::carry_out(const Order& order) {
+  SessionSlot* slot = needs_.sessions.find(
+      session::make_key(needs_.settings.hash_key, TenantId(), order.client_id));
+  if (slot == nullptr) {
+    return Effect::kNoClient;
+  }
+  const bool is_in_shard = slot->is_durable() && order.act != Act::kDisconnect;
+  if (is_in_shard &&
+      (slot->in_shard->by.session != order.session || order.act == Act::kClearQueue)) {
+    return Effect::kLeftToShard;
+  }
+  switch (order.act) {
+    case Act::kEndSession:
+      slot->session.expiry_interval_seconds = 0;
+      [[fallthrough]];
+    case Act::kDisconnect:
+      needs_.lifecycle.disconnect(*slot->connection, mqtt::ReasonCode::kAdministrativeAction);
+      break;
+    case Act::kClearQueue:
+      needs_.delivery.clear(*slot);
+      break;
+    case Act::kUnsubscribe:
+      return unsubscribe(*slot, order.filter);
+  }
+  return is_in_shard ? Effect::kLeftToShard : Effect::kDone;
+}
+
+Steering::Effect Steering::unsubscribe(SessionSlot& slot, mqtt::TopicFilter filter) {
+  if (!needs_.subscriptions.remove(slot, filter)) {
+    return Effect::kNothing;
+  }
+  needs_.retained.cancel(slot, filter.text());
+  if (!slot.is_durable()) {
+    return Effect::kDone;
+  }
+  // If the shard refuses, the client is disconnected, because the front now differs from it.
+  needs_.link.request(slot.in_shard->shard,
+                      records::Unsubscribe{slot.in_shard->by, {std::string(filter.text())}},
+                      {ShardWaiter::Kind::kSession, slot.in_shard->connection.value()});
+  return Effect::kLeftToShard;
+}
+
+void Steering::set_bans(std::shared_ptr<const access::Bans> bans) {
+  needs_.settings.bans = std::move(bans);
+  if (needs_.settings.bans != nullptr) {
+    expel(*needs_.settings.bans, "the client is banned");
+  }
+}
+
+void Steering::expel(const access::Bans& who, std::string_view explanation) {
+  needs_.connections.for_each([&](Connection& connection) {
+    const bool has_logged_in =
+        connection.is<Open>() || connection.is<AwaitShard>() || connection.is<AwaitOpen>();
+    if (!has_logged_in || !who.find({client_id_of(connection), user_name_of(connection),
+                                     session::host_in(connection.address)},
+                                    needs_.now)) {
+      return;
+    }
+    needs_.lifecycle.disconnect(connection, mqtt::ReasonCode::kAdministrativeAction, explanation);
+  });
+}
+
+}  // namespace godwit::front

@@ -1,0 +1,62 @@
+// Steering carries out what an operator asks of the clients that are connected to this front. A
+// change to a session in a shard goes there as a command of its owner, as if the client had asked.
+//
+// Thread: the front's. Pure.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string_view>
+
+#include "broker/front/connections/lifecycle.h"
+
+namespace godwit::front {
+
+class Steering {
+ public:
+  struct Needs {
+    FrontSettings& settings;
+    ConnectionTable& connections;
+    SessionTable& sessions;
+    Subscriptions& subscriptions;
+    Retained& retained;
+    Delivery& delivery;
+    Lifecycle& lifecycle;
+    ShardLink& link;
+    FrontProbe& probe;
+    const Instant& now;
+  };
+  explicit Steering(const Needs& needs) : needs_(needs) {}
+
+  enum class Act : std::uint8_t { kDisconnect, kEndSession, kClearQueue, kUnsubscribe };
+  struct Order {
+    Act act;
+    std::string_view client_id;
+    // A session in a shard is changed only if it has this number. So a repeated order spares the
+    // session that the client has begun since.
+    records::SessionNumber session = {};
+    mqtt::TopicFilter filter = {};
+  };
+  enum class Effect : std::uint8_t {
+    kNoClient,
+    kNothing,     // The session has no such subscription.
+    kDone,        // The front has done all.
+    kLeftToShard  // The shard's state shows when it is done.
+  };
+  [[nodiscard]] Effect carry_out(const Order& order);
+
+  // Replaces the bans, and disconnects the clients to which they apply. `bans` may be null.
+  void set_bans(std::shared_ptr<const access::Bans> bans);
+  // Disconnects the clients that `who` names, without keeping them out.
+  void expel(const access::Bans& who, std::string_view explanation);
+  void set_traces(std::shared_ptr<const session::Traces> traces) {
+    needs_.probe.set_traces(std::move(traces));
+  }
+
+ private:
+  [[nodiscard]] Effect unsubscribe(SessionSlot& slot, mqtt::TopicFilter filter);
+
+  Needs needs_;
+};
+
+}  // namespace godwit::front

@@ -1,0 +1,69 @@
+#include "broker/front/packets/operator_publishes.h"
+
+#include <string>
+#include <utility>
+
+namespace godwit::front {
+
+std::optional<Objection> OperatorPublishes::objection(const Outline& outline) {
+  const FrontSettings& settings = needs_.settings;
+  if (is_broker_topic(outline.topic) || outline.topic.text().starts_with("$share/")) {
+    return Objection{"reserved_topic", "Clients may not publish below $SYS/ or $share/."};
+  }
+  if (mqtt::TopicName::check(outline.topic.text(), settings.limits.codec)) {
+    return Objection{"too_many_levels", "The topic has more levels than limits.topic_levels_max."};
+  }
+  if (outline.qos > settings.offers.maximum_qos) {
+    return Objection{"qos_not_supported", "The QoS is above mqtt.maximum_qos."};
+  }
+  if (outline.retain && !settings.offers.retained_messages) {
+    return Objection{"retain_not_supported", "mqtt.retained_messages is off."};
+  }
+  if (session::publish_size(outline.topic, outline.qos, outline.payload_bytes) >
+      settings.limits.codec.maximum_packet_size) {
+    return Objection{"packet_too_large", "The packet is larger than limits.maximum_packet_size."};
+  }
+  const bool is_stored = outline.qos != mqtt::Qos::kAtMostOnce || outline.retain;
+  return is_stored ? limit_in_the_way(outline) : std::nullopt;
+}
+
+std::optional<Objection> OperatorPublishes::limit_in_the_way(const Outline& outline) {
+  const ShardSettings& shards = needs_.settings.shards;
+  if (outline.payload_bytes > shards.record_bytes_max) {
+    return Objection{"too_large_to_replicate", "A cluster does not replicate so large a message."};
+  }
+  if (is_over_budget()) {
+    return Objection{"memory_budget", "The node uses more than limits.memory_budget_bytes."};
+  }
+  if (shards.space_is_low != nullptr && shards.space_is_low->load(std::memory_order_relaxed)) {
+    return Objection{"disk_full", "The disk has less free space than its reserve."};
+  }
+  const PlaceQuery query{
+      .topic = std::string(outline.topic.text()),
+      .bytes = sizeof(mqtt::Message) + outline.topic.text().size() + outline.payload_bytes};
+  if (outline.retain && outline.payload_bytes > 0 &&
+      needs_.retained.place_for(query, needs_.now) == Place::kFull) {
+    return Objection{"retained_full",
+                     "The retained messages are at limits.retained_messages_max or "
+                     "limits.retained_bytes_max."};
+  }
+  return std::nullopt;
+}
+
+void OperatorPublishes::publish(TenantId tenant, const mqtt::Publish& publish,
+                                std::function<void(bool)> done) {
+  if (tenant != kOwnTenant) {
+    needs_.probe.publish_received(publish.qos);
+  }
+  const std::uint64_t number = needs_.pending_acks.next_number();
+  const FanoutResult result = needs_.fanout.distribute(
+      publish,
+      {.tenant = tenant, .received = needs_.now, .ticket = {.whom = FanoutTicket::For::kOperator}});
+  if (result.has_pending_ack) {
+    needs_.pending_acks.report_to(number, std::move(done));
+  } else {
+    done(true);
+  }
+}
+
+}  // namespace godwit::front

@@ -1,0 +1,174 @@
+#include "broker/shard/maintenance/directory.h"
+
+#include <algorithm>
+#include <array>
+
+namespace godwit::shard {
+namespace {
+
+// One call reads bodies of at most about this size, so that it does not hold up the thread.
+constexpr std::size_t kShownBodyBytesMax = std::size_t{4} << 20U;
+
+std::optional<session::MessageFacts> describe_record(ByteView record, std::chrono::milliseconds age,
+                                                     std::size_t payload_bytes_max) {
+  BigEndianReader reader(record);
+  const auto message = records::take_record(reader);
+  if (!message) {
+    return std::nullopt;
+  }
+  mqtt::Publish publish;
+  publish.topic = message->topic;
+  publish.payload = message->payload;
+  publish.qos = message->qos;
+  publish.retain = message->retain;
+  if (message->lifetime) {
+    publish.message_expiry_interval =
+        static_cast<std::uint32_t>(session::whole_seconds(*message->lifetime - age));
+  }
+  return session::describe(publish, payload_bytes_max);
+}
+
+}  // namespace
+
+std::uint32_t Directory::slot_count() const {
+  return static_cast<std::uint32_t>(shard_.sessions_.by_slot_.size());
+}
+
+std::uint32_t Directory::next(std::uint32_t from, std::uint32_t end,
+                              const session::Sieve& sieve) const {
+  Sessions& sessions = shard_.sessions_;
+  for (; from < end; ++from) {
+    std::uint32_t& bound = sessions.queued_.bounds[from];
+    if (bound < sieve.queued_min || (sieve.has_shares && !sessions.has_shared_[from])) {
+      continue;
+    }
+    const DurableSession* one = sessions.by_slot_[from];
+    bound = one != nullptr ? static_cast<std::uint32_t>(one->queue.size()) : 0;
+    if (one != nullptr && bound >= sieve.queued_min &&
+        (!sieve.has_shares || !one->shared.empty()) && (!sieve.is_connected || one->connected())) {
+      break;
+    }
+  }
+  return from;
+}
+
+const session::SessionView* Directory::show(const DurableSession* session) {
+  shown_ = session;
+  // The id of a shared group's session begins with U+0000.
+  const bool is_of_client =
+      session != nullptr && !session->row.ended && !session->row.client_id.starts_with('\0');
+  return is_of_client ? this : nullptr;
+}
+
+const session::SessionView* Directory::at(std::uint32_t slot) {
+  return show(shard_.sessions_.by_slot_.at(slot));
+}
+
+const session::SessionView* Directory::find(std::string_view client_id) {
+  return show(shard_.sessions_.find(TenantId(), client_id));
+}
+
+std::vector<std::uint32_t> Directory::matching(mqtt::TopicName topic, std::uint32_t from,
+                                               std::uint32_t end) const {
+  std::vector<routing::Match> matches;
+  shard_.sessions_.index_.match(TenantId(), topic, matches);
+  return routing::subscribers_in(matches, from, end);
+}
+
+session::QueueFacts Directory::waiting_in(std::uint64_t group) {
+  session::QueueFacts waiting;
+  const DurableSession* one =
+      shard_.sessions_.find(TenantId(), records::client_id_of(records::GroupId(group)));
+  for (; one != nullptr; one = one->aside) {
+    waiting.messages += one->queue.size();
+    waiting.bytes += one->row.queued_bytes;
+  }
+  return waiting;
+}
+
+// --- one session ---------------------------------------------------------------------------------
+
+session::QueueFacts Directory::queue() const {
+  return {.messages = shown_->queue.size(),
+          .bytes = shown_->row.queued_bytes,
+          .messages_max = shown_->row.queue_messages_max,
+          .bytes_max = shown_->row.queue_bytes_max,
+          .in_flight = shown_->window.size(),
+          .in_flight_max = shown_->row.receive_maximum,
+          .sends_at_once = SessionDelivery::sends_at_once(*shown_),
+          .dropped = shown_->row.dropped_messages};
+}
+
+session::SessionFacts Directory::facts() const {
+  const records::SessionRow& row = shown_->row;
+  session::SessionFacts facts{.client_id = row.client_id,
+                              .user = row.user_name,
+                              .connected = shown_->connected(),
+                              .shard = shard_.id().value(),
+                              .expiry_interval_seconds = row.expiry_interval_seconds,
+                              .subscriptions = shown_->subscriptions.size() + shown_->shared.size(),
+                              .queue = queue()};
+  const auto& attachments = shard_.lanes().attachments();
+  if (const auto owner = attachments.find(row.attachment); owner != attachments.end()) {
+    facts.node_id = owner->second.node.value();
+  }
+  if (row.expires) {
+    facts.expires_in_seconds = session::whole_seconds(*row.expires - now_);
+    facts.absent_seconds = session::whole_seconds(
+        now_ - (*row.expires - std::chrono::seconds(row.expiry_interval_seconds)));
+  } else if (row.absent_since) {
+    facts.absent_seconds = session::whole_seconds(now_ - *row.absent_since);
+  }
+  return facts;
+}
+
+std::optional<session::WillFacts> Directory::will(std::size_t payload_bytes_max) const {
+  const std::optional<records::WillRow>& armed = shown_->row.will;
+  auto message =
+      armed ? describe_record(as_bytes(armed->will.message), {}, payload_bytes_max) : std::nullopt;
+  if (!message) {
+    return std::nullopt;
+  }
+  return session::WillFacts{*std::move(message), armed->will.delay_seconds};
+}
+
+std::vector<session::SubscriptionFacts> Directory::subscriptions() const {
+  std::vector<session::SubscriptionFacts> all;
+  for (records::Subscribe::One& one : shard_.sessions_.subscriptions(*shown_)) {
+    all.push_back({std::move(one.filter), static_cast<std::uint8_t>(one.options.qos),
+                   one.options.no_local, one.options.retain_as_published, one.options.identifier});
+  }
+  return all;
+}
+
+std::vector<session::QueuedFacts> Directory::messages(std::size_t count,
+                                                      std::size_t payload_bytes_max) const {
+  constexpr std::array<const char*, 4> kStates{"queued", "awaits PUBACK", "awaits PUBREC",
+                                               "awaits PUBCOMP"};
+  std::size_t bytes = 0;
+  const auto read = [&](const records::QueuedMessage& queued) {
+    const bool is_read = queued.size_bytes > 0 && bytes < kShownBodyBytesMax;
+    const auto body = is_read ? shard_.bodies_.read(queued.body) : std::nullopt;
+    bytes += queued.size_bytes;
+    auto facts =
+        body ? describe_record(body->record, now_ - body->time, payload_bytes_max) : std::nullopt;
+    if (facts) {
+      facts->qos = static_cast<std::uint8_t>(queued.qos);
+      facts->retain = queued.retain;
+    }
+    return facts;
+  };
+  std::vector<session::QueuedFacts> all;
+  for (const InFlight* one = shown_->window.begin();
+       one != shown_->window.end() && all.size() < count; ++one) {
+    all.push_back({kStates.at(static_cast<std::size_t>(one->row.state)), one->row.packet_id.value(),
+                   read(one->row.message)});
+  }
+  for (const records::QueueRow& row :
+       shown_->queue.peek(shard_.sessions_.store_of(*shown_), count)) {
+    all.push_back({kStates.front(), std::nullopt, read(row.message)});
+  }
+  return all;
+}
+
+}  // namespace godwit::shard

@@ -1,0 +1,39 @@
+#include <gtest/gtest.h>
+
+#include "broker/app/bench/latencies.h"
+#include "broker/app/bench/ledger.h"
+
+namespace godwit::app {
+namespace {
+
+TEST(BenchLedger, tells_loss_repeat_disorder_and_strangers_apart) {
+  Ledger ledger(1);
+  ledger.expect(0, 7);
+  for (std::uint32_t place = 0; place < 5; ++place) {
+    ledger.published(0);
+    ledger.answered(0, place, /*is_accepted=*/place != 4);
+  }
+  for (const std::uint32_t place : {0, 2, 2, 1, 5}) {
+    ledger.received(7, 0, place);
+  }
+  EXPECT_FALSE(ledger.received(8, 0, 3));
+  EXPECT_FALSE(ledger.received(7, 1, 0));
+  const Tally& tally = ledger.tally();
+  EXPECT_EQ(std::vector({tally.expected, tally.refused, tally.received, tally.repeated,
+                         tally.out_of_order, tally.foreign, ledger.lost()}),
+            (std::vector<std::uint64_t>{4, 1, 3, 1, 1, 3, 1}));
+}
+
+TEST(BenchLatencies, a_percentile_is_never_too_low_and_at_most_7_percent_too_high) {
+  for (std::uint64_t time = 1; time < std::uint64_t{1} << 40U; time += time / 9 + 1) {
+    Latencies latencies;
+    latencies.add(std::chrono::microseconds(time));
+    latencies.add(std::chrono::microseconds(time * 3));
+    EXPECT_GE(latencies.percentile(0.5), time);
+    EXPECT_LE(latencies.percentile(0.5), time + time * 7 / 100);
+    EXPECT_EQ(latencies.percentile(1), time * 3);
+  }
+}
+
+}  // namespace
+}  // namespace godwit::app
