@@ -14,7 +14,7 @@ SESSIONS = {"client_id": "storm", "kept": "subscribers"}
 
 def load(nemesis: Nemesis, **options: object) -> dict:
     """Runs the load generator of tests/bench, which lies beside the broker."""
-    program = pathlib.Path(nemesis.nodes[0].command[0]).with_name("godwit_load")
+    program = pathlib.Path(nemesis.godwit).with_name("godwit_load")
     ports = ",".join(str(node.ports.mqtt) for node in nemesis.nodes)
     words = [str(program), "--ports", ports, "--limit", str(LIMIT_SECONDS)]
     for name, value in options.items():
