@@ -2,7 +2,7 @@
 """Measures loads that must not move a leader, and prints the tables of docs/performance.md.
 
   storm.py                 all parts, about forty minutes
-  storm.py --parts curve   one part: curve, table, large, passwords, replacement, rebalance or idle
+  storm.py --parts curve   one part: see --help
   storm.py --write         also puts the tables of these parts into the page
 
 Exit status: 0 fine, also when a figure is missed; 1 a leader or a message was lost; 2 it could not
@@ -24,7 +24,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE), str(HERE.parent / "faults")]
 
 from harness import (  # noqa: E402
-    backup, failover, measure, procfs, programs, rebalance, replacement, settings, storms)
+    administration, backup, failover, measure, procfs, programs, rebalance, replacement, settings, storms)
 from harness.broker import Broker, PortSource  # noqa: E402
 from harness.cluster import Cluster  # noqa: E402
 from marks import line, replaced  # noqa: E402
@@ -231,6 +231,21 @@ class Bench:
                       f"{seen['ram_bytes_after'] >> 20:,} MiB", f"{before / 1000:.1f} ms", f"{during / 1000:.1f} ms",
                       f"{during / before:.2f} ×"])]
 
+    def administration(self) -> list[str]:
+        cluster = Cluster(None, {"@GODWIT@": str(self._godwit)}, self._ports)
+        tokens = cluster.directory / "tokens"
+        token = subprocess.run([self._godwit, "token", tokens, "bench"], check=True, capture_output=True,
+                               text=True).stdout.strip()
+        cluster.home.command += ["--set", f"http.tokens_file={tokens}"]
+        with cluster:
+            seen = administration.of_a_full_cluster(measure.Load(self._load, cluster), cluster, token, self._sessions)
+        self._note("administration",
+                   seen | {"elapsed_s": administration.SECONDS, "quorums_lost": 0, "needless_elections": 0})
+        before, during = seen["others_p99_us"], seen["others_beside_p99_us"]
+        return [line([f"With {self._sessions:,} sessions", "Median", "Longest"]), line(["---", "---:", "---:"]),
+                *(line([name, *(f"{1000 * one:.1f} ms" for one in its)]) for name, its in seen["answers_s"].items()),
+                "", f"The p99 of the clients is {before / 1000:.1f} ms before, and {during / 1000:.1f} ms meanwhile."]
+
     def _idle_round(self, programs_in_order: list[pathlib.Path]) -> list[float]:
         """The programs run side by side, so that a change of the machine's load meets both."""
         with contextlib.ExitStack() as stack:
@@ -256,7 +271,8 @@ class Bench:
         return lines
 
 
-PARTS = ("curve", "table", "large", "passwords", "replacement", "rebalance", "failover", "backup", "idle")
+PARTS = ("curve", "table", "large", "passwords", "replacement", "rebalance", "failover", "backup", "administration",
+         "idle")
 
 
 def milliseconds(microseconds: float) -> str:
@@ -269,7 +285,7 @@ def main() -> int:
     parser.add_argument("--parts", nargs="+", choices=PARTS, default=PARTS)
     parser.add_argument("--users", type=int, default=SIZES[-1], help="of the part passwords")
     parser.add_argument("--mebibytes", type=int, default=1024, help="queued in the part replacement")
-    parser.add_argument("--sessions", type=int, default=1_000_000, help="of the part backup")
+    parser.add_argument("--sessions", type=int, default=1_000_000, help="of the parts backup and administration")
     parser.add_argument("--earlier", type=pathlib.Path, metavar="PATH",
                         help="another godwit, with which the part idle compares")
     parser.add_argument("--idle-seconds", type=float, default=10, help="of each round of the part idle")

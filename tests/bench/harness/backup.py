@@ -18,8 +18,8 @@ def seconds_of(*words: object) -> float:
     return time.monotonic() - began
 
 
-def of_a_full_cluster(load: measure.Load, cluster: Cluster, godwit: str, count: int) -> dict:
-    """Makes so many sessions and queued messages. The backup goes to the disk of the nodes."""
+def fill(load: measure.Load, cluster: Cluster, count: int) -> list[dict]:
+    """Makes so many sessions and queued messages, and returns the results of the loads."""
     made = load.run(mode="connrate", kept="subscribers", subscriptions=1, qos=1, count=count, concurrency=1000,
                     prefix="idle", client_id="idle", limit=LIMIT_SECONDS)
     with durable.journal() as journal:
@@ -27,6 +27,12 @@ def of_a_full_cluster(load: measure.Load, cluster: Cluster, godwit: str, count: 
                           kept="subscribers", journal=journal, limit=LIMIT_SECONDS, stall=60, drain=60)
     durable.disk_bytes_when_still(cluster.directory)
     storms.wait_until_calm(cluster)
+    return [made, queued]
+
+
+def of_a_full_cluster(load: measure.Load, cluster: Cluster, godwit: str, count: int) -> dict:
+    """The backup goes to the disk of the nodes."""
+    filled = fill(load, cluster, count)
     quiet = load.run(seconds=QUIET_SECONDS, **storms.BYSTANDERS)
     file, pids = cluster.directory / "backup", [cluster.home.process.pid]
     result: dict = {"ram_bytes": procfs.pss_bytes(pids)}
@@ -38,4 +44,4 @@ def of_a_full_cluster(load: measure.Load, cluster: Cluster, godwit: str, count: 
     return result | {"restore_s": seconds_of(godwit, "restore", file, "--directory", cluster.directory / "restored"),
                      "bytes": file.stat().st_size, "others_p99_us": quiet["latency_p99_us"],
                      "others_beside_p99_us": beside["latency_p99_us"],
-                     "faults": measure.sum_of_faults([made, queued, quiet, beside])}
+                     "faults": measure.sum_of_faults([*filled, quiet, beside])}
