@@ -111,23 +111,24 @@ void Shard::give_copy(Published& published, DurableSession& session, records::Qu
 void Shard::give_to_subscribers(const MessageRecord& message, Published& published) {
   for (Receiver& receiver : sessions_.match(message.tenant, message.topic, message.publisher)) {
     const mqtt::Qos qos = mqtt::lower(message.qos, receiver.bits.granted_qos());
-    if (qos != mqtt::Qos::kAtMostOnce) {  // QoS 0 does not go through a log.
-      note_live(message, *receiver.session);
-      // A message that is sent at once is checked by the client's node, whose rules may be newer.
-      if (!denials_.empty() && !SessionDelivery::sends_at_once(*receiver.session) &&
-          is_denied(denials_, message.topic.text(), receiver.session->number)) {
-        ++effects_->dropped.not_authorized;
-        if (effects_->traces != nullptr) {
-          effects_->traces->note_drop({receiver.session->row.client_id, {}, message.topic},
-                                      "not_authorized");
-        }
-        continue;
-      }
-      give_copy(published, *receiver.session,
-                {.qos = qos,
-                 .retain = message.retain && receiver.bits.retain_as_published != 0,
-                 .identifiers = std::move(receiver.identifiers)});
+    if (qos == mqtt::Qos::kAtMostOnce) {  // QoS 0 does not go through a log.
+      continue;
     }
+    note_live(message, *receiver.session);
+    // A message that is sent at once is checked by the client's node, whose rules may be newer.
+    if (!denials_.empty() && !SessionDelivery::sends_at_once(*receiver.session) &&
+        is_denied(denials_, message.topic.text(), receiver.session->number)) {
+      ++effects_->dropped.not_authorized;
+      if (effects_->traces != nullptr) {
+        effects_->traces->note_drop({receiver.session->row.client_id, {}, message.topic},
+                                    "not_authorized");
+      }
+      continue;
+    }
+    give_copy(published, *receiver.session,
+              {.qos = qos,
+               .retain = message.retain && receiver.bits.retain_as_published != 0,
+               .identifiers = std::move(receiver.identifiers)});
   }
 }
 

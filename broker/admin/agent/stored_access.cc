@@ -38,8 +38,7 @@ const StoredAccess::Entry* StoredAccess::find(std::string_view key) const {
   return found == entries_.end() ? nullptr : &found->second;
 }
 
-std::ranges::subrange<StoredAccess::Entries::const_iterator> StoredAccess::all(
-    std::string_view kind, std::string_view after) const {
+StoredAccess::Range StoredAccess::all(std::string_view kind, std::string_view after) const {
   // 'g' follows all hexadecimal digits.
   return {entries_.upper_bound(key_of(kind, after)), entries_.lower_bound(key_of(kind, {}) + 'g')};
 }

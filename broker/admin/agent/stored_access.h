@@ -10,7 +10,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <ranges>
 #include <string>
 #include <string_view>
 
@@ -44,6 +43,13 @@ class StoredAccess {
     Instant deadline;
   };
   using Entries = std::map<std::string, Entry, std::less<>>;
+  struct Range {
+    Entries::const_iterator first;
+    Entries::const_iterator past;
+    [[nodiscard]] auto begin() const { return first; }
+    [[nodiscard]] auto end() const { return past; }
+    [[nodiscard]] bool empty() const { return first == past; }
+  };
 
   [[nodiscard]] static std::string key_of(std::string_view kind, std::string_view name);
   [[nodiscard]] static std::string value_of(const AccessRecord& record);
@@ -54,8 +60,7 @@ class StoredAccess {
 
   [[nodiscard]] const Entry* find(std::string_view key) const;
   // Returns the records of a kind whose names follow `after`, in order.
-  [[nodiscard]] std::ranges::subrange<Entries::const_iterator> all(
-      std::string_view kind, std::string_view after = {}) const;
+  [[nodiscard]] Range all(std::string_view kind, std::string_view after = {}) const;
   [[nodiscard]] std::size_t size() const { return entries_.size(); }
 
   // These functions return what is in force: the records first, and then the files.

@@ -127,7 +127,7 @@ Response Api::refuse(const ApiRequest& request, const Problem& why) {
   return response;
 }
 
-void Api::serve(ApiRequest request, std::function<void(Response)> reply) {
+void Api::serve(ApiRequest request, const std::function<void(Response)>& reply) {
   // The tokens may have changed while the body arrived.
   auto admitted = admit(request);
   if (!admitted) {

@@ -49,7 +49,7 @@ class Api {
   // Returns the response to a request that is decided without its body.
   [[nodiscard]] std::optional<Response> screen(const ApiRequest& request);
   // Calls `reply` once, on any thread.
-  void serve(ApiRequest request, std::function<void(Response)> reply);
+  void serve(ApiRequest request, const std::function<void(Response)>& reply);
 
   // Returns when no handler runs. The owner calls it after Visits::stop.
   void stop() { workers_.stop(); }

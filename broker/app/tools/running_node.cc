@@ -25,7 +25,7 @@ bool is_one_word(std::string_view text) {
 
 Result<std::string> read_token(const std::string& file) {
   constexpr std::size_t kBytesMax = 4'096;
-  const auto text = read_text_file(file, kBytesMax);
+  auto text = read_text_file(file, kBytesMax);
   if (!text) {
     return text;
   }

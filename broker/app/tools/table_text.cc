@@ -17,7 +17,8 @@ std::size_t characters_in(std::string_view text) {
 }
 
 std::string value_for_people(const admin::Json& value) {
-  if (value.is_null() || value == "" || (value.is_structured() && value.empty())) {
+  if (value.is_null() || (value.is_string() && value.get_ref<const std::string&>().empty()) ||
+      (value.is_structured() && value.empty())) {
     return "-";
   }
   if (value.is_boolean()) {

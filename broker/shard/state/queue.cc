@@ -1,6 +1,7 @@
 #include "broker/shard/state/queue.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "base/check.h"
@@ -69,17 +70,15 @@ std::vector<QueueRow> Queue::peek(const QueueStore& store, std::size_t count) co
     const records::QueueSequence first =
         rows.empty() ? head_.row : records::after(rows.back().sequence);
     const std::size_t before = rows.size();
+    const auto is_new = [first](const QueueRow& row) { return row.sequence >= first; };
     store.reader.first(Table::kQueue,
                        storage::with_prefix_from(
                            store.keys.pages(store.session),
                            store.keys.page(store.session, rows.empty() ? head_.page : first)),
                        [&](ByteView key, ByteView value) {
                          auto read = records::decode_page(value, records::sequence_of(key));
-                         for (QueueRow& row : std::move(read).value_or(QueuePage())) {
-                           if (row.sequence >= first) {
-                             rows.push_back(std::move(row));
-                           }
-                         }
+                         std::ranges::copy_if(std::move(read).value_or(QueuePage()),
+                                              std::back_inserter(rows), is_new);
                        });
     if (rows.size() == before) {
       return rows;

@@ -125,11 +125,10 @@ Outcome<Page<session::SessionFacts>> list_sessions(const Call& call) {
 
 // The subscriptions of one session stay on one page, which may thus have more than `limit` items.
 template <class Fits>
-Outcome<Page<SubscriberFacts>> list_subscribers_by(const Call& call, std::string topic,
+Outcome<Page<SubscriberFacts>> list_subscribers_by(const Call& call, const std::string& topic,
                                                    const Fits& fits) {
   return scan_page<SubscriberFacts>(
-      call,
-      {.where = Scan::Where::kStates, .sieve = {.has_shares = true}, .topic = std::move(topic)},
+      call, {.where = Scan::Where::kStates, .sieve = {.has_shares = true}, .topic = topic},
       [&](const session::SessionView& view, auto& items, PageRoom& room) {
         const auto all =
             view.holds_state() ? view.subscriptions() : std::vector<session::SubscriptionFacts>();

@@ -73,16 +73,17 @@ class SessionChange {
     Mark mark;
     const auto visited = call_.visits().shard(shard_, [&](shard::Shard& shard, auto /*now*/) {
       shard::Sessions& sessions = shard.sessions();
-      if (const shard::DurableSession* session = sessions.find(TenantId(), client_id_)) {
-        mark = {{session->number, session->row.epoch},
-                session->connected(),
-                !filter_.empty() && sessions.subscription(*session, filter_),
-                session->row.next_sequence};
-        if (act_ == Act::kClearQueue) {
-          for (const auto& first : session->queue.peek(sessions.store_of(*session), 1)) {
-            mark.first_queued = first.sequence;
-          }
-        }
+      const shard::DurableSession* session = sessions.find(TenantId(), client_id_);
+      if (session == nullptr) {
+        return;
+      }
+      mark = {{session->number, session->row.epoch},
+              session->connected(),
+              !filter_.empty() && sessions.subscription(*session, filter_),
+              session->row.next_sequence};
+      const std::size_t count = act_ == Act::kClearQueue ? 1 : 0;
+      for (const auto& first : session->queue.peek(sessions.store_of(*session), count)) {
+        mark.first_queued = first.sequence;
       }
     });
     return after(visited, mark);

@@ -89,48 +89,69 @@ Result<admin::Json, ApiFailure> send_route(const RunningNode& node, const admin:
   return node.call(route.method, path + query, body);
 }
 
+// A Listing collects the items of a list, and returns them piece by piece as JSON or as a table.
+class Listing {
+ public:
+  Listing(std::string_view columns, bool is_json) : columns_(columns), is_json_(is_json) {}
+
+  void add(const admin::Json& item) {
+    if (is_json_) {
+      json_ += (count_ == 0 ? "\n" : ",\n") + admin::text_of(item);
+    } else {
+      rows_.push_back(row_of(item, columns_));
+    }
+    ++count_;
+  }
+  void end(bool is_cut, const admin::Json& missing) {
+    json_ += fmt::format("],\n\"more\":{},\"missing\":{}}}\n", is_cut, admin::text_of(missing));
+  }
+  [[nodiscard]] std::string take_text() {
+    taken_ = count_;
+    return is_json_ ? std::exchange(json_, {}) : layout_.lines_of(std::exchange(rows_, {}));
+  }
+  [[nodiscard]] std::uint64_t count() const { return count_; }
+  [[nodiscard]] std::uint64_t waiting() const { return count_ - taken_; }
+
+ private:
+  const std::string_view columns_;
+  const bool is_json_;
+  TableLayout layout_;
+  std::vector<TableRow> rows_{heading_of(columns_)};
+  std::string json_ = R"({"items":[)";
+  std::uint64_t count_ = 0;
+  std::uint64_t taken_ = 0;
+};
+
 // Prints page after page, so that memory does not grow with the list.
 void print_pages(const RunningNode& node, const CtlCommand& command, Arguments arguments,
                  Console& console) {
   constexpr std::uint64_t kPageMax = 1'000;
-  const admin::Route& route = *command.route;
-  const auto limit = whole_number_in(arguments.emplace("limit", "100").first->second);
-  if (!limit) {
+  const auto given = whole_number_in(arguments.emplace("limit", "100").first->second);
+  if (!given) {
     return console.fail_with({"--limit: must be a whole number", 400});
   }
-  TableLayout layout;
-  std::vector<TableRow> rows{heading_of(route.columns)};
-  std::string json = "{\"items\":[";
-  std::uint64_t count = 0;
-  for (bool has_more = true; has_more;) {
-    arguments["limit"] =
-        std::to_string(*limit == 0 ? kPageMax : std::min(*limit - count, kPageMax));
-    const auto page = send_route(node, route, arguments);
+  const std::uint64_t limit = *given == 0 ? UINT64_MAX : *given;
+  Listing listing(command.route->columns, command.json);
+  bool has_more = true;
+  while (has_more && listing.count() < limit) {
+    if (listing.waiting() >= kPageMax && !console.print(listing.take_text())) {
+      return;
+    }
+    arguments["limit"] = std::to_string(std::min(limit - listing.count(), kPageMax));
+    const auto page = send_route(node, *command.route, arguments);
     if (!page) {
       return console.fail_with(page.error());
     }
     console.note_missing(*page);
     for (const admin::Json& item : page->at("items")) {
-      json += command.json ? (count == 0 ? "\n" : ",\n") + admin::text_of(item) : "";
-      rows.push_back(command.json ? TableRow() : row_of(item, route.columns));
-      ++count;
+      listing.add(item);
     }
-    const bool is_cut = *limit != 0 && count >= *limit && !page->at("next").is_null();
-    has_more = !is_cut && !page->at("next").is_null();
+    has_more = !page->at("next").is_null();
     arguments["cursor"] = has_more ? page->at("next").get<std::string>() : "";
-    if (has_more && rows.size() < kPageMax) {
-      continue;
-    }
-    json += has_more ? ""
-                     : fmt::format("],\n\"more\":{},\"missing\":{}}}\n", is_cut,
-                                   admin::text_of(console.missing()));
-    if (!console.print(command.json ? std::exchange(json, {}) : layout.lines_of(rows))) {
-      return;
-    }
-    rows.clear();
-    if (is_cut && !command.json) {
-      fmt::print(stderr, "There may be more. --limit 0 lists all.\n");
-    }
+  }
+  listing.end(has_more, console.missing());
+  if (console.print(listing.take_text()) && has_more && !command.json) {
+    fmt::print(stderr, "There may be more. --limit 0 lists all.\n");
   }
 }
 

@@ -131,13 +131,13 @@ void show_top(const RunningNode& node, std::uint32_t frames, Console& console) {
     if (!answer && (frame == 0 || !is_terminal)) {
       return console.fail_with(answer.error());
     }
-    std::string text = answer ? top.nodes(*answer, BootClock().now()) : answer.error().text + '\n';
+    const std::string text =
+        answer ? top.nodes(*answer, BootClock().now()) : answer.error().text + '\n';
     queues = answer && frame % kFramesOfQueues == 0 ? top_queues(node) : queues;
     // The escape sequence moves the cursor home, and clears the screen.
-    if (!console.print((is_terminal ? "\x1b[H\x1b[2J"
-                        : frame > 0 ? "\n"
-                                    : "") +
-                       text + '\n' + queues)) {
+    const char* const gap = frame > 0 ? "\n" : "";
+    if (!console.print(
+            fmt::format("{}{}\n{}", is_terminal ? "\x1b[H\x1b[2J" : gap, text, queues))) {
       return;
     }
   }
