@@ -8,6 +8,7 @@ import json
 import os
 import pathlib
 import re
+import selectors
 import signal
 import subprocess
 import tempfile
@@ -59,6 +60,14 @@ def run(*arguments, input_text=None, cwd=None, env=None):
         timeout=DEADLINE_SECONDS,
         check=False,
     )
+
+
+def readable(sockets, seconds):
+    """Returns those that can be read within the time. `select.select` takes no descriptor above 1,023."""
+    with selectors.DefaultSelector() as selector:
+        for one in sockets:
+            selector.register(one, selectors.EVENT_READ)
+        return [key.fileobj for key, _ in selector.select(seconds)]
 
 
 def wait_until(condition, what):

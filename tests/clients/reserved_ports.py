@@ -7,11 +7,15 @@ sets SO_REUSEADDR can have the port, and Linux gives it to nobody who asks for a
 
 import atexit
 import errno
+import resource
 import socket
 
 HOST = "127.0.0.1"
 PORT_MAX = 65535
 SEARCHES_MAX = 100
+
+# All tests together keep more than the usual 1,024 descriptors.
+resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
 
 
 def reserve_ports(count: int) -> list[int]:

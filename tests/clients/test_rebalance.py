@@ -3,12 +3,11 @@
 import collections
 import contextlib
 import random
-import select
 import subprocess
 import unittest
 
 import mqtt_packets as mqtt
-from broker import program
+from broker import program, readable
 from members import KEPT, MembersTest, steer, with_settings
 from raw_client import RawClient
 from reserved_ports import HOST
@@ -35,7 +34,7 @@ class Fleet:
         self._clients[client.socket] = name, client
 
     def serve(self):
-        for socket in select.select(list(self._clients), [], [], 0.05)[0]:
+        for socket in readable(self._clients, 0.05):
             name, client = self._clients.pop(socket)
             with client:
                 disconnect = client.expect(mqtt.DISCONNECT)

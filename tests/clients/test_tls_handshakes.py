@@ -1,13 +1,12 @@
 """Handshakes that are slow, cut, wrong, too many, or resumed."""
 
 import os
-import select
 import ssl
 import time
 import unittest
 
 import tls_client
-from broker import DEADLINE_SECONDS, table, wait_until
+from broker import DEADLINE_SECONDS, table, readable, wait_until
 from raw_client import Closed
 from tls_broker import TLS_1_2, TLS_1_3, TlsTest, listener
 
@@ -64,7 +63,7 @@ class Bounds(TlsTest):
         self.start(handshake_deadline_seconds=1)
         plain, rest = self.begin(1)
         sent = 0
-        while not select.select([plain], [], [], 0.05)[0]:
+        while not readable([plain], 0.05):
             plain.sendall(rest[sent : sent + 1])
             sent += 1
         self.assertTrue(self.closed(plain))
