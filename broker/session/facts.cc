@@ -1,6 +1,9 @@
 #include "broker/session/facts.h"
 
+#include <algorithm>
+
 #include "base/encoding/base64.h"
+#include "broker/mqtt/codec/encoder.h"
 #include "broker/mqtt/text/utf8.h"
 
 namespace godwit::session {
@@ -29,11 +32,9 @@ MessageFacts describe(const mqtt::Publish& message, std::size_t payload_bytes_ma
 std::size_t publish_size(mqtt::TopicName topic, mqtt::Qos qos, std::size_t payload_bytes) {
   const std::size_t body =
       2 + topic.text().size() + (qos == mqtt::Qos::kAtMostOnce ? 0 : 2) + 1 + payload_bytes;
-  std::size_t header = 2;
-  for (std::size_t rest = body >> 7U; rest > 0; rest >>= 7U) {
-    ++header;
-  }
-  return header + body;
+  // An operator may name a size that no packet has.
+  const auto length = static_cast<std::uint32_t>(std::min<std::size_t>(body, UINT32_MAX));
+  return 1 + mqtt::varint_size(length) + body;
 }
 
 }  // namespace godwit::session

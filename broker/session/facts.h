@@ -4,6 +4,7 @@
 // The values are pure. A directory is used on the thread that owns its sessions, within one turn.
 #pragma once
 
+#include <array>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -106,8 +107,12 @@ struct WillFacts {
   std::uint32_t delay_seconds = 0;
 };
 
+// The order is that of SendState and of records::WindowState.
+inline constexpr std::array<const char*, 4> kMessageStates{"queued", "awaits PUBACK",
+                                                           "awaits PUBREC", "awaits PUBCOMP"};
+
 struct QueuedFacts {
-  std::string state;  // "queued", "awaits PUBACK", "awaits PUBREC" or "awaits PUBCOMP".
+  std::string state;  // One of kMessageStates.
   std::optional<std::uint16_t> packet_id;
   std::optional<MessageFacts> message;  // A message in flight may not be kept.
 };

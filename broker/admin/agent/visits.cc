@@ -98,6 +98,10 @@ ShardId Visits::shard_of(std::string_view name) const {
   return ShardId(static_cast<std::uint16_t>(hash_of(name) % host_.shape().shard_count));
 }
 
+ThreadIndex Visits::home_of(std::string_view topic) const {
+  return records::home_of(shard_of(topic), host_.shape().front_count);
+}
+
 bool Visits::pause(Instant until) const {
   std::this_thread::sleep_for(std::chrono::milliseconds(2));
   return !is_stopping_ && host_.now() < until;

@@ -37,6 +37,8 @@ class Visits {
 
   // Returns the shard of a client's session, of a retained message, or of a shared group.
   [[nodiscard]] ShardId shard_of(std::string_view name) const;
+  // Returns the front that holds the retained message of a topic.
+  [[nodiscard]] ThreadIndex home_of(std::string_view topic) const;
   // Returns the hash that is the id of a shared group.
   [[nodiscard]] std::uint64_t hash_of(std::string_view name) const;
 

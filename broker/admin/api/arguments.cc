@@ -7,6 +7,7 @@
 #include <array>
 #include <charconv>
 
+#include "base/encoding/percent.h"
 #include "broker/mqtt/text/topic.h"
 #include "broker/mqtt/text/utf8.h"
 
@@ -17,26 +18,6 @@ using Type = Parameter::Type;
 
 std::vector<std::string_view> segments_of(std::string_view target) {
   return split(target.substr(0, target.find('?')).substr(kApiPrefix.size()), '/');
-}
-
-// In a query, "+" stands for a blank.
-std::optional<std::string> percent_decoded(std::string_view text, bool is_query) {
-  std::string decoded;
-  for (std::size_t at = 0; at < text.size(); ++at) {
-    if (text[at] != '%') {
-      decoded += is_query && text[at] == '+' ? ' ' : text[at];
-      continue;
-    }
-    const std::string_view digits = text.substr(at + 1, 2);
-    unsigned char byte = 0;
-    if (digits.size() != 2 ||
-        std::from_chars(digits.begin(), digits.end(), byte, 16).ptr != digits.end()) {
-      return std::nullopt;
-    }
-    decoded += static_cast<char>(byte);
-    at += 2;
-  }
-  return decoded;
 }
 
 // Gives a text of the target the type that it would have in a body.
@@ -123,7 +104,11 @@ Outcome<void> read_escaped(const Route& route, Route::Place place, std::string_v
   if (!parameter) {
     return fail(parameter.error());
   }
-  const auto text = percent_decoded(escaped, place == Route::Place::kQuery);
+  std::string with_blanks(escaped);
+  if (place == Route::Place::kQuery) {
+    std::ranges::replace(with_blanks, '+', ' ');
+  }
+  const auto text = percent_decoded(with_blanks);
   if (!text || all.contains(name)) {
     return problem(kInvalid, fmt::format("`{}` comes twice, or has a % without two digits.", name));
   }

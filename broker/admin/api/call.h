@@ -114,6 +114,11 @@ class Call {
 
 // Returns a cursor that needs no escapes in a query.
 [[nodiscard]] std::string cursor_for(std::string_view text);
+// Returns the cursor that Call::cursor_as reads.
+template <HasFields Cursor>
+[[nodiscard]] std::string cursor_for(const Cursor& cursor) {
+  return cursor_for(text_of(json_of(cursor)));
+}
 // Returns a sentence for each missing node, each after a blank.
 [[nodiscard]] std::string sentences_about(const std::vector<Missing>& missing);
 

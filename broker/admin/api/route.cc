@@ -1,7 +1,5 @@
 #include "broker/admin/api/route.h"
 
-#include "base/encoding/hex.h"
-
 namespace godwit::admin {
 
 Route::Place Route::place_of(const Parameter& parameter) const {
@@ -31,19 +29,6 @@ std::vector<std::string_view> split(std::string_view text, char separator) {
     parts.push_back(text.substr(at, text.find(separator, at) - at));
   }
   return parts;
-}
-
-std::string percent_encoded(std::string_view text) {
-  std::string encoded;
-  for (const char letter : text) {
-    if ((letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z') ||
-        (letter >= '0' && letter <= '9') || letter == '-' || letter == '_' || letter == '~') {
-      encoded += letter;
-    } else {
-      encoded += '%' + to_hex(as_bytes(std::string_view(&letter, 1)));
-    }
-  }
-  return encoded;
 }
 
 }  // namespace godwit::admin

@@ -63,7 +63,5 @@ struct Route {
 
 // Returns the parts of a text between the separators. An empty text has none.
 [[nodiscard]] std::vector<std::string_view> split(std::string_view text, char separator);
-// Escapes all bytes but letters, digits and "-_~".
-[[nodiscard]] std::string percent_encoded(std::string_view text);
 
 }  // namespace godwit::admin

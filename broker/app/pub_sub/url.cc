@@ -4,6 +4,8 @@
 
 #include <charconv>
 
+#include "base/encoding/percent.h"
+
 namespace godwit::app {
 namespace {
 
@@ -23,33 +25,6 @@ tl::unexpected<Error> refuse_url(std::string_view what) {
   return fail(Error{fmt::format(
       "the URL {}; write mqtt://user@host:1883/topic, mqtts://…, ws://host:80/path or wss://…",
       what)});
-}
-
-std::optional<unsigned> hex_digit(char letter) {
-  unsigned value = 0;
-  const auto [end, error] = std::from_chars(&letter, &letter + 1, value, 16);
-  return error == std::errc{} ? std::optional(value) : std::nullopt;
-}
-
-std::optional<std::string> percent_decoded(std::string_view text) {
-  std::string decoded;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] != '%') {
-      decoded += text[i];
-      continue;
-    }
-    if (i + 2 >= text.size()) {
-      return std::nullopt;
-    }
-    const auto high = hex_digit(text[i + 1]);
-    const auto low = hex_digit(text[i + 2]);
-    if (!high || !low) {
-      return std::nullopt;
-    }
-    decoded += static_cast<char>(*high << 4U | *low);
-    i += 2;
-  }
-  return decoded;
 }
 
 bool read_user(std::string_view text, ClientUrl& url) {

@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/encoding/percent.h"
 #include "broker/access/crypto/kernel_random.h"
 #include "broker/app/config/print/report.h"
 #include "broker/app/store/backup_files.h"
@@ -110,7 +111,7 @@ Result<void> fetch_backup(const RunningNode& node, BackupOutput& output) {
   if (!begun) {
     return fail(Error{begun.error().text});
   }
-  const std::string path = "backups/" + admin::percent_encoded(cell_of(*begun, "id"));
+  const std::string path = "backups/" + percent_encoded(cell_of(*begun, "id"));
   while (true) {
     const auto bytes = node.fetch({"POST", std::string(admin::kApiPrefix) + path + "/next"});
     if (!bytes && bytes.error().status == 0) {

@@ -124,6 +124,28 @@ Refused judge_fields(HttpHead& head, bool takes_body) {
   return std::nullopt;
 }
 
+std::string_view reason_phrase(unsigned status) {
+  using Phrase = std::pair<unsigned, std::string_view>;
+  static constexpr auto kPhrases = std::to_array<Phrase>({{200, "OK"},
+                                                          {400, "Bad Request"},
+                                                          {401, "Unauthorized"},
+                                                          {403, "Forbidden"},
+                                                          {404, "Not Found"},
+                                                          {405, "Method Not Allowed"},
+                                                          {409, "Conflict"},
+                                                          {410, "Gone"},
+                                                          {411, "Length Required"},
+                                                          {413, "Content Too Large"},
+                                                          {426, "Upgrade Required"},
+                                                          {431, "Request Header Fields Too Large"},
+                                                          {500, "Internal Server Error"},
+                                                          {503, "Service Unavailable"},
+                                                          {504, "Gateway Timeout"},
+                                                          {505, "HTTP Version Not Supported"}});
+  const auto* found = std::ranges::find(kPhrases, status, &Phrase::first);
+  return found == kPhrases.end() ? "Unknown" : found->second;
+}
+
 }  // namespace
 
 Result<std::optional<HttpHead>, HttpRefusal> parse_http_head(
@@ -198,28 +220,6 @@ bool list_has(std::string_view list, std::string_view word, HttpCase letters) {
     list.remove_prefix(comma + 1);
   }
   return false;
-}
-
-std::string_view reason_phrase(unsigned status) {
-  using Phrase = std::pair<unsigned, std::string_view>;
-  static constexpr auto kPhrases = std::to_array<Phrase>({{200, "OK"},
-                                                          {400, "Bad Request"},
-                                                          {401, "Unauthorized"},
-                                                          {403, "Forbidden"},
-                                                          {404, "Not Found"},
-                                                          {405, "Method Not Allowed"},
-                                                          {409, "Conflict"},
-                                                          {410, "Gone"},
-                                                          {411, "Length Required"},
-                                                          {413, "Content Too Large"},
-                                                          {426, "Upgrade Required"},
-                                                          {431, "Request Header Fields Too Large"},
-                                                          {500, "Internal Server Error"},
-                                                          {503, "Service Unavailable"},
-                                                          {504, "Gateway Timeout"},
-                                                          {505, "HTTP Version Not Supported"}});
-  const auto* found = std::ranges::find(kPhrases, status, &Phrase::first);
-  return found == kPhrases.end() ? "Unknown" : found->second;
 }
 
 HttpResponse response_to(const HttpRefusal& refusal) {

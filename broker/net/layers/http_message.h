@@ -70,8 +70,6 @@ enum class HttpCase : bool { kIgnored, kMatters };
 // Parses the fields of a message whose first line was removed. Each line ends with CRLF.
 [[nodiscard]] Result<std::vector<HttpField>, HttpRefusal> parse_http_fields(std::string_view lines);
 
-// Returns "Not Found" for 404.
-[[nodiscard]] std::string_view reason_phrase(unsigned status);
 [[nodiscard]] HttpResponse response_to(const HttpRefusal& refusal);
 
 // Formats status line, headers and body. HEAD has `with_body` false but still gets the length.

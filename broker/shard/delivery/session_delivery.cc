@@ -184,7 +184,7 @@ void SessionDelivery::drop(const DurableSession& session, const QueuedMessage& m
       effects_->traces != nullptr && effects_->traces->may_follow(session.row.client_id);
   if (const auto body = is_traced ? bodies_.read(message.body) : std::nullopt) {
     BigEndianReader reader(body->record);
-    const bool is_client = !session.row.client_id.starts_with('\0');
+    const bool is_client = !is_of_group(session.row.client_id);
     effects_->traces->note_drop(
         {is_client ? session.row.client_id : std::string_view(),
          {},

@@ -1,7 +1,6 @@
 #include "broker/shard/maintenance/directory.h"
 
 #include <algorithm>
-#include <array>
 
 namespace godwit::shard {
 namespace {
@@ -54,9 +53,8 @@ std::uint32_t Directory::next(std::uint32_t from, std::uint32_t end,
 
 const session::SessionView* Directory::show(const DurableSession* session) {
   shown_ = session;
-  // The id of a shared group's session begins with U+0000.
   const bool is_of_client =
-      session != nullptr && !session->row.ended && !session->row.client_id.starts_with('\0');
+      session != nullptr && !session->row.ended && !is_of_group(session->row.client_id);
   return is_of_client ? this : nullptr;
 }
 
@@ -143,8 +141,6 @@ std::vector<session::SubscriptionFacts> Directory::subscriptions() const {
 
 std::vector<session::QueuedFacts> Directory::messages(std::size_t count,
                                                       std::size_t payload_bytes_max) const {
-  constexpr std::array<const char*, 4> kStates{"queued", "awaits PUBACK", "awaits PUBREC",
-                                               "awaits PUBCOMP"};
   std::size_t bytes = 0;
   const auto read = [&](const records::QueuedMessage& queued) {
     const bool is_read = queued.size_bytes > 0 && bytes < kShownBodyBytesMax;
@@ -161,12 +157,12 @@ std::vector<session::QueuedFacts> Directory::messages(std::size_t count,
   std::vector<session::QueuedFacts> all;
   for (const InFlight* one = shown_->window.begin();
        one != shown_->window.end() && all.size() < count; ++one) {
-    all.push_back({kStates.at(static_cast<std::size_t>(one->row.state)), one->row.packet_id.value(),
-                   read(one->row.message)});
+    all.push_back({session::kMessageStates.at(static_cast<std::size_t>(one->row.state)),
+                   one->row.packet_id.value(), read(one->row.message)});
   }
   for (const records::QueueRow& row :
        shown_->queue.peek(shard_.sessions_.store_of(*shown_), count)) {
-    all.push_back({kStates.front(), std::nullopt, read(row.message)});
+    all.push_back({session::kMessageStates.front(), std::nullopt, read(row.message)});
   }
   return all;
 }

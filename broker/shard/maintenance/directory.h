@@ -1,5 +1,5 @@
-// A Directory shows the sessions of a shard to an operator. It changes no state, so replicas stay
-// equal whichever of them is asked.
+// A Directory shows the sessions of a shard to an operator. It changes no replicated state, so
+// replicas stay equal whichever of them is asked.
 //
 // It lives for one call on the shard's thread, between two entries. The class is pure.
 #pragma once

@@ -40,9 +40,6 @@ records::SubscriptionRecord record_of(routing::SubscriptionBits bits,
 // Returns the name of the session that holds the messages that a group has set aside.
 std::string aside_of_group(const std::string& client_id) { return client_id + '+'; }
 
-// A group's id begins with U+0000, which no client id may contain (MQTT-1.5.4-2).
-bool is_of_group(std::string_view client_id) { return client_id.starts_with('\0'); }
-
 std::size_t shared_cost(std::string_view filter) {
   constexpr std::size_t kListedBytes = 200;
   return kListedBytes + filter.size();

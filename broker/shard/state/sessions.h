@@ -29,6 +29,11 @@ struct Receiver {
 // shard of its group. Messages at QoS 0 do not go through a log.
 [[nodiscard]] bool brings_messages(const records::Subscribe::One& subscription);
 
+// A group's id begins with U+0000, which no client id may contain (MQTT-1.5.4-2).
+[[nodiscard]] inline bool is_of_group(std::string_view client_id) {
+  return client_id.starts_with('\0');
+}
+
 // The sizes of the queues of all sessions, for metrics and for the administration.
 struct Queued {
   std::int64_t messages = 0;
@@ -112,7 +117,7 @@ class Sessions {
   }
 
  private:
-  friend class Directory;  // It only reads.
+  friend class Directory;  // It reads, and lowers `Queued::bounds`.
 
   DurableSession& add(std::unique_ptr<DurableSession> session);
   void load_sessions();

@@ -28,8 +28,8 @@ inline constexpr std::size_t kBackupBodyBytesMax = std::size_t{256} << 20U;
 struct BackupHeader {
   std::array<std::byte, 16> cluster{};  // It decides which shard has a session, and is a secret.
   std::uint16_t shard_count = 0;
-  bool is_clustered =
-      false;  // The states have the form of a cluster (broker/shard/maintenance/change_mode.h).
+  // The states have the form of a cluster (broker/shard/maintenance/change_mode.h).
+  bool is_clustered = false;
   std::uint64_t made_at_ms = 0;
   std::uint64_t node_time_ms = 0;  // The same moment, on the clock of all deadlines (P-14).
   friend bool operator==(const BackupHeader&, const BackupHeader&) = default;

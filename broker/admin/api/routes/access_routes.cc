@@ -146,7 +146,7 @@ Outcome<Page<RuleFacts>> list_rules(const Call& call) {
   PageRoom room(call.number("limit"));
   const auto add = [&](RuleFacts rule) {
     if (room.is_full()) {
-      page.next = cursor_for(text_of(json_of(*at)));
+      page.next = cursor_for(*at);
       return false;
     }
     *at = {rule.name.value_or(at->after), rule.line.value_or(at->line)};

@@ -39,10 +39,6 @@ Selection selection_of(const Call& call) {
   return {call.text("search"), call.text("user"), call.text("address")};
 }
 
-std::string list_cursor(const std::string& node, const Position& position) {
-  return cursor_for(text_of(json_of(ListCursor{node, position})));
-}
-
 Outcome<Page<session::ConnectionFacts>> list_clients(const Call& call) {
   const auto only = call.chosen_node();
   const auto cursor = only ? call.cursor_as<ListCursor>() : fail(only.error());
@@ -57,7 +53,7 @@ Outcome<Page<session::ConnectionFacts>> list_clients(const Call& call) {
     }
     const auto left = static_cast<std::uint32_t>(call.number("limit") - page.items.size());
     if (left == 0 || call.host().now() >= until) {
-      page.next = list_cursor(member.name, {});
+      page.next = cursor_for(ListCursor{member.name, {}});
       break;
     }
     const Position from = member.name == cursor->node ? cursor->position : Position();
@@ -72,7 +68,7 @@ Outcome<Page<session::ConnectionFacts>> list_clients(const Call& call) {
         page.items.emplace_back(std::move(one)).node = node;
       }
       if (reply.next) {
-        page.next = list_cursor(node, *reply.next);
+        page.next = cursor_for(ListCursor{node, *reply.next});
         return page;
       }
     }
@@ -101,7 +97,7 @@ Outcome<Page<Item>> scan_page(const Call& call, Scan scan, const Add& add) {
     return fail(next.error());
   }
   if (*next) {
-    page.next = list_cursor(call.own_name(), **next);
+    page.next = cursor_for(ListCursor{call.own_name(), **next});
   }
   call.note_if_behind(page.missing);
   return page;

@@ -142,7 +142,7 @@ Outcome<RetainedCursor> retained_cursor_of(const Call& call) {
 }
 
 std::optional<std::string> next_of(const RetainedCursor& at) {
-  return at.front < at.fronts ? std::optional(cursor_for(text_of(json_of(at)))) : std::nullopt;
+  return at.front < at.fronts ? std::optional(cursor_for(at)) : std::nullopt;
 }
 
 Outcome<Page<session::MessageFacts>> list_retained(const Call& call) {
@@ -167,8 +167,7 @@ Outcome<session::MessageFacts> show_retained(const Call& call) {
   std::vector<session::MessageFacts> found;
   front::Directory::RetainedRead read{topic, 1, call.number("payload_bytes")};
   const auto visited = call.visits().front(
-      records::home_of(call.visits().shard_of(topic), call.host().shape().front_count),
-      [&](front::Front& front, front::Turn& turn) {
+      call.visits().home_of(topic), [&](front::Front& front, front::Turn& turn) {
         static_cast<void>(front.directory(turn).read_retained(read, found));
       });
   if (visited && found.empty()) {

@@ -7,8 +7,7 @@ namespace godwit::admin {
 
 Outcome<std::optional<front::Objection>> objection_to(
     const Call& call, const front::OperatorPublishes::Outline& outline) {
-  const ThreadIndex home = records::home_of(call.visits().shard_of(outline.topic.text()),
-                                            call.host().shape().front_count);
+  const ThreadIndex home = call.visits().home_of(outline.topic.text());
   std::optional<front::Objection> objection;
   const auto visited = call.visits().front(home, [&](front::Front& front, front::Turn& turn) {
     objection = front.operator_publishes(turn).objection(outline);

@@ -70,7 +70,7 @@ Outcome<TraceEvents> read_trace(const Call& call) {
   }
   std::ranges::stable_sort(events.items, {}, &TraceEventFacts::time_ms);
   if (goes_on) {
-    events.next = cursor_for(text_of(json_of(*question)));
+    events.next = cursor_for(*question);
   }
   return events;
 }

@@ -7,6 +7,7 @@
 #include <cstdio>
 
 #include "base/encoding/base64.h"
+#include "base/encoding/percent.h"
 #include "base/encoding/plain_text.h"
 #include "broker/admin/api/api.h"
 #include "broker/app/config/print/report.h"
@@ -75,9 +76,9 @@ Result<admin::Json, ApiFailure> send_route(const RunningNode& node, const admin:
     const auto& [name, text] = *given;
     const admin::Route::Place place = route.place_of(parameter);
     if (place == admin::Route::Place::kPath) {
-      path.replace(path.find('{' + name + '}'), name.size() + 2, admin::percent_encoded(text));
+      path.replace(path.find('{' + name + '}'), name.size() + 2, percent_encoded(text));
     } else if (place == admin::Route::Place::kQuery && text.size() <= kQueryTextBytesMax) {
-      query += (query.empty() ? '?' : '&') + name + '=' + admin::percent_encoded(text);
+      query += (query.empty() ? '?' : '&') + name + '=' + percent_encoded(text);
     } else if (parameter.type == kFlag) {
       body[name] = text == "true";
     } else if (const auto number = whole_number_in(text); number && parameter.type == kNumber) {

@@ -7,6 +7,7 @@
 #include <csignal>
 #include <map>
 
+#include "base/encoding/percent.h"
 #include "broker/app/system/clocks.h"
 #include "broker/app/tools/table_text.h"
 
@@ -86,13 +87,13 @@ std::string top_queues(const RunningNode& node) {
 void follow_trace(const RunningNode& node, const std::string& id, bool as_json, Console& console) {
   constexpr Duration kInterval = std::chrono::milliseconds(100);
   static_cast<void>(std::signal(SIGPIPE, SIG_IGN));  // The trace is stopped if `head` has enough.
-  const std::string path = "traces/" + admin::percent_encoded(id);
+  const std::string path = "traces/" + percent_encoded(id);
   bool goes_on = wait_unless_interrupted({});
   fmt::print(stderr, "The trace runs. Times are UTC.\n");
   std::string cursor;
   std::string left_out = "0";
   while (true) {
-    const auto events = node.call("GET", path + "?cursor=" + admin::percent_encoded(cursor));
+    const auto events = node.call("GET", path + "?cursor=" + percent_encoded(cursor));
     if (!events) {
       return console.fail_with(events.error());
     }

@@ -1,7 +1,6 @@
 #include "broker/front/connections/steering/directory.h"
 
 #include <algorithm>
-#include <array>
 
 namespace godwit::front {
 namespace {
@@ -182,12 +181,12 @@ std::vector<session::SubscriptionFacts> Directory::subscriptions() const {
 
 std::vector<session::QueuedFacts> Directory::messages(std::size_t count,
                                                       std::size_t payload_bytes_max) const {
-  constexpr std::array<const char*, 4> kStates{"queued", "awaits PUBACK", "awaits PUBREC",
-                                               "awaits PUBCOMP"};
   std::vector<session::QueuedFacts> all;
   shown_->session.window.for_each([&](const session::InFlight& one) {
     if (all.size() < count) {
-      all.push_back({kStates.at(static_cast<std::size_t>(one.state)), one.packet_id.value(), {}});
+      all.push_back({session::kMessageStates.at(static_cast<std::size_t>(one.state)),
+                     one.packet_id.value(),
+                     {}});
     }
   });
   const session::MessageQueue& queue = shown_->session.queue;
@@ -195,7 +194,8 @@ std::vector<session::QueuedFacts> Directory::messages(std::size_t count,
     mqtt::Publish publish = mqtt::to_publish(*queue.at(index).message, needs_.now);
     publish.qos = queue.at(index).qos;
     publish.retain = queue.at(index).retain;
-    all.push_back({kStates.front(), std::nullopt, session::describe(publish, payload_bytes_max)});
+    all.push_back({session::kMessageStates.front(), std::nullopt,
+                   session::describe(publish, payload_bytes_max)});
   }
   return all;
 }
