@@ -29,6 +29,9 @@ check_python() {
     "$PYTHON" -m mypy --cache-dir=build/mypy --no-error-summary tools
 }
 
+# The scripts of the page have their types in comments.
+check_page() { tsc --project broker/admin/page; }
+
 # With the headers that are made of schemas.
 configure_tidy() { configure tidy && compile tidy room_proto >/dev/null; }
 

@@ -18,6 +18,7 @@ stage_layers() {
   checked "format (./dev format repairs it)" check_format
   checked "shellcheck" check_shell
   checked "flake8 and mypy" check_python
+  checked "types of the page" check_page
   run_unittest tests/tools
 }
 

@@ -1,0 +1,107 @@
+// Speaks to the node that has served the page.
+
+// A request may wait 8 s at the node before it runs.
+const kRequestTimeoutMs = 15_000;
+const kRetryMs = 2000;
+
+/**
+ * A browser that blocks cookies blocks these too. The page then keeps its values until a reload.
+ * @param {'sessionStorage' | 'localStorage'} name
+ * @returns {Record<string, string | undefined>}
+ */
+function storage(name) {
+  try {
+    return window[name];
+  } catch {
+    return {};
+  }
+}
+
+const tab_storage = storage('sessionStorage');
+const account = {
+  token: tab_storage.token ?? '',
+  /** @type {Api.Me | null} */
+  me: null,
+};
+
+class Problem extends Error {
+  /** @param {string} detail @param {number} status It is 0 if the node has not answered. */
+  constructor(detail, status = 0) {
+    super(detail);
+    this.status = status;
+  }
+}
+
+/** @type {(error: unknown, status: number) => boolean} */
+const has_status = (error, status) => error instanceof Problem && error.status === status;
+
+/** @param {unknown} error */
+function text_of(error) {
+  if (error instanceof Problem) return error.message;
+  console.error(error);
+  return `The page has a fault: ${error}`;
+}
+
+/**
+ * Returns the answer, or throws a Problem. A token that has been revoked leads to the login.
+ * @param {'GET' | 'POST' | 'DELETE'} method
+ * @param {string} path
+ * @param {Arguments} [values] They are the body of a POST, and else the query.
+ * @returns {Promise<any>}
+ */
+async function api(method, path, values) {
+  const has_body = method === 'POST';
+  const response = await fetch(`api/v1/${has_body ? path : with_query(path, values)}`, {
+    method,
+    headers: {
+      ...(account.token && {Authorization: `Bearer ${account.token}`}),
+      ...(has_body && {'Content-Type': 'application/json'}),
+    },
+    body: has_body ? JSON.stringify(values ?? {}) : null,
+    cache: 'no-store',
+    keepalive: method === 'DELETE', // A tab that closes still ends its watch.
+    // @ts-ignore: TypeScript 4.8 does not know this function.
+    signal: AbortSignal.timeout(kRequestTimeoutMs),
+  }).catch(() => {
+    throw new Problem('The node that serves this page does not answer.');
+  });
+  const answer = await response.json().catch(() => null);
+  if (response.ok && answer) return answer;
+  const detail = answer?.detail ?? `The answer cannot be read (HTTP ${response.status}).`;
+  if (response.status === 401 && account.me) sign_out(detail);
+  throw new Problem(detail, response.status);
+}
+
+/**
+ * Returns a client id as a segment of a path.
+ * @param {string} client_id
+ */
+function segment(client_id) {
+  // A browser resolves these even if they are escaped, so the request would go to another route.
+  if (client_id === '.' || client_id === '..') {
+    throw new Problem('A browser cannot ask for this client id. Use godwit ctl.');
+  }
+  return encodeURIComponent(client_id);
+}
+
+/** Resolves when the tab is visible. */
+async function visible() {
+  while (document.hidden) {
+    await new Promise((go) => document.addEventListener('visibilitychange', go, {once: true}));
+  }
+}
+
+/**
+ * Repeats `step` until `signal` aborts, one at a time and only while the tab is visible. An error
+ * stands at the top of the page until a step succeeds.
+ * @type {(signal: AbortSignal, pause_ms: number, step: () => Promise<void>) => Promise<void>}
+ */
+async function poll(signal, pause_ms, step) {
+  while (!signal.aborted) {
+    const trouble = await step().then(() => '', text_of);
+    if (signal.aborted) return;
+    patch(by_id('trouble'), trouble && `${trouble} The page tries again.`);
+    await new Promise((go) => setTimeout(go, trouble ? kRetryMs : pause_ms));
+    await visible();
+  }
+}

@@ -1,0 +1,90 @@
+'use strict';
+// Makes and updates elements. Every string becomes a text node, so none is ever read as markup.
+
+// Controls, and characters that are invisible or change the direction of writing.
+const kHidden = /([\p{Cc}\p{Cf}\p{Zl}\p{Zp}]+)/u;
+const kEscapes = new Map([['\n', '\\n'], ['\r', '\\r'], ['\t', '\\t']]);
+
+/** @param {string} character */
+function escape_of(character) {
+  const hex = Number(character.codePointAt(0)).toString(16).toUpperCase();
+  return kEscapes.get(character) ?? (hex.length > 2 ? `\\u{${hex}}` : `\\x${hex.padStart(2, '0')}`);
+}
+
+/**
+ * Hidden characters become marked escapes, which differ from the same letters typed out.
+ * @param {Child} child
+ * @returns {Node[]}
+ */
+function nodes_of(child) {
+  if (Array.isArray(child)) return child.flatMap(nodes_of);
+  if (child instanceof Node) return [child];
+  if (!child && child !== 0) return [];
+  return String(child).split(kHidden).map((part, at) =>
+    at % 2 ? el('span', {class: 'escape'}, [...part].map(escape_of).join('')) : new Text(part));
+}
+
+/**
+ * A function becomes a handler, and an attribute that is false or undefined is left out.
+ * @template {Element} E
+ * @param {E} element
+ * @param {Attributes} attributes
+ * @param {Child} children
+ */
+function furnish(element, attributes, children) {
+  for (const [name, value] of Object.entries(attributes)) {
+    if (typeof value === 'function') Object.assign(element, {[name]: value});
+    else if (value !== false && value !== undefined) element.setAttribute(name, String(value));
+  }
+  element.append(...nodes_of(children));
+  return element;
+}
+
+/**
+ * @template {keyof HTMLElementTagNameMap} Tag
+ * @param {Tag} tag
+ * @param {Attributes} attributes
+ * @param {Child[]} children
+ * @returns {HTMLElementTagNameMap[Tag]}
+ */
+function el(tag, attributes = {}, ...children) {
+  return furnish(document.createElement(tag), attributes, children);
+}
+
+/** @type {(tag: string, attributes?: Attributes, ...children: Child[]) => Element} */
+const svg = (tag, attributes = {}, ...children) =>
+  furnish(document.createElementNS('http://www.w3.org/2000/svg', tag), attributes, children);
+
+/** @param {string} id */
+const by_id = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
+
+/**
+ * Gives `parent` these children, and keeps the nodes that it has where it can. So a poll takes
+ * neither the focus nor a selection away. Of the handlers, only `onclick` is renewed.
+ * @param {Element} parent
+ * @param {Child[]} children
+ */
+function patch(parent, ...children) {
+  const wanted = nodes_of(children);
+  const present = [...parent.childNodes];
+  present.slice(wanted.length).forEach((old) => old.remove());
+  wanted.forEach((fresh, at) => {
+    const old = present[at];
+    if (!old) parent.append(fresh);
+    else if (old.nodeName !== fresh.nodeName) old.replaceWith(fresh);
+    else if (old instanceof Element && fresh instanceof Element) assimilate(old, fresh);
+    else if (old.nodeValue !== fresh.nodeValue) old.nodeValue = fresh.nodeValue;
+  });
+}
+
+/** @type {(old: Element, fresh: Element) => void} */
+function assimilate(old, fresh) {
+  for (const name of old.getAttributeNames()) {
+    if (!fresh.hasAttribute(name)) old.removeAttribute(name);
+  }
+  for (const {name, value} of fresh.attributes) {
+    if (old.getAttribute(name) !== value) old.setAttribute(name, value);
+  }
+  if (old instanceof HTMLElement && fresh instanceof HTMLElement) old.onclick = fresh.onclick;
+  patch(old, [...fresh.childNodes]);
+}

@@ -1,0 +1,103 @@
+// These types are for the checker alone, and no part of the page.
+
+type Child = Node | string | number | false | null | undefined | Child[];
+type Attributes = Record<string, string | number | boolean | undefined | ((event: any) => void)>;
+type Arguments = Record<string, string | number | boolean | null | undefined>;
+type Tone = 'good' | 'warn' | 'bad' | 'quiet';
+
+/** The address `#/name/id?query`. `signal` aborts when the user leaves it. */
+interface Place { name: string; id: string; query: Record<string, string>; signal: AbortSignal }
+
+interface Column<T> { title: string; cell: (item: T) => Child; class?: string }
+
+/** What the cluster did between two polls. Rates are null after a gap. */
+interface Sample {
+  time_ms: number;
+  follows_gap: boolean;
+  rates: Record<'received' | 'sent' | 'dropped' | 'refused', number> | null;
+  stages: Map<string, number[]>;
+  connections: number;
+  sessions: number;
+  queued: number;
+  memory: Map<string, number>;
+}
+interface Series { name: string; value: (sample: Sample) => number | null | undefined }
+
+interface Survey {
+  nodes: Api.Page<Api.Node>;
+  members: Api.Member[];
+  shards: Api.Shard[];
+  /** The configuration of each node that has answered, as TOML. */
+  configs: string[];
+}
+interface Verdict { tone: Tone; title: string; text: string }
+
+/** The fields of docs/operations/openapi.json that the page reads. */
+declare namespace Api {
+  type Role = 'look' | 'steer' | 'all';
+  interface Me { name: string; role: Role; node: string }
+  interface Missing { node: string; reason: string }
+  interface Page<T> { items: T[]; next: string | null; missing: Missing[] }
+  interface Alarm { name: string; node: string; detail: string }
+  interface Node {
+    node: string; version: string; ready: boolean; uptime_seconds: number; connections: number;
+    received: number; sent: number; dropped: number; refused: number; memory_bytes: number;
+    alarms: Alarm[];
+    stages: { stage: string; counts: number[] }[];
+    stage_bounds_microseconds: number[];
+  }
+  interface Member {
+    node: number; address: string; state: string; reaches: number[]; zone: string | null;
+    moves_clients: boolean;
+    replicas: { copying: number; missing: number; receiving: number[] } | null;
+  }
+  interface Shard {
+    shard: number; leader: string | null; term: number; voters: string[]; sessions: number;
+    queued_messages: number;
+  }
+  interface Connection {
+    client_id: string; user: string; node: string; address: string; protocol: string;
+    connected_seconds: number; idle_seconds: number; keep_alive_seconds: number;
+    subscriptions: number; unsent_bytes: number; input_waits_for: string | null;
+  }
+  interface Queue {
+    messages: number; bytes: number; messages_max: number; bytes_max: number; in_flight: number;
+    in_flight_max: number; dropped: number | null;
+  }
+  interface Session {
+    client_id: string; user: string; connected: boolean; shard: number | null;
+    expiry_interval_seconds: number; absent_seconds: number | null;
+    expires_in_seconds: number | null; subscriptions: number; queue: Queue;
+  }
+  interface Backlog {
+    client_id: string; connected: boolean; messages: number; bytes: number; unsent_bytes: number;
+    dropped: number | null;
+  }
+  interface Group { filter: string; members: number; connected: number; waiting_messages: number }
+  interface Subscription {
+    filter: string; qos: number; no_local: boolean; retain_as_published: boolean;
+  }
+  interface Message {
+    topic: string; qos: number; retain: boolean; payload_bytes: number; payload: string;
+    encoding: string; truncated: boolean; expires_in_seconds: number | null;
+  }
+  interface Queued { state: string; message: Message | null }
+  interface Closing {
+    node: string; address: string; by: string; reason: string; detail: string;
+    milliseconds_ago: number;
+  }
+  interface Client {
+    connection: Connection | null; session: Session | null;
+    will: { message: Message; delay_seconds: number } | null;
+    last_closed: Closing | null; last_refused: Closing | null; missing: Missing[];
+  }
+  interface Level { level: string; topic: string; has_message: boolean; has_children: boolean }
+  interface Watched { time_ms: number; node: string; client_id: string; message: Message }
+  interface Traced {
+    time_ms: number; node: string; client_id: string; address: string; kind: string; text: string;
+  }
+  interface Explanation {
+    outcome: string; reason: string; detail: string; subscription: Subscription | null;
+    missing: Missing[];
+  }
+}

@@ -1,0 +1,110 @@
+// Draws the cluster: each node is a dial with a segment for each shard, and lines join the nodes.
+
+const kDialRadius = 36;
+
+/** A node alone is no member of anything, and is drawn as the only one. */
+function members_of(/** @type {Survey} */ {members, nodes}) {
+  return members.length ? members : nodes.items.map((one) => (
+    {node: 1, address: one.node, state: 'up', reaches: [], zone: null, moves_clients: false,
+      replicas: null}));
+}
+
+/** @type {(member: Api.Member, node?: Api.Node) => [Tone, string]} */
+function state_of({state, replicas, moves_clients}, node) {
+  if (state !== 'up') return [state === 'down' ? 'bad' : 'warn', state];
+  if (replicas?.copying) return ['warn', `copies ${counted(replicas.copying, 'replica')}`];
+  if (moves_clients) return ['warn', 'moves clients'];
+  if (!node) return ['warn', 'does not answer'];
+  return node.ready ? ['good', 'up'] : ['warn', 'not ready'];
+}
+
+/** @type {(shard: Api.Shard, member: Api.Member) => string} */
+function part_in(shard, {address, state, replicas}) {
+  if (state === 'down') return 'none';
+  if (replicas?.receiving.includes(shard.shard)) return 'copies';
+  if (shard.leader === address) return 'leads';
+  return shard.voters.includes(address) ? 'votes' : 'none';
+}
+
+/** @type {(radius: number, turns: number) => number[]} */
+const on_circle = (radius, turns) =>
+  [radius * Math.sin(2 * Math.PI * turns), -radius * Math.cos(2 * Math.PI * turns)];
+
+/** @type {(survey: Survey, member: Api.Member, place: number[]) => Element} */
+function dial({shards, nodes}, member, [x, y]) {
+  const [tone, state] = state_of(member, nodes.items.find((one) => one.node === member.address));
+  const gap = Math.min(0.25, shards.length / 160);
+  const segments = shards.map((shard, at) => {
+    const [from, to] = [at + gap, at + 1 - gap].map((end) =>
+      on_circle(kDialRadius, end / shards.length).join(' '));
+    const is_long = Number(shards.length === 1);
+    return svg('path', {class: `part ${part_in(shard, member)}`,
+      d: `M${from}A${kDialRadius} ${kDialRadius} 0 ${is_long} 1 ${to}`},
+    svg('title', {}, `Shard ${shard.shard}`));
+  });
+  return svg('g', {transform: `translate(${x} ${y})`},
+    svg('circle', {r: kDialRadius + 10}), segments,
+    svg('text', {class: 'position', y: 7}, member.node),
+    svg('text', {class: tone, y: y < 0 ? -kDialRadius - 14 : kDialRadius + 22},
+      `${kSigns[tone]} ${state}`));
+}
+
+/** @param {Survey} survey */
+function cluster_picture(survey) {
+  const members = members_of(survey);
+  const radius = members.length === 1 ? 0 : Math.max(96, 22 * members.length);
+  const places = members.map((_, at) => on_circle(radius, at / members.length));
+  const pairs = members.flatMap((_, one) => members.slice(0, one).map((_, two) => [two, one]));
+  const is_whole = (/** @type {number[]} */ [one, two]) => are_linked(members[one], members[two]);
+  const broken = pairs.filter((pair) => !is_whole(pair))
+    .map((pair) => pair.map((at) => members[at].node).join(' and '));
+  const top = -radius - kDialRadius - 30;
+  const bottom = Math.max(...places.map(([, y]) => y)) + kDialRadius + 30;
+  const half_width = Math.max(160, radius + 64);
+  const label = `${counted(members.length, 'node')}. ` +
+    (broken.length ? `No link between ${broken.join(', ')}.` : 'No link is broken.');
+  return el('figure', {class: 'picture'},
+    svg('svg', {viewBox: `${-half_width} ${top} ${2 * half_width} ${bottom - top}`, role: 'img',
+      'aria-label': label},
+    pairs.map((pair) => svg('path', {class: is_whole(pair) ? 'link' : 'link broken',
+      d: `M${pair.map((at) => places[at].join(' ')).join('L')}`})),
+    members.map((member, at) => dial(survey, member, places[at]))),
+    el('figcaption', {}, el('ul', {}, Object.entries({
+      'part leads': 'leads a shard', 'part votes': 'votes', 'part copies': 'copies',
+      'link broken': 'no link',
+    }).map(([style, meaning]) => el('li', {},
+      svg('svg', {viewBox: '0 0 18 12', 'aria-hidden': 'true'},
+        svg('path', {class: style, d: 'M0 6H18'})), meaning)))));
+}
+
+/** @param {Survey} survey */
+function node_table(survey) {
+  const rows = members_of(survey).map((member) =>
+    ({member, node: survey.nodes.items.find((one) => one.node === member.address)}));
+  return short_table('Nodes', [
+    {title: 'Node', class: 'address', cell: ({member}) =>
+      [el('strong', {}, member.node), ` ${member.address}`, member.zone && ` (${member.zone})`]},
+    {title: 'State', cell: ({member, node}) => badge(...state_of(member, node))},
+    {title: 'Clients', class: 'number', cell: ({node}) => count(node?.connections)},
+    {title: 'Leads', class: 'number', cell: ({member}) =>
+      survey.shards.filter((one) => part_in(one, member) === 'leads').length},
+    {title: 'Up for', class: 'number wide', cell: ({node}) =>
+      (node ? duration(node.uptime_seconds) : '–')},
+    {title: 'Version', class: 'number wide', cell: ({node}) => node?.version ?? '–'},
+  ], rows);
+}
+
+/** @param {Survey} survey */
+function shard_table(survey) {
+  const members = members_of(survey);
+  const position = (/** @type {string} */ address) =>
+    members.find((one) => one.address === address)?.node ?? address;
+  return short_table('Shards', [
+    {title: 'Shard', cell: (one) => one.shard},
+    {title: 'Leader', cell: (one) => (one.leader ? position(one.leader) : badge('bad', 'none'))},
+    {title: 'Voters', cell: (one) => one.voters.map(position).sort().join(', ')},
+    {title: 'Term', class: 'number wide', cell: (one) => count(one.term)},
+    {title: 'Sessions', class: 'number', cell: (one) => count(one.sessions)},
+    {title: 'Queued', class: 'number', cell: (one) => count(one.queued_messages)},
+  ], survey.shards);
+}

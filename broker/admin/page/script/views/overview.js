@@ -1,0 +1,114 @@
+// The overview: the promise, the alarms, the cluster, and the plots.
+
+const kOverviewPauseMs = 2000;
+
+/**
+ * What to do about an alarm, beyond what the node says.
+ * @type {Record<string, () => Child>}
+ */
+const kAdvice = {
+  node_away: () => ['Start it, or mend the network. If its disk is lost, start it with an empty ',
+    'directory. If it is gone for good, use ', code('godwit cluster remove'), '.'],
+  not_ready: () => 'That passes if it starts or copies. If it lasts, look at the other nodes.',
+  disk_space_low: () => el('a', {href: '#/queues'}, 'Show the longest queues'),
+  messages_dropped: () => el('a', {href: '#/trace?filter=%23'}, 'Trace the messages'),
+};
+
+/** @param {Api.Alarm[]} alarms */
+const alarm_list = (alarms) => alarms.length > 0 &&
+  card(counted(alarms.length, 'alarm'), el('ul', {class: 'alarms'},
+    alarms.map(({name, node, detail}) => el('li', {},
+      el('h3', {}, badge('warn', `${in_words(name)}: ${node}`)),
+      el('p', {}, `${detail} `, kAdvice[name]?.())))));
+
+/**
+ * Asks one question after the other, since a node runs few requests at once.
+ * @param {Map<string, {started_ms: number, toml: string}>} configs Those that are known, by node.
+ * @returns {Promise<Survey>}
+ */
+async function take_survey(configs) {
+  const members = (await api('GET', 'cluster')).nodes;
+  const shards = (await api('GET', 'shards')).items;
+  /** @type {Api.Page<Api.Node>} */
+  const nodes = await api('GET', 'nodes');
+  // What the promise depends on changes only when a node starts.
+  for (const {node, uptime_seconds} of nodes.items) {
+    const started_ms = Date.now() - 1000 * uptime_seconds;
+    if (Math.abs(started_ms - (configs.get(node)?.started_ms ?? 0)) > kOverviewPauseMs) {
+      configs.set(node, {started_ms, toml: (await api('GET', 'config', {node})).toml});
+    }
+  }
+  return {nodes, members, shards, configs: [...configs.values()].map((one) => one.toml)};
+}
+
+/** @param {Survey} survey */
+function totals({nodes, shards}) {
+  const clients = sum(nodes.items.map((one) => one.connections));
+  const is_unused = clients === 0 && nodes.items.every((one) => one.received === 0);
+  /** @type {(href: string, number: number, label: string) => HTMLElement} */
+  const total = (href, number, label) => el('a', {href}, el('strong', {}, count(number)), label);
+  return [
+    el('div', {class: 'totals'},
+      total('#/clients', clients, 'connected'),
+      total('#/sessions', sum(shards.map((one) => one.sessions)), 'stored sessions'),
+      total('#/queues', sum(shards.map((one) => one.queued_messages)), 'queued messages')),
+    is_unused && el('p', {class: 'invite'}, 'No message has come yet. ',
+      el('a', {href: '#/live'}, 'Publish one, and see it arrive')),
+  ];
+}
+
+/** Makes the plots of rates and amounts. `update` draws them anew. */
+function make_plots() {
+  const plots = [rounded, rounded, rounded, rounded, rounded, size].map((one) => new Plot(one));
+  const [traffic, losses, queued, connections, sessions, memory] = plots;
+  /** @type {(name: typeof kCounters[number]) => Series} */
+  const rate = (name) => ({name, value: (one) => one.rates?.[name]});
+  /** @param {Survey} survey */
+  const update = (survey) => {
+    traffic.show('Messages a second', [rate('received'), rate('sent')]);
+    losses.show('Dropped and refused a second', [rate('dropped'), rate('refused')]);
+    queued.show('Queues of stored sessions', [{name: 'messages', value: (one) => one.queued}]);
+    connections.show('Connections', [{name: 'clients', value: (one) => one.connections}]);
+    sessions.show('Stored sessions', [{name: 'sessions', value: (one) => one.sessions}]);
+    memory.show('Memory', members_of(survey).map(({node, address}) =>
+      ({name: `node ${node}`, value: (one) => one.memory.get(address)})));
+  };
+  return {element: el('div', {class: 'plots'}, plots.map((one) => one.element)), update};
+}
+
+/** @param {Place} place */
+function overview_view({signal}) {
+  const [alarms, picture, shards] = [el('div'), el('div'), el('div')];
+  const figures = el('div', {class: 'flow'});
+  const verdict = el('div', {role: 'status'},
+    banner({tone: 'quiet', title: 'Asking the nodes…', text: ''}));
+  const [plots, stages] = [make_plots(), make_stages()];
+  const details = el('div', {class: 'stack', hidden: true}, alarms,
+    el('section', {class: 'card cluster', 'aria-label': 'Cluster'}, picture,
+      el('div', {class: 'flow'}, figures, el('details', {}, el('summary', {}, 'Shards'), shards))),
+    plots.element, stages.element);
+  const configs = new Map();
+  poll(signal, kOverviewPauseMs, async () => {
+    const survey = await take_survey(configs).catch((error) => {
+      patch(verdict, banner({tone: 'quiet', title: 'It is unknown whether the promise holds',
+        text: 'What stands below is the last that was known. Try the page of another node.'}));
+      details.classList.add('stale');
+      throw error;
+    });
+    if (signal.aborted) return;
+    details.hidden = false;
+    details.classList.remove('stale');
+    patch(verdict, banner(verdict_of(survey)));
+    patch(alarms, alarm_list(alarms_of(survey)));
+    patch(picture, cluster_picture(survey));
+    patch(figures, totals(survey), node_table(survey), note(
+      alarms_of(survey).length === 0 && 'No alarm is in force. ',
+      survey.members.length > 0 && `This is the cluster as ${account.me?.node} sees it. `,
+      survey.nodes.missing.length > 0 && 'Rates and connections lack the nodes that are away.'));
+    patch(shards, shard_table(survey));
+    past.add(Date.now(), survey);
+    plots.update(survey);
+    stages.update();
+  });
+  return [el('h1', {class: 'unseen'}, 'Overview'), verdict, details];
+}
