@@ -7,6 +7,9 @@ install(TARGETS godwit EXPORT godwit-targets)
 install(FILES LICENSE NOTICE CHANGELOG.md DESTINATION "${CMAKE_INSTALL_DATAROOTDIR}/doc/godwit")
 install(DIRECTORY docs DESTINATION "${CMAKE_INSTALL_DATAROOTDIR}/doc/godwit" USE_SOURCE_PERMISSIONS)
 install(FILES deploy/systemd/godwit.sysusers DESTINATION lib/sysusers.d RENAME godwit.conf)
+install(DIRECTORY deploy/grafana deploy/prometheus DESTINATION "${CMAKE_INSTALL_DATADIR}/godwit"
+        PATTERN source EXCLUDE
+)
 
 # A later version does all that an earlier one did (docs/compatibility.md).
 set(version_file "${PROJECT_BINARY_DIR}/godwit-config-version.cmake")

@@ -1,11 +1,12 @@
-# These are the alert rules for Godwit. Each says what to do, and docs/operations/metrics.md explains the metrics.
+# These are the alert rules for Godwit. Each says what to do, and docs/operations/monitoring.md says how to load them.
 #
 # Several clusters may share one Prometheus, even in one job. Rules about a whole cluster group its nodes by the label
 # `fingerprint` of godwit_cluster_nodes, and by the target labels job, namespace and cluster where these exist. Nodes of
 # version 0.1.0 have no fingerprint and are grouped by the target labels alone, so upgrade all nodes of a cluster before
 # you load these rules.
 #
-# Rules about counters look at the last two samples (irate), so that they end with their cause at any scrape interval.
+# Rules about counters that rise steadily look at the last two samples (irate), so that they end with their cause at any
+# scrape interval. Where events come in bursts, `for` is longer than the range, so that a single burst rings no alert.
 groups:
   - name: godwit
     rules:
@@ -28,11 +29,12 @@ groups:
           summary: "No node answers: {{ $labels.job }} {{ $labels.fingerprint }}"
           action: "No client is served, or nobody scrapes port 9883. Look at the nodes' logs; two have to run. If you have removed this cluster, silence the alert for a day."
       - alert: GodwitNodeDown
+        # A node without a store has no godwit_cluster_nodes either, but it is alone and has no godwit_peers_up.
         expr: |
           count by (job, namespace, cluster, fingerprint) (godwit_cluster_nodes)
             < max by (job, namespace, cluster, fingerprint) (godwit_cluster_nodes)
           or
-          count by (job, namespace, cluster) (godwit_shards unless ignoring (fingerprint) godwit_cluster_nodes) < 3
+          count by (job, namespace, cluster) (godwit_peers_up unless ignoring (fingerprint) godwit_cluster_nodes) < 3
         for: 1m
         labels: {severity: warning}
         annotations:
@@ -56,6 +58,19 @@ groups:
         annotations:
           summary: "Only {{ $value }} shards have a leader: {{ $labels.job }} {{ $labels.fingerprint }}"
           action: "Their clients wait. A majority of the nodes has to run and reach each other: see peer_unreachable in the logs."
+      - alert: GodwitLeadersLost
+        expr: sum without (reason) (increase(godwit_leaders_lost_total{reason!="handed_over"}[10m])) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} loses the lead of its shards again and again"
+          action: "Clients wait during each election. With shards_late in its log it lacks CPU time or waits for its disk; otherwise look at the network."
+      - alert: GodwitNodeRestarts
+        expr: changes(godwit_process_start_time_seconds[30m]) >= 3
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has started {{ $value }} times in half an hour"
+          action: "The end of its earlier log says why. If it says nothing, the kernel may have killed it for lack of memory."
       - alert: GodwitNodeNotReady
         expr: max without (reason) (godwit_not_ready{reason!="rebalancing"}) == 1
         for: 2m
@@ -122,6 +137,20 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses publishes at QoS 1 and 2: its disk is nearly full"
           action: "Make room or give it a larger disk."
+      - alert: GodwitStoreFillsUp
+        expr: godwit_store_free_bytes < 2 * godwit_store_reserve_bytes unless godwit_store_space_low == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} has only {{ $value | humanize1024 }}B free, less than twice its reserve"
+          action: "Make room or give it a larger disk before it refuses publishes. Queues of absent clients take most of a store."
+      - alert: GodwitDescriptorsLow
+        expr: godwit_process_open_fds / godwit_process_max_fds > 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors"
+          action: "Without one it accepts no client. Raise its limit of open files (LimitNOFILE), or add a node."
       - alert: GodwitCertificateExpires
         expr: (godwit_tls_certificate_expiry_timestamp_seconds > 0) < time() + 14 * 86400
         labels: {severity: critical}
@@ -134,6 +163,39 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has refused its new configuration or certificates"
           action: "It goes on with the old ones, and would not start again. The log says why: reload_refused, certificates_refused."
+      - alert: GodwitClientsWait
+        expr: godwit_network_handshakes_waiting + godwit_authentication_waiting + godwit_admission_waiting > 100
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} clients wait to get in at {{ $labels.instance }}"
+          action: "The node dashboard shows for what. Passwords: raise access.authentication_threads. Sessions: clients_waiting in the log names the bottleneck."
+      - alert: GodwitClientsTurnedAway
+        expr: |
+          sum without (reason) (rate(godwit_connects_refused_total{reason="server_busy"}[5m]))
+            + sum without (reason) (rate(godwit_network_refused_total{reason=~"limit|system"}[5m])) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has no room for {{ $value | humanize }} clients a second"
+          action: "It has reached limits.connections_max or limits.memory_budget_bytes, or too many clients wait. Raise the limit, or add a node."
+      - alert: GodwitPublishesRefused
+        # What the rules deny is the client's fault, and does not count.
+        expr: |
+          rate(godwit_publish_refused_total[5m])
+            - ignoring (action) rate(godwit_authorization_denied_total{action="publish"}[5m]) > 0.1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} refuses {{ $value | humanize }} publishes a second that the rules allow"
+          action: "A disk, the memory budget or the store of retained messages is full. `godwit ctl explain` says which."
+      - alert: GodwitAcknowledgementsSlow
+        expr: histogram_quantile(0.99, rate(godwit_message_stage_seconds_bucket{stage="acknowledged"}[5m])) > 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "One publish in a hundred waits {{ $value | humanizeDuration }} or longer for its acknowledgement at {{ $labels.instance }}"
+          action: "The stages on the fleet dashboard say where the time goes: a busy I/O thread, a slow disk, or the way to the other nodes."
       - alert: GodwitMessagesDropped
         # Drops come in bursts, so the alert lasts until a whole minute has had none.
         expr: |

@@ -39,6 +39,11 @@ def rising(begin, end, a_minute):
     return lambda minute: a_minute * (min(max(minute, begin), end) - begin)
 
 
+def in_bursts(begin, end, a_burst):
+    """Returns a counter that jumps every four minutes."""
+    return lambda minute: a_burst * sum(minute >= burst for burst in range(begin, end, 4))
+
+
 class Fleet:
     """Holds the nodes that one Prometheus scrapes."""
 
@@ -99,6 +104,7 @@ class Alerts(unittest.TestCase):
 
     def test_clusters_that_are_well_and_a_node_alone_are_silent(self):
         fleet = Fleet().add("a").add("b").add("old", "other", has_fingerprint=False).add("alone", leads=[64])
+        fleet.add("storeless", "third", has_fingerprint=False, leads=[64])
         fleet.nodes["a1"]["godwit_peer_refused_total reason=stopping"] = rising(0, 10, 60)
         fleet.nodes["a2"]["godwit_peer_refused_total reason=other_disk"] = rising(1, 1.5, 60)
         fleet.nodes["a3"]["godwit_not_ready reason=leaders"] = during(2, 3, 1)
@@ -180,6 +186,53 @@ class Alerts(unittest.TestCase):
         fleet.nodes["a1"]["godwit_messages_dropped_total reason=queue_full"] = rising(1, 20, 6000)
         fleet.nodes["b1"]["godwit_messages_dropped_total reason=queue_full"] = rising(1, 20, 30)
         self.expect(fleet, {10: [], 13: ["MessagesDropped job=one"], 21.5: []})
+
+    def test_one_burst_is_silent_and_a_trouble_that_returns_rings(self):
+        fleet = Fleet().add("a")
+        slow = "godwit_message_stage_seconds_bucket stage=acknowledged le="
+        for name, end in (("a1", 2), ("a2", 22)):
+            fleet.nodes[name] |= {
+                "godwit_leaders_lost_total reason=replaced": in_bursts(1, end, 20),
+                "godwit_connects_refused_total reason=server_busy": in_bursts(1, end, 100),
+                "godwit_network_refused_total reason=limit": 0,
+                "godwit_publish_refused_total": in_bursts(1, end, 100),
+                "godwit_authorization_denied_total action=publish": 0,
+                f"{slow}1": 0, f"{slow}5": in_bursts(1, end, 100), f"{slow}+Inf": in_bursts(1, end, 100),
+            }
+        bursts = [f"{name} job=godwit instance=a2"
+                  for name in ("ClientsTurnedAway", "PublishesRefused", "AcknowledgementsSlow")]
+        lost = "LeadersLost job=godwit instance=a2"
+        self.expect(fleet, {5: [], 10.5: [], 12: bursts, 17: [*bursts, lost], 27: [lost], 32: []})
+
+    def test_what_is_planned_or_the_clients_fault_is_silent(self):
+        fleet = Fleet().add("a")
+        fleet.nodes["a1"] |= {
+            "godwit_leaders_lost_total reason=handed_over": rising(0, 30, 20),
+            "godwit_connects_refused_total reason=bad_user_name_or_password": rising(0, 30, 600),
+            "godwit_connects_refused_total reason=server_busy": 0,
+            "godwit_network_refused_total reason=limit": 0,
+            "godwit_publish_refused_total": rising(0, 30, 600),
+            "godwit_authorization_denied_total action=publish": rising(0, 30, 600),
+            "godwit_process_start_time_seconds": lambda minute: (minute >= 5) + (minute >= 10),
+        }
+        self.expect(fleet, {20: [], 29: []})
+
+    def test_the_third_restart_rings(self):
+        fleet = Fleet().add("a")
+        fleet.nodes["a1"]["godwit_process_start_time_seconds"] = lambda minute: min(minute // 2, 3)
+        self.expect(fleet, {5: [], 7: ["NodeRestarts job=godwit instance=a1"], 33: []})
+
+    def test_a_shortage_rings_after_five_minutes(self):
+        fleet = Fleet().add("a")
+        fleet.nodes["a1"] |= {
+            "godwit_network_handshakes_waiting": 0, "godwit_authentication_waiting": 0,
+            "godwit_admission_waiting": during(1, 10, 5000),
+            "godwit_process_open_fds": during(1, 10, 900, otherwise=100), "godwit_process_max_fds": 1024,
+            "godwit_store_free_bytes": lambda minute: max(20.5 - minute, 0), "godwit_store_reserve_bytes": 10,
+            "godwit_store_space_low": during(10.5, MINUTES, 1),
+        }
+        short = [f"{name} job=godwit instance=a1" for name in ("ClientsWait", "DescriptorsLow", "StoreFillsUp")]
+        self.expect(fleet, {5.5: [], 7: short, 11: ["StoreSpaceLow job=godwit instance=a1"]})
 
     def test_the_state_of_a_node_rings_for_as_long_as_it_lasts(self):
         fleet = Fleet().add("a")

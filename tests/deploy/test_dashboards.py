@@ -1,117 +1,86 @@
-"""Prometheus scrapes three nodes, and the queries of panels and alerts have answers."""
+"""The dashboards are what their source says, and each of their queries has an answer from real nodes."""
 
-import json
-import pathlib
-import shutil
-import subprocess
+import re
 import sys
-import tempfile
 import time
 import unittest
-import urllib.parse
-import urllib.request
 
-HERE = pathlib.Path(__file__).resolve().parent
-TOP = HERE.parent.parent
-sys.path[:0] = [str(TOP / "tests" / "clients"), str(TOP / "tests" / "bench"), str(TOP / "tools")]
+from watched_cluster import DASHBOARDS, TOP, WatchedCluster, instance_of, panels
 
-import yaml  # noqa: E402
-from broker import program  # noqa: E402
-from harness.broker import PortSource  # noqa: E402
-from local_cluster import LocalCluster, Ports  # noqa: E402
+sys.path.append(str(TOP / "deploy" / "grafana" / "source"))
 
-ALERTS = TOP / "deploy" / "prometheus" / "alerts.yaml"
-DASHBOARD = TOP / "deploy" / "grafana" / "godwit.json"
-ANSWER_SECONDS = 30
-# Panels leave out values of 0. With that filter, an empty answer could hide a missing metric.
+import generate  # noqa: E402
+from broker import run  # noqa: E402
+
+# Plots of reasons leave out values of 0, so only a query without that filter shows a missing metric.
 ONLY_POSITIVE = " > 0"
+LINES_MAX = 12
 
 
-class Prometheus:
-    """A Prometheus server that scrapes every second."""
+class Files(unittest.TestCase):
+    def test_are_what_their_source_says(self):
+        there = {path: path.read_text() for path in (TOP / "deploy" / "grafana").glob("*.json")}
+        self.assertTrue(there == generate.dashboards(), "run deploy/grafana/source/generate.py")
 
-    def __init__(self, folder: pathlib.Path, port: int, targets: list):
-        config = {
-            "global": {"scrape_interval": "1s", "evaluation_interval": "1s"},
-            "rule_files": [str(ALERTS)],
-            "scrape_configs": [{"job_name": "godwit", "static_configs": [{"targets": targets}]}],
-        }
-        (folder / "prometheus.yaml").write_text(yaml.safe_dump(config))
-        self._url = f"http://127.0.0.1:{port}"
-        self._process = subprocess.Popen(
-            ["prometheus", f"--config.file={folder / 'prometheus.yaml'}",
-             f"--storage.tsdb.path={folder / 'data'}", f"--web.listen-address=127.0.0.1:{port}"],
-            stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+    def test_keep_the_names_that_links_rely_on(self):
+        self.assertLessEqual({"godwit", "godwit-node", "godwit-cluster", "godwit-storage"}, set(DASHBOARDS))
+        for board in DASHBOARDS.values():
+            self.assertLessEqual({"source", "filter"}, {one["name"] for one in board["templating"]["list"]})
 
-    def stop(self):
-        self._process.terminate()
-        self._process.wait()
+    def test_use_only_their_own_variables(self):
+        for uid, board in DASHBOARDS.items():
+            known = {one["name"] for one in board["templating"]["list"]}
+            used = set(re.findall(r"\$\{?([a-z]\w*)", str(board)))
+            self.assertLessEqual(used, known, uid)
 
-    def ask(self, expression: str) -> list:
-        query = urllib.parse.urlencode({"query": expression})
-        with urllib.request.urlopen(f"{self._url}/api/v1/query?{query}", timeout=5) as answer:
-            return json.load(answer)["data"]["result"]
-
-    def wait_for(self, expression: str) -> list:
-        """Waits for an answer that is not empty, and returns it."""
-        deadline = time.monotonic() + ANSWER_SECONDS
-        while time.monotonic() < deadline:
-            try:
-                if found := self.ask(expression):
-                    return found
-            except OSError:
-                pass  # Prometheus is still starting.
-            time.sleep(0.2)
-        raise AssertionError(f"no answer: {expression}")
+    def test_leave_no_gap_and_let_no_panels_overlap(self):
+        for uid, board in DASHBOARDS.items():
+            places = [panel["gridPos"] for panel in board["panels"]]
+            cells = sorted((place["y"] + y, place["x"] + x)
+                           for place in places for y in range(place["h"]) for x in range(place["w"]))
+            self.assertTrue(cells == [divmod(cell, generate.WIDTH) for cell in range(len(cells))], uid)
 
 
-@unittest.skipIf(shutil.which("prometheus") is None, "there is no prometheus")
-class Dashboards(unittest.TestCase):
-    def setUp(self):
-        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        ports = PortSource()
-        own = [Ports(ports.take(), ports.take(), ports.take()) for _ in range(3)]
-        self.cluster = LocalCluster(program(), folder / "cluster", own)
-        self.addCleanup(self.cluster.stop)
-        self.cluster.start()
-        self.cluster.wait_until_ready()
-        targets = [f"127.0.0.1:{one.http}" for one in own]
-        self.prometheus = Prometheus(folder, ports.take(), targets)
-        self.addCleanup(self.prometheus.stop)
+class Queries(WatchedCluster):
+    def test_every_query_has_an_answer(self):
+        # Three panels have nothing to show without a certificate, an alert and a backup.
+        self.use_tls(days=(-1, 2))
+        self.start_under_load()
+        backup = run("backup", "--directory", str(self.nodes[1].folder), str(self.folder / "backup"))
+        self.assertEqual(backup.returncode, 0, backup.stderr)
 
-    def publish(self):
-        node = self.cluster.nodes[0]
-        subprocess.run([program(), "pub", "-p", str(node.ports.mqtt), "-t", "a", "-q", "1", "-m", "x"],
-                       check=True, capture_output=True)
+        self.expect_the_variables_to_offer_the_nodes()
+        unanswered = [(name, target) for name, panel in panels() for target in panel["targets"]]
 
-    def test_every_expression_has_an_answer(self):
-        self.prometheus.wait_for("sum(up) == 3")
-        self.publish()
-        panels = json.loads(DASHBOARD.read_text())["panels"]
-        asked = [one["expr"].replace("$__rate_interval", "1m")  # Grafana uses four scrapes.
-                 for panel in panels for one in panel.get("targets", [])]
-        self.assertGreater(len(asked), 15)
-        for expression in asked:
-            with self.subTest(expression):
-                self.prometheus.ask(expression)
-                self.prometheus.wait_for(expression.replace(ONLY_POSITIVE, ""))
-                # No panel draws a line for each of the dozens of reasons that do not occur.
-                self.assertLess(len(self.prometheus.ask(expression)), 10)
+        def all_are_answered():
+            unanswered[:] = [(name, target) for name, target in unanswered if not self.is_answered(name, target)]
+            return not unanswered
 
-    def test_alerts_are_silent_until_a_node_is_gone(self):
-        self.prometheus.wait_for("sum(up) == 3")
-        self.prometheus.wait_for("sum(godwit_shards_led) == max(godwit_shards)")
-        rules = yaml.safe_load(ALERTS.read_text())["groups"][0]["rules"]
-        for rule in rules:
-            with self.subTest(rule["alert"]):
-                self.prometheus.wait_for(f"absent({rule['expr']})")
-        self.cluster.nodes[2].kill()
-        by_name = {rule["alert"]: rule["expr"] for rule in rules}
-        self.prometheus.wait_for(by_name["GodwitNodeDown"])
-        self.prometheus.wait_for(by_name["GodwitNodesCutOff"])
-        for node in self.cluster.nodes[:2]:
-            node.kill()
-        self.prometheus.wait_for(by_name["GodwitDown"])
+        try:
+            self.until(all_are_answered, "an answer to every query")
+        except AssertionError as error:
+            error.add_note("\n".join(f"{name}: {target['expr']}" for name, target in unanswered))
+            raise
+
+    def expect_the_variables_to_offer_the_nodes(self):
+        wanted = {"job": [self.job], "instance": sorted(map(instance_of, self.nodes))}
+        for board in DASHBOARDS.values():
+            for variable in (one for one in board["templating"]["list"] if one["type"] == "query"):
+                series, label = re.fullmatch(r"label_values\((.+), (\w+)\)", variable["query"]).groups()
+                offered = self.prometheus.get(f"label/{label}/values", **{"match[]": self.filled_in(series)})
+                self.assertEqual(sorted(offered), wanted[label])
+
+    def is_answered(self, name, target):
+        answer = self.ask(target["expr"].removesuffix(ONLY_POSITIVE))
+        legends = [re.sub(r"\{\{(\w+)\}\}", lambda found: labels.get(found[1], "?"), target.get("legendFormat", ""))
+                   for labels, _ in answer]
+        self.assertEqual(len(set(legends)), len(legends), f"{name}: lines share a legend: {legends}")
+        self.assertNotIn("?", "".join(legends), f"{name}: the legend names a label that is not there")
+        # Grafana asks for the lines of a plot over a range of time.
+        now = time.time()
+        drawn = self.prometheus.get("query_range", query=self.filled_in(target["expr"]), start=now - 2, end=now, step=1)
+        self.assertLessEqual(len(drawn["result"]), LINES_MAX, f"{name}: too many lines")
+        return bool(answer)
 
 
 if __name__ == "__main__":

@@ -1,0 +1,166 @@
+#!/usr/bin/python3
+"""Writes the dashboards of deploy/grafana from the YAML files beside this one.
+
+A YAML file has a dashboard's `uid`, `title` and `help`, the `tiles` of its first row, and further
+`rows` of plots. With `one_node`, the dashboard shows one node at a time. A panel has these keys:
+
+    title, help   what it shows, and what to do about it
+    unit          a unit of Grafana, or `rate` for events a second; by default a plain number
+    empty         what it says without data; a tile that has no such text turns red
+    all_nodes     it judges whole clusters, so the choice of instances does not apply
+
+    query         a tile's expression
+    colors        its color from each value on; the first one also holds below
+    words         what it shows in place of certain values
+
+    lines         a plot's expressions, by their legend
+    sparse        values of 0 are left out, because most reasons never occur
+    stacked, log  the lines add up; the axis is logarithmic
+
+Each metric in an expression gets the matchers for the dashboard's variables.
+"""
+
+import itertools
+import json
+import pathlib
+import re
+from collections.abc import Iterator
+from typing import Any
+
+import yaml
+
+Json = dict[str, Any]
+
+HERE = pathlib.Path(__file__).resolve().parent
+SOURCE = {"type": "prometheus", "uid": "${source}"}
+METRIC = re.compile(r"\b(godwit_\w+)(?:\{([^}]*)\})?")
+UNITS = {"rate": "count:/s"}
+WIDTH, TILE_HEIGHT, PLOT_HEIGHT = 24, 4, 8
+LINK_TO_NODE = {
+    "title": "Show this node",
+    "url": "/d/godwit-node?var-node=${__field.labels.instance}"
+           "&${source:queryparam}&${job:queryparam}&${__url_time_range}",
+}
+
+
+def matchers_of(board: Json, panel: Json) -> str:
+    if panel.get("all_nodes"):
+        return 'job=~"$job"'
+    return 'job=~"$job", ' + ('instance="$node"' if board.get("one_node") else 'instance=~"$instance"')
+
+
+def narrowed(expression: str, matchers: str) -> str:
+    return METRIC.sub(lambda metric: f"{metric[1]}{{{', '.join(filter(None, (metric[2], matchers)))}}}",
+                      " ".join(expression.split()))
+
+
+def tile(panel: Json, matchers: str) -> Json:
+    steps = [{"value": value, "color": color} for value, color in panel.get("colors", {0: "text"}).items()]
+    steps[0]["value"] = None
+    empty = {"text": panel.get("empty", "no answer"), "color": "text" if "empty" in panel else "red"}
+    mappings = [{"type": "special", "options": {"match": "null+nan", "result": empty}}]
+    if "words" in panel:
+        mappings.append({"type": "value",
+                         "options": {str(value): {"text": word} for value, word in panel["words"].items()}})
+    return {
+        "type": "stat",
+        # An instant query has no value for a node that is gone, where a range would have its last one.
+        "targets": [{"refId": "A", "expr": narrowed(panel["query"], matchers), "instant": True, "range": False}],
+        "fieldConfig": {"defaults": {"noValue": empty["text"], "mappings": mappings, "color": {"mode": "thresholds"},
+                                     "thresholds": {"mode": "absolute", "steps": steps}}, "overrides": []},
+        "options": {"colorMode": "value", "graphMode": "none", "reduceOptions": {"calcs": ["lastNotNull"]}},
+    }
+
+
+def plot(panel: Json, matchers: str) -> Json:
+    ending = " > 0" if panel.get("sparse") else ""
+    targets = [{"refId": chr(ord("A") + number), "expr": narrowed(query, matchers) + ending, "legendFormat": legend}
+               for number, (legend, query) in enumerate(panel["lines"].items())]
+    custom: Json = {"fillOpacity": 0, "showPoints": "auto" if panel.get("sparse") else "never"}
+    defaults: Json = {"color": {"mode": "palette-classic"}, "custom": custom}
+    if panel.get("stacked"):
+        custom |= {"fillOpacity": 30, "stacking": {"mode": "normal", "group": "A"}}
+    if panel.get("log"):
+        custom["scaleDistribution"] = {"type": "log", "log": 10}
+    else:
+        custom["axisSoftMin"] = 0
+    if panel.get("sparse") or "empty" in panel:
+        defaults["noValue"] = panel.get("empty", "None in this period")
+    if all("{{instance}}" in legend for legend in panel["lines"]):
+        defaults["links"] = [LINK_TO_NODE]
+    return {
+        "type": "timeseries",
+        "targets": targets,
+        "fieldConfig": {"defaults": defaults, "overrides": []},
+        "options": {"legend": {"showLegend": True, "displayMode": "list", "placement": "bottom", "calcs": []},
+                    "tooltip": {"mode": "multi", "sort": "desc"}},
+    }
+
+
+def panels_of(board: Json) -> Iterator[Json]:
+    """Lays out the tiles side by side, and the plots in lines of three, or of two where that is even."""
+    top = 0
+    for title, panels in {"Is it well?": board["tiles"], **board["rows"]}.items():
+        yield {"title": title, "type": "row", "collapsed": False, "panels": [],
+               "gridPos": {"x": 0, "y": top, "w": WIDTH, "h": 1}}
+        top += 1
+        if panels is board["tiles"]:
+            draw, height, columns = tile, TILE_HEIGHT, len(panels)
+        else:
+            draw, height, columns = plot, PLOT_HEIGHT, 2 if len(panels) in (2, 4) else 3
+        for first in range(0, len(panels), columns):
+            line = panels[first:first + columns]
+            width = WIDTH // len(line)
+            for column, panel in enumerate(line):
+                drawn = draw(panel, matchers_of(board, panel))
+                unit = panel.get("unit", "short")
+                drawn["fieldConfig"]["defaults"]["unit"] = UNITS.get(unit, unit)
+                yield {"title": panel["title"], "description": panel["help"], **drawn, "datasource": SOURCE,
+                       "gridPos": {"x": column * width, "y": top, "w": width, "h": height}}
+            top += height
+
+
+def choice(name: str, label: str, query: str, several: bool) -> Json:
+    """Returns a variable whose values are read anew with each change of the time range."""
+    variable = {"name": name, "label": label, "type": "query", "query": query, "datasource": SOURCE,
+                "refresh": 2, "sort": 1, "multi": several, "includeAll": several}
+    return variable | ({"current": {"selected": True, "text": "All", "value": "$__all"}} if several else {})
+
+
+def variables_of(board: Json) -> list[Json]:
+    instances = 'label_values(godwit_build_info{job=~"$job"}, instance)'
+    return [
+        {"name": "source", "label": "Prometheus", "type": "datasource", "query": "prometheus"},
+        choice("job", "Job", "label_values(godwit_build_info, job)", several=True),
+        choice("node", "Instance", instances, several=False) if board.get("one_node")
+        else choice("instance", "Instance", instances, several=True),
+        {"name": "filter", "label": "Only", "type": "adhoc", "datasource": SOURCE, "filters": [],
+         "description": "If one job has several clusters, choose one by a label such as namespace."},
+    ]
+
+
+def dashboard(board: Json) -> str:
+    """Returns the JSON with one panel a line, so that a diff names the panels that have changed."""
+    head = {
+        "uid": board["uid"], "title": board["title"], "description": board["help"], "tags": ["godwit", "mqtt"],
+        "schemaVersion": 39, "version": 1, "refresh": "30s", "time": {"from": "now-1h", "to": "now"},
+        "graphTooltip": 1,  # All plots share the crosshair.
+        "links": [{"title": "Godwit", "type": "dashboards", "tags": ["godwit"], "asDropdown": False,
+                   "includeVars": True, "keepTime": True}],
+        "templating": {"list": variables_of(board)},
+    }
+    ids = itertools.count(1)
+    panels = ",\n".join(f"    {json.dumps({'id': next(ids), **panel})}" for panel in panels_of(board))
+    fields = "".join(f'  "{name}": {json.dumps(value)},\n' for name, value in head.items())
+    return f'{{\n{fields}  "panels": [\n{panels}\n  ]\n}}\n'
+
+
+def dashboards() -> dict[pathlib.Path, str]:
+    """Returns the text of each dashboard by its path. A file has the name of its uid."""
+    boards = [yaml.safe_load(path.read_text(encoding="utf-8")) for path in sorted(HERE.glob("*.yaml"))]
+    return {HERE.parent / f"{board['uid']}.json": dashboard(board) for board in boards}
+
+
+if __name__ == "__main__":
+    for file, text in dashboards().items():
+        file.write_text(text, encoding="utf-8")

@@ -1,0 +1,163 @@
+uid: godwit-node
+title: Godwit node
+help: What does one process lack?
+one_node: true
+
+tiles:
+  - title: Ready
+    help: Whether `/readyz` answers 200. If not, "Not ready" below has the reason.
+    query: godwit_ready
+    colors: {0: red, 1: green}
+    words: {0: "no", 1: "yes"}
+  - title: Running for
+    help: The time since the process started. If nobody has restarted it, the end of its earlier log says why it ended.
+    query: time() - godwit_process_start_time_seconds
+    unit: s
+  - title: Connected
+    help: MQTT connections that are open on this node.
+    query: godwit_connections
+  - title: Busiest thread
+    help: The share of the last five minutes in which the busiest I/O thread was not idle. Near 100 %, see "Busy I/O threads" below.
+    query: max(rate(godwit_io_busy_seconds_total[5m]))
+    unit: percentunit
+    colors: {0: green, 0.8: orange, 0.95: red}
+  - title: Memory
+    help: Resident memory. "Memory" below compares it with the budget.
+    query: godwit_process_resident_memory_bytes
+    unit: bytes
+  - title: Descriptors
+    help: The share of the file descriptors that is in use. At 100 % no client gets in. Raise `LimitNOFILE`.
+    query: godwit_process_open_fds / godwit_process_max_fds
+    unit: percentunit
+    colors: {0: green, 0.8: orange, 0.95: red}
+  - title: Last reload
+    help: After a refused reload the node goes on with its earlier configuration and certificates, and would not start again. The log says why.
+    query: godwit_config_reload_failed
+    colors: {0: green, 1: red}
+    words: {0: in order, 1: refused}
+  - title: Certificate lasts
+    help: The time until the first certificate of a listener or of the cluster expires. Put new files in the place of the old ones.
+    query: (godwit_tls_certificate_expiry_timestamp_seconds > 0) - time()
+    unit: s
+    colors: {0: red, 1209600: orange, 2592000: green}
+    empty: none
+
+rows:
+  Processor and memory:
+    - title: Busy I/O threads
+      help: If one thread is saturated and others are idle, set `connection_placement = "spread"`. If all are, raise `io_threads`. Waiting for a CPU counts as busy.
+      unit: percentunit
+      lines:
+        "thread {{thread}}": rate(godwit_io_busy_seconds_total[$__rate_interval])
+    - title: Processor time
+      help: The cores that all threads use together. If threads are busier than this explains, the machine or the container has too few.
+      lines:
+        cores: rate(godwit_process_cpu_seconds_total[$__rate_interval])
+    - title: Falling behind
+      help: "`thread`: the shards lack CPU time or wait for the disk. `stream`: many entries are on their way. Full mailboxes: one I/O thread is overloaded."
+      unit: rate
+      sparse: true
+      lines:
+        "late heartbeats: {{cause}}": rate(godwit_delays_announced_total[$__rate_interval])
+        full mailboxes: rate(godwit_mailbox_full_total[$__rate_interval])
+        other nodes had to wait: rate(godwit_peer_receiver_full_total[$__rate_interval])
+    - title: Memory
+      help: The budget bounds queues in memory, write buffers, retained messages and subscriptions. Shards have a second one of that size, so the process may use more. Beyond either, clients are refused.
+      unit: bytes
+      lines:
+        resident: godwit_process_resident_memory_bytes
+        budget: godwit_memory_budget_bytes
+    - title: What holds memory
+      help: Look for the part that grows; docs/operations/limits.md has the limit of each. Queues are not drawn, because those of persistent sessions are on disk.
+      unit: bytes
+      stacked: true
+      lines:
+        sessions in shards: godwit_shard_memory_bytes
+        subscriptions: godwit_subscription_bytes
+        retained messages: godwit_retained_bytes + godwit_retained_read_bytes
+        messages on their way: godwit_outbox_bytes + godwit_in_flight_bytes + godwit_long_fanout_bytes
+        topic aliases: godwit_topic_alias_bytes
+        cache of the store: godwit_store_cache_bytes
+    - title: File descriptors
+      help: Each connection takes one. Keep the limit 1,000 above `limits.connections_max`.
+      log: true
+      lines:
+        open: godwit_process_open_fds
+        limit: godwit_process_max_fds
+
+  Clients:
+    - title: Connections and sockets
+      help: Sockets far above connections are clients that connect and send nothing, or do not close.
+      lines:
+        connections: godwit_connections
+        "sockets of thread {{thread}}": godwit_network_sockets
+    - title: Messages
+      help: PUBLISH packets from and to the clients of this node.
+      unit: rate
+      lines:
+        published: sum(rate(godwit_publish_received_total[$__rate_interval]))
+        delivered: sum(rate(godwit_publish_sent_total[$__rate_interval]))
+    - title: Stages, 99th percentile
+      help: "`synced` and `committed` count from the leader's proposal, the others from the read of the PUBLISH. Compare with the other nodes."
+      unit: s
+      log: true
+      empty: No samples
+      lines:
+        "{{stage}}": histogram_quantile(0.99, sum by (stage, le) (rate(godwit_message_stage_seconds_bucket[$__rate_interval])))
+    - title: Waiting
+      help: Clients by what they wait for. For passwords, raise `access.authentication_threads`. For sessions, `clients_waiting` in the log names the bottleneck.
+      stacked: true
+      lines:
+        handshake: godwit_network_handshakes_waiting
+        password: godwit_authentication_waiting
+        session: godwit_admission_waiting
+        turn of a large publish: godwit_large_publishes_waiting
+    - title: Wait for a session
+      help: The mean wait of the clients that had to wait. Their timeout for CONNACK has to be longer.
+      unit: s
+      lines:
+        mean: >
+          rate(godwit_admission_wait_seconds_total[$__rate_interval])
+          / clamp_min(rate(godwit_admission_queued_total[$__rate_interval]), 1e-9)
+    - title: Did not get in
+      help: "Clients that hang up have a timeout that is shorter than the queue. For failed handshakes, `stream_refused` in the log says why. `accept` fails for lack of descriptors."
+      unit: rate
+      sparse: true
+      lines:
+        "handshake {{outcome}}": rate(godwit_network_handshakes_total{outcome!="done"}[$__rate_interval])
+        hung up: rate(godwit_admission_abandoned_total[$__rate_interval]) + rate(godwit_authentication_abandoned_total[$__rate_interval])
+        too many waited: rate(godwit_admission_refused_total[$__rate_interval]) + rate(godwit_authentication_busy_total[$__rate_interval])
+        accept failed: rate(godwit_network_accept_errors_total[$__rate_interval])
+    - title: Slow readers
+      help: Sockets are full when clients or their links are too slow for their messages. A client that takes nothing for long is cut off.
+      unit: rate
+      sparse: true
+      lines:
+        full sockets: rate(godwit_network_short_sends_total[$__rate_interval])
+        cut off: rate(godwit_network_cut_off_total[$__rate_interval])
+    - title: Denied by the rules
+      help: A client is wrongly configured, or probes. `godwit ctl explain` names the rule.
+      unit: rate
+      sparse: true
+      lines:
+        "{{action}}": rate(godwit_authorization_denied_total[$__rate_interval])
+
+  Operation:
+    - title: Not ready
+      help: The reason for which `/readyz` answers 503. docs/clustering.md explains each one.
+      sparse: true
+      empty: Ready throughout, or not running
+      lines:
+        "{{reason}}": godwit_not_ready
+    - title: Requests to the administration
+      help: For `unauthenticated` and `forbidden`, `admin_refused` in the log names the peer.
+      unit: rate
+      sparse: true
+      lines:
+        "{{outcome}}": rate(godwit_admin_requests_total[$__rate_interval])
+    - title: Spans for OpenTelemetry
+      help: If spans fail or are dropped, look at the collector and the way there. Messages are not affected.
+      unit: rate
+      sparse: true
+      lines:
+        "{{outcome}}": rate(godwit_spans_total[$__rate_interval])

@@ -1,0 +1,264 @@
+"""Every alert is silent while three real nodes are well under load, and fires under a real cause.
+
+The same holds for the tiles of the dashboards' first rows. These tests cut each `for` to one
+evaluation and each range to seconds; test_alerts.py holds the real times.
+"""
+
+import contextlib
+import math
+import os
+import pathlib
+import re
+import resource
+import shutil
+import signal
+import subprocess
+import time
+import unittest
+
+from watched_cluster import WatchedCluster, certified, panels
+
+import mqtt_packets as mqtt
+from broker import run
+from certificates import Authority
+from members import KEPT, SHARDS, Data, alone, copy_folder, lose_disk
+from paused_thread import paused_thread
+from prometheus import rules
+from raw_client import RawClient
+from test_old_copies import committed_at_others
+
+TILES = dict(panels("stat"))
+# These tiles judge the machine, which is slow and shared in tests.
+TILES_OF_THE_MACHINE = ("godwit: Acknowledged in", "godwit-node: Busiest thread",
+                        "godwit-storage: Slowest sync", "godwit-storage: Room lasts")
+STALL_SECONDS = 2
+MEBIBYTE = 1 << 20
+# This prefix of a command gives it a disk of 256 MiB in memory, which only it sees, at the folder that follows.
+ON_A_SMALL_DISK = ["unshare", "--map-root-user", "--mount", "sh", "-c",
+                   'mount -t tmpfs -o size=256m,mode=700 disk "$0" && exec "$@"']
+
+
+@contextlib.contextmanager
+def frozen(node):
+    node.process.send_signal(signal.SIGSTOP)
+    os.waitid(os.P_PID, node.process.pid, os.WSTOPPED)
+    try:
+        yield
+    finally:
+        node.process.send_signal(signal.SIGCONT)
+
+
+@contextlib.contextmanager
+def stalled_disks(nodes):
+    with contextlib.ExitStack() as pauses:
+        for node in nodes:
+            pauses.enter_context(paused_thread(node.process.pid, "commit"))
+        yield
+
+
+class Causes(WatchedCluster):
+    def start_well(self):
+        self.start_under_load()
+        self.expect_silence()
+        self.assertIsNone(self.load.poll())
+        self._well_at = time.monotonic()
+
+    def expect_silence(self):
+        """Waits until no alert has been pending during three scrapes of each node, and no tile warns."""
+        scraped = f'count(count_over_time(godwit_ready{{job="$job"}}[4s]) >= 3) == {len(self.nodes)}'
+        self.until(lambda: self.ask(scraped + ' unless on () last_over_time(ALERTS{job="$job"}[3s])'), "silence")
+        for name in TILES.keys() - TILES_OF_THE_MACHINE:
+            self.until(lambda: self.color_of(TILES[name]) in ("green", "text"), f"{name} to be well")
+
+    def has_fired(self, name, node=None):
+        instance = ', instance="$node"' if node else ""
+        seconds = math.ceil(time.monotonic() - self._well_at)
+        return self.ask(f'last_over_time(ALERTS{{alertname="{name}", alertstate="firing", job="$job"{instance}}}'
+                        f'[{seconds}s])', node)
+
+    def expect_alert(self, name, node=None, meanwhile=lambda: None):
+        """Waits until the alert has fired, for `node` if it is about one. `meanwhile` keeps up the cause."""
+        self.until(lambda: self.has_fired(name, node), name, meanwhile)
+        for alert in self.prometheus.get("alerts")["alerts"]:
+            self.assertNotRegex(alert["annotations"]["summary"], "<error|<no value>")
+
+    def expect_end(self, *names):
+        self.until(lambda: not self.ask(f'ALERTS{{alertname=~"{"|".join(names)}", job="$job"}}'), f"the end of {names}")
+
+    def expect_warning(self, name, node=None):
+        self.until(lambda: self.color_of(TILES[name], node) in ("orange", "red"), f"{name} to warn")
+
+    def test_a_node_alone_is_well_too(self):
+        del self.nodes[1:]
+        self.nodes[0].command = alone(self.nodes[0].command)
+        self.start(*self.nodes)
+        self.until(self.prometheus.is_ready, "Prometheus to start")
+        self.expect_silence()
+
+    def test_nodes_that_die_one_after_the_other(self):
+        self.start_well()
+        *others, last = sorted(self.nodes, key=lambda node: node.metric("godwit_shards_led"))
+        others[0].kill()
+        self.expect_alert("GodwitNodeDown")
+        self.expect_alert("GodwitNodesCutOff", last)
+        for tile in ("godwit: Alerts", "godwit: Nodes ready", "godwit-cluster: Nodes away",
+                     "godwit-cluster: Votes of a shard", "godwit-cluster: Links down"):
+            self.expect_warning(tile)
+
+        others[1].kill()
+        self.expect_alert("GodwitLeadersLost", last)
+        self.expect_alert("GodwitShardsWithoutLeader")
+        self.expect_alert("GodwitNodeNotReady", last)
+        self.expect_warning("godwit-cluster: Leaderless shards")
+        self.expect_warning("godwit-node: Ready", last)
+
+        last.kill()
+        self.expect_alert("GodwitDown")
+        self.expect_warning("godwit-cluster: Nodes away")
+        self.start(*self.nodes)
+        self.expect_end("GodwitDown", "GodwitNodeDown", "GodwitNodesCutOff", "GodwitShardsWithoutLeader",
+                        "GodwitNodeNotReady")
+
+    def test_a_node_that_comes_back_with_wrong_settings(self):
+        authority, third = self.use_tls(), self.nodes[2]
+        self.start_well()
+        self.restart(third, certified(Authority(self.new_folder()), "stranger"))
+        self.expect_alert("GodwitPeerHandshakesFail")
+
+        self.restart(third, certified(authority, "short", days=(-1, 13)))
+        self.expect_alert("GodwitCertificateExpires", third)
+        self.expect_warning("godwit-node: Certificate lasts", third)
+
+        lose_disk(third)
+        self.configure(third, {"cluster.id": "f" * 32})
+        third.start()
+        self.expect_alert("GodwitNodeRefused", third)
+        self.expect_alert("GodwitPeerRefused")
+        self.expect_alert("GodwitClusterWaits")
+        self.expect_warning("godwit-cluster: Changes that wait")
+
+        def restart_once_seen():
+            started = third.metric("godwit_process_start_time_seconds")
+            if self.ask(f'godwit_process_start_time_seconds{{instance="$node"}} == {started}', third):
+                self.restart(third)
+
+        self.expect_alert("GodwitNodeRestarts", third, meanwhile=restart_once_seen)
+
+    def test_a_cluster_that_shrinks_to_two_nodes(self):
+        self.start_well()
+        self.remove(self.nodes[0], self.nodes[2], "--to-one")
+        self.expect_alert("GodwitClusterHasOneVote")
+        self.expect_warning("godwit-cluster: Votes of a shard")
+
+    def test_a_refused_reload_and_few_descriptors(self):
+        second, config = self.nodes[1], self.folder / "godwit.toml"
+        config.write_text("")
+        second.command += ["--config", str(config)]
+        self.start_well()
+        config.write_text("no_such_option = 1\n")
+        run("ctl", "config", "reload", "--directory", str(second.folder))
+        usual = resource.prlimit(second.process.pid, resource.RLIMIT_NOFILE)
+        resource.prlimit(second.process.pid, resource.RLIMIT_NOFILE, (400, usual[1]))
+        for number in range(350 - int(second.metric("godwit_process_open_fds"))):
+            self.client(second).send(mqtt.Connect(client_id=f"crowd-{number}", keep_alive=0).encode())
+        self.expect_alert("GodwitReloadFailed", second)
+        self.expect_alert("GodwitDescriptorsLow", second)
+        self.expect_warning("godwit-node: Last reload", second)
+        self.expect_warning("godwit-node: Descriptors", second)
+
+        config.write_text("")
+        run("ctl", "config", "reload", "--directory", str(second.folder))
+        resource.prlimit(second.process.pid, resource.RLIMIT_NOFILE, usual)
+        self.expect_end("GodwitReloadFailed", "GodwitDescriptorsLow")
+
+    def test_limits_of_queues_connections_and_retained_messages(self):
+        _, second, third = self.nodes
+        self.configure(second, {"limits.retained_messages_max": 0})
+        self.configure(third, {"limits.connections_max": 1})
+        for node in self.nodes:
+            self.configure(node, {"limits.queue_messages_max": 1000})
+        self.start_well()
+        self.subscriber.kill()
+
+        self.client(third).connect("only", keep_alive=0)
+        self.expect_alert("GodwitClientsTurnedAway", third, meanwhile=lambda: RawClient(third.ports.mqtt).cut())
+
+        publisher = self.client(second)
+        publisher.connect("publisher", keep_alive=0)
+        self.expect_alert("GodwitPublishesRefused", second,
+                          meanwhile=lambda: publisher.publish("state", b"on", qos=1, retain=True))
+        self.expect_warning("godwit: Refused")
+
+        self.expect_alert("GodwitMessagesDropped")
+        self.expect_warning("godwit: Dropped")
+
+    def test_a_disk_that_fills(self):
+        if subprocess.run([*ON_A_SMALL_DISK, self.folder, "true"], capture_output=True).returncode != 0:
+            self.skipTest("this user may not mount a tmpfs in a namespace")
+        third = self.nodes[2]
+        third.command = [*ON_A_SMALL_DISK, str(third.folder), *third.command]
+        self.start_well()
+        disk = pathlib.Path(f"/proc/{third.process.pid}/root{third.folder}")
+
+        def leave_free(mebibytes):
+            with open(disk / f"filler-{mebibytes}", "wb") as filler:
+                os.posix_fallocate(filler.fileno(), 0, shutil.disk_usage(disk).free - mebibytes * MEBIBYTE)
+
+        leave_free(31)
+        self.expect_alert("GodwitStoreFillsUp", third)
+        leave_free(15)
+        self.expect_alert("GodwitStoreSpaceLow", third)
+        self.expect_warning("godwit-storage: Full disks")
+        self.expect_warning("godwit-storage: Room lasts")
+        for filler in disk.glob("filler-*"):
+            filler.unlink()
+        self.expect_end("GodwitStoreFillsUp", "GodwitStoreSpaceLow")
+
+    def test_disks_that_stall(self):
+        first, second, _ = self.nodes
+        self.start_well()
+
+        def stall_once():
+            with stalled_disks(self.nodes):
+                time.sleep(STALL_SECONDS)
+
+        self.expect_alert("GodwitAcknowledgementsSlow", first, meanwhile=stall_once)
+
+        with stalled_disks(self.nodes):
+            for number in range(1000):
+                self.client(second).send(mqtt.Connect(client_id=f"crowd-{number}", **KEPT).encode())
+            self.expect_alert("GodwitClientsWait", second)
+            self.expect_warning("godwit: Waiting to get in")
+        self.expect_end("GodwitClientsWait")
+
+    def test_a_majority_that_is_restored_from_old_copies(self):
+        witness, *restored = self.nodes
+        self.start_well()
+        copies = []
+        for node in restored:
+            with frozen(node):
+                copies.append(copy_folder(node, node.folder.with_suffix(".copy")))
+        # The shards accept publishes of the witness that the copies lack, and it notes how far they are.
+        Data(self, witness)
+        committed = sum(node.metric("godwit_commit_entries_total") for node in restored)
+        self.until(lambda: committed_at_others(witness) > committed, "the witness to note the progress")
+
+        with frozen(witness):
+            for node, copy in zip(restored, copies):
+                lose_disk(node)
+                copy.rename(node.folder)
+            self.start(*restored)
+            self.until(lambda: sum(node.metric("godwit_shards_led") for node in restored) == SHARDS, "new leaders")
+        self.expect_alert("GodwitStoreIsOldCopy", restored[0])
+        self.expect_warning("godwit-cluster: Signs of lost data")
+        self.expect_alert("GodwitLaneLost", witness)
+
+
+class Coverage(unittest.TestCase):
+    def test_every_alert_has_a_cause_here(self):
+        caused = set(re.findall(r'expect_alert\("(\w+)"', pathlib.Path(__file__).read_text()))
+        self.assertEqual(caused, {rule["alert"] for rule in rules()})
+
+
+if __name__ == "__main__":
+    unittest.main()

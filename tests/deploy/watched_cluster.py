@@ -1,0 +1,139 @@
+"""Supports tests in which Prometheus scrapes three real nodes under load."""
+
+import json
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+
+TOP = pathlib.Path(__file__).resolve().parents[2]
+sys.path.append(str(TOP / "tests" / "clients"))
+
+from broker import DEADLINE_SECONDS, environment, program  # noqa: E402
+from certificates import CLIENT, SERVER, Authority  # noqa: E402
+from members import NODES, SMALL, LocalCluster, MembersTest, Ports, log_of, with_settings  # noqa: E402
+from prometheus import Prometheus, shortened  # noqa: E402
+from raw_client import RawClient  # noqa: E402
+from reserved_ports import HOST, reserve_ports  # noqa: E402
+
+DASHBOARDS = {board["uid"]: board for board in
+              (json.loads(path.read_text()) for path in sorted((TOP / "deploy" / "grafana").glob("*.json")))}
+# A cause has to pass through the nodes, a scrape and two evaluations, and a range has to forget it.
+WAIT_SECONDS = 3 * DEADLINE_SECONDS
+LOOK_SECONDS = 0.2
+LOAD = ["--devices", "20", "--rate", "500", "--seconds", "600"]
+SETTINGS = {"storage.space_reserve_bytes_max": "16 MiB"}  # The disk of the tests may be nearly full.
+
+
+def panels(kind=None):
+    """Returns the panels of all dashboards, or those of one type, each with the name "uid: title"."""
+    return [(f"{uid}: {panel['title']}", panel) for uid, board in DASHBOARDS.items() for panel in board["panels"]
+            if panel["type"] != "row" and kind in (None, panel["type"])]
+
+
+def instance_of(node):
+    return f"{HOST}:{node.ports.http}"
+
+
+def certified(authority, name, days=(-1, 365)):
+    """Returns the settings of a node with a new certificate for the streams to the other nodes."""
+    issued = authority.issue(name, usage=f"{SERVER},{CLIENT}", days=days)
+    return {"cluster.ca_file": authority.certificate, "cluster.key_file": issued.key,
+            "cluster.certificate_file": issued.certificate}
+
+
+@unittest.skipIf(shutil.which("prometheus") is None, "there is no prometheus")
+class WatchedCluster(MembersTest):
+    """Each test has three nodes of its own, which are one job of a Prometheus that all tests share."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls._ports = {name: [Ports(*reserve_ports(3)) for _ in range(NODES)]
+                      for name in unittest.defaultTestLoader.getTestCaseNames(cls)}
+        jobs = {name: [f"{HOST}:{one.http}" for one in ports] for name, ports in cls._ports.items()}
+        folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="godwit-prometheus-")))
+        cls.prometheus = Prometheus(folder, f"{HOST}:{reserve_ports(1)[0]}", jobs)
+        cls.addClassCleanup(cls.prometheus.stop)
+
+    def setUp(self):
+        """Makes the nodes. A test may change their commands before it calls `start_under_load`."""
+        super().setUp()
+        self.job = self._testMethodName
+        self.folder = self.new_folder()
+        self.nodes = LocalCluster(program(), self.folder, self._ports[self.job], SMALL).nodes
+        for node in self.nodes:
+            self.configure(self._watch(node), SETTINGS)
+
+    @staticmethod
+    def configure(node, settings):
+        node.command = with_settings(node.command, settings)
+
+    def restart(self, node, settings=None):
+        node.kill()
+        self.configure(node, settings or {})
+        node.start()
+
+    def use_tls(self, days=(-1, 365)):
+        authority = Authority(self.new_folder())
+        settings = certified(authority, "node", days)
+        for node in self.nodes:
+            self.configure(node, settings)
+        return authority
+
+    def start_under_load(self):
+        """Returns when Prometheus sees three ready nodes, and messages that go through the disks."""
+        first, second, _ = self.nodes
+        self.start(*self.nodes)
+        self.wait_until_whole(*self.nodes)
+        self.until(self.prometheus.is_ready, "Prometheus to start")
+        self.subscriber = self.launch(second, "sub", "--id", "archive", "--keep-session", "-q", "1", "-t", "bench/#")
+        self.load = self.launch(first, "bench", *LOAD)
+        self.until(lambda: self.ask('sum(godwit_ready{job="$job"}) == 3 and on () '
+                                    'rate(godwit_publish_sent_total{instance="$node", qos="1"}[1m]) > 0', second),
+                   "scrapes under load")
+
+    def launch(self, node, command, *flags):
+        """Runs a client program at the node until the end of the test."""
+        process = subprocess.Popen([program(), command, "-h", HOST, "-p", str(node.ports.mqtt), *flags],
+                                   env=environment(), stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        self.addCleanup(process.wait)
+        self.addCleanup(process.kill)
+        return process
+
+    def client(self, node):
+        return self.enterContext(RawClient(node.ports.mqtt))
+
+    def filled_in(self, expression, node=None):
+        """Does what Grafana does with the variables, if this job and all its instances are chosen."""
+        values = {"job": self.job, "instance": f"({'|'.join(map(instance_of, self.nodes))})",
+                  "node": instance_of(node or self.nodes[0]), "__rate_interval": "1m"}
+        return shortened(re.sub(r"\$(\w+)", lambda found: values[found[1]], expression))
+
+    def ask(self, expression, node=None):
+        return self.prometheus.ask(self.filled_in(expression, node))
+
+    def color_of(self, tile, node=None):
+        """Returns the color that Grafana gives to a tile now."""
+        defaults = tile["fieldConfig"]["defaults"]
+        answer = self.ask(tile["targets"][0]["expr"], node)
+        self.assertLess(len(answer), 2, tile["title"])
+        if not answer:
+            return defaults["mappings"][0]["options"]["result"]["color"]
+        return [step["color"] for step in defaults["thresholds"]["steps"]
+                if step["value"] is None or step["value"] <= answer[0][1]][-1]
+
+    def until(self, condition, what, meanwhile=lambda: None):
+        """Waits for a condition, and calls `meanwhile` after each look. Queries take work, so looks are rare."""
+        deadline = time.monotonic() + WAIT_SECONDS
+        while not condition():
+            if time.monotonic() > deadline:
+                found = self.ask('ALERTS{job="$job"}') if self.prometheus.is_ready() else []
+                alerts = sorted({labels["alertname"] for labels, _ in found})
+                logs = ["\n".join([f"--- {node.log.name}", *log_of(node).splitlines()[-10:]]) for node in self.nodes]
+                self.fail("\n".join([f"waited {WAIT_SECONDS} s for {what}", f"alerts: {alerts}", *logs]))
+            meanwhile()
+            time.sleep(LOOK_SECONDS)
