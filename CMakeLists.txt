@@ -38,6 +38,7 @@ foreach(
   broker/client
   broker/net
   broker/admin
+  broker/session/tracing/otlp
   cluster/raft
   cluster/membership
   cluster/replica

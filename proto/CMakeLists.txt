@@ -1,7 +1,8 @@
 # Builds the code that protoc generates from the schemas of stored and sent data. Only rooms that
 # turn bytes into values link it, in their .cc files.
-set(schemas proto/membership/v1/membership.proto proto/peer/v1/hello.proto
-    proto/shard/v1/commands.proto proto/shard/v1/peer_batch.proto proto/shard/v1/rows.proto)
+set(schemas proto/membership/v1/membership.proto proto/otlp/v1/export.proto
+    proto/peer/v1/hello.proto proto/shard/v1/commands.proto
+    proto/shard/v1/peer_batch.proto proto/shard/v1/rows.proto)
 set(sources "")
 set(headers "")
 foreach(schema IN LISTS schemas)

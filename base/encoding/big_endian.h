@@ -23,14 +23,20 @@ class BigEndianReader {
  public:
   explicit BigEndianReader(ByteView bytes) : bytes_(bytes), size_(bytes.size()) {}
 
-  [[nodiscard]] std::uint64_t number(std::size_t size) {
+  // Callers know `size` when they are compiled, so inlining removes most of the work.
+  [[nodiscard, gnu::always_inline]] std::uint64_t number(std::size_t size) {
+    const ByteView taken = run(size);
+    if (taken.size() != size) {
+      return 0;
+    }
     std::uint64_t value = 0;
-    for (const std::byte one : run(size)) {
-      value = value << 8 | std::to_integer<std::uint64_t>(one);
+#pragma GCC unroll 8
+    for (std::size_t at = 0; at < size; ++at) {
+      value = value << 8 | std::to_integer<std::uint64_t>(taken[at]);
     }
     return value;
   }
-  [[nodiscard]] ByteView run(std::size_t size) {
+  [[nodiscard, gnu::always_inline]] ByteView run(std::size_t size) {
     if (size > bytes_.size()) {
       ok_ = false;
       bytes_ = {};

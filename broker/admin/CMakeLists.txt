@@ -1,19 +1,36 @@
 add_room(admin
-  SOURCES handlers.cc json.cc metrics_text.cc process_metrics.cc tokens.cc workers.cc
+  SOURCES handlers.cc json.cc tokens.cc workers.cc
           agent/agent.cc agent/node_status.cc agent/scans.cc agent/stored_access.cc
           agent/trace_logs.cc agent/visits.cc
           api/api.cc api/arguments.cc api/call.cc api/openapi.cc api/route.cc
           api/routes/access_routes.cc api/routes/client_routes.cc api/routes/explanation.cc
           api/routes/list_routes.cc api/routes/lookup.cc api/routes/message_routes.cc
           api/routes/node_routes.cc api/routes/publishing.cc api/routes/session_change.cc
-          api/routes/trace_routes.cc
-  HEADERS cluster_page.h control.h handlers.h json.h metrics_text.h operations.h process_metrics.h
-          readiness.h tokens.h workers.h
+          api/routes/retained_routes.cc api/routes/trace_routes.cc
+          metrics/metrics_text.cc metrics/process_metrics.cc
+          page/page.cc
+  HEADERS cluster_page.h control.h handlers.h json.h operations.h readiness.h tokens.h workers.h
           agent/agent.h agent/host.h agent/node_status.h agent/problem.h agent/questions.h
           agent/scans.h agent/stored_access.h agent/trace_logs.h agent/visits.h
           api/api.h api/arguments.h api/call.h api/openapi.h api/route.h
           api/routes/explanation.h api/routes/lookup.h api/routes/publishing.h
           api/routes/session_change.h
+          metrics/metrics_text.h metrics/process_metrics.h
+          page/page.h
   MAY_USE base mqtt access session records shard front
   PACKAGES fmt::fmt prometheus-cpp::core
   PUBLIC_PACKAGES nlohmann_json::nlohmann_json)
+
+include(page/parts.cmake)
+set(page_parts assemble.cmake parts.cmake page.html ${PAGE_STYLES} ${PAGE_SCRIPTS})
+list(TRANSFORM page_parts PREPEND page/)
+set(page_source "${CMAKE_CURRENT_BINARY_DIR}/assembled_page.cc")
+add_custom_command(
+  OUTPUT "${page_source}"
+  COMMAND "${CMAKE_COMMAND}" "-DOUTPUT=${page_source}" -P "${CMAKE_CURRENT_SOURCE_DIR}/page/assemble.cmake"
+  DEPENDS ${page_parts}
+  COMMENT "Assembling the web page"
+  VERBATIM
+)
+set_source_files_properties("${page_source}" PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+target_sources(room_admin PRIVATE "${page_source}")

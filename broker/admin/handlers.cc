@@ -2,11 +2,14 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdlib>
 #include <utility>
 
+#include "base/encoding/plain_text.h"
 #include "broker/admin/cluster_page.h"
-#include "broker/admin/metrics_text.h"
-#include "broker/admin/process_metrics.h"
+#include "broker/admin/metrics/metrics_text.h"
+#include "broker/admin/metrics/process_metrics.h"
+#include "broker/admin/page/page.h"
 
 namespace godwit::admin {
 namespace {
@@ -28,44 +31,70 @@ void add_readiness(Readiness readiness, MetricSheet& sheet) {
   }
 }
 
-Response metrics(const Operations& operations) {
+// Returns the highest weight that an Accept field gives to a media type by its name, or 0.
+double weight_of(std::string_view type, std::string_view accept) {
+  double highest = 0;
+  for (std::size_t at = 0; at < accept.size();) {
+    const std::string range = in_lower_case(accept.substr(at, accept.find(',', at) - at));
+    at += range.size() + 1;
+    if (without_blanks(std::string_view(range).substr(0, range.find(';'))) == type) {
+      const std::size_t weight = range.find("q=");
+      highest = std::max(highest, weight == std::string::npos
+                                      ? 1
+                                      : std::strtod(range.c_str() + weight + 2, nullptr));
+    }
+  }
+  return highest;
+}
+
+bool prefers_to_text(std::string_view type, const Request& request) {
+  return weight_of(type, request.accept) > weight_of("text/plain", request.accept);
+}
+
+Response metrics(const Operations& operations, const Request& request) {
   MetricSheet readiness;
   add_readiness(operations.readiness(), readiness);
   std::vector<const MetricSheet*> sheets = operations.sheets();
   sheets.push_back(&readiness);
   // The content type names the version of the exposition format, as Prometheus requires.
-  return {200, "text/plain; version=0.0.4; charset=utf-8",
-          metrics_text(sheets, read_process_metrics(), operations.version())};
+  const bool is_open_metrics = prefers_to_text("application/openmetrics-text", request);
+  return {200,
+          is_open_metrics ? "application/openmetrics-text; version=1.0.0; charset=utf-8"
+                          : "text/plain; version=0.0.4; charset=utf-8",
+          metrics_text(sheets, read_process_metrics(), operations.version(),
+                       is_open_metrics ? MetricsFormat::kOpenMetrics : MetricsFormat::kPrometheus)};
 }
 
-Response livez(const Operations& /*operations*/) { return text(200, "ok"); }
+Response livez(const Operations& /*operations*/, const Request& /*request*/) {
+  return text(200, "ok");
+}
 
-Response readyz(const Operations& operations) {
+Response readyz(const Operations& operations, const Request& /*request*/) {
   const auto* why = std::ranges::find(kNotReady, operations.readiness(), &NotReady::readiness);
   return why == kNotReady.end() ? text(200, "ok")
                                 : text(503, "not ready: " + std::string(why->text));
 }
 
-Response version(const Operations& operations) {
+Response version(const Operations& operations, const Request& /*request*/) {
   const Version version = operations.version();
   return json(
       {{"version", version.version}, {"revision", version.revision}, {"build", version.build}});
 }
 
-Response cluster(const Operations& operations) {
+Response cluster(const Operations& operations, const Request& /*request*/) {
   return json(json_of(page_of(operations.cluster())));
 }
 
-Response index(const Operations& operations);
+Response index(const Operations& operations, const Request& request);
 
 struct OpenPage {
   std::string_view path;
-  Response (*respond)(const Operations&);
+  Response (*respond)(const Operations&, const Request&);
   std::string_view what;
 };
 
 constexpr std::array kPages{
-    OpenPage{"/", index, "this list"},
+    OpenPage{"/", index, "this list; a browser gets the web page"},
     OpenPage{"/metrics", metrics,
              "metrics for Prometheus; docs/operations/metrics.md explains them"},
     OpenPage{"/livez", livez, "200 while the process works"},
@@ -74,7 +103,15 @@ constexpr std::array kPages{
     OpenPage{"/cluster", cluster, "all nodes, as this one knows them"},
 };
 
-Response index(const Operations& operations) {
+Response index(const Operations& operations, const Request& request) {
+  if (prefers_to_text("text/html", request)) {
+    WebPage page = web_page();
+    return {200,
+            "text/html; charset=utf-8",
+            std::move(page.html),
+            {{"Content-Security-Policy", std::move(page.content_security_policy)},
+             {"X-Content-Type-Options", "nosniff"}}};
+  }
   std::string body = "Godwit " + operations.version().version + "\n";
   for (const OpenPage& page : kPages) {
     body += '\n';
@@ -91,7 +128,7 @@ Response Handlers::handle(const Request& request) const {
   const std::string_view path = request.target.substr(0, request.target.find('?'));
   for (const OpenPage& page : kPages) {
     if (page.path == path) {
-      return page.respond(operations_);
+      return page.respond(operations_, request);
     }
   }
   return text(404, "there is no such page; / lists what there is");

@@ -1,12 +1,12 @@
 // Implements the pages of the admin HTTP listener as a function from a request to a response.
 // broker/net does the transport, and the application connects the two.
 //
-//   /metrics   counters and gauges, for Prometheus
+//   /metrics   metrics, in the format of Prometheus or as OpenMetrics
 //   /livez     200 while the process runs; never depends on anything outside it
 //   /readyz    200 while clients are accepted; otherwise 503 with the reason
 //   /version   JSON
 //   /cluster   JSON: all nodes, as this node knows them
-//   /          a list of these pages
+//   /          the web page for a browser; else a list of these pages
 //
 // Owner: the application. Thread: the service thread.
 #pragma once
@@ -22,7 +22,8 @@ namespace godwit::admin {
 
 // The handlers of pages do not see whether a request is a GET or a HEAD.
 struct Request {
-  std::string_view target;  // Includes the query, which pages ignore.
+  std::string_view target;       // Includes the query, which pages ignore.
+  std::string_view accept = {};  // This is the header field.
 };
 
 struct Response {

@@ -36,7 +36,8 @@ add_room(app
           node/shards/membership_log.cc node/shards/node_peers.cc
           node/shards/node_shards.cc node/shards/old_copy_watch.cc node/shards/progress_ledger.cc
           node/shards/cluster_steering.cc node/shards/rebalancer.cc node/shards/shard_ports.cc
-          node/status/metric_sums.cc node/status/operations.cc node/status/sys_topics.cc
+          node/status/metric_sums.cc node/status/operations.cc node/status/span_export.cc
+          node/status/sys_topics.cc
           pub_sub/debug.cc pub_sub/format.cc pub_sub/json.cc pub_sub/lines.cc pub_sub/properties.cc
           pub_sub/publish.cc pub_sub/session.cc pub_sub/stream.cc pub_sub/subscribe.cc
           pub_sub/url.cc
@@ -76,7 +77,8 @@ add_room(app
           node/shards/cluster_view.h node/shards/leader_watch.h
           node/shards/membership_log.h node/shards/node_peers.h
           node/shards/node_shards.h node/shards/old_copy_watch.h node/shards/progress_ledger.h
-          node/status/metric_sums.h node/status/operations.h node/status/sys_topics.h
+          node/status/metric_sums.h node/status/operations.h node/status/span_export.h
+          node/status/sys_topics.h
           pub_sub/debug.h pub_sub/format.h pub_sub/json.h pub_sub/lines.h pub_sub/properties.h
           pub_sub/pub_sub.h pub_sub/session.h pub_sub/stream.h pub_sub/url.h
           store/backup_files.h
@@ -95,7 +97,7 @@ add_room(app
           tools/import/listeners.h tools/import/notes.h tools/import/options.h
           tools/import/passwords.h tools/import/settings.h
   MAY_USE base mqtt session routing access crypto front client net admin storage rocksdb raft
-          membership replica records shard shard_server peer transport
+          membership replica records shard shard_server peer transport otlp
   PACKAGES CLI11::CLI11 fmt::fmt nlohmann_json::nlohmann_json tomlplusplus::tomlplusplus)
 
 if(TARGET room_app)

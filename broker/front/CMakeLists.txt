@@ -10,7 +10,7 @@ add_room(front
           connections/admission/admission.cc connections/admission/admission_report.cc
           connections/admission/admission_window.cc
           delivery/delivery.cc delivery/mailroom.cc delivery/publish_layouts.cc
-          delivery/packet_trace.cc delivery/share_ledger.cc delivery/wire.cc
+          delivery/packet_trace.cc delivery/share_ledger.cc delivery/stages.cc delivery/wire.cc
           fanout/fanout.cc fanout/forwarding.cc fanout/long_fanouts.cc fanout/receivers.cc
           fanout/subscriptions.cc fanout/wills.cc
           fanout/shared/group_storage.cc fanout/shared/shared_groups.cc
@@ -36,7 +36,7 @@ add_room(front
           connections/admission/admission.h connections/admission/admission_report.h
           connections/admission/admission_window.h connections/admission/patience.h
           delivery/delivery.h delivery/mail.h delivery/mailroom.h delivery/publish_layouts.h
-          delivery/packet_trace.h delivery/share_ledger.h delivery/wire.h
+          delivery/packet_trace.h delivery/share_ledger.h delivery/stages.h delivery/wire.h
           fanout/fanout.h fanout/forwarding.h fanout/long_fanouts.h fanout/publish_source.h
           fanout/receivers.h fanout/subscriptions.h fanout/wills.h
           fanout/shared/group_nodes.h fanout/shared/group_storage.h fanout/shared/shared_groups.h

@@ -71,7 +71,7 @@ std::size_t Front::receive(ConnectionIndex index, std::span<const std::byte> inp
     if (connection.is<Closed>()) {
       return input.size();
     }
-    if (!wants_input(index)) {
+    if (!parts_->wants_input(connection)) {
       break;
     }
     const auto frame =
@@ -108,10 +108,7 @@ std::size_t Front::receive(ConnectionIndex index, std::span<const std::byte> inp
 bool Front::is_settled() const { return parts_->pending_acks.empty(); }
 
 bool Front::wants_input(ConnectionIndex index) const {
-  const Connection& connection = parts_->connections.at(index);
-  return connection.is<AwaitConnect>() || connection.is<Exchanging>() ||
-         (connection.is<Open>() && !connection.waits_for_turn() && !connection.is_held_back() &&
-          !parts_->output_is_full(connection));
+  return parts_->wants_input(parts_->connections.at(index));
 }
 
 void Front::note_unread(ConnectionIndex index, const Turn& turn) {
@@ -239,6 +236,7 @@ void Front::tick(Turn& turn) {
       connection_due(*parts_, *connection, turn.begun);
     }
   });
+  parts_->stages.tick(turn.now);
   parts_->give_up_lost_sessions(turn.now);
   parts_->connect_flow.take_over_waiting(turn.now);
   parts_->session_opens.admit_waiting(turn.now);
@@ -279,6 +277,7 @@ void Front::publish_internal(std::string_view topic, std::string_view payload, T
   publish.topic = mqtt::TopicName::from_checked(topic);
   publish.payload = as_bytes(payload);
   publish.retain = parts_->settings.offers.retained_messages;
+  parts_->probe.show({}, publish);
   parts_->fanout.distribute(publish,
                             {.tenant = TenantId(0), .received = turn.now, .is_in_shards = true});
   parts_->take_own_mail(turn.now);
@@ -321,6 +320,7 @@ OperatorPublishes& Front::operator_publishes(Turn& turn) {
 
 void Front::take_dirty(std::vector<ConnectionIndex>& out) {
   DCHECK(out.empty());
+  parts_->stages.flushing();
   out.swap(parts_->wire.dirty());
   for (const ConnectionIndex index : out) {
     parts_->connections.at(index).dirty = false;

@@ -28,8 +28,9 @@ Front::Parts::Parts(const FrontSettings& its_settings,
       shards(link, pending_retained),
       pending_acks(settings.pending_acks, connections, wire),
       large_publishes(connections, pending_acks, wire, metrics),
+      stages(settings, connections, random, metrics, turn_time),
       ledger(settings, mailroom),
-      delivery(settings, policy, ledger, wire, probe),
+      delivery({settings, policy, ledger, wire, probe, stages}),
       retained_home(settings, mailroom, link, probe),
       retained(settings, sessions, delivery, retained_home, mailroom, link, probe),
       places({settings, connections, retained_home, pending_retained, link, mailroom, wire}),
@@ -64,11 +65,11 @@ Front::Parts::Parts(const FrontSettings& its_settings,
       durable({settings, connections, delivery, ledger, fanout, lifecycle, link, shards, leases,
                subscribe_order, admission, wire}),
       publish_flow({settings, policy, fanout, retained, places, durable, shards, pending_acks,
-                    lifecycle, probe}),
+                    lifecycle, probe, stages}),
       ack_flow({settings, delivery, ledger, retained, durable, lifecycle, wire, probe}),
       directory({settings, sessions, index, groups, retained_home, lifecycle, turn_time}),
       steering({settings, connections, sessions, subscriptions, retained, delivery, lifecycle, link,
-                probe, turn_time}),
+                probe, stages, turn_time}),
       operator_publishes({settings, fanout, retained_home, pending_acks, probe, turn_time}) {}
 
 Connection& Front::Parts::add_connection(PeerInfo peer, Instant now) {
@@ -82,11 +83,9 @@ Connection& Front::Parts::add_connection(PeerInfo peer, Instant now) {
   return connection;
 }
 
-void Front::Parts::take_own_mail(Instant now) {
-  while (mailroom.has_own()) {
-    for (const ControlMail& own : mailroom.take_own()) {
-      take_control(*this, own, now);
-    }
+void Front::Parts::take_own_batch(Instant now) {
+  for (const ControlMail& own : mailroom.take_own()) {
+    take_control(*this, own, now);
   }
 }
 

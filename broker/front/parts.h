@@ -32,7 +32,20 @@ struct Front::Parts {
 
   Connection& add_connection(PeerInfo peer, Instant now);
   // Processes the mail that this front has sent to itself. Front's methods call this last.
-  void take_own_mail(Instant now);
+  void take_own_mail(Instant now) {
+    while (mailroom.has_own()) {
+      take_own_batch(now);
+    }
+  }
+  void take_own_batch(Instant now);
+  // As Front::wants_input.
+  [[nodiscard]] bool wants_input(const Connection& connection) const {
+    if (connection.is<Open>()) {
+      return !connection.waits_for_turn() && !connection.is_held_back() &&
+             !output_is_full(connection);
+    }
+    return connection.is<AwaitConnect>() || connection.is<Exchanging>();
+  }
   // Returns true if the packet must wait for a ResumeInput, because shards have to reply first.
   [[nodiscard]] bool holds(Connection& connection, const mqtt::Frame& frame, Instant now) {
     const SessionSlot* slot = connection.slot();
@@ -96,6 +109,7 @@ struct Front::Parts {
   PendingAcks pending_acks;
   LargePublishes large_publishes;
 
+  Stages stages;
   ShareLedger ledger;
   Delivery delivery;
   RetainedHome retained_home;

@@ -12,7 +12,7 @@
 
 #include "base/bytes.h"
 #include "broker/records/session_event.h"
-#include "broker/session/traces.h"
+#include "broker/session/tracing/traces.h"
 
 namespace godwit::shard {
 

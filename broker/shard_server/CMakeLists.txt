@@ -19,7 +19,8 @@ add_room(shard_server
           client/lane.h client/shard_client.h
           common/command_size.h common/leases.h common/mutant.h common/probe.h
           common/refused_publishers.h common/request.h common/settings.h
-          leader/attached_processes.h leader/leader_rules.h leader/leadership.h
+          leader/attached_processes.h leader/entry_times.h leader/leader_rules.h
+          leader/leadership.h
           leader/pending_request.h leader/proposals.h leader/queue_guard.h leader/registrar.h
           leader/replies.h leader/terms.h
           members/member_probe.h members/meta_replica.h members/store_conversion.h

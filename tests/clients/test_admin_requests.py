@@ -14,6 +14,53 @@ from reserved_ports import HOST
 STEERS_A_TERMINAL = re.compile("[\x00-\x09\x0b-\x1f\x7f-\x9f\u202e]")
 
 
+class Development(AdminOfOne):
+    def start_developing(self, *flags):
+        self.broker = self.start_broker(flags=["--development", *flags])
+        self.admin = Admin(self.broker.http_port, None)
+
+    def test_programs_of_this_machine_need_no_token_and_other_sites_get_nothing(self):
+        self.start_developing()
+        self.assertEqual(self.admin.get("/me"), {"name": "(development)", "role": "all", "node": "local"})
+        for host, origin, status in (
+                ("localhost:9883", "http://localhost:9883", 200), ("[::1]:1", None, 200), ("127.0.0.2", None, 200),
+                ("localhost:9883", "http://localhost:8000", 403), ("localhost:9883", "https://site.example", 403),
+                ("localhost:9883", "null", 403), ("site.example:9883", "http://site.example:9883", 403),
+                ("127.0.0.1.site.example", None, 403), ("localhost.site.example", None, 403), ("[", None, 403)):
+            headers = {"Host": host} | ({"Origin": origin} if origin else {})
+            self.assertEqual(self.admin.raw("POST", "/publish", '{"topic": "a"}', headers)[0], status, (host, origin))
+
+    def test_a_tokens_file_closes_it_even_if_it_is_empty(self):
+        self.start_developing()
+        self.broker.configure(f'http.tokens_file = "{self.broker.write("tokens", "")}"\n')
+        self.admin.call("POST", "/config/reload")
+        self.assertEqual(self.admin.problem("GET", "/me").status, 401)
+
+    def test_no_other_mode_is_open(self):
+        self.broker = self.start_broker(flags=["--allow-anonymous"])
+        self.assertEqual(Admin(self.broker.http_port, None).problem("GET", "/me").status, 401)
+
+
+class Watches(AdminOfOne):
+    def test_their_number_and_rate_are_bounded_and_they_leave_room_for_traces(self):
+        self.start_with_admin()
+        ids = [self.admin.call("POST", "/watches", filter="#", per_second=1)["id"] for _ in range(8)]
+        self.assertEqual(self.admin.problem("POST", "/watches", filter="#").status, 409)
+        self.admin.call("POST", "/traces", client_id="nobody")
+        self.assertEqual(self.admin.problem("POST", "/watches", filter="$share/a/b").status, 400)
+        client = self.connected(self.broker, "flood")
+        for _ in range(999):
+            client.send_publish("a" * 5000, b"x" * 5000)
+        client.publish("last", qos=1)
+        seen = self.admin.get("/watches/{id}", id=ids[0])
+        self.assertEqual(len(seen["items"]) + seen["left_out"], 1000)
+        self.assertGreater(seen["left_out"], 900)
+        first = seen["items"][0]["message"]
+        self.assertEqual((first["topic"], first["payload"], first["payload_bytes"]), ("a" * 1024 + "...", "x" * 256, 5000))
+        self.admin.call("DELETE", "/watches/{id}", id=ids[0])
+        self.admin.call("POST", "/watches", filter="#")
+
+
 class Tokens(AdminOfOne):
     def setUp(self):
         self.start_with_admin()
@@ -21,7 +68,7 @@ class Tokens(AdminOfOne):
     def test_every_route_needs_a_token_of_its_role(self):
         for method, path in sorted(self.admin.routes()):
             needed = ROLES.index(self.admin.document["paths"][path][method.lower()]["x-role"])
-            self.assertTrue(needed > 0 or method == "GET", path)
+            self.assertTrue(needed > 0 or method == "GET" or path.startswith("/watches"), path)
             target = re.sub(r"\{\w+\}", "x", path) + "?unknown=1"  # So nothing happens.
             for token, status in ((None, 401), ("godwit_" + "0" * 64, 401),
                                   *((self.tokens[role], 403 if rank < needed else 400)

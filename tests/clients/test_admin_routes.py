@@ -29,7 +29,8 @@ class Tour:
 
     def tour(self):
         for part in (self.find_clients, self.show_and_disconnect, self.end_sessions, self.queues, self.subscriptions,
-                     self.groups, self.retained, self.users, self.rules, self.bans, self.traces, self.nodes_and_backups):
+                     self.groups, self.retained, self.users, self.rules, self.bans, self.traces, self.tree,
+                     self.watches, self.nodes_and_backups):
             with self.subTest(part.__name__):
                 part()
 
@@ -193,7 +194,42 @@ class Tour:
             ("dropped", "too_large"), ("sent", "PUBLISH"), ("received", "PUBACK"), ("received", "PUBLISH"),
             ("refused", "not_authorized"), ("sent", "PUBACK"), ("received", "DISCONNECT"), ("closed", "by")])
 
+    def tree(self):
+        def levels(**arguments):
+            return [(one["topic"], one["has_message"], one["has_children"])
+                    for one in self.admin.items("/retained/tree", **arguments)]
+
+        names = [f"tree/{number:02}" for number in range(20)]
+        for topic in (*names, "tree/07/deep/down", "tree//", "/top"):
+            self.admin.publish(topic, retain=True)
+        wanted = [("tree/", False, True), *((name, True, name == "tree/07") for name in names)]
+        wait_until(lambda: levels(below="tree") == wanted and levels(below="") == [("/top", True, False)], "the tree")
+        for limit in (1, 3):
+            self.assertEqual(levels(below="tree", limit=limit), wanted)
+        self.assertLessEqual({("", False, True), ("tree", False, True)}, set(levels()))
+        self.assertEqual(levels(below="tree/+"), [])
+
+    def watches(self):
+        watch = self.expect_missing(self.admin.call("POST", "/watches", filter="seen/#", payload_bytes=4))["id"]
+        client = self.connected(self.there, "seen", will=mqtt.Will("seen/will", b"bye"), **KEPT)
+        for qos in range(3):
+            client.publish(f"seen/{qos}", b"payload", qos=qos)
+        client.publish("unseen", qos=1)
+        self.admin.publish("seen/operator")
+        client.cut()
+
+        def seen():
+            return sorted((one["client_id"], one["message"]["topic"], one["message"]["payload"])
+                          for one in self.admin.get("/watches/{id}", id=watch)["items"])
+
+        wait_until(lambda: len(seen()) == 5, "the will")
+        self.assertEqual(seen(), [("", "seen/operator", "x"), *(("seen", f"seen/{qos}", "payl") for qos in range(3)),
+                                  ("seen", "seen/will", "bye")])
+        self.assertEqual(self.admin.problem("GET", "/traces/{id}", id=watch).status, 404)
+        self.admin.call("DELETE", "/watches/{id}", id=watch)
+
     def nodes_and_backups(self):
+        self.assertEqual(self.admin.get("/me")["role"], "all")
         nodes = self.expect_missing(self.admin.get("/nodes"))["items"]
         self.assertTrue(all(one["ready"] for one in nodes))
         self.assertEqual([one["node"] for one in self.admin.items("/alarms") if one["name"] == "node_away"],

@@ -11,7 +11,7 @@ add_testkit(testkit
   SOURCES broker_cluster.cc connect_spec.cc front_world.cc front_world_turn.cc shorthand.cc
           test_client.cc world_shards.cc
   HEADERS broker_cluster.h connect_spec.h front_world.h shorthand.h test_client.h two_step_method.h
-          world_shards.h
+          following_clock.h world_shards.h
   MAY_USE access front host_testkit
   PACKAGES GTest::gtest)
 

@@ -24,6 +24,7 @@
 #include "broker/access/rules/policy.h"
 #include "broker/front/front.h"
 #include "broker/front/state/pending_connect.h"
+#include "tests/testkit/following_clock.h"
 #include "tests/testkit/test_client.h"
 
 namespace godwit::testkit {
@@ -64,6 +65,8 @@ struct WorldOptions {
   std::optional<std::uint64_t> seed = std::nullopt;
   // Null means the first process on a fresh disk.
   const WorldProcess* process = nullptr;
+  session::SpanSink* spans = nullptr;  // This field and the next are those of front::StageSettings.
+  std::uint32_t untraced_one_in = 0;
 };
 
 class WorldShards;
@@ -115,6 +118,9 @@ class FrontWorld {
   [[nodiscard]] std::size_t mail_batches() const { return mail_batches_; }
   // Returns the sum of a metric over all threads, with one label value or none.
   [[nodiscard]] std::int64_t metric(std::string_view name, std::string_view label_value = {}) const;
+
+  // Returns the sum of the histograms of a stage.
+  [[nodiscard]] Histogram::Totals stage(Stage stage) const;
 
   // Reads a metric without a label as metric() does, for frequent use.
   class Reading {
@@ -193,6 +199,7 @@ class FrontWorld {
   std::mt19937_64 chance_;
   bool in_order_ = true;
   Instant now_;
+  FollowingClock clock_{now_};
   std::unique_ptr<WorldShards> shards_;
   bool is_in_memory_ = false;
   std::vector<Thread> threads_;

@@ -3,7 +3,8 @@
 #include <algorithm>
 #include <array>
 
-#include "broker/admin/process_metrics.h"
+#include "base/telemetry/stages.h"
+#include "broker/admin/metrics/process_metrics.h"
 
 namespace godwit::admin {
 namespace {
@@ -29,6 +30,15 @@ constexpr std::array kMetricAlarms{
     MetricAlarm{"godwit_lanes_lost_total", "lane_lost",
                 "A shard takes no publishes of this process any more. Restart the node."},
 };
+
+std::vector<StageFacts> stages_in(std::span<const MetricSheet* const> sheets) {
+  std::vector<StageFacts> all;
+  for (std::size_t stage = 0; stage < kStageNames.size(); ++stage) {
+    const auto counts = totals_of(static_cast<Stage>(stage), sheets).counts;
+    all.push_back({std::string(kStageNames.at(stage)), {counts.begin(), counts.end()}});
+  }
+  return all;
+}
 
 }  // namespace
 
@@ -81,7 +91,10 @@ NodeFacts NodeStatus::facts() const {
           .refused = host_.metric("godwit_publish_refused_total"),
           .shards_led = host_.metric("godwit_shards_led"),
           .memory_bytes = read_process_metrics().resident_memory_bytes,
-          .alarms = alarms()};
+          .alarms = alarms(),
+          .stage_bounds_microseconds = {Histogram::kBoundsMicroseconds.begin(),
+                                        Histogram::kBoundsMicroseconds.end()},
+          .stages = stages_in(host_.operations().sheets())};
 }
 
 }  // namespace godwit::admin

@@ -157,8 +157,11 @@ struct TraceStart {
   std::uint32_t seconds = 0;
   std::uint32_t per_second = 0;
   std::string shards_at;  // Every node has all shards, so only this one reports their drops.
+  // With this field the trace is a watch. Its `seconds` count from the last read.
+  std::optional<std::uint32_t> payload_bytes = {};
 };
-GODWIT_FIELDS(TraceStart, id, client_id, filter, host, seconds, per_second, shards_at);
+GODWIT_FIELDS(TraceStart, id, client_id, filter, host, seconds, per_second, shards_at,
+              payload_bytes);
 
 struct TraceEventFacts {
   std::uint64_t time_ms = 0;  // It counts from 1970, by the clock of its node.
@@ -170,14 +173,20 @@ struct TraceEventFacts {
 };
 GODWIT_FIELDS(TraceEventFacts, time_ms, node, client_id, address, kind, text);
 
+struct TraceRecord {
+  TraceEventFacts event;
+  std::optional<session::MessageFacts> message;  // Only a watch has it.
+};
+GODWIT_FIELDS(TraceRecord, event, message);
+
 struct TraceReply {
   bool is_known = false;
   bool has_ended = false;  // No event follows these.
-  std::vector<TraceEventFacts> events;
+  std::vector<TraceRecord> records;
   std::uint64_t next = 0;
   std::uint64_t left_out = 0;
 };
-GODWIT_FIELDS(TraceReply, is_known, has_ended, events, next, left_out);
+GODWIT_FIELDS(TraceReply, is_known, has_ended, records, next, left_out);
 
 struct TraceCursor {
   std::string node;
@@ -202,6 +211,13 @@ struct AlarmFacts {
 };
 GODWIT_FIELDS(AlarmFacts, name, node, detail);
 
+// `counts` has a number for each bucket. The last bucket has no bound.
+struct StageFacts {
+  std::string stage;
+  std::vector<std::uint64_t> counts;
+};
+GODWIT_FIELDS(StageFacts, stage, counts);
+
 // The counters count since the start of the process. In a cluster, a session in a shard counts at
 // the shard's leader.
 struct NodeFacts {
@@ -221,10 +237,12 @@ struct NodeFacts {
   std::uint64_t shards_led = 0;
   std::uint64_t memory_bytes = 0;
   std::vector<AlarmFacts> alarms;
+  std::vector<std::uint32_t> stage_bounds_microseconds;
+  std::vector<StageFacts> stages;
 };
 GODWIT_FIELDS(NodeFacts, node, version, ready, uptime_seconds, connections, sessions, subscriptions,
               queued_messages, retained_messages, received, sent, dropped, refused, shards_led,
-              memory_bytes, alarms);
+              memory_bytes, alarms, stage_bounds_microseconds, stages);
 
 struct StatusQuestion {
   using Reply = NodeFacts;

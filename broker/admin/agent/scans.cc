@@ -4,7 +4,7 @@
 #include <tuple>
 #include <utility>
 
-#include "broker/session/traces.h"
+#include "broker/session/tracing/traces.h"
 
 namespace godwit::admin {
 namespace {

@@ -8,6 +8,14 @@
 #include "broker/front/connections/steering/steering.h"
 
 namespace godwit::admin {
+namespace {
+
+std::string within_bounds(const std::string& name) {
+  constexpr std::size_t kBytesMax = 1'024;
+  return name.size() <= kBytesMax ? name : name.substr(0, kBytesMax) + "...";
+}
+
+}  // namespace
 
 class TraceLogs::Log final : public session::TraceSink {
  public:
@@ -26,14 +34,18 @@ class TraceLogs::Log final : public session::TraceSink {
   }
 
   void add(session::TraceEvent event) override {
-    constexpr std::size_t kClientIdBytesMax = 1'024;
-    TraceEventFacts facts{.time_ms = host_.milliseconds_since_1970(),
-                          .client_id = event.client_id.substr(0, kClientIdBytesMax),
-                          .address = std::move(event.address),
-                          .kind = std::move(event.kind),
-                          .text = std::move(event.text)};
+    TraceRecord record{{.time_ms = host_.milliseconds_since_1970(),
+                        .client_id = within_bounds(event.client_id),
+                        .address = std::move(event.address),
+                        .kind = std::move(event.kind),
+                        .text = std::move(event.text)},
+                       std::move(event.message)};
+    if (record.message) {
+      std::string topic = within_bounds(record.message->topic);
+      record.message->topic.swap(topic);  // An assignment might keep the long buffer.
+    }
     const std::lock_guard lock(mutex_);
-    events_.push_back(std::move(facts));
+    events_.push_back(std::move(record));
     if (events_.size() > kEventsMax) {
       events_.pop_front();
       left_out_ += first_++ >= read_ ? 1 : 0;
@@ -47,8 +59,9 @@ class TraceLogs::Log final : public session::TraceSink {
     TraceReply reply{
         .is_known = true, .next = std::clamp(from, first_, end), .left_out = left_out_};
     for (PageRoom room(kEventsOfReplyMax); reply.next < end && !room.is_full(); ++reply.next) {
-      const TraceEventFacts& event = reply.events.emplace_back(events_[reply.next - first_]);
-      room.take(event.client_id.size() + event.text.size());
+      const auto& [event, message] = reply.records.emplace_back(events_[reply.next - first_]);
+      room.take(event.client_id.size() + event.text.size() +
+                (message ? message->topic.size() + message->payload.size() : 0));
     }
     read_ = std::max(read_, reply.next);
     reply.has_ended = !is_running && reply.next == end;
@@ -59,7 +72,7 @@ class TraceLogs::Log final : public session::TraceSink {
   const Host& host_;
   const std::uint32_t per_second_;
   std::mutex mutex_;  // Guards the following fields.
-  std::deque<TraceEventFacts> events_;
+  std::deque<TraceRecord> events_;
   std::uint64_t first_ = 0;  // This is the number of the first kept event.
   std::uint64_t read_ = 0;   // Somebody has read the events below this number.
   Instant second_ends_;
@@ -69,9 +82,14 @@ class TraceLogs::Log final : public session::TraceSink {
 
 Outcome<void> TraceLogs::start(const TraceStart& order, bool with_shards) {
   const std::lock_guard lock(mutex_);
-  const auto runs = [](const auto& one) { return one.second.is_running; };
-  if (std::ranges::count_if(all_, runs) >= std::ptrdiff_t{kRunningMax}) {
-    return problem(kRefused, std::to_string(kRunningMax) + " traces run already. Stop one first.");
+  const bool is_watch = order.payload_bytes.has_value();
+  const std::size_t running_max = is_watch ? kWatchesMax : kRunningMax;
+  const auto running = std::ranges::count_if(all_, [&](const auto& one) {
+    return one.second.is_running && one.second.renewal.has_value() == is_watch;
+  });
+  if (static_cast<std::size_t>(running) >= running_max) {
+    return problem(kRefused, std::to_string(running_max) + (is_watch ? " watches" : " traces") +
+                                 " run already. Stop one first.");
   }
   if (all_.size() >= kKeptMax) {
     all_.erase(std::ranges::min_element(all_, {}, [](const auto& one) {
@@ -79,10 +97,13 @@ Outcome<void> TraceLogs::start(const TraceStart& order, bool with_shards) {
     }));
   }
   const auto log = std::make_shared<Log>(host_, order.per_second);
-  all_.insert_or_assign(order.id, Kept{.trace = {order.client_id, order.filter, order.host, log},
+  const Duration time = std::chrono::seconds(order.seconds);
+  all_.insert_or_assign(order.id, Kept{.trace = {order.client_id, order.filter, order.host, log,
+                                                 order.payload_bytes.value_or(0)},
                                        .log = log,
                                        .with_shards = with_shards,
-                                       .ends = host_.now() + std::chrono::seconds(order.seconds)});
+                                       .renewal = is_watch ? std::optional(time) : std::nullopt,
+                                       .ends = host_.now() + time});
   announce();
   return {};
 }
@@ -93,11 +114,14 @@ TraceReply TraceLogs::read(const std::string& id, std::uint64_t from, bool ends_
   if (found == all_.end()) {
     return {};
   }
-  if (ends_it && std::exchange(found->second.is_running, false)) {
-    found->second.ends = host_.now();
+  Kept& kept = found->second;
+  if (ends_it && std::exchange(kept.is_running, false)) {
+    kept.ends = host_.now();
     announce();
+  } else if (kept.is_running && kept.renewal) {
+    kept.ends = host_.now() + *kept.renewal;
   }
-  return found->second.log->read(from, found->second.is_running);
+  return kept.log->read(from, kept.is_running);
 }
 
 void TraceLogs::look() {
@@ -107,28 +131,31 @@ void TraceLogs::look() {
   for (auto& [id, kept] : all_) {
     has_changed = (now >= kept.ends && std::exchange(kept.is_running, false)) || has_changed;
   }
-  std::erase_if(all_, [&](const auto& one) { return now >= one.second.ends + kKeptTime; });
+  std::erase_if(all_, [&](const auto& one) {
+    return now >= one.second.ends + (one.second.renewal ? Duration() : kKeptTime);
+  });
   if (has_changed) {
     announce();
   }
 }
 
 void TraceLogs::announce() {
-  const auto running = [&](bool for_shards) {
+  const auto running = [&](const auto& is_wanted) {
     std::vector<session::Trace> some;
     for (const auto& [id, kept] : all_) {
-      if (kept.is_running && (kept.with_shards || !for_shards)) {
+      if (kept.is_running && is_wanted(kept)) {
         some.push_back(kept.trace);
       }
     }
     return some.empty() ? nullptr : std::make_shared<const session::Traces>(std::move(some));
   };
-  host_.trace_shards(running(true));
+  host_.trace_shards(running([](const Kept& kept) { return kept.with_shards; }));
+  const auto traces = running([](const Kept& kept) { return !kept.renewal; });
+  const auto watches = running([](const Kept& kept) { return kept.renewal.has_value(); });
   for (std::uint16_t thread = 0; thread < host_.shape().front_count; ++thread) {
-    host_.on_front(ThreadIndex(thread),
-                   [traces = running(false)](front::Front& front, front::Turn& turn) {
-                     front.steering(turn).set_traces(traces);
-                   });
+    host_.on_front(ThreadIndex(thread), [traces, watches](front::Front& front, front::Turn& turn) {
+      front.steering(turn).set_traces(traces, watches);
+    });
   }
 }
 

@@ -1,4 +1,5 @@
-// TraceLogs runs the traces of one node, and keeps their events until an operator reads them.
+// TraceLogs runs the traces and watches of one node, and keeps their events until an operator reads
+// them.
 //
 // Any thread may call it; mutexes guard its state.
 #pragma once
@@ -16,6 +17,7 @@ namespace godwit::admin {
 class TraceLogs {
  public:
   static constexpr std::size_t kRunningMax = 4;
+  static constexpr std::size_t kWatchesMax = 8;
   static constexpr std::size_t kKeptMax = 16;       // A further trace replaces one that has ended.
   static constexpr std::size_t kEventsMax = 5'000;  // A further event replaces the oldest.
   static constexpr Duration kKeptTime = std::chrono::minutes(10);
@@ -33,6 +35,8 @@ class TraceLogs {
     session::Trace trace;
     std::shared_ptr<Log> log;
     bool with_shards = false;
+    // A watch has this. Each read moves its end so far ahead, and nothing of it is kept after that.
+    std::optional<Duration> renewal;
     bool is_running = true;
     Instant ends;
   };

@@ -21,6 +21,18 @@ tl::unexpected<Problem> too_busy() {
   return problem(kUnavailable, "The node stops, or too many requests wait. Try again.");
 }
 
+// A browser on this machine sends requests for any site that it shows. Such a request has the site
+// in its Origin, or in its Host if the site has pointed its own name at a loopback address.
+bool is_from_this_machine(const ApiRequest& request) {
+  const std::string host = in_lower_case(request.host);
+  const std::string_view name =
+      std::string_view(host).substr(0, host.starts_with('[') ? host.find(']') + 1 : host.find(':'));
+  const bool is_loopback =
+      name == "localhost" || name == "[::1]" ||
+      (name.starts_with("127.") && name.find_first_not_of("0123456789.") == std::string_view::npos);
+  return is_loopback && (request.origin.empty() || request.origin == "http://" + host);
+}
+
 // Returns the arguments that are no secret and no payload.
 std::string audited_arguments(const Route& route, Json arguments) {
   constexpr std::size_t kTextBytesMax = 1'024;
@@ -54,6 +66,14 @@ Outcome<Operator> Api::authenticate(const ApiRequest& request) const {
   constexpr std::string_view kScheme = "bearer ";
   if (request.is_local) {
     return Operator{"(local)", Role::kAll};
+  }
+  if (is_open_) {
+    if (!is_from_this_machine(request)) {
+      return problem(kForbidden,
+                     "Development mode serves only its own page, and only as localhost or by a "
+                     "loopback address. For anything else, name tokens in http.tokens_file.");
+    }
+    return Operator{"(development)", Role::kAll};
   }
   if (tokens_.empty()) {
     return problem(kUnauthenticated,
@@ -150,7 +170,7 @@ Response Api::run(const Admitted& admitted, const ApiRequest& request) {
   if (!arguments) {
     return count(fail(arguments.error()));
   }
-  Outcome<Response> outcome = route.handler->respond(Call(needs_.agent, *arguments));
+  Outcome<Response> outcome = route.handler->respond(Call(needs_.agent, admitted.who, *arguments));
   if (route.is_audited) {
     needs_.audit.info("admin_act", {{"who", admitted.who.name},
                                     {"peer", request.peer},

@@ -24,6 +24,8 @@ struct ApiRequest {
   std::string method;
   std::string target;  // It begins with kApiPrefix.
   std::string authorization;
+  std::string host;  // This field and the next are those of the head, or empty.
+  std::string origin;
   std::string peer;
   bool is_local = false;  // It has come through the socket, whose file mode is the check.
   std::optional<std::size_t> body_bytes = 0;  // It is empty if the length is not announced.
@@ -45,7 +47,11 @@ class Api {
   explicit Api(const Needs& needs);
 
   // The service thread calls these three functions.
-  void set_tokens(Tokens tokens) { tokens_ = std::move(tokens); }
+  // If the API `is_open`, programs of this machine need no token; it then listens on loopback only.
+  void set_tokens(Tokens tokens, bool is_open) {
+    tokens_ = std::move(tokens);
+    is_open_ = is_open;
+  }
   // Returns the response to a request that is decided without its body.
   [[nodiscard]] std::optional<Response> screen(const ApiRequest& request);
   // Calls `reply` once, on any thread.
@@ -68,6 +74,7 @@ class Api {
 
   const Needs needs_;
   Tokens tokens_;
+  bool is_open_ = false;
   std::mutex metrics_mutex_;  // Several threads write the counters.
   std::map<std::string_view, Metric*> outcomes_;
   Workers workers_{"admin"};

@@ -54,8 +54,10 @@ struct Gathered {
 
 class Call {
  public:
-  Call(Agent& agent, const Json& arguments) : agent_(agent), arguments_(arguments) {}
+  Call(Agent& agent, const Operator& who, const Json& arguments)
+      : agent_(agent), who_(who), arguments_(arguments) {}
 
+  [[nodiscard]] const Operator& who() const { return who_; }
   [[nodiscard]] bool has(const char* name) const { return arguments_.contains(name); }
   // These return an empty text, 0 or false for an argument that is not given.
   [[nodiscard]] std::string text(const char* name) const { return arguments_.value(name, ""); }
@@ -109,6 +111,7 @@ class Call {
   [[nodiscard]] static tl::unexpected<Problem> bad_cursor();
 
   Agent& agent_;
+  const Operator& who_;
   const Json& arguments_;
 };
 
@@ -154,6 +157,8 @@ inline constexpr Handler kHandler{&HandlerOf<Function>::respond, &HandlerOf<Func
 
 inline constexpr Parameter kClientParameter{
     .name = "client_id", .help = "The client id", .is_required = true};
+inline constexpr Parameter kTopicParameter{"topic", Parameter::Type::kTopic, "The topic name",
+                                           true};
 inline constexpr Parameter kLimitParameter{.name = "limit",
                                            .type = Parameter::Type::kNumber,
                                            .help = "The most items to list",

@@ -18,8 +18,9 @@ std::vector<Route> joined(std::initializer_list<std::vector<Route>> lists) {
 }
 
 std::span<const Route> routes() {
-  static const std::vector<Route> kAll = joined({list_routes(), client_routes(), message_routes(),
-                                                 trace_routes(), access_routes(), node_routes()});
+  static const std::vector<Route> kAll =
+      joined({list_routes(), client_routes(), retained_routes(), message_routes(), trace_routes(),
+              access_routes(), node_routes()});
   return kAll;
 }
 

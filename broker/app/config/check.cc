@@ -8,6 +8,8 @@
 #include "broker/app/config/address.h"
 #include "broker/app/config/check_cluster.h"
 #include "broker/app/config/listener_kind.h"
+#include "broker/mqtt/text/utf8.h"
+#include "cluster/peer/wire/hello.h"
 
 namespace godwit::app {
 namespace {
@@ -50,6 +52,7 @@ class ConfigChecker {
       check_certificate("tls.certificate", at, config_.tls.certificates[at]);
     }
     check_binds();
+    check_tracing();
     if (config_.profile == Profile::kDevelopment) {
       check_development();
     }
@@ -157,6 +160,19 @@ class ConfigChecker {
       }
     }
     taken.insert(taken.end(), own.begin(), own.end());
+  }
+
+  void check_tracing() {
+    const TracingConfig& tracing = config_.tracing;
+    if (!tracing.endpoint.empty() && (peer::host_of(tracing.endpoint).empty() ||
+                                      tracing.endpoint.find_first_of("/ ") != std::string::npos)) {
+      report("tracing.endpoint", 0,
+             "must be NAME:PORT, such as collector:4317, without http://; tracing.ca_file turns "
+             "TLS on");
+    }
+    if (tracing.service_name.empty() || mqtt::find_invalid_utf8(tracing.service_name)) {
+      report("tracing.service_name", 0, "must be a text in UTF-8 that is not empty");
+    }
   }
 
   void check_development() {

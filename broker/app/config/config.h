@@ -86,6 +86,14 @@ struct HttpConfig {
   std::string tokens_file;  // Empty: only the socket in the directory serves the administration.
 };
 
+struct TracingConfig {
+  std::string endpoint;  // Empty: no span is made.
+  std::string ca_file;   // Empty: no TLS.
+  std::string service_name = "godwit";
+  std::uint32_t untraced_one_in = 1'000;
+  std::uint32_t spans_per_second_max = 1'000;
+};
+
 struct AccessConfig {
   bool allow_anonymous = false;
   std::string password_file;  // Empty: no user can log in.
@@ -174,6 +182,7 @@ struct Config {
   MqttConfig mqtt;
   AccessConfig access;
   LogConfig log;
+  TracingConfig tracing;
   StorageConfig storage;
   ClusterConfig cluster;
   LimitsConfig limits;

@@ -3,16 +3,35 @@
 #include <utility>
 
 #include "broker/app/config/cluster_plan.h"
+#include "broker/app/system/pem_file.h"
 #include "storage/rocksdb/node_directory.h"
 
 namespace godwit::app {
+namespace {
+
+Result<std::string> load_tracing_ca(const std::string& file) {
+  if (file.empty()) {
+    return std::string();
+  }
+  auto pem = read_pem(file);
+  if (pem && pem->pem.find("-----BEGIN CERTIFICATE-----") == std::string::npos) {
+    return fail(Error{file + ": tracing.ca_file has no certificate"});
+  }
+  return pem ? Result<std::string>(std::move(pem->pem)) : fail(std::move(pem.error()));
+}
+
+}  // namespace
 
 Result<LoadedFiles, Problems> load_files(const Config& config,
                                          const net::TlsTicketKey& ticket_key) {
   auto access = load_access(config.access);
   auto certificates = load_certificates(config, ticket_key);
   auto tokens = load_tokens(config.http.tokens_file);
+  auto tracing_ca = load_tracing_ca(config.tracing.ca_file);
   Problems problems;
+  if (!tracing_ca) {
+    problems.push_back(tracing_ca.error());
+  }
   if (!tokens) {
     add_problems(tokens.error(), problems);
   }
@@ -25,7 +44,8 @@ Result<LoadedFiles, Problems> load_files(const Config& config,
   if (!problems.empty()) {
     return fail(std::move(problems));
   }
-  return LoadedFiles{std::move(*access), std::move(*certificates), std::move(*tokens)};
+  return LoadedFiles{std::move(*access), std::move(*certificates), std::move(*tokens),
+                     std::move(*tracing_ca)};
 }
 
 Result<Loaded, Problems> load_all(const ConfigSources& sources,

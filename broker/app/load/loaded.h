@@ -14,6 +14,7 @@ struct LoadedFiles {
   Access access;
   Certificates certificates;
   admin::Tokens tokens = {};
+  std::string tracing_ca = {};
 };
 
 struct Loaded {

@@ -117,6 +117,7 @@ Node::Node(Loaded loaded, const Needs& needs, std::unique_ptr<ShardStore> store,
              .queue_max = config_.limits.waiting_logins_max,
              .cache_key = random_key()},
             {logins_.authenticators(), pool_metrics_}),
+      spans_(config_, files_.tracing_ca, needs.clock, needs.sink),
       connections_max_(connections_that_fit(config_.limits.connections_max,
                                             raise_open_files_limit(), files_of_others(config_))),
       connection_limit_(connections_max_),
@@ -170,6 +171,7 @@ void Node::build_io_shares() {
                            .thread = thread_settings(config_)};
   settings.front.logins = &logins_;
   settings.front.own_records = &access_;
+  settings.front.stages = {&needs_.clock, spans_.sink(), config_.tracing.untraced_one_in};
   settings.front.shards = shards_->settings();
   shards_->use(logins_);
   for (std::uint16_t index = 0; index < config_.io_threads; ++index) {
@@ -225,7 +227,7 @@ void Node::build_administration(Origins origins) {
                       [this] { return reload_->everything(); },
                       [this] { return reload_->shown(); }},
       sha256_, service_metrics_);
-  administration_->set_tokens(files_.tokens);
+  administration_->set_tokens(files_.tokens, config_);
   for (net::HttpServer* server : {http_.get(), control_.get()}) {
     if (server != nullptr) {
       administration_->serve_by(*server, server == control_.get());
@@ -243,7 +245,7 @@ void Node::build_administration(Origins origins) {
 
 // A reader that lists the rows of these sheets must wait until all parts are built.
 std::vector<const MetricSheet*> Node::sheets() const {
-  std::vector<const MetricSheet*> all = {&service_metrics_, &pool_metrics_};
+  std::vector<const MetricSheet*> all = {&service_metrics_, &pool_metrics_, &spans_.metrics()};
   for (const std::unique_ptr<IoShare>& share : shares_) {
     all.push_back(&share->metrics());
   }
@@ -334,9 +336,7 @@ void Node::build_http() {
   }
   net::HttpServerSettings settings;
   settings.connections_max = config_.http.connections_max;
-  auto handle = [this](const net::HttpRequest& request) {
-    return to_http(handlers_->handle({.target = request.target}));
-  };
+  auto handle = [this](const net::HttpRequest& request) { return open_page(*handlers_, request); };
   http_ =
       std::make_unique<net::HttpServer>(settings, service_, std::move(handle), service_metrics_);
 }
@@ -353,9 +353,7 @@ void Node::build_control() {
         config_.cluster, ClusterSteering::Needs{shards_->cluster(), receivers(), needs_.clock,
                                                 random_, service_metrics_, log_});
   }
-  auto handle = [this](const net::HttpRequest& request) {
-    return to_http(handlers_->handle({.target = request.target}));
-  };
+  auto handle = [this](const net::HttpRequest& request) { return open_page(*handlers_, request); };
   control_ = std::make_unique<net::HttpServer>(
       net::HttpServerSettings{.connections_max = kControlConnectionsMax}, service_,
       std::move(handle), control_metrics_);

@@ -28,6 +28,7 @@
 #include "broker/app/node/shards/cluster_steering.h"
 #include "broker/app/node/shards/node_shards.h"
 #include "broker/app/node/status/operations.h"
+#include "broker/app/node/status/span_export.h"
 #include "broker/app/node/status/sys_topics.h"
 #include "broker/app/store/shard_store.h"
 #include "broker/net/accept/distributor.h"
@@ -109,6 +110,7 @@ class Node {
   CurrentLogins logins_;
   MetricSheet pool_metrics_;
   net::AuthenticationPool pool_;
+  SpanExport spans_;
   const std::uint32_t connections_max_;  // The configured limit, capped by the open-file limit.
   net::ConnectionLimit connection_limit_;
   std::vector<std::unique_ptr<IoShare>> shares_;

@@ -177,7 +177,7 @@ void Reload::apply(const Config& wanted, const LoadedFiles& files) {
   needs_.sink.set_level(wanted.log.level);
   needs_.sink.set_format(wanted.log.format);
   needs_.access.set_files(files.access, wanted.access);
-  needs_.administration.set_tokens(files.tokens);
+  needs_.administration.set_tokens(files.tokens, wanted);
   users_ = files.access.users;
   rules_ = files.access.rules;
   log_warnings(needs_.log, files.access);

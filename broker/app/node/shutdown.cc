@@ -12,6 +12,7 @@ void Node::start() {
   // Each part starts before the parts that send requests to it.
   administration_->start(sheets());
   pool_.start();
+  spans_.start();
   shards_->start();
   for (const std::unique_ptr<IoShare>& share : shares_) {
     share->thread().start();
@@ -55,7 +56,9 @@ void Node::stop() {
   // 3. The shards write their in-memory state to disk, so that the next start is fast.
   shards_->stop();
   // 4. No more password checks are requested; late answers go to mailboxes that still exist.
+  //    The last spans get a second to leave.
   pool_.stop();
+  spans_.stop();
   // 5. The service thread stops last, so health requests and a second signal are served until here.
   service_.stop();
   keep_progress();

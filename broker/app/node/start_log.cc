@@ -112,8 +112,9 @@ void log_start(const Log& log, const Config& config, const Access& access) {
                         {"pid", std::to_string(::getpid())},
                         {"io_threads", std::to_string(config.io_threads)}});
   if (config.profile == Profile::kDevelopment) {
-    log.warn("development_mode",
-             {{"detail", "every client on this machine is let in; not for production"}});
+    log.warn("development_mode", {{"detail",
+                                   "every client on this machine is let in, and so is every "
+                                   "operator unless http.tokens_file is set; not for production"}});
   }
   log_durability(log, config);
   log_cluster(log, config);

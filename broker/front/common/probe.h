@@ -14,7 +14,7 @@
 #include "base/telemetry/metrics.h"
 #include "broker/mqtt/types/reason_code.h"
 #include "broker/mqtt/types/types.h"
-#include "broker/session/traces.h"
+#include "broker/session/tracing/traces.h"
 
 namespace godwit::front {
 
@@ -101,7 +101,17 @@ class FrontProbe {
 
   // Returns null unless an operator traces (delivery/packet_trace.h).
   [[nodiscard]] const session::Traces* traces() const { return traces_.get(); }
-  void set_traces(std::shared_ptr<const session::Traces> traces) { traces_ = std::move(traces); }
+  void set_traces(std::shared_ptr<const session::Traces> traces,
+                  std::shared_ptr<const session::Traces> watches) {
+    traces_ = std::move(traces);
+    watches_ = std::move(watches);
+  }
+  // Shows an accepted message to the operators who watch its topic.
+  void show(std::string_view client_id, const mqtt::Publish& publish) const {
+    if (watches_ != nullptr) {
+      watches_->show(client_id, publish);
+    }
+  }
 
   [[nodiscard]] std::size_t memory_bytes() const {
     return static_cast<std::size_t>(queued_bytes_->read() + in_flight_bytes_->read() +
@@ -112,6 +122,7 @@ class FrontProbe {
 
  private:
   std::shared_ptr<const session::Traces> traces_;
+  std::shared_ptr<const session::Traces> watches_;
   Metric* connections_;
   Metric* connects_accepted_;
   Metric* sessions_;

@@ -18,6 +18,7 @@
 #include "broker/routing/retained/retained_store.h"
 #include "broker/routing/shared_group.h"
 #include "broker/session/limits.h"
+#include "broker/session/tracing/spans.h"
 
 namespace godwit::front {
 
@@ -73,6 +74,14 @@ class OwnRecords {
   virtual void stored(std::string_view key, std::string_view value) = 0;
 };
 
+// The ports of delivery/stages.h outlive the front.
+struct StageSettings {
+  const Clock* clock = nullptr;        // Without it, no message is timed.
+  session::SpanSink* spans = nullptr;  // Without it, no span is made.
+  // One in this many publishes without a traceparent begins a trace; 0 means none.
+  std::uint32_t untraced_one_in = 0;
+};
+
 struct FrontSettings {
   ThreadIndex self;
   std::uint16_t thread_count = 1;
@@ -93,6 +102,7 @@ struct FrontSettings {
   const access::Logins* logins = nullptr;
   OwnRecords* own_records = nullptr;         // It outlives the front, and may be null.
   std::shared_ptr<const access::Bans> bans;  // It is null if there are none.
+  StageSettings stages = {};
 
   // Returns true if a front that uses this much memory exceeds its share of the budget.
   [[nodiscard]] bool is_over_budget(std::size_t bytes) const {

@@ -21,18 +21,6 @@ session::OutgoingMessage outgoing(const Grant& grant, PublishLayouts& layouts) {
   return copy;
 }
 
-[[gnu::cold, gnu::noinline]] void trace_delivery(const session::Traces& traces,
-                                                 const Connection& connection,
-                                                 const mqtt::Publish& publish,
-                                                 const DeliveryFlags& flags) {
-  mqtt::Publish sent = publish;
-  sent.qos = flags.qos;
-  sent.retain = flags.retain;
-  sent.dup = flags.dup;
-  sent.packet_id = flags.packet_id;
-  trace_sent(traces, connection, sent);
-}
-
 }  // namespace
 
 Outcome Delivery::deliver(SessionSlot& slot, const Grant& grant, PublishLayouts& layouts) {
@@ -81,7 +69,8 @@ std::optional<Outcome> Delivery::objection(const SessionSlot& slot, const Grant&
 }
 
 Outcome Delivery::deliver_from_shard(SessionSlot& slot, const mqtt::Publish& publish,
-                                     const DeliveryFlags& flags, bool is_of_group, Instant now) {
+                                     const DeliveryFlags& flags, bool is_of_group,
+                                     Instant arrived) {
   const bool is_allowed = slot.in_shard->all_topics_allowed && !publish.topic.begins_with_dollar();
   if (!is_allowed && !may_see(slot, publish.topic)) {
     // MQTT-4.8.2-5: a QoS 2 message that this client may have received goes to no other member.
@@ -91,7 +80,7 @@ Outcome Delivery::deliver_from_shard(SessionSlot& slot, const mqtt::Publish& pub
     return drop(*slot.connection, publish.topic, DropReason::kNotAuthorized);
   }
   Connection& connection = *slot.connection;
-  single_.begin(publish, 1, now);
+  single_.begin(publish, 1, arrived);
   DeliveryFlags tailored = flags;
   tailored.tailoring =
       tailor(connection, single_, flags.qos, flags.tailoring.subscription_identifiers);
@@ -135,19 +124,36 @@ mqtt::PublishTailoring Delivery::tailor(const Connection& connection, PublishLay
   return tailoring;
 }
 
-void Delivery::send(Connection& connection, PublishLayouts& layouts, const DeliveryFlags& flags) {
+inline void Delivery::send(Connection& connection, PublishLayouts& layouts,
+                           const DeliveryFlags& flags) {
   layouts.send(*wire_, connection, flags);
   probe_->publish_sent(flags.qos);
-  if (probe_->traces() != nullptr) [[unlikely]] {
-    trace_delivery(*probe_->traces(), connection, layouts.publish(), flags);
+  if (stages_->is_delivery_due()) [[unlikely]] {
+    observe(connection, layouts, flags);
   }
   const mqtt::PublishTailoring& tailoring = flags.tailoring;
   if (tailoring.topic_alias != 0 && !tailoring.omit_topic) {
     // E-047: an alias is set only when the packet that carries it is sent.
-    OutboundAliases& aliases = connection.aliases->outbound;
-    const std::size_t bytes_before = aliases.bytes();
-    aliases.set(layouts.publish().topic, tailoring.topic_alias);
-    probe_->aliases_changed(bytes_before, aliases.bytes());
+    set_alias(connection.aliases->outbound, layouts.publish().topic, tailoring.topic_alias);
+  }
+}
+
+void Delivery::set_alias(OutboundAliases& aliases, mqtt::TopicName topic, std::uint16_t alias) {
+  const std::size_t bytes_before = aliases.bytes();
+  aliases.set(topic, alias);
+  probe_->aliases_changed(bytes_before, aliases.bytes());
+}
+
+void Delivery::observe(const Connection& connection, const PublishLayouts& layouts,
+                       const DeliveryFlags& flags) {
+  mqtt::Publish sent = layouts.publish();
+  sent.qos = flags.qos;
+  sent.retain = flags.retain;
+  sent.dup = flags.dup;
+  sent.packet_id = flags.packet_id;
+  stages_->sent(connection, sent, layouts.received());
+  if (probe_->traces() != nullptr) {
+    trace_sent(*probe_->traces(), connection, sent);
   }
 }
 
@@ -246,7 +252,7 @@ void Delivery::send_first(SessionSlot& slot, Instant now) {
     return;
   }
   const mqtt::Publish publish = mqtt::to_publish(*first.message, now);
-  single_.begin(publish, 1, now);
+  single_.begin(publish, 1, first.message->received());
   DeliveryFlags flags{
       .qos = first.qos,
       .retain = first.retain,

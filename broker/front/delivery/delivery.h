@@ -14,6 +14,7 @@
 #include "broker/front/common/settings.h"
 #include "broker/front/delivery/publish_layouts.h"
 #include "broker/front/delivery/share_ledger.h"
+#include "broker/front/delivery/stages.h"
 #include "broker/front/delivery/wire.h"
 #include "broker/front/state/session_table.h"
 
@@ -50,9 +51,21 @@ enum class Outcome : std::uint8_t {
 
 class Delivery {
  public:
-  Delivery(const FrontSettings& settings, const access::Policy& policy, ShareLedger& ledger,
-           Wire& wire, FrontProbe& probe)
-      : settings_(&settings), policy_(&policy), ledger_(&ledger), wire_(&wire), probe_(&probe) {}
+  struct Needs {
+    const FrontSettings& settings;
+    const access::Policy& policy;
+    ShareLedger& ledger;
+    Wire& wire;
+    FrontProbe& probe;
+    Stages& stages;
+  };
+  explicit Delivery(const Needs& needs)
+      : settings_(&needs.settings),
+        policy_(&needs.policy),
+        ledger_(&needs.ledger),
+        wire_(&needs.wire),
+        probe_(&needs.probe),
+        stages_(&needs.stages) {}
 
   // Sends, queues or drops one copy for one subscriber, and counts it.
   Outcome deliver(SessionSlot& slot, const Grant& grant, PublishLayouts& layouts);
@@ -65,10 +78,11 @@ class Delivery {
   // Sends a message that the session's shard has put in flight, with the packet id, DUP and
   // identifiers of `flags`. Returns kHeld if it is sent. If the client cannot take it or may not
   // see it, counts the drop and returns kDone. Returns kForbidden instead if the client may not see
-  // it and another member of the shared group can still get it.
+  // it and another member of the shared group can still get it. The shard has had it since
+  // `arrived`.
   [[nodiscard]] Outcome deliver_from_shard(SessionSlot& slot, const mqtt::Publish& publish,
                                            const DeliveryFlags& flags, bool is_of_group,
-                                           Instant now);
+                                           Instant arrived);
 
   // Sends pending messages when the window or the write buffer has room again.
   void pump(SessionSlot& slot, Instant now);
@@ -102,7 +116,13 @@ class Delivery {
     return layouts.size(connection.version, flags.qos, flags.tailoring) <=
            connection.maximum_packet_size;
   }
-  void send(Connection& connection, PublishLayouts& layouts, const DeliveryFlags& flags);
+  inline void send(Connection& connection, PublishLayouts& layouts, const DeliveryFlags& flags);
+  [[gnu::noinline]] void set_alias(OutboundAliases& aliases, mqtt::TopicName topic,
+                                   std::uint16_t alias);
+  // Tells traces and Stages about a message that was sent.
+  [[gnu::cold, gnu::noinline]] void observe(const Connection& connection,
+                                            const PublishLayouts& layouts,
+                                            const DeliveryFlags& flags);
   // Lets shared groups give the session messages again, if its queue is empty.
   void queue_is_empty(SessionSlot& slot);
   // Sends or drops the first message of the queue.
@@ -116,6 +136,7 @@ class Delivery {
   ShareLedger* ledger_;
   Wire* wire_;
   FrontProbe* probe_;
+  Stages* stages_;
   PublishLayouts single_;  // Layouts of a message that goes to only one receiver.
 };
 

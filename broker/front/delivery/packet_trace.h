@@ -8,7 +8,7 @@
 #include "broker/front/state/connection.h"
 #include "broker/mqtt/codec/packet.h"
 #include "broker/mqtt/frame.h"
-#include "broker/session/traces.h"
+#include "broker/session/tracing/traces.h"
 
 namespace godwit::front {
 

@@ -74,10 +74,12 @@ void PublishLayouts::encode(Layout& layout, mqtt::ProtocolVersion version, mqtt:
 
 std::size_t PublishLayouts::size(mqtt::ProtocolVersion version, mqtt::Qos qos,
                                  const mqtt::PublishTailoring& tailoring) {
-  const ByteView bytes = layout(version, qos).bytes;
-  return tailoring.empty() || !mqtt::is_v5(version)
-             ? bytes.size()
-             : mqtt::TailoredPublish(bytes, tailoring).size();
+  return tailoring.empty() || !mqtt::is_v5(version) ? layout(version, qos).bytes.size()
+                                                    : tailored_size(qos, tailoring);
+}
+
+std::size_t PublishLayouts::tailored_size(mqtt::Qos qos, const mqtt::PublishTailoring& tailoring) {
+  return mqtt::TailoredPublish(layout(mqtt::ProtocolVersion::k5_0, qos).bytes, tailoring).size();
 }
 
 void PublishLayouts::send(Wire& wire, Connection& to, const DeliveryFlags& flags) {

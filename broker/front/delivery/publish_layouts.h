@@ -66,6 +66,8 @@ class PublishLayouts {
 
   Layout& layout(mqtt::ProtocolVersion version, mqtt::Qos qos);
   void encode(Layout& layout, mqtt::ProtocolVersion version, mqtt::Qos qos);
+  [[nodiscard, gnu::noinline]] std::size_t tailored_size(mqtt::Qos qos,
+                                                         const mqtt::PublishTailoring& tailoring);
   void send_tailored(Wire& wire, Connection& to, const DeliveryFlags& flags, Layout& layout);
   // Appends what follows the head of a long packet.
   void send_rest(Wire& wire, Connection& to, Layout& layout, std::size_t offset) const;

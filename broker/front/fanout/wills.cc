@@ -33,6 +33,7 @@ void Wills::match(const records::WillToMatch& will, Instant now) {
   records::WillFire fire{.session = will.session, .will = will.will};
   if (!are_all_out_ && is_allowed({principal, will.client_id}, publish.topic)) {
     needs_.probe.will_published();
+    needs_.probe.show(will.client_id, publish);
     fire.destinations = needs_.fanout.destinations(publish, source_of(record, now));
   }
   if (planted(Mutant::kWillsMatchNobody)) {

@@ -126,8 +126,8 @@ void DurableExchange::deliver(const records::Delivered& delivered, Instant now) 
   if (share != 0) {
     slot.session.shares.note_in_flight(delivery.packet_id, share);
   }
-  const Outcome outcome =
-      needs_.delivery.deliver_from_shard(slot, publish, flags, record.target.has_value(), now);
+  const Outcome outcome = needs_.delivery.deliver_from_shard(
+      slot, publish, flags, record.target.has_value(), now - delivered.age);
   if (outcome != Outcome::kHeld) {
     free_share(slot, slot.session.shares.take_in_flight(delivery.packet_id));
     // MQTT-3.1.2-25: the message is acknowledged as if it had been delivered.

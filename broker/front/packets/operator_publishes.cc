@@ -54,6 +54,7 @@ void OperatorPublishes::publish(TenantId tenant, const mqtt::Publish& publish,
                                 std::function<void(bool)> done) {
   if (tenant != kOwnTenant) {
     needs_.probe.publish_received(publish.qos);
+    needs_.probe.show({}, publish);
   }
   const std::uint64_t number = needs_.pending_acks.next_number();
   const FanoutResult result = needs_.fanout.distribute(

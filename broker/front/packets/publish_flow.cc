@@ -68,26 +68,40 @@ void PublishFlow::receive(Connection& connection, const mqtt::Frame& frame, Inst
   if (packet->qos == Qos::kExactlyOnce && !note_qos2(connection, packet->packet_id)) {
     return;
   }
-  if (packet->qos == Qos::kExactlyOnce && slot.is_durable()) {
-    needs_.durable.receive(connection, *packet, now);
+  const bool is_timed = needs_.stages.is_publish_due() && observe(connection, *packet, now);
+  route(connection, *packet, has_alias ? nullptr : &frame, has_place, now);
+  if (is_timed) [[unlikely]] {
+    needs_.stages.routed(connection, needs_.pending_acks.next_number());
+  }
+}
+
+bool PublishFlow::observe(const Connection& connection, const mqtt::Publish& publish, Instant now) {
+  needs_.probe.show(client_id_of(connection), publish);
+  return needs_.stages.received(connection, publish, now);
+}
+
+inline void PublishFlow::route(Connection& connection, const mqtt::Publish& publish,
+                               const mqtt::Frame* frame, bool has_place, Instant now) {
+  const SessionSlot& slot = *connection.slot();
+  if (publish.qos == Qos::kExactlyOnce && slot.is_durable()) {
+    needs_.durable.receive(connection, publish, now);
     return;
   }
-
   const FanoutResult result =
-      needs_.fanout.distribute(*packet, {.tenant = slot.session.key.tenant,
+      needs_.fanout.distribute(publish, {.tenant = slot.session.key.tenant,
                                          .publisher = &slot,
-                                         .frame = has_alias ? nullptr : &frame,
+                                         .frame = frame,
                                          .frame_version = connection.version,
                                          .received = now,
                                          .ticket = {.whom = FanoutTicket::For::kClient,
                                                     .connection = connection.id,
-                                                    .qos = packet->qos,
-                                                    .packet_id = packet->packet_id},
+                                                    .qos = publish.qos,
+                                                    .packet_id = publish.packet_id},
                                          .has_place = has_place});
-  needs_.shards.hold_back_if_much(connection, *packet);
+  needs_.shards.hold_back_if_much(connection, publish);
   connection.fanning_out = !result.done;
   if (result.done && !result.has_pending_ack) {
-    needs_.pending_acks.confirm(connection, packet->qos, packet->packet_id);
+    needs_.pending_acks.confirm(connection, publish.qos, publish.packet_id);
   }
 }
 

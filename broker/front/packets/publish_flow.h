@@ -23,12 +23,19 @@ class PublishFlow {
     PendingAcks& pending_acks;
     Lifecycle& lifecycle;
     FrontProbe& probe;
+    Stages& stages;
   };
   explicit PublishFlow(const Needs& needs) : needs_(needs) {}
 
   void receive(Connection& connection, const mqtt::Frame& frame, Instant now);
 
  private:
+  // Tells watches and Stages about an accepted publish. Returns true if it is timed.
+  [[nodiscard, gnu::cold, gnu::noinline]] bool observe(const Connection& connection,
+                                                       const mqtt::Publish& publish, Instant now);
+  // Passes an accepted publish on. `frame` is null unless it can be forwarded unchanged.
+  inline void route(Connection& connection, const mqtt::Publish& publish, const mqtt::Frame* frame,
+                    bool has_place, Instant now);
   // Sets or uses a Topic Alias, and removes it from the packet. Returns success, or the reason why
   // the connection has to end.
   [[nodiscard]] mqtt::ReasonCode resolve_alias(Connection& connection, mqtt::Publish& packet);

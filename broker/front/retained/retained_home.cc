@@ -112,6 +112,13 @@ bool RetainedHome::read_slice(TenantId tenant, std::string_view filter, Instant 
   return more;
 }
 
+std::optional<routing::RetainedLevels> RetainedHome::read_levels(const routing::LevelsRead& read,
+                                                                 Instant now) {
+  auto levels = store_.read_levels(TenantId(), read, now);
+  probe_->retained_is(store_.size(), store_.bytes());
+  return levels;
+}
+
 void RetainedHome::answer(const RetainedQuery& query, Instant now) {
   if (query.only_whether) {
     const bool any = store_.contains(query.tenant, mqtt::TopicName::from_checked(query.filter));

@@ -57,6 +57,9 @@ class RetainedHome {
   [[nodiscard]] bool read_slice(TenantId tenant, std::string_view filter, Instant now,
                                 std::string& after);
   [[nodiscard]] const std::vector<mqtt::MessageRef>& slice() const { return messages_; }
+  // Works like RetainedStore::read_levels.
+  [[nodiscard]] std::optional<routing::RetainedLevels> read_levels(const routing::LevelsRead& read,
+                                                                   Instant now);
   // Sends another front the next slice for one of its reads.
   void answer(const RetainedQuery& query, Instant now);
 

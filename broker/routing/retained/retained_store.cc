@@ -195,6 +195,43 @@ bool RetainedStore::read(TenantId tenant, mqtt::TopicFilter filter, Instant now,
   return false;
 }
 
+std::optional<RetainedLevels> RetainedStore::read_levels(TenantId tenant, const LevelsRead& read,
+                                                         Instant now) {
+  constexpr std::size_t kRemovalsMax = 4'096;
+  constexpr std::size_t kNameBytesMax = std::size_t{256} << 10U;
+  Messages& messages = state_->tenants[tenant];
+  const std::string prefix = read.below ? *read.below + '/' : "";
+  auto at = read.after ? messages.lower_bound(BehindSubtree{prefix + *read.after})
+                       : messages.lower_bound(std::string_view(prefix));
+  RetainedLevels levels;
+  std::size_t removals = 0;
+  std::size_t name_bytes = 0;
+  while (at != messages.end() && ByTopic::text(*at).starts_with(prefix)) {
+    if ((*at)->expired(now)) {
+      if (++removals > kRemovalsMax) {
+        return std::nullopt;
+      }
+      at = state_->remove(messages, at);
+      continue;
+    }
+    const std::string_view topic = ByTopic::text(*at);
+    const std::string_view path = topic.substr(0, topic.find('/', prefix.size()));
+    const std::string_view name = path.substr(prefix.size());
+    if (levels.all.empty() || levels.all.back().name != name) {
+      if (levels.all.size() == read.count_max || name_bytes >= kNameBytesMax) {
+        levels.has_more = true;
+        break;
+      }
+      levels.all.push_back({std::string(name)});
+      name_bytes += name.size();
+    }
+    const bool is_itself = path.size() == topic.size();
+    (is_itself ? levels.all.back().has_message : levels.all.back().has_children) = true;
+    at = is_itself ? std::next(at) : advance_to(messages, at, BehindSubtree{path});
+  }
+  return levels;
+}
+
 std::size_t RetainedStore::remove_expired(Instant now, std::size_t look_max) {
   State& s = *state_;
   std::size_t removed = 0;

@@ -9,6 +9,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -25,6 +26,24 @@ struct RetainedLimits {
 };
 
 enum class RetainOutcome : std::uint8_t { kStored, kReplaced, kRemoved, kNothing };
+
+// This is one level of a topic, directly below some other topic.
+struct RetainedLevel {
+  std::string name;
+  bool has_message = false;
+  bool has_children = false;
+};
+
+struct RetainedLevels {
+  std::vector<RetainedLevel> all;  // They are in the byte order of their names.
+  bool has_more = false;
+};
+
+struct LevelsRead {
+  std::optional<std::string> below;  // Without it, the first levels of all topics are read.
+  std::optional<std::string> after;  // Only later names are read.
+  std::size_t count_max = 1;
+};
 
 class RetainedStore {
  public:
@@ -57,6 +76,11 @@ class RetainedStore {
   // most about 64 × `count_max` entries, so a slice is bounded even if few topics match.
   bool read(TenantId tenant, mqtt::TopicFilter filter, Instant now, std::size_t count_max,
             std::string& after, std::vector<mqtt::MessageRef>& out);
+
+  // Reads some levels of the tree of topics, with one search for each. Returns nothing if it has
+  // spent its time on removing expired messages; the caller then repeats the call.
+  [[nodiscard]] std::optional<RetainedLevels> read_levels(TenantId tenant, const LevelsRead& read,
+                                                          Instant now);
 
   // Removes expired messages that nobody reads, so that they do not fill the limits (E-039). Each
   // call examines the next `look_max` entries, wrapping around at the end. Returns the number

@@ -2,6 +2,8 @@
 
 #include <string_view>
 
+#include "base/telemetry/stages.h"
+
 namespace godwit::shard_server {
 namespace {
 
@@ -56,7 +58,9 @@ Probe::Probe(MetricSheet& sheet)
       lanes_lost_(&sheet.add({kCounter, "godwit_lanes_lost_total",
                               "Shards that take no publishes of this process any more."})),
       snapshots_installed_(&sheet.add({kCounter, "godwit_snapshots_installed_total",
-                                       "Shards whose state was replaced by another node's."})) {
+                                       "Shards whose state was replaced by another node's."})),
+      synced_(&add_stage(sheet, Stage::kSynced)),
+      committed_(&add_stage(sheet, Stage::kCommitted)) {
   constexpr std::array<std::string_view, 3> kLossValues{"handed_over", "no_quorum", "replaced"};
   static_assert(kLossValues.size() == static_cast<std::size_t>(LeaderLoss::kCount));
   for (std::size_t why = 0; why < kLossValues.size(); ++why) {

@@ -57,6 +57,9 @@ class Probe {
     sessions_expired_->add(static_cast<std::int64_t>(effects.sessions_expired));
     sessions_abandoned_->add(static_cast<std::int64_t>(effects.sessions_abandoned));
   }
+  // These take the time since the entry was proposed.
+  void entry_synced(Duration time) { synced_->observe(time); }
+  void entry_committed(Duration time) { committed_->observe(time); }
   void node_message_dropped() { node_full_->increment(); }
   void message_overtaken() { overtaken_->increment(); }
   void node_message_relayed() { relayed_->increment(); }
@@ -95,6 +98,8 @@ class Probe {
   Metric* sessions_abandoned_;
   Metric* lanes_lost_;
   Metric* snapshots_installed_;
+  Histogram* synced_;
+  Histogram* committed_;
   std::array<Metric*, static_cast<std::size_t>(LeaderLoss::kCount)> leaders_lost_{};
   std::array<Metric*, replica::kSnapshotRefusals> snapshots_refused_{};
 };

@@ -13,6 +13,7 @@
 
 #include "broker/shard_server/common/mutant.h"
 #include "broker/shard_server/common/refused_publishers.h"
+#include "broker/shard_server/leader/entry_times.h"
 #include "broker/shard_server/leader/queue_guard.h"
 #include "broker/shard_server/leader/registrar.h"
 #include "broker/shard_server/leader/replies.h"
@@ -84,6 +85,7 @@ class Leadership {
   [[nodiscard]] AttachedProcesses& processes() { return processes_; }
   [[nodiscard]] GrantedLeases& granted_leases() { return granted_leases_; }
   [[nodiscard]] Registrar& registrar() { return registrar_; }
+  [[nodiscard]] EntryTimes& entry_times() { return entry_times_; }
   [[nodiscard]] Replies& replies() { return replies_; }
   [[nodiscard]] const Proposals& proposals() const { return proposals_; }
 
@@ -118,6 +120,7 @@ class Leadership {
   RefusedPublishers refused_publishers_;
   QueueGuard guard_;
   Proposals proposals_;
+  EntryTimes entry_times_;
   Registrar registrar_;
   Replies replies_;
 };

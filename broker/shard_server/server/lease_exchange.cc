@@ -10,6 +10,9 @@ namespace {
 
 // Leases are checked for expiry at this interval. That is enough, because they last for seconds.
 constexpr Duration kLookInterval = std::chrono::milliseconds(100);
+// A node stays ready while a shard has no leader for this long. Every hand-over has such a moment,
+// and requests simply wait for the next leader.
+constexpr Duration kElectionGrace = std::chrono::seconds(1);
 
 }  // namespace
 
@@ -96,10 +99,15 @@ void LeaseExchange::look_at_readiness(Instant now) {
   has_caught_up_ = has_caught_up_ || std::ranges::all_of(shards_, [&](const LocalShard& local) {
                      return held_.knows_routes(local.id, now);
                    });
-  is_ready_ =
-      has_caught_up_ && std::ranges::all_of(shards_, [&](const LocalShard& local) {
-        return held_.may_own(local.id, now) && (local.leadership || shards_.leader_of(local.id));
-      });
+  const bool was_ready = std::exchange(is_ready_, has_caught_up_);
+  last_led_.resize(shards_.size());
+  for (const LocalShard& local : shards_) {
+    Instant& led = last_led_[local.id.value()];
+    const bool has_leader = local.leadership || shards_.leader_of(local.id);
+    led = has_leader ? now : led;
+    is_ready_ = is_ready_ && held_.may_own(local.id, now) &&
+                (has_leader || (was_ready && now < led + kElectionGrace));
+  }
 }
 
 void LeaseExchange::confirm(ShardId shard) {

@@ -88,6 +88,7 @@ class LeaseExchange {
   LeaseLengths lengths_;
   std::map<NodeId, std::deque<LeaseRequest>> requests_;  // Each node's latest requests.
   Instant next_look_ = Instant::min();                   // Next check for expired leases.
+  std::vector<Instant> last_led_;  // By shard: the last check at which it had a leader.
   bool has_caught_up_ = false;
   bool is_ready_ = false;                 // Result of the last check.
   std::vector<ShardId> with_new_routes_;  // Shards led here whose routes changed in this turn.

@@ -120,6 +120,7 @@ bool Proposer::propose(LocalShard& local, std::size_t& bytes_in_flight, Instant 
       break;
     }
     leadership->proposed(proposed->first, bytes);
+    leadership->entry_times().proposed(proposed->first.index, now);
     bytes_in_flight += bytes;
     if (planted(Mutant::kAnswersBeforeCommit)) {
       local.client.lane().taken(records::LaneSequence(UINT64_MAX), router_.to_fronts());

@@ -112,6 +112,12 @@ void ShardServer::submit(Publish publish) {
 
 void ShardServer::finish(const Finished& finished) {
   storage_.finish(finished);
+  const Instant now = shards_.now();
+  for (LocalShard& local : shards_) {
+    if (local.leadership && local.leadership->entry_times().waits_for_disk()) {
+      local.leadership->entry_times().synced(shards_.core(local.id).log().durable(), now, probe_);
+    }
+  }
   if (finished.has_created) {
     members_.written();
   }
@@ -243,6 +249,7 @@ void ShardServer::apply(raft::GroupId group, const raft::Entry& entry,
   }
   if (local.leadership) {
     probe_.applied(effects);
+    local.leadership->entry_times().applied(entry.position().index, now, probe_);
     performer_.perform(local, effects);
     router_.send(done);
   }

@@ -18,12 +18,13 @@ using front::ConnectionIndex;
 FrontDriver::FrontDriver(const std::shared_ptr<const access::Policy>& policy, std::uint16_t threads)
     : shards_(nullptr, threads, turn_.now) {
   for (std::uint16_t i = 0; i < threads; ++i) {
-    const front::FrontSettings settings{
-        .self = ThreadIndex(i),
-        .thread_count = threads,
-        .hash_key = kHashKey,
-        .shards = {
-            .count = testkit::WorldShards::kCount, .node = NodeId(1), .placement_key = kHashKey}};
+    const front::FrontSettings settings{.self = ThreadIndex(i),
+                                        .thread_count = threads,
+                                        .hash_key = kHashKey,
+                                        .shards = {.count = testkit::WorldShards::kCount,
+                                                   .node = NodeId(1),
+                                                   .placement_key = kHashKey},
+                                        .stages = {.clock = &clock_}};
     Thread& thread = *threads_.emplace_back(std::make_unique<Thread>());
     thread.front = std::make_unique<front::Front>(settings, policy, random_, thread.metrics,
                                                   Log(log_sink_), turn_.now);

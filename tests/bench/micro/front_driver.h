@@ -24,6 +24,7 @@
 #include "broker/front/state/pending_connect.h"
 #include "broker/mqtt/frame.h"
 #include "broker/mqtt/types/types.h"
+#include "tests/testkit/following_clock.h"
 #include "tests/testkit/world_shards.h"
 
 namespace godwit::bench {
@@ -110,6 +111,7 @@ class FrontDriver {
   CountingRandom random_;
   SilentLogSink log_sink_;
   front::Turn turn_{Instant{} + std::chrono::hours(1)};
+  testkit::FollowingClock clock_{turn_.now};
   testkit::WorldShards shards_;
   std::uint64_t delivered_ = 0;
   std::vector<std::unique_ptr<Thread>> threads_;

@@ -134,5 +134,20 @@ TEST_F(HandlersTest, anything_else_is_not_found) {
   }
 }
 
+TEST_F(HandlersTest, the_accept_field_chooses_the_format) {
+  const auto type = [&](std::string_view target, std::string_view accept) {
+    const std::string whole = handlers_.handle({target, accept}).content_type;
+    return whole.substr(0, whole.find(';'));
+  };
+  EXPECT_EQ(type("/", "text/html,application/xml;q=0.9,*/*;q=0.8"), "text/html");
+  EXPECT_EQ(type("/metrics", "application/openmetrics-text;version=1.0.0;q=0.5, text/plain;q=0.4"),
+            "application/openmetrics-text");
+  for (const char* accept : {"", "*/*", ",,;q=", "text/html;q=0", "text/html;q=nan",
+                             "text/plain,text/html;q=0.9,application/openmetrics-text;q=0.9"}) {
+    EXPECT_EQ(type("/", accept), "text/plain") << accept;
+    EXPECT_EQ(type("/metrics", accept), "text/plain") << accept;
+  }
+}
+
 }  // namespace
 }  // namespace godwit::admin

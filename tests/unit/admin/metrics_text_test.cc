@@ -1,4 +1,4 @@
-#include "broker/admin/metrics_text.h"
+#include "broker/admin/metrics/metrics_text.h"
 
 #include <gtest/gtest.h>
 
@@ -89,6 +89,22 @@ TEST(MetricsText, promtool_has_nothing_to_say) {
                                       read_process_metrics(), kVersion);
   EXPECT_EQ(std::system(("promtool check metrics <" + path).c_str()), 0);
   std::remove(path.c_str());
+}
+
+TEST(MetricsText, adds_up_histograms_and_counts_each_bucket_with_the_shorter_ones) {
+  const MetricName name{MetricKind::kHistogram, "test_seconds", "Times.", "of", "a"};
+  MetricSheet first;
+  MetricSheet second;
+  first.add_histogram(name).observe(std::chrono::milliseconds(250), 2);
+  second.add_histogram(name).observe(std::chrono::minutes(2));
+  const std::string text = text_of({&first, &second});
+  for (const char* line :
+       {"# TYPE test_seconds histogram", R"(test_seconds_bucket{of="a",le="0.1"} 0)",
+        R"(test_seconds_bucket{of="a",le="0.25"} 2)", R"(test_seconds_bucket{of="a",le="60"} 2)",
+        R"(test_seconds_bucket{of="a",le="+Inf"} 3)", R"(test_seconds_count{of="a"} 3)",
+        R"(test_seconds_sum{of="a"} 120.5)"}) {
+    EXPECT_TRUE(has_line(text, line)) << line;
+  }
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-#include "broker/admin/process_metrics.h"
+#include "broker/admin/metrics/process_metrics.h"
 
 #include <fcntl.h>
 #include <gtest/gtest.h>

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -227,6 +228,56 @@ TEST(RetainedStore, a_filter_reads_only_the_ranges_that_can_match) {
     EXPECT_FALSE(store.read(kTenant, filter(text), {}, 2, after, out)) << text;
     EXPECT_LE(out.size(), 1U) << text;
   }
+}
+
+// Each level maps to whether it has a message, and whether it has children.
+using LevelMap = std::map<std::string, std::pair<bool, bool>>;
+
+LevelMap all_levels(RetainedStore& store, LevelsRead read, Instant now) {
+  LevelMap all;
+  for (bool has_more = true; has_more;) {
+    const auto levels = store.read_levels(kTenant, read, now);
+    has_more = !levels || levels->has_more;
+    for (const RetainedLevel& one : levels.value_or(RetainedLevels()).all) {
+      EXPECT_TRUE(all.try_emplace(one.name, one.has_message, one.has_children).second);
+      read.after = one.name;
+    }
+  }
+  return all;
+}
+
+TEST(RetainedStore, lists_the_levels_below_any_topic) {
+  RetainedStore store(kNoLimits);
+  std::map<std::optional<std::string>, LevelMap> wanted;
+  int count = 0;
+  for (const std::string& topic : testing::joins({"a", "a!", "", "$x", "\u00e4"}, 3)) {
+    const bool expires = ++count % 3 != 0;
+    store.set(kTenant, message(topic, "x", expires ? std::optional(1U) : std::nullopt));
+    std::optional<std::string> below;
+    for (std::size_t at = 0; !expires && at <= topic.size(); at = below->size() + 1) {
+      const std::size_t end = std::min(topic.find('/', at), topic.size());
+      auto& [has_message, has_children] = wanted[below][topic.substr(at, end - at)];
+      (end == topic.size() ? has_message : has_children) = true;
+      below = topic.substr(0, end);
+    }
+  }
+  wanted["nowhere"];
+  for (const auto& [below, levels] : wanted) {
+    for (const std::size_t count_max : {1U, 100U}) {
+      EXPECT_EQ(all_levels(store, {below, {}, count_max}, at_seconds(5)), levels)
+          << below.value_or("the top");
+    }
+  }
+}
+
+TEST(RetainedStore, bounds_the_expired_messages_that_one_read_of_levels_removes) {
+  RetainedStore store(kNoLimits);
+  for (int number = 0; number < 10'000; ++number) {
+    store.set(kTenant, message("a/" + std::to_string(number), "x", 1));
+  }
+  store.set(kTenant, message("b"));
+  EXPECT_FALSE(store.read_levels(kTenant, {}, at_seconds(5)));
+  EXPECT_EQ(all_levels(store, {}, at_seconds(5)), (LevelMap{{"b", {true, false}}}));
 }
 
 }  // namespace

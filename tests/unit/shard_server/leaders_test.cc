@@ -104,5 +104,29 @@ TEST_F(LeadersTest, tell_others_soon_what_was_committed) {
   EXPECT_TRUE(cluster_.until([&] { return cluster_.agree(); }));
 }
 
+TEST_F(LeadersTest, change_without_making_a_node_unready) {
+  cluster_.rounds(kRoundsOfTenSeconds);
+  // Readiness is judged every fifth round, so the changes are tried at five offsets.
+  for (int offset = 0; offset < 5; ++offset) {
+    cluster_.crash(2, 0);
+    for (int round = 0; round < 3 * kRoundsOfTenSeconds + offset; ++round) {
+      if (round == kRoundsOfTenSeconds) {
+        cluster_.start(2);
+      }
+      cluster_.round();
+      ASSERT_TRUE(cluster_.server(0).is_ready() && cluster_.server(1).is_ready())
+          << offset << ' ' << round;
+    }
+    ASSERT_EQ(leaders().size(), kNodes);
+  }
+}
+
+TEST_F(LeadersTest, that_are_missing_for_long_make_a_node_unready) {
+  cluster_.rounds(kRoundsOfTenSeconds);
+  cluster_.cut_off(0, true);
+  cluster_.rounds(kRoundsOfTenSeconds * 3 / 10);
+  EXPECT_FALSE(cluster_.server(0).is_ready());
+}
+
 }  // namespace
 }  // namespace godwit::shard_server

@@ -5,6 +5,13 @@
 
 namespace godwit::admin {
 
+struct Caller {
+  std::string name;
+  std::string role;
+  std::string node;
+};
+GODWIT_FIELDS(Caller, name, role, node);
+
 struct Configuration {
   std::string node;
   std::string toml;
@@ -49,6 +56,10 @@ Outcome<Page<Item>> list_by_node(const Call& call, const Question& question, con
     add(node, std::move(reply), page.items);
   }
   return page;
+}
+
+Outcome<Caller> show_caller(const Call& call) {
+  return Caller{call.who().name, std::string(name_of(call.who().role)), call.own_name()};
 }
 
 Outcome<Page<NodeFacts>> list_nodes(const Call& call) {
@@ -188,6 +199,10 @@ Outcome<Done> cancel_backup(const Call& call) {
 
 std::vector<Route> health_routes() {
   return {
+      {.method = "GET",
+       .path = "me",
+       .summary = "Show name and role of the caller, and the node that answers",
+       .handler = &kHandler<show_caller>},
       {.method = "GET",
        .path = "nodes",
        .command = "nodes",

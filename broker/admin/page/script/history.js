@@ -18,8 +18,8 @@ class SampleHistory {
   /** @type {Api.Node[]} */
   #before = [];
 
-  /** @param {number} time_ms @param {Survey} survey */
-  add(time_ms, {nodes: {items: nodes}, shards}) {
+  /** @param {Survey} survey */
+  add({time_ms, nodes: {items: nodes}, shards}) {
     const elapsed_ms = time_ms - (this.samples.at(-1)?.time_ms ?? -Infinity);
     const follows_gap = elapsed_ms <= 0 || elapsed_ms > kGapMs;
     const pairs = follows_gap ? [] : this.#pairs(nodes);

@@ -24,6 +24,7 @@ function leave() {
   visit.abort();
   visit = new AbortController();
   patch(by_id('trouble'));
+  patch(by_id('toast'));
 }
 
 /** @type {(title: string, content: Child) => void} */

@@ -14,6 +14,26 @@ function round_up(value, unit) {
   return round === 1000 ? unit : round;
 }
 
+/** @type {(format: (value: number) => string, unit: number) => Axis} */
+const linear_axis = (format, unit) => (values) => {
+  const top = round_up(Math.max(2, 1.05 * Math.max(...values)), unit);
+  return {format, marks: [top, top / 2, 0], height_of: (value) => value / top};
+};
+
+const kCountAxis = linear_axis(rounded, 1000);
+const kSizeAxis = linear_axis(size, 1024);
+
+/**
+ * It is logarithmic, since a message that has waited in a queue is a million times slower.
+ * @type {Axis}
+ */
+const kLatencyAxis = (values) => {
+  const least = Math.floor(Math.log10(Math.min(1000, ...values)));
+  const powers = Math.max(2, Math.ceil(Math.log10(Math.max(1000, ...values))) - least);
+  const marks = Array.from({length: powers + 1}, (_, at) => 10 ** (least + powers - at));
+  return {format: latency, marks, height_of: (value) => (Math.log10(value) - least) / powers};
+};
+
 class Plot {
   element = el('figure', {class: 'card plot'});
   /** @type {number | null} The place of the pointer, from 0 to 1. */
@@ -21,11 +41,11 @@ class Plot {
   #title = '';
   /** @type {Series[]} */
   #series = [];
-  #format;
+  #axis;
 
-  /** @param {(value: number) => string} format */
-  constructor(format) {
-    this.#format = format;
+  /** @param {Axis} axis */
+  constructor(axis) {
+    this.#axis = axis;
     this.element.onpointermove = ({clientX}) => {
       const area = this.element.querySelector('.area')?.getBoundingClientRect();
       this.#point_at(area ? (clientX - area.left) / area.width : null);
@@ -54,19 +74,20 @@ class Plot {
     const x_of = (/** @type {Sample} */ one) => 1 - (newest.time_ms - one.time_ms) / span_ms;
     const distance = (/** @type {Sample} */ one) => Math.abs(x_of(one) - (this.#pointed ?? 1));
     const read = samples.reduce((best, one) => (distance(one) < distance(best) ? one : best));
-    const peak = Math.max(...this.#series.flatMap(({value}) => samples.map((s) => value(s) ?? 0)));
-    const top = round_up(Math.max(2, peak * 1.05), this.#format === size ? 1024 : 1000);
-    const label = `${this.#title}: at most ${this.#format(peak)} in ${duration(span_ms / 1000)}`;
+    const values = this.#series.flatMap(({value}) => samples.flatMap((one) => value(one) ?? []));
+    const {format, marks, height_of} = this.#axis(values);
+    const grid = marks.map((one) => `M0 ${1 - height_of(one)}H1`).join('');
+    const label = `${this.#title}: at most ${format(Math.max(0, ...values))} in the last ` +
+      duration(span_ms / 1000);
     patch(this.element,
-      el('figcaption', {}, el('h2', {}, this.#title), this.#legend(read)),
-      el('div', {class: 'scale'},
-        [top, top / 2, 0].map((one) => el('span', {}, this.#format(one)))),
+      el('figcaption', {}, el('h2', {}, this.#title), this.#legend(read, format)),
+      el('div', {class: 'scale'}, marks.map((one) => el('span', {}, format(one)))),
       svg('svg',
         {class: 'area', viewBox: '0 0 1 1', preserveAspectRatio: 'none', role: 'img',
           'aria-label': label},
-        svg('path', {class: 'grid', d: 'M0 0H1M0 .5H1M0 1H1'}),
+        svg('path', {class: 'grid', d: grid}),
         this.#series.map((one, at) =>
-          svg('path', {class: `line line-${at % kLineStyles}`, d: path_of(one, x_of, top)})),
+          svg('path', {class: `line line-${at % kLineStyles}`, d: path_of(one, x_of, height_of)})),
         this.#pointed !== null && svg('path', {class: 'cursor', d: `M${x_of(read)} 0V1`})),
       el('div', {class: 'times'},
         el('span', {}, clock(newest.time_ms - span_ms)),
@@ -74,27 +95,29 @@ class Plot {
         el('span', {}, clock(newest.time_ms))));
   }
 
-  /** @param {Sample} sample */
-  #legend(sample) {
+  /** @param {Sample} sample @param {(value: number) => string} format */
+  #legend(sample, format) {
     return el('ul', {}, this.#series.map(({name, value}, at) => {
       const number = value(sample);
       return el('li', {},
         svg('svg', {viewBox: '0 0 18 4', 'aria-hidden': 'true'},
           svg('path', {class: `line line-${at % kLineStyles}`, d: 'M1 2H17'})),
-        `${name} `, el('strong', {}, typeof number === 'number' ? this.#format(number) : '–'));
+        `${name} `, el('strong', {}, typeof number === 'number' ? format(number) : '–'));
     }));
   }
 }
 
 /**
  * The line is interrupted where nothing is known. A value alone is a dot.
- * @type {(series: Series, x_of: (sample: Sample) => number, top: number) => string}
+ * @param {Series} series
+ * @param {(sample: Sample) => number} x_of
+ * @param {(value: number) => number} height_of
  */
-function path_of({value}, x_of, top) {
+function path_of({value}, x_of, height_of) {
   return past.samples.map((sample, at, all) => {
     const number = value(sample);
     if (typeof number !== 'number') return '';
-    const point = `${x_of(sample).toFixed(4)} ${(1 - number / top).toFixed(4)}`;
+    const point = `${x_of(sample).toFixed(4)} ${(1 - height_of(number)).toFixed(4)}`;
     const goes_on = at > 0 && !sample.follows_gap && typeof value(all[at - 1]) === 'number';
     return goes_on ? `L${point}` : `M${point}h0`;
   }).join('');

@@ -22,8 +22,12 @@ interface Sample {
   memory: Map<string, number>;
 }
 interface Series { name: string; value: (sample: Sample) => number | null | undefined }
+/** Fits a scale to the values of a plot. The marks are evenly spaced, and the height is 0 to 1. */
+type Axis = (values: number[]) =>
+  { format: (value: number) => string; marks: number[]; height_of: (value: number) => number };
 
 interface Survey {
+  time_ms: number;
   nodes: Api.Page<Api.Node>;
   members: Api.Member[];
   shards: Api.Shard[];

@@ -8,7 +8,8 @@
 
 namespace godwit::app {
 
-// Returns the rows without a section, and the rows of `http`, `mqtt`, `access` and `log`.
+// Returns the rows without a section, and the rows of `http`, `mqtt`, `access`, `log` and
+// `tracing`.
 [[nodiscard]] std::span<const Option> general_option_rows();
 // Returns the rows of the sections `listener.*`, `tls` and `tls.certificate`.
 [[nodiscard]] std::span<const Option> listener_option_rows();

@@ -58,7 +58,8 @@ constexpr std::array kGeneralRows = {
         .type = OptionType::kAddress,
         .flag = "--http-bind",
         .help =
-            "Where `/metrics`, `/livez`, `/readyz`, `/version`, `/cluster` and the administration "
+            "Where the web page, `/metrics`, `/livez`, `/readyz`, `/version`, `/cluster` and the "
+            "administration "
             "are served, written as `listener.tcp.bind`; `off`: nowhere. There is no TLS, and only "
             "the administration has a login: keep it off networks that you do not trust.",
         .field = OPTION_FIELD(config.http.bind),
@@ -77,7 +78,8 @@ constexpr std::array kGeneralRows = {
         .type = OptionType::kPath,
         .reloadable = true,
         .help = "Tokens for the administration over HTTP, written by `godwit token`. Empty: only "
-                "`godwit ctl` on the node's own machine is served.",
+                "`godwit ctl` on the node's own machine is served; in development mode, everybody "
+                "on that machine is.",
         .field = OPTION_FIELD(config.http.tokens_file),
     },
     Option{
@@ -174,6 +176,43 @@ constexpr std::array kGeneralRows = {
         .help = "How a line is written: as `key=value` pairs, or as one JSON object with the same "
                 "keys.",
         .field = OPTION_FIELD(config.log.format),
+    },
+    Option{
+        .name = "tracing.endpoint",
+        .type = OptionType::kText,
+        .help = "The `NAME:PORT` of a collector that takes OTLP over gRPC; its usual port is 4317. "
+                "Empty: no span is made.",
+        .field = OPTION_FIELD(config.tracing.endpoint),
+    },
+    Option{
+        .name = "tracing.ca_file",
+        .type = OptionType::kPath,
+        .help = "The authorities that may have signed the collector's certificate, in PEM. Empty: "
+                "the connection has no TLS.",
+        .field = OPTION_FIELD(config.tracing.ca_file),
+    },
+    Option{
+        .name = "tracing.service_name",
+        .type = OptionType::kText,
+        .help = "The `service.name` of the spans.",
+        .field = OPTION_FIELD(config.tracing.service_name),
+    },
+    Option{
+        .name = "tracing.untraced_one_in",
+        .type = OptionType::kInteger,
+        .min = 0,
+        .max = 1'000'000'000,
+        .help = "One in this many publishes without a `traceparent` gets a span. 0: none does.",
+        .field = OPTION_FIELD(config.tracing.untraced_one_in),
+    },
+    Option{
+        .name = "tracing.spans_per_second_max",
+        .type = OptionType::kInteger,
+        .min = 1,
+        .max = 100'000,
+        .help = "The most spans that this node makes in a second, whatever clients ask for; others "
+                "are counted.",
+        .field = OPTION_FIELD(config.tracing.spans_per_second_max),
     },
 };
 

@@ -3,6 +3,14 @@
 #include <utility>
 
 namespace godwit::app {
+namespace {
+
+std::string field_of(const net::HttpRequest& request, std::string_view name) {
+  const std::string* value = net::find_field(request.fields, name);
+  return value != nullptr ? *value : "";
+}
+
+}  // namespace
 
 net::HttpResponse to_http(admin::Response response) {
   net::HttpResponse http{response.status, std::move(response.content_type),
@@ -11,6 +19,10 @@ net::HttpResponse to_http(admin::Response response) {
     http.fields.push_back({std::move(name), std::move(value)});
   }
   return http;
+}
+
+net::HttpResponse open_page(const admin::Handlers& handlers, const net::HttpRequest& request) {
+  return to_http(handlers.handle({request.target, field_of(request, "Accept")}));
 }
 
 Administration::Administration(const NodeHost::Needs& needs, const access::Sha256& sha256,
@@ -43,9 +55,13 @@ void Administration::stop() {
 
 admin::ApiRequest Administration::Service::head_of(const net::HttpRequest& request,
                                                    std::string_view peer) const {
-  const std::string* authorization = net::find_field(request.fields, "Authorization");
-  return {request.method, request.target, authorization != nullptr ? *authorization : "",
-          std::string(peer), is_local_};
+  return {request.method,
+          request.target,
+          field_of(request, "Authorization"),
+          field_of(request, "Host"),
+          field_of(request, "Origin"),
+          std::string(peer),
+          is_local_};
 }
 
 std::optional<net::HttpResponse> Administration::Service::screen(const net::HttpHead& head,

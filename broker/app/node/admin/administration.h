@@ -5,6 +5,7 @@
 #pragma once
 
 #include "broker/admin/api/api.h"
+#include "broker/app/config/config.h"
 #include "broker/app/node/admin/node_host.h"
 #include "broker/net/http_server.h"
 
@@ -12,6 +13,9 @@ namespace godwit::app {
 
 // The rooms net and admin do not know each other.
 [[nodiscard]] net::HttpResponse to_http(admin::Response response);
+// Answers a request for one of the open pages.
+[[nodiscard]] net::HttpResponse open_page(const admin::Handlers& handlers,
+                                          const net::HttpRequest& request);
 
 class Administration {
  public:
@@ -27,7 +31,10 @@ class Administration {
   void stop();
 
   // The service thread calls these, and `look` once a second.
-  void set_tokens(admin::Tokens tokens) { api_.set_tokens(std::move(tokens)); }
+  void set_tokens(admin::Tokens tokens, const Config& config) {
+    api_.set_tokens(std::move(tokens),
+                    config.profile == Profile::kDevelopment && config.http.tokens_file.empty());
+  }
   void look() { agent_.look(); }
 
  private:

@@ -49,6 +49,12 @@ class Directory final : public session::SessionDirectory, private session::Sessi
   };
   // Appends some retained messages whose home is this front. Returns true if more may follow.
   [[nodiscard]] bool read_retained(RetainedRead& read, std::vector<session::MessageFacts>& to);
+  using LevelsRead = routing::LevelsRead;
+  using Levels = routing::RetainedLevels;
+  // Reads levels of the topics whose home is this front. Returns nothing if it has to be repeated.
+  [[nodiscard]] std::optional<Levels> read_levels(const LevelsRead& read) {
+    return needs_.retained.read_levels(read, needs_.now);
+  }
 
  private:
   [[nodiscard]] const SessionView* show(const SessionSlot* slot);

@@ -24,6 +24,7 @@ class Steering {
     Lifecycle& lifecycle;
     ShardLink& link;
     FrontProbe& probe;
+    Stages& stages;
     const Instant& now;
   };
   explicit Steering(const Needs& needs) : needs_(needs) {}
@@ -49,8 +50,11 @@ class Steering {
   void set_bans(std::shared_ptr<const access::Bans> bans);
   // Disconnects the clients that `who` names, without keeping them out.
   void expel(const access::Bans& who, std::string_view explanation);
-  void set_traces(std::shared_ptr<const session::Traces> traces) {
-    needs_.probe.set_traces(std::move(traces));
+  // Each of the two is null if none runs.
+  void set_traces(std::shared_ptr<const session::Traces> traces,
+                  std::shared_ptr<const session::Traces> watches) {
+    needs_.stages.stop_at_all(watches != nullptr, traces != nullptr);
+    needs_.probe.set_traces(std::move(traces), std::move(watches));
   }
 
  private:

@@ -33,7 +33,7 @@ const on_circle = (radius, turns) =>
 /** @type {(survey: Survey, member: Api.Member, place: number[]) => Element} */
 function dial({shards, nodes}, member, [x, y]) {
   const [tone, state] = state_of(member, nodes.items.find((one) => one.node === member.address));
-  const gap = Math.min(0.25, shards.length / 160);
+  const gap = Math.min(0.1, shards.length / 160);
   const segments = shards.map((shard, at) => {
     const [from, to] = [at + gap, at + 1 - gap].map((end) =>
       on_circle(kDialRadius, end / shards.length).join(' '));
@@ -52,6 +52,10 @@ function dial({shards, nodes}, member, [x, y]) {
 /** @param {Survey} survey */
 function cluster_picture(survey) {
   const members = members_of(survey);
+  // The shards of one leader lie together, in the same place on every dial.
+  const rank = (/** @type {Api.Shard} */ {leader}) =>
+    members.findIndex((one) => one.address === leader);
+  const shards = [...survey.shards].sort((one, two) => rank(one) - rank(two));
   const radius = members.length === 1 ? 0 : Math.max(96, 22 * members.length);
   const places = members.map((_, at) => on_circle(radius, at / members.length));
   const pairs = members.flatMap((_, one) => members.slice(0, one).map((_, two) => [two, one]));
@@ -68,13 +72,16 @@ function cluster_picture(survey) {
       'aria-label': label},
     pairs.map((pair) => svg('path', {class: is_whole(pair) ? 'link' : 'link broken',
       d: `M${pair.map((at) => places[at].join(' ')).join('L')}`})),
-    members.map((member, at) => dial(survey, member, places[at]))),
-    el('figcaption', {}, el('ul', {}, Object.entries({
-      'part leads': 'leads a shard', 'part votes': 'votes', 'part copies': 'copies',
-      'link broken': 'no link',
-    }).map(([style, meaning]) => el('li', {},
-      svg('svg', {viewBox: '0 0 18 12', 'aria-hidden': 'true'},
-        svg('path', {class: style, d: 'M0 6H18'})), meaning)))));
+    members.map((member, at) => dial({...survey, shards}, member, places[at]))),
+    picture_legend());
+}
+
+function picture_legend() {
+  const meanings = {'part leads': 'leads a shard', 'part votes': 'votes', 'part copies': 'copies',
+    'link broken': 'no link'};
+  return el('figcaption', {}, el('ul', {}, Object.entries(meanings).map(([style, meaning]) =>
+    el('li', {}, svg('svg', {viewBox: '0 0 18 12', 'aria-hidden': 'true'},
+      svg('path', {class: style, d: 'M0 6H18'})), meaning))));
 }
 
 /** @param {Survey} survey */

@@ -32,16 +32,18 @@ function explain_view({query}) {
     patch(answer, explanation_banner(values.client_id, await api('GET', 'explain', values)));
   };
   const number = {type: 'number', min: 0};
+  const more = el('div', {class: 'bar'},
+    field('Payload bytes', 'bytes', query.bytes, number),
+    field('Expiry in seconds', 'expiry_seconds', query.expiry_seconds, number),
+    field('Client id of the publisher', 'publisher', query.publisher),
+    field('User of the publisher', 'publisher_user', query.publisher_user),
+    checkbox('Retain', 'retain', !!query.retain));
+  const has_more = [...more.querySelectorAll('input')].some(({name}) => name in query);
   const question = form(explain,
     field('Client id', 'client_id', query.client_id, {required: true}),
     field('Topic', 'topic', query.topic, {required: true}),
     qos_choice(query.qos), submit_button('Explain'),
-    el('details', {}, el('summary', {}, 'More about the message'), el('div', {class: 'bar'},
-      field('Payload bytes', 'bytes', query.bytes, number),
-      field('Expiry in seconds', 'expiry_seconds', query.expiry_seconds, number),
-      field('Client id of the publisher', 'publisher', query.publisher),
-      field('User of the publisher', 'publisher_user', query.publisher_user),
-      checkbox('Retain', 'retain', !!query.retain))));
+    el('details', {open: has_more}, el('summary', {}, 'More about the message'), more));
   if (query.client_id && query.topic) queueMicrotask(() => question.requestSubmit());
   return [
     heading('Explain', 'Would a message that is published now reach this client? Nothing is sent.'),

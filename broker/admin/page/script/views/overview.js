@@ -27,18 +27,20 @@ const alarm_list = (alarms) => alarms.length > 0 &&
  * @returns {Promise<Survey>}
  */
 async function take_survey(configs) {
-  const members = (await api('GET', 'cluster')).nodes;
-  const shards = (await api('GET', 'shards')).items;
   /** @type {Api.Page<Api.Node>} */
   const nodes = await api('GET', 'nodes');
+  const time_ms = Date.now();
+  // These come second, as the first answer is late when a node has just fallen silent.
+  const members = (await api('GET', 'cluster')).nodes;
+  const shards = (await api('GET', 'shards')).items;
   // What the promise depends on changes only when a node starts.
   for (const {node, uptime_seconds} of nodes.items) {
-    const started_ms = Date.now() - 1000 * uptime_seconds;
+    const started_ms = time_ms - 1000 * uptime_seconds;
     if (Math.abs(started_ms - (configs.get(node)?.started_ms ?? 0)) > kOverviewPauseMs) {
       configs.set(node, {started_ms, toml: (await api('GET', 'config', {node})).toml});
     }
   }
-  return {nodes, members, shards, configs: [...configs.values()].map((one) => one.toml)};
+  return {time_ms, nodes, members, shards, configs: [...configs.values()].map((one) => one.toml)};
 }
 
 /** @param {Survey} survey */
@@ -59,7 +61,7 @@ function totals({nodes, shards}) {
 
 /** Makes the plots of rates and amounts. `update` draws them anew. */
 function make_plots() {
-  const plots = [rounded, rounded, rounded, rounded, rounded, size].map((one) => new Plot(one));
+  const plots = [...Array(5).fill(kCountAxis), kSizeAxis].map((axis) => new Plot(axis));
   const [traffic, losses, queued, connections, sessions, memory] = plots;
   /** @type {(name: typeof kCounters[number]) => Series} */
   const rate = (name) => ({name, value: (one) => one.rates?.[name]});
@@ -106,7 +108,7 @@ function overview_view({signal}) {
       survey.members.length > 0 && `This is the cluster as ${account.me?.node} sees it. `,
       survey.nodes.missing.length > 0 && 'Rates and connections lack the nodes that are away.'));
     patch(shards, shard_table(survey));
-    past.add(Date.now(), survey);
+    past.add(survey);
     plots.update(survey);
     stages.update();
   });

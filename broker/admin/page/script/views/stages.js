@@ -8,7 +8,7 @@ const kStages = {
   routed: 'the read of the PUBLISH',
   synced: 'the proposal of the leader',
   committed: 'the proposal of the leader',
-  delivered: 'the read of the PUBLISH',
+  delivered: 'its commit, or its arrival',
   acknowledged: 'the read of the PUBLISH',
 };
 
@@ -28,7 +28,7 @@ function stage_table(chosen, choose) {
   const rows = Object.entries(kStages).map(([stage, origin]) => {
     const counts = past.recent(stage, kStageSpanMs);
     const [median, tail] = [0.5, 0.99].map((share) => past.quantile(counts, share));
-    return {stage, origin, median, tail, samples: sum(counts)};
+    return {stage, origin, median, tail, total: sum(counts)};
   });
   const written = (/** @type {number | null} */ value) =>
     (value === null ? '–' : `${value === past.bounds.at(-1) ? '≥ ' : ''}${latency(value)}`);
@@ -40,13 +40,13 @@ function stage_table(chosen, choose) {
       median !== null && tail !== null && stage_bar(median, tail)},
     {title: 'Median', class: 'number', cell: ({median}) => written(median)},
     {title: 'p99', class: 'number', cell: ({tail}) => written(tail)},
-    {title: 'Samples', class: 'number', cell: ({samples}) => count(samples)},
+    {title: 'Count', class: 'number', cell: ({total}) => rounded(total)},
   ], rows);
 }
 
 /** Makes the table of the stages, and a plot of the one that is chosen. */
 function make_stages() {
-  const [table, plot] = [el('div'), new Plot(latency)];
+  const [table, plot] = [el('div'), new Plot(kLatencyAxis)];
   let stage = 'delivered';
   /** @type {(name: string, share: number) => Series} */
   const quantile = (name, share) =>
@@ -58,7 +58,7 @@ function make_stages() {
   };
   const element = el('div', {class: 'timing'},
     card('Stages of a message', table,
-      note('These are the sampled messages of the last minute. Choose a stage to plot it.')),
+      note('These are estimates from samples of the last minute. Choose a stage to plot it.')),
     plot.element);
   return {element, update};
 }

@@ -1,26 +1,30 @@
 // A trace follows one client, topic filter or address for an operator. Fronts and shards hold a
-// pointer to the running traces, which is null nearly always and then costs one comparison.
+// pointer to the running traces, which is null nearly always and then costs one comparison. A watch
+// is a trace that gets only the accepted messages, with the start of their payloads.
 //
 // A Traces object is immutable, and all threads share it. The class is pure.
 #pragma once
 
 #include <algorithm>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "broker/mqtt/text/topic.h"
+#include "broker/session/facts.h"
 
 namespace godwit::session {
 
-// An event has no payload and no password.
+// No event has a password, and only that of a watch has a payload.
 struct TraceEvent {
   std::string client_id;
   std::string address;
   std::string kind;  // "received", "sent", "dropped", "refused" or "closed".
   std::string text;
+  std::optional<MessageFacts> message = {};
 };
 
 // Any thread may call a sink.
@@ -38,6 +42,7 @@ struct Trace {
   std::string filter;  // A valid topic filter.
   std::string host;    // An IP address.
   std::shared_ptr<TraceSink> sink;
+  std::size_t payload_bytes_max = 0;
 };
 
 // Returns "192.0.2.7" for "192.0.2.7:40312", and "::1" for "[::1]:40312".
@@ -64,6 +69,15 @@ class Traces {
       if (fits(trace, about) && trace.sink->admit()) {
         trace.sink->add(
             {std::string(about.client_id), std::string(about.address), std::string(kind), text()});
+      }
+    }
+  }
+  // Shows a message to watches.
+  void show(std::string_view client_id, const mqtt::Publish& publish) const {
+    for (const Trace& watch : all_) {
+      if (fits(watch, {client_id, {}, publish.topic}) && watch.sink->admit()) {
+        watch.sink->add({.client_id = std::string(client_id),
+                         .message = describe(publish, watch.payload_bytes_max)});
       }
     }
   }

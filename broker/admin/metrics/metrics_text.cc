@@ -1,8 +1,9 @@
-#include "broker/admin/metrics_text.h"
+#include "broker/admin/metrics/metrics_text.h"
 
 #include <prometheus/metric_family.h>
 #include <prometheus/text_serializer.h>
 
+#include <limits>
 #include <map>
 #include <string_view>
 #include <utility>
@@ -63,6 +64,63 @@ MetricFamily family_of(const Family& family) {
   return result;
 }
 
+ClientMetric buckets_of(const Histogram::Totals& totals) {
+  constexpr double kMicrosecondsOfSecond = 1e6;
+  ClientMetric metric;
+  metric.histogram.sample_sum = totals.seconds;
+  for (std::size_t bucket = 0; bucket < Histogram::kBuckets; ++bucket) {
+    metric.histogram.sample_count += totals.counts.at(bucket);
+    metric.histogram.bucket.push_back(
+        {metric.histogram.sample_count,
+         bucket < Histogram::kBoundsMicroseconds.size()
+             ? Histogram::kBoundsMicroseconds.at(bucket) / kMicrosecondsOfSecond
+             : std::numeric_limits<double>::infinity()});
+  }
+  return metric;
+}
+
+// Every histogram has a label.
+void append_histograms(std::span<const MetricSheet* const> sheets,
+                       std::vector<MetricFamily>& families) {
+  std::map<std::pair<std::string_view, std::string_view>,
+           std::pair<const MetricName*, Histogram::Totals>>
+      sums;
+  for (const MetricSheet* sheet : sheets) {
+    for (const auto& row : sheet->histograms()) {
+      auto& [name, totals] = sums[{row.name.name, row.name.label_value}];
+      name = &row.name;
+      row.metric.add_to(totals);
+    }
+  }
+  for (const auto& [key, sum] : sums) {
+    const MetricName& name = *sum.first;
+    if (families.back().name != name.name) {
+      families.push_back(
+          {std::string(name.name), std::string(name.help), MetricType::Histogram, {}});
+    }
+    families.back().metric.emplace_back(buckets_of(sum.second)).label = {
+        {std::string(name.label), std::string(name.label_value)}};
+  }
+}
+
+// The samples of OpenMetrics are those of Prometheus. Its comments name a counter without "_total",
+// and it has a last line.
+std::string open_metrics_of(const std::vector<MetricFamily>& families) {
+  constexpr std::string_view kTotal = "_total";
+  std::string all;
+  for (const MetricFamily& family : families) {
+    std::string text = prometheus::TextSerializer().Serialize({family});
+    if (family.type == MetricType::Counter && family.name.ends_with(kTotal)) {
+      for (const std::string comment : {"# HELP ", "# TYPE "}) {
+        const std::string start = comment + family.name;
+        text.erase(text.find(start) + start.size() - kTotal.size(), kTotal.size());
+      }
+    }
+    all += text;
+  }
+  return all + "# EOF\n";
+}
+
 MetricFamily single(const char* name, const char* help, MetricKind kind, double value) {
   return {name, help, type_of(kind), {value_of(kind, value)}};
 }
@@ -96,13 +154,15 @@ MetricFamily build_info(const Version& version) {
 }  // namespace
 
 std::string metrics_text(std::span<const MetricSheet* const> sheets, const ProcessMetrics& process,
-                         const Version& version) {
+                         const Version& version, MetricsFormat format) {
   std::vector<MetricFamily> families{build_info(version)};
   append_process(process, families);
   for (const auto& [name, family] : add_up(sheets)) {
     families.push_back(family_of(family));
   }
-  return prometheus::TextSerializer().Serialize(families);
+  append_histograms(sheets, families);
+  return format == MetricsFormat::kOpenMetrics ? open_metrics_of(families)
+                                               : prometheus::TextSerializer().Serialize(families);
 }
 
 }  // namespace godwit::admin

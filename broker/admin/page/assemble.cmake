@@ -1,0 +1,38 @@
+# Puts the styles and scripts that parts.cmake lists into page.html, and writes the result as the C++
+# source of `assembled_page`.
+#
+#   cmake -DOUTPUT=FILE -P assemble.cmake
+cmake_minimum_required(VERSION 3.25)
+include("${CMAKE_CURRENT_LIST_DIR}/parts.cmake")
+
+function(read_joined result)
+  set(all "")
+  foreach(name IN LISTS ARGN)
+    file(READ "${CMAKE_CURRENT_LIST_DIR}/${name}" text)
+    string(APPEND all "${text}")
+  endforeach()
+  set(${result} "${all}" PARENT_SCOPE)
+endfunction()
+
+function(append_array name digits)
+  string(REGEX REPLACE "(..)" "0x\\1," bytes "${digits}")
+  set(arrays "${arrays}constexpr unsigned char ${name}[] = {${bytes}};\n" PARENT_SCOPE)
+endfunction()
+
+read_joined(STYLE ${PAGE_STYLES})
+read_joined(SCRIPT ${PAGE_SCRIPTS})
+read_joined(html page.html)
+string(REPLACE "@STYLE@" "${STYLE}" html "${html}")
+string(REPLACE "@SCRIPT@" "${SCRIPT}" html "${html}")
+
+string(HEX "${html}" html_digits)
+string(SHA256 script_digits "${SCRIPT}")
+string(SHA256 style_digits "${STYLE}")
+append_array(kHtml "${html_digits}")
+append_array(kScriptSha256 "${script_digits}")
+append_array(kStyleSha256 "${style_digits}")
+file(WRITE "${OUTPUT}" "#include \"broker/admin/page/page.h\"
+namespace godwit::admin {
+${arrays}AssembledPage assembled_page() { return {kHtml, kScriptSha256, kStyleSha256}; }
+}
+")

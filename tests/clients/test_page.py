@@ -1,0 +1,287 @@
+"""Every view of the page does what it says, by clicks, against three nodes."""
+
+import unittest
+
+import mqtt_packets as mqtt
+from administration import AdminOfCluster
+from members import KEPT, address_of
+from page import ROWS, WithPage
+
+
+class PageOfClusterTest(WithPage, AdminOfCluster):
+    def begin(self, view="", role="steer", **settings):
+        self.nodes = self.start_steered(**settings)
+        self.admin = self.admin_at(self.nodes[0])
+        self.open_page(self.nodes[0].ports.http, self.tokens[role], view)
+
+    def test_the_overview_follows_the_load_and_the_loss_of_nodes(self):
+        self.begin()
+        page, (first, second, third) = self.page, self.nodes
+        page.expect("The promise holds, and 1 node may fail", "No alarm is in force", *map(address_of, self.nodes))
+        page.wait(lambda: [page.count(f".picture > svg .{one}") for one in ("leads", "votes", "link")] == [4, 8, 3],
+                  "a leader and two other voters of each shard")
+        self.load_until_plotted(self.connected(first, "publisher"), self.connected(second, "reader", "load", **KEPT))
+        page.click("Committed")
+        page.expect("Time until committed")
+        page.point_at(".area")
+        page.wait(lambda: page.count(".cursor"), "the cursor of a plot")
+        page.click("Shards")
+        page.expect("1, 2, 3", within="[aria-label=Shards]")
+        self.inspect("overview")
+        for total, tab in (("2connected", "Connected"), ("1stored sessions", "Sessions"), ("0queued messages", "Queues")):
+            page.click(total)
+            page.expect(tab, within=".tabs [aria-current]")
+            page.click("Godwit")
+
+        third.kill()
+        page.expect("no further node may fail", f"Node away: {address_of(third)}", "Start it, or mend the network")
+        page.wait(lambda: page.count(".picture > svg .broken") == 2, "two broken links")
+        self.inspect("overview-away")
+        self.go("Clients")
+        page.expect(f"The part of {address_of(third)} is missing")
+        self.go("Overview")
+        second.kill()
+        page.expect("4 of 4 shards cannot acknowledge")
+        self.inspect("overview-stuck")
+        first.kill()
+        page.expect("It is unknown whether the promise holds", "does not answer")
+        self.inspect("overview-unknown")
+        self.go("Clients")
+        page.expect("Try again")
+        self.start(*self.nodes)
+        self.wait_until_ready(*self.nodes)
+        page.click("Try again")
+        page.expect("No client is connected")
+        self.go("Overview")
+        page.expect("The promise holds, and 1 node may fail")
+        self.assertEqual(page.run("() => past.samples.filter((one) => one.rates?.received < 0)"), [],
+                         "a counter that begins anew is no negative rate")
+
+    def load_until_plotted(self, publisher, reader):
+        def is_plotted():
+            for _ in range(50):
+                publisher.send_publish("load", b"x", qos=1)
+            for _ in range(50):
+                publisher.expect(mqtt.PUBACK)
+                reader.receive_message()
+            return ("–" not in self.page.text("[aria-label=Stages]")
+                    and self.page.run("() => parseFloat(document.querySelector('.plot strong').textContent) > 0"))
+
+        self.page.wait(is_plotted, "a rate, and a time of every stage")
+
+    def test_clients_are_found_shown_and_steered(self):
+        self.begin("clients")
+        page, there = self.page, self.nodes[1]
+        page.expect("No client is connected")
+        slow = self.connected(there, "panel", "state/#", "spare", "$share/workers/jobs", clean=False,
+                              properties={"session_expiry_interval": 3600, "receive_maximum": 1},
+                              will=mqtt.Will("gone/panel", b"bye", qos=1))
+        self.connected(self.nodes[2], "door")
+        self.absent(there, "meter", "state/#")
+        for number in range(3):
+            self.admin.publish("state/door", f"reading {number}")
+        self.wait(lambda: sorted((one["messages"], one["connected"]) for one in self.admin.items("/queues"))
+                  == [(2, True), (3, False)], "two queues")
+        self.look_through_lists()
+
+        page.click("Connected")
+        page.click("panel")
+        page.expect(address_of(there), "gone/panel", "bye", "state/#", "awaits PUBACK", "reading 2")
+        self.inspect("client")
+        page.click("Clear queue")
+        page.click("Cancel")
+        self.assertEqual(self.admin.client("panel")["session"]["queue"]["messages"], 2)
+        self.confirm("Clear queue")
+        page.expect_no("reading 2")
+        self.confirm("Remove")
+        page.expect("2 rows")
+        self.confirm("Disconnect")
+        self.expect_expelled(slow)
+        page.expect("The client is not connected", "Administrative action")
+        self.confirm("End session")
+        page.expect("The client has no session")
+        self.wait(lambda: self.admin.column("client_id", "/sessions") == ["meter"], "the end of the session")
+        page.click("Clients", within="main")
+        page.expect("door")
+        page.load(f"{self.url}#/clients/nobody%")
+        page.expect("nobody%", "No node knows this id")
+
+    def look_through_lists(self):
+        page = self.page
+        page.click("Refresh")
+        page.expect("panel", "door", "2 rows")
+        self.inspect("clients")
+        page.fill("Search", "doo")
+        page.expect("1 row,", "door")
+        page.fill("Search", "nobody")
+        page.expect("Nothing matches")
+        page.click("Sessions")
+        page.expect("2 rows")
+        self.inspect("sessions")
+        for state, text in (("Absent", "1 row,"), ("All", "2 rows"), ("Connected", "1 row,")):
+            page.click(state, within="form")
+            page.expect(text)
+        page.expect("panel")
+        page.click("Queues")
+        page.expect("meter", "panel")
+        self.inspect("queues")
+        page.fill("Search", "met")
+        page.expect("1 row,", "meter")
+        page.click("Slow")
+        page.expect("furthest behind", "1 row,", "panel")
+        page.click("Groups")
+        page.expect("$share/workers/jobs")
+
+    def test_messages_are_published_watched_retained_explained_and_traced(self):
+        self.begin("live", **{"limits.queue_messages_max": 1})
+        for part in (self.watch, self.browse_retained, self.explain, self.trace):
+            part()
+
+    def watch(self):
+        page = self.page
+        reader = self.connected(self.nodes[1], "reader", "home/hall/lamp", qos=2)
+        writer = self.connected(self.nodes[2], "thermostat")
+        page.expect("Watching #")
+        page.fill("Topic filter", "home/#/wrong")
+        page.click("Watch")
+        page.until("() => document.querySelector('[aria-label=Messages] .fault').textContent")
+        page.fill("Topic filter", "home/#")
+        page.click("Watch")
+        page.expect("Watching home/#")
+        page.fill("Topic", "home/hall/lamp")
+        page.fill("Payload", "on")
+        page.click("2")
+        page.click("Retain")
+        page.click("Publish")
+        got = reader.receive_message()
+        self.assertEqual((got.payload, got.qos), (b"on", 2))
+        writer.publish("elsewhere", b"unseen", qos=1)
+        writer.publish("home/hall/heat", b'{"celsius": 21.5}', qos=1, retain=True)
+        page.expect("2 messages", "2, retained", '{"celsius": 21.5}', "thermostat")
+        self.inspect("live")
+        page.click("home/hall/heat")
+        page.expect(address_of(self.nodes[2]), "17 B", within="dialog")
+        self.inspect("live-message")
+        page.click("Close")
+        page.click("Pause")
+        writer.publish("home/cellar", b"meanwhile", qos=1, retain=True)
+        page.expect("paused, 1 new")
+        self.assertEqual(page.count(ROWS), 2)
+        page.click("Resume")
+        page.expect("meanwhile")
+        page.click("Clear")
+        page.expect("0 messages")
+
+    def browse_retained(self):
+        page = self.page
+        for topic in ("home", "/rooted"):
+            self.admin.publish(topic, f"of {topic}", retain=True)
+        self.wait(lambda: len(self.admin.items("/retained", filter="#")) == 5, "the retained messages")
+        self.go("Retained")
+        for control in ("Topics below the empty level", "rooted"):
+            page.click(control)
+        page.expect("of /rooted")
+        for control in ("Topics below home", "Topics below home/hall", "heat"):
+            page.click(control)
+        page.expect('{"celsius": 21.5}')
+        self.inspect("retained")
+        page.load(page.run("() => location.href"))
+        page.expect('{"celsius": 21.5}', "lamp")
+        self.confirm("Delete")
+        page.expect("Deleted 1 retained message.")
+        page.click("Topics below home")
+        page.expect_no("cellar")
+        page.fill("Topic filter", "home/#")
+        page.click("Show")
+        page.expect("meanwhile")
+        page.click("home")
+        page.expect("Topic home QoS")
+        self.confirm("Delete with all below")
+        self.wait(lambda: self.admin.column("topic", "/retained", filter="#") == ["/rooted"], "the deletion")
+
+    def explain(self):
+        page = self.page
+        self.absent(self.nodes[1], "meter", "readings/+")
+        self.wait(lambda: not self.admin.client("meter")["session"]["connected"], "the client to be absent")
+        page.load(f"{self.url}#/clients/meter")
+        page.click("Explain", within="main")
+        page.fill("Topic", "readings/1")
+        page.press("Enter")
+        page.expect("It would be queued", "readings/+ at QoS 1")
+        page.click("0")
+        page.click("Explain", within="main")
+        page.expect("absent_at_qos_0")
+        page.click("More about the message")
+        for label, text in (("Payload bytes", "9000000"), ("Expiry in seconds", "5"),
+                            ("Client id of the publisher", "door"), ("User of the publisher", "ann")):
+            page.fill(label, text)
+        page.click("Retain")
+        page.click("Explain", within="main")
+        page.expect("It would be refused", "packet_too_large")
+        self.inspect("explain")
+        page.load(page.run("() => location.href"))
+        page.expect("packet_too_large")
+        page.click("meter")
+
+    def trace(self):
+        page = self.page
+        page.click("Trace", within="main")
+        page.click("Start")
+        page.expect("The trace runs")
+        for _ in range(2):
+            self.admin.publish("readings/1")
+        self.connected(self.nodes[2], "meter", **KEPT).receive_message()
+        page.expect("dropped", "queue_full", "CONNACK", "PUBACK")
+        page.click("Stop")
+        page.expect("The trace was stopped")
+        self.inspect("trace")
+        page.click("PUBACK id=1")
+        page.expect(address_of(self.nodes[2]), within="dialog")
+        page.press("Escape")
+        page.fill("Client id", "")
+        page.click("Start")
+        page.expect("Name a client id, a topic filter or an address to follow")
+        page.fill("IP address", "192.0.2.1")
+        page.fill("Seconds", "1")
+        page.click("Start")
+        page.expect("The trace has ended")
+        self.go("Overview")
+        page.expect("with exceptions", "Messages dropped")
+        page.click("Trace the messages")
+        page.until("() => document.querySelector('[name=filter]')?.value === '#'")
+
+    def test_a_token_is_needed_and_its_role_counts(self):
+        nodes = self.start_steered()
+        self.connected(nodes[0], "panel", "a", **KEPT).publish("kept", b"x", qos=1, retain=True)
+        self.wait(lambda: self.admin_at(nodes[0]).items("/retained", filter="kept"), "the retained message")
+        self.open_page(nodes[0].ports.http, view="clients/panel")
+        page = self.page
+        page.fill("Token", "wrong")
+        page.click("Sign in")
+        page.until("() => document.querySelector('.fault').textContent")
+        self.inspect("login")
+        page.fill("Token", self.tokens["look"])
+        page.press("Enter")
+        page.expect("look · role look", "Keep Alive")
+        for view, acts in (("clients/panel", ["Disconnect", "Clear queue", "End session", "Remove"]),
+                           ("retained?topic=kept", ["Delete", "Delete with all below"]),
+                           ("trace", ["Start", "Stop"]), ("live", ["Publish"])):
+            page.load(f"{self.url}#/{view}")
+            page.expect("it needs the role steer")
+            page.until("(acts) => String([...document.querySelectorAll(':disabled')].map((one) => one.textContent))"
+                       " === String(acts)", acts)
+        page.expect("Watching #")
+        page.click("Sign out")
+        page.load(self.url)
+        page.fill("Token", self.tokens["look"])
+        page.click("Sign in")
+        page.expect("The promise holds")
+        kept = [line for line in self.token_file.read_text().splitlines() if "look" not in line]
+        self.token_file.write_text("\n".join(kept) + "\n")
+        self.admin_at(nodes[0]).call("POST", "/config/reload")
+        page.expect("There is no default password")
+        self.assertEqual(page.run("() => sessionStorage.length"), 0)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,101 @@
+"""The page of a node alone: the first minute of a newcomer, what such a node promises, and the file itself."""
+
+import shutil
+import unittest
+import urllib.request
+
+from broker import BrokerTest
+from page import WithPage
+
+PAGE_BYTES_MAX = 150_000
+BACKGROUND = "() => getComputedStyle(document.body).backgroundColor"
+
+
+class PageOfOneTest(WithPage, BrokerTest):
+    def begin(self, *settings):
+        flags = ["--development", "--directory", "data"]
+        for setting in ("storage.ballast_bytes=0", *settings):
+            flags += ["--set", setting]
+        self.broker = self.start_broker(flags=flags)
+        self.open_page(self.broker.http_port)
+
+    def test_a_newcomer_gets_to_a_message_with_two_clicks(self):
+        self.begin()
+        self.page.expect("The promise holds, on one disk")
+        self.inspect("overview-alone")
+        self.page.click("Publish one, and see it arrive")
+        self.page.click("Publish")
+        self.page.expect("Hello, Godwit", within="[role=table]")
+
+    def test_a_node_without_a_disk_promises_nothing(self):
+        self.begin("storage.enabled=false")
+        self.page.expect("Nothing is on disk")
+
+    def test_a_listener_that_acknowledges_early_is_an_exception(self):
+        self.begin("listener.tcp.durability=memory")
+        self.page.expect("with exceptions", "acknowledges QoS 1 before it is on disk")
+
+    def test_a_full_disk_is_said_first(self):
+        self.begin("storage.space_reserve_percent=50", "storage.space_reserve_bytes_max=1024 GiB")
+        usage = shutil.disk_usage(self.broker.folder)
+        if usage.free > min(usage.total / 2, 1024 << 30) * 0.9:
+            self.skipTest("more than half of this disk is free")
+        self.page.expect("This node cannot acknowledge", "Disk space low")
+        self.page.click("Show the longest queues")
+        self.page.expect("No message waits for a client")
+
+    def test_the_keyboard_is_enough(self):
+        self.begin()
+        self.page.expect("The promise holds")
+        for name in ("Live", "Publish"):
+            self.page.wait(lambda: self.page.press("Tab") or self.page.text(":focus") == name, f"the focus on {name}")
+            self.page.press("Enter")
+        self.page.expect("Hello, Godwit", within="[role=table]")
+
+    def test_a_reserve_is_only_what_could_take_over(self):
+        self.begin()
+        whole, copying = {"state": "up"}, {"state": "up", "replicas": {"copying": 1}}
+        for members, reserve in (([whole, whole, whole], 1),
+                                 ([whole, whole, copying], 0),
+                                 ([whole, whole, whole | {"reaches": [0]}], 0),
+                                 ([whole, whole, {"state": "leaving"}], 0),
+                                 ([whole, {"state": "lacks space"}, {"state": "waits for its disk"}], -1)):
+            members = [{"node": at, "address": str(at), "reaches": [0, 1, 2]} | one for at, one in enumerate(members)]
+            self.assertEqual(self.page.run("reserve_of", {"leader": "0", "voters": list("012")}, members), reserve, members)
+
+    def test_quantiles_are_interpolated_within_a_bucket(self):
+        self.begin()
+        quantile = "(...rest) => Object.assign(new SampleHistory(), {bounds: [10, 20]}).quantile(...rest)"
+        for counts, share, wanted in (([0, 0, 0], 0.5, None), ([4, 0, 0], 0.5, 5), ([1, 2, 0], 2 / 3, 15), ([1, 0, 9], 0.5, 20)):
+            self.assertEqual(self.page.run(quantile, counts, share), wanted)
+
+    def test_the_theme_follows_the_system_until_one_is_chosen(self):
+        self.begin()
+        page = self.page
+        light = page.run(BACKGROUND)
+        page.look_like(scheme="dark")
+        dark = page.run(BACKGROUND)
+        self.assertNotEqual(dark, light)
+        page.click("Theme: system")
+        page.load(self.url)
+        self.assertEqual(page.run(BACKGROUND), light)
+        page.look_like(scheme="light")
+        page.click("Theme: light")
+        self.assertEqual(page.run(BACKGROUND), dark)
+        page.click("Theme: dark")
+        self.assertEqual(page.run(BACKGROUND), light)
+
+    def test_the_page_is_one_small_file_that_takes_no_markup(self):
+        self.begin()
+        with urllib.request.urlopen(urllib.request.Request(self.url, headers={"Accept": "text/html"})) as answer:
+            self.assertLess(len(answer.read()), PAGE_BYTES_MAX)
+        self.page.expect("The promise holds")
+        loaded = self.page.run("() => performance.getEntriesByType('resource').map((one) => one.name)")
+        self.assertEqual([one for one in loaded if not one.startswith(f"{self.url}api/v1/")], [])
+        with self.assertRaisesRegex(AssertionError, "TrustedHTML"):
+            self.page.run("() => { document.body.innerHTML = '<b>'; }")
+        self.page.wait(lambda: self.page.text() and self.page.faults, "the violation to be noticed").clear()
+
+
+if __name__ == "__main__":
+    unittest.main()
