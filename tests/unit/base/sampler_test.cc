@@ -41,7 +41,7 @@ TEST_F(SamplerTest, takes_about_a_hundred_a_second_whose_weights_add_up) {
     const Tally tally = run(2 * per_second, microseconds(1'000'000 / per_second));
     EXPECT_GE(tally.samples, 100U) << per_second;
     EXPECT_LE(tally.due, 410U) << per_second;
-    EXPECT_NEAR(static_cast<double>(tally.weight), 2 * per_second, per_second / 50) << per_second;
+    EXPECT_NEAR(static_cast<double>(tally.weight), 2 * per_second, per_second / 50.0) << per_second;
   }
 }
 
