@@ -10,6 +10,7 @@ add_room(base
           containers/huge_pages.h containers/thin_vector.h containers/timer_wheel.h
           encoding/base64.h encoding/big_endian.h encoding/crc32c.h encoding/hex.h
           encoding/percent.h encoding/plain_text.h encoding/siphash.h
-          telemetry/log.h telemetry/metrics.h telemetry/sampler.h telemetry/stages.h
+          telemetry/log.h telemetry/metrics.h telemetry/per_second.h telemetry/sampler.h
+          telemetry/stages.h
           threads/mailbox.h threads/runner.h
   PUBLIC_PACKAGES Threads::Threads)

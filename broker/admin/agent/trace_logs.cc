@@ -4,6 +4,7 @@
 #include <deque>
 #include <utility>
 
+#include "base/telemetry/per_second.h"
 #include "broker/admin/agent/scans.h"
 #include "broker/front/connections/steering/steering.h"
 
@@ -19,17 +20,13 @@ std::string within_bounds(const std::string& name) {
 
 class TraceLogs::Log final : public session::TraceSink {
  public:
-  Log(const Host& host, std::uint32_t per_second) : host_(host), per_second_(per_second) {}
+  Log(const Host& host, std::uint32_t per_second) : host_(host), rate_(per_second) {}
 
   bool admit() override {
     const Instant now = host_.now();
     const std::lock_guard lock(mutex_);
-    if (now >= second_ends_) {
-      second_ends_ = now + std::chrono::seconds(1);
-      admitted_ = 0;
-    }
-    const bool has_room = admitted_ < per_second_;
-    ++(has_room ? admitted_ : left_out_);
+    const bool has_room = rate_.admit(now);
+    left_out_ += has_room ? 0 : 1;
     return has_room;
   }
 
@@ -70,13 +67,11 @@ class TraceLogs::Log final : public session::TraceSink {
 
  private:
   const Host& host_;
-  const std::uint32_t per_second_;
   std::mutex mutex_;  // Guards the following fields.
   std::deque<TraceRecord> events_;
   std::uint64_t first_ = 0;  // This is the number of the first kept event.
   std::uint64_t read_ = 0;   // Somebody has read the events below this number.
-  Instant second_ends_;
-  std::uint64_t admitted_ = 0;
+  PerSecond rate_;
   std::uint64_t left_out_ = 0;
 };
 

@@ -8,7 +8,6 @@
 #include "broker/app/config/address.h"
 #include "broker/app/config/check_cluster.h"
 #include "broker/app/config/listener_kind.h"
-#include "broker/mqtt/text/utf8.h"
 #include "cluster/peer/wire/hello.h"
 
 namespace godwit::app {
@@ -170,7 +169,7 @@ class ConfigChecker {
              "must be NAME:PORT, such as collector:4317, without http://; tracing.ca_file turns "
              "TLS on");
     }
-    if (tracing.service_name.empty() || mqtt::find_invalid_utf8(tracing.service_name)) {
+    if (tracing.service_name.empty()) {
       report("tracing.service_name", 0, "must be a text in UTF-8 that is not empty");
     }
   }

@@ -11,7 +11,7 @@ void ShareLedger::took(SessionSlot& slot, std::uint16_t share) {
   ++slot.session.shares.at(share).held;
 }
 
-void ShareLedger::finished(SessionSlot& slot, std::uint16_t share, mqtt::PacketId kept) {
+void ShareLedger::settle(SessionSlot& slot, std::uint16_t share, mqtt::PacketId kept) {
   session::Share* const found = slot.session.shares.find(share);
   if (found == nullptr) {
     return;

@@ -21,7 +21,11 @@ class ShareLedger {
   static void took(SessionSlot& slot, std::uint16_t share);
   // Records that a taken message is acknowledged or finally dropped. `share` 0 means no shared
   // subscription. ShareTarget explains `kept`.
-  void finished(SessionSlot& slot, std::uint16_t share, mqtt::PacketId kept);
+  void finished(SessionSlot& slot, std::uint16_t share, mqtt::PacketId kept) {
+    if (share != 0) {
+      settle(slot, share, kept);
+    }
+  }
   // Returns a taken message undelivered, so that another member may get it. `refused` is true if
   // this member cannot accept the message, and false if, for example, the member leaves.
   void returned(SessionSlot& slot, const session::OutgoingMessage& outgoing, bool refused);
@@ -45,6 +49,8 @@ class ShareLedger {
   }
 
  private:
+  void settle(SessionSlot& slot, std::uint16_t share, mqtt::PacketId kept);
+
   const FrontSettings* settings_;
   Mailroom* mailroom_;
 };

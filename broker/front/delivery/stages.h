@@ -57,8 +57,8 @@ class Stages {
     Instant begin;
     std::uint32_t weight = 0;  // It is 0 if the message is timed only for its span.
     std::unique_ptr<session::Span> span;
-    bool is_in_buffer =
-        true;  // Only the flush is missing; if not, the next fields tell when it is.
+    // Only the flush is missing. Until then, the next fields identify the acknowledgement.
+    bool is_in_buffer = true;
     ConnectionId publisher = {};
     mqtt::PacketId packet_id = {};
     std::uint64_t next_pending_ack = 0;

@@ -49,9 +49,7 @@ void AckFlow::acknowledge(Connection& connection, const mqtt::Frame& frame, Inst
                          ReasonCode::kPacketIdentifierNotFound);
   }
   if (outcome == AckOutcome::kFinished) {
-    if (origin.share != 0) {
-      needs_.ledger.finished(slot, origin.share, origin.kept);
-    }
+    needs_.ledger.finished(slot, origin.share, origin.kept);
     needs_.delivery.pump(slot, now);
     // The queue may have shrunk even if nothing was sent, because queued messages have expired.
     needs_.retained.room_has_grown(slot);

@@ -123,8 +123,8 @@ rows:
         sessions expired: sum(rate(godwit_sessions_expired_total[$__rate_interval]))
 
   Stages of a message:
-    - title: Since the PUBLISH was read, median
-      help: All lines count from the same moment, so look for the widest gap. The times are estimated from samples.
+    - title: At the nodes of the clients, median
+      help: "`delivered` counts from the commit, or from the arrival at the subscriber's node, and includes the time in a queue. The others count from the read of the PUBLISH. The times are estimated from samples."
       unit: s
       log: true
       empty: No samples
@@ -132,7 +132,7 @@ rows:
         "{{stage}}": >
           histogram_quantile(0.5, sum by (stage, le)
           (rate(godwit_message_stage_seconds_bucket{stage=~"received|routed|delivered|acknowledged"}[$__rate_interval])))
-    - title: Since the PUBLISH was read, 99th percentile
+    - title: At the nodes of the clients, 99th percentile
       help: Late at `received` or `routed` means a busy I/O thread, which the node dashboard shows. Late only at `acknowledged` means the disks or the other nodes.
       unit: s
       log: true

@@ -98,7 +98,7 @@ rows:
         published: sum(rate(godwit_publish_received_total[$__rate_interval]))
         delivered: sum(rate(godwit_publish_sent_total[$__rate_interval]))
     - title: Stages, 99th percentile
-      help: "`synced` and `committed` count from the leader's proposal, the others from the read of the PUBLISH. Compare with the other nodes."
+      help: "`synced` and `committed` count from the leader's proposal, `delivered` from the commit or the arrival at this node, and the others from the read of the PUBLISH. Compare with the other nodes."
       unit: s
       log: true
       empty: No samples

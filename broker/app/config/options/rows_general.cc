@@ -59,9 +59,9 @@ constexpr std::array kGeneralRows = {
         .flag = "--http-bind",
         .help =
             "Where the web page, `/metrics`, `/livez`, `/readyz`, `/version`, `/cluster` and the "
-            "administration "
-            "are served, written as `listener.tcp.bind`; `off`: nowhere. There is no TLS, and only "
-            "the administration has a login: keep it off networks that you do not trust.",
+            "administration are served, written as `listener.tcp.bind`; `off`: nowhere. There is "
+            "no TLS, and only the administration has a login: keep it off networks that you do not "
+            "trust.",
         .field = OPTION_FIELD(config.http.bind),
     },
     Option{

@@ -10,8 +10,7 @@ std::string field_of(const net::HttpRequest& request, std::string_view name) {
   return value != nullptr ? *value : "";
 }
 
-}  // namespace
-
+// The rooms net and admin do not know each other.
 net::HttpResponse to_http(admin::Response response) {
   net::HttpResponse http{response.status, std::move(response.content_type),
                          std::move(response.body)};
@@ -20,6 +19,8 @@ net::HttpResponse to_http(admin::Response response) {
   }
   return http;
 }
+
+}  // namespace
 
 net::HttpResponse open_page(const admin::Handlers& handlers, const net::HttpRequest& request) {
   return to_http(handlers.handle({request.target, field_of(request, "Accept")}));

@@ -11,8 +11,6 @@
 
 namespace godwit::app {
 
-// The rooms net and admin do not know each other.
-[[nodiscard]] net::HttpResponse to_http(admin::Response response);
 // Answers a request for one of the open pages.
 [[nodiscard]] net::HttpResponse open_page(const admin::Handlers& handlers,
                                           const net::HttpRequest& request);

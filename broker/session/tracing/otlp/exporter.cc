@@ -52,16 +52,9 @@ void Exporter::stop() {
 bool Exporter::admit() {
   const Instant now = clock_.now();
   const std::lock_guard lock(mutex_);
-  if (now >= second_ends_) {
-    second_ends_ = now + kOneSecond;
-    admitted_ = 0;
-  }
-  if (admitted_ >= settings_.spans_per_second_max) {
-    counters_.dropped.increment();
-    return false;
-  }
-  ++admitted_;
-  return true;
+  const bool has_room = rate_.admit(now);
+  counters_.dropped.add(has_room ? 0 : 1);
+  return has_room;
 }
 
 void Exporter::add(session::Span span) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/telemetry/log.h"
+#include "base/telemetry/per_second.h"
 #include "base/threads/runner.h"
 #include "broker/session/tracing/otlp/collector.h"
 #include "broker/session/tracing/otlp/messages.h"
@@ -59,8 +60,7 @@ class Exporter final : public session::SpanSink {
   std::condition_variable has_work_;
   const SpanCounters counters_;
   std::vector<session::Span> queue_;
-  Instant second_ends_;
-  std::uint32_t admitted_ = 0;  // So many spans were admitted in this second.
+  PerSecond rate_{settings_.spans_per_second_max};
   Instant stops_by_ = kNever;
 
   ThreadRunner thread_;
