@@ -1,0 +1,35 @@
+"""Finds the programs of Kubernetes that Debian 12 lacks, and installs them from conda-forge.
+
+Each package gets a folder below build/conda. Without micromamba, a program in PATH is taken.
+"""
+
+import functools
+import pathlib
+import shutil
+import subprocess
+
+from source_tree import TOP
+
+KUBERNETES = "1.34.3"
+PACKAGES = {
+    "coredns": "coredns=1.8.4",
+    "helm": "kubernetes-helm=4.2.0",
+    "kube-apiserver": f"kubernetes-server={KUBERNETES}",
+    "kube-controller-manager": f"kubernetes-server={KUBERNETES}",
+    "kube-proxy": f"kubernetes-node={KUBERNETES}",
+    "kube-scheduler": f"kubernetes-server={KUBERNETES}",
+    "kubectl": f"kubernetes-client={KUBERNETES}",
+    "kubelet": f"kubernetes-node={KUBERNETES}",
+}
+
+
+@functools.cache
+def find(name: str) -> pathlib.Path | None:
+    """Returns the path of a program, or None if it cannot be had."""
+    prefix = TOP / "build" / "conda" / PACKAGES[name].replace("=", "-")
+    program = prefix / "bin" / name
+    if not program.exists() and shutil.which("micromamba"):
+        subprocess.run(["micromamba", "create", "--quiet", "--yes", "--prefix", str(prefix),
+                        "--channel", "conda-forge", PACKAGES[name]], check=False)
+    found = program if program.exists() else shutil.which(name)
+    return pathlib.Path(found) if found else None
