@@ -169,6 +169,57 @@ class VotePlacer {
   bool is_calm_ = true;      // No vote is on its way, and no fit node lags.
 };
 
+// A LeaderPlacer holds the work of one call of `place_leaders`.
+class LeaderPlacer {
+ public:
+  explicit LeaderPlacer(const State& state) : state_(state) {}
+
+  [[nodiscard]] std::vector<NodeId> place() && {
+    for (std::size_t group = 1; group < state_.placement.size(); ++group) {
+      const raft::Member leader =
+          std::ranges::min(state_.placement[group].voters(), {}, [&](const raft::Member& voter) {
+            return std::pair(led_[voter.node], state_.find(voter.node)->place);
+          });
+      leaders_.push_back(leader.node);
+      ++led_[leader.node];
+    }
+    // An early choice may have taken the only groups in which some node votes.
+    while (std::ranges::any_of(state_.nodes, [&](const Node& node) { return relieve(node.id); })) {
+    }
+    return std::move(leaders_);
+  }
+
+ private:
+  // Searches a chain of nodes, each of which can take a group from the one before, that ends at a
+  // node with at least two groups fewer than `busy`. Moves these groups, or returns false.
+  bool relieve(NodeId busy) {
+    std::vector<NodeId> reached{busy};
+    std::map<NodeId, std::size_t> takes;
+    for (std::size_t next = 0; next < reached.size(); ++next) {
+      if (NodeId node = reached[next]; led_[node] + 2 <= led_[busy]) {
+        ++led_[node];
+        --led_[busy];
+        while (node != busy) {
+          std::swap(node, leaders_[takes.at(node)]);
+        }
+        return true;
+      }
+      for (std::size_t group = 1; group < leaders_.size(); ++group) {
+        for (const raft::Member& voter : state_.placement[group].voters()) {
+          if (leaders_[group] == reached[next] && takes.emplace(voter.node, group).second) {
+            reached.push_back(voter.node);
+          }
+        }
+      }
+    }
+    return false;
+  }
+
+  const State& state_;
+  std::vector<NodeId> leaders_{NodeId()};  // The meta group has no chosen leader.
+  std::map<NodeId, std::size_t> led_;
+};
+
 }  // namespace
 
 Standing standing_of(const State& state, const Peers& peers, const Node& node) {
@@ -214,18 +265,6 @@ bool is_needed(const State& state, const Peers& peers, const Node& node) {
          !planted(Mutant::kStopsBeforeSettled);
 }
 
-std::vector<NodeId> place_leaders(const State& state) {
-  std::vector<NodeId> leaders(1);
-  std::map<NodeId, std::size_t> led;
-  for (std::size_t group = 1; group < state.placement.size(); ++group) {
-    const raft::Member leader =
-        std::ranges::min(state.placement[group].voters(), {}, [&](const raft::Member& voter) {
-          return std::pair(led[voter.node], state.find(voter.node)->place);
-        });
-    leaders.push_back(leader.node);
-    ++led[leader.node];
-  }
-  return leaders;
-}
+std::vector<NodeId> place_leaders(const State& state) { return LeaderPlacer(state).place(); }
 
 }  // namespace godwit::membership

@@ -4,6 +4,8 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <array>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -39,7 +41,7 @@ TEST_F(Votes, are_spread_evenly_and_then_stay_and_so_are_the_leaders) {
   EXPECT_THAT(place(), testing::Each(39));
   EXPECT_EQ(place_votes(state_, peers_), state_.placement);
   for (const Node& node : state_.nodes) {
-    EXPECT_THAT(std::ranges::count(place_leaders(state_), node.id), testing::AnyOf(12, 13, 14));
+    EXPECT_THAT(std::ranges::count(place_leaders(state_), node.id), testing::AnyOf(12, 13));
   }
 }
 
@@ -47,6 +49,38 @@ TEST_F(Votes, are_spread_evenly_and_then_stay_and_so_are_the_leaders) {
 TEST(Leaders, of_three_nodes_go_round_in_the_order_of_the_places) {
   EXPECT_THAT(place_leaders(founded({}, 5)),
               ElementsAre(NodeId(), NodeId(1), NodeId(2), NodeId(3), NodeId(1)));
+}
+
+// Returns the configurations in which three of five nodes vote.
+std::vector<raft::Configuration> all_threes() {
+  std::vector<raft::Configuration> all;
+  std::array votes{true, true, true, false, false};
+  do {
+    std::vector<raft::Member> voters;
+    for (std::uint64_t node = 1; node <= votes.size(); ++node) {
+      if (votes.at(node - 1)) {
+        voters.push_back(replica_at(node, node));
+      }
+    }
+    all.push_back(configuration(voters));
+  } while (std::ranges::prev_permutation(votes).found);
+  return all;
+}
+
+// The order in which nodes join decides which of these placements a cluster gets.
+TEST_F(Votes, of_four_shards_give_four_nodes_a_leader_wherever_they_are) {
+  const std::vector<raft::Configuration> threes = all_threes();
+  for (std::size_t digits = 0; digits < 10'000; ++digits) {
+    state_.placement = {threes[0], threes[digits / 1000], threes[digits / 100 % 10],
+                        threes[digits / 10 % 10], threes[digits % 10]};
+    const std::vector<NodeId> leaders = place_leaders(state_);
+    for (std::size_t group = 1; group < leaders.size(); ++group) {
+      ASSERT_TRUE(votes_on(state_.placement[group], leaders[group])) << digits;
+    }
+    const bool only_three_vote = digits % 1111 == 0;
+    ASSERT_EQ(std::set(leaders.begin() + 1, leaders.end()).size(), only_three_vote ? 3U : 4U)
+        << digits;
+  }
 }
 
 TEST_F(Votes, go_to_no_node_that_copies_lacks_space_stops_or_is_silent) {
