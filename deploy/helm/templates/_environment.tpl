@@ -1,0 +1,75 @@
+{{/*
+The options that have to fit the pod's ports and volumes. They are variables, because those go
+before the file and replace the variables of the image. They are the same for three to five nodes,
+so scaling restarts no pod.
+*/}}
+{{- define "godwit.environment" -}}
+- name: POD_NAME
+  valueFrom: {fieldRef: {fieldPath: metadata.name}}
+- {name: GODWIT_CONFIG, value: /config/godwit.toml}
+- {name: GODWIT_STORAGE__DIRECTORY, value: /data/node}
+- {name: GODWIT_HTTP__BIND, value: "*:9883"}
+{{- include "godwit.listenerEnvironment" . }}
+{{- include "godwit.accessEnvironment" . }}
+{{- if include "godwit.isCluster" . }}
+{{- include "godwit.clusterEnvironment" . }}
+{{- end }}
+{{- end -}}
+
+{{- define "godwit.listenerEnvironment" -}}
+{{- range include "godwit.listeners" . | fromYaml }}
+{{- $prefix := printf "GODWIT_LISTENER__%s" (upper .section) }}
+- {name: {{ $prefix }}__BIND, value: "*:{{ .containerPort }}"}
+{{- if .proxyProtocol }}
+- {name: {{ $prefix }}__PROXY_PROTOCOL, value: "true"}
+{{- end }}
+{{- if .tls }}
+- {name: {{ $prefix }}__CERTIFICATE_FILE, value: /tls/tls.crt}
+- {name: {{ $prefix }}__KEY_FILE, value: /tls/tls.key}
+{{- $asksClients := ne (dig "listener" .section "client_certificates" "off" $.Values.config) "off" }}
+{{- if and $asksClients $.Values.tls.clients.caSecretName }}
+- {name: {{ $prefix }}__CLIENT_CA_FILE, value: /client-ca/ca.crt}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- if not .Values.listeners.mqtt.enabled }}
+- {name: GODWIT_LISTENER__TCP__BIND, value: "localhost:{{ include "godwit.localPort" . }}"}
+{{- else if .Values.listeners.mqtt.proxyProtocol }}
+- {name: GODWIT_LISTENER__TCP__1__BIND, value: "localhost:{{ include "godwit.localPort" . }}"}
+{{- end }}
+{{- end -}}
+
+{{- define "godwit.accessEnvironment" -}}
+{{- $secrets := include "godwit.secrets" . | fromYaml }}
+{{- with $secrets.credentials }}
+- name: FIRST_PASSWORD
+  valueFrom: {secretKeyRef: {name: {{ quote .name }}, key: password}}
+- name: GODWIT_ACCESS__FIRST_USER
+  value: {{ printf "%s:$(FIRST_PASSWORD)" $.Values.auth.firstUser | quote }}
+{{- else }}
+- {name: GODWIT_ACCESS__PASSWORD_FILE, value: /users/passwords}
+{{- end }}
+{{- if .Values.auth.rules }}
+- {name: GODWIT_ACCESS__RULES_FILE, value: /config/rules}
+{{- end }}
+{{- if $secrets.admin }}
+- {name: GODWIT_HTTP__TOKENS_FILE, value: /admin/tokens}
+{{- else if $secrets.credentials }}
+- {name: GODWIT_HTTP__TOKENS_FILE, value: /credentials/tokens}
+{{- end }}
+{{- end -}}
+
+{{- define "godwit.clusterEnvironment" -}}
+{{- $secrets := include "godwit.secrets" . | fromYaml }}
+{{- $founders := slice (include "godwit.nodeHosts" . | fromYamlArray) 0 3 }}
+- name: GODWIT_CLUSTER__SELF
+  value: "$(POD_NAME).{{ include "godwit.name" (list . "nodes") }}:7000"
+- name: GODWIT_CLUSTER__MEMBERS
+  value: "{{ join ":7000 " $founders }}:7000"
+- name: GODWIT_CLUSTER__ID
+  valueFrom: {secretKeyRef: {name: {{ quote $secrets.cluster.name }}, key: id}}
+- {name: GODWIT_CLUSTER__BIND, value: "*:7000"}
+{{- range $position, $file := list "CA" "CERTIFICATE" "KEY" }}
+- {name: GODWIT_CLUSTER__{{ $file }}_FILE, value: /certificates/{{ index $secrets.certificates.keys $position }}}
+{{- end }}
+{{- end -}}

@@ -1,0 +1,16 @@
+{{/*
+Returns nothing if Helm does not ask Kubernetes, as under `helm template`. Otherwise even a list
+without items has some fields.
+*/}}
+{{- define "godwit.seesKubernetes" -}}
+  {{- if lookup "apps/v1" "StatefulSet" .Release.Namespace "" }}true{{ end -}}
+{{- end -}}
+
+{{/* What the StatefulSet is like before this upgrade, if Helm finds one. */}}
+{{- define "godwit.installed" -}}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "godwit.fullname" .) }}
+replicas: {{ .spec.replicas }}
+start: {{ dig "ordinals" "start" 0 .spec }}
+isCluster: {{ toJson .spec.template.spec.containers | contains "GODWIT_CLUSTER__MEMBERS" }}
+{{- end }}
+{{- end -}}

@@ -1,0 +1,66 @@
+{{- /* Refuses values that fit the schema, but cannot work. */}}
+
+{{- if not (has (int .Values.replicaCount) (list 1 3 4 5)) }}
+  {{- fail (cat "replicaCount must be 3, 4 or 5, or 1 for a node alone."
+      "Two nodes cannot found a cluster, and a cluster has at most five.") }}
+{{- end }}
+
+{{- $stopSeconds := add .Values.preStopSeconds (dig "drain_seconds" 10 .Values.config) }}
+{{- if le (int64 .Values.terminationGracePeriodSeconds) $stopSeconds }}
+  {{- fail (cat "terminationGracePeriodSeconds must be above" $stopSeconds
+      "(preStopSeconds plus config.drain_seconds), or a node is killed while it drains.") }}
+{{- end }}
+
+{{- $sections := list "tcp" }}
+{{- $ports := list }}
+{{- range $name, $listener := include "godwit.listeners" . | fromYaml }}
+  {{- if and $listener.tls (not (include "godwit.tlsSecretName" (list $ "clients"))) }}
+    {{- fail (printf "listeners.%s needs tls.clients.secretName or tls.clients.certManager." $name) }}
+  {{- end }}
+  {{- if has $listener.port $ports }}
+    {{- fail (printf "listeners.%s.port is that of another listener." $name) }}
+  {{- end }}
+  {{- $sections = append $sections $listener.section }}
+  {{- $ports = append $ports $listener.port }}
+{{- else }}
+  {{- fail "No client could connect: enable one of listeners." }}
+{{- end }}
+
+{{- range $section, $_ := .Values.config.listener }}
+  {{- if not (has $section $sections) }}
+    {{- fail (printf "config.listener.%s is for a listener that is not enabled in listeners." $section) }}
+  {{- end }}
+{{- end }}
+
+{{- range include "godwit.environment" . | fromYamlArray }}
+  {{- $path := trimPrefix "GODWIT_" .name | lower | splitList "__" }}
+  {{- $table := $.Values.config }}
+  {{- range initial $path }}
+    {{- $table = get $table . | default dict }}
+  {{- end }}
+  {{- if hasKey $table (last $path) }}
+    {{- fail (printf "config.%s would have no effect, because the chart sets that option." (join "." $path)) }}
+  {{- end }}
+{{- end }}
+
+{{- range $purpose, $tls := omit .Values.tls "cluster" }}
+  {{- if and $tls.certManager.enabled (not $tls.certManager.issuerRef.name) }}
+    {{- fail (printf "tls.%s.certManager needs issuerRef.name." $purpose) }}
+  {{- end }}
+{{- end }}
+
+{{- if and .Values.ingress.websocket.host (not .Values.listeners.ws.enabled) }}
+  {{- fail "ingress.websocket needs listeners.ws.enabled." }}
+{{- end }}
+
+{{- if and (include "godwit.tlsSecretName" (list . "admin")) (not .Values.ingress.admin.host) }}
+  {{- fail "tls.admin needs ingress.admin.host, because the broker's HTTP port has no TLS." }}
+{{- end }}
+
+{{- if and .Values.metrics.serviceMonitor.enabled .Values.metrics.podMonitor.enabled }}
+  {{- fail "Enable metrics.serviceMonitor or metrics.podMonitor: with both, everything counts twice." }}
+{{- end }}
+
+{{- if or (hasKey .Values.commonLabels "app") (hasKey .Values.podLabels "app") }}
+  {{- fail "commonLabels and podLabels must not have the label app, which selects the nodes." }}
+{{- end }}

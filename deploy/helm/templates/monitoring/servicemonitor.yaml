@@ -1,0 +1,13 @@
+{{- $monitor := .Values.metrics.serviceMonitor }}
+{{- if $monitor.enabled }}
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+{{ include "godwit.metadata" (dict "root" . "labels" $monitor.labels) }}
+spec:
+  jobLabel: app
+  selector:
+    matchLabels:
+      {{- include "godwit.selector" . | nindent 6 }}
+      app.kubernetes.io/component: admin
+  endpoints: {{- include "godwit.scrapeEndpoints" $monitor | nindent 4 }}
+{{- end }}

@@ -1,0 +1,29 @@
+{{- if .Values.networkPolicy.enabled }}
+{{- $testPod := dict "podSelector" (dict "matchLabels"
+    (include "godwit.labels" (dict "root" . "component" "test") | fromYaml)) }}
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+{{ include "godwit.metadata" (dict "root" .) }}
+spec:
+  podSelector:
+    matchLabels: {{- include "godwit.selector" . | nindent 6 }}
+  policyTypes: [Ingress]
+  ingress:
+    - ports:
+        - port: 7000
+      from:
+        - podSelector:
+            matchLabels: {{- include "godwit.selector" . | nindent 14 }}
+    - ports:
+        {{- range include "godwit.listeners" . | fromYaml }}
+        - port: {{ .containerPort }}
+        {{- end }}
+      {{- with .Values.networkPolicy.clientsFrom }}
+      from: {{- append . $testPod | toYaml | nindent 8 }}
+      {{- end }}
+    - ports:
+        - port: 9883
+      {{- with .Values.networkPolicy.adminFrom }}
+      from: {{- append . $testPod | toYaml | nindent 8 }}
+      {{- end }}
+{{- end }}

@@ -1,0 +1,13 @@
+{{- if .Values.service.perPod.enabled }}
+{{- range until (int .Values.replicaCount) }}
+{{- $pod := include "godwit.podName" (list $ .) }}
+---
+apiVersion: v1
+kind: Service
+{{ include "godwit.metadata" (dict "root" $ "name" $pod "annotations" $.Values.service.perPod.annotations) }}
+spec:
+  selector:
+    statefulset.kubernetes.io/pod-name: {{ quote $pod }}
+  {{- include "godwit.clientServiceFields" (dict "root" $ "nodePorts" dict) | nindent 2 }}
+{{- end }}
+{{- end }}

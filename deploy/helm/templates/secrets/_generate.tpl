@@ -1,0 +1,41 @@
+{{/* The password is drawn once in a rendering, because the notes show it too. */}}
+{{- define "godwit.candidatePassword" -}}
+  {{- $auth := .Values.auth -}}
+  {{- $_ := set $auth "candidatePassword" ($auth.candidatePassword | default (randAlphaNum 24)) -}}
+  {{- $auth.candidatePassword -}}
+{{- end -}}
+
+{{/* The key `tokens` has the line that `godwit token` would write for the key `token`. */}}
+{{- define "godwit.generate.credentials" -}}
+{{- $token := printf "godwit_%s" (randBytes 32 | sha256sum) -}}
+password: {{ include "godwit.candidatePassword" . | quote }}
+token: {{ quote $token }}
+tokens: {{ printf "admin:all:%s\n" (sha256sum $token) | quote }}
+{{- end -}}
+
+{{- define "godwit.generate.cluster" -}}
+id: {{ randBytes 32 | sha256sum | trunc 32 | quote }}
+{{- end -}}
+
+{{/* The authority outlasts the certificate, and its key is kept for the renewal. No node mounts it. */}}
+{{- define "godwit.generate.certificates" -}}
+{{- $hosts := include "godwit.nodeHosts" . | fromYamlArray -}}
+{{- $authority := genCAWithKey "godwit-cluster" 10950 (genPrivateKey "ecdsa") -}}
+{{- $node := genSignedCertWithKey "godwit-node" nil $hosts 3650 $authority (genPrivateKey "ecdsa") -}}
+ca.pem: {{ quote $authority.Cert }}
+ca.key: {{ quote $authority.Key }}
+node.pem: {{ quote $node.Cert }}
+node.key: {{ quote $node.Key }}
+{{- end -}}
+
+{{/* Takes (list $ WEIGHT), and returns the metadata of the Job or of an object that it needs. */}}
+{{- define "godwit.hookMetadata" -}}
+  {{- include "godwit.metadata" (dict
+      "root" (first .)
+      "name" (include "godwit.name" (list (first .) "keygen"))
+      "component" "keygen"
+      "annotations" (dict
+          "helm.sh/hook" "pre-install,pre-upgrade"
+          "helm.sh/hook-weight" (last . | toString)
+          "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded")) -}}
+{{- end -}}

@@ -1,0 +1,356 @@
+# tools/chart.py makes values.schema.json and the table in README.md from this file. A value has the
+# type of its default, and a line with `@schema` says what else holds for it.
+
+# The number of nodes: 3, 4 or 5 for a cluster, or 1 for a node alone.
+replicaCount: 3
+
+ordinals:
+  # The number of the first pod. It cannot change later.
+  # @schema {minimum: 0, maximum: 1000000}
+  start: 0
+
+# The name of the StatefulSet, with which all other names begin. It cannot change later.
+# @schema {pattern: "^([a-z]([-a-z0-9]*[a-z0-9])?)?$", maxLength: 52}
+fullnameOverride: ""
+
+# The DNS domain of the Kubernetes cluster.
+clusterDomain: cluster.local
+
+image:
+  # The registry, unless the repository names it.
+  registry: ""
+  # The image that `deploy/Dockerfile` builds.
+  # @schema {minLength: 1}
+  repository: godwit
+  # The tag. Empty: the version of the chart.
+  tag: ""
+  # A digest, which goes before the tag.
+  # @schema {pattern: "^(sha256:[0-9a-f]{64})?$"}
+  digest: ""
+  # When the image is pulled.
+  # @schema {enum: [Always, IfNotPresent, Never]}
+  pullPolicy: IfNotPresent
+  # The names of Secrets for the registry.
+  # @schema strings
+  pullSecrets: []
+
+# Options of the broker, such as `{limits: {queue_messages_max: 50000}}`. A change restarts the pods.
+# They go into a ConfigMap, so pass secret ones by `extraEnv`.
+config: {}
+
+auth:
+  # The user for whom the chart generates a password.
+  # @schema {pattern: "^[A-Za-z0-9][A-Za-z0-9._@-]*$"}
+  firstUser: admin
+  # A Secret whose key `passwords` is a file of `godwit passwd`. The chart then generates no
+  # password and no token.
+  existingSecret: ""
+  # The text of the rules file. Empty: every user may use every topic.
+  rules: ""
+
+admin:
+  # A Secret whose key `tokens` is a file of `godwit token`. It replaces the generated token.
+  existingSecret: ""
+
+cluster:
+  # A Secret whose key `id` has 32 hexadecimal digits. Empty: the chart generates one.
+  existingSecret: ""
+  # Confirms that all nodes but the first are removed, so that `replicaCount` may fall to 1.
+  othersRemoved: false
+
+# Refuses a named Secret that is missing or lacks a key. Turn it off if the Secret is made later.
+checkSecrets: true
+
+listeners:
+  mqtt:
+    # Offers plain MQTT. Otherwise only programs in the pod reach that listener.
+    enabled: true
+    # Its port at the Service.
+    # @schema port
+    port: 1883
+    # Demands a PROXY header, which the load balancer has to send.
+    proxyProtocol: false
+  mqtts:
+    # Offers MQTT over TLS, with `tls.clients`.
+    enabled: false
+    # Its port at the Service.
+    # @schema port
+    port: 8883
+    # Demands a PROXY header.
+    proxyProtocol: false
+  ws:
+    # Offers MQTT over WebSocket.
+    enabled: false
+    # Its port at the Service.
+    # @schema port
+    port: 8083
+    # Demands a PROXY header.
+    proxyProtocol: false
+  wss:
+    # Offers MQTT over WebSocket and TLS, with `tls.clients`.
+    enabled: false
+    # Its port at the Service.
+    # @schema port
+    port: 8084
+    # Demands a PROXY header.
+    proxyProtocol: false
+
+tls:
+  clients:
+    # A Secret with `tls.crt` and `tls.key` for `mqtts`, `wss` and `ingress.websocket`.
+    secretName: ""
+    # A Secret whose `ca.crt` signs the certificates of clients, for
+    # `config.listener.tls.client_certificates`.
+    caSecretName: ""
+    certManager:
+      # Lets cert-manager issue the certificate.
+      enabled: false
+      # The issuer, such as `{kind: ClusterIssuer, name: public}`.
+      # @schema issuer
+      issuerRef: {}
+      # The names that clients connect to. Empty: the host of the Ingress, or else those of the
+      # Service.
+      # @schema strings
+      dnsNames: []
+  cluster:
+    # A Secret with `ca.pem`, `node.pem` and `node.key`, by which the nodes know each other.
+    # Empty: the chart generates one, unless cert-manager does.
+    secretName: ""
+    certManager:
+      # Lets cert-manager issue and renew the certificate of the nodes.
+      enabled: false
+      # An issuer that signs nothing else, and fills `ca.crt`. Empty: the chart makes one.
+      # @schema issuer
+      issuerRef: {}
+  admin:
+    # A Secret with `tls.crt` and `tls.key` for `ingress.admin`. The broker's HTTP port has no TLS.
+    secretName: ""
+    certManager:
+      # Lets cert-manager issue the certificate.
+      enabled: false
+      # The issuer.
+      # @schema issuer
+      issuerRef: {}
+      # The names in the certificate. Empty: the host of the Ingress.
+      # @schema strings
+      dnsNames: []
+
+service:
+  # The type of the Service for clients.
+  # @schema {enum: [ClusterIP, NodePort, LoadBalancer]}
+  type: ClusterIP
+  # Its annotations.
+  # @schema texts
+  annotations: {}
+  # `Local` keeps the addresses of clients from outside.
+  # @schema {enum: [Cluster, Local]}
+  externalTrafficPolicy: Cluster
+  # The class of the load balancer.
+  loadBalancerClass: ""
+  # The networks that the load balancer admits. Empty: all.
+  # @schema strings
+  loadBalancerSourceRanges: []
+  # Fixed node ports by listener, such as `{mqtt: 31883}`.
+  # @schema {propertyNames: {enum: [mqtt, mqtts, ws, wss]}, additionalProperties: {type: integer}}
+  nodePorts: {}
+  perPod:
+    # Gives each pod a Service of its name and of the same type, for `cluster.client_address`.
+    enabled: false
+    # Their annotations.
+    # @schema texts
+    annotations: {}
+
+ingress:
+  websocket:
+    # The host of an Ingress that leads to `listeners.ws`. Empty: there is none.
+    host: ""
+    # Its class.
+    className: ""
+    # Its annotations. Make the controller's idle timeout longer than the clients' keep alive.
+    # @schema texts
+    annotations: {}
+  admin:
+    # The host of an Ingress that leads to the web page and the API. Empty: there is none.
+    host: ""
+    # Its class.
+    className: ""
+    # Its annotations. Restrict who gets through, because `/metrics` and `/cluster` need no token.
+    # @schema texts
+    annotations: {}
+
+networkPolicy:
+  # Makes a NetworkPolicy, by which only the nodes reach port 7000.
+  enabled: true
+  # The peers that reach the listeners. Empty: all.
+  clientsFrom: []
+  # The peers that reach the page, the API and the metrics. Empty: all.
+  adminFrom: []
+
+persistence:
+  # The size of each node's volume. Every node stores all durable messages.
+  # @schema {pattern: "^[0-9]+([.][0-9]+)?[MGTP]i?$"}
+  size: 20Gi
+  # The storage class. Empty: the default one.
+  storageClass: ""
+  # The access modes of the claims.
+  # @schema {items: {enum: [ReadWriteOnce, ReadWriteOncePod]}, minItems: 1}
+  accessModes: [ReadWriteOnce]
+  retention:
+    # What becomes of the claims when the release is uninstalled.
+    # @schema {enum: [Retain, Delete]}
+    whenDeleted: Retain
+    # What becomes of the claims of pods that are scaled away. With `Delete`, scaling to 0 deletes
+    # all data.
+    # @schema {enum: [Retain, Delete]}
+    whenScaled: Retain
+
+# The resources of a node. Its memory budgets follow the limit. A CPU limit would delay heartbeats.
+# @schema resources
+resources:
+  requests: {cpu: 500m, memory: 1Gi}
+  limits: {memory: 1Gi}
+
+probes:
+  # The times of the startup probe, which has to outlast the reading of a large store.
+  # @schema probe
+  startup: {periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 300}
+  # The times of the liveness probe. It asks for no quorum, so a partition restarts no pod.
+  # @schema probe
+  liveness: {periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6}
+  # The times of the readiness probe, for which Services and rollouts wait.
+  # @schema probe
+  readiness: {periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 2}
+
+# How long a pod serves on before SIGTERM, so that no new client is sent to it by then.
+# @schema {minimum: 0}
+preStopSeconds: 5
+
+# How long a pod may take to stop. It must exceed `preStopSeconds` plus `config.drain_seconds`.
+terminationGracePeriodSeconds: 60
+
+podDisruptionBudget:
+  # Makes a PodDisruptionBudget.
+  enabled: true
+  # How many pods may be evicted at a time. Two could be the majority of a shard.
+  # @schema {enum: [0, 1]}
+  maxUnavailable: 1
+
+# Whether two nodes avoid one machine (`soft`), or never share one (`hard`).
+# @schema {enum: [soft, hard, none]}
+podAntiAffinity: soft
+
+# The affinity of the pods. A `podAntiAffinity` in it replaces the one above.
+affinity: {}
+
+# How the pods are spread. The chart fills in a missing `labelSelector`.
+topologySpreadConstraints:
+  - {topologyKey: topology.kubernetes.io/zone, maxSkew: 1, whenUnsatisfiable: ScheduleAnyway}
+
+# The labels of the machines on which the pods may run.
+# @schema texts
+nodeSelector: {}
+
+# The tolerations of the pods.
+tolerations: []
+
+# The priority class of the pods.
+priorityClassName: ""
+
+serviceAccount:
+  # Makes a ServiceAccount without rights for the nodes.
+  create: true
+  # Its name. Empty: that of the StatefulSet, or `default` if none is made.
+  name: ""
+  # Its annotations.
+  # @schema texts
+  annotations: {}
+  # Mounts its token. The broker does not use the Kubernetes API.
+  automount: false
+
+# The security context of the pods. The defaults pass the Pod Security level `restricted`.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+
+# The security context of the containers.
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
+
+metrics:
+  serviceMonitor:
+    # Makes a ServiceMonitor. Without any monitor, the pods have `prometheus.io` annotations.
+    enabled: false
+    # The labels by which Prometheus selects it.
+    # @schema texts
+    labels: {}
+    # The time between scrapes, a minute at most.
+    interval: 15s
+  podMonitor:
+    # Makes a PodMonitor instead.
+    enabled: false
+    # The labels by which Prometheus selects it.
+    # @schema texts
+    labels: {}
+    # The time between scrapes, a minute at most.
+    interval: 15s
+  prometheusRule:
+    # Makes a PrometheusRule. Its alerts cover every Godwit of a Prometheus, so one release needs it.
+    enabled: false
+    # The labels by which Prometheus selects it.
+    # @schema texts
+    labels: {}
+  dashboard:
+    # Makes a ConfigMap with the dashboards, which also cover every Godwit.
+    enabled: false
+    # The labels by which Grafana's sidecar finds it.
+    # @schema texts
+    labels: {grafana_dashboard: "1"}
+    # Its annotations, such as the one that names a folder.
+    # @schema texts
+    annotations: {}
+
+hooks:
+  # Annotations for the pods of the Job and of `helm test`, such as one that keeps a sidecar out.
+  # @schema texts
+  podAnnotations: {}
+  # The resources of these pods.
+  # @schema resources
+  resources:
+    requests: {cpu: 10m, memory: 64Mi}
+    limits: {memory: 64Mi}
+
+# Further labels of all objects.
+# @schema texts
+commonLabels: {}
+
+# Further labels of the nodes' pods.
+# @schema texts
+podLabels: {}
+
+# Further annotations of the nodes' pods.
+# @schema texts
+podAnnotations: {}
+
+# Further variables of the broker. They may refer to `$(POD_NAME)`.
+extraEnv: []
+
+# Further volumes of the nodes' pods.
+extraVolumes: []
+
+# Further mounts of the broker's container.
+extraVolumeMounts: []
+
+# Containers that run before the broker.
+extraInitContainers: []
+
+# Containers that run beside the broker.
+extraContainers: []
+
+# Further objects of the release.
+extraObjects: []
