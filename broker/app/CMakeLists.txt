@@ -61,7 +61,8 @@ add_room(app
           config/address.h config/changes.h config/check.h config/check_cluster.h
           config/cluster_plan.h config/config.h config/listener_kind.h config/load.h
           config/origins.h
-          config/options/field.h config/options/rows.h config/options/table.h
+          config/options/field.h config/options/first_user.h config/options/rows.h
+          config/options/table.h
           config/print/reference.h config/print/report.h config/print/sample.h config/print/show.h
           config/sources/environment.h config/sources/mosquitto_hint.h config/sources/profile.h
           config/sources/setting.h config/sources/toml_cause.h config/sources/value.h

@@ -19,13 +19,19 @@ constexpr std::size_t kHashBytes = 32;
 Result<std::string> Argon2PasswordHasher::hash(std::string_view password) const {
   std::array<std::byte, kPasswordSaltBytes> salt{};
   fill_random(salt);
+  return hash_with_salt(password, salt);
+}
+
+Result<std::string> Argon2PasswordHasher::hash_with_salt(std::string_view password,
+                                                         std::span<const std::byte> salt) const {
+  const auto salt_bytes = static_cast<std::uint32_t>(salt.size());
   // The length includes the terminating zero, which is cut off below.
-  std::string encoded(argon2_encodedlen(cost_.passes, cost_.memory_kib, cost_.lanes,
-                                        kPasswordSaltBytes, kHashBytes, Argon2_id),
+  std::string encoded(argon2_encodedlen(cost_.passes, cost_.memory_kib, cost_.lanes, salt_bytes,
+                                        kHashBytes, Argon2_id),
                       '\0');
-  const int code = argon2id_hash_encoded(
-      cost_.passes, cost_.memory_kib, cost_.lanes, password.data(), password.size(), salt.data(),
-      kPasswordSaltBytes, kHashBytes, encoded.data(), encoded.size());
+  const int code = argon2id_hash_encoded(cost_.passes, cost_.memory_kib, cost_.lanes,
+                                         password.data(), password.size(), salt.data(), salt_bytes,
+                                         kHashBytes, encoded.data(), encoded.size());
   if (code != ARGON2_OK) {
     return fail(Error{std::string("cannot hash the password: ") + argon2_error_message(code)});
   }

@@ -4,7 +4,9 @@
 // library wipes. The caller bounds how many run.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -26,6 +28,10 @@ class Argon2PasswordHasher final : public access::PasswordHasher {
 
   // Returns the hash in PHC format: $argon2id$v=19$m=…,t=…,p=…$salt$hash.
   [[nodiscard]] Result<std::string> hash(std::string_view password) const override;
+  // Returns the same hash whenever it is called, so the result is not fit for being stored. The
+  // salt has at least 8 bytes.
+  [[nodiscard]] Result<std::string> hash_with_salt(std::string_view password,
+                                                   std::span<const std::byte> salt) const;
   // Uses the cost that is written in the hash. Verifies Mosquitto's hashes too.
   [[nodiscard]] bool verify(std::string_view encoded_hash,
                             std::string_view password) const override;

@@ -69,7 +69,8 @@ class ConfigChecker {
     const bool by_certificate = std::ranges::any_of(listeners_, [](const Listener& listener) {
       return listener.kind.tls && listener.config.tls.identity != CertificateIdentity::kNone;
     });
-    if (by_certificate || config_.access.allow_anonymous || !config_.access.password_file.empty()) {
+    if (by_certificate || config_.access.allow_anonymous || !config_.access.password_file.empty() ||
+        !config_.access.first_user.empty()) {
       return;
     }
     if (config_.profile == Profile::kDevelopment) {
@@ -79,7 +80,8 @@ class ConfigChecker {
     }
     problems_.push_back(Error{
         "access: nobody could connect. Write a password file (`godwit passwd FILE USER`) and name "
-        "it as access.password_file (--password-file FILE), or try the broker out on this machine "
+        "it as access.password_file (--password-file FILE), or name one user with the variable "
+        "GODWIT_ACCESS__FIRST_USER=NAME:PASSWORD, or try the broker out on this machine "
         "with --development. `access.allow_anonymous = true` lets everybody in."});
   }
 

@@ -96,9 +96,10 @@ struct TracingConfig {
 
 struct AccessConfig {
   bool allow_anonymous = false;
-  std::string password_file;  // Empty: no user can log in.
-  std::string rules_file;     // Empty: see docs/operations/access.md.
+  std::string password_file;
+  std::string rules_file;  // Empty: see docs/operations/access.md.
   std::uint16_t authentication_threads = 1;
+  std::string first_user = {};  // This secret is NAME:PASSWORD, or empty.
 };
 
 enum class LogFormat : std::uint8_t { kLogfmt, kJson };

@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "broker/access/authentication/scram_sha256.h"
+#include "broker/access/crypto/password_hasher.h"
+#include "broker/app/config/options/first_user.h"
 #include "broker/app/config/sources/mosquitto_hint.h"
 #include "broker/app/load/hash_renewal.h"
 #include "broker/app/system/file.h"
@@ -27,6 +29,22 @@ void load_users(const std::string& file, Access& access, Problems& problems) {
   }
   access.users = std::move(*users);
   access.password_file_is_readable_by_others = readable_by_others(file);
+}
+
+// The hash never leaves the process, which knows the password anyway. Its salt is fixed, so that a
+// reload sees no change and all nodes derive the same stand-ins for unknown users.
+void add_first_user(const FirstUser& user, Access& access, Problems& problems) {
+  constexpr std::string_view kSalt = "godwit-first-user";
+  if (access.users.find(user.name) != nullptr) {
+    access.password_file_has_first_user = true;
+    return;
+  }
+  const auto hash = crypto::Argon2PasswordHasher().hash_with_salt(user.password, as_bytes(kSalt));
+  if (!hash) {
+    problems.push_back(Error{"access.first_user: " + hash.error().text});
+    return;
+  }
+  access.users.set(user.name, *hash);
 }
 
 void load_rules(const std::string& file, Access& access, Problems& problems) {
@@ -61,8 +79,9 @@ access::Anonymous anonymous_of(const AccessConfig& config, bool has_stored_users
   if (!config.allow_anonymous) {
     return access::Anonymous::kNobody;
   }
-  return config.password_file.empty() && !has_stored_users ? access::Anonymous::kEverybody
-                                                           : access::Anonymous::kWithoutName;
+  const bool has_users =
+      has_stored_users || !config.password_file.empty() || !config.first_user.empty();
+  return has_users ? access::Anonymous::kWithoutName : access::Anonymous::kEverybody;
 }
 
 }  // namespace
@@ -93,6 +112,9 @@ Result<Access, Problems> load_access(const AccessConfig& config) {
   Problems problems;
   if (!config.password_file.empty()) {
     load_users(config.password_file, access, problems);
+  }
+  if (!config.first_user.empty()) {
+    add_first_user(FirstUser::of(config.first_user), access, problems);
   }
   if (config.rules_file.empty()) {
     access.policy = access::Policy::allow_all();

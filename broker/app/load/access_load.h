@@ -18,10 +18,11 @@
 namespace godwit::app {
 
 struct Access {
-  access::PasswordFile users;
+  access::PasswordFile users;  // These include access.first_user.
   std::shared_ptr<const access::Policy> policy;
   std::optional<std::string> rules;  // Source text of `policy`; unset allows everything.
   bool password_file_is_readable_by_others = false;
+  bool password_file_has_first_user = false;
 };
 
 // Loads both files and reports all their mistakes at once. Without a rules file an admitted client

@@ -24,6 +24,10 @@ void log_warnings(const Log& log, const Access& access) {
   for (const std::string& warning : access.users.warnings()) {
     log.warn("password_line_doubtful", {{"detail", warning}});
   }
+  if (access.password_file_has_first_user) {
+    log.warn("first_user_ignored",
+             {{"detail", "the password file has a user with the name of access.first_user"}});
+  }
   if (const std::size_t count = count_mosquitto_hashes(access.users); count > 0) {
     log.info("mosquitto_hashes",
              {{"users", std::to_string(count)},

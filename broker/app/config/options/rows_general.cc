@@ -1,6 +1,7 @@
 #include <array>
 
 #include "broker/app/config/options/field.h"
+#include "broker/app/config/options/first_user.h"
 #include "broker/app/config/options/rows.h"
 
 namespace godwit::app {
@@ -139,8 +140,18 @@ constexpr std::array kGeneralRows = {
         .type = OptionType::kPath,
         .reloadable = true,
         .flag = "--password-file",
-        .help = "Users and password hashes, written by `godwit passwd`. Empty: no user can log in.",
+        .help = "Users and password hashes, written by `godwit passwd`.",
         .field = OPTION_FIELD(config.access.password_file),
+    },
+    Option{
+        .name = "access.first_user",
+        .type = OptionType::kText,
+        .reloadable = true,
+        .secret = true,
+        .help = "One user who needs no password file, as `NAME:PASSWORD`. A user of the same name "
+                "in the password file or from `godwit ctl` wins.",
+        .refuse = &FirstUser::refuse,
+        .field = OPTION_FIELD(config.access.first_user),
     },
     Option{
         .name = "access.rules_file",

@@ -185,6 +185,13 @@ Result<InstanceOf> find_instance(std::string_view dotted) {
 void read_assignment(std::string_view assignment, const std::string& origin,
                      std::vector<Setting>& settings, Problems& problems) {
   const std::size_t equals = assignment.find('=');
+  for (const Option& option : options()) {
+    // What follows the name of a secret without `=` may be its value, which no message repeats.
+    if (option.secret && assignment.starts_with(option.name) && equals != option.name.size()) {
+      problems.push_back(Error{fmt::format("{}: write {}=VALUE", origin, option.name)});
+      return;
+    }
+  }
   if (equals == std::string_view::npos || equals == 0) {
     problems.push_back(Error{fmt::format("{}: `{}` is not NAME=VALUE", origin, assignment)});
     return;
