@@ -2,6 +2,7 @@
 # type of its default, and a line with `@schema` says what else holds for it.
 
 # The number of nodes: 3, 4 or 5 for a cluster, or 1 for a node alone.
+# @schema {minimum: 0}
 replicaCount: 3
 
 ordinals:
@@ -24,7 +25,7 @@ image:
   repository: godwit
   # The tag. Empty: the version of the chart.
   tag: ""
-  # A digest, which goes before the tag.
+  # A digest, which pins the image whatever the tag says.
   # @schema {pattern: "^(sha256:[0-9a-f]{64})?$"}
   digest: ""
   # When the image is pulled.
@@ -36,6 +37,7 @@ image:
 
 # Options of the broker, such as `{limits: {queue_messages_max: 50000}}`. A change restarts the pods.
 # They go into a ConfigMap, so pass secret ones by `extraEnv`.
+# @schema options
 config: {}
 
 auth:

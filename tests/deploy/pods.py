@@ -9,15 +9,15 @@ The machine's own network has no route to the pods. Everything is removed afterw
 
 import os
 import pathlib
-import re
 import shutil
 import signal
 import subprocess
-
-import yaml
+import time
 
 from broker import wait_until
+from manifest import Manifest
 
+READY_SECONDS = 60
 ZONE = "mq.svc.cluster.local"
 NETWORK = "198.18.5"
 # This is the entry point of deploy/Dockerfile.
@@ -39,6 +39,13 @@ exec chroot --userspec="$user" "$root" "$@"
 """
 
 
+def why_not() -> str:
+    if os.geteuid() != 0:
+        return "network namespaces need root"
+    missing = [name for name in ("dnsmasq", "ip", "nsenter", "openssl") if not shutil.which(name)]
+    return f"there is no {missing[0]}" if missing else ""
+
+
 def run(*command):
     subprocess.run(command, check=True, capture_output=True)
 
@@ -46,39 +53,13 @@ def run(*command):
 def give_to_group(folder: pathlib.Path, group: int):
     """Gives a volume to a group, as the kubelet does for an fsGroup (OnRootMismatch).
 
-    Only secrets have files by then.
+    Only Secrets and ConfigMaps have files by then.
     """
     if folder.stat().st_gid == group:
         return
     for path in [folder, *folder.rglob("*")]:
         os.chown(path, -1, group)
         path.chmod(0o2770 if path.is_dir() else 0o440)
-
-
-class Manifest:
-    """The parts of kubernetes.yaml that the tests need."""
-
-    def __init__(self, path: pathlib.Path):
-        self.documents = list(yaml.safe_load_all(path.read_text()))
-        self.set = self.find("StatefulSet")
-        self.container = self.set["spec"]["template"]["spec"]["containers"][0]
-
-    def find(self, kind: str) -> dict:
-        return next(one for one in self.documents if one["kind"] == kind)
-
-    def environment(self, pod: str, secrets: dict) -> dict:
-        """Returns a pod's environment as the kubelet makes it."""
-        values = {}
-        for one in self.container["env"]:
-            if "value" in one:
-                value = re.sub(r"\$\((\w+)\)", lambda name: values[name.group(1)], one["value"])
-            elif "fieldRef" in one["valueFrom"]:
-                value = pod
-            else:
-                key = one["valueFrom"]["secretKeyRef"]
-                value = secrets[key["name"]][key["key"]]
-            values[one["name"]] = value
-        return values
 
 
 class Pods:
@@ -168,6 +149,8 @@ class Pods:
         service = self.manifest.set["spec"]["serviceName"]
         lines = [f"{address} {self.name(number)}.{service}.{ZONE}"
                  for number, address in self._records.items() if address]
+        # The Service for clients leads to the first pod.
+        lines.append(f"{self._addresses[0]} {self.manifest.set['metadata']['name']}.{ZONE}")
         (self._folder / "names").write_text("\n".join(lines) + "\n")
         if self._resolver is not None:
             self._resolver.send_signal(signal.SIGHUP)
@@ -193,7 +176,8 @@ class Pods:
     # --- pods ----------------------------------------------------------------------------------
 
     def name(self, number: int) -> str:
-        return f"{self.manifest.set['metadata']['name']}-{number}"
+        start = self.manifest.set["spec"].get("ordinals", {}).get("start", 0)
+        return f"{self.manifest.set['metadata']['name']}-{start + number}"
 
     def inside(self, number: int, *command) -> list:
         return ["nsenter", f"--net=/run/netns/{self._space(number)}", "unshare", "--mount", "sh",
@@ -205,11 +189,16 @@ class Pods:
         for mount in self.manifest.container["volumeMounts"]:
             own = self.name(number) if mount["name"] == "data" else mount["name"]
             folders[mount["mountPath"]] = folder = self._folder / own
-            folder.mkdir(exist_ok=True)
+            if not folder.exists():
+                folder.mkdir()
+                for name, text in self.manifest.files(mount["name"], self._secrets).items():
+                    (folder / name).write_text(text)
         return folders
 
     def _placed(self, number: int, value: str) -> str:
         """Translates a path in a volume to its local path; other values stay unchanged."""
+        if value.startswith(str(self._folder)):
+            return value
         for path, folder in self._volumes(number).items():
             if value.startswith(path + "/"):
                 return str(folder) + value[len(path):]
@@ -230,7 +219,8 @@ class Pods:
         if self._image_root:
             command = self._in_image(number, ENTRYPOINT, *arguments)
         else:
-            command = self.inside(number, self._program, *arguments)
+            command = self.inside(number, self._program,
+                                  *(self._placed(number, word) for word in arguments))
             environment = {name: self._placed(number, value) for name, value in environment.items()}
         return command, {"PATH": os.environ["PATH"], **environment}
 
@@ -248,6 +238,14 @@ class Pods:
         url = f"http://{self._addresses[number]}:{port}{get['path']}"
         return subprocess.run(self.inside(number, "python3", "-c", script, url), check=False,
                               capture_output=True).returncode == 0
+
+    def wait_until_ready(self, numbers):
+        deadline = time.monotonic() + READY_SECONDS
+        for number in numbers:
+            while not self.probe(number, "readinessProbe"):
+                if self.processes[number].poll() is not None or time.monotonic() > deadline:
+                    raise AssertionError(f"{self.name(number)} is not ready:\n{self.log(number)}")
+                time.sleep(0.1)
 
     def execute(self, number: int, *arguments) -> subprocess.CompletedProcess:
         """Runs godwit in a pod, as `kubectl exec` does."""

@@ -4,7 +4,6 @@ import concurrent.futures
 import os
 import pathlib
 import secrets
-import shutil
 import subprocess
 import sys
 import tempfile
@@ -18,48 +17,34 @@ sys.path.insert(0, str(TOP / "tests" / "clients"))
 
 from broker import program  # noqa: E402
 from certificates import CLIENT, SERVER, Authority  # noqa: E402
-from pods import Manifest, Pods  # noqa: E402
-
-READY_SECONDS = 60
-
-
-def why_not() -> str:
-    if os.geteuid() != 0:
-        return "network namespaces need root"
-    missing = [name for name in ("dnsmasq", "ip", "nsenter", "openssl") if not shutil.which(name)]
-    return f"there is no {missing[0]}" if missing else ""
+from manifest import Manifest  # noqa: E402
+from pods import READY_SECONDS, Pods, why_not  # noqa: E402
 
 
-def make_certificates(folder: pathlib.Path, names: list):
-    """Makes an authority for the cluster, and one certificate for all its nodes."""
-    folder.mkdir()
-    names = ",".join(f"DNS:{name}" for name in names)
+def make_secrets(folder: pathlib.Path) -> dict:
+    """Returns the three Secrets that the head of the manifest asks for."""
+    names = ",".join(f"DNS:godwit-{number}.godwit-nodes" for number in range(5))
     Authority(folder).issue("node", names=names, usage=f"{SERVER},{CLIENT}")
+    subprocess.run([program(), "passwd", folder / "passwords", "device", "--stdin"],
+                   input=b"secret\n", check=True, capture_output=True)
+
+    def from_files(*files):
+        return {file: (folder / file).read_text() for file in files}
+
+    return {"godwit-cluster": {"id": secrets.token_hex(16)},
+            "godwit-certificates": from_files("ca.pem", "node.pem", "node.key"),
+            "godwit-users": from_files("passwords")}
 
 
 @unittest.skipIf(why_not(), why_not())
 class StatefulSet(unittest.TestCase):
     def setUp(self):
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        manifest = Manifest(TOP / "deploy" / "kubernetes.yaml")
-        service = manifest.set["spec"]["serviceName"]
-        name = manifest.set["metadata"]["name"]
-        make_certificates(folder / "certificates", [f"{name}-{i}.{service}" for i in range(5)])
-        (folder / "users").mkdir()
-        subprocess.run([program(), "passwd", folder / "users" / "passwords", "device",
-                        "--stdin"], input=b"secret\n", check=True, capture_output=True)
-        cluster = {"godwit-cluster": {"id": secrets.token_hex(16)}}
+        manifest = Manifest((TOP / "deploy" / "kubernetes.yaml").read_text())
         # image.py runs this with the image that it has built.
         image_root = os.environ.get("GODWIT_IMAGE_ROOT", "")
-        self.pods = self.enterContext(Pods(manifest, folder, program(), cluster, image_root))
-
-    def wait_until_ready(self, numbers):
-        deadline = time.monotonic() + READY_SECONDS
-        for number in numbers:
-            while not self.pods.probe(number, "readinessProbe"):
-                self.assertIsNone(self.pods.processes[number].poll(), self.pods.log(number))
-                self.assertLess(time.monotonic(), deadline, self.pods.log(number))
-                time.sleep(0.1)
+        self.pods = self.enterContext(
+            Pods(manifest, folder, program(), make_secrets(folder), image_root))
 
     def client(self, number: int, verb: str, *options):
         return self.pods.inside(number, program(), verb, "-h", "127.0.0.1", "-u", "device", "-P",
@@ -86,7 +71,7 @@ class StatefulSet(unittest.TestCase):
         self.assertFalse(self.pods.probe(0, "readinessProbe"))
         self.pods.start(1)
         self.pods.start(2)
-        self.wait_until_ready(range(3))
+        self.pods.wait_until_ready(range(3))
         self.hears(0, 2)
 
         # One pod's machine is gone; the other pods go on.
@@ -94,7 +79,7 @@ class StatefulSet(unittest.TestCase):
         self.hears(0, 2)
         self.pods.move(1)
         self.pods.start(1)
-        self.wait_until_ready([1])
+        self.pods.wait_until_ready([1])
         self.hears(1, 0)
 
         # A rollout stops one pod after the other.
@@ -110,9 +95,9 @@ class StatefulSet(unittest.TestCase):
     def test_pods_scale_to_five_and_back(self):
         for number in range(3):
             self.pods.start(number)
-        self.wait_until_ready(range(3))
+        self.pods.wait_until_ready(range(3))
         self.pods.scale_up(5)
-        self.wait_until_ready([3, 4])
+        self.pods.wait_until_ready([3, 4])
         self.hears(4, 0)
         self.wait_for_log(4, "event=votes_moved")
 
@@ -132,7 +117,7 @@ class StatefulSet(unittest.TestCase):
         self.wait_for_log(0, f"event=cluster_waits reason=silent address={self.pods.name(2)}.")
         self.assertFalse(any(self.pods.probe(number, "readinessProbe") for number in range(3)))
         self.pods.lead_name(2, 2)
-        self.wait_until_ready(range(3))
+        self.pods.wait_until_ready(range(3))
 
         # It comes back without its volume, at a new address, and its name leads to another pod.
         self.pods.kill(2)
@@ -144,7 +129,7 @@ class StatefulSet(unittest.TestCase):
         self.assertFalse(self.pods.probe(2, "readinessProbe"))
         self.hears(0, 1)
         self.pods.lead_name(2, 2)
-        self.wait_until_ready([2])
+        self.pods.wait_until_ready([2])
         self.assertIn("event=node_admitted id=4", self.pods.log(2))
         self.pods.kill(0)
         self.hears(2, 1)

@@ -13,7 +13,7 @@ Helm's own toToml writes the number 64 of a values file as 64.0, which is no int
 */}}
 {{- define "godwit.toml" -}}
   {{- range $key, $value := last . -}}
-    {{- if not (has (kindOf $value) (list "map" "slice" "invalid")) -}}
+    {{- if not (has (kindOf $value) (list "map" "slice")) -}}
       {{- printf "%s = %s\n" $key (toRawJson $value) -}}
     {{- end -}}
   {{- end -}}

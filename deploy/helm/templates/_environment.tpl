@@ -1,7 +1,7 @@
 {{/*
-The options that have to fit the pod's ports and volumes. They are variables, because those go
-before the file and replace the variables of the image. They are the same for three to five nodes,
-so scaling restarts no pod.
+The options that have to fit the pod's ports and volumes. They are variables, which Kubernetes fills
+from Secrets and the pod's name. They are the same for three to five nodes, so scaling restarts no
+pod.
 */}}
 {{- define "godwit.environment" -}}
 - name: POD_NAME
@@ -26,7 +26,7 @@ so scaling restarts no pod.
 {{- if .tls }}
 - {name: {{ $prefix }}__CERTIFICATE_FILE, value: /tls/tls.crt}
 - {name: {{ $prefix }}__KEY_FILE, value: /tls/tls.key}
-{{- $asksClients := ne (dig "listener" .section "client_certificates" "off" $.Values.config) "off" }}
+{{- $asksClients := ne (dig "listener" .section "client_certificates" "off" ($.Values.config | default dict)) "off" }}
 {{- if and $asksClients $.Values.tls.clients.caSecretName }}
 - {name: {{ $prefix }}__CLIENT_CA_FILE, value: /client-ca/ca.crt}
 {{- end }}

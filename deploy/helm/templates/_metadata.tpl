@@ -16,7 +16,10 @@ a new chart alone restarts no pod.
       "app.kubernetes.io/instance" .root.Release.Name
       "app.kubernetes.io/component" (.component | default "broker")
       "app.kubernetes.io/part-of" "godwit" -}}
-  {{- merge $own (.labels | default dict) .root.Values.commonLabels | toYaml -}}
+  {{- if not (has .component (list "keygen" "test")) -}}
+    {{- $own = merge $own (include "godwit.selector" .root | fromYaml) -}}
+  {{- end -}}
+  {{- merge $own (.labels | default dict) (.root.Values.commonLabels | default dict) | toYaml -}}
 {{- end -}}
 
 {{/* The metadata of an object. It takes the same dict, and optionally `name` and `annotations`. */}}

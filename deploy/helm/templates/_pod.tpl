@@ -39,7 +39,7 @@ terminationMessagePolicy: FallbackToLogsOnError
       "soft" (dict "preferredDuringSchedulingIgnoredDuringExecution"
           (list (dict "weight" 100 "podAffinityTerm" $term)))
       "none" dict -}}
-  {{- $affinity := deepCopy .Values.affinity -}}
+  {{- $affinity := deepCopy (.Values.affinity | default dict) -}}
   {{- if not $affinity.podAntiAffinity -}}
     {{- $_ := set $affinity "podAntiAffinity" (get $presets .Values.podAntiAffinity) -}}
   {{- end -}}

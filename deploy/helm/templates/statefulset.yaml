@@ -1,4 +1,3 @@
-{{- $labels := merge (include "godwit.selector" . | fromYaml) .Values.podLabels }}
 {{- $annotations := dict "checksum/config" (include "godwit.configFiles" . | sha256sum) }}
 {{- if not (or .Values.metrics.serviceMonitor.enabled .Values.metrics.podMonitor.enabled) }}
   {{- $annotations = merge $annotations (dict "prometheus.io/scrape" "true" "prometheus.io/port" "9883") }}
@@ -20,8 +19,8 @@ spec:
     matchLabels: {{- include "godwit.selector" . | nindent 6 }}
   template:
     metadata:
-      labels: {{- include "godwit.labels" (dict "root" . "labels" $labels) | nindent 8 }}
-      annotations: {{- mergeOverwrite $annotations .Values.podAnnotations | toYaml | nindent 8 }}
+      labels: {{- include "godwit.labels" (dict "root" . "labels" .Values.podLabels) | nindent 8 }}
+      annotations: {{- mergeOverwrite $annotations (.Values.podAnnotations | default dict) | toYaml | nindent 8 }}
     spec:
       {{- include "godwit.commonPodFields" . | nindent 6 }}
       {{- include "godwit.placement" . | nindent 6 }}
@@ -44,15 +43,11 @@ spec:
             {{- end }}
             - {name: cluster, containerPort: 7000}
             - {name: http, containerPort: 9883}
-          startupProbe:
-            httpGet: {path: /livez, port: http}
-            {{- toYaml .Values.probes.startup | nindent 12 }}
-          livenessProbe:
-            httpGet: {path: /livez, port: http}
-            {{- toYaml .Values.probes.liveness | nindent 12 }}
-          readinessProbe:
-            httpGet: {path: /readyz, port: http}
-            {{- toYaml .Values.probes.readiness | nindent 12 }}
+          {{- range $probe, $path := dict "startup" "/livez" "liveness" "/livez" "readiness" "/readyz" }}
+          {{ $probe }}Probe:
+            httpGet: {path: {{ $path }}, port: http}
+            {{- with get $.Values.probes $probe }}{{ toYaml . | nindent 12 }}{{ end }}
+          {{- end }}
           lifecycle:
             # The Services forget the pod meanwhile. On SIGTERM the node drains, and stays a member.
             preStop:

@@ -1,11 +1,12 @@
 {{- /* Refuses values that fit the schema, but cannot work. */}}
+{{- $config := .Values.config | default dict }}
 
 {{- if not (has (int .Values.replicaCount) (list 1 3 4 5)) }}
   {{- fail (cat "replicaCount must be 3, 4 or 5, or 1 for a node alone."
       "Two nodes cannot found a cluster, and a cluster has at most five.") }}
 {{- end }}
 
-{{- $stopSeconds := add .Values.preStopSeconds (dig "drain_seconds" 10 .Values.config) }}
+{{- $stopSeconds := add .Values.preStopSeconds (dig "drain_seconds" 10 $config) }}
 {{- if le (int64 .Values.terminationGracePeriodSeconds) $stopSeconds }}
   {{- fail (cat "terminationGracePeriodSeconds must be above" $stopSeconds
       "(preStopSeconds plus config.drain_seconds), or a node is killed while it drains.") }}
@@ -26,7 +27,7 @@
   {{- fail "No client could connect: enable one of listeners." }}
 {{- end }}
 
-{{- range $section, $_ := .Values.config.listener }}
+{{- range $section, $_ := $config.listener }}
   {{- if not (has $section $sections) }}
     {{- fail (printf "config.listener.%s is for a listener that is not enabled in listeners." $section) }}
   {{- end }}
@@ -34,7 +35,7 @@
 
 {{- range include "godwit.environment" . | fromYamlArray }}
   {{- $path := trimPrefix "GODWIT_" .name | lower | splitList "__" }}
-  {{- $table := $.Values.config }}
+  {{- $table := $config }}
   {{- range initial $path }}
     {{- $table = get $table . | default dict }}
   {{- end }}
@@ -44,7 +45,7 @@
 {{- end }}
 
 {{- range $purpose, $tls := omit .Values.tls "cluster" }}
-  {{- if and $tls.certManager.enabled (not $tls.certManager.issuerRef.name) }}
+  {{- if and $tls.certManager.enabled (not ($tls.certManager.issuerRef).name) }}
     {{- fail (printf "tls.%s.certManager needs issuerRef.name." $purpose) }}
   {{- end }}
 {{- end }}
@@ -61,6 +62,6 @@
   {{- fail "Enable metrics.serviceMonitor or metrics.podMonitor: with both, everything counts twice." }}
 {{- end }}
 
-{{- if or (hasKey .Values.commonLabels "app") (hasKey .Values.podLabels "app") }}
+{{- if or (.Values.commonLabels).app (.Values.podLabels).app }}
   {{- fail "commonLabels and podLabels must not have the label app, which selects the nodes." }}
 {{- end }}

@@ -19,7 +19,7 @@
   {{- and .Values.listeners.mqtt.enabled .Values.listeners.mqtt.proxyProtocol | ternary 1884 1883 -}}
 {{- end -}}
 
-{{/* The type and the ports of a Service for clients. It takes a dict with `root` and `nodePorts`. */}}
+{{/* The type and ports of a Service for clients. It takes a dict with `root`, and maybe `nodePorts`. */}}
 {{- define "godwit.clientServiceFields" -}}
 {{- $service := .root.Values.service -}}
 {{- $isExternal := ne $service.type "ClusterIP" -}}
@@ -41,7 +41,7 @@ ports:
     port: {{ $listener.port }}
     targetPort: {{ $name }}
     appProtocol: {{ $listener.appProtocol }}
-    {{- if and $isExternal (hasKey $.nodePorts $name) }}
+    {{- if and $isExternal (hasKey ($.nodePorts | default dict) $name) }}
     nodePort: {{ get $.nodePorts $name }}
     {{- end }}
   {{- end }}

@@ -1,6 +1,6 @@
 {{- $routes := dict
     "websocket" (dict "service" (include "godwit.fullname" .) "port" "ws" "tls" "clients"
-        "path" (dig "listener" "ws" "path" "/mqtt" .Values.config))
+        "path" (dig "listener" "ws" "path" "/mqtt" (.Values.config | default dict)))
     "admin" (dict "service" (include "godwit.name" (list . "admin")) "port" "http" "tls" "admin"
         "path" "/") }}
 {{- range $name, $route := $routes }}

@@ -1,10 +1,7 @@
 # The page, the API and the metrics have a Service of their own, which no load balancer publishes.
 apiVersion: v1
 kind: Service
-{{ include "godwit.metadata" (dict "root" .
-    "name" (include "godwit.name" (list . "admin"))
-    "component" "admin"
-    "labels" (include "godwit.selector" . | fromYaml)) }}
+{{ include "godwit.metadata" (dict "root" . "name" (include "godwit.name" (list . "admin")) "component" "admin") }}
 spec:
   # A list has to be continued at the node that began it.
   sessionAffinity: ClientIP

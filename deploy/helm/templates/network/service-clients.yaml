@@ -3,5 +3,10 @@ apiVersion: v1
 kind: Service
 {{ include "godwit.metadata" (dict "root" . "annotations" .Values.service.annotations) }}
 spec:
-  selector: {{- include "godwit.selector" . | nindent 4 }}
+  selector:
+    {{- include "godwit.selector" . | nindent 4 }}
+    {{- if not (include "godwit.isCluster" .) }}
+    # Pods that `kubectl scale` adds to a node alone are other brokers, and must get no clients.
+    statefulset.kubernetes.io/pod-name: {{ include "godwit.podName" (list . 0) | quote }}
+    {{- end }}
   {{- include "godwit.clientServiceFields" (dict "root" . "nodePorts" .Values.service.nodePorts) | nindent 2 }}

@@ -8,6 +8,6 @@ kind: Service
 spec:
   selector:
     statefulset.kubernetes.io/pod-name: {{ quote $pod }}
-  {{- include "godwit.clientServiceFields" (dict "root" $ "nodePorts" dict) | nindent 2 }}
+  {{- include "godwit.clientServiceFields" (dict "root" $) | nindent 2 }}
 {{- end }}
 {{- end }}

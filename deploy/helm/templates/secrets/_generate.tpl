@@ -1,8 +1,7 @@
-{{/* The password is drawn once in a rendering, because the notes show it too. */}}
+{{/* The notes show the password too, so it is kept in the context that all templates share. */}}
 {{- define "godwit.candidatePassword" -}}
-  {{- $auth := .Values.auth -}}
-  {{- $_ := set $auth "candidatePassword" ($auth.candidatePassword | default (randAlphaNum 24)) -}}
-  {{- $auth.candidatePassword -}}
+  {{- $_ := set . "candidatePassword" (.candidatePassword | default (randAlphaNum 24)) -}}
+  {{- .candidatePassword -}}
 {{- end -}}
 
 {{/* The key `tokens` has the line that `godwit token` would write for the key `token`. */}}

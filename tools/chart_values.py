@@ -1,0 +1,117 @@
+"""Reads the chart's values.yaml, and describes it as a JSON schema and as a table.
+
+A key with a comment above it is a value, and one without is a group of values. A line
+`# @schema` in the comment has keywords of JSON Schema, the name of one of the SHAPES, or `options`.
+"""
+
+import dataclasses
+import functools
+import json
+import operator
+import re
+from typing import Any
+
+import yaml  # type: ignore[import]
+
+from source_tree import TOP
+
+Schema = dict[str, Any]
+
+
+def closed(properties: Schema) -> Schema:
+    return {"type": "object", "additionalProperties": False, "properties": properties}
+
+
+STRING = {"type": "string"}
+INTEGER = {"type": "integer"}
+QUANTITIES = {"type": "object", "additionalProperties": {"type": ["string", "number"]}}
+SHAPES: dict[str, Schema] = {
+    "issuer": closed(dict.fromkeys(["group", "kind", "name"], STRING)),
+    "port": {"minimum": 1, "maximum": 65535},
+    "probe": closed(dict.fromkeys(["initialDelaySeconds", "periodSeconds", "timeoutSeconds",
+                                   "successThreshold", "failureThreshold"], INTEGER)),
+    "resources": closed({"requests": QUANTITIES, "limits": QUANTITIES}),
+    "strings": {"items": STRING},
+    "texts": {"additionalProperties": STRING},
+}
+VALUE_TYPES: dict[type, Schema] = {
+    bool: {"type": "boolean"}, int: INTEGER, str: STRING, dict: {"type": "object"},
+    list: {"type": "array", "items": {"type": "object"}},
+}
+OPTION_TYPES: dict[str, Schema] = {
+    "boolean": {"type": "boolean"}, "integer": INTEGER, "seconds": INTEGER,
+    "bytes": {"type": ["integer", "string"]},
+}
+
+
+@dataclasses.dataclass(frozen=True)
+class Value:
+    path: list[str]
+    default: Any
+    meaning: str
+    constraint: str
+
+    def schema(self) -> Schema:
+        if self.constraint == "options":
+            further = options_schema()
+        else:
+            further = SHAPES.get(self.constraint) or yaml.safe_load(self.constraint or "{}")
+        return {"description": self.meaning} | VALUE_TYPES[type(self.default)] | further
+
+
+def parse(text: str) -> list[Value]:
+    defaults = yaml.safe_load(text)
+    values = []
+    path: list[str] = []
+    for comment, indent, key in re.findall(r"(?m)^((?: *# .*\n)*)( *)(\w+):", text):
+        path = [*path[:len(indent) // 2], key]
+        if comment:
+            meaning, _, constraint = " ".join(re.findall("# (.*)", comment)).partition(" @schema ")
+            default = functools.reduce(operator.getitem, path, defaults)
+            values.append(Value(path, default, meaning, constraint))
+    return values
+
+
+def group_at(top: Schema, path: list[str]) -> Schema:
+    """Returns the schema of a group, and makes it if it is missing."""
+    for key in path:
+        top = top["properties"].setdefault(key, closed({}))
+    return top
+
+
+def options_schema() -> Schema:
+    """Returns the names and types of the broker's options. The broker checks their bounds."""
+    top = section = closed({})
+    reference = (TOP / "docs" / "operations" / "configuration.md").read_text()
+    for line in reference.partition("\n## Top\n")[2].splitlines():
+        if heading := re.match(r"## `\[(.+)\]`", line):
+            section = group_at(top, heading[1].split("."))
+        elif row := re.match(r"\| `(\w+)`[^|]*\| (\w+)", line):
+            section["properties"][row[1]] = OPTION_TYPES.get(row[2], STRING)
+    # The chart has one listener of each kind, so this is the only section that may repeat.
+    tls = group_at(top, ["tls"])["properties"]
+    tls["certificate"] = {"type": "array", "items": tls["certificate"]}
+    return top
+
+
+def schema(values: list[Value]) -> Schema:
+    # A parent chart passes `global`, and by convention switches a dependency with `enabled`.
+    top = closed({"global": {"type": "object"}, "enabled": {"type": "boolean"}})
+    for value in values:
+        group_at(top, value.path[:-1])["properties"][value.path[-1]] = value.schema()
+        # Helm deletes a key that is set to null. The templates take a missing list or map as
+        # empty, but need every scalar and every group.
+        needed = value.path[:-1] if isinstance(value.default, (dict, list)) else value.path
+        for depth, key in enumerate(needed):
+            group = group_at(top, needed[:depth])
+            group["required"] = sorted({*group.get("required", []), key})
+    return {"$schema": "http://json-schema.org/draft-07/schema#"} | top
+
+
+def table(values: list[Value]) -> str:
+    rows = ["| Value | Default | Meaning |", "|---|---|---|"]
+    for value in values:
+        choices = ", ".join(f"`{choice}`" for choice in value.schema().get("enum", []))
+        meaning = f"{value.meaning} One of {choices}." if choices else value.meaning
+        rows.append(f"| `{'.'.join(value.path)}` | `{json.dumps(value.default)}` | {meaning} |")
+    return "\n".join(rows) + "\n"
