@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Makes the files of a release in build/dist: packages, source, image, notes and checksums."""
+"""Makes the files of a release in build/dist: packages, source, image, chart, notes, checksums."""
 
 import argparse
 import hashlib
@@ -12,6 +12,7 @@ import sys
 import tempfile
 
 import changelog
+import conda_tools
 import deb
 import image_builder
 import source_tree
@@ -41,8 +42,12 @@ def check(with_image: bool) -> None:
         raise Refusal("the image needs docker, podman or root; pass --no-image to leave it out")
 
 
+def image_tag(version: str) -> str:
+    return version.replace("~", "-")
+
+
 def make_image(version: str) -> pathlib.Path:
-    builder = image_builder.choose("godwit:" + version.replace("~", "-"))
+    builder = image_builder.choose(f"godwit:{image_tag(version)}")
     with tempfile.TemporaryDirectory(dir=image_builder.PLACE) as context:
         image_builder.context_of_program(PROGRAM, pathlib.Path(context))
         builder.build(pathlib.Path(context), image_builder.host_release())
@@ -50,6 +55,14 @@ def make_image(version: str) -> pathlib.Path:
     builder.save(archive)
     subprocess.run(["gzip", "--no-name", archive], check=True)
     return archive.with_suffix(".tar.gz")
+
+
+def make_chart(helm: pathlib.Path, version: str, folder: pathlib.Path) -> pathlib.Path:
+    """Packs the Helm chart, which then names the image of the same version."""
+    tag = image_tag(version)
+    subprocess.run([helm, "package", TOP / "deploy" / "helm", "--version", tag, "--app-version", tag,
+                    "--destination", folder], check=True, stdout=subprocess.DEVNULL)
+    return (folder / f"godwit-{tag}.tgz").rename(folder / f"godwit-chart-{version}.tgz")
 
 
 def notes(version: str, section: changelog.Section, commands: list[str]) -> str:
@@ -81,6 +94,11 @@ def make(with_image: bool) -> None:
     git("archive", f"--prefix=godwit-{version}/", f"--output={OUTPUT}/godwit-{version}.tar.gz", "HEAD")
     if with_image:
         commands.append(f"docker load --input {make_image(version).name}    # or the image")
+    if helm := conda_tools.find("helm"):
+        chart = make_chart(helm, version, OUTPUT)
+        commands.append(f"helm install godwit ./{chart.name}    # or the image on Kubernetes")
+    else:
+        print("release: the chart is left out, because there is no helm", file=sys.stderr)
     (OUTPUT / "NOTES.md").write_text(notes(version, section, commands), encoding="utf-8")
     write_checksums(OUTPUT)
     for path in sorted(OUTPUT.iterdir()):
