@@ -1,0 +1,118 @@
+"""As much of an API server as a dry run of Helm and the chart's Job need, on a loopback port."""
+
+import http.server
+import json
+import pathlib
+import ssl
+import threading
+
+import conda_tools
+import helm
+from certificates import Authority
+from chart import CHART
+from manifest import Manifest
+
+TOKEN = "a-token"
+RESOURCES = {
+    "v1": {"configmaps": "ConfigMap", "secrets": "Secret", "serviceaccounts": "ServiceAccount",
+           "services": "Service"},
+    "apps/v1": {"statefulsets": "StatefulSet"},
+    "networking.k8s.io/v1": {"networkpolicies": "NetworkPolicy"},
+    "policy/v1": {"poddisruptionbudgets": "PodDisruptionBudget"},
+}
+SECRETS = "/api/v1/namespaces/mq/secrets"
+SETS = "/apis/apps/v1/namespaces/mq/statefulsets"
+
+
+def discovery() -> dict:
+    """Returns the answers, by path, from which a client learns what there is."""
+    groups = [{"name": name.split("/")[0], "versions": [{"groupVersion": name, "version": "v1"}]}
+              for name in RESOURCES if name != "v1"]
+    answers = {"/version": {"gitVersion": f"v{conda_tools.KUBERNETES}"},
+               "/api": {"versions": ["v1"]}, "/apis": {"groups": groups},
+               SETS: {"apiVersion": "apps/v1", "kind": "StatefulSetList", "items": []}}
+    for version, kinds in RESOURCES.items():
+        answers["/api/v1" if version == "v1" else f"/apis/{version}"] = {
+            "groupVersion": version,
+            "resources": [{"name": name, "kind": kind, "namespaced": True}
+                          for name, kind in kinds.items()]}
+    return answers
+
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    disable_nagle_algorithm = True
+
+    def do_GET(self):
+        found = self.server.find(self.path.partition("?")[0])
+        self._answer(200 if found else 404, found)
+
+    def do_POST(self):
+        secret = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        name = secret["metadata"]["name"]
+        if (self.path, self.headers["Authorization"]) != (SECRETS, f"Bearer {TOKEN}"):
+            self._answer(403, {"message": "forbidden"})
+        elif name in self.server.secrets:
+            self._answer(409, {})
+        else:
+            self.server.secrets[name] = secret["stringData"]
+            self._answer(201, secret)
+
+    def _answer(self, status: int, body):
+        text = json.dumps(body).encode()
+        self.send_response(status)
+        self.send_header("Content-Type", "application/json")
+        self.send_header("Content-Length", str(len(text)))
+        self.end_headers()
+        self.wfile.write(text)
+
+    def log_message(self, *_):
+        pass
+
+
+class ApiStandIn(http.server.ThreadingHTTPServer):
+    """It has `secrets`, and may have a StatefulSet. `folder` becomes that of a service account."""
+
+    def __init__(self, folder: pathlib.Path):
+        super().__init__(("127.0.0.1", 0), Handler)
+        self.secrets = {}
+        self._answers = discovery()
+        own = Authority(folder).issue("api")
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.load_cert_chain(own.certificate, own.key)
+        self.socket = context.wrap_socket(self.socket, server_side=True)
+        (folder / "ca.crt").symlink_to("ca.pem")
+        (folder / "token").write_text(TOKEN)
+        cluster = {"server": f"https://127.0.0.1:{self.server_port}",
+                   "certificate-authority": "ca.crt"}
+        self._kubeconfig = folder / "kubeconfig"
+        self._kubeconfig.write_text(json.dumps({
+            "clusters": [{"name": "test", "cluster": cluster}],
+            "users": [{"name": "test", "user": {"token": TOKEN}}],
+            "contexts": [{"name": "test", "context": {"cluster": "test", "user": "test"}}],
+            "current-context": "test"}))
+        threading.Thread(target=self.serve_forever, args=(0.01,)).start()
+
+    def __exit__(self, *_):
+        self.shutdown()
+        self.server_close()
+
+    def find(self, path: str):
+        secret = self.secrets.get(path.removeprefix(f"{SECRETS}/"))
+        if secret is not None:
+            return {"apiVersion": "v1", "kind": "Secret", "data": dict.fromkeys(secret, "")}
+        return self._answers.get(path)
+
+    def hold(self, manifest: Manifest):
+        """Pretends that the release `godwit` is installed."""
+        self.secrets |= helm.generated_secrets(manifest)
+        manifest.set["metadata"]["annotations"] = {"meta.helm.sh/release-name": "godwit",
+                                                   "meta.helm.sh/release-namespace": "mq"}
+        self._answers[f"{SETS}/godwit"] = manifest.set
+
+    def dry_run(self, values="", side="server") -> tuple[Manifest, str]:
+        """Returns the objects and the notes that Helm would make of what is here."""
+        release = json.loads(helm.run(
+            "install", "godwit", CHART, f"--dry-run={side}", "--disable-openapi-validation",
+            "--output=json", values=values, kubeconfig=self._kubeconfig))
+        texts = [part["manifest"] for part in (release, *release["hooks"])]
+        return Manifest("\n---\n".join(texts)), release["info"]["notes"]

@@ -1,0 +1,206 @@
+"""The rendered chart is valid and stable, and wrong values are refused."""
+
+import copy
+import json
+import pathlib
+import re
+import sys
+import tempfile
+import tomllib
+import unittest
+
+import yaml
+
+HERE = pathlib.Path(__file__).resolve().parent
+TOP = HERE.parent.parent
+sys.path[:0] = [str(HERE), str(TOP / "tools")]
+
+import api_types  # noqa: E402
+import chart  # noqa: E402
+import chart_values  # noqa: E402
+import helm  # noqa: E402
+import release  # noqa: E402
+from manifest import Manifest  # noqa: E402
+
+EVERY_VALUE = (HERE / "every_value.yaml").read_text()
+PRODUCTION = (chart.CHART / "examples" / "production.yaml").read_text()
+ODD_NAMES = ("n", "on", "1e3", "a.b", "a-b", "x" * 53, "x" * 52 + "y")
+
+
+def below(tree, key: str):
+    """Yields every value of that key, at any depth."""
+    if isinstance(tree, dict):
+        if key in tree:
+            yield tree[key]
+        tree = list(tree.values())
+    if isinstance(tree, list):
+        for branch in tree:
+            yield from below(branch, key)
+
+
+class Types(unittest.TestCase):
+    # Each of these fields gets an `x` at its end.
+    MISSPELT = {"StatefulSet": "livenessProbe", "Certificate": "rotationPolicy",
+                "PodMonitor": "targetLabel", "PrometheusRule": "for"}
+
+    @classmethod
+    def setUpClass(cls):
+        every = helm.render(EVERY_VALUE)
+        manifests = {"default": helm.render(), "every": every,
+                     "alone": helm.render("{replicaCount: 1, fullnameOverride: 'no'}"),
+                     "plain": Manifest((TOP / "deploy" / "kubernetes.yaml").read_text())}
+        for example in (chart.CHART / "examples").iterdir():
+            manifests[example.stem] = helm.render(example.read_text())
+        lists = {name: manifest.documents for name, manifest in manifests.items()}
+        cls.valid = list(lists)
+        for kind, field in cls.MISSPELT.items():
+            text = json.dumps(every.find(kind)).replace(f'"{field}"', f'"{field}x"')
+            lists[kind] = [json.loads(text)]
+        lists["mistyped"] = [copy.deepcopy(every.set)]
+        lists["mistyped"][0]["spec"]["replicas"] = "3"
+        cls.faults = api_types.faults(lists)
+
+    def test_all_objects_fit_their_types(self):
+        for name in self.valid:
+            with self.subTest(name):
+                self.assertFalse(self.faults[name])
+
+    def test_a_misspelt_field_and_a_wrong_type_are_found(self):
+        for kind, field in self.MISSPELT.items():
+            self.assertIn(f"""'"{field}x"' does not exist""", self.faults[kind])
+        self.assertIn("'string' is not assignable to type 'number'", self.faults["mistyped"])
+
+
+class Rendering(unittest.TestCase):
+    def test_the_derived_files_are_current(self):
+        for path, text in chart.derived_files(helm.program()):
+            self.assertTrue(path.read_text() == text, f"{path} is stale: run tools/chart.py")
+
+    def test_helm_lint_finds_nothing(self):
+        helm.run("lint", "--strict", chart.CHART, values=EVERY_VALUE)
+
+    def test_only_the_candidates_differ_between_two_renderings(self):
+        pairs = zip(helm.render().documents, helm.render().documents, strict=True)
+        (different,) = [first for first, second in pairs if first != second]
+        self.assertEqual(different["kind"], "Secret")
+        self.assertIn("helm.sh/hook", different["metadata"]["annotations"])
+
+    def test_an_option_restarts_the_pods_and_scaling_does_not(self):
+        three, four, five, changed = (helm.render(values).set["spec"]["template"] for values in (
+            "", "replicaCount: 4", "replicaCount: 5", "config: {io_threads: 2}"))
+        self.assertEqual([four, five], [three, three])
+        self.assertNotEqual(changed, three)
+
+    def test_options_keep_their_types_and_characters(self):
+        config = {"sys_interval_seconds": 0, "access": {"allow_anonymous": False},
+                  "limits": {"queue_bytes_max": "1 GiB", "retained_bytes_max": 2**40},
+                  "mqtt": {"response_information": 'a "b" \\ <ü>\n[log] {{ . }} %c'},
+                  "tls": {"certificate": [{"key_file": "a"}, {"key_file": "b"}],
+                          "session_tickets": True}}
+        text = helm.render(json.dumps({"config": config})).files("config", {})["godwit.toml"]
+        self.assertEqual(json.dumps(tomllib.loads(text), sort_keys=True),
+                         json.dumps(config, sort_keys=True))
+
+    def test_every_list_and_map_may_be_null(self):
+        nulls = [f"--set={'.'.join(value.path)}=null"
+                 for value in chart_values.parse((chart.CHART / "values.yaml").read_text())
+                 if isinstance(value.default, (dict, list)) and "issuerRef" not in value.path]
+        helm.run("template", chart.CHART, *nulls, values=EVERY_VALUE)
+
+    def test_odd_release_names_give_valid_and_distinct_names(self):
+        names = []
+        for name in ODD_NAMES:
+            manifest = helm.render("service: {perPod: {enabled: true}}", name)
+            self.assertEqual(set(below(manifest.documents, "app.kubernetes.io/instance")), {name})
+            self.assertLessEqual(len(manifest.set["metadata"]["name"]), 52)
+            names += {one["metadata"]["name"] for one in manifest.documents}
+        self.assertEqual(len(names), len(set(names)))
+        for name in names:
+            self.assertRegex(name, "^[a-z][-a-z0-9]{0,61}[a-z0-9]$")
+
+    def test_names_that_only_go_reads_as_other_types_are_quoted(self):
+        for name in ("n", "1e3"):
+            text = helm.run("template", name, chart.CHART, values="fullnameOverride: 'y'")
+            self.assertEqual(re.findall(rf"(?m).*[:-] (?:{name}|y)(?:$|[,}}])", text), [])
+
+    def test_two_releases_select_nothing_of_each_other(self):
+        for values in (EVERY_VALUE, PRODUCTION):
+            one, other = helm.render(values), helm.render(values, "godwit-b")
+            selectors = [*below(one.documents, "matchLabels"), *below(one.all("Service"), "selector")]
+            for labels in below(other.documents, "labels"):
+                self.assertEqual([each for each in selectors if each.items() <= labels.items()], [])
+
+    def test_the_pods_of_hooks_are_not_taken_for_nodes(self):
+        manifest = helm.render()
+        for pod in (manifest.find("Pod"), manifest.find("Job")["spec"]["template"]):
+            self.assertNotIn("app", pod["metadata"]["labels"])
+
+    def test_the_manifest_keeps_what_cannot_change_since_the_first_release(self):
+        manifest = Manifest((TOP / "deploy" / "kubernetes.yaml").read_text())
+        mutable = ("replicas", "template", "persistentVolumeClaimRetentionPolicy")
+        claim = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "20Gi"}}}
+        self.assertEqual(
+            {key: value for key, value in manifest.set["spec"].items() if key not in mutable},
+            {"serviceName": "godwit-nodes", "podManagementPolicy": "Parallel",
+             "selector": {"matchLabels": {"app": "godwit"}},
+             "volumeClaimTemplates": [{"metadata": {"name": "data"}, "spec": claim}]})
+        variables = manifest.environment("godwit-0", {"godwit-cluster": {"id": ""}})
+        self.assertEqual(variables["GODWIT_STORAGE__DIRECTORY"], "/data/node")
+        self.assertEqual(variables["GODWIT_CLUSTER__MEMBERS"].split(),
+                         [f"godwit-{number}.godwit-nodes:7000" for number in range(3)])
+
+    def test_the_packed_chart_has_the_dashboards_the_alerts_and_its_version(self):
+        with tempfile.TemporaryDirectory() as folder:
+            packed = release.make_chart(helm.program(), "1.2.3~4", pathlib.Path(folder))
+            manifest = helm.render(PRODUCTION, chart=packed)
+        self.assertEqual(manifest.container["image"], "godwit:1.2.3-4")
+        self.assertEqual(manifest.find("PrometheusRule")["spec"],
+                         yaml.safe_load((TOP / "deploy/prometheus/alerts.yaml").read_text()))
+        dashboards = manifest.find("ConfigMap", "godwit-dashboards")
+        self.assertEqual({name: json.loads(text) for name, text in dashboards["data"].items()},
+                         {path.name: json.loads(path.read_text())
+                          for path in TOP.glob("deploy/grafana/*.json")})
+        # `kubectl apply` copies an object into an annotation, which has this limit.
+        self.assertLess(len(json.dumps(dashboards)), 256 * 1024)
+
+
+class WrongValues(unittest.TestCase):
+    def assert_refused(self, cases: dict):
+        for values, words in cases.items():
+            with self.subTest(values), self.assertRaisesRegex(helm.Refused, words):
+                helm.render(values)
+
+    def test_wrong_types_and_unknown_keys_are_named(self):
+        self.assert_refused({
+            "replicaCount: three": "replicaCount.*string",
+            "replicas: 3": "replicas.*not allowed",
+            "image: {tag: 1.10}": "tag.*number",
+            "image: {repository: null}": "image.*repository",
+            "auth:": "missing property 'auth'|auth is required",
+            "service: {type: Public}": "type.*must be one of",
+            "resources: {limit: {memory: 1Gi}}": "limit.*not allowed",
+            "podLabels: {billed: yes}": "billed.*boolean",
+            "fullnameOverride: My_Broker": "fullnameOverride.*pattern",
+            "config: {storage: {shard: 8}}": "shard.*not allowed",
+            "config: {log: {level: off}}": "level.*boolean"})
+
+    def test_what_cannot_work_is_explained(self):
+        self.assert_refused({
+            "replicaCount: 0": "must be 3, 4 or 5",
+            "replicaCount: 2": "Two nodes cannot found",
+            "replicaCount: 6": "at most five",
+            "config: {drain_seconds: 60}": "must be above 65",
+            "config: {storage: {directory: /a}}": "storage.directory would have no effect",
+            "config: {listener: {ws: {path: /}}}": "not enabled",
+            "listeners: {mqtt: {enabled: false}}": "No client could connect",
+            "listeners: {wss: {enabled: true}}": "needs tls.clients",
+            "listeners: {ws: {enabled: true, port: 1883}}": "another listener",
+            "tls: {clients: {certManager: {enabled: true}}}": "needs issuerRef",
+            "tls: {admin: {secretName: a}}": "needs ingress.admin",
+            "ingress: {websocket: {host: a}}": "needs listeners.ws",
+            "metrics: {podMonitor: {enabled: true}, serviceMonitor: {enabled: true}}": "twice",
+            "commonLabels: {app: a}": "selects the nodes"})
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,96 @@
+"""What the chart does depends on what Kubernetes already has."""
+
+import os
+import pathlib
+import re
+import subprocess
+import sys
+import tempfile
+import unittest
+
+HERE = pathlib.Path(__file__).resolve().parent
+TOP = HERE.parent.parent
+sys.path[:0] = [str(HERE), str(TOP / "tools"), str(TOP / "tests" / "clients")]
+
+import helm  # noqa: E402
+from api_stand_in import ApiStandIn  # noqa: E402
+
+
+class Installation(unittest.TestCase):
+    def setUp(self):
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.api = self.enterContext(ApiStandIn(self.folder))
+
+    def run_job(self, manifest) -> subprocess.CompletedProcess:
+        candidates = tempfile.mkdtemp(dir=self.folder)
+        for name, text in helm.candidates(manifest).items():
+            pathlib.Path(candidates, name).write_bytes(text)
+        (container,) = manifest.find("Job")["spec"]["template"]["spec"]["containers"]
+        variables = {one["name"]: one["value"] for one in container["env"]} | {
+            "PATH": os.environ["PATH"], "ACCOUNT": self.folder, "CANDIDATES": candidates,
+            "KUBERNETES_SERVICE_HOST": "127.0.0.1",
+            "KUBERNETES_SERVICE_PORT": str(self.api.server_port)}
+        return subprocess.run(container["command"], env=variables, capture_output=True, text=True,
+                              check=False)
+
+    def assert_refused(self, values: str, words: str):
+        with self.assertRaisesRegex(helm.Refused, words):
+            self.api.dry_run(values)
+
+    def test_the_job_keeps_the_secrets_of_the_first_rendering(self):
+        first = helm.render()
+        for manifest, outcome in ((first, "is created"), (helm.render(), "exists, and is kept")):
+            done = self.run_job(manifest)
+            self.assertEqual((done.returncode, done.stderr), (0, ""))
+            self.assertRegex(done.stdout, rf"^(The Secret \S+ {outcome}\.\n){{3}}$")
+            self.assertEqual(self.api.secrets, helm.generated_secrets(first))
+
+    def test_the_job_fails_with_the_answer_if_it_is_refused(self):
+        (self.folder / "token").write_text("expired")
+        done = self.run_job(helm.render())
+        self.assertEqual(done.returncode, 1)
+        self.assertIn("forbidden", done.stderr)
+
+    def test_a_password_is_shown_only_when_it_comes_into_force(self):
+        manifest, notes = self.api.dry_run()
+        self.run_job(manifest)
+        self.assertIn(f"Password: {self.api.secrets['godwit-credentials']['password']}\n", notes)
+        manifest, notes = self.api.dry_run()
+        self.assertNotIn("Password:", notes)
+        self.assertEqual(manifest.all("Job"), [])
+        self.assertNotIn("Password:", self.api.dry_run(side="client")[1])
+
+    def test_a_secret_must_exist_and_have_its_key(self):
+        values = "auth: {existingSecret: users}\n"
+        self.assert_refused(values, "The Secret users is missing")
+        self.api.dry_run(values + "checkSecrets: false")
+        self.api.secrets["users"] = {"password": ""}
+        self.assert_refused(values, "The Secret users lacks the key passwords")
+        self.api.secrets["users"] = {"passwords": ""}
+        self.api.dry_run(values)
+
+    def test_scaling_down_names_the_members_to_remove(self):
+        self.api.hold(helm.render("{replicaCount: 5, ordinals: {start: 7}}"))
+        notes = self.api.dry_run("ordinals: {start: 7}")[1]
+        self.assertEqual(re.findall("cluster remove (.*)", notes), ["godwit-11", "godwit-10"])
+        self.assertEqual(notes.count("\n  kubectl "), 3)
+
+    def test_upgrades_that_would_stop_a_cluster_are_refused(self):
+        self.api.hold(helm.render())
+        self.assert_refused("ordinals: {start: 1}", "must stay 0")
+        self.assert_refused("replicaCount: 1", "cluster remove --to-one")
+        self.api.dry_run("{replicaCount: 1, cluster: {othersRemoved: true}}")
+        del self.api.secrets["godwit-certificates"]
+        self.assert_refused("", "would not trust a new one")
+
+    def test_a_node_alone_grows_with_the_id_of_its_store(self):
+        self.api.hold(helm.render("replicaCount: 1"))
+        self.assert_refused("", "create secret generic godwit-cluster .*/data/node/FORMAT")
+        self.api.secrets["godwit-cluster"] = {"id": ""}
+        manifest, notes = self.api.dry_run()
+        self.assertEqual(list(helm.candidates(manifest)), ["godwit-certificates"])
+        self.assertIn("delete pod godwit-0", notes)
+
+
+if __name__ == "__main__":
+    unittest.main()
