@@ -80,7 +80,8 @@ class Prometheus:
             with error:
                 raise AssertionError(f"{parameters}: {error.read().decode()}") from None
 
-    def ask(self, expression):
-        """Returns (labels, value) of each series that has a number now."""
-        found = [(one["metric"], float(one["value"][1])) for one in self.get("query", query=expression)["result"]]
+    def ask(self, expression, at=""):
+        """Returns (labels, value) of each series that has a number now, or had one `at` that time."""
+        series = self.get("query", query=expression, time=at)["result"]
+        found = [(one["metric"], float(one["value"][1])) for one in series]
         return [(labels, value) for labels, value in found if math.isfinite(value)]

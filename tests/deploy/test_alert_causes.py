@@ -60,7 +60,6 @@ class Causes(WatchedCluster):
     def start_well(self):
         self.start_under_load()
         self.expect_silence()
-        self.assertIsNone(self.load.poll())
         self._well_at = time.monotonic()
 
     def expect_silence(self):
@@ -70,15 +69,17 @@ class Causes(WatchedCluster):
         for name in TILES.keys() - TILES_OF_THE_MACHINE:
             self.until(lambda: self.color_of(TILES[name]) in ("green", "text"), f"{name} to be well")
 
-    def has_fired(self, name, node=None):
+    def last_firing(self, name, node=None):
+        """Returns when the alert has last fired, or None if it has not since the nodes were well."""
         instance = ', instance="$node"' if node else ""
         seconds = math.ceil(time.monotonic() - self._well_at)
-        return self.ask(f'last_over_time(ALERTS{{alertname="{name}", alertstate="firing", job="$job"{instance}}}'
-                        f'[{seconds}s])', node)
+        query = f'ALERTS{{alertname="{name}", alertstate="firing", job="$job"{instance}}}[{seconds}s]'
+        series = self.prometheus.get("query", query=self.filled_in(query, node))["result"]
+        return max((one["values"][-1][0] for one in series), default=None)
 
     def expect_alert(self, name, node=None, meanwhile=lambda: None):
         """Waits until the alert has fired, for `node` if it is about one. `meanwhile` keeps up the cause."""
-        self.until(lambda: self.has_fired(name, node), name, meanwhile)
+        self._fired_at = self.until(lambda: self.last_firing(name, node), name, meanwhile)
         for alert in self.prometheus.get("alerts")["alerts"]:
             self.assertNotRegex(alert["annotations"]["summary"], "<error|<no value>")
 
@@ -86,7 +87,9 @@ class Causes(WatchedCluster):
         self.until(lambda: not self.ask(f'ALERTS{{alertname=~"{"|".join(names)}", job="$job"}}'), f"the end of {names}")
 
     def expect_warning(self, name, node=None):
-        self.until(lambda: self.color_of(TILES[name], node) in ("orange", "red"), f"{name} to warn")
+        """A cause may have passed by now, so it is enough that the tile warned when the last alert fired."""
+        self.until(lambda: any(self.color_of(TILES[name], node, at) in ("orange", "red") for at in ("", self._fired_at)),
+                   f"{name} to warn")
 
     def test_a_node_alone_is_well_too(self):
         del self.nodes[1:]
@@ -178,7 +181,7 @@ class Causes(WatchedCluster):
         for node in self.nodes:
             self.configure(node, {"limits.queue_messages_max": 1000})
         self.start_well()
-        self.subscriber.kill()
+        self.subscriber.stop()
 
         self.client(third).connect("only", keep_alive=0)
         self.expect_alert("GodwitClientsTurnedAway", third, meanwhile=lambda: RawClient(third.ports.mqtt).cut())
@@ -199,19 +202,19 @@ class Causes(WatchedCluster):
         third.command = [*ON_A_SMALL_DISK, str(third.folder), *third.command]
         self.start_well()
         disk = pathlib.Path(f"/proc/{third.process.pid}/root{third.folder}")
+        filler = self.enterContext(open(disk / "filler", "wb"))
 
         def leave_free(mebibytes):
-            with open(disk / f"filler-{mebibytes}", "wb") as filler:
-                os.posix_fallocate(filler.fileno(), 0, shutil.disk_usage(disk).free - mebibytes * MEBIBYTE)
+            """The store takes and frees room meanwhile."""
+            size = os.fstat(filler.fileno()).st_size + shutil.disk_usage(disk).free - mebibytes * MEBIBYTE
+            filler.truncate(size)
+            os.posix_fallocate(filler.fileno(), 0, size)
 
-        leave_free(31)
-        self.expect_alert("GodwitStoreFillsUp", third)
-        leave_free(15)
-        self.expect_alert("GodwitStoreSpaceLow", third)
+        self.expect_alert("GodwitStoreFillsUp", third, meanwhile=lambda: leave_free(28))
+        self.expect_alert("GodwitStoreSpaceLow", third, meanwhile=lambda: leave_free(14))
         self.expect_warning("godwit-storage: Full disks")
         self.expect_warning("godwit-storage: Room lasts")
-        for filler in disk.glob("filler-*"):
-            filler.unlink()
+        filler.truncate(0)
         self.expect_end("GodwitStoreFillsUp", "GodwitStoreSpaceLow")
 
     def test_disks_that_stall(self):
@@ -238,6 +241,7 @@ class Causes(WatchedCluster):
         for node in restored:
             with frozen(node):
                 copies.append(copy_folder(node, node.folder.with_suffix(".copy")))
+        self.wait_until_whole(*self.nodes)
         # The shards accept publishes of the witness that the copies lack, and it notes how far they are.
         Data(self, witness)
         committed = sum(node.metric("godwit_commit_entries_total") for node in restored)

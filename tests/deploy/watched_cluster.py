@@ -46,6 +46,28 @@ def certified(authority, name, days=(-1, 365)):
             "cluster.certificate_file": issued.certificate}
 
 
+class SteadyClient:
+    """A client program at a node. It may end when it is refused or cut off, as on a machine that stalls."""
+
+    def __init__(self, node, command, *flags):
+        self._words = [program(), command, "-h", HOST, "-p", str(node.ports.mqtt), *flags]
+        self._is_wanted = True
+        self._start()
+
+    def _start(self):
+        self._process = subprocess.Popen(self._words, env=environment(),
+                                         stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+
+    def keep_up(self):
+        if self._is_wanted and self._process.poll() is not None:
+            self._start()
+
+    def stop(self):
+        self._is_wanted = False
+        self._process.kill()
+        self._process.wait()
+
+
 @unittest.skipIf(shutil.which("prometheus") is None, "there is no prometheus")
 class WatchedCluster(MembersTest):
     """Each test has three nodes of its own, which are one job of a Prometheus that all tests share."""
@@ -63,6 +85,7 @@ class WatchedCluster(MembersTest):
         """Makes the nodes. A test may change their commands before it calls `start_under_load`."""
         super().setUp()
         self.job = self._testMethodName
+        self._programs = []
         self.folder = self.new_folder()
         self.nodes = LocalCluster(program(), self.folder, self._ports[self.job], SMALL).nodes
         for node in self.nodes:
@@ -91,18 +114,17 @@ class WatchedCluster(MembersTest):
         self.wait_until_whole(*self.nodes)
         self.until(self.prometheus.is_ready, "Prometheus to start")
         self.subscriber = self.launch(second, "sub", "--id", "archive", "--keep-session", "-q", "1", "-t", "bench/#")
-        self.load = self.launch(first, "bench", *LOAD)
+        self.launch(first, "bench", *LOAD)
         self.until(lambda: self.ask('sum(godwit_ready{job="$job"}) == 3 and on () '
                                     'rate(godwit_publish_sent_total{instance="$node", qos="1"}[1m]) > 0', second),
                    "scrapes under load")
 
     def launch(self, node, command, *flags):
         """Runs a client program at the node until the end of the test."""
-        process = subprocess.Popen([program(), command, "-h", HOST, "-p", str(node.ports.mqtt), *flags],
-                                   env=environment(), stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-        self.addCleanup(process.wait)
-        self.addCleanup(process.kill)
-        return process
+        client = SteadyClient(node, command, *flags)
+        self._programs.append(client)
+        self.addCleanup(client.stop)
+        return client
 
     def client(self, node):
         return self.enterContext(RawClient(node.ports.mqtt))
@@ -113,13 +135,13 @@ class WatchedCluster(MembersTest):
                   "node": instance_of(node or self.nodes[0]), "__rate_interval": "1m"}
         return shortened(re.sub(r"\$(\w+)", lambda found: values[found[1]], expression))
 
-    def ask(self, expression, node=None):
-        return self.prometheus.ask(self.filled_in(expression, node))
+    def ask(self, expression, node=None, at=""):
+        return self.prometheus.ask(self.filled_in(expression, node), at)
 
-    def color_of(self, tile, node=None):
-        """Returns the color that Grafana gives to a tile now."""
+    def color_of(self, tile, node=None, at=""):
+        """Returns the color that Grafana gives to a tile now, or gave it `at` that time."""
         defaults = tile["fieldConfig"]["defaults"]
-        answer = self.ask(tile["targets"][0]["expr"], node)
+        answer = self.ask(tile["targets"][0]["expr"], node, at)
         self.assertLess(len(answer), 2, tile["title"])
         if not answer:
             return defaults["mappings"][0]["options"]["result"]["color"]
@@ -129,11 +151,14 @@ class WatchedCluster(MembersTest):
     def until(self, condition, what, meanwhile=lambda: None):
         """Waits for a condition, and calls `meanwhile` after each look. Queries take work, so looks are rare."""
         deadline = time.monotonic() + WAIT_SECONDS
-        while not condition():
+        while not (value := condition()):
             if time.monotonic() > deadline:
                 found = self.ask('ALERTS{job="$job"}') if self.prometheus.is_ready() else []
                 alerts = sorted({labels["alertname"] for labels, _ in found})
                 logs = ["\n".join([f"--- {node.log.name}", *log_of(node).splitlines()[-10:]]) for node in self.nodes]
                 self.fail("\n".join([f"waited {WAIT_SECONDS} s for {what}", f"alerts: {alerts}", *logs]))
+            for client in self._programs:
+                client.keep_up()
             meanwhile()
             time.sleep(LOOK_SECONDS)
+        return value
