@@ -1,6 +1,7 @@
 """For each reason of a drop or refusal, `explain` names it, and the message then meets that fate."""
 
 import shutil
+import signal
 import unittest
 
 import mqtt_packets as mqtt
@@ -152,6 +153,31 @@ class InACluster(AdminOfCluster):
         self.assertEqual(self.connected(first, "").publish("a", b"x" * 60 * MEBIBYTE, qos=1), 0x97)
         second.kill()
         self.wait(lambda: admin.get("/explain", client_id="c", topic="a")["reason"] == "node_away", "the reason")
+
+    def test_a_link_is_full(self):
+        first, second, _ = self.start_steered()
+        admin = self.admin_at(first)
+        self.connected(second, "flooded", "a", qos=0)
+        self.connected(second, "c", "b", qos=0)
+        publisher = self.connected(first, "p", "b", qos=0)
+        trace = admin.call("POST", "/traces", filter="a")["id"]
+
+        def reason_for(client_id):
+            return admin.get("/explain", client_id=client_id, topic="b")["reason"]
+
+        def overflows():
+            for _ in range(20):
+                publisher.send_publish("a", b"x" * (MEBIBYTE // 2), 0, False)
+            return first.metric("godwit_messages_dropped_total", "node_full") > 0
+
+        self.assertEqual(reason_for("c"), "connected")
+        second.process.send_signal(signal.SIGSTOP)
+        self.wait(overflows, "a drop")
+        second.process.send_signal(signal.SIGCONT)
+        self.wait(lambda: reason_for("c") == "node_full", "the reason")
+        self.assertNotEqual(reason_for("p"), "node_full")
+        admin.call("DELETE", "/traces/{id}", id=trace)
+        self.assertIn("node_full topic=a", [one["text"] for one in admin.items("/traces/{id}", id=trace)])
 
 
 if __name__ == "__main__":

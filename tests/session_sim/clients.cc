@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "broker/records/message_record.h"
+#include "tests/testkit/node_kit.h"
 
 namespace godwit::shard_server {
 
@@ -144,7 +145,7 @@ void Client::send_qos1(ShardServer& server, Message message) {
     const Token token(++tokens_);
     ++waiting->shards;
     published_[token] = waiting;
-    server.submit({thread_, shard, token, std::move(copy)});
+    mail_publish(server, {thread_, shard, token, std::move(copy)});
   };
   if (!waiting->message.payload.empty()) {
     for (const ShardId shard : around_.routes.shards_of(waiting->message.topic)) {

@@ -31,7 +31,8 @@ void ClusterTraffic::publish(ServerCluster& cluster, ShardId shard) {
   }
   const std::uint64_t number = ++published_;
   const std::string topic = std::to_string(number) + "/" + std::to_string(number % 4);
-  cluster.server(*leader).submit(
+  mail_publish(
+      cluster.server(*leader),
       {kThread, shard, Token(number),
        records::to_retain(make_record(topic, std::to_string(number), mqtt::Qos::kAtLeastOnce))});
 }

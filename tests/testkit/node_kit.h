@@ -149,4 +149,11 @@ class NodeKit final : public Clock, public Random, private TurnOutput {
                                       std::optional<std::chrono::milliseconds> lifetime = {});
 [[nodiscard]] std::string payload_of(std::string_view record);
 
+// Gives the shard server one publish, as a front does.
+inline void mail_publish(ShardServer& server, Publish publish) {
+  records::ShardMail mail;
+  mail.publishes.push_back(std::move(publish));
+  server.take(mail);
+}
+
 }  // namespace godwit::shard_server

@@ -75,6 +75,7 @@ std::string Agent::own_name() const {
 Outcome<LookReply> Agent::reply_to(const LookQuestion& question) {
   const std::shared_ptr<const AccessState> access = host_.access();
   LookReply reply;
+  reply.link_drops = status_.link_drops();
   const auto visited = visits_.fronts([&](front::Front& front, front::Turn& turn) {
     front::Directory& directory = front.directory(turn);
     keep_later(reply.closed, directory.last_closing(question.client_id));

@@ -94,6 +94,7 @@ class Host {
   // Sends a command to the shard's leader, unless there is none by `until`. No reply comes.
   virtual void request(ShardId shard, records::Command command, Instant until) = 0;
   virtual void trace_shards(std::shared_ptr<const session::Traces> traces) = 0;
+  virtual void trace_links(std::shared_ptr<const session::Traces> traces) = 0;
 
   // --- only on the service thread ----------------------------------------------------------------
 

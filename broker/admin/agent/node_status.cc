@@ -40,13 +40,33 @@ std::vector<StageFacts> stages_in(std::span<const MetricSheet* const> sheets) {
   return all;
 }
 
+std::int64_t drops_in(std::span<const MetricSheet* const> sheets, std::string_view reason) {
+  std::int64_t sum = 0;
+  for (const MetricSheet* sheet : sheets) {
+    for (const auto& [name, metric] : sheet->rows()) {
+      if (name.name == "godwit_messages_dropped_total" &&
+          (reason.empty() || name.label_value == reason)) {
+        sum += metric.read();
+      }
+    }
+  }
+  return sum;
+}
+
 }  // namespace
 
 void NodeStatus::look() {
-  const std::uint64_t dropped = host_.metric("godwit_messages_dropped_total");
-  if (std::exchange(dropped_, dropped) != dropped) {
-    dropping_until_ = host_.now() + kDroppingTime;
+  for (Drops* drops : {&all_drops_, &node_full_, &overtaken_}) {
+    const std::int64_t count = drops_in(host_.operations().sheets(), drops->reason);
+    if (std::exchange(drops->count, count) != count) {
+      drops->last = host_.now();
+    }
   }
+}
+
+LinkDrops NodeStatus::link_drops() const {
+  const Instant since = host_.now() - kLinkDropsTime;
+  return {node_full_.last.load() > since, overtaken_.last.load() > since};
 }
 
 std::vector<AlarmFacts> NodeStatus::alarms() const {
@@ -68,7 +88,7 @@ std::vector<AlarmFacts> NodeStatus::alarms() const {
   if (expiry != 0 && expiry < host_.milliseconds_since_1970() / 1'000 + kCertificateSecondsMin) {
     all.push_back({"certificate_expires", {}, "A certificate ends within 14 days. Renew it."});
   }
-  if (host_.now() < dropping_until_) {
+  if (host_.now() < all_drops_.last.load() + kDroppingTime) {
     all.push_back({"messages_dropped",
                    {},
                    "Messages were dropped in the last minute. A trace says for whom, and why."});

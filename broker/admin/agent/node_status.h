@@ -4,7 +4,9 @@
 // Thread: the service thread.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
+#include <string_view>
 
 #include "broker/admin/agent/questions.h"
 
@@ -17,13 +19,22 @@ class NodeStatus {
   // Notes whether messages have been dropped. Call it once a second.
   void look();
   [[nodiscard]] NodeFacts facts() const;
+  // Any thread may call this function.
+  [[nodiscard]] LinkDrops link_drops() const;
 
  private:
+  struct Drops {
+    std::string_view reason;  // An empty one stands for all.
+    std::int64_t count = 0;
+    std::atomic<Instant> last{Instant::min()};
+  };
+
   [[nodiscard]] std::vector<AlarmFacts> alarms() const;
 
   const Host& host_;
-  std::uint64_t dropped_ = 0;
-  Instant dropping_until_ = Instant::min();
+  Drops all_drops_;
+  Drops node_full_{"node_full"};
+  Drops overtaken_{"overtaken"};
 };
 
 }  // namespace godwit::admin

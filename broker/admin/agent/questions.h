@@ -55,14 +55,23 @@ struct Holding {
 GODWIT_FIELDS(Holding, session, holds_state, will, subscriptions, more_after, messages, may_see,
               rule);
 
+// These say why a node has dropped QoS 0 messages between nodes within kLinkDropsTime.
+struct LinkDrops {
+  bool node_full = false;  // It was their sender.
+  bool overtaken = false;  // It was their receiver.
+};
+GODWIT_FIELDS(LinkDrops, node_full, overtaken);
+inline constexpr std::chrono::seconds kLinkDropsTime{10};
+
 struct LookReply {
   std::optional<session::ConnectionFacts> connection;
   std::optional<Holding> in_front;
   std::optional<session::ClosingFacts> closed;
   std::optional<session::ClosingFacts> refused;
   bool is_over_budget = false;
+  LinkDrops link_drops;
 };
-GODWIT_FIELDS(LookReply, connection, in_front, closed, refused, is_over_budget);
+GODWIT_FIELDS(LookReply, connection, in_front, closed, refused, is_over_budget, link_drops);
 
 struct LookQuestion {
   using Reply = LookReply;

@@ -147,6 +147,7 @@ void TraceLogs::announce() {
   host_.trace_shards(running([](const Kept& kept) { return kept.with_shards; }));
   const auto traces = running([](const Kept& kept) { return !kept.renewal; });
   const auto watches = running([](const Kept& kept) { return kept.renewal.has_value(); });
+  host_.trace_links(traces);
   for (std::uint16_t thread = 0; thread < host_.shape().front_count; ++thread) {
     host_.on_front(ThreadIndex(thread), [traces, watches](front::Front& front, front::Turn& turn) {
       front.steering(turn).set_traces(traces, watches);

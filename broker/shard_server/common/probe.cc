@@ -3,6 +3,7 @@
 #include <string_view>
 
 #include "base/telemetry/stages.h"
+#include "broker/records/message_record.h"
 
 namespace godwit::shard_server {
 namespace {
@@ -73,6 +74,15 @@ Probe::Probe(MetricSheet& sheet)
         &sheet.add({kCounter, "godwit_snapshots_refused_total",
                     "Snapshots of other nodes that were not taken.", "reason",
                     replica::name_of(static_cast<replica::SnapshotRefusal>(refusal))});
+  }
+}
+
+void Probe::drop(Metric& counter, std::string_view reason, std::string_view record) const {
+  counter.increment();
+  if (traces_ != nullptr) {
+    BigEndianReader reader(as_bytes(record));
+    traces_->note_drop(
+        {{}, {}, records::take_record(reader).value_or(records::MessageRecord()).topic}, reason);
   }
 }
 

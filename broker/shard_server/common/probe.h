@@ -6,8 +6,12 @@
 
 #include <array>
 #include <cstdint>
+#include <memory>
+#include <string_view>
+#include <utility>
 
 #include "base/telemetry/metrics.h"
+#include "broker/session/tracing/traces.h"
 #include "broker/shard/effects.h"
 #include "cluster/replica/snapshots/snapshot_chunk.h"
 
@@ -60,8 +64,10 @@ class Probe {
   // These take the time since the entry was proposed.
   void entry_synced(Duration time) { synced_->observe(time); }
   void entry_committed(Duration time) { committed_->observe(time); }
-  void node_message_dropped() { node_full_->increment(); }
-  void message_overtaken() { overtaken_->increment(); }
+  // These count a QoS 0 message that is dropped between nodes, and show it to traces of its topic.
+  void node_message_dropped(std::string_view record) { drop(*node_full_, "node_full", record); }
+  void message_overtaken(std::string_view record) { drop(*overtaken_, "overtaken", record); }
+  void set_traces(std::shared_ptr<const session::Traces> all) { traces_ = std::move(all); }
   void node_message_relayed() { relayed_->increment(); }
   void node_routes_differed() { node_routes_differed_->increment(); }
   void leader_lost(LeaderLoss why) { leaders_lost_.at(static_cast<std::size_t>(why))->increment(); }
@@ -78,6 +84,9 @@ class Probe {
   }
 
  private:
+  void drop(Metric& counter, std::string_view reason, std::string_view record) const;
+
+  std::shared_ptr<const session::Traces> traces_;
   Metric* shards_;
   Metric* shards_led_;
   Metric* sessions_;

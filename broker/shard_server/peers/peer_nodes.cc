@@ -73,7 +73,7 @@ void PeerNodes::hear(const std::vector<records::NodeStatus>& statuses, Instant n
 void PeerNodes::bring(const records::NodePublish& message) {
   for (const NodeId node : message.nodes) {
     if (!sessions_.bring(node, message.record) && !bring_around(node, message.record)) {
-      probe_.node_message_dropped();
+      probe_.node_message_dropped(message.record);
     }
   }
 }
@@ -92,10 +92,10 @@ std::optional<records::ForNode> PeerNodes::hear(NodeId from, records::Relayed me
       return records::ForNode{.record = std::move(message.record), .age = message.age};
     }
   } else if (message.from == from) {
-    if (sessions_.bring(to, std::move(message))) {
+    if (sessions_.bring(to, message)) {
       probe_.node_message_relayed();
     } else {
-      probe_.node_message_dropped();
+      probe_.node_message_dropped(message.record);
     }
   }
   return std::nullopt;

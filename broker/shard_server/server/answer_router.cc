@@ -65,7 +65,7 @@ void AnswerRouter::receive(records::ForNode message) {
   if (record && record->epoch != records::Epoch() &&
       !publisher_epochs_.hear(record->publisher, record->epoch, shards_.now()) &&
       !planted(Mutant::kAcceptsOldEpochs)) {
-    probe_.message_overtaken();
+    probe_.message_overtaken(message.record);
     return;
   }
   // The first front passes the message on to the other fronts.

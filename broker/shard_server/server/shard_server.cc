@@ -105,11 +105,6 @@ void ShardServer::request(Request request) {
   }
 }
 
-void ShardServer::submit(Publish publish) {
-  ShardClient& client = shards_.at(publish.shard).client;
-  client.append_to_lane(std::move(publish), shards_.now(), router_.to_fronts());
-}
-
 void ShardServer::finish(const Finished& finished) {
   storage_.finish(finished);
   const Instant now = shards_.now();

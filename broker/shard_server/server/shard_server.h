@@ -41,13 +41,14 @@ class ShardServer final : private replica::StateMachine, private replica::Observ
   void set_policy(const access::Policy& policy) { proposer_.set_policy(policy); }
   // Sets what other nodes learn by gossip about this process's clients and its disk.
   void set_load(const NodeLoad& load) { peers_.set_load(load); }
+  // Sets the traces that see drops between nodes. Each replica has its own for its queues.
+  void set_traces(std::shared_ptr<const session::Traces> all) { probe_.set_traces(std::move(all)); }
 
   // --- input -----------------------------------------------------------------------------------
 
   // Takes all the mail of one turn of a front, and clears `mail` for reuse.
   void take(records::ShardMail& mail);
   void request(Request request);
-  void submit(Publish publish);
   void finish(const Finished& finished);
 
   // --- input from other nodes ------------------------------------------------------------------

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -332,6 +333,24 @@ TEST_F(Cluster, what_comes_late_does_not_come_behind_what_is_new) {
   }
   cluster_.send(cluster_.connect(2, "publisher", ConnectSpec{}), make_publish("a", "newer"));
   EXPECT_EQ(texts_of(subscriber.take_publishes()), (Texts{"newer"}));
+}
+
+TEST_F(Cluster, a_trace_of_the_topic_shows_an_overtaken_message) {
+  struct Sink final : session::TraceSink {
+    bool admit() override { return true; }
+    void add(session::TraceEvent event) override { texts.push_back(event.text); }
+    Texts texts;
+  };
+  const auto sink = std::make_shared<Sink>();
+  cluster_.node(0).shards().server().set_traces(
+      std::make_shared<session::Traces>(std::vector<session::Trace>{{"", "a", "", sink}}));
+  cluster_.subscribe(cluster_.connect(0, "subscriber", ConnectSpec{}), "a", Qos::kAtMostOnce);
+  cluster_.hold(0, 2);
+  cluster_.send(cluster_.connect(2, "publisher", ConnectSpec{}), make_publish("a", "old"));
+  cluster_.send(cluster_.connect(1, "publisher", ConnectSpec{}), make_publish("a", "new"));
+  cluster_.mend();
+  cluster_.pass(std::chrono::seconds(1));
+  EXPECT_EQ(sink->texts, Texts{"overtaken topic=a"});
 }
 
 // The client gets the message at the first node, and moves to a node to which the message is still

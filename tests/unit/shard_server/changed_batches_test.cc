@@ -51,8 +51,8 @@ class Clients {
       case 5:
         return ask(server, shard, records::Qos2Release{owned_, id});
       default:
-        server.submit(
-            {kThread, shard, Token(++tokens_), make_record("t", "x", mqtt::Qos::kAtLeastOnce)});
+        mail_publish(server, {kThread, shard, Token(++tokens_),
+                              make_record("t", "x", mqtt::Qos::kAtLeastOnce)});
     }
   }
   // Returns true if every shard answers a request from every node.
@@ -61,8 +61,8 @@ class Clients {
     for (std::size_t node = 0; node < kNodes; ++node) {
       for (std::uint16_t shard = 0; shard < kShards; ++shard) {
         asked.insert(tokens_ + 1);
-        cluster_.server(node).submit({kThread, ShardId(shard), Token(++tokens_),
-                                      make_record("t", "last", mqtt::Qos::kAtLeastOnce)});
+        mail_publish(cluster_.server(node), {kThread, ShardId(shard), Token(++tokens_),
+                                             make_record("t", "last", mqtt::Qos::kAtLeastOnce)});
       }
     }
     return cluster_.until(

@@ -64,8 +64,8 @@ class ShardServerTest : public testing::Test {
     node_.server().request({kClientThread, kHostedShard, Token(token), std::move(command)});
   }
   void publish(std::string_view payload, std::uint64_t token, mqtt::Qos qos) {
-    node_.server().submit(
-        {kClientThread, kHostedShard, Token(token), make_record("t", payload, qos)});
+    mail_publish(node_.server(),
+                 {kClientThread, kHostedShard, Token(token), make_record("t", payload, qos)});
   }
   // Opens the session and returns its ownership.
   Owned opened(records::Open command) {
@@ -222,7 +222,7 @@ TEST_F(ShardServerTest, refuses_what_is_too_much) {
   small.settle();
   static_cast<void>(small.answers());
   for (std::uint64_t token = 1; token <= 3; ++token) {
-    small.server().submit({kClientThread, kHostedShard, Token(token), std::string(60, 'x')});
+    mail_publish(small.server(), {kClientThread, kHostedShard, Token(token), std::string(60, 'x')});
   }
   std::vector<std::uint64_t> busy;
   for (const Answers::One& one : small.answers()) {
@@ -237,7 +237,7 @@ TEST_F(ShardServerTest, refuses_what_no_entry_can_hold) {
   NodeKit small(disk, 1, Instant(std::chrono::hours(1)), {.record_bytes_max = 100});
   small.settle();
   static_cast<void>(small.answers());
-  small.server().submit({kClientThread, kHostedShard, Token(1), std::string(101, 'x')});
+  mail_publish(small.server(), {kClientThread, kHostedShard, Token(1), std::string(101, 'x')});
   small.server().request({kClientThread, kHostedShard, Token(2),
                           records::Qos2Receive{{}, mqtt::PacketId(1), std::string(101, 'x'), {}}});
   for (const Answers::One& one : small.answers()) {
@@ -429,8 +429,8 @@ TEST_F(ShardServerTest, writes_the_state_of_one_shard_a_turn) {
                       node_.server().shards().replica(kOther).saved_index()};
   };
   subscriber();
-  node_.server().submit(
-      {kClientThread, kOther, Token(7), make_record("t", "x", mqtt::Qos::kAtLeastOnce)});
+  mail_publish(node_.server(),
+               {kClientThread, kOther, Token(7), make_record("t", "x", mqtt::Qos::kAtLeastOnce)});
   static_cast<void>(node_.round());
   const auto before = saved();
   node_.pass(std::chrono::seconds(1));
@@ -451,8 +451,9 @@ TEST(ServerLimitsTest, full_entries_take_turns_while_much_is_in_flight_and_a_sma
   NodeKit node(disk, 1, Instant(), {.entry_bytes_max = 1'000, .bytes_in_flight_max = 1'000});
   node.settle();
   const auto publish = [&](std::uint16_t shard, std::uint64_t token, std::size_t bytes) {
-    node.server().submit({ThreadIndex(0), ShardId(shard), Token(token),
-                          make_record("t", std::string(bytes, 'x'), mqtt::Qos::kAtLeastOnce)});
+    mail_publish(node.server(),
+                 {ThreadIndex(0), ShardId(shard), Token(token),
+                  make_record("t", std::string(bytes, 'x'), mqtt::Qos::kAtLeastOnce)});
   };
   publish(0, 1, 2'000);
   publish(0, 2, 2'000);

@@ -79,6 +79,21 @@ Explanation explain_queue(const Situation& situation, const session::QueueFacts&
                      : "")};
 }
 
+// Whether a message is dropped between nodes depends on the moment, so recent drops are the sign.
+std::optional<Explanation> explain_links(const Situation& situation) {
+  const LinkDrops& drops = situation.client.fronts.link_drops;
+  if (situation.is_own_message || !(drops.node_full || drops.overtaken)) {
+    return std::nullopt;
+  }
+  return Explanation{
+      "unknown", drops.node_full ? "node_full" : "overtaken",
+      fmt::format("It may be lost if it is published at another node. In the last {} s, QoS 0 "
+                  "messages were dropped because {}.",
+                  kLinkDropsTime.count(),
+                  drops.node_full ? "a link between nodes was full or down"
+                                  : "they came after their publishers had moved to other nodes")};
+}
+
 Explanation explain_at_most_once(const Situation& situation) {
   const LookReply& fronts = situation.client.fronts;
   if (!fronts.connection) {
@@ -94,7 +109,8 @@ Explanation explain_at_most_once(const Situation& situation) {
     return {"dropped", "memory_budget",
             "The client is behind, and its node uses more than limits.memory_budget_bytes."};
   }
-  return {"delivered", "connected", "The client gets it at once, at QoS 0."};
+  return explain_links(situation).value_or(
+      Explanation{"delivered", "connected", "The client gets it at once, at QoS 0."});
 }
 
 Explanation explain_delivery(const Situation& situation, const Holding& holding,

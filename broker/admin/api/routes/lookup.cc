@@ -17,6 +17,8 @@ Outcome<Lookup> look_up(const Call& call, const LookQuestion& question) {
         keep_later(found.fronts.*field, std::move(reply.*field));
       }
     }
+    // A node's own clients do not miss what it fails to send.
+    found.fronts.link_drops.node_full |= reply.link_drops.node_full && !reply.connection;
     // During a takeover two nodes may have a connection. The newer one counts.
     const std::optional<session::ConnectionFacts>& known = found.fronts.connection;
     if (reply.connection && reply.in_front &&
@@ -26,6 +28,7 @@ Outcome<Lookup> look_up(const Call& call, const LookQuestion& question) {
       found.fronts.connection = std::move(reply.connection);
       found.fronts.in_front = std::move(reply.in_front);
       found.fronts.is_over_budget = reply.is_over_budget;
+      found.fronts.link_drops.overtaken = reply.link_drops.overtaken;
     }
   }
   const std::shared_ptr<const AccessState> access = call.host().access();

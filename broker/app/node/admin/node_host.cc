@@ -126,6 +126,11 @@ void NodeHost::trace_shards(std::shared_ptr<const session::Traces> traces) {
   });
 }
 
+void NodeHost::trace_links(std::shared_ptr<const session::Traces> traces) {
+  needs_.shards.post(
+      [all = std::move(traces)](shard_server::ShardServer& server) { server.set_traces(all); });
+}
+
 // --- the log -------------------------------------------------------------------------------------
 
 std::vector<admin::LogLevelFacts> NodeHost::log_levels() const {

@@ -53,6 +53,7 @@ class NodeHost final : public admin::Host {
   void describe_shards(std::function<void(std::vector<admin::ShardFacts>)> take) override;
   void request(ShardId shard, records::Command command, Instant until) override;
   void trace_shards(std::shared_ptr<const session::Traces> traces) override;
+  void trace_links(std::shared_ptr<const session::Traces> traces) override;
 
   [[nodiscard]] const admin::Operations& operations() const override { return needs_.operations; }
   [[nodiscard]] admin::Steering* steering() override { return needs_.steering; }
