@@ -31,5 +31,5 @@ def find(name: str) -> pathlib.Path | None:
     if not program.exists() and shutil.which("micromamba"):
         subprocess.run(["micromamba", "create", "--quiet", "--yes", "--prefix", str(prefix),
                         "--channel", "conda-forge", PACKAGES[name]], check=False)
-    found = program if program.exists() else shutil.which(name)
+    found = shutil.which(str(program)) or shutil.which(name)
     return pathlib.Path(found) if found else None

@@ -20,7 +20,8 @@ check_format() {
 # The files of tools/dev share their variables, so each is read together with the others.
 check_shell() {
   cat dev tools/dev/*.sh |
-    shellcheck - .ci/run cmake/with-broker deploy/*.sh deploy/debian/godwit.post* tests/deploy/*.sh
+    shellcheck - .ci/run cmake/with-broker deploy/*.sh deploy/debian/godwit.post* tests/deploy/*.sh \
+      deploy/helm/files/*.sh tests/k8s/kube/*.sh
 }
 
 # flake8 looks for mistakes in all Python and leaves its layout alone. mypy reads the tools.

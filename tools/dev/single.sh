@@ -26,6 +26,14 @@ verb_image() {
   step "build and try the image" "$IMAGE_HINT" tests/deploy/image.py
 }
 
+verb_k8s() {
+  STEPS=4
+  step "packages" "$PACKAGES_HINT" packages build run test image k8s
+  configure_and_compile release godwit godwit_checker
+  step "k8s $*" "tests/k8s/README.md says what is needed, and where the logs are" \
+    "$PYTHON" tests/k8s/run.py "$@"
+}
+
 verb_sim() {
   [ $# -gt 0 ] || set -- --minutes 1
   STEPS=4

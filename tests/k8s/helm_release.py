@@ -1,0 +1,80 @@
+"""A release of the chart, and what an operator can see of it and do to it."""
+
+import json
+import shlex
+import urllib.request
+
+from kube.api import Object, is_ready
+from kube.cluster import Cluster
+from kube.processes import run, wait_until
+from source_tree import TOP
+
+CHART = TOP / "deploy" / "helm"
+REPOSITORY = "localhost/godwit"
+CURRENT, PREVIOUS = "current", "previous"  # These are the tags of the two images.
+# All machines share the processors of one, so the pods ask for little.
+VALUES = {"image.repository": REPOSITORY, "image.tag": CURRENT, "resources.requests.cpu": "100m"}
+
+
+def flags_of(values: dict[str, object]) -> list[str]:
+    return [f"--set-json={name}={json.dumps(value)}" for name, value in values.items()]
+
+
+def page_of(pod: Object, path: str) -> str:
+    """Returns a page of the pod's HTTP port, or an empty string unless the status is 200."""
+    try:
+        with urllib.request.urlopen(f"http://{pod['status']['podIP']}:9883{path}", timeout=2) as response:
+            return response.read().decode()
+    except OSError:
+        return ""
+
+
+def ids_of(pods: list[Object]) -> set[str]:
+    return {pod["metadata"]["uid"] for pod in pods}
+
+
+class Release:
+    def __init__(self, cluster: Cluster, namespace: str, name: str = "godwit") -> None:
+        """`name` has to contain "godwit", so that it is the name of the StatefulSet too."""
+        self.cluster = cluster
+        self.namespace = namespace
+        self.name = name
+
+    def kubectl(self, *words: object, given: str = "") -> str:
+        return run("kubectl", "--namespace", self.namespace, *words, given=given)
+
+    def helm(self, verb: str, *words: object) -> str:
+        return run("helm", "--namespace", self.namespace, verb, self.name, *words)
+
+    def install(self, values: dict[str, object] | None = None) -> str:
+        """Returns the notes, as `upgrade` does."""
+        return self.helm("install", CHART, *flags_of(VALUES | (values or {})))
+
+    def upgrade(self, values: dict[str, object]) -> str:
+        return self.helm("upgrade", CHART, "--reuse-values", *flags_of(values))
+
+    def godwit(self, ordinal: int, *words: object) -> str:
+        return self.kubectl("exec", f"{self.name}-{ordinal}", "--", "godwit", *words)
+
+    def pods(self) -> list[Object]:
+        """Returns the pods of the nodes in the order of their names."""
+        return self.cluster.api.get(
+            f"/api/v1/namespaces/{self.namespace}/pods?labelSelector=app={self.name}")["items"]
+
+    def wait_until_ready(self, count: int = 3, without: list[Object] | None = None) -> None:
+        """Waits until there are so many pods, all are ready, and those of `without` are gone."""
+        def holds() -> bool:
+            pods = self.pods()
+            return len(pods) == count and all(map(is_ready, pods)) and not ids_of(pods) & ids_of(without or [])
+
+        wait_until(holds, f"{count} ready pods in {self.namespace}", seconds=300)
+
+    def members(self) -> list[Object]:
+        """Returns the members as the first pod sees them."""
+        return json.loads(page_of(self.pods()[0], "/cluster") or "{}").get("nodes", [])
+
+    def describe(self) -> str:
+        """Returns the events and logs that explain a failure."""
+        kubectl = shlex.join(["kubectl", "--namespace", self.namespace])
+        return run("sh", "-c", f"""exec 2>&1; {kubectl} get pods,pvc -o wide; {kubectl} events
+                   for pod in $({kubectl} get pods -o name); do {kubectl} logs --prefix $pod; done; true""")
