@@ -28,6 +28,10 @@ class WithPage:
         cls.page = Browser()
         cls.addClassCleanup(cls.page.close)
 
+    def attempt(self, where, client_id, **settings):
+        """A client sends no pings while the test is busy with the browser."""
+        return super().attempt(where, client_id, keep_alive=0, **settings)
+
     def open_page(self, port, token=None, view=""):
         self.url = f"http://{HOST}:{port}/"
         self.page.open(f"{self.url}#/{view}")
@@ -51,6 +55,16 @@ class WithPage:
         self.page.expect(f"{act}?", within="dialog")
         self.page.click(act)
         self.page.until("() => !document.querySelector('dialog')")
+
+    def expect_explanation(self, *texts):
+        """Asks again if the question has met an election."""
+        def is_there():
+            shown = self.page.text()
+            if "no_leader" in shown:
+                self.page.click("Explain", within="main")
+            return all(text in shown for text in texts)
+
+        self.page.wait(is_there, texts)
 
     def inspect(self, name):
         """Checks that every control has a name, and that the view fits a phone."""

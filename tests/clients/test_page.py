@@ -7,6 +7,9 @@ from administration import AdminOfCluster
 from members import KEPT, address_of
 from page import ROWS, WithPage
 
+STAGES = ("received", "routed", "synced", "delivered", "acknowledged", "committed")
+IS_DARK = "() => getComputedStyle(document.body).backgroundColor.match(/\\d+/)[0] < 128"
+
 
 class PageOfClusterTest(WithPage, AdminOfCluster):
     def begin(self, view="", role="steer", **settings):
@@ -20,15 +23,18 @@ class PageOfClusterTest(WithPage, AdminOfCluster):
         page.expect("The promise holds, and 1 node may fail", "No alarm is in force", *map(address_of, self.nodes))
         page.wait(lambda: [page.count(f".picture > svg .{one}") for one in ("leads", "votes", "link")] == [4, 8, 3],
                   "a leader and two other voters of each shard")
+        page.click("Publish one, and see it arrive")
+        page.expect("Watching #")
+        self.go("Overview")
         self.load_until_plotted(self.connected(first, "publisher"), self.connected(second, "reader", "load", **KEPT))
-        page.click("Committed")
-        page.expect("Time until committed")
-        page.point_at(".area")
-        page.wait(lambda: page.count(".cursor"), "the cursor of a plot")
+        for stage in STAGES:
+            page.click(stage.capitalize())
+            page.expect(f"Time until {stage}")
+        page.wait(lambda: page.point_at(".area") or page.count(".cursor"), "the cursor of a plot")
         page.click("Shards")
         page.expect("1, 2, 3", within="[aria-label=Shards]")
         self.inspect("overview")
-        for total, tab in (("2connected", "Connected"), ("1stored sessions", "Sessions"), ("0queued messages", "Queues")):
+        for total, tab in (("2connected", "Connected"), ("1stored session", "Sessions"), ("0queued messages", "Queues")):
             page.click(total)
             page.expect(tab, within=".tabs [aria-current]")
             page.click("Godwit")
@@ -65,7 +71,7 @@ class PageOfClusterTest(WithPage, AdminOfCluster):
                 publisher.expect(mqtt.PUBACK)
                 reader.receive_message()
             return ("–" not in self.page.text("[aria-label=Stages]")
-                    and self.page.run("() => parseFloat(document.querySelector('.plot strong').textContent) > 0"))
+                    and self.page.run("() => parseFloat(document.querySelector('.plot strong')?.textContent) > 0"))
 
         self.page.wait(is_plotted, "a rate, and a time of every stage")
 
@@ -89,6 +95,7 @@ class PageOfClusterTest(WithPage, AdminOfCluster):
         page.expect(address_of(there), "gone/panel", "bye", "state/#", "awaits PUBACK", "reading 2")
         self.inspect("client")
         page.click("Clear queue")
+        self.inspect("client-question")
         page.click("Cancel")
         self.assertEqual(self.admin.client("panel")["session"]["queue"]["messages"], 2)
         self.confirm("Clear queue")
@@ -129,18 +136,26 @@ class PageOfClusterTest(WithPage, AdminOfCluster):
         page.expect("1 row,", "meter")
         page.click("Slow")
         page.expect("furthest behind", "1 row,", "panel")
+        self.inspect("slow")
         page.click("Groups")
         page.expect("$share/workers/jobs")
+        self.inspect("groups")
 
     def test_messages_are_published_watched_retained_explained_and_traced(self):
-        self.begin("live", **{"limits.queue_messages_max": 1})
+        self.begin("retained", **{"limits.queue_messages_max": 1})
         for part in (self.watch, self.browse_retained, self.explain, self.trace):
             part()
+
+    def choose_qos(self, *levels):
+        for qos in levels:
+            self.page.click(qos)
+            self.assertEqual(self.page.run("() => document.querySelector('[name=qos]:checked').value"), qos)
 
     def watch(self):
         page = self.page
         reader = self.connected(self.nodes[1], "reader", "home/hall/lamp", qos=2)
         writer = self.connected(self.nodes[2], "thermostat")
+        page.click("Publish one with Retain")
         page.expect("Watching #")
         page.fill("Topic filter", "home/#/wrong")
         page.click("Watch")
@@ -150,7 +165,7 @@ class PageOfClusterTest(WithPage, AdminOfCluster):
         page.expect("Watching home/#")
         page.fill("Topic", "home/hall/lamp")
         page.fill("Payload", "on")
-        page.click("2")
+        self.choose_qos("0", "1", "2")
         page.click("Retain")
         page.click("Publish")
         got = reader.receive_message()
@@ -171,13 +186,21 @@ class PageOfClusterTest(WithPage, AdminOfCluster):
         page.expect("meanwhile")
         page.click("Clear")
         page.expect("0 messages")
+        writer.publish("home/bell", b"ring")
+        page.click("home/bell")
+        page.click("thermostat")
+        page.expect("Keep Alive")
 
     def browse_retained(self):
         page = self.page
         for topic in ("home", "/rooted"):
             self.admin.publish(topic, f"of {topic}", retain=True)
         self.wait(lambda: len(self.admin.items("/retained", filter="#")) == 5, "the retained messages")
+        self.wait(lambda: self.admin.items("/retained", filter="$SYS/broker/version"), "the topics of the broker")
         self.go("Retained")
+        for control in ("Topics below $SYS", "Topics below $SYS/broker", "version", "Topics below $SYS"):
+            page.click(control)
+        page.expect("This topic belongs to the broker")
         for control in ("Topics below the empty level", "rooted"):
             page.click(control)
         page.expect("of /rooted")
@@ -187,8 +210,11 @@ class PageOfClusterTest(WithPage, AdminOfCluster):
         self.inspect("retained")
         page.load(page.run("() => location.href"))
         page.expect('{"celsius": 21.5}', "lamp")
+        page.click("Delete")
+        page.click("Cancel")
         self.confirm("Delete")
-        page.expect("Deleted 1 retained message.")
+        page.expect("Deleted 1 retained message.", "lamp", "cellar")
+        page.expect_no("heat")
         page.click("Topics below home")
         page.expect_no("cellar")
         page.fill("Topic filter", "home/#")
@@ -198,29 +224,30 @@ class PageOfClusterTest(WithPage, AdminOfCluster):
         page.expect("Topic home QoS")
         self.confirm("Delete with all below")
         self.wait(lambda: self.admin.column("topic", "/retained", filter="#") == ["/rooted"], "the deletion")
+        page.expect("Nothing matches")
 
     def explain(self):
         page = self.page
         self.absent(self.nodes[1], "meter", "readings/+")
         self.wait(lambda: not self.admin.client("meter")["session"]["connected"], "the client to be absent")
-        page.load(f"{self.url}#/clients/meter")
-        page.click("Explain", within="main")
+        self.go("Explain")
+        page.fill("Client id", "meter")
         page.fill("Topic", "readings/1")
         page.press("Enter")
-        page.expect("It would be queued", "readings/+ at QoS 1")
-        page.click("0")
+        self.expect_explanation("It would be queued", "readings/+ at QoS 1")
+        self.choose_qos("2", "1", "0")
         page.click("Explain", within="main")
-        page.expect("absent_at_qos_0")
+        self.expect_explanation("absent_at_qos_0")
         page.click("More about the message")
         for label, text in (("Payload bytes", "9000000"), ("Expiry in seconds", "5"),
                             ("Client id of the publisher", "door"), ("User of the publisher", "ann")):
             page.fill(label, text)
         page.click("Retain")
         page.click("Explain", within="main")
-        page.expect("It would be refused", "packet_too_large")
+        self.expect_explanation("It would be refused", "packet_too_large")
         self.inspect("explain")
         page.load(page.run("() => location.href"))
-        page.expect("packet_too_large")
+        self.expect_explanation("packet_too_large")
         page.click("meter")
 
     def trace(self):
@@ -230,23 +257,43 @@ class PageOfClusterTest(WithPage, AdminOfCluster):
         page.expect("The trace runs")
         for _ in range(2):
             self.admin.publish("readings/1")
+        page.expect("dropped", "queue_full")
+        page.click("Pause")
         self.connected(self.nodes[2], "meter", **KEPT).receive_message()
-        page.expect("dropped", "queue_full", "CONNACK", "PUBACK")
+        page.expect_no("paused, 0 new")
+        self.assertNotIn("CONNECT", page.text())
+        page.click("Resume")
+        page.expect("CONNACK", "PUBACK id=1")
         page.click("Stop")
         page.expect("The trace was stopped")
         self.inspect("trace")
         page.click("PUBACK id=1")
         page.expect(address_of(self.nodes[2]), within="dialog")
         page.press("Escape")
-        page.fill("Client id", "")
+        for control in ("PUBACK id=1", "Close", "PUBACK id=1", "meter"):
+            page.click(control)
+        page.expect("Keep Alive")
+        self.follow_the_alarm()
+        page.fill("Topic filter", "")
         page.click("Start")
         page.expect("Name a client id, a topic filter or an address to follow")
+        page.fill("Client id", "door")
         page.fill("IP address", "192.0.2.1")
+        page.fill("Topic filter", "readings/#")
         page.fill("Seconds", "1")
         page.click("Start")
         page.expect("The trace has ended")
+        page.click("Clear")
+        page.expect_no("The trace has ended")
+        page.expect("Name a client id, a topic filter or an address, and start")
+
+    def follow_the_alarm(self):
+        page = self.page
         self.go("Overview")
         page.expect("with exceptions", "Messages dropped")
+        page.click("Show the longest queues")
+        page.expect("The 100 longest queues")
+        self.go("Overview")
         page.click("Trace the messages")
         page.until("() => document.querySelector('[name=filter]')?.value === '#'")
 
@@ -270,7 +317,10 @@ class PageOfClusterTest(WithPage, AdminOfCluster):
             page.expect("it needs the role steer")
             page.until("(acts) => String([...document.querySelectorAll(':disabled')].map((one) => one.textContent))"
                        " === String(acts)", acts)
+        self.go("Trace")
+        self.go("Live")
         page.expect("Watching #")
+        self.switch_themes()
         page.click("Sign out")
         page.load(self.url)
         page.fill("Token", self.tokens["look"])
@@ -281,6 +331,20 @@ class PageOfClusterTest(WithPage, AdminOfCluster):
         self.admin_at(nodes[0]).call("POST", "/config/reload")
         page.expect("There is no default password")
         self.assertEqual(page.run("() => sessionStorage.length"), 0)
+
+    def switch_themes(self):
+        """The theme follows the system until one is chosen, and a reload keeps the choice."""
+        page = self.page
+        page.look_like(scheme="dark")
+        page.until(IS_DARK)
+        page.click("Theme: system")
+        page.load(self.url)
+        self.assertFalse(page.run(IS_DARK))
+        page.look_like(scheme="light")
+        page.click("Theme: light")
+        self.assertTrue(page.run(IS_DARK))
+        page.click("Theme: dark")
+        page.wait(lambda: not page.run(IS_DARK), "the light theme")
 
 
 if __name__ == "__main__":

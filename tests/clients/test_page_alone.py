@@ -8,7 +8,6 @@ from broker import BrokerTest
 from page import WithPage
 
 PAGE_BYTES_MAX = 150_000
-BACKGROUND = "() => getComputedStyle(document.body).backgroundColor"
 
 
 class PageOfOneTest(WithPage, BrokerTest):
@@ -68,22 +67,6 @@ class PageOfOneTest(WithPage, BrokerTest):
         quantile = "(...rest) => Object.assign(new SampleHistory(), {bounds: [10, 20]}).quantile(...rest)"
         for counts, share, wanted in (([0, 0, 0], 0.5, None), ([4, 0, 0], 0.5, 5), ([1, 2, 0], 2 / 3, 15), ([1, 0, 9], 0.5, 20)):
             self.assertEqual(self.page.run(quantile, counts, share), wanted)
-
-    def test_the_theme_follows_the_system_until_one_is_chosen(self):
-        self.begin()
-        page = self.page
-        light = page.run(BACKGROUND)
-        page.look_like(scheme="dark")
-        dark = page.run(BACKGROUND)
-        self.assertNotEqual(dark, light)
-        page.click("Theme: system")
-        page.load(self.url)
-        self.assertEqual(page.run(BACKGROUND), light)
-        page.look_like(scheme="light")
-        page.click("Theme: light")
-        self.assertEqual(page.run(BACKGROUND), dark)
-        page.click("Theme: dark")
-        self.assertEqual(page.run(BACKGROUND), light)
 
     def test_the_page_is_one_small_file_that_takes_no_markup(self):
         self.begin()

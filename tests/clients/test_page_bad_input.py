@@ -34,9 +34,13 @@ class PageBadInputTest(WithPage, AdminOfCluster):
         self.absent(self.nodes[2], ".", "a")
         client = self.connected(self.nodes[1], name, topic, will=mqtt.Will(topic, MARKUP.encode()), **KEPT)
         client.publish(topic, f"{MARKUP}\u202e!".encode(), qos=1, retain=True)
+        client.publish("controls", HOSTILE.encode(), qos=1)
         client.publish("binary", b"\xff\x00", qos=1)
-        self.expect_as_text(f"{MARKUP}/{SHOWN}", f"{MARKUP}\\u{{202E}}!", f"{SHOWN}/+#", "base64/wA=")
+        self.expect_as_text(f"{MARKUP}/{SHOWN}", f"{MARKUP}\\u{{202E}}!", f"{SHOWN}/+#", f"controls {SHOWN}",
+                            "base64/wA=")
         self.inspect("hostile-live")
+        self.wait(lambda: self.admin.items("/retained", filter="#") and len(self.admin.items("/sessions")) == 2,
+                  "the node of the page to have the message and the sessions")
         self.go("Retained")
         page.click(f"Topics below {MARKUP}")
         page.click(SHOWN)
@@ -48,7 +52,8 @@ class PageBadInputTest(WithPage, AdminOfCluster):
         page.click("Explain", within="main")
         page.fill("Topic", "other")
         page.press("Enter")
-        self.expect_as_text("no_subscription")
+        self.expect_explanation("no_subscription")
+        self.expect_as_text(SHOWN)
         page.click(f"{SHOWN}/+#")
         page.click("Trace", within="main")
         page.click("Start")
@@ -118,7 +123,8 @@ class PageBadInputTest(WithPage, AdminOfCluster):
         page, third = self.page, self.nodes[2]
         watch = page.until(WATCH)
         self.sleep_for_an_hour(lambda: self.admin.call("DELETE", "/watches/{id}", id=watch))
-        page.expect("Gap: the watch had ended")
+        page.expect("Gap: ")  # A read that was under way may have found the watch at some nodes only.
+        page.click("Clear")
         self.admin.publish("after", "the sleep")
         page.expect("the sleep")
 

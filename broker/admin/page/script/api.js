@@ -84,6 +84,9 @@ function segment(client_id) {
   return encodeURIComponent(client_id);
 }
 
+/** @param {number} time_ms */
+const delay = (time_ms) => new Promise((go) => setTimeout(go, time_ms));
+
 /** Resolves when the tab is visible. */
 async function visible() {
   while (document.hidden) {
@@ -93,15 +96,16 @@ async function visible() {
 
 /**
  * Repeats `step` until `signal` aborts, one at a time and only while the tab is visible. An error
- * stands at the top of the page until a step succeeds.
+ * stands at the top of the page until a step succeeds or the poll ends.
  * @type {(signal: AbortSignal, pause_ms: number, step: () => Promise<void>) => Promise<void>}
  */
 async function poll(signal, pause_ms, step) {
+  signal.addEventListener('abort', () => patch(by_id('trouble')));
   while (!signal.aborted) {
     const trouble = await step().then(() => '', text_of);
     if (signal.aborted) return;
     patch(by_id('trouble'), trouble && `${trouble} The page tries again.`);
-    await new Promise((go) => setTimeout(go, trouble ? kRetryMs : pause_ms));
+    await delay(trouble ? kRetryMs : pause_ms);
     await visible();
   }
 }

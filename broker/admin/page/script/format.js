@@ -11,7 +11,10 @@ const sum = (numbers) => numbers.reduce((total, one) => total + one, 0);
 const count = (number) => (typeof number === 'number' ? kWhole.format(number) : '–');
 
 /** @type {(number: number, noun: string) => string} */
-const counted = (number, noun) => `${count(number)} ${noun}${number === 1 ? '' : 's'}`;
+const inflected = (number, noun) => (number === 1 ? noun : `${noun}s`);
+
+/** @type {(number: number, noun: string) => string} */
+const counted = (number, noun) => `${count(number)} ${inflected(number, noun)}`;
 
 /** @param {number} number */
 const rounded = (number) => (number < 10_000 ? kRounded : kCompact).format(number);

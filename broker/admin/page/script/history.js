@@ -48,7 +48,7 @@ class SampleHistory {
   #pairs(nodes) {
     return nodes.flatMap((now) => {
       const old = this.#before.find((one) => one.node === now.node);
-      const goes_on = old && old.uptime_seconds < now.uptime_seconds &&
+      const goes_on = old && old.uptime_seconds <= now.uptime_seconds &&
         kCounters.every((name) => old[name] <= now[name]);
       return goes_on ? [[old, now]] : [];
     });

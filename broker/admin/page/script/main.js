@@ -23,7 +23,6 @@ let visit = new AbortController();
 function leave() {
   visit.abort();
   visit = new AbortController();
-  patch(by_id('trouble'));
   patch(by_id('toast'));
 }
 

@@ -3,7 +3,7 @@
 const kWatchPayloadBytes = 1024;
 const kWatchPerSecond = 100;
 const kRowPayloadLetters = 160;
-const kRenewalMs = 30_000;
+const kRenewalMs = 10_000;
 
 /** @param {Api.Watched} watched */
 const show_watched = ({time_ms, node, client_id, message}) => show_dialog('Message',

@@ -2,6 +2,8 @@
 
 const kOverviewPauseMs = 2000;
 
+const queues_link = () => el('a', {href: '#/queues'}, 'Show the longest queues');
+
 /**
  * What to do about an alarm, beyond what the node says.
  * @type {Record<string, () => Child>}
@@ -10,8 +12,9 @@ const kAdvice = {
   node_away: () => ['Start it, or mend the network. If its disk is lost, start it with an empty ',
     'directory. If it is gone for good, use ', code('godwit cluster remove'), '.'],
   not_ready: () => 'That passes if it starts or copies. If it lasts, look at the other nodes.',
-  disk_space_low: () => el('a', {href: '#/queues'}, 'Show the longest queues'),
-  messages_dropped: () => el('a', {href: '#/trace?filter=%23'}, 'Trace the messages'),
+  disk_space_low: queues_link,
+  messages_dropped: () =>
+    [el('a', {href: '#/trace?filter=%23'}, 'Trace the messages'), ' · ', queues_link()],
 };
 
 /** @param {Api.Alarm[]} alarms */
@@ -46,14 +49,16 @@ async function take_survey(configs) {
 /** @param {Survey} survey */
 function totals({nodes, shards}) {
   const clients = sum(nodes.items.map((one) => one.connections));
+  const sessions = sum(shards.map((one) => one.sessions));
+  const queued = sum(shards.map((one) => one.queued_messages));
   const is_unused = clients === 0 && nodes.items.every((one) => one.received === 0);
   /** @type {(href: string, number: number, label: string) => HTMLElement} */
   const total = (href, number, label) => el('a', {href}, el('strong', {}, count(number)), label);
   return [
     el('div', {class: 'totals'},
       total('#/clients', clients, 'connected'),
-      total('#/sessions', sum(shards.map((one) => one.sessions)), 'stored sessions'),
-      total('#/queues', sum(shards.map((one) => one.queued_messages)), 'queued messages')),
+      total('#/sessions', sessions, inflected(sessions, 'stored session')),
+      total('#/queues', queued, inflected(queued, 'queued message'))),
     is_unused && el('p', {class: 'invite'}, 'No message has come yet. ',
       el('a', {href: '#/live'}, 'Publish one, and see it arrive')),
   ];

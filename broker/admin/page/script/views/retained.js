@@ -1,6 +1,20 @@
 // Shows the retained topics as a tree, or those that match a filter as a list.
 
 const kRetainedPayloadBytes = 16_384;
+const kDeletionLooksMax = 40;
+const kDeletionPauseMs = 100;
+
+/**
+ * A deletion is acknowledged a little before it is in the lists of this node. The wait has an end,
+ * because a client may have retained a new message.
+ * @param {string} filter
+ */
+async function until_unlisted(filter) {
+  for (let look = 0; look < kDeletionLooksMax; ++look) {
+    if ((await api('GET', 'retained', {filter, limit: 1})).items.length === 0) return;
+    await delay(kDeletionPauseMs);
+  }
+}
 
 /**
  * Deletes in as many requests as it takes.
@@ -14,6 +28,7 @@ async function delete_retained(filter) {
     deleted += part.deleted;
     cursor = part.next;
   } while (cursor);
+  await until_unlisted(filter);
   return {message: `Deleted ${counted(deleted, 'retained message')}.`};
 }
 
@@ -28,9 +43,11 @@ async function retained_details(topic, on_deleted) {
     const query = {topic, payload_bytes: kRetainedPayloadBytes};
     return [
       message_details(await api('GET', 'retained/message', query)),
-      el('div', {class: 'bar'}, deletion('Delete', topic),
-        deletion('Delete with all below', `${topic}/#`)),
-      role_note('delete'),
+      is_of_broker(topic) ? note('This topic belongs to the broker.') : [
+        el('div', {class: 'bar'}, deletion('Delete', topic),
+          deletion('Delete with all below', `${topic}/#`)),
+        role_note('delete'),
+      ],
     ];
   } catch (error) {
     return note(code(topic), ': ', text_of(error));

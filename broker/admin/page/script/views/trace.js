@@ -1,5 +1,7 @@
 // Follows the packets and drops of a client, a topic filter or an address.
 
+const kNoTrace = 'Name a client id, a topic filter or an address, and start.';
+
 /** @param {Api.Traced} event */
 const show_traced = ({time_ms, node, client_id, address, kind, text}) => show_dialog('Event',
   facts({
@@ -29,6 +31,7 @@ function trace_view({query, signal}) {
     current.abort();
     stop.disabled = true;
     feed.remark('quiet', text);
+    feed.set_if_empty(kNoTrace);
   };
   const stop = button('Stop', () => finish('The trace was stopped.'), {disabled: true});
   /** @param {Record<string, string>} values */
@@ -46,7 +49,7 @@ function trace_view({query, signal}) {
       if (tap.has_ended) finish(page ? 'The trace has ended.' : 'Gap: the trace is gone.');
     });
   };
-  feed.clear('Name a client id, a topic filter or an address, and start.');
+  feed.clear(kNoTrace);
   const order = form(begin,
     field('Client id', 'client_id', query.client_id),
     field('Topic filter', 'filter', query.filter),

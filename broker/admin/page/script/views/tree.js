@@ -2,6 +2,9 @@
 
 const kIndentLevelsMax = 12;
 
+/** @param {string} topic */
+const is_of_broker = (topic) => topic.startsWith('$SYS');
+
 class TopicTree {
   /** @type {Map<string | null, Pages<Api.Level>>} The key of the root is null. */
   #branches = new Map();
@@ -32,9 +35,11 @@ class TopicTree {
   }
 
   draw() {
-    this.#table.show(this.#rows_below(null),
-      ['Nothing is retained. ', el('a', {href: '#/live'}, 'Publish a message with Retain')]);
-    patch(this.#foot, missing_notes(this.#branches.get(null)?.missing ?? []));
+    this.#table.show(this.#rows_below(null));
+    const root = this.#branches.get(null);
+    const is_unused = root?.is_complete && root.items.every(({topic}) => is_of_broker(topic));
+    patch(this.#foot, missing_notes(root?.missing ?? []), is_unused && note(
+      'Clients have retained nothing. ', el('a', {href: '#/live'}, 'Publish one with Retain')));
   }
 
   /** @param {string | null} below @returns {(Api.Level | Notice)[]} */
