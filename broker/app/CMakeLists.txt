@@ -23,7 +23,7 @@ add_room(app
           config/print/show.cc
           config/sources/apply.cc config/sources/environment.cc config/sources/mosquitto_hint.cc
           config/sources/profile.cc config/sources/toml.cc config/sources/toml_cause.cc
-          config/sources/value.cc
+          config/sources/sizing.cc config/sources/value.cc
           load/access_load.cc load/hash_renewal.cc load/loaded.cc load/tls_load.cc load/warnings.cc
           manual/cli_tree.cc manual/completion.cc manual/completion_fish.cc
           manual/completion_values.cc manual/completion_zsh.cc manual/man_page.cc
@@ -46,7 +46,7 @@ add_room(app
           store/node_time.cc store/shard_store.cc store/volatile_store.cc
           store/storage_probe.cc store/stored_shards.cc
           system/clocks.cc system/early_signals.cc system/file.cc system/open_files.cc
-          system/pem_file.cc system/text_decode.cc system/version.cc
+          system/cgroup.cc system/pem_file.cc system/text_decode.cc system/version.cc
           tools/ask_password.cc tools/backup.cc tools/cluster_change.cc tools/cluster_status.cc
           tools/running_node.cc tools/offline_store.cc tools/passwd.cc tools/recover.cc
           tools/restore.cc tools/table_text.cc
@@ -65,7 +65,8 @@ add_room(app
           config/options/table.h
           config/print/reference.h config/print/report.h config/print/sample.h config/print/show.h
           config/sources/environment.h config/sources/mosquitto_hint.h config/sources/profile.h
-          config/sources/setting.h config/sources/toml_cause.h config/sources/value.h
+          config/sources/setting.h config/sources/sizing.h config/sources/toml_cause.h
+          config/sources/value.h
           load/access_load.h load/hash_renewal.h load/loaded.h load/tls_load.h load/warnings.h
           manual/cli_tree.h manual/completion.h manual/completion_values.h manual/man_page.h
           node/admin/administration.h node/admin/current_logins.h node/admin/live_access.h
@@ -86,7 +87,7 @@ add_room(app
           store/commit_thread.h store/companions.h store/disk_failure.h store/node_store.h
           store/node_time.h store/shard_store.h store/volatile_store.h
           store/storage_probe.h store/stored_shards.h
-          system/clocks.h system/control_socket.h
+          system/cgroup.h system/clocks.h system/control_socket.h
           system/early_signals.h system/exit_code.h system/file.h
           system/open_files.h system/password_limits.h system/pem_file.h system/text_decode.h
           system/version.h

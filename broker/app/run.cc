@@ -59,6 +59,7 @@ struct RunCommand {
       return report(loaded.error());
     }
     print_warnings(loaded->ignored_variables);
+    print_warnings(loaded->config);
     const Shown shown = command.changed_only ? Shown::kChanged : Shown::kAll;
     return print(stdout, command.json ? show_json(*loaded, shown) : show_toml(*loaded, shown));
   }
@@ -88,7 +89,15 @@ Environment process_environment() {
 
 int run(int argc, const char* const* argv) {
   fill_standard_descriptors();
-  return std::visit(RunCommand{}, parse_command_line(argc, argv, process_environment()));
+  Command command = parse_command_line(argc, argv, process_environment());
+  std::visit(
+      [](auto& chosen) {
+        if constexpr (requires { chosen.sources; }) {
+          chosen.sources.cgroup = own_cgroup_limits();
+        }
+      },
+      command);
+  return std::visit(RunCommand{}, command);
 }
 
 }  // namespace godwit::app

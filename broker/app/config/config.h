@@ -10,6 +10,7 @@
 
 #include "base/telemetry/log.h"
 #include "base/time.h"
+#include "broker/app/system/cgroup.h"
 #include "broker/net/accept/placement.h"
 #include "broker/net/layers/tls/tls_settings.h"
 #include "broker/routing/retained/retained_store.h"
@@ -170,12 +171,14 @@ enum class Profile : std::uint8_t { kDevelopment, kDefault, kHardened };
 
 struct Config {
   Profile profile = Profile::kDefault;  // Set by a flag or the environment, never by a file.
+  CgroupLimits cgroup;                  // These are found, not set; see config/sources/sizing.h.
 
   std::uint16_t io_threads = 1;
   PlacementRule connection_placement = PlacementRule::kGather;
   std::uint32_t gather_connections_max = 256;
   std::uint32_t sys_interval_seconds = 10;  // 0: $SYS is not published.
   std::uint32_t drain_seconds = 10;
+  std::string default_bind = ListenerConfig().bind;
 
   ListenersConfig listeners;
   TlsConfig tls;

@@ -7,6 +7,7 @@
 #include "broker/app/config/check.h"
 #include "broker/app/config/sources/mosquitto_hint.h"
 #include "broker/app/config/sources/profile.h"
+#include "broker/app/config/sources/sizing.h"
 #include "broker/app/config/sources/value.h"
 #include "broker/app/system/file.h"
 
@@ -48,6 +49,15 @@ void make_room_for_largest_packet(Config& config, const Origins& origins) {
   if (origins.of("limits.queue_bytes_max") == kDefaultOrigin) {
     limits.queue_bytes_max =
         std::max(limits.queue_bytes_max, limits.codec.maximum_packet_size + kOverheadBytes);
+  }
+}
+
+// The image sets default_bind for everybody, so it must not open what a profile keeps closed, or a
+// broker that asks for no password.
+void apply_default_bind(Config& config, Origins& origins) {
+  if (config.profile == Profile::kDefault && !config.access.allow_anonymous) {
+    config.listeners.tcp.front().bind = config.default_bind;
+    origins.note("listener.tcp.bind", 0, origins.of("default_bind"));
   }
 }
 
@@ -102,6 +112,11 @@ Result<LoadedConfig, Problems> load_config_with_origins(const ConfigSources& sou
   config.profile = choose_profile(sources.profile, environment.profile, problems);
   apply_profile(config, loaded.origins);
   apply_deprecated(loaded);
+  if (!names_a_listener(settings)) {
+    apply_default_bind(config, loaded.origins);
+  }
+  config.cgroup = sources.cgroup;
+  fit_to_cgroup(config, loaded.origins);
   make_room_for_largest_packet(config, loaded.origins);
   if (problems.empty()) {
     check_combinations(config, loaded.origins, problems);

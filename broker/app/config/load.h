@@ -13,13 +13,15 @@
 
 namespace godwit::app {
 
-// The sources are, in rising order of precedence: defaults, profile, file, environment, flags.
+// The sources are, in rising order of precedence: defaults, cgroup, profile, file, environment,
+// flags.
 struct ConfigSources {
   std::optional<std::string> file;  // Overrides the file that the environment names.
   std::vector<Setting> flags = {};
   std::optional<std::string> profile = {};  // Overrides the profile that the environment names.
   Problems problems = {};  // Command line errors, reported together with the others.
   Environment environment = {};
+  CgroupLimits cgroup = {};
 };
 
 struct LoadedConfig {

@@ -5,6 +5,7 @@
 #include <cstdio>
 
 #include "base/encoding/plain_text.h"
+#include "broker/app/config/sources/sizing.h"
 #include "broker/app/load/hash_renewal.h"
 
 namespace godwit::app {
@@ -15,6 +16,18 @@ void log_warnings(const Log& log, const Loaded& loaded) {
   }
   for (const std::string& warning : loaded.deprecated_options) {
     log.warn("option_deprecated", {{"detail", warning}});
+  }
+  if (const auto warning = memory_warning(loaded.config)) {
+    log.warn("memory_limit_too_low", {{"detail", *warning}});
+  }
+  const Config& config = loaded.config;
+  if (!config.listeners.tcp.empty() && config.listeners.tcp.front().bind != config.default_bind &&
+      loaded.origins.of("listener.tcp.bind") == kDefaultOrigin) {
+    log.warn("default_bind_unused",
+             {{"detail",
+               "the plain listener stays on loopback, where no published port leads, because of "
+               "the profile, access.allow_anonymous or its own settings; listener.tcp.bind "
+               "chooses another address"}});
   }
   log_warnings(log, loaded.files.access);
   log_warnings(log, loaded.files.certificates);
@@ -45,8 +58,15 @@ void log_warnings(const Log& log, const Certificates& certificates) {
 
 void print_warnings(const Loaded& loaded) {
   print_warnings(loaded.ignored_variables);
+  print_warnings(loaded.config);
   print_warnings(loaded.files.access.users.warnings());
   print_warnings(loaded.files.certificates.warnings);
+}
+
+void print_warnings(const Config& config) {
+  if (const auto warning = memory_warning(config)) {
+    print_warnings(std::vector{*warning});
+  }
 }
 
 void print_warnings(const std::vector<std::string>& warnings) {

@@ -16,6 +16,7 @@ void log_warnings(const Log& log, const Certificates& certificates);
 
 // Prints the warnings on standard error, for commands that have no log.
 void print_warnings(const Loaded& loaded);
+void print_warnings(const Config& config);
 void print_warnings(const std::vector<std::string>& warnings);
 
 }  // namespace godwit::app

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "broker/app/config/address.h"
+#include "broker/app/config/sources/sizing.h"
 #include "broker/app/node/listen_problem.h"
 #include "broker/app/store/node_store.h"
 #include "broker/app/store/volatile_store.h"
@@ -88,6 +89,22 @@ Result<std::unique_ptr<ShardStore>, Problems> open_store(const Config& config, c
   return *std::move(opened);
 }
 
+void make_room_for_retained(Loaded& loaded, NodeShards& shards, const Log& log) {
+  if (loaded.origins.of("limits.memory_budget_bytes") != kCgroupOrigin) {
+    return;
+  }
+  std::size_t& budget = loaded.config.limits.memory_budget_bytes;
+  if (const auto needed = budget_beside_retained(budget, shards.retained_bytes());
+      needed > budget) {
+    budget = needed;
+    log.warn("memory_budget_raised",
+             {{"memory_budget_bytes", std::to_string(budget)},
+              {"detail",
+               "the store has more retained messages than suit the cgroup's limit; raise the limit "
+               "or remove some, or the kernel may kill the node"}});
+  }
+}
+
 std::string_view signal_name(int signal) {
   switch (signal) {
     case SIGTERM:
@@ -141,6 +158,7 @@ Result<std::unique_ptr<Node>, Problems> Node::build(Loaded loaded, const Needs& 
   if (!shards) {
     return fail(std::move(shards.error()));
   }
+  make_room_for_retained(loaded, **shards, Log(needs.sink));
   if (!(*store)->plan().is_alone()) {
     if (auto listens = (*shards)->listen(loaded.config.cluster, loaded.files.certificates.cluster,
                                          needs.sink.of(LogRoom::kPeer));
@@ -173,6 +191,9 @@ void Node::build_io_shares() {
   settings.front.own_records = &access_;
   settings.front.stages = {&needs_.clock, spans_.sink(), config_.tracing.untraced_one_in};
   settings.front.shards = shards_->settings();
+  // A publish that waits for the disk may be copied to every shard.
+  std::size_t& waiting = settings.front.pending_acks.waiting_bytes_max;
+  waiting = shard_buffer_bytes(config_.cgroup, store_->shard_count(), waiting);
   shards_->use(logins_);
   for (std::uint16_t index = 0; index < config_.io_threads; ++index) {
     settings.front.self = ThreadIndex(index);

@@ -113,6 +113,13 @@ admin::ReloadFacts Reload::everything() {
   // them.
   const Config next = with_reloadable(running_, wanted->config);
   Problems problems;
+  // The image opens the listener only because every client needs a password.
+  if (next.access.allow_anonymous && origins_.of("listener.tcp.bind") == "GODWIT_DEFAULT_BIND" &&
+      wanted->origins.of("listener.tcp.bind") == kDefaultOrigin) {
+    problems.push_back(Error{wanted->origins.place("access.allow_anonymous") +
+                             ": default_bind is not for anonymous clients; set listener.tcp.bind, "
+                             "or restart to listen on loopback"});
+  }
   check_combinations(next, wanted->origins, problems);
   // The stamp is taken before the files are read, so that the next check sees a change in between.
   const std::string stamp = tls_files_stamp(next);

@@ -76,6 +76,21 @@ void log_hints(const Log& log, const Node& node) {
   log.info("hint", {{"publish", fmt::format("{} pub {} -t demo/hello -m hello", program, broker)}});
 }
 
+void log_resources(const Log& log, const Config& config) {
+  const auto found = [](std::optional<std::uint64_t> limit) {
+    return limit.has_value() ? std::to_string(*limit) : "none";
+  };
+  log.info("resources",
+           {{"cgroup_memory_bytes", found(config.cgroup.memory_bytes)},
+            {"cgroup_cpu_millicores", found(config.cgroup.cpu_millicores)},
+            {"memory_budget_bytes", std::to_string(config.limits.memory_budget_bytes)},
+            {"retained_bytes_max", std::to_string(config.limits.retained.bytes_max)},
+            {"storage_memory_bytes", std::to_string(config.storage.memory_bytes)},
+            {"connections_max", std::to_string(config.limits.connections_max)},
+            {"io_threads", std::to_string(config.io_threads)},
+            {"authentication_threads", std::to_string(config.access.authentication_threads)}});
+}
+
 void log_cluster(const Log& log, const Config& config) {
   if (config.cluster.members.empty()) {
     return;
@@ -116,6 +131,7 @@ void log_start(const Log& log, const Config& config, const Access& access) {
                                    "every client on this machine is let in, and so is every "
                                    "operator unless http.tokens_file is set; not for production"}});
   }
+  log_resources(log, config);
   log_durability(log, config);
   log_cluster(log, config);
   log_access(log, config, access);

@@ -7,7 +7,8 @@ add_room_test(app
           node_store_test.cc node_time_test.cc old_copy_watch_test.cc open_files_test.cc
           operations_test.cc passwd_test.cc profile_test.cc pub_sub_debug_test.cc
           pub_sub_format_test.cc pub_sub_lines_test.cc pub_sub_url_test.cc recover_test.cc
-          saved_files_test.cc store_kit.h sys_topics_test.cc text_decode_test.cc)
+          saved_files_test.cc store_kit.h sys_topics_test.cc text_decode_test.cc
+          cgroup_test.cc default_bind_test.cc sizing_test.cc)
 
 # The threads of a node together.
 add_test_suite(threaded_node

@@ -55,6 +55,13 @@ constexpr std::array kGeneralRows = {
         .field = OPTION_FIELD(config.drain_seconds),
     },
     Option{
+        .name = "default_bind",
+        .type = OptionType::kAddress,
+        .help = "Where the broker listens if no listener is configured, the profile is `default` "
+                "and anonymous clients are not allowed. The image sets it to `*:1883`.",
+        .field = OPTION_FIELD(config.default_bind),
+    },
+    Option{
         .name = "http.bind",
         .type = OptionType::kAddress,
         .flag = "--http-bind",

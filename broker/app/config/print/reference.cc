@@ -53,6 +53,9 @@ comes from: default, profile, file and line, variable or flag; `--changed` leave
 `--json` is for programs. Secrets are shown as `***`. The TOML that it prints can be used as a file
 once the secrets are filled in.
 
+Under the limits of a cgroup, as in a container, budgets and threads that are not set
+[follow these limits](limits.md#in-a-container) instead of their defaults. Their origin is `cgroup`.
+
 On the command line `--set` takes any option, as often as needed; some have a flag of their own,
 named below. In the environment an option is `GODWIT_` and its name in upper case, with two
 underscores for each dot: `GODWIT_LIMITS__QUEUE_MESSAGES_MAX`. A number says which one of a section

@@ -117,11 +117,32 @@ nlohmann::ordered_json json_of(const Row& row, bool repeatable) {
   return entry;
 }
 
+std::string cgroup_comment(const CgroupLimits& cgroup) {
+  std::string text;
+  if (cgroup.memory_bytes.has_value()) {
+    const std::uint64_t mib = *cgroup.memory_bytes >> 20U;
+    const bool in_gib = mib % 1024 == 0;
+    text += fmt::format("# The cgroup allows {} {} of memory.\n", in_gib ? mib / 1024 : mib,
+                        in_gib ? "GiB" : "MiB");
+  }
+  if (cgroup.cpu_millicores.has_value()) {
+    text += fmt::format("# The cgroup allows {} millicores.\n", *cgroup.cpu_millicores);
+  }
+  return cgroup.any() ? text : "# No limit of a cgroup was found.\n";
+}
+
+nlohmann::ordered_json number_or_null(std::optional<std::uint64_t> number) {
+  return number.has_value() ? nlohmann::ordered_json(*number) : nlohmann::ordered_json();
+}
+
 }  // namespace
 
 std::string show_toml(const LoadedConfig& loaded, Shown shown) {
   std::string text =
       fmt::format("# The profile is `{}`.\n", description_of(loaded.config.profile).name);
+  if (shown == Shown::kAll || loaded.config.cgroup.any()) {
+    text += cgroup_comment(loaded.config.cgroup);
+  }
   for (const Table& table : tables_of(loaded, shown)) {
     if (table.section->repeatable()) {
       fmt::format_to(std::back_inserter(text), "\n[[{}]]\n", table.section->name);
@@ -146,6 +167,8 @@ std::string show_json(const LoadedConfig& loaded, Shown shown) {
   }
   nlohmann::ordered_json shown_config;
   shown_config["profile"] = description_of(loaded.config.profile).name;
+  shown_config["cgroup"]["memory_bytes"] = number_or_null(loaded.config.cgroup.memory_bytes);
+  shown_config["cgroup"]["cpu_millicores"] = number_or_null(loaded.config.cgroup.cpu_millicores);
   shown_config["options"] = std::move(list);
   // Invalid UTF-8 in a path is replaced. ASCII output keeps C1 controls away from a terminal.
   return shown_config.dump(2, ' ', true, nlohmann::ordered_json::error_handler_t::replace) + '\n';

@@ -46,12 +46,7 @@ std::size_t instances_of(const Section& section, const std::vector<Setting>& set
 
 // Creates every section instance that a setting refers to.
 void make_instances(const std::vector<Setting>& settings, Config& config) {
-  const bool listener_named = std::ranges::any_of(settings, [](const Setting& setting) {
-    const Option* option = find_option(setting.option);
-    const std::string_view name = option == nullptr ? setting.option : section_of(*option).name;
-    return std::ranges::find(kListenerKinds, name, &ListenerKind::section) != kListenerKinds.end();
-  });
-  if (listener_named) {
+  if (names_a_listener(settings)) {
     // A file with nothing but `listener.tls` must not open the plain port.
     config.listeners.tcp.clear();
   }
@@ -131,6 +126,14 @@ std::string unknown_option_text(std::string_view name) {
     return fmt::format("unknown option `{}`; `godwit config reference` lists all", name);
   }
   return fmt::format("unknown option `{}`; did you mean `{}`?", name, nearest->name);
+}
+
+bool names_a_listener(const std::vector<Setting>& settings) {
+  return std::ranges::any_of(settings, [](const Setting& setting) {
+    const Option* option = find_option(setting.option);
+    const std::string_view name = option == nullptr ? setting.option : section_of(*option).name;
+    return std::ranges::find(kListenerKinds, name, &ListenerKind::section) != kListenerKinds.end();
+  });
 }
 
 void apply_settings(const std::vector<Setting>& settings, Config& config, Origins& origins,

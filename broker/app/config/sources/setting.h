@@ -60,6 +60,9 @@ struct InstanceOf {
 void read_assignment(std::string_view assignment, const std::string& origin,
                      std::vector<Setting>& settings, Problems& problems);
 
+// Returns whether a setting belongs to a listener of any kind.
+[[nodiscard]] bool names_a_listener(const std::vector<Setting>& settings);
+
 // Applies the settings in order, so a later one wins. Records where each value came from.
 void apply_settings(const std::vector<Setting>& settings, Config& config, Origins& origins,
                     Problems& problems);

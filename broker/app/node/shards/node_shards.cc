@@ -10,6 +10,7 @@
 #include <thread>
 #include <utility>
 
+#include "broker/app/config/sources/sizing.h"
 #include "broker/app/system/exit_code.h"
 #include "broker/shard_server/driver_options.h"
 
@@ -22,12 +23,22 @@ constexpr std::size_t kPeerEventsWaitingMax = 1'000;
 
 // The fronts bound the waiting work: they stop reading from clients that are ahead of the disk.
 // These limits cover the work that the fronts do not count; requests beyond them are refused.
-shard_server::ServerLimits make_limits(const Config& config, const ClusterPlan& plan) {
+shard_server::ServerLimits make_limits(const Config& config, const ShardStore& store) {
+  const ClusterPlan& plan = store.plan();
   return {.waiting_bytes_max = std::size_t{256} << 20U,
           .record_bytes_max = plan.is_alone() ? records::kRecordBytesMax : kClusterRecordBytesMax,
           .session_bytes_max = config.limits.memory_budget_bytes,
+          .unwritten_bytes_max = shard_buffer_bytes(
+              config.cgroup, store.shard_count(), shard_server::ServerLimits().unwritten_bytes_max),
           .session_expiry_seconds_max = config.limits.session.session_expiry_seconds_max,
           .lease = std::chrono::milliseconds(config.cluster.lease_milliseconds)};
+}
+
+replica::DriverOptions make_driver_options(const Config& config, const ShardStore& store) {
+  replica::DriverOptions options = shard_server::driver_options(!store.plan().is_alone());
+  options.raft.log_cache_bytes_max =
+      shard_buffer_bytes(config.cgroup, store.shard_count(), options.raft.log_cache_bytes_max);
+  return options;
 }
 
 shard_server::ServerIdentity make_identity(const ShardStore& store, std::uint16_t thread_count,
@@ -59,15 +70,19 @@ std::uint64_t entries_in(const std::vector<FoundReplica>& replicas) {
 
 // Calls `job` with every number below `count`, on as many threads as there are processors. Reading
 // a shard is slow (a million sessions take seconds), and shards are read independently.
-void on_all_processors(std::size_t count, const std::function<void(std::size_t)>& job) {
+void on_all_processors(const CgroupLimits& cgroup, std::size_t count,
+                       const std::function<void(std::size_t)>& job) {
   std::atomic<std::size_t> next = 0;
   const auto work = [&] {
     for (std::size_t i = next++; i < count; i = next++) {
       job(i);
     }
   };
+  const std::size_t processors = cgroup.cpu_millicores.has_value()
+                                     ? (*cgroup.cpu_millicores + 999) / 1'000
+                                     : std::thread::hardware_concurrency();
   std::vector<std::thread> others;
-  while (others.size() + 1 < std::min<std::size_t>(std::thread::hardware_concurrency(), count)) {
+  while (others.size() + 1 < std::min(processors, count)) {
     others.emplace_back(work);
   }
   work();
@@ -85,8 +100,7 @@ NodeShards::NodeShards(ShardStore& store, const Config& config, const Log& log)
       log_(log),
       identity_(make_identity(store, config.io_threads, clock_)),
       shard_server_({store.rows(), clock_, random_, raft_probe_, metrics_}, identity_,
-                    make_limits(config, store.plan()),
-                    shard_server::driver_options(!store.plan().is_alone())),
+                    make_limits(config, store), make_driver_options(config, store)),
       turn_(shard_server_, *this, config.io_threads),
       watch_(shard_server_.probe(), log),
       cluster_(store.plan()),
@@ -112,7 +126,7 @@ Result<std::unique_ptr<NodeShards>, Problems> NodeShards::load(ShardStore& store
                                                                const access::Policy& policy,
                                                                const Log& log) {
   std::unique_ptr<NodeShards> shards(new NodeShards(store, config, log));
-  if (auto added = shards->add_shards(); !added) {
+  if (auto added = shards->add_shards(config.cgroup); !added) {
     return fail(std::move(added.error()));
   }
   shards->shard_server_.set_policy(policy);
@@ -128,11 +142,11 @@ Result<std::unique_ptr<NodeShards>, Problems> NodeShards::load(ShardStore& store
   return shards;
 }
 
-Result<void, Problems> NodeShards::add_shards() {
+Result<void, Problems> NodeShards::add_shards(const CgroupLimits& cgroup) {
   std::vector<FoundReplica> found = store_.take_shards();
   using ShardReplica = Result<std::unique_ptr<shard_server::ShardReplica>, shard::ApplyError>;
   std::vector<ShardReplica> replicas(found.size());
-  on_all_processors(found.size(),
+  on_all_processors(cgroup, found.size(),
                     [&](std::size_t i) { replicas[i] = shard_server_.shards().read(found[i]); });
   if (!store_.plan().is_alone()) {
     if (auto started = start_member(found); !started) {
@@ -228,6 +242,20 @@ void NodeShards::introduce(front::Front& front) {
       fail_with(read.error().text);
     }
   }
+}
+
+std::size_t NodeShards::retained_bytes() {
+  std::size_t bytes = 0;
+  for (const shard_server::LocalShard& local : shard_server_.shards()) {
+    const auto read =
+        local.replica->shard().for_each_retained([&](records::ShardTime, ByteView record) {
+          bytes += sizeof(mqtt::Message) + record.size();
+        });
+    if (!read) {
+      fail_with(read.error().text);
+    }
+  }
+  return bytes;
 }
 
 Result<void, Problems> NodeShards::listen(const ClusterConfig& config,

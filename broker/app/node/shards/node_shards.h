@@ -60,6 +60,8 @@ class NodeShards final : private CommitReceiver,
   // Gives a front the subscriptions of persistent sessions and the retained messages. Call this
   // before the front has clients.
   void introduce(front::Front& front);
+  // Estimates the memory of the retained messages by reading them all, before any thread starts.
+  [[nodiscard]] std::size_t retained_bytes();
 
   // Listens for the other nodes of a cluster, which are heard from `start` on. The error lists
   // all problems.
@@ -104,7 +106,7 @@ class NodeShards final : private CommitReceiver,
   using Inbox = Mailbox<InboxItem>;
 
   NodeShards(ShardStore& store, const Config& config, const Log& log);
-  [[nodiscard]] Result<void, Problems> add_shards();
+  [[nodiscard]] Result<void, Problems> add_shards(const CgroupLimits& cgroup);
   [[nodiscard]] Result<void, Problems> start_member(const std::vector<FoundReplica>& shards);
   // Runs the shard server of a standalone node until every shard has its leader here, has attached
   // this process, and has taken the messages that other shards had for it. Before that, clients
