@@ -15,6 +15,10 @@ from source_tree import TOP
 
 PLACE = TOP / "build" / "image"
 SUITES = {"12": "bookworm", "13": "trixie"}
+# Debian's slim images leave these folders of /usr/share empty, except for the licences.
+SLIMMED = ("doc", "info", "lintian", "locale", "man")
+# The OCI format, which podman and buildah prefer, has no health check.
+DOCKER_FORMAT = {"BUILDAH_FORMAT": "docker"}
 
 
 def run(*command: object, env: dict[str, str] | None = None) -> str:
@@ -43,6 +47,18 @@ def context_of_program(program: pathlib.Path, context: pathlib.Path) -> None:
         f"{head}\nFROM scratch AS build\nCOPY image /image\n\nFROM {last_stage}")
 
 
+def slim(root: pathlib.Path) -> None:
+    """Removes what Debian's slim images lack, and tells dpkg to leave it out of further packages."""
+    rules = [f"path-exclude /usr/share/{name}/*\n" for name in SLIMMED]
+    (root / "etc/dpkg/dpkg.cfg.d/slim").write_text("".join(rules) + "path-include /usr/share/doc/*/copyright\n")
+    for name in SLIMMED:
+        for path in list((root / "usr/share" / name).rglob("*")):
+            if path.name != "copyright" and not path.is_dir():
+                path.unlink()
+    run("chroot", root, "sh", "-c",
+        "apt-get clean && rm -rf /var/lib/apt/lists/* /var/cache/debconf/*-old /var/log/*.log")
+
+
 def build_flags(tag: str, release: str) -> list[str]:
     return ["--build-arg", f"DEBIAN={release}", "-f", "deploy/Dockerfile", "-t", tag, "."]
 
@@ -54,7 +70,7 @@ class Engine:
 
     def build(self, context: pathlib.Path, release: str) -> None:
         subprocess.run([self._program, "build", *build_flags(self._tag, release)], cwd=context,
-                       check=True)
+                       env={**os.environ, **DOCKER_FORMAT}, check=True)
 
     def unpack(self, root: pathlib.Path) -> None:
         container = run(self._program, "create", self._tag)
@@ -74,7 +90,7 @@ class Buildah:
         settings.write_text(f'[storage]\ndriver = "vfs"\nrunroot = "{PLACE}/run"\n'
                             f'graphroot = "{PLACE}/storage"\n')
         self._environment = {**os.environ, "CONTAINERS_STORAGE_CONF": str(settings),
-                             "BUILDAH_ISOLATION": "chroot"}
+                             "BUILDAH_ISOLATION": "chroot", **DOCKER_FORMAT}
 
     def _buildah(self, *words: object) -> str:
         return run("buildah", *words, env=self._environment)
@@ -87,7 +103,7 @@ class Buildah:
             print("debootstrap makes the base of the image", flush=True)
             root = pathlib.Path(folder)
             run("unshare", "--mount", "debootstrap", "--variant=minbase", SUITES[release], root)
-            run("chroot", root, "sh", "-c", "apt-get clean && rm -rf /var/lib/apt/lists/*")
+            slim(root)
             # debootstrap copies these files from this machine, but the image goes to other people.
             for name in ("hostname", "resolv.conf"):
                 (root / "etc" / name).write_text("")

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Builds the image of deploy/Dockerfile, and runs the pods of test_manifest.py from it.
+"""Builds the image of deploy/Dockerfile, checks it alone, and runs the pods of test_manifest.py from it.
 
     ./dev image                      compiles in the image, as `docker build` does for a user
     tests/deploy/image.py PROGRAM    takes a program of this machine, as `./dev release` does
@@ -33,9 +33,12 @@ def main(program: str = "") -> int:
         builder.build(context, release or "12")
         root.mkdir()
         builder.unpack(root)
-        environment = {**os.environ, "GODWIT_IMAGE_ROOT": str(root)}
-        return subprocess.run([sys.executable, HERE / "test_manifest.py", "-v"], env=environment,
-                              check=False).returncode
+        archive = pathlib.Path(folder, "image.tar")
+        builder.save(archive)
+        environment = {**os.environ, "GODWIT_IMAGE_ROOT": str(root), "GODWIT_IMAGE_ARCHIVE": str(archive)}
+        codes = [subprocess.run([sys.executable, HERE / name, "-v"], env=environment, check=False).returncode
+                 for name in ("image_alone.py", "test_manifest.py")]
+        return int(any(codes))
 
 
 if __name__ == "__main__":
