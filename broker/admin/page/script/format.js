@@ -17,7 +17,10 @@ const inflected = (number, noun) => (number === 1 ? noun : `${noun}s`);
 const counted = (number, noun) => `${count(number)} ${inflected(number, noun)}`;
 
 /** @param {number} number */
-const rounded = (number) => (number < 10_000 ? kRounded : kCompact).format(number);
+function rounded(number) {
+  if (number < 1000) return kRounded.format(number);
+  return number < 10_000 ? count(Math.round(number)) : kCompact.format(number);
+}
 
 /** @type {(number: number, step: number, units: string[]) => string} */
 function scaled(number, step, [unit, ...larger]) {

@@ -52,7 +52,7 @@ class LongTable {
     this.#scroller.setAttribute('aria-rowcount', String(items.length + 1));
     this.#body.style.height = `${items.length * kRowPixels}px`;
     this.#empty.replaceChildren(...nodes_of(items.length === 0 && if_empty));
-    this.#draw();
+    this.#draw({has_changed: true});
   }
 
   /**
@@ -63,8 +63,9 @@ class LongTable {
     if (this.#scroller.scrollTop > 0) this.#scroller.scrollTop += rows * kRowPixels;
   }
 
-  // An item keeps its element while it is in view, and with it the focus.
-  #draw() {
+  // An item keeps its element while it is in view, and with it the focus. Scrolling fills only the
+  // rows that come into view.
+  #draw({has_changed = false} = {}) {
     const length = Math.ceil(innerHeight / kRowPixels) + 2 * kSpareRows;
     const above = Math.floor(this.#scroller.scrollTop / kRowPixels) - kSpareRows;
     const first = Math.max(0, Math.min(above, this.#items.length - length));
@@ -76,6 +77,7 @@ class LongTable {
     }
     this.#body.style.paddingTop = `${first * kRowPixels}px`;
     shown.forEach((item, at) => {
+      if (!has_changed && this.#rows.has(item)) return;
       const row = this.#rows.get(item) ?? el('div', {role: 'row'});
       this.#rows.set(item, row);
       row.setAttribute('aria-rowindex', String(first + at + 2));
