@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures the page in headless Chromium against three full nodes, for docs/operations/page.md."""
+"""Measures the page in headless Chromium against three full nodes, for docs/performance.md."""
 
 import argparse
 import contextlib
@@ -52,11 +52,19 @@ def print_loading(page: Browser, url: str) -> None:
           f"the promise after {statistics.median(verdicts):.0f} ms (at most {max(verdicts):.0f})\n")
 
 
+def thread_seconds(page: Browser) -> float:
+    """Returns the CPU time of the page's thread, which depends less on other work than the frames do."""
+    page.command("Performance.enable")
+    return next(one["value"] for one in page.command("Performance.getMetrics")["metrics"] if one["name"] == "ThreadTime")
+
+
 def print_frames(page: Browser, what: str, pixels: int = 0) -> None:
+    before = thread_seconds(page)
     frames, tasks, elements = page.run(RECORD, SECONDS, pixels)
-    p99 = statistics.quantiles(frames, n=100)[-1]
+    busy = (thread_seconds(page) - before) / SECONDS
+    p99 = statistics.quantiles(frames, n=100, method="inclusive")[-1]
     print(f"| {what} | {statistics.median(frames):.0f} ms | {p99:.0f} ms | {max(frames):.0f} ms | {len(tasks)} "
-          f"| {elements} |", flush=True)
+          f"| {100 * busy:.0f} % | {elements} |", flush=True)
 
 
 @contextlib.contextmanager
@@ -73,7 +81,8 @@ def telemetry(godwit: pathlib.Path, cluster: Cluster) -> Iterator[Callable[[], f
 
 
 def print_views(page: Browser, rate: Callable[[], float]) -> None:
-    print("| View | Median frame | p99 | Longest | Tasks above 50 ms | Elements |\n|---|--:|--:|--:|--:|--:|")
+    print("| View | Median frame | p99 | Longest | Tasks above 50 ms | CPU of its thread | Elements |")
+    print("|---|--:|--:|--:|--:|--:|--:|")
     print_frames(page, "overview")
     page.click("Live")
     page.expect("left out")
