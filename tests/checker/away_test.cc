@@ -41,6 +41,14 @@ TEST(Away, keeps_a_session_for_as_long_as_it_was_asked_for) {
   EXPECT_EQ(away(0, 1, true).count(Invariant::kSession), 1U) << "was not to be kept";
 }
 
+TEST(Away, counts_the_interval_from_a_disconnect) {
+  Event goodbye = kClient;
+  goodbye.what = What::kGoodbye;
+  EXPECT_EQ(away(10, 9'960, false).count(Invariant::kSession), 1U);
+  EXPECT_EQ(away(10, 9'960, false).add(20, goodbye).told(), "");
+  EXPECT_EQ(away(10, 9'000, false).add(20, goodbye).count(Invariant::kSession), 1U);
+}
+
 TEST(Away, forgives_a_short_interval_in_a_fault_but_no_lost_session) {
   EXPECT_EQ(with_fault(5'000, away(10, 9'000, false)).told(), "");
   EXPECT_EQ(with_fault(5'000, away(10, 13'000, true)).told(), "");

@@ -89,8 +89,12 @@ class SessionRule final : public Rule {
   // that its connection has ended.
   static bool must_go_on(std::uint64_t now, const Connection& connection, const Connection* before,
                          const Facts& facts) {
-    return connection.kept_seconds > 0 && before != nullptr &&
-           (before->closed_ns == 0 || now < before->closed_ns + before->kept_seconds * kSecond) &&
+    if (connection.kept_seconds == 0 || before == nullptr) {
+      return false;
+    }
+    // MQTT-3.14.4-2: a DISCONNECT ends the connection, however late the client sees it closed.
+    const std::uint64_t ended_ns = before->goodbye_ns > 0 ? before->goodbye_ns : before->closed_ns;
+    return (ended_ns == 0 || now < ended_ns + before->kept_seconds * kSecond) &&
            (before->kept_seconds >= kLongSeconds || !facts.had_fault(before->connected_ns, now));
   }
 
