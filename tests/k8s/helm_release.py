@@ -58,8 +58,7 @@ class Release:
 
     def pods(self) -> list[Object]:
         """Returns the pods of the nodes in the order of their names."""
-        return self.cluster.api.get(
-            f"/api/v1/namespaces/{self.namespace}/pods?labelSelector=app={self.name}")["items"]
+        return self.cluster.api.items(f"/api/v1/namespaces/{self.namespace}/pods", f"app={self.name}")
 
     def wait_until_ready(self, count: int = 3, without: list[Object] | None = None) -> None:
         """Waits until there are so many pods, all are ready, and those of `without` are gone."""

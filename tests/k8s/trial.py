@@ -59,7 +59,8 @@ class Trial:
         chance = random.Random(self.seed)
         ports = [expose(release, ordinal) for ordinal in range(PODS_MAX)]
         release.wait_until_ready()
-        with Crowd(str(checker), history, ports[:3], seed=self.seed, rate=self.rate, thief=THIEF) as crowd:
+        with Crowd(str(checker), history, ports[:3], seed=self.seed, rate=self.rate, readers="few",
+                   thief=THIEF) as crowd:
             def serve_at(count: int) -> None:
                 crowd.tell(" ".join(["ports", *map(str, ports[:count])]))
 

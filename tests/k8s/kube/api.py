@@ -1,9 +1,11 @@
 """Calls the API server directly, because starting kubectl is too costly for polling."""
 
 import json
-import ssl
-import urllib.request
 from typing import Any
+
+import urllib3
+
+from kube.processes import Failed
 
 Object = dict[str, Any]
 
@@ -11,26 +13,30 @@ Object = dict[str, Any]
 class Api:
     def __init__(self, url: str, authority: str, token: str) -> None:
         self._url = url
-        self._headers = {"Authorization": f"Bearer {token}", "Content-Type": "application/json"}
-        self._opener = urllib.request.build_opener(
-            urllib.request.ProxyHandler({}),
-            urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=authority)))
+        self._pool = urllib3.PoolManager(
+            ca_certs=authority, maxsize=16, timeout=60,
+            headers={"Authorization": f"Bearer {token}", "Content-Type": "application/json"})
 
     def _call(self, method: str, path: str, body: Object | None = None) -> bytes:
-        request = urllib.request.Request(self._url + path, json.dumps(body).encode() if body else None,
-                                         self._headers, method=method)
-        with self._opener.open(request, timeout=60) as response:
-            return response.read()
+        response = self._pool.request(method, self._url + path, body=json.dumps(body) if body else None)
+        if response.status >= 300:
+            raise Failed(f"{method} {path}: {response.data.decode()}")
+        return response.data
 
     def answers(self, path: str) -> bool:
         try:
             self._call("GET", path)
-        except OSError:
+        except (Failed, urllib3.exceptions.HTTPError):
             return False
         return True
 
     def get(self, path: str) -> Object:
         return json.loads(self._call("GET", path))
+
+    def items(self, path: str, labels: str = "") -> list[Object]:
+        """Lists from the server's cache, in the order of the names."""
+        found = self.get(f"{path}?resourceVersion=0&labelSelector={labels}")["items"]
+        return sorted(found, key=lambda one: one["metadata"]["name"])
 
     def create(self, path: str, body: Object) -> Object:
         return json.loads(self._call("POST", path, body))

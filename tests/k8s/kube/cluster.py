@@ -55,7 +55,7 @@ class Cluster:
                           PATH=f"{programs}:{os.environ['PATH']}")
 
     def _takes_pods(self) -> bool:
-        machines = self.api.get("/api/v1/nodes")["items"]
+        machines = self.api.items("/api/v1/nodes")
         return sum(is_ready(one) and not one["spec"].get("taints") for one in machines) == MACHINES
 
     def make_namespace(self, name: str) -> None:

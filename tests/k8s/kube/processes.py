@@ -35,5 +35,5 @@ def wait_until(condition: Callable[[], object], what: str, seconds: float = 180)
     while not condition():
         if time.monotonic() > began + seconds:
             raise Failed(f"waited {seconds:.0f} s for {what}")
-        time.sleep(0.25)
+        time.sleep(0.4)
     return time.monotonic() - began

@@ -23,8 +23,7 @@ def provide(api: Api, parent: pathlib.Path) -> None:
     """Runs until the sandbox ends. A volume is named after the id of its claim, and goes with it."""
     parent.mkdir()
     while True:
-        claims = {claim["metadata"]["uid"]: claim
-                  for claim in api.get("/api/v1/persistentvolumeclaims")["items"]}
+        claims = {claim["metadata"]["uid"]: claim for claim in api.items("/api/v1/persistentvolumeclaims")}
         volumes = {folder.name for folder in parent.iterdir()}
         for name in claims.keys() - volumes:
             (parent / name).mkdir()
