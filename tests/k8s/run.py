@@ -36,7 +36,7 @@ from trial import Trial  # noqa: E402
 
 GROUPS = ["chart", *dict.fromkeys(story.group for story in STORIES)]
 NAMES = list(dict.fromkeys([*GROUPS, *(story.name for story in STORIES), "shell"]))
-TIMES_A_RELEASE_MAX = 10
+TIMES_A_RELEASE_MAX = 5
 
 
 def positive(text: str) -> int:
