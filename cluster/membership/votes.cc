@@ -204,15 +204,26 @@ class LeaderPlacer {
         }
         return true;
       }
-      for (std::size_t group = 1; group < leaders_.size(); ++group) {
-        for (const raft::Member& voter : state_.placement[group].voters()) {
-          if (leaders_[group] == reached[next] && takes.emplace(voter.node, group).second) {
-            reached.push_back(voter.node);
-          }
+      for (const auto& [taker, group] : takers_from(reached[next])) {
+        if (takes.emplace(taker, group).second) {
+          reached.push_back(taker);
         }
       }
     }
     return false;
+  }
+
+  // Returns the nodes that vote in a group of this leader, each with the first such group.
+  [[nodiscard]] std::map<NodeId, std::size_t> takers_from(NodeId leader) const {
+    std::map<NodeId, std::size_t> takers;
+    for (std::size_t group = 1; group < leaders_.size(); ++group) {
+      if (leaders_[group] == leader) {
+        for (const raft::Member& voter : state_.placement[group].voters()) {
+          takers.emplace(voter.node, group);
+        }
+      }
+    }
+    return takers;
   }
 
   const State& state_;
