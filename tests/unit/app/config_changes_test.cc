@@ -107,7 +107,7 @@ TEST(ConfigChanges, the_table_says_what_is_reloadable) {
   }
   EXPECT_THAT(names, UnorderedElementsAre(
                          "log.level", "log.format", "http.tokens_file", "access.password_file",
-                         "access.rules_file", "access.allow_anonymous",
+                         "access.first_user", "access.rules_file", "access.allow_anonymous",
                          "listener.tls.certificate_file", "listener.tls.key_file",
                          "listener.tls.key_password", "listener.tls.client_ca_file",
                          "listener.tls.crl_file", "tls.certificate.certificate_file",
