@@ -28,6 +28,7 @@ async def _copy(source, to):
 class Spreader:
     def __init__(self, ports):
         self._next = itertools.cycle(ports)
+        self._tasks = set()
         self._listener = socket.create_server((HOST, 0), backlog=512)
         self.port = self._listener.getsockname()[1]
         self._stopped, self._stop = socket.socketpair()
@@ -46,6 +47,12 @@ class Spreader:
             await asyncio.get_running_loop().sock_recv(self._stopped, 1)
 
     async def _lead(self, from_client, to_client):
+        # asyncio holds this task only while it reads from the client. The garbage collector would
+        # then close the socket on any thread, and `finally` would take the descriptor's number out
+        # of the event loop when a new connection may have that number.
+        task = asyncio.current_task()
+        self._tasks.add(task)
+        task.add_done_callback(self._tasks.discard)
         ends = [to_client]
         try:
             from_server, to_server = await asyncio.open_connection(HOST, next(self._next))
