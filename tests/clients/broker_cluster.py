@@ -61,6 +61,11 @@ class BrokerCluster:
         fields = [parse_logfmt(line) for line in node.log.read_text(errors="replace").splitlines()]
         return [one for one in fields if one.get("event") == name]
 
+    def log(self):
+        """Returns the log lines of all nodes, each behind its node's number."""
+        return [f"node {node.number}: {line}" for node in self.nodes
+                for line in node.log.read_text(errors="replace").splitlines()]
+
     def end(self):
         """Stops the nodes in an orderly way. Their folders stay until `stop`."""
         self._cluster.stop()

@@ -19,6 +19,7 @@ class ClientMatrix(unittest.TestCase):
         doors = server.start()
         try:
             results = matrix.run(ROWS, doors)
+            cls.unshown_log = server.log()
         finally:
             cls.faults = server.stop()
         cls.results = {result.row.name: result for result in results}
@@ -28,7 +29,10 @@ class ClientMatrix(unittest.TestCase):
         outcomes = {(cell.outcome, cell.why) for cell in result.cells.values()}
         if all(outcome == matrix.SKIPPED for outcome, _ in outcomes):
             self.skipTest(next(iter(outcomes))[1])
-        self.assertEqual(result.failures(), {})
+        if failures := [f"{title}: {why}" for title, why in result.failures().items()]:
+            # All rows share the log, so only the first that fails shows it.
+            log, type(self).unshown_log = self.unshown_log, ["(see the first row that failed)"]
+            self.fail("\n".join([*failures, "The broker's log:", *log]))
 
     def test_the_broker_left_nothing(self):
         self.assertEqual(self.faults, [])

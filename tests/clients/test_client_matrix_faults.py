@@ -65,6 +65,17 @@ class Faults(unittest.TestCase):
             with self.subTest(title):
                 self.assertEqual(self.run_scenario(title, ""), matrix.Cell(matrix.PASSED))
 
+    def test_a_failure_names_its_time_its_clients_and_the_lost_connections(self):
+        def fails_after_takeover(visit):
+            scenarios.takeover(visit)
+            raise adapter.ClientError("no answer")
+
+        with mock.patch.dict(scenarios.SCENARIOS, Takeover=fails_after_takeover):
+            why = self.run_scenario("Takeover", "").why
+        self.assertRegex(
+            why, r"^no answer \(\S+Z to \S+Z; clients (m\d+)-\*; lost connections: \1-first\)$"
+        )
+
     def test_a_program_that_ends_is_told_with_its_words(self):
         client = dataclasses.replace(
             row("libmosquitto_tcp_311").client, command=("sh", "-c", "echo no library >&2; exit 1")

@@ -208,6 +208,11 @@ class Adapter:
     def wait_until_lost(self, name):
         self._wait(f"end of {name}", lambda: True if name in self._lost else None)
 
+    def lost(self):
+        """Returns the names of the connections that have ended without a command."""
+        with self._news:
+            return sorted(self._lost)
+
     def kill(self):
         """Ends all connections of the adapter as a crash does."""
         self._channel.kill()

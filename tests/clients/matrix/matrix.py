@@ -3,6 +3,7 @@
 import traceback
 from concurrent import futures
 from dataclasses import dataclass
+from datetime import datetime, timezone
 
 from matrix import chromium
 from matrix.adapter import Adapter, ClientError, ProcessChannel
@@ -44,6 +45,11 @@ def open_adapter(row, doors, browser):
     return Adapter(lambda deliver: ProcessChannel([*row.client.command, *door], deliver))
 
 
+def _time():
+    """Returns the time of day as the broker's log shows it."""
+    return datetime.now(timezone.utc).time().isoformat("milliseconds") + "Z"
+
+
 class _RowRun:
     """Runs the scenarios of one row, on a thread of the pool."""
 
@@ -60,15 +66,21 @@ class _RowRun:
             return Cell(CANNOT, cannot[title])
         if self._failures_in_a_row >= FAILURES_IN_A_ROW_MAX:
             return Cell(FAILED, "not tried: those before it failed")
+        began, visit = _time(), None
         try:
             if self._shared is None:
                 self._shared = self._open()
                 self._version = self._shared.library_version
-            scenario(Visit(self._row, self._open, self._shared))
+            visit = Visit(self._row, self._open, self._shared)
+            scenario(visit)
         except (ClientError, AssertionError, OSError, ValueError) as error:
             self._failures_in_a_row += 1
+            why = str(error) or repr(error)
+            if visit is not None:
+                lost = ", ".join(visit.clients.lost()) or "none"
+                why += f" ({began} to {_time()}; clients {visit.id('*')}; lost connections: {lost})"
             self._close()  # The adapter's state is unknown now.
-            return Cell(FAILED, str(error) or repr(error))
+            return Cell(FAILED, why)
         self._failures_in_a_row = 0
         return Cell(PASSED)
 

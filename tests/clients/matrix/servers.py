@@ -77,6 +77,9 @@ class Godwit(Server):
                 ports[event["kind"]] = int(event["address"].rsplit(":", 1)[1])
         return self.doors(ports)
 
+    def log(self):
+        return self._broker.log()
+
     def stop(self):
         """Stops the broker. Returns the faults in its log and exit code; empty if all is well."""
         code = self._broker.stop()
@@ -95,6 +98,9 @@ class GodwitCluster(Godwit):
         self._cluster = BrokerCluster(self.config(transports)).start()
         self._doors = {kind: Spreader(self._cluster.ports[kind]) for kind in transports}
         return self.doors({kind: door.port for kind, door in self._doors.items()})
+
+    def log(self):
+        return self._cluster.log()
 
     def stop(self):
         for door in self._doors.values():
