@@ -68,7 +68,7 @@ class Chart(unittest.TestCase):
         self.assertRegex(self.refusal_of(self.release.godwit, 0, *through_service), "(?i)authorized")
         self.assertNotIn(password, self.release.upgrade({}) + self.release.describe())
         self.assertIn("Succeeded", self.release.helm("test"))
-        self.assertIn("The cgroup allows 1024 MiB", self.release.godwit(0, "config", "show"))
+        self.assertIn("The cgroup allows 1 GiB", self.release.godwit(0, "config", "show"))
 
     def test_the_budget_refuses_a_second_eviction(self):
         def evict(name):
