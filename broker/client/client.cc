@@ -41,19 +41,24 @@ std::string_view request_error_text(RequestError error) {
   return "unknown";
 }
 
-Client::Client(ClientSettings settings) : settings_(std::move(settings)) {
-  CHECK(check(settings_).has_value());
+Client::Client(ClientSettings settings)
+    : client_id_(settings.client_id),
+      limits_(settings.limits),
+      version_(settings.version),
+      acknowledges_late_(settings.acknowledges_late),
+      settings_(std::make_unique<ClientSettings>(std::move(settings))) {
+  CHECK(check(*settings_).has_value());
 }
 
 void Client::connect(Instant now) {
-  CHECK(!open());
+  CHECK(!open() && settings_ != nullptr);
   output_.clear();
   output_begin_ = 0;
   unfinished_received_ = 0;
-  const bool clean_start = settings_.clean_start && !is_resumable_;
-  append_connect(settings_, clean_start, output_);
+  const bool clean_start = settings_->clean_start && !is_resumable_;
+  append_connect(*settings_, clean_start, output_);
   show_sent(0);
-  state_ = AwaitingConnack{add_saturating(now, settings_.limits.connack_timeout), clean_start};
+  state_ = AwaitingConnack{add_saturating(now, limits_.connack_timeout), clean_start};
 }
 
 void Client::show_sent(std::size_t begin) const {
@@ -65,6 +70,7 @@ void Client::show_sent(std::size_t begin) const {
 void Client::end() {
   state_ = Ended{};
   requests_.clear();
+  unacknowledged_.clear();
 }
 
 void Client::lost(ClientEvents& events) {
@@ -96,7 +102,7 @@ void Client::tick(Instant now, ClientEvents& events) {
   if (now >= online.pingresp_due) {
     return end_unanswering("no PINGRESP in time", events);
   }
-  online.pingresp_due = add_saturating(now, settings_.limits.pingresp_timeout);
+  online.pingresp_due = add_saturating(now, limits_.pingresp_timeout);
   send(mqtt::Pingreq{}, now);  // MQTT-3.1.2-20
 }
 
@@ -121,7 +127,7 @@ void Client::sent(std::size_t count, Instant now) {
   if (auto* online = std::get_if<Online>(&state_); online != nullptr && count > 0) {
     if (online->pingresp_due != kNever) {
       // PINGREQ may be queued behind a long message that is still being sent.
-      online->pingresp_due = add_saturating(now, settings_.limits.pingresp_timeout);
+      online->pingresp_due = add_saturating(now, limits_.pingresp_timeout);
     }
   }
   if (output_begin_ == output_.size()) {
@@ -148,11 +154,11 @@ std::optional<RequestError> Client::refusal_of(const OutgoingMessage& message) c
   if (message.retain && !offer_.retain_available) {
     return RequestError::kRetainNotSupported;
   }
-  if (output().size() > settings_.limits.output_bytes_max) {
+  if (output().size() > limits_.output_bytes_max) {
     return RequestError::kOutputFull;
   }
   if (message.qos != mqtt::Qos::kAtMostOnce) {
-    const std::size_t bytes_max = settings_.limits.in_flight_bytes_max;
+    const std::size_t bytes_max = limits_.in_flight_bytes_max;
     const bool has_bytes =
         window_.bytes() == 0 || window_.bytes() + message.payload.size() <= bytes_max;
     if (!window_.has_room() || !has_bytes) {
@@ -173,7 +179,7 @@ Result<mqtt::PacketId, RequestError> Client::publish(const OutgoingMessage& mess
   packet.message_expiry_interval = message.message_expiry_interval;
   packet.qos = message.qos;
   packet.retain = message.retain;
-  const std::size_t size = mqtt::encoded_size(packet, settings_.version);
+  const std::size_t size = mqtt::encoded_size(packet, version_);
   if (size > offer_.maximum_packet_size) {
     return fail(RequestError::kTooLarge);
   }
@@ -215,7 +221,7 @@ std::optional<RequestError> Client::request_refusal() const {
   if (!online()) {
     return RequestError::kOffline;
   }
-  if (requests_.size() >= settings_.limits.requests_max) {
+  if (requests_.size() >= limits_.requests_max) {
     return RequestError::kTooManyRequests;
   }
   return std::nullopt;
@@ -244,7 +250,7 @@ template <class Packet>
 Result<mqtt::PacketId, RequestError> Client::send_request(const Packet& packet, Request request,
                                                           Instant now) {
   const std::size_t before = output_.size();
-  mqtt::encode(packet, settings_.version, output_);
+  mqtt::encode(packet, version_, output_);
   if (output_.size() - before > offer_.maximum_packet_size) {
     output_.resize(before);
     return fail(RequestError::kTooLarge);
@@ -262,19 +268,19 @@ Result<mqtt::PacketId, RequestError> Client::subscribe(
   if (const auto refused = refusal_of(requests, subscription_identifier)) {
     return fail(*refused);
   }
-  list_.clear();
+  Bytes list;
   for (const mqtt::FilterRequest& request : requests) {
-    mqtt::append_filter_request(request.filter.text(), request.options, list_);
+    mqtt::append_filter_request(request.filter.text(), request.options, list);
   }
-  properties_.clear();
+  Bytes properties;
   if (subscription_identifier != 0) {
-    mqtt::PropertiesWriter(properties_)
+    mqtt::PropertiesWriter(properties)
         .number(mqtt::PropertyId::kSubscriptionIdentifier, subscription_identifier);
   }
   mqtt::Subscribe packet;
   packet.packet_id = next_request_id();
-  packet.properties = mqtt::PropertiesView::from_checked(properties_);
-  packet.requests = mqtt::FilterRequests(list_, true);
+  packet.properties = mqtt::PropertiesView::from_checked(properties);
+  packet.requests = mqtt::FilterRequests(list, true);
   return send_request(packet, {packet.packet_id, mqtt::PacketType::kSubscribe, requests.size()},
                       now);
 }
@@ -285,22 +291,34 @@ Result<mqtt::PacketId, RequestError> Client::unsubscribe(std::span<const mqtt::T
   if (const auto refused = request_refusal()) {
     return fail(*refused);
   }
-  list_.clear();
+  Bytes list;
   for (const mqtt::TopicFilter filter : filters) {
-    mqtt::append_unsubscribe_filter(filter.text(), list_);
+    mqtt::append_unsubscribe_filter(filter.text(), list);
   }
   mqtt::Unsubscribe packet;
   packet.packet_id = next_request_id();
-  packet.requests = mqtt::FilterRequests(list_, false);
+  packet.requests = mqtt::FilterRequests(list, false);
   return send_request(packet, {packet.packet_id, mqtt::PacketType::kUnsubscribe, filters.size()},
                       now);
+}
+
+void Client::acknowledge(mqtt::PacketId id, Instant now) {
+  auto* found = std::ranges::find_if(unacknowledged_, [id](const Unacknowledged& one) {
+    return one.packet_id == id && !one.is_done;
+  });
+  if (found == unacknowledged_.end()) {
+    return;
+  }
+  found->is_done = true;
+  while (!unacknowledged_.empty() && unacknowledged_.front().is_done) {
+    send(mqtt::PublishAck{.packet_id = unacknowledged_.pop_front().packet_id}, now);
+  }
 }
 
 void Client::disconnect(mqtt::ReasonCode reason) {
   if (online()) {
     const std::size_t before = output_.size();
-    mqtt::encode(mqtt::Disconnect{.reason_code = reason, .properties = {}}, settings_.version,
-                 output_);
+    mqtt::encode(mqtt::Disconnect{.reason_code = reason, .properties = {}}, version_, output_);
     show_sent(before);
   }
   end();  // MQTT-3.14.4-1: no packet follows DISCONNECT.

@@ -15,10 +15,10 @@
 // a CHECK.
 #pragma once
 
-#include <bitset>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <span>
 #include <utility>
@@ -26,6 +26,8 @@
 #include <vector>
 
 #include "base/bytes.h"
+#include "base/containers/fifo.h"
+#include "base/containers/thin_vector.h"
 #include "base/result.h"
 #include "base/time.h"
 #include "broker/client/events.h"
@@ -90,6 +92,9 @@ class Client {
       Instant now);
   [[nodiscard]] Result<mqtt::PacketId, RequestError> unsubscribe(
       std::span<const mqtt::TopicFilter> filters, Instant now);
+  // Acknowledges a QoS 1 message of this connection, if the client acknowledges late. Its PUBACK
+  // waits for those of all earlier messages (MQTT-4.6.0-2). An unknown id is ignored.
+  void acknowledge(mqtt::PacketId id, Instant now);
   // Ends the connection with DISCONNECT. In 5.0, kDisconnectWithWill makes the server publish the
   // will anyway.
   void disconnect(mqtt::ReasonCode reason = mqtt::ReasonCode::kSuccess);
@@ -101,7 +106,7 @@ class Client {
   // Returns the server's limits from the last CONNACK.
   [[nodiscard]] const ServerOffer& offer() const { return offer_; }
   // Returns the configured client id, or the id that the server has assigned.
-  [[nodiscard]] const std::string& client_id() const { return settings_.client_id; }
+  [[nodiscard]] const std::string& client_id() const { return client_id_; }
   // Returns the number of outgoing QoS 1 and 2 messages in flight.
   [[nodiscard]] std::size_t in_flight() const { return window_.size(); }
 
@@ -121,9 +126,13 @@ class Client {
     mqtt::PacketType type;  // SUBSCRIBE or UNSUBSCRIBE.
     std::size_t filters = 0;
   };
+  struct Unacknowledged {
+    mqtt::PacketId packet_id;
+    bool is_done = false;
+  };
   struct Incoming;  // Handles one received packet; see client_receive.cc.
 
-  [[nodiscard]] bool is_v5() const { return mqtt::is_v5(settings_.version); }
+  [[nodiscard]] bool is_v5() const { return mqtt::is_v5(version_); }
   [[nodiscard]] std::optional<RequestError> refusal_of(const OutgoingMessage& message) const;
   [[nodiscard]] std::optional<RequestError> refusal_of(
       std::span<const mqtt::FilterRequest> requests, std::uint32_t subscription_identifier) const;
@@ -143,25 +152,31 @@ class Client {
   void end();
   void end_unanswering(std::string_view what, ClientEvents& events);
 
-  ClientSettings settings_;
+  std::string client_id_;
+  const ClientLimits limits_;
+  const mqtt::ProtocolVersion version_;
+  const bool acknowledges_late_;
+  std::unique_ptr<ClientSettings> settings_;  // Null after the CONNACK, with `connects_once`.
   std::variant<Ended, AwaitingConnack, Online> state_;
   ServerOffer offer_;
   Watcher watcher_;
   Bytes output_;
   std::size_t output_begin_ = 0;
-  Bytes list_;        // Filters of the request that is being written.
-  Bytes properties_;  // Properties of that request.
 
   // These fields are the session state (section 4.1). `is_resumable_` says whether we expect the
   // server to hold the session too.
   bool is_resumable_ = false;
   SendWindow window_;
-  std::bitset<65'536> unreleased_;  // QoS 2 ids received and not yet released (MQTT-4.3.3-10).
+  // This sorted list has the QoS 2 ids that are received and not yet released (MQTT-4.3.3-10).
+  ThinVector<mqtt::PacketId> unreleased_;
 
   // These fields belong to the current connection.
   std::size_t unfinished_received_ = 0;  // Ids in `unreleased_` that count against our maximum.
   std::vector<Request> requests_;
+  Fifo<Unacknowledged> unacknowledged_;  // In the order of arrival.
   std::uint16_t last_id_ = 0;
 };
+// The HTTP door has a client for each stream.
+static_assert(sizeof(Client) <= 400);
 
 }  // namespace godwit::client

@@ -59,14 +59,14 @@ bool Client::Incoming::agree_on_session(bool session_present) const {
   if (session_present) {
     const bool clean_start = std::get<AwaitingConnack>(client.state_).clean_start;
     // MQTT-3.2.2-2 binds the server, and MQTT-3.2.2-4 binds the client.
-    if (clean_start || (!client.is_resumable_ && !client.settings_.adopts_session)) {
+    if (clean_start || (!client.is_resumable_ && !client.settings_->adopts_session)) {
       refuse(ReasonCode::kProtocolError, "the server has a session that we do not know");
       return false;
     }
     return true;
   }
   // MQTT-3.2.2-5
-  client.unreleased_.reset();
+  client.unreleased_.clear();
   for (const mqtt::PacketId id : client.window_.discard_all()) {
     events.discarded(id);
   }
@@ -75,10 +75,10 @@ bool Client::Incoming::agree_on_session(bool session_present) const {
 
 // Returns false if the connection has ended.
 bool Client::Incoming::begin(const mqtt::Connack& packet) const {
-  ClientSettings& settings = client.settings_;
+  ClientSettings& settings = *client.settings_;
   client.offer_ = ServerOffer::from(packet.properties);
   if (const auto assigned = packet.properties.text(mqtt::PropertyId::kAssignedClientIdentifier)) {
-    settings.client_id = *assigned;
+    settings.client_id = client.client_id_ = *assigned;
   } else if (client.is_v5() && settings.client_id.empty()) {  // MQTT-3.1.3-7 for the server.
     refuse(ReasonCode::kProtocolError, "CONNACK without the client identifier it should assign");
     return false;
@@ -92,6 +92,9 @@ bool Client::Incoming::begin(const mqtt::Connack& packet) const {
   client.state_ = Online{.ping_after = ping_pause(keep_alive_seconds), .last_packet = now};
   client.window_.begin_connection(
       std::min(client.offer_.receive_maximum, settings.limits.in_flight_max));
+  if (settings.connects_once) {
+    client.settings_ = nullptr;
+  }
   return true;
 }
 

@@ -24,12 +24,11 @@ std::size_t Client::receive(ByteView input, Instant now, ClientEvents& events) {
   if (auto* online = std::get_if<Online>(&state_); online != nullptr && !input.empty()) {
     if (online->pingresp_due != kNever) {
       // PINGRESP may be queued behind a long message that is still arriving.
-      online->pingresp_due = add_saturating(now, settings_.limits.pingresp_timeout);
+      online->pingresp_due = add_saturating(now, limits_.pingresp_timeout);
     }
   }
-  const mqtt::DecodeContext context{.version = settings_.version,
-                                    .sender = mqtt::Sender::kServer,
-                                    .limits = settings_.limits.codec};
+  const mqtt::DecodeContext context{
+      .version = version_, .sender = mqtt::Sender::kServer, .limits = limits_.codec};
   std::size_t used = 0;
   while (open() && used < input.size()) {
     // The first byte alone is checked here, because a peer that does not speak MQTT may never send
@@ -84,34 +83,46 @@ void Client::Incoming::operator()(const mqtt::Publish& packet) const {
     case mqtt::Qos::kAtMostOnce:
       return events.message(packet);
     case mqtt::Qos::kAtLeastOnce:
-      acknowledge(PacketType::kPuback, packet.packet_id);  // MQTT-4.3.2-4
-      return events.message(packet);
+      return receive_at_least_once(packet);
     case mqtt::Qos::kExactlyOnce:
       return receive_exactly_once(packet);
   }
 }
 
+void Client::Incoming::receive_at_least_once(const mqtt::Publish& packet) const {
+  // A server of 3.1.1 is not told the limit, so the range of packet ids bounds it.
+  const std::size_t maximum = client.is_v5() ? client.limits_.receive_maximum : UINT16_MAX;
+  if (!client.acknowledges_late_) {
+    acknowledge(PacketType::kPuback, packet.packet_id);  // MQTT-4.3.2-4
+  } else if (client.unacknowledged_.size() < maximum) {
+    client.unacknowledged_.push_back({packet.packet_id});
+  } else {
+    return refuse(ReasonCode::kReceiveMaximumExceeded, "more unfinished messages than announced");
+  }
+  events.message(packet);
+}
+
 void Client::Incoming::receive_exactly_once(const mqtt::Publish& packet) const {
-  const std::size_t bit = packet.packet_id.value();
-  if (client.unreleased_.test(bit)) {
+  auto* place = std::ranges::lower_bound(client.unreleased_, packet.packet_id);
+  if (place != client.unreleased_.end() && *place == packet.packet_id) {
     return acknowledge(PacketType::kPubrec, packet.packet_id);  // MQTT-4.3.3-10
   }
-  const std::size_t maximum = client.settings_.limits.receive_maximum;
+  const std::size_t maximum = client.limits_.receive_maximum;
   if (client.is_v5() && client.unfinished_received_ >= maximum) {
     return refuse(ReasonCode::kReceiveMaximumExceeded, "more unfinished messages than announced");
   }
-  client.unreleased_.set(bit);
+  client.unreleased_.insert(place, packet.packet_id);
   ++client.unfinished_received_;
   acknowledge(PacketType::kPubrec, packet.packet_id);  // MQTT-4.3.3-8
   events.message(packet);
 }
 
 void Client::Incoming::released(mqtt::PacketId id) const {
-  const std::size_t bit = id.value();
-  if (!client.unreleased_.test(bit)) {
+  auto* place = std::ranges::lower_bound(client.unreleased_, id);
+  if (place == client.unreleased_.end() || *place != id) {
     return acknowledge(PacketType::kPubcomp, id, ReasonCode::kPacketIdentifierNotFound);
   }
-  client.unreleased_.reset(bit);
+  client.unreleased_.erase(place);
   // An exchange that began on an earlier connection is not counted on this connection.
   if (client.unfinished_received_ > 0) {
     --client.unfinished_received_;

@@ -9,7 +9,7 @@ namespace godwit::client {
 template <class Packet>
 void Client::send(const Packet& packet, Instant now) {
   const std::size_t before = output_.size();
-  mqtt::encode(packet, settings_.version, output_);
+  mqtt::encode(packet, version_, output_);
   show_sent(before);
   if (auto* online = std::get_if<Online>(&state_)) {
     online->last_packet = now;

@@ -35,7 +35,7 @@ struct Ending {
 };
 
 // Every view is valid only during the call. A handler may call the client's requests (publish,
-// subscribe, unsubscribe, disconnect), but no other function of the client.
+// subscribe, unsubscribe, acknowledge, disconnect), but no other function of the client.
 class ClientEvents {
  public:
   virtual ~ClientEvents() = default;
@@ -44,7 +44,8 @@ class ClientEvents {
   // Reports a CONNACK with a failure code. The connection is over.
   virtual void refused(const Refusal& refusal) = 0;
   // Delivers a message: exactly once at QoS 2, at least once at QoS 1. Its acknowledgement is
-  // already in the output, ahead of anything that the handler sends.
+  // already in the output, ahead of anything that the handler sends, unless the client
+  // acknowledges late.
   virtual void message(const mqtt::Publish& message) = 0;
   // Reports that a QoS 1 or 2 message is finished. The server accepted it if `reason` is not an
   // error. If the server's limits forbid resending a message of an earlier connection, this event

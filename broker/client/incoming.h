@@ -35,6 +35,7 @@ struct Client::Incoming {
   void refuse(mqtt::ReasonCode reason, std::string_view what) const;
   void acknowledge(mqtt::PacketType type, mqtt::PacketId id,
                    mqtt::ReasonCode reason = mqtt::ReasonCode::kSuccess) const;
+  void receive_at_least_once(const mqtt::Publish& packet) const;
   void receive_exactly_once(const mqtt::Publish& packet) const;
   void released(mqtt::PacketId id) const;
   void settle(AckOutcome outcome, const mqtt::PublishAck& packet) const;

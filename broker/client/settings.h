@@ -68,6 +68,11 @@ struct ClientSettings {
   // restart of the program. A QoS 2 message whose exchange was unfinished at the restart may be
   // delivered twice. Without this flag such a session ends the connection (MQTT-3.2.2-4).
   bool adopts_session = false;
+  // A QoS 1 message gets its PUBACK only through Client::acknowledge.
+  bool acknowledges_late = false;
+  // The client forgets the contents of CONNECT, such as the password, once it has its CONNACK. It
+  // cannot connect again.
+  bool connects_once = false;
   std::uint16_t keep_alive_seconds = 60;  // 0 means none. Server Keep Alive overrides it.
   std::optional<std::string> user_name;
   std::optional<std::string> password;

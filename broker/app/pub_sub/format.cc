@@ -10,6 +10,7 @@
 
 #include "base/encoding/hex.h"
 #include "broker/app/pub_sub/json.h"
+#include "broker/client/message_json.h"
 
 namespace godwit::app {
 namespace {
@@ -191,7 +192,8 @@ std::optional<std::string> MessageFormat::value_of(const Part& part, const mqtt:
       return part.text == "N" ? fmt::format("{:09}", nanoseconds_of(received))
                               : local_time(received, '%' + part.text);
     case kOwnJson:
-      return is_pretty_ ? lay_out_json(message_json(message), true) : message_json(message);
+      return is_pretty_ ? lay_out_json(client::message_json(message), true)
+                        : client::message_json(message);
     case 'j':
     case 'J': {
       const std::string time =

@@ -1,4 +1,4 @@
-// Formats a message as JSON, in the two forms that `godwit sub` prints. The code is pure.
+// Formats a message as the JSON of mosquitto_sub, and lays JSON out. The code is pure.
 #pragma once
 
 #include <optional>
@@ -8,10 +8,6 @@
 #include "broker/mqtt/codec/packet.h"
 
 namespace godwit::app {
-
-// Returns the object for --json: topic, qos, retain, payload (payload_base64 if it is not UTF-8),
-// and the properties that the message has.
-[[nodiscard]] std::string message_json(const mqtt::Publish& message);
 
 // Returns the object for %j and %J, with the names that mosquitto_sub uses. With `embeds_payload`
 // the payload is a JSON value instead of a string, and there is no result if it is not valid JSON.

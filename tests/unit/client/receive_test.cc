@@ -36,6 +36,37 @@ TEST(Receive, at_qos_1_is_acknowledged_in_order_of_receipt) {
   EXPECT_EQ(sent_ack(packets[1]).packet_id, mqtt::PacketId(3));
 }
 
+// MQTT-4.6.0-2
+TEST(Receive, a_late_acknowledgement_waits_for_those_of_earlier_messages) {
+  Session session({.client_id = "c", .acknowledges_late = true});
+  session.connect();
+  session.receive(from_server(kQos1, 7));
+  session.receive(from_server(kQos1, 3));
+  session.receive(from_server(kQos1, 5));
+  session.client.acknowledge(mqtt::PacketId(3), session.now);
+  session.client.acknowledge(mqtt::PacketId(9), session.now);
+  EXPECT_TRUE(session.sent().empty());
+  session.client.acknowledge(mqtt::PacketId(7), session.now);
+  const auto packets = session.sent();
+  ASSERT_EQ(packets.size(), 2U);
+  EXPECT_EQ(sent_ack(packets[0]).packet_id, mqtt::PacketId(7));
+  EXPECT_EQ(sent_ack(packets[1]).packet_id, mqtt::PacketId(3));
+
+  session.drop();
+  session.connect();
+  session.client.acknowledge(mqtt::PacketId(5), session.now);
+  EXPECT_TRUE(session.sent().empty());
+}
+
+TEST(Receive, messages_that_wait_for_a_late_acknowledgement_are_bounded) {
+  Session session({.client_id = "c", .acknowledges_late = true, .limits = {.receive_maximum = 1}});
+  session.connect();
+  session.receive(from_server(kQos1, 1));
+  session.receive(from_server(kQos1, 2));
+  EXPECT_EQ(std::get<mqtt::Disconnect>(session.sent().at(0)).reason_code,
+            ReasonCode::kReceiveMaximumExceeded);
+}
+
 // MQTT-4.3.3-8, -10, -11, -12; MQTT-4.6.0-3
 TEST(Receive, at_qos_2_is_told_once) {
   Session session;
