@@ -2,15 +2,17 @@ add_room(base
   SOURCES check.cc
           containers/huge_pages.cc containers/timer_wheel.cc
           encoding/base64.cc encoding/crc32c.cc encoding/percent.cc encoding/plain_text.cc
-          encoding/siphash.cc
+          encoding/siphash.cc encoding/web_page.cc
           telemetry/log.cc
           threads/runner.cc
   HEADERS bytes.h check.h ids.h mutant.h random.h result.h strong_id.h time.h
           containers/compact_text.h containers/fifo.h containers/growing_blocks.h
           containers/huge_pages.h containers/thin_vector.h containers/timer_wheel.h
           encoding/base64.h encoding/big_endian.h encoding/crc32c.h encoding/hex.h
-          encoding/percent.h encoding/plain_text.h encoding/siphash.h
+          encoding/percent.h encoding/plain_text.h encoding/siphash.h encoding/split.h
+          encoding/web_page.h
           telemetry/log.h telemetry/metrics.h telemetry/per_second.h telemetry/sampler.h
           telemetry/stages.h
           threads/mailbox.h threads/runner.h
+  PACKAGES fmt::fmt
   PUBLIC_PACKAGES Threads::Threads)

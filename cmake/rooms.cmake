@@ -236,3 +236,22 @@ function(add_fuzz_target name)
     set_tests_properties(fuzz_${name} PROPERTIES LABELS fuzz)
   endif()
 endfunction()
+
+# Gives a room the function `assembled_page`, which returns the web page of a folder.
+function(add_web_page room folder)
+  include(${folder}/parts.cmake)
+  set(parts parts.cmake page.html ${PAGE_STYLES} ${PAGE_SCRIPTS})
+  list(TRANSFORM parts PREPEND ${folder}/)
+  set(script "${PROJECT_SOURCE_DIR}/cmake/assemble_page.cmake")
+  set(source "${CMAKE_CURRENT_BINARY_DIR}/assembled_page.cc")
+  add_custom_command(
+    OUTPUT "${source}"
+    COMMAND "${CMAKE_COMMAND}" "-DFOLDER=${CMAKE_CURRENT_SOURCE_DIR}/${folder}" -DROOM=${room}
+            "-DOUTPUT=${source}" -P "${script}"
+    DEPENDS "${script}" ${parts}
+    COMMENT "Assembling the web page of ${room}"
+    VERBATIM
+  )
+  set_source_files_properties("${source}" PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+  target_sources(room_${room} PRIVATE "${source}")
+endfunction()

@@ -39,7 +39,7 @@ ROOMS = {
     "records": Room("broker/records", ("mqtt", "proto"), ("protobuf",)),
     "shard": Room("broker/shard", ("mqtt", "session", "routing", "records", "storage")),
     "front": Room("broker/front", ("session", "routing", "access", "records", "mqtt")),
-    "client": Room("broker/client", ("mqtt",)),
+    "client": Room("broker/client", ("mqtt",), ("nlohmann",)),
     "net": Room("broker/net", ("front", "mqtt", "access", "client"), ("asio", "openssl"), pure=False),
     "admin": Room(
         "broker/admin",
@@ -84,7 +84,8 @@ SUB_ROOMS = {
     "broker/front/fanout": "shared",
     "broker/mqtt": "types text codec",
     "broker/mqtt/codec": "decode encode",
-    "broker/net": "layers sockets client io accept",
+    "broker/net": "layers door sockets client io accept",
+    "broker/net/door": "page http clients",
     "broker/net/layers": "tls websocket",
     "broker/records": "protobuf commands peers rows",
     "broker/routing": "prints retained tree",

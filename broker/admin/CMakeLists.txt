@@ -8,7 +8,6 @@ add_room(admin
           api/routes/node_routes.cc api/routes/publishing.cc api/routes/session_change.cc
           api/routes/retained_routes.cc api/routes/trace_routes.cc
           metrics/metrics_text.cc metrics/process_metrics.cc
-          page/page.cc
   HEADERS cluster_page.h control.h handlers.h json.h operations.h readiness.h tokens.h workers.h
           agent/agent.h agent/host.h agent/node_status.h agent/problem.h agent/questions.h
           agent/scans.h agent/stored_access.h agent/trace_logs.h agent/visits.h
@@ -21,16 +20,4 @@ add_room(admin
   PACKAGES fmt::fmt prometheus-cpp::core
   PUBLIC_PACKAGES nlohmann_json::nlohmann_json)
 
-include(page/parts.cmake)
-set(page_parts assemble.cmake parts.cmake page.html ${PAGE_STYLES} ${PAGE_SCRIPTS})
-list(TRANSFORM page_parts PREPEND page/)
-set(page_source "${CMAKE_CURRENT_BINARY_DIR}/assembled_page.cc")
-add_custom_command(
-  OUTPUT "${page_source}"
-  COMMAND "${CMAKE_COMMAND}" "-DOUTPUT=${page_source}" -P "${CMAKE_CURRENT_SOURCE_DIR}/page/assemble.cmake"
-  DEPENDS ${page_parts}
-  COMMENT "Assembling the web page"
-  VERBATIM
-)
-set_source_files_properties("${page_source}" PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-target_sources(room_admin PRIVATE "${page_source}")
+add_web_page(admin page)

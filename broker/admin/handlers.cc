@@ -105,7 +105,7 @@ constexpr std::array kPages{
 
 Response index(const Operations& operations, const Request& request) {
   if (prefers_to_text("text/html", request)) {
-    WebPage page = web_page();
+    WebPage page = web_page(assembled_page());
     return {200,
             "text/html; charset=utf-8",
             std::move(page.html),

@@ -35,6 +35,7 @@ add_room(front
           connections/steering/steering.h
           connections/admission/admission.h connections/admission/admission_report.h
           connections/admission/admission_window.h connections/admission/patience.h
+          delivery/door_port.h
           delivery/delivery.h delivery/mail.h delivery/mailroom.h delivery/publish_layouts.h
           delivery/packet_trace.h delivery/share_ledger.h delivery/stages.h delivery/wire.h
           fanout/fanout.h fanout/forwarding.h fanout/long_fanouts.h fanout/publish_source.h

@@ -194,7 +194,7 @@ void take_control(Parts& parts, const ControlMail& mail, Instant now) {
 
 void connection_due(Parts& parts, Connection& connection, Instant now) {
   const Instant armed = std::exchange(connection.timer_armed, kNever);
-  if (connection.is<Closed>() || connection.is<HandedOver>()) {
+  if (!connection.has_client()) {
     return;
   }
   if (now - armed >= kStandstill) {

@@ -57,9 +57,7 @@ void Front::identified(ConnectionIndex index, PeerIdentity identity, Turn& turn)
   }
 }
 
-std::string_view Front::peer_address(ConnectionIndex index) const {
-  return parts_->connections.at(index).address;
-}
+const Connection& Front::at(ConnectionIndex index) const { return parts_->connections.at(index); }
 
 std::size_t Front::receive(ConnectionIndex index, std::span<const std::byte> input, Turn& turn) {
   Connection& connection = parts_->connections.at(index);
@@ -168,8 +166,6 @@ bool Front::waits_outside(ConnectionId id) const {
 }
 
 std::optional<std::size_t> Front::take_departures() { return parts_->admission.take_departures(); }
-
-ConnectionId Front::id_of(ConnectionIndex index) const { return parts_->connections.at(index).id; }
 
 void Front::authenticated(ConnectionId id, access::AuthenticationResult result, Turn& turn) {
   parts_->turn_time = turn.now;
@@ -295,7 +291,7 @@ void Front::stop(std::span<const records::WillToMatch> waiting_wills, Turn& turn
   // Wills go out first, so that subscribers receive them before they are disconnected.
   parts_->wills.publish_at_stop(waiting_wills, turn.now);
   parts_->connections.for_each([&](Connection& connection) {
-    if (connection.is<Closed>() || connection.is<HandedOver>()) {
+    if (!connection.has_client()) {
       return;
     }
     parts_->lifecycle.stop(connection, server_reference);
@@ -317,6 +313,8 @@ OperatorPublishes& Front::operator_publishes(Turn& turn) {
   parts_->turn_time = turn.now;
   return parts_->operator_publishes;
 }
+
+DoorPort& Front::door_port() { return parts_->door_port; }
 
 void Front::take_dirty(std::vector<ConnectionIndex>& out) {
   DCHECK(out.empty());

@@ -35,6 +35,7 @@
 #include "broker/front/common/ids.h"
 #include "broker/front/common/settings.h"
 #include "broker/front/delivery/mail.h"
+#include "broker/front/state/connection.h"
 #include "broker/front/state/peer.h"
 #include "broker/front/state/write_buffer.h"
 #include "broker/records/group_list.h"
@@ -43,6 +44,7 @@
 namespace godwit::front {
 
 class Directory;
+class DoorPort;
 class OperatorPublishes;
 class Steering;
 
@@ -67,8 +69,8 @@ class Front {
   // Records the peer's identity from TLS or a load balancer, and restarts its CONNECT deadline from
   // `turn.now`. The call is optional and must come before the peer's first byte.
   void identified(ConnectionIndex connection, PeerIdentity identity, Turn& turn);
-  // Returns the address for logs. The view is valid as long as the connection exists.
-  [[nodiscard]] std::string_view peer_address(ConnectionIndex connection) const;
+  // Shows a connection, for its id and its address. The reference is valid until `release`.
+  [[nodiscard]] const Connection& at(ConnectionIndex connection) const;
   // Processes bytes from a peer, without changing them, and returns how many were used. The rest is
   // the start of an unfinished packet, or input that is held back (see wants_input). The caller
   // passes the rest again, followed by any new bytes.
@@ -102,7 +104,6 @@ class Front {
   // Returns how many clients have left the admission queue since the last call, or nothing if the
   // queue is short.
   [[nodiscard]] std::optional<std::size_t> take_departures();
-  [[nodiscard]] ConnectionId id_of(ConnectionIndex connection) const;
   // Answers an Authenticate effect. The call is ignored if the connection has gone.
   void authenticated(ConnectionId connection, access::AuthenticationResult result, Turn& turn);
   // Takes a connection from another thread's HandOver, and continues its CONNECT here.
@@ -144,6 +145,8 @@ class Front {
   [[nodiscard]] Directory& directory(Turn& turn);
   [[nodiscard]] Steering& steering(Turn& turn);
   [[nodiscard]] OperatorPublishes& operator_publishes(Turn& turn);
+
+  [[nodiscard]] DoorPort& door_port();
 
   // The following functions return the output of the turn. The caller empties the effects and swaps
   // the outgoing batches with empty ones. `take_dirty` moves the connections whose write buffer has

@@ -76,6 +76,11 @@ Connection& Front::Parts::add_connection(PeerInfo peer, Instant now) {
   Connection& connection = connections.add(now);
   connection.address = std::move(peer.address);
   connection.answered_early = peer.answered_early;
+  connection.is_local = peer.kind == PeerKind::kLocalClient;
+  if (peer.kind == PeerKind::kDoorSocket) {
+    connection.state = AtDoor{};
+    return connection;
+  }
   probe.connection_opened();
   if (!peer.shakes_hands) {
     timers.arm(connection, now + settings.limits.connect_deadline);

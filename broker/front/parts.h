@@ -13,6 +13,7 @@
 #include "broker/front/connections/steering/directory.h"
 #include "broker/front/connections/steering/steering.h"
 #include "broker/front/connections/takeovers.h"
+#include "broker/front/delivery/door_port.h"
 #include "broker/front/fanout/shared/group_nodes.h"
 #include "broker/front/fanout/wills.h"
 #include "broker/front/front.h"
@@ -43,6 +44,9 @@ struct Front::Parts {
     if (connection.is<Open>()) {
       return !connection.waits_for_turn() && !connection.is_held_back() &&
              !output_is_full(connection);
+    }
+    if (const auto* socket = std::get_if<AtDoor>(&connection.state)) {
+      return socket->reads;
     }
     return connection.is<AwaitConnect>() || connection.is<Exchanging>();
   }
@@ -100,6 +104,7 @@ struct Front::Parts {
   ClientIds client_ids;
   Timers timers;
   Wire wire;
+  DoorPort door_port{settings, connections, wire};
   HeldLeases leases;
   RouteWait route_wait;
   Admission admission;

@@ -117,25 +117,6 @@ std::optional<std::string> parse_what(Words& words, Rule& rule) {
          (rule.name.empty() ? "" : " (a name with spaces stands in double quotes)");
 }
 
-std::string_view explain(mqtt::TopicError error) {
-  switch (error) {
-    case mqtt::TopicError::kEmpty:
-      return "it is empty";
-    case mqtt::TopicError::kTooLong:
-      return "it is over 65,535 bytes long";
-    case mqtt::TopicError::kNotUtf8:
-      return "it is not UTF-8, or has a character that MQTT forbids";
-    case mqtt::TopicError::kWildcardInName:
-    case mqtt::TopicError::kWildcardMisplaced:
-      return "+ and # stand for whole levels, and # comes last";
-    case mqtt::TopicError::kTooManyLevels:
-      return "it has too many levels";
-    case mqtt::TopicError::kShareNameInvalid:
-      return "its share name is not valid";
-  }
-  return "it is not valid";
-}
-
 std::optional<PatternLevel> parse_level(std::string_view text) {
   using Kind = PatternLevel::Kind;
   if (text == "+") {

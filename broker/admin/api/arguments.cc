@@ -8,6 +8,7 @@
 #include <charconv>
 
 #include "base/encoding/percent.h"
+#include "base/encoding/split.h"
 #include "broker/mqtt/text/topic.h"
 #include "broker/mqtt/text/utf8.h"
 

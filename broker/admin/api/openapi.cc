@@ -1,6 +1,7 @@
 #include "broker/admin/api/openapi.h"
 
 #include "base/encoding/plain_text.h"
+#include "base/encoding/split.h"
 #include "broker/admin/api/call.h"
 
 namespace godwit::admin {

@@ -62,7 +62,4 @@ struct Route {
 
 [[nodiscard]] std::vector<Route> joined(std::initializer_list<std::vector<Route>> lists);
 
-// Returns the parts of a text between the separators. An empty text has none.
-[[nodiscard]] std::vector<std::string_view> split(std::string_view text, char separator);
-
 }  // namespace godwit::admin

@@ -38,7 +38,7 @@ struct TlsCertificateConfig {
   std::string key_password;  // Secret. Empty: the key is not encrypted.
 };
 
-// The TLS settings of `listener.tls` and `listener.wss`.
+// The TLS settings of `listener.tls`, `listener.wss` and `listener.https`.
 struct TlsListenerConfig {
   TlsCertificateConfig certificate;
   TlsVersion minimum_version = TlsVersion::k1_2;
@@ -62,14 +62,17 @@ struct ListenerConfig {
   Durability durability = Durability::kQuorumFsync;
   TlsListenerConfig tls = {};
   WebSocketConfig websocket = {};
+  std::string door_origins = {};  // Separated by blanks. Empty allows no foreign origin.
 };
 
-// The default plain listener exists only if no source of settings names a listener of any kind.
+// The default plain listener exists only if no source of settings names a listener for MQTT.
 struct ListenersConfig {
   std::vector<ListenerConfig> tcp{ListenerConfig{}};
   std::vector<ListenerConfig> tls = {};
   std::vector<ListenerConfig> ws = {};
   std::vector<ListenerConfig> wss = {};
+  std::vector<ListenerConfig> http = {};
+  std::vector<ListenerConfig> https = {};
 };
 
 // The settings that all TLS listeners share.

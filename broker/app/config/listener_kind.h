@@ -1,4 +1,4 @@
-// This table lists the four kinds of listeners: their names, and the parts of ListenerConfig that
+// This table lists the kinds of listeners: their names, and the parts of ListenerConfig that
 // apply to each kind. Code that treats all listeners alike loops over this table.
 #pragma once
 
@@ -17,6 +17,7 @@ struct ListenerKind {
   bool tls;        // ListenerConfig::tls applies.
   bool websocket;  // ListenerConfig::websocket applies.
   std::vector<ListenerConfig> ListenersConfig::*list;
+  bool is_door = false;  // Its clients speak HTTP.
 };
 
 inline constexpr std::array kListenerKinds = {
@@ -44,6 +45,21 @@ inline constexpr std::array kListenerKinds = {
                  .tls = true,
                  .websocket = true,
                  .list = &ListenersConfig::wss},
+    // The log calls the listener of `http.bind` "http".
+    ListenerKind{.name = "http_door",
+                 .section = "listener.http",
+                 .default_bind = "localhost:8080",
+                 .tls = false,
+                 .websocket = false,
+                 .list = &ListenersConfig::http,
+                 .is_door = true},
+    ListenerKind{.name = "https_door",
+                 .section = "listener.https",
+                 .default_bind = "localhost:8443",
+                 .tls = true,
+                 .websocket = false,
+                 .list = &ListenersConfig::https,
+                 .is_door = true},
 };
 
 }  // namespace godwit::app

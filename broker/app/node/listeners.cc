@@ -48,20 +48,23 @@ void Listeners::bind(const Config& config, const TlsContexts& contexts,
   }
 }
 
-void Listeners::bind_one(const Door& door, const net::Listener::Needs& needs, Problems& problems) {
+void Listeners::bind_one(const Configured& wanted, const net::Listener::Needs& needs,
+                         Problems& problems) {
   // The address was validated when the configuration was read.
-  const std::vector<BindAddress> addresses = parse_bind(door.config.bind).value();
+  const std::vector<BindAddress> addresses = parse_bind(wanted.config.bind).value();
   for (const BindAddress& address : addresses) {
-    auto listener = net::Listener::open({.number = static_cast<std::uint16_t>(door.number),
-                                         .ip = address.ip,
-                                         .port = address.port,
-                                         .layers = layers_of(door.kind, door.config, door.context)},
-                                        needs);
+    auto listener =
+        net::Listener::open({.number = static_cast<std::uint16_t>(wanted.number),
+                             .ip = address.ip,
+                             .port = address.port,
+                             .layers = layers_of(wanted.kind, wanted.config, wanted.context),
+                             .is_for_door = wanted.kind.is_door},
+                            needs);
     if (listener) {
-      bound_.push_back({std::string(door.kind.name), (*listener)->address()});
-      listeners_.push_back({door.number, std::move(*listener)});
+      bound_.push_back({std::string(wanted.kind.name), (*listener)->address()});
+      listeners_.push_back({wanted.number, std::move(*listener)});
     } else if (!address.optional || !listener.error().no_such_address) {
-      problems.push_back(listen_problem(listener.error(), door.option));
+      problems.push_back(listen_problem(listener.error(), wanted.option));
       return;
     }
   }
@@ -94,6 +97,16 @@ std::vector<std::string> listener_names(const ListenersConfig& config) {
     }
   }
   return names;
+}
+
+std::vector<std::vector<std::string>> door_origins(const ListenersConfig& config) {
+  std::vector<std::vector<std::string>> origins;
+  for (const ListenerKind& kind : kListenerKinds) {
+    for (const ListenerConfig& listener : config.*kind.list) {
+      origins.push_back(words_of(listener.door_origins));
+    }
+  }
+  return origins;
 }
 
 std::vector<Durability> listener_durabilities(const ListenersConfig& config) {

@@ -21,7 +21,7 @@
 namespace godwit::app {
 
 struct BoundAddress {
-  std::string kind;     // "tcp", "tls", "ws", "wss", "http"
+  std::string kind;     // A ListenerKind::name, or "http".
   std::string address;  // Includes the port that was actually bound.
 };
 
@@ -38,8 +38,8 @@ class Listeners {
   [[nodiscard]] const std::vector<BoundAddress>& bound() const { return bound_; }
 
  private:
-  // A Door is one listener of the configuration.
-  struct Door {
+  // This is one listener of the configuration.
+  struct Configured {
     std::size_t number;
     const ListenerKind& kind;
     const ListenerConfig& config;
@@ -51,7 +51,7 @@ class Listeners {
     std::unique_ptr<net::Listener> listener;
   };
 
-  void bind_one(const Door& door, const net::Listener::Needs& needs, Problems& problems);
+  void bind_one(const Configured& wanted, const net::Listener::Needs& needs, Problems& problems);
 
   std::vector<Numbered> listeners_;
   std::vector<BoundAddress> bound_;
@@ -59,6 +59,8 @@ class Listeners {
 
 // Returns the names by listener number: "tcp", or "tcp.0" if there are several of a kind.
 [[nodiscard]] std::vector<std::string> listener_names(const ListenersConfig& config);
+// Returns the foreign origins that the HTTP door serves, by listener number.
+[[nodiscard]] std::vector<std::vector<std::string>> door_origins(const ListenersConfig& config);
 // Returns the durabilities by listener number.
 [[nodiscard]] std::vector<Durability> listener_durabilities(const ListenersConfig& config);
 

@@ -44,6 +44,7 @@ front::FrontSettings front_settings(const Config& config, const HashKey& key) {
       .response_information = config.mqtt.response_information,
       .server_reference = config.mqtt.server_reference,
       .server_has_moved = config.mqtt.server_has_moved};
+  settings.has_door = !config.listeners.http.empty() || !config.listeners.https.empty();
   settings.share_strategy = strategy_of(config.mqtt.shared_subscriptions);
   settings.retained = config.limits.retained;
   settings.memory_budget_bytes = config.limits.memory_budget_bytes;
@@ -59,6 +60,7 @@ net::IoThreadSettings thread_settings(const Config& config) {
   settings.handshakes = {
       .deadline = config.limits.handshake_deadline,
       .unfinished_max = std::max<std::size_t>(1, config.limits.handshakes_max / config.io_threads)};
+  settings.door = {.origins = door_origins(config.listeners), .id_key = crypto::make_hash_key()};
   settings.close_grace = config.limits.close_grace;
   settings.drain_deadline = std::chrono::seconds(config.drain_seconds);
   return settings;

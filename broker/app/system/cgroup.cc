@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/encoding/split.h"
 #include "broker/app/system/file.h"
 
 namespace godwit::app {
@@ -14,17 +15,8 @@ namespace {
 
 using CgroupLimit = std::optional<std::uint64_t>;
 
-std::vector<std::string_view> cut_at(char separator, std::string_view text) {
-  std::vector<std::string_view> parts;
-  while (!text.empty()) {
-    parts.push_back(text.substr(0, text.find(separator)));
-    text.remove_prefix(std::min(parts.back().size() + 1, text.size()));
-  }
-  return parts;
-}
-
 bool names_controller(std::string_view list, std::string_view controller) {
-  return std::ranges::count(cut_at(',', list), controller) > 0;
+  return std::ranges::count(split(list, ','), controller) > 0;
 }
 
 // The kernel writes "max", "-1" or a number close to 2^63 where there is no limit.
@@ -70,8 +62,8 @@ struct CgroupTables {
   std::string mounts;  // A line is ID PARENT DEVICE ROOT PLACE … - TYPE SOURCE OPTIONS.
 
   [[nodiscard]] std::string group_of(std::string_view controller) const {
-    for (const std::string_view line : cut_at('\n', groups)) {
-      const auto fields = cut_at(':', line);
+    for (const std::string_view line : split(groups, '\n')) {
+      const auto fields = split(line, ':');
       if (fields.size() > 2 &&
           (fields[1] == controller || names_controller(fields[1], controller))) {
         const std::string path(line.substr(fields[0].size() + fields[1].size() + 2));
@@ -85,8 +77,8 @@ struct CgroupTables {
   [[nodiscard]] std::vector<std::string> folders_of(std::string_view controller) const {
     const std::string group = group_of(controller);
     std::vector<std::string> folders;
-    for (const std::string_view line : cut_at('\n', mounts)) {
-      const auto fields = cut_at(' ', line);
+    for (const std::string_view line : split(mounts, '\n')) {
+      const auto fields = split(line, ' ');
       const std::string_view type = controller.empty() ? " - cgroup2 " : " - cgroup ";
       if (fields.size() < 5 || line.find(type) == std::string_view::npos ||
           !(controller.empty() || names_controller(fields.back(), controller))) {
@@ -97,8 +89,10 @@ struct CgroupTables {
         continue;  // This mount does not show the group.
       }
       folders.push_back(mount_path(fields[4]));
-      for (const std::string_view name : cut_at('/', std::string_view(group).substr(root.size()))) {
-        folders.push_back(folders.back() + std::string(name) + '/');
+      for (const std::string_view name : split(std::string_view(group).substr(root.size()), '/')) {
+        if (!name.empty()) {
+          folders.push_back(folders.back() + std::string(name) + '/');
+        }
       }
     }
     return folders;

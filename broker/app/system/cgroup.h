@@ -20,7 +20,7 @@ struct CgroupLimits {
 // It returns the text of a file, which is empty if the file cannot be read.
 using ReadKernelFile = std::function<std::string(const std::string& path)>;
 
-// What is missing or unreadable sets no limit. In version 2, a cgroup namespace hides the limits of
+// A missing or unreadable file sets no limit. In version 2, a cgroup namespace hides the limits of
 // the groups above it.
 [[nodiscard]] CgroupLimits find_cgroup_limits(const ReadKernelFile& read);
 

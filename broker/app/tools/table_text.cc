@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/encoding/plain_text.h"
+#include "base/encoding/split.h"
 #include "broker/admin/api/route.h"
 
 namespace godwit::app {
@@ -77,7 +78,7 @@ std::string TableLayout::lines_of(const std::vector<TableRow>& rows) {
 
 std::string cell_of(const admin::Json& object, std::string_view path) {
   const admin::Json* value = &object;
-  for (const std::string_view name : admin::split(path, '.')) {
+  for (const std::string_view name : split(path, '.')) {
     const auto found = value->find(std::string(name));
     if (found == value->end()) {
       return "-";
@@ -89,7 +90,7 @@ std::string cell_of(const admin::Json& object, std::string_view path) {
 
 TableRow heading_of(std::string_view columns) {
   TableRow heading;
-  for (const std::string_view path : admin::split(columns, ' ')) {
+  for (const std::string_view path : split(columns, ' ')) {
     // Only a queue's fields need the name of their object.
     std::string& name =
         heading.emplace_back(path.starts_with("queue.") ? path : path.substr(path.rfind('.') + 1));
@@ -102,7 +103,7 @@ TableRow heading_of(std::string_view columns) {
 
 TableRow row_of(const admin::Json& item, std::string_view columns) {
   TableRow row;
-  for (const std::string_view path : admin::split(columns, ' ')) {
+  for (const std::string_view path : split(columns, ' ')) {
     row.push_back(cell_of(item, path));
   }
   return row;

@@ -52,7 +52,7 @@ void ConnectFlow::connect(Connection& connection, const mqtt::Frame& frame, Inst
     needs_.lifecycle.redirect(connection);
     return;
   }
-  const ReasonCode refusal = check(*packet);
+  const ReasonCode refusal = check(connection, *packet);
   if (refusal != ReasonCode::kSuccess) {
     const std::size_t logged_bytes = needs_.settings.limits.client_id_bytes_max;
     needs_.lifecycle.refuse(connection, packet->client_id.substr(0, logged_bytes), refusal);
@@ -80,12 +80,16 @@ void ConnectFlow::connect(Connection& connection, const mqtt::Frame& frame, Inst
   needs_.wire.effect(Authenticate{connection.id, std::move(question)});
 }
 
-ReasonCode ConnectFlow::check(const mqtt::Connect& packet) const {
+ReasonCode ConnectFlow::check(const Connection& connection, const mqtt::Connect& packet) const {
   if (needs_.settings.is_over_budget(needs_.probe.memory_bytes())) {
     return ReasonCode::kServerBusy;
   }
   if (packet.client_id.size() > needs_.settings.limits.client_id_bytes_max) {
     return ReasonCode::kClientIdentifierNotValid;  // MQTT-3.1.3-8
+  }
+  if (needs_.settings.has_door && !connection.is_local &&
+      packet.client_id.starts_with(kLocalClientPrefix)) {
+    return ReasonCode::kClientIdentifierNotValid;
   }
   // E-082: MQTT 3.1.1 assigns a client id only to a clean session, and 3.1 never assigns one.
   if (packet.client_id.empty() &&

@@ -55,7 +55,8 @@ class ConnectFlow {
   [[nodiscard]] bool is_banned(Connection& connection, std::string_view client_id,
                                std::string_view user_name, Instant now);
   // Returns the reason to refuse this CONNECT before authentication, or kSuccess.
-  [[nodiscard]] mqtt::ReasonCode check(const mqtt::Connect& packet) const;
+  [[nodiscard]] mqtt::ReasonCode check(const Connection& connection,
+                                       const mqtt::Connect& packet) const;
   [[nodiscard]] std::string make_client_id();
   void ask_owner(Connection& connection, std::unique_ptr<PendingConnect> connect, Instant now);
   // Returns the connection that waits for this answer. If it has closed, disposes of the answer

@@ -161,7 +161,7 @@ void Lifecycle::send_away(Connection& connection, std::string_view server_refere
 void Lifecycle::lost(Connection& connection) {
   needs_.wire.drop_output(connection);
   needs_.wire.take_back_effects(connection.id.index);
-  if (connection.is<Closed>() || connection.is<HandedOver>()) {
+  if (!connection.has_client()) {
     return;
   }
   note(connection, client_id_of(connection), {ClosedBy::kNetwork, ReasonCode::kUnspecifiedError});

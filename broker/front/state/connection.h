@@ -48,9 +48,13 @@ struct Open {
 struct HandedOver {};  // The socket moves to another front, with the unparsed input.
 struct Closed {};      // No more input is read; the write buffer may still hold final packets.
 struct Vacant {};      // The slot is free.
+// A socket that does not speak MQTT is in this state until it is closed (delivery/door_port.h).
+struct AtDoor {
+  bool reads = true;
+};
 
 using ConnectionState = std::variant<Vacant, AwaitConnect, Authenticating, Exchanging, AwaitOpen,
-                                     AwaitShard, Open, HandedOver, Closed>;
+                                     AwaitShard, Open, HandedOver, Closed, AtDoor>;
 
 // The re-authentication state of an open connection whose CONNECT named an authentication method
 // (section 4.12.1).
@@ -83,6 +87,7 @@ struct Connection {
   bool dirty = false;               // In the front's list of connections to flush.
   bool answered_early : 1 = false;  // Copied from PeerInfo.
   bool is_bridge : 1 = false;       // The CONNECT had mqtt::kBridgeBit.
+  bool is_local : 1 = false;        // The peer is a PeerKind::kLocalClient.
   bool fanning_out = false;         // Input waits for a fan-out over several turns.
   bool had_its_turn = false;        // No more input is processed in this turn.
   // Input is paused until shards reply. The client waits for routes (packets/route_wait.h), its
@@ -110,6 +115,10 @@ struct Connection {
   template <class State>
   [[nodiscard]] bool is() const {
     return std::holds_alternative<State>(state);
+  }
+  // Returns true if the front serves a client on this connection.
+  [[nodiscard]] bool has_client() const {
+    return !is<Closed>() && !is<HandedOver>() && !is<AtDoor>();
   }
   // Returns true if the input only waits for a later turn, and then resumes by itself.
   [[nodiscard]] bool waits_for_turn() const { return fanning_out || had_its_turn; }

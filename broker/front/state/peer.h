@@ -3,9 +3,20 @@
 // Thread: the front's.
 #pragma once
 
+#include <cstdint>
 #include <string>
+#include <string_view>
 
 namespace godwit::front {
+
+enum class PeerKind : std::uint8_t {
+  kClient,
+  kDoorSocket,   // A door reads and writes the socket.
+  kLocalClient,  // A door's MQTT client in this process has no socket.
+};
+
+// The client ids of local clients begin with this text.
+inline constexpr std::string_view kLocalClientPrefix = "$http/";
 
 // Facts that are known when the connection is accepted.
 struct PeerInfo {
@@ -16,6 +27,7 @@ struct PeerInfo {
   // The connection begins with a handshake. The CONNECT timeout starts when the handshake is done
   // (Front::identified).
   bool shakes_hands = false;
+  PeerKind kind = PeerKind::kClient;
 };
 
 // Facts from the layers between the socket and the packets: a load balancer or TLS.

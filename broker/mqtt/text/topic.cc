@@ -207,4 +207,24 @@ bool matches(TopicFilter filter, TopicName name) {
   return !given.next(given_level);
 }
 
+std::string_view explain(TopicError error) {
+  switch (error) {
+    case TopicError::kEmpty:
+      return "it is empty";
+    case TopicError::kTooLong:
+      return "it is over 65,535 bytes long";
+    case TopicError::kNotUtf8:
+      return "it is not UTF-8, or has a character that MQTT forbids";
+    case TopicError::kWildcardInName:
+      return "+ and # may stand only in a filter";
+    case TopicError::kWildcardMisplaced:
+      return "+ and # stand for whole levels, and # comes last";
+    case TopicError::kTooManyLevels:
+      return "it has too many levels";
+    case TopicError::kShareNameInvalid:
+      return "its share name is not valid";
+  }
+  return "it is not valid";
+}
+
 }  // namespace godwit::mqtt

@@ -22,6 +22,9 @@ enum class TopicError : std::uint8_t {
   kShareNameInvalid,   // MQTT-4.8.2-1, MQTT-4.8.2-2
 };
 
+// Returns a clause for people, such as "it is empty".
+[[nodiscard]] std::string_view explain(TopicError error);
+
 // Walks the levels of a name or filter: "a//b" has the levels "a", "", "b".
 class TopicLevels {
  public:

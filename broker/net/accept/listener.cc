@@ -120,7 +120,8 @@ Pause Listener::Parts::accept_some() {
     waiting = NewSocket{.socket = OwnedSocket(descriptor, &needs.limit),
                         .address = address_text(reinterpret_cast<const sockaddr&>(peer)),
                         .listener = settings.number,
-                        .stream = make_server_stream(settings.layers)};
+                        .stream = make_server_stream(settings.layers),
+                        .is_for_door = settings.is_for_door};
     if (!hand_on()) {
       return kMailboxPause;
     }

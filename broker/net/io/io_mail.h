@@ -25,6 +25,7 @@ struct NewSocket {
   std::string address;             // The peer's address.
   std::uint16_t listener = 0;      // Index into IoThreadSettings::listener_names.
   std::unique_ptr<Stream> stream;  // Null for plain TCP.
+  bool is_for_door = false;        // The peer speaks HTTP. The first I/O thread serves it.
 };
 
 // Another I/O thread hands over a connection whose session lives on the receiving thread.

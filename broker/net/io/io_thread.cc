@@ -17,11 +17,14 @@ IoThread::IoThread(IoThreadSettings settings, const Needs& needs)
       probe_(needs.metrics, settings_.self),
       mailbox_(settings_.mailbox_items_max, poller_.waker()),
       stream_buffers_(settings_.read_buffer_bytes),
+      door_(settings_.door,
+            {needs.front, needs.metrics,
+             [this](front::ConnectionId id) { needs_.authentication.withdraw(id, *this); }}),
       sockets_(poller_),
-      closer_({needs.front, sockets_, probe_}, settings_.close_grace),
-      reader_({needs.front, sockets_, closer_, stream_buffers_, needs.clock, probe_, log_},
+      closer_({needs.front, door_, sockets_, probe_}, settings_.close_grace),
+      reader_({needs.front, door_, sockets_, closer_, stream_buffers_, needs.clock, probe_, log_},
               settings_.read_buffer_bytes),
-      flusher_({needs.front, sockets_, closer_, stream_buffers_, probe_}),
+      flusher_({needs.front, door_, sockets_, closer_, stream_buffers_, probe_}),
       handshakes_({sockets_, closer_, probe_}, settings_.handshakes),
       working_since_(needs.clock.now()) {}
 
@@ -67,6 +70,9 @@ bool IoThread::turn(Duration longest) {
   }
   accept_arrivals(turn);
   turn.now = needs_.clock.now();  // The clock is read before anything is sent (P-7).
+  if (!stalled_ && turn.now >= door_.next_deadline()) {
+    door_.advance(turn);
+  }
   needs_.front.tick(turn);
   closer_.expire(turn.now);
   handshakes_.expire(turn.now);
@@ -89,7 +95,7 @@ Duration IoThread::wait_time(Instant now, Duration longest) {
   const Instant due =
       std::min({needs_.front.next_deadline(), closer_.next_deadline(), handshakes_.next_deadline(),
                 unread_logins_.empty() ? kNever : unread_logins_.front().due, drained_by_,
-                needs_.shards.next_deadline()});
+                needs_.shards.next_deadline(), door_.next_deadline()});
   // An earlier alarm stays set: it costs only one turn, and deadlines mostly move later.
   if (due == kNever || alarm_at_ <= due) {
     return longest;
@@ -185,7 +191,7 @@ void IoThread::handle_readable(ConnectionIndex index, bool hung_up, front::Turn&
     }
   } else if (needs_.front.waits_for_turn(index)) {
     // The input resumes within a few turns, which do not sleep. A hang-up is handled only then.
-  } else if (!stream_full && needs_.front.waits_outside(needs_.front.id_of(index))) {
+  } else if (!stream_full && needs_.front.waits_outside(needs_.front.at(index).id)) {
     watch_login(index, hung_up, turn);
   } else if (hung_up) {
     closer_.failed(index);
@@ -288,6 +294,7 @@ void IoThread::finish_turn(front::Turn& turn) {
     if (worked) {
       continue;  // The answers may have produced mail.
     }
+    door_.poll(turn);
     worked = !stalled_ && flusher_.flush_dirty(turn);
     worked = carry_out_effects(turn) || worked;
     worked = closer_.settle(turn) || worked;
@@ -335,6 +342,10 @@ bool IoThread::carry_out_effects(front::Turn& turn) {
 
 void IoThread::carry_out(front::CloseConnection& effect, front::Turn& turn) {
   const ConnectionIndex index = effect.connection;
+  if (!sockets_.has(index)) {
+    door_.close_client(index, turn);
+    return;
+  }
   closer_.close(index, flusher_.sent_this_turn(index), turn.now);
   if (sockets_.at(index).state == SocketState::kClosing && !stalled_) {
     flusher_.flush(index, turn);
@@ -350,6 +361,7 @@ void IoThread::carry_out(front::Authenticate& effect, front::Turn& turn) {
 }
 
 void IoThread::carry_out(front::HandOver& effect, front::Turn& /*turn*/) {
+  CHECK(sockets_.has(effect.connection));  // Only the first thread uses the ids of local clients.
   // A lost socket is handed over too: the receiving thread reports the loss to its front.
   Socket& socket = sockets_.at(effect.connection);
   HandedOver moved;
@@ -366,6 +378,10 @@ void IoThread::carry_out(front::HandOver& effect, front::Turn& /*turn*/) {
 
 void IoThread::carry_out(front::ResumeInput& effect, front::Turn& /*turn*/) {
   const ConnectionIndex index = effect.connection;
+  if (!sockets_.has(index)) {
+    door_.resume_client(index);
+    return;
+  }
   if (sockets_.at(index).rest.empty() && !sockets_.at(index).stream_over) {
     // Most clients wait for their CONNACK, so nothing is held back and no extra turn is needed.
     if (sockets_.at(index).state == SocketState::kOpen) {

@@ -60,6 +60,7 @@ struct IoThreadSettings {
   std::size_t mailbox_items_max = 1'024;
   std::size_t read_buffer_bytes = std::size_t{256} << 10U;
   HandshakeSettings handshakes;
+  DoorSettings door;
 };
 
 class IoThread final : public AuthenticationReply {
@@ -181,6 +182,7 @@ class IoThread final : public AuthenticationReply {
   std::vector<IoMailbox*> mailboxes_;
 
   StreamBuffers stream_buffers_;
+  Door door_;
   SocketTable sockets_;
   Closer closer_;
   Reader reader_;

@@ -26,7 +26,7 @@ bool has_peer_closed(const Socket& socket) {
 void IoThread::watch_login(ConnectionIndex index, bool hung_up, front::Turn& turn) {
   const Socket& socket = sockets_.at(index);
   const auto has_said_more = [&] { return socket.rest.size() > kDisconnectBytes; };
-  const front::ConnectionId id = needs_.front.id_of(index);
+  const front::ConnectionId id = needs_.front.at(index).id;
   if (!hung_up && !has_said_more() && !socket.stream_over) {
     read(index, turn);
   }
@@ -64,6 +64,9 @@ void IoThread::look_at_unread_logins(Instant now) {
 // Returns true if the peer has closed and has sent at most a DISCONNECT after its CONNECT. That
 // CONNECT would only take the session over from a newer connection of the same client.
 bool IoThread::has_given_up(ConnectionIndex index) const {
+  if (!sockets_.has(index)) {
+    return false;
+  }
   const Socket& socket = sockets_.at(index);
   int unread = 0;
   return has_peer_closed(socket) && ioctl(socket.handle.descriptor(), FIONREAD, &unread) == 0 &&

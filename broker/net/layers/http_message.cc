@@ -124,29 +124,34 @@ Refused judge_fields(HttpHead& head, bool takes_body) {
   return std::nullopt;
 }
 
+}  // namespace
+
 std::string_view reason_phrase(unsigned status) {
   using Phrase = std::pair<unsigned, std::string_view>;
   static constexpr auto kPhrases = std::to_array<Phrase>({{200, "OK"},
+                                                          {202, "Accepted"},
+                                                          {204, "No Content"},
                                                           {400, "Bad Request"},
                                                           {401, "Unauthorized"},
                                                           {403, "Forbidden"},
                                                           {404, "Not Found"},
                                                           {405, "Method Not Allowed"},
+                                                          {408, "Request Timeout"},
                                                           {409, "Conflict"},
                                                           {410, "Gone"},
                                                           {411, "Length Required"},
                                                           {413, "Content Too Large"},
                                                           {426, "Upgrade Required"},
+                                                          {429, "Too Many Requests"},
                                                           {431, "Request Header Fields Too Large"},
                                                           {500, "Internal Server Error"},
+                                                          {501, "Not Implemented"},
                                                           {503, "Service Unavailable"},
                                                           {504, "Gateway Timeout"},
                                                           {505, "HTTP Version Not Supported"}});
   const auto* found = std::ranges::find(kPhrases, status, &Phrase::first);
   return found == kPhrases.end() ? "Unknown" : found->second;
 }
-
-}  // namespace
 
 Result<std::optional<HttpHead>, HttpRefusal> parse_http_head(
     std::string_view bytes, std::size_t head_bytes_max,
@@ -176,7 +181,9 @@ Result<std::optional<HttpHead>, HttpRefusal> parse_http_head(
 }
 
 Result<std::vector<HttpField>, HttpRefusal> parse_http_fields(std::string_view lines) {
+  constexpr std::size_t kUsualFields = 8;
   std::vector<HttpField> fields;
+  fields.reserve(kUsualFields);
   while (!lines.empty()) {
     const std::string_view line = take_line(lines);
     const std::size_t colon = line.find(':');

@@ -1,7 +1,7 @@
 // Parses HTTP/1.1 requests and formats responses. Pure.
 //
-// The parts of RFC 9112 that an administrator's request or a WebSocket upgrade needs are supported.
-// A body needs a Content-Length. Everything else is refused with a status, and the connection is
+// The parts of RFC 9112 that the administration, the HTTP door and WebSocket need are supported.
+// The caller reads the body. Everything else is refused with a status, and the connection is
 // then closed.
 #pragma once
 
@@ -70,6 +70,7 @@ enum class HttpCase : bool { kIgnored, kMatters };
 // Parses the fields of a message whose first line was removed. Each line ends with CRLF.
 [[nodiscard]] Result<std::vector<HttpField>, HttpRefusal> parse_http_fields(std::string_view lines);
 
+[[nodiscard]] std::string_view reason_phrase(unsigned status);
 [[nodiscard]] HttpResponse response_to(const HttpRefusal& refusal);
 
 // Formats status line, headers and body. HEAD has `with_body` false but still gets the length.

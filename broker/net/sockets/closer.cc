@@ -78,6 +78,9 @@ bool Closer::settle(front::Turn& turn) {
     if (socket.state != SocketState::kLost) {
       continue;
     }
+    if (socket.is_at_door) {
+      needs_.door.lost(index);
+    }
     needs_.front.lost(index, turn);
     if (socket.failed || !has_unsent(index)) {
       finish(index);

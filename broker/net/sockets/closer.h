@@ -21,6 +21,7 @@
 
 #include "base/time.h"
 #include "broker/front/front.h"
+#include "broker/net/door/door.h"
 #include "broker/net/probe.h"
 #include "broker/net/sockets/socket_table.h"
 
@@ -30,6 +31,7 @@ class Closer {
  public:
   struct Needs {
     front::Front& front;
+    Door& door;
     SocketTable& sockets;
     IoProbe& probe;
   };

@@ -32,11 +32,11 @@ bool Flusher::flush_dirty(front::Turn& turn) {
 }
 
 void Flusher::flush(ConnectionIndex index, front::Turn& turn) {
-  const Socket& socket = needs_.sockets.at(index);
-  if (socket.state == SocketState::kFree || socket.failed) {
+  if (!needs_.sockets.has(index)) {
+    needs_.door.flush_client(index, turn);
     return;
   }
-  if (needs_.sockets.waits_to_write(index)) {
+  if (needs_.sockets.at(index).failed || needs_.sockets.waits_to_write(index)) {
     return;
   }
   send(index, turn);

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "broker/front/front.h"
+#include "broker/net/door/door.h"
 #include "broker/net/probe.h"
 #include "broker/net/sockets/closer.h"
 #include "broker/net/sockets/socket_table.h"
@@ -25,6 +26,7 @@ class Flusher {
  public:
   struct Needs {
     front::Front& front;
+    Door& door;
     SocketTable& sockets;
     Closer& closer;
     StreamBuffers& buffers;

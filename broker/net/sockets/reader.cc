@@ -135,7 +135,7 @@ void Reader::stream_failed(ConnectionIndex index) {
   // The address from the PROXY header may not have reached the front yet.
   const std::string by_balancer = socket.stream->facts().address;
   needs_.log.client_event(LogLevel::kInfo, "stream_refused",
-                          {{"peer", by_balancer.empty() ? needs_.front.peer_address(index)
+                          {{"peer", by_balancer.empty() ? needs_.front.at(index).address
                                                         : std::string_view(by_balancer)},
                            {"layer", layer_name(failure.layer)},
                            {"what", failure.what}});
@@ -150,6 +150,10 @@ void Reader::nothing_read(ConnectionIndex index, ssize_t result) {
 }
 
 void Reader::deliver(ConnectionIndex index, ByteView input, front::Turn& turn) {
+  if (needs_.sockets.at(index).is_at_door) {
+    needs_.door.receive(index, as_text(input), turn);
+    return;
+  }
   Rest& rest = needs_.sockets.at(index).rest;
   while (!input.empty()) {
     if (!needs_.front.wants_input(index)) {

@@ -14,6 +14,7 @@
 #include "base/bytes.h"
 #include "base/telemetry/log.h"
 #include "broker/front/front.h"
+#include "broker/net/door/door.h"
 #include "broker/net/probe.h"
 #include "broker/net/sockets/closer.h"
 #include "broker/net/sockets/socket_table.h"
@@ -24,6 +25,7 @@ class Reader {
  public:
   struct Needs {
     front::Front& front;
+    Door& door;
     SocketTable& sockets;
     Closer& closer;
     StreamBuffers& buffers;

@@ -28,6 +28,7 @@ bool SocketTable::open(front::ConnectionIndex index, OwnedSocket& handle) {
   socket.handshake = HandshakeState::kNone;
   socket.peer_closed = false;
   socket.stream_over = false;
+  socket.is_at_door = false;
   socket.failed = false;
   ++count_;
   return true;

@@ -49,6 +49,7 @@ struct Socket {
   HandshakeState handshake = HandshakeState::kNone;
   bool was_queued = false;   // The handshake's timeout starts when it leaves the queue.
   bool stream_over = false;  // A layer has ended the stream; earlier input may still wait.
+  bool is_at_door = false;   // The input goes to the door, and not to the front.
   bool failed = false;       // The socket has failed in both directions.
 };
 // This is the room's share of the 700 bytes that an idle connection may cost (docs/performance.md).
@@ -62,6 +63,10 @@ class SocketTable {
   // Fills the slot and polls for input. If the poller is full, returns false and the caller keeps
   // `handle`.
   [[nodiscard]] bool open(front::ConnectionIndex index, OwnedSocket& handle);
+  // Returns false for a connection that has ended, and for a door's local client.
+  [[nodiscard]] bool has(front::ConnectionIndex index) const {
+    return index.value() < sockets_.size() && at(index).state != SocketState::kFree;
+  }
   [[nodiscard]] Socket& at(front::ConnectionIndex index) { return sockets_[index.value()]; }
   [[nodiscard]] const Socket& at(front::ConnectionIndex index) const {
     return sockets_[index.value()];

@@ -70,6 +70,7 @@ BrokerLoop::BrokerLoop(const LoopOptions& options)
     front_settings.self = ThreadIndex(i);
     front_settings.thread_count = options.threads;
     front_settings.limits = options.limits;
+    front_settings.memory_budget_bytes = options.memory_budget_bytes;
     front_settings.turn = options.turn;
     front_settings.shards = {.count = testkit::WorldShards::kCount, .node = NodeId(1)};
     thread.front = std::make_unique<front::Front>(front_settings, access::Policy::allow_all(),
@@ -77,6 +78,7 @@ BrokerLoop::BrokerLoop(const LoopOptions& options)
     IoThreadSettings settings;
     settings.self = ThreadIndex(i);
     settings.listener_names = {"test"};
+    settings.door.origins.resize(1);
     settings.close_grace = kCloseGrace;
     settings.drain_deadline = kDrainDeadline;
     settings.mailbox_items_max = options.mailbox_items_max;
@@ -103,6 +105,13 @@ Peer BrokerLoop::connect(std::size_t thread, std::unique_ptr<Stream> stream, int
                                                        .address = "peer",
                                                        .listener = 0,
                                                        .stream = std::move(stream)});
+  return std::move(pair.client);
+}
+
+Peer BrokerLoop::connect_to_door(int buffer_bytes) {
+  Pair pair = connected_pair(buffer_bytes);
+  threads_[0].io->mailbox().post_always(
+      NewSocket{.socket = std::move(pair.server), .address = "peer", .is_for_door = true});
   return std::move(pair.client);
 }
 

@@ -68,6 +68,7 @@ struct LoopOptions {
   std::size_t mailbox_items_max = 1'024;
   std::size_t read_buffer_bytes = std::size_t{256} << 10U;
   HandshakeSettings handshakes = {};
+  std::size_t memory_budget_bytes = front::FrontSettings().memory_budget_bytes;
 };
 
 class BrokerLoop {
@@ -80,6 +81,7 @@ class BrokerLoop {
   // A `buffer_bytes` other than 0 sets small socket buffers.
   [[nodiscard]] Peer connect(std::size_t thread = 0, std::unique_ptr<Stream> stream = nullptr,
                              int buffer_bytes = 0);
+  [[nodiscard]] Peer connect_to_door(int buffer_bytes = 0);
   // Runs one turn of each thread that has not ended, in order, or of one thread only.
   void turn();
   void turn(std::size_t thread);

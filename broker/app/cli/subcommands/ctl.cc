@@ -8,6 +8,7 @@
 #include <deque>
 #include <utility>
 
+#include "base/encoding/split.h"
 #include "broker/app/cli/subcommand.h"
 
 namespace godwit::app {
@@ -109,7 +110,7 @@ class CtlSubcommand final : public Subcommand {
   }
 
   void add_route(const admin::Route& route) {
-    const std::vector<std::string_view> words = admin::split(route.command, ' ');
+    const std::vector<std::string_view> words = split(route.command, ' ');
     CLI::App& leaf = add_leaf(words.size() == 1 ? app_ : noun(words.front()), words.back(),
                               route.summary, &route);
     leaf.add_flag("--json", command_.json, "Print JSON for scripts");

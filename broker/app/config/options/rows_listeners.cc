@@ -162,6 +162,16 @@ constexpr Option origins(std::string_view name, OptionField field) {
           .field = field};
 }
 
+constexpr Option door_origins(std::string_view name, OptionField field) {
+  return {.name = name,
+          .type = OptionType::kText,
+          .help =
+              "Origins of other web pages that may send requests, parted by blanks, such as "
+              "`https://app.example`. Empty: none. Programs that name no origin are let in.",
+          .refuse = &refuse_origins,
+          .field = field};
+}
+
 constexpr std::array kListenerRows = {
     bind("listener.tcp.bind",
          "Where MQTT clients connect. `192.0.2.1:1883`, `[2001:db8::1]:1883`, `localhost:1883` "
@@ -221,6 +231,34 @@ constexpr std::array kListenerRows = {
     crl_file("listener.wss.crl_file", WSS(crl_file)),
     identity("listener.wss.identity", WSS(identity)),
 #undef WSS
+
+    bind("listener.http.bind", "Where HTTP clients connect, written as `listener.tcp.bind`.",
+         OPTION_FIELD(config.listeners.http.at(instance).bind)),
+    proxy_protocol("listener.http.proxy_protocol",
+                   OPTION_FIELD(config.listeners.http.at(instance).proxy_protocol)),
+    durability("listener.http.durability",
+               OPTION_FIELD(config.listeners.http.at(instance).durability)),
+    door_origins("listener.http.origins",
+                 OPTION_FIELD(config.listeners.http.at(instance).door_origins)),
+
+    bind("listener.https.bind", "Where HTTPS clients connect, written as `listener.tcp.bind`.",
+         OPTION_FIELD(config.listeners.https.at(instance).bind)),
+    proxy_protocol("listener.https.proxy_protocol",
+                   OPTION_FIELD(config.listeners.https.at(instance).proxy_protocol)),
+    durability("listener.https.durability",
+               OPTION_FIELD(config.listeners.https.at(instance).durability)),
+    door_origins("listener.https.origins",
+                 OPTION_FIELD(config.listeners.https.at(instance).door_origins)),
+#define HTTPS(field) OPTION_FIELD(config.listeners.https.at(instance).tls.field)
+    certificate_file("listener.https.certificate_file", HTTPS(certificate.certificate_file)),
+    key_file("listener.https.key_file", HTTPS(certificate.key_file)),
+    key_password("listener.https.key_password", HTTPS(certificate.key_password)),
+    minimum_version("listener.https.minimum_version", HTTPS(minimum_version)),
+    client_certificates("listener.https.client_certificates", HTTPS(client_certificates)),
+    client_ca_file("listener.https.client_ca_file", HTTPS(client_ca_file)),
+    crl_file("listener.https.crl_file", HTTPS(crl_file)),
+    identity("listener.https.identity", HTTPS(identity)),
+#undef HTTPS
 
     Option{
         .name = "tls.reload_check_seconds",

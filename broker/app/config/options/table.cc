@@ -32,7 +32,7 @@ constexpr std::array kSections = {
     Section{.name = "listener.tcp",
             .help = "Where MQTT clients connect. Written `[listener.tcp]` once or "
                     "`[[listener.tcp]]` as often as there are addresses. The default listener "
-                    "stands if no listener of any kind is configured. `--bind` takes the place of "
+                    "stands if no listener for MQTT is configured. `--bind` takes the place of "
                     "all plain listeners that other sources name.",
             .resize = &resize_listeners<&ListenersConfig::tcp>,
             .size = &listener_count<&ListenersConfig::tcp>},
@@ -48,6 +48,14 @@ constexpr std::array kSections = {
             .help = "MQTT over WebSocket over TLS, with the options of both.",
             .resize = &resize_listeners<&ListenersConfig::wss>,
             .size = &listener_count<&ListenersConfig::wss>},
+    Section{.name = "listener.http",
+            .help = "Where scripts and web pages publish and receive by HTTP: see `docs/http.md`.",
+            .resize = &resize_listeners<&ListenersConfig::http>,
+            .size = &listener_count<&ListenersConfig::http>},
+    Section{.name = "listener.https",
+            .help = "The same over TLS.",
+            .resize = &resize_listeners<&ListenersConfig::https>,
+            .size = &listener_count<&ListenersConfig::https>},
     Section{.name = "tls", .help = "What all listeners with TLS share."},
     Section{
         .name = "tls.certificate",

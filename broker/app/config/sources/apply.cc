@@ -132,7 +132,8 @@ bool names_a_listener(const std::vector<Setting>& settings) {
   return std::ranges::any_of(settings, [](const Setting& setting) {
     const Option* option = find_option(setting.option);
     const std::string_view name = option == nullptr ? setting.option : section_of(*option).name;
-    return std::ranges::find(kListenerKinds, name, &ListenerKind::section) != kListenerKinds.end();
+    const auto* kind = std::ranges::find(kListenerKinds, name, &ListenerKind::section);
+    return kind != kListenerKinds.end() && !kind->is_door;
   });
 }
 
@@ -189,7 +190,7 @@ void read_assignment(std::string_view assignment, const std::string& origin,
                      std::vector<Setting>& settings, Problems& problems) {
   const std::size_t equals = assignment.find('=');
   for (const Option& option : options()) {
-    // What follows the name of a secret without `=` may be its value, which no message repeats.
+    // The message omits the text behind the name of a secret, because that may be its value.
     if (option.secret && assignment.starts_with(option.name) && equals != option.name.size()) {
       problems.push_back(Error{fmt::format("{}: write {}=VALUE", origin, option.name)});
       return;

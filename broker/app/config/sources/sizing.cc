@@ -77,7 +77,8 @@ class Sizer {
     lower("limits.retained_bytes_max", half);
     lower("limits.retained_messages_max", half / kRetainedEntryBytes);
 
-    const bool has_tls = !config_.listeners.tls.empty() || !config_.listeners.wss.empty();
+    const bool has_tls = !config_.listeners.tls.empty() || !config_.listeners.wss.empty() ||
+                         !config_.listeners.https.empty();
     lower("limits.connections_max", room / (has_tls ? kTlsConnectionBytes : kPlainConnectionBytes));
     if (has_tls) {
       lower("limits.handshakes_max", room / 2 / kOpenHandshakeBytes);

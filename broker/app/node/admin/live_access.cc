@@ -4,6 +4,7 @@
 
 #include "broker/app/system/clocks.h"
 #include "broker/front/connections/steering/steering.h"
+#include "broker/front/delivery/door_port.h"
 
 namespace godwit::app {
 namespace {
@@ -78,6 +79,9 @@ void LiveAccess::apply(Changes changes) {
     on_fronts({[policy = now->policy](front::Front& front, front::Turn& turn) {
       front.set_policy(*policy, turn);
     }});
+  }
+  if (changes.users || changes.rules) {
+    on_fronts({[](front::Front& front, front::Turn&) { front.door_port().access_changed(); }});
   }
   if (changes.bans) {
     on_fronts({[bans = now->bans](front::Front& front, front::Turn& turn) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/encoding/split.h"
 #include "broker/access/crypto/password_hasher.h"
 #include "broker/access/crypto/scram_hasher.h"
 #include "broker/admin/api/route.h"
@@ -135,7 +136,7 @@ void NodeHost::trace_links(std::shared_ptr<const session::Traces> traces) {
 
 std::vector<admin::LogLevelFacts> NodeHost::log_levels() const {
   std::vector<admin::LogLevelFacts> all;
-  for (const std::string_view room : admin::split(admin::kLogRooms, ' ')) {
+  for (const std::string_view room : split(admin::kLogRooms, ' ')) {
     const LogLevel level = needs_.log.of(static_cast<LogRoom>(all.size())).level();
     all.push_back(
         {std::string(room), std::string(kLogLevelNames.at(static_cast<std::size_t>(level)))});
@@ -145,7 +146,7 @@ std::vector<admin::LogLevelFacts> NodeHost::log_levels() const {
 
 void NodeHost::set_log_level(std::string_view room, std::string_view level) {
   const auto* named = std::ranges::find(kLogLevelNames, level);
-  const std::vector<std::string_view> rooms = admin::split(admin::kLogRooms, ' ');
+  const std::vector<std::string_view> rooms = split(admin::kLogRooms, ' ');
   for (std::size_t index = 0; index < rooms.size() && named != kLogLevelNames.end(); ++index) {
     if (room == "all" || room == rooms[index]) {
       needs_.log.set_level(static_cast<LogRoom>(index),

@@ -9,6 +9,7 @@
 #include "base/encoding/base64.h"
 #include "base/encoding/percent.h"
 #include "base/encoding/plain_text.h"
+#include "base/encoding/split.h"
 #include "broker/admin/api/api.h"
 #include "broker/app/config/print/report.h"
 #include "broker/app/system/file.h"
@@ -180,7 +181,7 @@ std::string answer_for_people(const admin::Route& route, admin::Json answer) {
   }
   if (answer.contains("toml")) {
     std::string text;
-    for (const auto line : admin::split(answer.at("toml").get_ref<const std::string&>(), '\n')) {
+    for (const auto line : split(answer.at("toml").get_ref<const std::string&>(), '\n')) {
       text += printable(line) + '\n';
     }
     return text;

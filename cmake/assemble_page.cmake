@@ -1,14 +1,14 @@
 # Puts the styles and scripts that parts.cmake lists into page.html, and writes the result as the C++
 # source of `assembled_page`.
 #
-#   cmake -DOUTPUT=FILE -P assemble.cmake
+#   cmake -DFOLDER=FOLDER -DROOM=ROOM -DOUTPUT=FILE -P assemble_page.cmake
 cmake_minimum_required(VERSION 3.25)
-include("${CMAKE_CURRENT_LIST_DIR}/parts.cmake")
+include("${FOLDER}/parts.cmake")
 
 function(read_joined result)
   set(all "")
   foreach(name IN LISTS ARGN)
-    file(READ "${CMAKE_CURRENT_LIST_DIR}/${name}" text)
+    file(READ "${FOLDER}/${name}" text)
     string(APPEND all "${text}")
   endforeach()
   set(${result} "${all}" PARENT_SCOPE)
@@ -31,8 +31,8 @@ string(SHA256 style_digits "${STYLE}")
 append_array(kHtml "${html_digits}")
 append_array(kScriptSha256 "${script_digits}")
 append_array(kStyleSha256 "${style_digits}")
-file(WRITE "${OUTPUT}" "#include \"broker/admin/page/page.h\"
-namespace godwit::admin {
+file(WRITE "${OUTPUT}" "#include \"base/encoding/web_page.h\"
+namespace godwit::${ROOM} {
 ${arrays}AssembledPage assembled_page() { return {kHtml, kScriptSha256, kStyleSha256}; }
 }
 ")

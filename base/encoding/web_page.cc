@@ -1,13 +1,12 @@
-#include "broker/admin/page/page.h"
+#include "base/encoding/web_page.h"
 
 #include <fmt/format.h>
 
 #include "base/encoding/base64.h"
 
-namespace godwit::admin {
+namespace godwit {
 
-WebPage web_page() {
-  const AssembledPage page = assembled_page();
+WebPage web_page(const AssembledPage& page) {
   // Trusted Types make the browser refuse every text as markup, so a user's text stays text even if
   // the script has a mistake.
   std::string policy = fmt::format(
@@ -18,4 +17,4 @@ WebPage web_page() {
   return {std::string(as_text(std::as_bytes(page.html))), std::move(policy)};
 }
 
-}  // namespace godwit::admin
+}  // namespace godwit

@@ -1,0 +1,60 @@
+// DoorPort gives a door (broker/net/door) what it needs of a front besides MQTT.
+//
+// A door's socket has a connection in the state AtDoor. The front never sees its input, but holds
+// its output, so that one memory budget and one way to flush and close apply to all sockets.
+//
+// Thread: the front's. Pure.
+#pragma once
+
+#include <string_view>
+#include <utility>
+
+#include "broker/front/common/settings.h"
+#include "broker/front/delivery/wire.h"
+#include "broker/front/state/session_table.h"
+
+namespace godwit::front {
+
+class DoorPort {
+ public:
+  DoorPort(const FrontSettings& settings, ConnectionTable& connections, Wire& wire)
+      : settings_(settings), connections_(connections), wire_(wire) {}
+
+  [[nodiscard]] const FrontSettings& settings() const { return settings_; }
+  [[nodiscard]] const Connection& at(ConnectionIndex index) const { return connections_.at(index); }
+
+  void write(ConnectionIndex socket, std::string_view text) {
+    if (!text.empty()) {
+      wire_.append(connections_.at(socket), as_bytes(text));
+    }
+  }
+  void set_reading(ConnectionIndex socket, bool reads) {
+    if (!std::exchange(std::get<AtDoor>(connections_.at(socket).state).reads, reads) && reads) {
+      wire_.effect(ResumeInput{socket});
+    }
+  }
+  void close(ConnectionIndex socket) {
+    connections_.at(socket).state = Closed{};
+    wire_.effect(CloseConnection{socket});
+  }
+
+  // Returns true if a client has taken all retained messages of its QoS 0 subscriptions. MQTT has
+  // no packet that says so.
+  [[nodiscard]] bool has_all_retained(ConnectionIndex client) const {
+    const SessionSlot* slot = at(client).slot();
+    return slot != nullptr && slot->retained_reads == nullptr && !at(client).silenced &&
+           at(client).write_buffer.empty();
+  }
+
+  // This number changes with the users or the rules. A login from before is not used again.
+  [[nodiscard]] std::uint32_t access_version() const { return access_version_; }
+  void access_changed() { ++access_version_; }
+
+ private:
+  const FrontSettings& settings_;
+  ConnectionTable& connections_;
+  Wire& wire_;
+  std::uint32_t access_version_ = 0;
+};
+
+}  // namespace godwit::front

@@ -1,0 +1,66 @@
+// A QueueReader hands out the messages in flight of a persistent session in batches, and sends
+// their PUBACKs when a later request names the batch.
+//
+// The name of a batch is its size and a hash of its session, packet ids and messages. A session
+// resends these unchanged to each new connection, so any node can take an acknowledgement, also
+// after a crash. A session counts its packet ids up, so a repeated acknowledgement fits no later
+// batch.
+//
+// Each request sends a SUBSCRIBE behind its PUBACKs. By the SUBACK, the shard has applied them and
+// has sent the messages for which they made room.
+#pragma once
+
+#include <deque>
+#include <string>
+
+#include "broker/mqtt/message.h"
+#include "broker/net/door/clients/local_client.h"
+
+namespace godwit::net {
+
+class QueueReader final : public LocalClient {
+ public:
+  using LocalClient::LocalClient;
+  ~QueueReader() override { context().hold(held_bytes_, 0); }
+
+  void serve(DoorConnection& caller) override;
+  void time_out(DoorConnection& caller) override;
+  void left(DoorConnection& caller) override;
+
+ private:
+  struct Held {
+    mqtt::PacketId packet_id;
+    mqtt::MessageRef message;
+  };
+
+  void connected(const client::Connected& connected) override;
+  void granted() override;
+  void message(const mqtt::Publish& message) override;
+  void go_on() override;
+
+  void renew_subscriptions();
+  // Returns true if the request names the first held messages, which are then acknowledged.
+  bool acknowledge();
+  [[nodiscard]] std::string name_of_batch(std::size_t count) const;
+  void answer();
+
+  std::deque<Held> held_;
+  std::size_t held_bytes_ = 0;
+  std::uint64_t session_hash_ = 0;
+  bool is_new_ = false;  // No answer has said yet that the session was created.
+  DoorConnection* served_ = nullptr;
+  // These flags belong to the request that is served.
+  bool is_granted_ = false;
+  bool has_acknowledged_ = false;
+};
+
+// A QueueRemover connects with Clean Start, which ends the session.
+class QueueRemover final : public LocalClient {
+ public:
+  using LocalClient::LocalClient;
+
+  void serve(DoorConnection& caller) override { caller.answer({.status = 204}); }
+  void left(DoorConnection& /*caller*/) override { disconnect(); }
+};
+
+}  // namespace godwit::net

@@ -1,0 +1,300 @@
+#include "broker/net/door/http/connection.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+namespace godwit::net {
+namespace {
+
+DoorProblem problem_of_head(const HttpRefusal& refusal) {
+  if (refusal.status == 400) {
+    return {DoorProblem::kBadRequest, fmt::format("The head is malformed: {}.", refusal.what)};
+  }
+  return {refusal.status == 431 ? DoorProblem::kHeadTooLarge : DoorProblem::kWrongVersion};
+}
+
+bool has_field(const HttpRequest& request, std::string_view name, std::string_view value) {
+  const std::string* found = find_field(request.fields, name);
+  return found != nullptr && http_names_equal(*found, value);
+}
+
+}  // namespace
+
+DoorConnection::DoorConnection(DoorContext& context, front::ConnectionIndex index,
+                               std::uint16_t listener)
+    : context_(context),
+      index_(index),
+      listener_(listener),
+      deadline_(context.now + DoorLimits::kIdleSocket),
+      read_at_(context.now) {
+  context_.probe.connections.increment();
+}
+
+DoorConnection::~DoorConnection() {
+  leave_responder();
+  context_.hold(held_bytes_, 0);
+  context_.probe.connections.decrement();
+}
+
+// --- requests ------------------------------------------------------------------------------------
+
+void DoorConnection::receive(std::string_view input, const Router& router) {
+  const bool is_buffered = !input_.empty();
+  if (is_buffered) {
+    input = std::string_view(input_.append(input)).substr(input_used_);
+  }
+  advance(input, router);
+  if (phase_ >= Phase::kStream) {
+    input = {};
+  }
+  // Used bytes are dropped once they are half of the buffer, so that copying takes linear time.
+  if (!is_buffered || input.size() <= input_.size() / 2) {
+    std::string(input).swap(input_);
+  }
+  input_used_ = input_.size() - input.size();
+  const std::size_t held_before = held_bytes_;
+  count_held_bytes();
+  // A short request passes, so that an acknowledgement can make room.
+  if (held_bytes_ > std::max(held_before, DoorLimits::kShortBytes) && context_.is_full() &&
+      phase_ != Phase::kServed) {
+    if (request_ != nullptr) {
+      request_->keeps_alive = false;
+    }
+    refuse({DoorProblem::kQuotaExceeded});
+  }
+  if (is_closed()) {
+    return;
+  }
+  context_.port.set_reading(index_,
+                            input.empty() || phase_ == Phase::kHead || phase_ == Phase::kBody);
+  if (phase_ == Phase::kIdle && !is_buffered && !input.empty()) {
+    wake();  // A pipelined request follows one that was answered at once.
+  }
+}
+
+// One call begins at most one request, so that a pipeline does not delay other connections.
+void DoorConnection::advance(std::string_view& input, const Router& router) {
+  if (phase_ == Phase::kIdle) {
+    // RFC 9112 section 2.2: empty lines before a request are ignored.
+    input.remove_prefix(std::min(input.find_first_not_of("\r\n"), input.size()));
+    if (input.empty() || is_backed_up()) {
+      return;
+    }
+    phase_ = Phase::kHead;
+    wait_for(DoorLimits::kHead);
+  }
+  if (phase_ == Phase::kHead) {
+    take_head(input, router);
+  }
+  if (phase_ == Phase::kLogin && responder_->has_logged_in()) {
+    phase_ = Phase::kBody;
+    wait_for(DoorLimits::kBodyStep);
+    write(request_->expects_continue ? "HTTP/1.1 100 Continue\r\n\r\n" : "");
+  }
+  if (phase_ == Phase::kBody) {
+    take_body(input);
+  }
+}
+
+void DoorConnection::take_head(std::string_view& input, const Router& router) {
+  // A client of MQTT or TLS would wait in vain for the end of a head.
+  if (input.front() < 'A' || input.front() > 'Z') {
+    return refuse({DoorProblem::kBadRequest});
+  }
+  const auto head = parse_http_head(input, DoorLimits::kHeadBytes, "");
+  if (!head) {
+    refuse(problem_of_head(head.error()));
+  } else if (head->has_value()) {
+    input.remove_prefix((*head)->size);
+    begin_request(**head, router);
+  }
+}
+
+void DoorConnection::begin_request(const HttpHead& head, const Router& router) {
+  const HttpRequest& request = head.request;
+  const std::size_t bytes_max = context_.codec().maximum_packet_size;
+  request_ = std::make_unique<DoorRequest>(DoorRequest{
+      .body = RequestBody(head.body_bytes, bytes_max),
+      .keeps_alive = head.keep_alive && !head.version_1_0,
+      .is_head = request.method == "HEAD",
+      .expects_continue = !head.version_1_0 && has_field(request, "Expect", "100-continue"),
+      .is_from_script = has_field(request, "Sec-Fetch-Dest", "empty")});
+  if (!head.body_bytes &&
+      (head.version_1_0 || !has_field(request, "Transfer-Encoding", "chunked"))) {
+    refuse({DoorProblem::kBadRequest, "The only Transfer-Encoding is `chunked`, in HTTP/1.1."});
+  } else if (head.body_bytes > bytes_max) {
+    refuse({DoorProblem::kTooLarge});
+  } else {
+    router(*this, request);
+  }
+}
+
+void DoorConnection::hand_to(Responder& responder) {
+  responder_ = &responder;
+  place_ = responder.callers.insert(responder.callers.end(), this);
+  phase_ = Phase::kLogin;
+  wait_for(DoorLimits::kAnswer);
+}
+
+void DoorConnection::take_body(std::string_view& input) {
+  RequestBody& body = request_->body;
+  const std::size_t steps = body.text().size() / DoorLimits::kBodyStepBytes;
+  if (const auto taken = body.take(input); !taken) {
+    refuse(taken.error());
+  } else if (!request_->call.publishes() && body.text().size() > DoorLimits::kShortBytes) {
+    refuse({DoorProblem::kTooLarge, "This route takes no body."});
+  } else if (body.is_complete() && body.text().size() + input.size() > DoorLimits::kShortBytes &&
+             context_.is_full()) {
+    refuse({DoorProblem::kQuotaExceeded});
+  } else if (body.is_complete()) {
+    phase_ = Phase::kServed;
+    wait_for(DoorLimits::kAnswer);
+    responder_->serve(*this);
+  } else if (body.text().size() / DoorLimits::kBodyStepBytes > steps) {
+    wait_for(DoorLimits::kBodyStep);
+  }
+}
+
+void DoorConnection::count_held_bytes() {
+  context_.hold(held_bytes_,
+                input_.size() + (request_ == nullptr ? 0 : request_->body.text().size()));
+}
+
+// --- answers -------------------------------------------------------------------------------------
+
+void DoorConnection::write(std::string_view text) {
+  unsent_bytes_ += text.size();
+  context_.port.write(index_, text);
+}
+
+void DoorConnection::answer(const DoorAnswer& answer) {
+  // The next request cannot be found behind a body that is not read.
+  const bool keeps_alive =
+      request_ != nullptr && request_->keeps_alive && request_->body.is_complete();
+  fmt::memory_buffer head;
+  fmt::format_to(fmt::appender(head), "HTTP/1.1 {} {}\r\n{}{}{}", answer.status,
+                 reason_phrase(answer.status),
+                 request_ == nullptr ? std::string_view() : request_->answer_fields, answer.fields,
+                 keeps_alive ? "" : "Connection: close\r\n");
+  if (answer.status != 204) {
+    fmt::format_to(fmt::appender(head), "Content-Type: {}\r\nContent-Length: {}\r\n",
+                   answer.content_type, answer.body.size());
+  }
+  head.append(std::string_view("Cache-Control: no-store\r\n\r\n"));
+  write({head.data(), head.size()});
+  write(request_ != nullptr && request_->is_head ? "" : answer.body);
+  end_request(keeps_alive);
+}
+
+void DoorConnection::refuse(const DoorProblem& problem) {
+  // A message that the broker has got may still be stored, whatever has gone wrong since.
+  if (request_ != nullptr && request_->packet_id != mqtt::kNoPacketId &&
+      problem.kind != DoorProblem::kUnconfirmed) {
+    return refuse({DoorProblem::kUnconfirmed});
+  }
+  context_.probe.refused[problem.kind]->increment();
+  if (phase_ == Phase::kStream) {
+    write(fmt::format("event: end\ndata: {}\n\n", json_of(problem)));
+    return end_request(false);
+  }
+  const unsigned status = kDoorProblems[problem.kind].status;
+  std::string_view fields = status == 429 || status == 503 ? "Retry-After: 1\r\n" : "";
+  if (status == 401) {
+    // Basic would make the browser ask for a password, behind the back of the script.
+    fields = request_->is_from_script
+                 ? "WWW-Authenticate: Bearer realm=\"godwit\"\r\n"
+                 : "WWW-Authenticate: Basic realm=\"godwit\", charset=\"UTF-8\"\r\n";
+  }
+  answer({.status = status, .body = json_of(problem) + '\n', .fields = fields});
+}
+
+void DoorConnection::begin_stream() {
+  // X-Accel-Buffering keeps nginx from holding events back.
+  write(
+      fmt::format("HTTP/1.1 200 OK\r\n{}Content-Type: text/event-stream; charset=utf-8\r\n"
+                  "Cache-Control: no-store\r\nX-Accel-Buffering: no\r\nConnection: close\r\n\r\n",
+                  request_->answer_fields));
+  if (request_->is_head) {
+    return end_request(false);
+  }
+  write("retry: 2000\n\n");
+  request_ = nullptr;
+  phase_ = Phase::kStream;
+  wait_for(DoorLimits::kHeartbeat);
+  wake();
+}
+
+void DoorConnection::end_request(bool keeps_alive) {
+  leave_responder();
+  request_ = nullptr;
+  count_held_bytes();
+  phase_ = keeps_alive ? Phase::kIdle : Phase::kClosing;
+  wait_for(DoorLimits::kIdleSocket);
+  // A closed socket has only a short grace for its output, so a long answer goes out before.
+  if (!keeps_alive && !is_backed_up()) {
+    close();
+  } else if (!input_.empty()) {
+    wake();
+  }
+}
+
+void DoorConnection::leave_responder() {
+  if (Responder* responder = std::exchange(responder_, nullptr)) {
+    responder->callers.erase(place_);
+    responder->left(*this);
+  }
+}
+
+// --- the end -------------------------------------------------------------------------------------
+
+void DoorConnection::close() {
+  leave_responder();
+  if (std::exchange(phase_, Phase::kClosed) != Phase::kClosed) {
+    context_.port.close(index_);
+    wake();
+  }
+}
+
+void DoorConnection::stop() {
+  if (responder_ != nullptr) {
+    refuse(problem_of(mqtt::ReasonCode::kServerShuttingDown));
+  }
+  close();
+}
+
+bool DoorConnection::is_unread() {
+  const std::size_t unsent = socket().write_buffer.size();
+  if (unsent < std::exchange(unsent_bytes_, unsent) || unsent == 0) {
+    read_at_ = context_.now;
+  }
+  return context_.now >= read_at_ + DoorLimits::kUnread;
+}
+
+void DoorConnection::sweep() {
+  if (is_closed()) {
+    return;
+  }
+  const bool is_late = context_.now >= deadline_;
+  if (is_unread()) {
+    context_.probe.unread.increment();
+    close();
+  } else if (phase_ == Phase::kIdle && !input_.empty()) {
+    wake();
+  } else if (phase_ == Phase::kIdle || phase_ == Phase::kClosing) {
+    if (!is_backed_up() && (is_late || phase_ == Phase::kClosing)) {
+      close();
+    }
+  } else if (is_late && phase_ == Phase::kStream) {
+    write(":\n\n");
+    wait_for(DoorLimits::kHeartbeat);
+  } else if (is_late && phase_ == Phase::kServed) {
+    responder_->time_out(*this);
+  } else if (is_late) {
+    refuse({phase_ == Phase::kLogin ? DoorProblem::kUnavailable : DoorProblem::kTooSlow});
+  }
+}
+
+}  // namespace godwit::net
