@@ -1,8 +1,8 @@
 #include "broker/net/door/clients/local_clients.h"
 
+#include <fmt/compile.h>
 #include <fmt/format.h>
 
-#include <iterator>
 #include <utility>
 
 #include "base/encoding/percent.h"
@@ -83,12 +83,13 @@ Result<LocalClient*, DoorProblem> LocalClients::for_request(DoorConnection& call
 void LocalClients::make_key(DoorConnection& caller, std::string_view authorization) {
   const DoorCall& call = caller.request().call;
   const std::string_view address = caller.socket().address;
-  key_.clear();
-  fmt::format_to(std::back_inserter(key_), "{:x}\n{}\n{}\n{}\n{}\n{}\n{}",
+  fmt::memory_buffer key;
+  fmt::format_to(fmt::appender(key), FMT_COMPILE("{:x}\n{}\n{}\n{}\n{}\n{}\n{}"),
                  siphash(id_key_, as_bytes(authorization)), authorization, caller.listener(),
                  address.substr(0, address.rfind(':')),
                  call.kind == DoorCall::kFetch ? call.name : std::string_view(),
                  call.session_expiry_seconds, certificate_name_of(caller.socket()));
+  key_.assign(key.data(), key.size());
 }
 
 void LocalClients::complete(client::ClientSettings& settings, DoorConnection& caller) {

@@ -1,9 +1,9 @@
 #include "broker/net/door/http/connection.h"
 
+#include <fmt/compile.h>
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iterator>
 #include <utility>
 
 namespace godwit::net {
@@ -175,12 +175,12 @@ void DoorConnection::answer(const DoorAnswer& answer) {
   const bool keeps_alive =
       request_ != nullptr && request_->keeps_alive && request_->body.is_complete();
   fmt::memory_buffer head;
-  fmt::format_to(fmt::appender(head), "HTTP/1.1 {} {}\r\n{}{}{}", answer.status,
+  fmt::format_to(fmt::appender(head), FMT_COMPILE("HTTP/1.1 {} {}\r\n{}{}{}"), answer.status,
                  reason_phrase(answer.status),
                  request_ == nullptr ? std::string_view() : request_->answer_fields, answer.fields,
                  keeps_alive ? "" : "Connection: close\r\n");
   if (answer.status != 204) {
-    fmt::format_to(fmt::appender(head), "Content-Type: {}\r\nContent-Length: {}\r\n",
+    fmt::format_to(fmt::appender(head), FMT_COMPILE("Content-Type: {}\r\nContent-Length: {}\r\n"),
                    answer.content_type, answer.body.size());
   }
   head.append(std::string_view("Cache-Control: no-store\r\n\r\n"));
