@@ -168,6 +168,11 @@ class Broker:
         self.http_port = self._port(http[0]) if http else None
         return self
 
+    def restart(self):
+        """Starts the broker again after `join`, with the same files and an empty log."""
+        self._lines, self._closed, self._told_to_stop = [], False, False
+        return self.start()
+
     def ports_of(self, kind):
         """The ports of the listeners of a kind, in the order of the configuration."""
         return [self._port(event) for event in self.events("listener_ready", kind=kind)]

@@ -5,11 +5,13 @@
     cluster.stop()            # returns the faults found
 """
 
+import collections
 import pathlib
+import signal
 import sys
 import tempfile
 
-from broker import BROKEN, TOP, parse_logfmt, program
+from broker import BROKEN, TOP, parse_logfmt, program, wait_until
 from reserved_ports import reserve_ports
 
 sys.path.append(str(TOP / "tools"))
@@ -27,6 +29,7 @@ class BrokerCluster:
     def __init__(self, config="", prepare=lambda folder: None):
         self._config = config
         self._prepare = prepare
+        self._kills = collections.Counter()
         self._folder = tempfile.TemporaryDirectory(prefix="godwit-cluster-")
 
     @property
@@ -56,6 +59,20 @@ class BrokerCluster:
         }
         return self
 
+    def port_of(self, node, kind):
+        """Returns the port of a listener in the node's latest start."""
+
+        def since_start():
+            ready = [one for one in self._events(node, "listener_ready") if one["kind"] == kind]
+            return ready[self._kills[node.number]:]
+
+        return int(wait_until(since_start, f"a listener {kind}")[-1]["address"].rsplit(":", 1)[1])
+
+    def kill(self, node):
+        """Ends a node with SIGKILL, which `stop` does not take for a fault."""
+        node.kill()
+        self._kills[node.number] += 1
+
     @staticmethod
     def _events(node, name):
         fields = [parse_logfmt(line) for line in node.log.read_text(errors="replace").splitlines()]
@@ -81,7 +98,8 @@ class BrokerCluster:
             lines = node.log.read_text(errors="replace").splitlines()
             if any(mark in line for line in lines for mark in BROKEN):
                 faults += lines
-            if node.process.returncode:
+            is_killed = self._kills[node.number] and node.process.returncode == -signal.SIGKILL
+            if node.process.returncode and not is_killed:
                 faults.append(f"node {node.number}: exit code {node.process.returncode}")
         self._folder.cleanup()
         return faults

@@ -1,4 +1,4 @@
-"""Behaviour that holds on every listener: plain, TLS, WebSocket, and WebSocket over TLS."""
+"""Behaviour that holds on every listener: MQTT, WebSocket and HTTP, each plain and over TLS."""
 
 import unittest
 
@@ -6,6 +6,7 @@ import mqtt_packets as mqtt
 import tls_client
 import websocket_client as ws
 from broker import SPREAD, run, table
+from http_door import BINARY, LISTENER, DoorClient, payload_of
 from raw_client import RawClient
 from tls_broker import TlsTest, listener
 
@@ -24,6 +25,7 @@ class AllDoors(TlsTest):
         config += table("listener.tcp", bind="127.0.0.1:0")
         config += table("listener.ws", bind="127.0.0.1:0")
         config += listener(self.server) + listener(self.server, "wss")
+        config += LISTENER + listener(self.server, "https")
         broker = self.make_broker(config=config, bind=())
         run("passwd", "passwords", "u", "--stdin", input_text="secret\n", cwd=broker.folder)
         broker.start()
@@ -33,6 +35,10 @@ class AllDoors(TlsTest):
             "wss": ws.wrap(below=encrypt),
         }
         self.doors = {kind: (broker.ports_of(kind)[0], way) for kind, way in ways.items()}
+        self.http_doors = {
+            "http": (broker.ports_of("http_door")[0], ways["tcp"]),
+            "https": (broker.ports_of("https_door")[0], encrypt),
+        }
         return broker
 
     def client(self, kind, **settings):
@@ -40,6 +46,44 @@ class AllDoors(TlsTest):
         client = RawClient(port, wrap=way, **settings)
         self.addCleanup(client.socket.close)
         return client
+
+    def http_client(self, kind):
+        port, way = self.http_doors[kind]
+        return self.enterContext(DoorClient(port, wrap=way))
+
+    def put_in(self, kind, topic, payload, content_type):
+        if kind in self.http_doors:
+            self.http_client(kind).topic("PUT", topic, payload, {"Content-Type": content_type}).expect(200)
+        else:
+            client = self.client(kind)
+            client.connect()
+            self.assertEqual(client.publish(topic, payload, 1, True, {"content_type": content_type}), 0)
+
+    def test_a_message_of_each_door_comes_out_of_each_door_unchanged(self):
+        self.start_all(io_threads=2)
+        subscribers = {kind: self.client(kind) for kind in self.doors}
+        for client in subscribers.values():
+            client.connect()
+            client.subscribe("from/#", qos=1)
+        streams = {kind: self.http_client(kind).listen("from/#") for kind in self.http_doors}
+        acks = {kind: self.http_client(kind).fetch(kind, "from/#")["ack"] for kind in self.http_doors}
+        for entrance in self.doors | self.http_doors:
+            topic = f"from/{entrance}/K\u00fcche 100%?"
+            sent = (topic, entrance.encode() + BINARY * 300, f"application/x-{entrance}; v=1")
+            self.put_in(entrance, *sent)
+            for kind, client in subscribers.items():
+                with self.subTest(entrance=entrance, exit=kind):
+                    one = client.receive_message()
+                    self.assertEqual((one.topic, one.payload, one.properties["content_type"]), sent)
+            for kind, stream in streams.items():
+                with self.subTest(entrance=entrance, exit=kind):
+                    client = self.http_client(kind)
+                    value = client.topic("GET", topic)
+                    self.assertEqual((topic, value.body, value.fields["Content-Type"]), sent)
+                    batch = client.fetch(kind, "from/#", ack=acks[kind], wait=300)
+                    acks[kind] = batch["ack"]
+                    for one in (stream.event()["data"], batch["messages"][0]):
+                        self.assertEqual((one["topic"], payload_of(one), one["content_type"]), sent)
 
     def test_what_comes_before_the_answer_waits_and_moves_along(self):
         """The password check takes a while, and the session may belong to another thread."""
