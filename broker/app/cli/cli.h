@@ -26,6 +26,7 @@ struct PasswdCommand {
   bool scram = false;  // A verifier for SCRAM-SHA-256 instead of an Argon2id hash.
   std::uint32_t iterations = access::kScramIterationsMin;  // SCRAM iteration count.
   bool from_standard_input = false;                        // Read one line instead of asking twice.
+  bool token = false;  // The password is random, and is printed as a bearer token.
 };
 
 struct RecoverCommand {

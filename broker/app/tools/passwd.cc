@@ -2,8 +2,12 @@
 
 #include <fmt/format.h>
 
+#include <array>
 #include <cstdio>
 
+#include "base/encoding/base64.h"
+#include "base/encoding/hex.h"
+#include "broker/access/crypto/kernel_random.h"
 #include "broker/access/crypto/password_hasher.h"
 #include "broker/access/crypto/scram_hasher.h"
 #include "broker/access/passwords/password_edit.h"
@@ -38,6 +42,24 @@ Result<void, Problems> write_password_file(const std::string& file, std::string_
     return refuse_user(written.error().text);
   }
   return {};
+}
+
+Result<void, Problems> set_password(const PasswdCommand& command, std::string_view password) {
+  const crypto::Argon2PasswordHasher argon2;
+  const crypto::ScramHasher scram(command.iterations);
+  return set_user(command.file, command.user_name, password,
+                  command.scram ? static_cast<const access::PasswordHasher&>(scram) : argon2);
+}
+
+int set_and_print_token(const PasswdCommand& command) {
+  std::array<std::byte, 32> secret{};
+  crypto::fill_random(secret);
+  const std::string password = to_hex(secret);
+  if (const auto set = set_password(command, password); !set) {
+    return report(set.error());
+  }
+  const std::string token = to_base64(as_bytes(command.user_name + ':' + password));
+  return std::puts(token.c_str()) >= 0 && std::fflush(stdout) == 0 ? kExitOk : kExitFailure;
 }
 
 }  // namespace
@@ -89,16 +111,15 @@ int run_passwd(const PasswdCommand& command) {
     const auto erased = erase_user(command.file, command.user_name);
     return erased ? kExitOk : report(erased.error());
   }
+  if (command.token) {
+    return set_and_print_token(command);
+  }
   Result<access::SecretBytes> password =
       command.from_standard_input ? read_password_line(0) : ask_password_twice();
   if (!password) {
     return report({password.error()});
   }
-  const crypto::Argon2PasswordHasher argon2;
-  const crypto::ScramHasher scram(command.iterations);
-  const auto set =
-      set_user(command.file, command.user_name, as_text(password->view()),
-               command.scram ? static_cast<const access::PasswordHasher&>(scram) : argon2);
+  const auto set = set_password(command, as_text(password->view()));
   return set ? kExitOk : report(set.error());
 }
 

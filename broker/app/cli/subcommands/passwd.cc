@@ -12,7 +12,8 @@ namespace {
 constexpr const char* kPasswdFooter =
     "The file is replaced in one step, and its comments stay. A file that is mounted by itself is "
     "written in place.\n\n"
-    "Exit codes: 0 done, 2 the command line, the password or the file is wrong.";
+    "Exit codes: 0 done, 1 the token could not be printed, 2 the command line, the password or the "
+    "file is wrong.";
 
 class Passwd final : public Subcommand {
  public:
@@ -32,6 +33,9 @@ class Passwd final : public Subcommand {
         ->capture_default_str();
     app_.add_flag("--stdin", command_.from_standard_input,
                   "Read the password as one line from standard input, without asking");
+    app_.add_flag("--token", command_.token,
+                  "Set a random password, and print the bearer token for HTTP clients")
+        ->excludes("--stdin", "--delete");
   }
 
   [[nodiscard]] std::optional<Command> chosen() const override {
