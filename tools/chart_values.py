@@ -88,9 +88,10 @@ def options_schema() -> Schema:
             section = group_at(top, heading[1].split("."))
         elif row := re.match(r"\| `(\w+)`[^|]*\| (\w+)", line):
             section["properties"][row[1]] = OPTION_TYPES.get(row[2], STRING)
-    # The chart has one listener of each kind, so this is the only section that may repeat.
+    # The chart has one listener of each kind, so only these two sections may repeat.
     tls = group_at(top, ["tls"])["properties"]
     tls["certificate"] = {"type": "array", "items": tls["certificate"]}
+    top["properties"]["queue"] = {"type": "array", "items": top["properties"]["queue"]}
     return top
 
 

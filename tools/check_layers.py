@@ -38,7 +38,7 @@ ROOMS = {
     "proto": Room("proto", libraries=("protobuf",)),
     "records": Room("broker/records", ("mqtt", "proto"), ("protobuf",)),
     "shard": Room("broker/shard", ("mqtt", "session", "routing", "records", "storage")),
-    "front": Room("broker/front", ("session", "routing", "access", "records", "mqtt")),
+    "front": Room("broker/front", ("session", "routing", "access", "records", "mqtt"), ("nlohmann",)),
     "client": Room("broker/client", ("mqtt",), ("nlohmann",)),
     "net": Room("broker/net", ("front", "mqtt", "access", "client"), ("asio", "openssl"), pure=False),
     "admin": Room(

@@ -1,6 +1,6 @@
 add_room(front
   SOURCES dispatch.cc front.cc parts.cc shard_answers.cc
-          common/probe.cc
+          common/probe.cc common/queue_rules.cc
           connections/auth_flow.cc connections/client_ids.cc connections/connect_flow.cc
           connections/lifecycle.cc connections/registry.cc connections/session_end.cc
           connections/session_on_demand.cc connections/session_opens.cc connections/session_start.cc
@@ -18,15 +18,16 @@ add_room(front
           packets/ack_flow.cc packets/durable_exchange.cc packets/large_publishes.cc
           packets/places.cc packets/publish_flow.cc packets/route_wait.cc packets/subscribe_flow.cc
           packets/operator_publishes.cc packets/subscribe_order.cc packets/subscribe_replies.cc
+          packets/event_publisher.cc
           retained/retained.cc retained/retained_home.cc retained/retained_reads.cc
           retained/retained_to_shard.cc
           shards/message_bytes.cc shards/pending_acks.cc shards/pending_retained.cc
           shards/shard_link.cc shards/shard_publisher.cc
           state/connect_packet.cc state/connection.cc state/session_table.cc state/topic_aliases.cc
-          state/write_buffer.cc
+          state/client_events.cc state/write_buffer.cc
   HEADERS dispatch.h front.h parts.h
           common/effects.h common/ids.h common/mutant.h common/offers.h common/probe.h
-          common/settings.h common/weighing.h
+          common/queue_rules.h common/settings.h common/weighing.h
           connections/auth_flow.h connections/client_ids.h connections/connect_flow.h
           connections/lifecycle.h connections/registry.h connections/session_end.h
           connections/session_on_demand.h connections/session_opens.h connections/session_start.h
@@ -45,11 +46,13 @@ add_room(front
           packets/ack_flow.h packets/durable_exchange.h packets/large_publishes.h packets/places.h
           packets/publish_flow.h packets/route_wait.h packets/subscribe_flow.h
           packets/operator_publishes.h packets/subscribe_order.h packets/subscribe_replies.h
+          packets/event_publisher.h
           retained/retained.h retained/retained_home.h
           shards/held_leases.h shards/message_bytes.h shards/pending_acks.h
           shards/pending_retained.h shards/shard_link.h shards/shard_port.h shards/shard_publisher.h
           shards/when_done.h
           state/closings.h state/connect_packet.h state/connection.h state/in_shard.h state/peer.h
           state/pending_connect.h state/session_table.h state/timers.h state/topic_aliases.h
-          state/write_buffer.h
-  MAY_USE base mqtt session routing access records)
+          state/client_events.h state/write_buffer.h
+  MAY_USE base mqtt session routing access records
+  PACKAGES nlohmann_json::nlohmann_json)

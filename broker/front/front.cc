@@ -103,7 +103,12 @@ std::size_t Front::receive(ConnectionIndex index, std::span<const std::byte> inp
   return connection.is<Closed>() ? input.size() : used;
 }
 
-bool Front::is_settled() const { return parts_->pending_acks.empty(); }
+bool Front::is_settled() const {
+  if (parts_->event_publisher.has_given_up()) {
+    return !parts_->pending_acks.has_one_of_a_client();
+  }
+  return parts_->pending_acks.empty() && parts_->events.empty();
+}
 
 bool Front::wants_input(ConnectionIndex index) const {
   return parts_->wants_input(parts_->connections.at(index));
@@ -244,6 +249,7 @@ void Front::tick(Turn& turn) {
   parts_->begin_next_turn(turn.now);
   parts_->advance_fanouts(turn.now);
   parts_->retained.advance(turn.now);
+  parts_->event_publisher.advance(turn.now);
   parts_->take_own_mail(turn.now);
 }
 
@@ -256,7 +262,7 @@ Instant Front::next_deadline() const {
   return std::min({parts_->timers.next_deadline(), parts_->group_storage.next_deadline(),
                    parts_->route_wait.next_deadline(), parts_->places.next_deadline(),
                    parts_->admission.next_deadline(), parts_->large_publishes.next_deadline(),
-                   parts_->sessions_end});
+                   parts_->event_publisher.next_deadline(), parts_->sessions_end});
 }
 
 void Front::set_policy(const access::Policy& policy, Turn& turn) {
@@ -284,6 +290,7 @@ void Front::stop(std::span<const records::WillToMatch> waiting_wills, Turn& turn
   if (std::exchange(parts_->stopping, true)) {
     return;
   }
+  parts_->event_publisher.stop(turn.now);
   parts_->long_fanouts.stop();
   while (parts_->long_fanouts.has_work()) {
     parts_->advance_fanouts(turn.now);

@@ -77,6 +77,7 @@ class Front {
   [[nodiscard]] std::size_t receive(ConnectionIndex connection, std::span<const std::byte> input,
                                     Turn& turn);
   // Returns true if no publish waits for shards, including those of disconnected clients.
+  // Client events count too, but only for EventPublisher::kStopGrace after `stop`.
   [[nodiscard]] bool is_settled() const;
   // Returns false while a connection's input must wait: for authentication, for its session, for
   // the end of a fan-out over several turns, or because its peer does not read the replies. The

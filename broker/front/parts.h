@@ -18,6 +18,7 @@
 #include "broker/front/fanout/wills.h"
 #include "broker/front/front.h"
 #include "broker/front/packets/ack_flow.h"
+#include "broker/front/packets/event_publisher.h"
 #include "broker/front/packets/large_publishes.h"
 #include "broker/front/packets/operator_publishes.h"
 #include "broker/front/packets/publish_flow.h"
@@ -94,6 +95,7 @@ struct Front::Parts {
   const Log log;
   Instant turn_time;  // Calls that can end a connection set it, for what an operator is told.
   FrontProbe probe;
+  ClientEvents events;
 
   routing::TopicIndex index;
   routing::RouteTable routes;  // Routes to the other fronts and to shards.
@@ -147,6 +149,8 @@ struct Front::Parts {
   Directory directory;
   Steering steering;
   OperatorPublishes operator_publishes;
+  EventPublisher event_publisher{
+      {settings, events, operator_publishes, pending_acks, long_fanouts, log}};
 
   // The mail batch in progress, and the number of bytes of its publishes that are processed.
   MailBatch mail;

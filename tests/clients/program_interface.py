@@ -110,6 +110,7 @@ SENSIBLE = {
     "cluster.members": "127.0.0.1:1 127.0.0.1:2 127.0.0.1:3",
     "cluster.self": "127.0.0.1:1",
     "cluster.id": "0" * 32,
+    "queue.user": "archive",
 }
 FILES = {"certificate_file": "cert.pem", "key_file": "key.pem"}
 
@@ -224,9 +225,24 @@ def sys_topics(port):
             message = client.receive()
             if message.kind == mqtt.SUBACK:  # A message may come before it.
                 continue
-            topics.add(message.topic)
+            topics.add(re.sub(r"^\$SYS/clients/[^/]+", "$SYS/clients/ID", message.topic))
             rounds += message.topic == "$SYS/broker/uptime" and not message.retain
         return topics
+
+
+def client_events(port):
+    """Returns the topics of the four client events, and the names in their payloads."""
+    with RawClient(port) as reader, RawClient(port) as client:
+        reader.connect("event-reader")
+        reader.subscribe("$SYS/clients/ID/+", qos=1)
+        client.connect("ID")
+        client.subscribe("a")
+        client.send(mqtt.packet(mqtt.UNSUBSCRIBE, 2, b"\0\x09\0" + mqtt.text("a")))
+        client.expect(mqtt.UNSUBACK)
+        client.disconnect()
+        events = [reader.receive_message() for _ in range(4)]
+    names = {f"{event.topic}: {key}" for event in events for key in keys(json.loads(event.payload))}
+    return {event.topic for event in events}, names
 
 
 def page_of_a_wait(cluster):
@@ -241,7 +257,7 @@ def page_of_a_wait(cluster):
     return {f"GET /cluster: {key}" for key in keys(page)}
 
 
-CONFIG = "sys_interval_seconds = 1\n[storage]\nballast_bytes = 4096\nshards = 4\n"
+CONFIG = "sys_interval_seconds = 1\n[storage]\nballast_bytes = 4096\nshards = 4\n[mqtt]\nclient_events = true\n"
 
 
 def ask():
@@ -254,15 +270,16 @@ def ask():
         node = cluster.nodes[0]
         wait_until(node.is_whole, "the node's replicas on its page")
         routes, more_names = http(node.ports.http)
+        event_topics, event_names = client_events(cluster.ports["tcp"][0])
         found = {
             "commands": commands,
             "exit_codes": codes,
             "files": {path.name for path in node.folder.iterdir()},
             "http": routes,
-            "json": json_names | more_names | printed_messages(cluster.ports["tcp"][0]),
+            "json": json_names | more_names | event_names | printed_messages(cluster.ports["tcp"][0]),
             "metrics": set(metrics(node.page("metrics"))),
             "options": option_lines,
-            "sys_topics": sys_topics(cluster.ports["tcp"][0]),
+            "sys_topics": sys_topics(cluster.ports["tcp"][0]) | event_topics,
             "variables": variable_names,
         }
         found["json"] |= page_of_a_wait(cluster)

@@ -34,19 +34,19 @@ FrontWorld::FrontWorld(const WorldOptions& options)
         .is_in_memory = options.is_in_memory,
         .placement_key = {3, 4},
         .space_is_low = options.space_is_low};
-    const front::FrontSettings settings{
-        .self = ThreadIndex(i),
-        .thread_count = options.thread_count,
-        .hash_key = {1, 2},
-        .limits = options.limits,
-        .turn = options.turn,
-        .offers = options.offers,
-        .shards = shards,
-        .share_strategy = options.share_strategy,
-        .retained = options.retained,
-        .memory_budget_bytes = options.memory_budget_bytes,
-        .logins = options.logins,
-        .stages = {&clock_, options.spans, options.untraced_one_in}};
+    const front::FrontSettings settings{.self = ThreadIndex(i),
+                                        .thread_count = options.thread_count,
+                                        .hash_key = {1, 2},
+                                        .limits = options.limits,
+                                        .turn = options.turn,
+                                        .offers = options.offers,
+                                        .shards = shards,
+                                        .share_strategy = options.share_strategy,
+                                        .retained = options.retained,
+                                        .memory_budget_bytes = options.memory_budget_bytes,
+                                        .logins = options.logins,
+                                        .stages = {&clock_, options.spans, options.untraced_one_in},
+                                        .client_events = options.client_events};
     Thread& thread = threads_[i];
     thread.front = std::make_unique<front::Front>(settings, policy, random_, *thread.metrics,
                                                   Log(log_sink), now_);

@@ -67,6 +67,7 @@ struct WorldOptions {
   const WorldProcess* process = nullptr;
   session::SpanSink* spans = nullptr;  // This field and the next are those of front::StageSettings.
   std::uint32_t untraced_one_in = 0;
+  bool client_events = false;
 };
 
 class WorldShards;

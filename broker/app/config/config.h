@@ -11,6 +11,7 @@
 #include "base/telemetry/log.h"
 #include "base/time.h"
 #include "broker/app/system/cgroup.h"
+#include "broker/front/common/queue_rules.h"
 #include "broker/net/accept/placement.h"
 #include "broker/net/layers/tls/tls_settings.h"
 #include "broker/routing/retained/retained_store.h"
@@ -167,6 +168,7 @@ struct MqttConfig {
   std::string response_information;
   std::string server_reference;
   bool server_has_moved = false;
+  bool client_events = false;
 };
 
 // A named set of settings and restrictions; see config/sources/profile.h.
@@ -193,6 +195,7 @@ struct Config {
   StorageConfig storage;
   ClusterConfig cluster;
   LimitsConfig limits;
+  std::vector<front::QueueRule> queues;
 };
 
 }  // namespace godwit::app

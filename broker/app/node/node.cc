@@ -47,6 +47,8 @@ front::FrontSettings front_settings(const Config& config, const HashKey& key) {
   settings.has_door = !config.listeners.http.empty() || !config.listeners.https.empty();
   settings.share_strategy = strategy_of(config.mqtt.shared_subscriptions);
   settings.retained = config.limits.retained;
+  settings.queue_rules = config.queues;
+  settings.client_events = config.mqtt.client_events;
   settings.memory_budget_bytes = config.limits.memory_budget_bytes;
   return settings;
 }

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <memory>
 #include <string_view>
+#include <vector>
 
 #include "base/encoding/siphash.h"
 #include "base/ids.h"
@@ -14,6 +15,7 @@
 #include "broker/access/authentication/logins.h"
 #include "broker/access/bans.h"
 #include "broker/front/common/offers.h"
+#include "broker/front/common/queue_rules.h"
 #include "broker/records/shard_mail.h"
 #include "broker/routing/retained/retained_store.h"
 #include "broker/routing/shared_group.h"
@@ -104,6 +106,8 @@ struct FrontSettings {
   OwnRecords* own_records = nullptr;         // It outlives the front, and may be null.
   std::shared_ptr<const access::Bans> bans;  // It is null if there are none.
   StageSettings stages = {};
+  std::vector<QueueRule> queue_rules = {};
+  bool client_events = false;  // If true, the front publishes below $SYS/clients/.
 
   // Returns true if a front that uses this much memory exceeds its share of the budget.
   [[nodiscard]] bool is_over_budget(std::size_t bytes) const {

@@ -144,6 +144,7 @@ void Lifecycle::stop(Connection& connection, std::string_view server_reference) 
     disconnect(connection, ReasonCode::kServerShuttingDown);
     return;
   }
+  note(connection, client_id_of(connection), {ClosedBy::kBroker, ReasonCode::kServerShuttingDown});
   detach(connection);
   send_away(connection, server_reference);
 }
@@ -191,6 +192,7 @@ void Lifecycle::note(const Connection& connection, std::string_view client_id,
              (ending.detail.empty() ? "" : ", " + std::string(ending.detail));
     });
   }
+  needs_.events.disconnected(connection, ending.by, ending.reason, ending.detail);
   if (client_id.empty()) {
     return;
   }

@@ -11,6 +11,7 @@
 #include "base/telemetry/log.h"
 #include "broker/front/connections/session_end.h"
 #include "broker/front/delivery/wire.h"
+#include "broker/front/state/client_events.h"
 #include "broker/front/state/closings.h"
 #include "broker/mqtt/types/error.h"
 
@@ -28,6 +29,7 @@ class Lifecycle {
     FrontProbe& probe;
     const Log& log;
     const Instant& now;  // The time of the current turn.
+    ClientEvents& events;
   };
   explicit Lifecycle(const Needs& needs) : needs_(needs) {}
 
@@ -79,7 +81,7 @@ class Lifecycle {
     mqtt::ReasonCode reason;
     std::string_view detail = {};
   };
-  // Remembers and traces the end of a connection, before that is detached from its client id.
+  // Remembers, traces and announces the end of a connection, which must still have its client id.
   void note(const Connection& connection, std::string_view client_id, const Ending& ending);
   // Ends the connection's session, or its wait for one.
   void detach(Connection& connection);

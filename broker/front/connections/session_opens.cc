@@ -40,6 +40,9 @@ void SessionOpens::ask_shard(Connection& connection) {
   const std::unique_ptr<PendingConnect>& connect = std::get<AwaitShard>(connection.state).connect;
   const session::SessionLimits& limits = needs_.settings.limits;
   const records::ConnectionNumber number = number_of(needs_.settings.self, connection.id);
+  const QueueLimits queue =
+      queue_limits_of(connect->principal.user_name.view(), connect->key.client_id.view(),
+                      needs_.settings.queue_rules, limits);
   records::Open open{.tenant = connect->key.tenant,
                      .client_id = std::string(connect->key.client_id.view()),
                      .user_name = std::string(connect->principal.user_name.view()),
@@ -48,8 +51,8 @@ void SessionOpens::ask_shard(Connection& connection) {
                      .clean_start = connect->clean_start,
                      .expiry_interval_seconds = connect->session_expiry_seconds,
                      .receive_maximum = std::min(connect->receive_maximum, limits.send_window_max),
-                     .queue_messages_max = limits.queue_messages_max,
-                     .queue_bytes_max = limits.queue_bytes_max};
+                     .queue_messages_max = queue.messages_max,
+                     .queue_bytes_max = queue.bytes_max};
   if (!connect->principal.anonymous()) {
     open.by_certificate = connection.certificate_name != nullptr;
   }

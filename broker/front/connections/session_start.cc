@@ -79,6 +79,7 @@ void SessionStart::begin(Connection& connection, const PendingConnect& connect, 
     needs_.timers.arm(connection, keep_alive_deadline(connection));
   }
   needs_.probe.connect_accepted();
+  needs_.events.connected(connection, session_present);
   if (!send_connack(connection, connect, session_present)) {
     // E-058: the connection is closed if the CONNACK exceeds the client's Maximum Packet Size.
     // MQTT-3.14.0-1: no DISCONNECT is sent either, although it might fit.

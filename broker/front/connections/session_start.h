@@ -28,6 +28,7 @@ class SessionStart {
     Timers& timers;
     Wire& wire;
     FrontProbe& probe;
+    ClientEvents& events;
   };
   explicit SessionStart(const Needs& needs) : needs_(needs) {}
 

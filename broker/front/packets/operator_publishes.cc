@@ -6,10 +6,14 @@
 namespace godwit::front {
 
 std::optional<Objection> OperatorPublishes::objection(const Outline& outline) {
-  const FrontSettings& settings = needs_.settings;
   if (is_broker_topic(outline.topic) || outline.topic.text().starts_with("$share/")) {
     return Objection{"reserved_topic", "Clients may not publish below $SYS/ or $share/."};
   }
+  return objection_to_broker(outline);
+}
+
+std::optional<Objection> OperatorPublishes::objection_to_broker(const Outline& outline) {
+  const FrontSettings& settings = needs_.settings;
   if (mqtt::TopicName::check(outline.topic.text(), settings.limits.codec)) {
     return Objection{"too_many_levels", "The topic has more levels than limits.topic_levels_max."};
   }
@@ -53,7 +57,9 @@ std::optional<Objection> OperatorPublishes::limit_in_the_way(const Outline& outl
 void OperatorPublishes::publish(TenantId tenant, const mqtt::Publish& publish,
                                 std::function<void(bool)> done) {
   if (tenant != kOwnTenant) {
-    needs_.probe.publish_received(publish.qos);
+    if (!is_broker_topic(publish.topic)) {
+      needs_.probe.publish_received(publish.qos);
+    }
     needs_.probe.show({}, publish);
   }
   const std::uint64_t number = needs_.pending_acks.next_number();

@@ -43,6 +43,8 @@ class OperatorPublishes {
   // Returns why this front would refuse such a PUBLISH now, whoever sends it. Only the home of the
   // topic knows whether a retained message has a place.
   [[nodiscard]] std::optional<Objection> objection(const Outline& outline);
+  // Does the same for a message of the broker, which may use the reserved topics.
+  [[nodiscard]] std::optional<Objection> objection_to_broker(const Outline& outline);
   // Returns true if this front drops QoS 0 messages for clients that are behind.
   [[nodiscard]] bool is_over_budget() const {
     return needs_.settings.is_over_budget(needs_.probe.memory_bytes());

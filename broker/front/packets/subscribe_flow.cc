@@ -63,6 +63,9 @@ void SubscribeFlow::subscribe(Connection& connection, const mqtt::Frame& frame) 
     const bool is_too_many = subscribed.reply.reason_codes.size() >= asked_max;
     const ReasonCode code = is_too_many ? ReasonCode::kQuotaExceeded
                                         : subscribe_one(*connection.slot(), request, subscribed);
+    if (!mqtt::is_error(code)) {
+      announce(request, subscribed.reply);
+    }
     subscribed.reply.reason_codes.push_back(
         suback_code(code, connection.version, request.options.qos));
   }
@@ -143,6 +146,12 @@ void SubscribeFlow::note_group(const SessionSlot& slot, const mqtt::FilterReques
   }
 }
 
+void SubscribeFlow::announce(const mqtt::FilterRequest& request, SubscribeReply& reply) const {
+  if (needs_.settings.client_events) {
+    reply.announced.push_back({std::string(request.filter.text()), request.options.qos});
+  }
+}
+
 void SubscribeFlow::unsubscribe(Connection& connection, const mqtt::Frame& frame) {
   const auto packet =
       mqtt::decode_unsubscribe(frame, decode_context(connection, needs_.settings.limits.codec));
@@ -162,6 +171,7 @@ void SubscribeFlow::unsubscribe(Connection& connection, const mqtt::Frame& frame
         std::byte(existed ? ReasonCode::kSuccess : ReasonCode::kNoSubscriptionExisted));
     if (existed) {
       ended.emplace_back(request.filter.text());
+      announce(request, reply);
     }
   }
   if (!slot.is_durable() || ended.empty()) {

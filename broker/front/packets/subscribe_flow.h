@@ -42,6 +42,8 @@ class SubscribeFlow {
   // Notes where a shared group's messages are stored when a session in a shard joins the group.
   void note_group(const SessionSlot& slot, const mqtt::FilterRequest& request,
                   Subscribed& subscribed) const;
+  // Notes the filter for the client event that goes out with the reply.
+  void announce(const mqtt::FilterRequest& request, SubscribeReply& reply) const;
 
   Needs needs_;
 };

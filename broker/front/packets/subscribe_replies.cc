@@ -46,8 +46,9 @@ void SubscribeReplies::confirm_routes(Waiting waiting) {
   // This front too may have routed a retained message without the subscription
   // (shards/pending_retained.h).
   const bool asks_itself = has_nodes || (waiting.is_asked && !needs_.pending_retained.empty());
-  if ((needs_.settings.thread_count == 1 && groups.empty() && !asks_itself) ||
-      waiting.unsubscribes) {
+  // An UNSUBSCRIBE needs a barrier only so that its event stays behind that of a SUBSCRIBE.
+  const bool may_overtake = waiting.unsubscribes && (waiting.announced.empty() || waiting_.empty());
+  if ((needs_.settings.thread_count == 1 && groups.empty() && !asks_itself) || may_overtake) {
     finish(waiting);
     return;
   }
@@ -90,12 +91,14 @@ void SubscribeReplies::finish(const Waiting& waiting) {
   }
   if (waiting.unsubscribes) {
     if (connection != nullptr && connection->is<Open>()) {
+      needs_.events.unsubscribed(*connection, waiting.announced);
       needs_.wire.send(*connection, mqtt::Unsuback{.packet_id = waiting.packet_id,
                                                    .reason_codes = waiting.reason_codes});
     }
     return;
   }
   if (connection != nullptr && connection->is<Open>()) {
+    needs_.events.subscribed(*connection, waiting.announced);
     needs_.wire.send(*connection, mqtt::Suback{.packet_id = waiting.packet_id,
                                                .reason_codes = waiting.reason_codes});
   }

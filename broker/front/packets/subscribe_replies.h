@@ -25,7 +25,8 @@ struct SubscribeReply {
   bool unsubscribes = false;
   Bytes reason_codes;
   std::vector<std::uint64_t> reads;  // Reads of retained messages, which begin after the SUBACK.
-  std::vector<std::uint64_t> stored_groups;  // Groups that shards must store before the SUBACK.
+  std::vector<std::uint64_t> stored_groups;     // Groups that shards must store before the SUBACK.
+  std::vector<ClientEvents::Filter> announced;  // The client event names these filters.
 };
 
 class SubscribeReplies {
@@ -41,6 +42,7 @@ class SubscribeReplies {
     ShardLink& link;
     SubscribeOrder& order;
     Wire& wire;
+    ClientEvents& events;
   };
   explicit SubscribeReplies(const Needs& needs) : needs_(needs) {}
 

@@ -21,7 +21,7 @@ Retained::Progress Retained::advance_here(std::uint64_t number, Read& read, Sess
   const bool more = home_->read_slice(read.tenant, read.filter, now, read.after);
   const std::vector<mqtt::MessageRef>& messages = home_->slice();
   for (std::size_t i = 0; i < messages.size(); ++i) {
-    if (!has_room(slot) || is_slice_full()) {
+    if (!has_room(slot) || is_slice_full(slot)) {
       // Long messages have used up the room, so the next slice begins here. The first message
       // always fits, so `i` is not 0.
       read.after = messages[i - 1]->topic().text();
@@ -53,7 +53,7 @@ Retained::Progress Retained::advance_there(std::uint64_t number, Read& read, Ses
   }
   RecordWalk walk(ByteView(read.records).subspan(read.records_used));
   MailedPublish mailed;
-  while (has_room(slot) && !is_slice_full() && walk.next(mailed)) {
+  while (has_room(slot) && !is_slice_full(slot) && walk.next(mailed)) {
     // The message may have expired while it waited on this front.
     const auto message = mqtt::MessageRef::make(mailed.publish, mailed.received);
     if (!message->expired(now)) {

@@ -148,7 +148,7 @@ class Retained {
   // Returns true if an earlier connection read the topic in a process with another thread count.
   [[nodiscard]] bool was_read(const Read& read, mqtt::TopicName topic) const;
   // Returns true if no more messages fit into the slice for a session's queue.
-  [[nodiscard]] bool is_slice_full() const;
+  [[nodiscard]] bool is_slice_full(const SessionSlot& slot) const;
   // Returns the number that identifies the session in its shard's reply.
   [[nodiscard]] static std::uint64_t number_of(const SessionSlot& slot);
   [[nodiscard]] bool has_room(const SessionSlot& slot) const;

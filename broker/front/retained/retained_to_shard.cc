@@ -88,11 +88,15 @@ Retained::ReadPositions Retained::Read::positions(std::uint16_t thread_count,
 }
 
 // A slice goes to an empty queue, and leaves half of it for messages that are published meanwhile.
-bool Retained::is_slice_full() const {
-  const session::SessionLimits& limits = settings_->limits;
-  return for_shard_count_ > 0 &&
-         (for_shard_.size() >= std::min(kQueueSliceBytes, limits.queue_bytes_max / 2) ||
-          for_shard_count_ >= limits.queue_messages_max / 2);
+bool Retained::is_slice_full(const SessionSlot& slot) const {
+  if (for_shard_count_ == 0) {
+    return false;
+  }
+  const QueueLimits queue =
+      queue_limits_of(slot.session.principal.user_name.view(), slot.session.key.client_id.view(),
+                      settings_->queue_rules, settings_->limits);
+  return for_shard_.size() >= std::min(kQueueSliceBytes, queue.bytes_max / 2) ||
+         for_shard_count_ >= queue.messages_max / 2;
 }
 
 void Retained::hand_to_shard(std::uint64_t number, Read& read, SessionSlot& slot,

@@ -1,11 +1,18 @@
 #include "broker/front/shards/pending_acks.h"
 
+#include <algorithm>
 #include <memory>
 #include <utility>
 
 #include "broker/front/common/mutant.h"
 
 namespace godwit::front {
+namespace {
+
+// No connection has this index.
+constexpr ConnectionId kWithoutClient{ConnectionIndex(UINT32_MAX), 0};
+
+}  // namespace
 
 std::uint64_t PendingAcks::add(Connection& connection, const PendingAck& pending_ack) {
   if (pending_ack.parts == 0 &&
@@ -36,11 +43,15 @@ std::uint64_t PendingAcks::add(Connection& connection, const PendingAck& pending
 }
 
 std::uint64_t PendingAcks::add_without_client(std::uint32_t parts, std::size_t bytes) {
-  // No connection has this index.
-  const ConnectionId nobody{ConnectionIndex(UINT32_MAX), 0};
-  entries_.push_back({.pending_ack = {.parts = parts, .bytes = bytes}, .connection = nobody});
+  entries_.push_back(
+      {.pending_ack = {.parts = parts, .bytes = bytes}, .connection = kWithoutClient});
   bytes_ += bytes;
   return next_number() - 1;
+}
+
+bool PendingAcks::has_one_of_a_client() const {
+  return std::ranges::any_of(entries_,
+                             [](const Entry& entry) { return entry.connection != kWithoutClient; });
 }
 
 Connection* PendingAcks::fail(std::uint64_t number) {

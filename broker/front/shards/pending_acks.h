@@ -76,6 +76,8 @@ class PendingAcks {
 
   // Returns true if every publish of this front is safe or refused.
   [[nodiscard]] bool empty() const { return entries_.empty(); }
+  // Returns true if a publish of a client waits, even of one that has disconnected.
+  [[nodiscard]] bool has_one_of_a_client() const;
   // Returns the bytes of the publishes that wait.
   [[nodiscard]] std::size_t bytes() const { return bytes_; }
 

@@ -17,7 +17,7 @@ namespace godwit::app {
 [[nodiscard]] std::span<const Option> storage_option_rows();
 // Returns the rows of the section `cluster`.
 [[nodiscard]] std::span<const Option> cluster_option_rows();
-// Returns the rows of the section `limits`.
+// Returns the rows of the sections `limits` and `queue`.
 [[nodiscard]] std::span<const Option> limit_option_rows();
 
 }  // namespace godwit::app

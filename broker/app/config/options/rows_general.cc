@@ -135,6 +135,13 @@ constexpr std::array kGeneralRows = {
         .field = OPTION_FIELD(config.mqtt.server_has_moved),
     },
     Option{
+        .name = "mqtt.client_events",
+        .type = OptionType::kBoolean,
+        .help = "The node publishes a message below `$SYS/clients/` when one of its clients "
+                "connects, disconnects, subscribes or unsubscribes: see `client-events.md`.",
+        .field = OPTION_FIELD(config.mqtt.client_events),
+    },
+    Option{
         .name = "access.allow_anonymous",
         .type = OptionType::kBoolean,
         .reloadable = true,

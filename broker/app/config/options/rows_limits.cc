@@ -246,6 +246,34 @@ constexpr std::array kLimitRows = {
                 "one of the two that is given.",
         .field = OPTION_FIELD(config.limits.authentication_queue_max),
     },
+    Option{
+        .name = "queue.user",
+        .type = OptionType::kText,
+        .help = "The user name, or a prefix if it ends in `*`. Empty: any client.",
+        .field = OPTION_FIELD(config.queues.at(instance).user),
+    },
+    Option{
+        .name = "queue.client_id",
+        .type = OptionType::kText,
+        .help = "The client id, in the same way. If both names are given, both must match.",
+        .field = OPTION_FIELD(config.queues.at(instance).client_id),
+    },
+    Option{
+        .name = "queue.messages_max",
+        .type = OptionType::kInteger,
+        .min = 0,
+        .max = 100'000'000,
+        .help = "Messages that wait for each such session. 0: limits.queue_messages_max.",
+        .field = OPTION_FIELD(config.queues.at(instance).limits.messages_max),
+    },
+    Option{
+        .name = "queue.bytes_max",
+        .type = OptionType::kBytes,
+        .min = 0,
+        .max = kTiB,
+        .help = "Bytes that wait for each such session, at least 1 KiB. 0: limits.queue_bytes_max.",
+        .field = OPTION_FIELD(config.queues.at(instance).limits.bytes_max),
+    },
 };
 
 }  // namespace

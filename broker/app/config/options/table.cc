@@ -76,6 +76,11 @@ constexpr std::array kSections = {
             .help = "Up to five nodes that keep everything together: see `docs/clustering.md`."},
     Section{.name = "limits",
             .help = "Everything has a bound; what happens beyond it is in `limits.md`."},
+    Section{.name = "queue",
+            .help = "Other queue limits for a user or client id, `[[queue]]` for each. The first "
+                    "table that matches applies: see `limits.md`.",
+            .resize = [](Config& config, std::size_t count) { config.queues.resize(count); },
+            .size = [](const Config& config) { return config.queues.size(); }},
 };
 
 // Formats 1048576 as "1 MiB". A unit is used only if the result is exact.

@@ -52,6 +52,8 @@ Steering::Effect Steering::unsubscribe(SessionSlot& slot, mqtt::TopicFilter filt
     return Effect::kNothing;
   }
   needs_.retained.cancel(slot, filter.text());
+  const ClientEvents::Filter ended{std::string(filter.text())};
+  needs_.events.unsubscribed(*slot.connection, {&ended, 1});
   if (!slot.is_durable()) {
     return Effect::kDone;
   }

@@ -26,6 +26,7 @@ class Steering {
     FrontProbe& probe;
     Stages& stages;
     const Instant& now;
+    ClientEvents& events;
   };
   explicit Steering(const Needs& needs) : needs_(needs) {}
 

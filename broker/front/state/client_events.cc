@@ -1,0 +1,145 @@
+#include "broker/front/state/client_events.h"
+
+#include <algorithm>
+#include <bit>
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "base/encoding/percent.h"
+#include "broker/front/state/session_table.h"
+
+namespace godwit::front {
+namespace {
+
+using EventJson = nlohmann::ordered_json;
+
+// Section 1.5.4 lets a receiver close its connection over a control character or a non-character.
+// Without escapes, a client could thus disconnect the readers by its choice of an id.
+bool needs_escape_in_level(std::string_view character) {
+  const std::size_t first_bits = character.size() == 1 ? 7 : 7 - character.size();
+  std::uint32_t point = static_cast<unsigned char>(character[0]) & ((1U << first_bits) - 1);
+  for (const char next : character.substr(1)) {
+    point = point << 6U | (static_cast<unsigned char>(next) & 0x3FU);
+  }
+  const bool is_control = point < 0x20 || (point >= 0x7F && point <= 0x9F);
+  const bool is_no_character = (point >= 0xFDD0 && point <= 0xFDEF) || (point & 0xFFFEU) == 0xFFFE;
+  return is_control || is_no_character || character.find_first_of("/+#%") == 0;
+}
+
+std::string_view protocol_in_event(mqtt::ProtocolVersion version) {
+  if (mqtt::is_v5(version)) {
+    return "5.0";
+  }
+  return version == mqtt::ProtocolVersion::k3_1 ? "3.1" : "3.1.1";
+}
+
+}  // namespace
+
+std::string topic_level_of(std::string_view client_id) {
+  std::string level;
+  while (!client_id.empty()) {
+    const int size = std::clamp(std::countl_one(static_cast<unsigned char>(client_id[0])), 1, 4);
+    const std::string_view character = client_id.substr(0, static_cast<std::size_t>(size));
+    if (needs_escape_in_level(character)) {
+      level += percent_encoded(character);
+    } else {
+      level += character;
+    }
+    client_id.remove_prefix(character.size());
+  }
+  return level;
+}
+
+ClientEvents::ClientEvents(const FrontSettings& settings, Random& random, MetricSheet& metrics)
+    : settings_(&settings),
+      run_(settings.client_events ? random.next_u64() : 0),
+      published_(&metrics.add({MetricKind::kCounter, "godwit_client_events_published_total",
+                               "Events that were published below $SYS/clients/."})),
+      dropped_(&metrics.add({MetricKind::kCounter, "godwit_client_events_dropped_total",
+                             "Client events that some or all of their readers may have missed."})) {
+}
+
+template <class Fill>
+void ClientEvents::add(const Connection& connection, std::string_view kind, Fill fill) {
+  if (!settings_->client_events || !connection.is<Open>()) {
+    return;
+  }
+  if (bytes_ * settings_->thread_count >= settings_->memory_budget_bytes / kBudgetDivisor) {
+    dropped_->increment();
+    return;
+  }
+  const session::Session& session = connection.slot()->session;
+  const access::Principal& principal = session.principal;
+  EventJson json;
+  json["event"] = kind;
+  json["client_id"] = session.key.client_id.view();
+  json["user"] = principal.anonymous() ? EventJson() : EventJson(principal.user_name.view());
+  json["address"] = connection.address;
+  json["node"] = settings_->shards.node.value();
+  json["connection"] = std::to_string(run_) + '-' + std::to_string(connection.id.index.value()) +
+                       '-' + std::to_string(connection.id.generation);
+  fill(json);
+  std::string topic = "$SYS/clients/" + topic_level_of(session.key.client_id.view());
+  topic.append("/").append(kind);
+  std::string payload = json.dump(-1, ' ', false, EventJson::error_handler_t::replace);
+  payload.shrink_to_fit();
+  waiting_.push_back({session.key.tenant, std::move(topic), std::move(payload)});
+  bytes_ += waiting_.back().bytes();
+}
+
+void ClientEvents::connected(const Connection& connection, bool session_present) {
+  add(connection, "connected", [&](EventJson& json) {
+    json["protocol"] = protocol_in_event(connection.version);
+    json["keep_alive_seconds"] = connection.keep_alive_seconds;
+    json["session_present"] = session_present;
+  });
+}
+
+void ClientEvents::disconnected(const Connection& connection, ClosedBy by, mqtt::ReasonCode reason,
+                                std::string_view detail) {
+  add(connection, "disconnected", [&](EventJson& json) {
+    json["by"] = name_of(by);
+    json["reason"] = reason_of(by, reason);
+    json["detail"] = detail;
+  });
+}
+
+void ClientEvents::subscribed(const Connection& connection, std::span<const Filter> filters) {
+  if (filters.empty()) {
+    return;
+  }
+  add(connection, "subscribed", [&](EventJson& json) {
+    for (const Filter& filter : filters) {
+      EventJson& one = json["filters"].emplace_back();
+      one["filter"] = filter.text;
+      one["qos"] = static_cast<int>(filter.granted);
+    }
+  });
+}
+
+void ClientEvents::unsubscribed(const Connection& connection, std::span<const Filter> filters) {
+  if (filters.empty()) {
+    return;
+  }
+  add(connection, "unsubscribed", [&](EventJson& json) {
+    for (const Filter& filter : filters) {
+      json["filters"].emplace_back()["filter"] = filter.text;
+    }
+  });
+}
+
+ClientEvents::Event ClientEvents::take() {
+  Event event = std::move(waiting_.front());
+  waiting_.pop_front();
+  bytes_ -= event.bytes();
+  return event;
+}
+
+std::size_t ClientEvents::drop_all() {
+  const std::size_t dropped = std::exchange(waiting_, {}).size();
+  bytes_ = 0;
+  dropped_->add(static_cast<std::int64_t>(dropped));
+  return dropped;
+}
+
+}  // namespace godwit::front
