@@ -61,7 +61,8 @@ ClientEvents::ClientEvents(const FrontSettings& settings, Random& random, Metric
 
 template <class Fill>
 void ClientEvents::add(const Connection& connection, std::string_view kind, Fill fill) {
-  if (!settings_->client_events || !connection.is<Open>()) {
+  // Each HTTP request to a queue subscribes, so a queue of these events would feed itself.
+  if (!settings_->client_events || !connection.is<Open>() || connection.is_local) {
     return;
   }
   if (bytes_ * settings_->thread_count >= settings_->memory_budget_bytes / kBudgetDivisor) {
