@@ -96,10 +96,26 @@ listeners:
     port: 8084
     # Demands a PROXY header.
     proxyProtocol: false
+  http:
+    # Offers messages over HTTP. This is not the port of the administration.
+    enabled: false
+    # Its port at the Service.
+    # @schema port
+    port: 8080
+    # Demands a PROXY header.
+    proxyProtocol: false
+  https:
+    # Offers messages over HTTPS, with `tls.clients`.
+    enabled: false
+    # Its port at the Service.
+    # @schema port
+    port: 8443
+    # Demands a PROXY header.
+    proxyProtocol: false
 
 tls:
   clients:
-    # A Secret with `tls.crt` and `tls.key` for `mqtts`, `wss` and `ingress.websocket`.
+    # A Secret with `tls.crt` and `tls.key` for `mqtts`, `wss`, `https` and `ingress.websocket`.
     secretName: ""
     # A Secret whose `ca.crt` signs the certificates of clients, for
     # `config.listener.tls.client_certificates`.
@@ -153,7 +169,7 @@ service:
   # @schema strings
   loadBalancerSourceRanges: []
   # Fixed node ports by listener, such as `{mqtt: 31883}`.
-  # @schema {propertyNames: {enum: [mqtt, mqtts, ws, wss]}, additionalProperties: {type: integer}}
+  # @schema {propertyNames: {enum: [mqtt, mqtts, ws, wss, http, https]}, additionalProperties: {type: integer}}
   nodePorts: {}
   perPod:
     # Gives each pod a Service of its name and of the same type, for `cluster.client_address`.

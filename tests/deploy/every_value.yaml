@@ -14,6 +14,8 @@ listeners:
   mqtts: {enabled: true}
   ws: {enabled: true}
   wss: {enabled: true, port: 443}
+  http: {enabled: true}
+  https: {enabled: true}
 tls:
   clients:
     caSecretName: "off"

@@ -194,12 +194,28 @@ class WrongValues(unittest.TestCase):
             "config: {listener: {ws: {path: /}}}": "not enabled",
             "listeners: {mqtt: {enabled: false}}": "No client could connect",
             "listeners: {wss: {enabled: true}}": "needs tls.clients",
+            "listeners: {https: {enabled: true}}": "needs tls.clients",
             "listeners: {ws: {enabled: true, port: 1883}}": "another listener",
             "tls: {clients: {certManager: {enabled: true}}}": "needs issuerRef",
             "tls: {admin: {secretName: a}}": "needs ingress.admin",
             "ingress: {websocket: {host: a}}": "needs listeners.ws",
             "metrics: {podMonitor: {enabled: true}, serviceMonitor: {enabled: true}}": "twice",
             "commonLabels: {app: a}": "selects the nodes"})
+
+
+class HttpDoor(unittest.TestCase):
+    def test_its_ports_are_not_named_like_that_of_the_administration(self):
+        manifest = helm.render("""
+            listeners: {http: {enabled: true}, https: {enabled: true}}
+            tls: {clients: {secretName: server}}
+            service: {type: NodePort, nodePorts: {http: 30080}}""")
+        (ports,) = below(manifest.set, "ports")
+        numbers = {port["name"]: port["containerPort"] for port in ports}
+        self.assertEqual((len(numbers), numbers["http"]), (len(ports), 9883))
+        offered = {port["name"]: (numbers[port["targetPort"]], port.get("nodePort"))
+                   for port in manifest.find("Service", "godwit")["spec"]["ports"]}
+        self.assertEqual(offered, {"mqtt": (1883, None), "http-door": (8080, 30080), "https-door": (8443, None)})
+        self.assertIn("/tls", below(manifest.set, "mountPath"))
 
 
 if __name__ == "__main__":

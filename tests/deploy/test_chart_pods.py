@@ -38,6 +38,8 @@ listeners:
   mqtts: {enabled: true}
   ws: {enabled: true}
   wss: {enabled: true}
+  http: {enabled: true}
+  https: {enabled: true}
 tls:
   clients: {secretName: server, caSecretName: server}
 """
@@ -112,6 +114,10 @@ class ChartPods(unittest.TestCase):
         for way in (("--cert-file", client.certificate, "--key-file", client.key, *trust),
                     ("--ws", "--ws-path", "/here"), ("--wss", *trust)):
             self.godwit(0, "pub", "-h", "godwit", "-m", "hello", *LOGIN, *way)
+        login = f"admin:{self.secrets['godwit-credentials']['password']}"
+        for door in ("http://godwit:8080", "https://godwit:8443"):
+            curl = ("curl", "-sS", "--noproxy", "*", "--cacert", authority.certificate, "-u", login)
+            self.assertIn("Hello from Godwit", output_of(*self.pods.inside(0, *curl, f"{door}/v1/topics/hello")))
 
     def test_one_node_becomes_three_and_does_not_start_alone_afterwards(self):
         self.install(SMALL + "replicaCount: 1")

@@ -38,8 +38,8 @@ spec:
             {{- include "godwit.environment" . | nindent 12 }}
             {{- with .Values.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
           ports:
-            {{- range $name, $listener := include "godwit.listeners" . | fromYaml }}
-            - {name: {{ $name }}, containerPort: {{ $listener.containerPort }}}
+            {{- range include "godwit.listeners" . | fromYaml }}
+            - {name: {{ .portName }}, containerPort: {{ .containerPort }}}
             {{- end }}
             - {name: cluster, containerPort: 7000}
             - {name: http, containerPort: 9883}

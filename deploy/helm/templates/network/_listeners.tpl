@@ -1,14 +1,19 @@
-{{/* The enabled listeners by name: their values, and what is fixed about each kind. */}}
+{{/*
+The enabled listeners by name: their values, and what is fixed about each kind.
+The port name `http` belongs to the administration, and monitors scrape every port of that name.
+*/}}
 {{- define "godwit.listeners" -}}
   {{- $kinds := dict
       "mqtt" (dict "section" "tcp" "containerPort" 1883 "appProtocol" "mqtt")
       "mqtts" (dict "section" "tls" "containerPort" 8883 "appProtocol" "secure-mqtt" "tls" true)
       "ws" (dict "section" "ws" "containerPort" 8083 "appProtocol" "kubernetes.io/ws")
-      "wss" (dict "section" "wss" "containerPort" 8084 "appProtocol" "kubernetes.io/wss" "tls" true) -}}
+      "wss" (dict "section" "wss" "containerPort" 8084 "appProtocol" "kubernetes.io/wss" "tls" true)
+      "http" (dict "section" "http" "containerPort" 8080 "appProtocol" "http" "portName" "http-door")
+      "https" (dict "section" "https" "containerPort" 8443 "appProtocol" "https" "portName" "https-door" "tls" true) -}}
   {{- $enabled := dict -}}
   {{- range $name, $listener := .Values.listeners -}}
     {{- if $listener.enabled -}}
-      {{- $_ := set $enabled $name (merge (get $kinds $name) $listener) -}}
+      {{- $_ := set $enabled $name (merge (get $kinds $name) $listener (dict "portName" $name)) -}}
     {{- end -}}
   {{- end -}}
   {{- toYaml $enabled -}}
@@ -37,9 +42,9 @@ loadBalancerSourceRanges: {{- toYaml . | nindent 2 }}
 {{- end }}
 ports:
   {{- range $name, $listener := include "godwit.listeners" .root | fromYaml }}
-  - name: {{ $name }}
+  - name: {{ $listener.portName }}
     port: {{ $listener.port }}
-    targetPort: {{ $name }}
+    targetPort: {{ $listener.portName }}
     appProtocol: {{ $listener.appProtocol }}
     {{- if and $isExternal (hasKey ($.nodePorts | default dict) $name) }}
     nodePort: {{ get $.nodePorts $name }}

@@ -13,7 +13,7 @@ credentials: {name: {{ include "godwit.name" (list . "credentials") }}, maker: c
 admin: {name: {{ quote . }}, maker: user, keys: [tokens]}
 {{- end }}
 
-{{- if or .Values.listeners.mqtts.enabled .Values.listeners.wss.enabled }}
+{{- if or .Values.listeners.mqtts.enabled .Values.listeners.wss.enabled .Values.listeners.https.enabled }}
 tls:
   name: {{ include "godwit.tlsSecretName" (list . "clients") | quote }}
   maker: {{ .Values.tls.clients.certManager.enabled | ternary "cert-manager" "user" }}
