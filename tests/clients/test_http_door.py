@@ -1,14 +1,16 @@
 """The HTTP door of one node: topics, streams, and the ways in which a request may arrive."""
 
 import itertools
+import json
 import subprocess
 import unittest
 
 from broker import DEADLINE_SECONDS, SPREAD, table, wait_until
-from http_door import BINARY, DoorTest, encode, payload_of
+from http_door import BINARY, DoorTest, encode, login, payload_of
 from raw_client import RawClient
 
 MIB = 1 << 20
+SHARED_CLIENTS = 2048
 
 
 class OneThread(DoorTest):
@@ -107,6 +109,34 @@ class OneThread(DoorTest):
 
 class TwoThreads(OneThread):
     CONFIG = "io_threads = 2\n" + SPREAD
+
+
+class LocalClients(DoorTest):
+    def test_only_mqtt_clients_cause_client_events(self):
+        self.start_door("io_threads = 1\n" + table("mqtt", client_events=True))
+        door, stream = self.door(), self.door().listen("$SYS/clients/#")
+        door.fetch("q", "$SYS/clients/#")
+        door.publish("t", b"x")
+        door.topic("GET", "t").expect(404)
+        with RawClient(self.broker.port) as client:
+            client.connect("meter")
+            client.subscribe("t")
+            client.disconnect()
+        wait_until(lambda: len(door.fetch("q", "$SYS/clients/#")["messages"]) >= 3, "three events")
+        for messages in ([stream.event()["data"] for _ in range(3)], door.fetch("q", "$SYS/clients/#")["messages"]):
+            events = [json.loads(one["payload"]) for one in messages]
+            self.assertEqual([(one["client_id"], one["event"]) for one in events],
+                             [("meter", name) for name in ("connected", "subscribed", "disconnected")])
+
+    def test_only_so_many_logins_stay_connected(self):
+        self.start_door()
+        door = self.door()
+        for number in range(SHARED_CLIENTS + 50):
+            door.topic("POST", "t", fields=login(number, "")).expect(200)
+        wait_until(lambda: self.broker.metric("godwit_connections") <= SHARED_CLIENTS, "the others to leave")
+        door.fetch("q", "t")
+        door.publish("t", b"x")
+        self.assertTrue(door.fetch("q", "t", ack=door.fetch("q", "t")["ack"])["acknowledged"])
 
 
 class Framing(DoorTest):

@@ -101,13 +101,39 @@ class Access(DoorTest, TlsTest):
         self.assertEqual((stream.event()["event"], stream.rest()), ("end", b""))
         self.assertEqual(self.problems(ANN), {(401, "unauthenticated")})
 
-    def test_a_changed_password_ends_the_old_login(self):
-        self.use_as_ann()
+    def test_a_changed_password_ends_the_old_login_but_no_stream(self):
+        stream = self.use_as_ann()
         run("passwd", "passwords", "ann", "--stdin", input_text="new\n", cwd=self.broker.folder)
         self.assertTrue(self.broker.reload())
         ann = self.door(ANN)
         wait_until(lambda: ann.topic("POST", "news").status == 401, "the end of the old login")
         self.assertEqual(self.problems(ANN), {(401, "unauthenticated")})
+        self.door(login("ann", "new")).publish("news", b"later")
+        wait_until(lambda: stream.event()["data"]["payload"] == "later", "the message")
+
+    def test_a_password_from_the_administration_ends_the_old_login(self):
+        self.use_as_ann()
+        self.admin.call("PUT", "/users/{name}", name="ann", password="new")
+        ann = self.door(ANN)
+        wait_until(lambda: ann.topic("POST", "news").status == 401, "the end of the old login")
+
+    def test_a_queue_hands_out_nothing_that_new_rules_deny(self):
+        ann = self.door(ANN)
+        ann.fetch("q", "#")
+        ann.publish("users/ann/t", b"private")
+        ann.publish("news", b"public")
+        self.assertEqual(payloads_of(ann.fetch("q", "#")), [b"private", b"public"])
+        self.broker.write("rules", "allow authenticated any news\n")
+        self.assertTrue(self.broker.reload())
+        wait_until(lambda: ann.topic("GET", "users/ann/t").status == 403, "the new rules")
+        self.assertEqual(payloads_of(ann.fetch("q", "#")), [b"public"])
+
+    def test_a_token_of_passwd_is_a_login(self):
+        token = run("passwd", "passwords", "cron", "--token", cwd=self.broker.folder).stdout.strip()
+        self.assertTrue(self.broker.reload())
+        door = self.door({"Authorization": f"Bearer {token}"})
+        wait_until(lambda: door.topic("POST", "users/cron/t").status == 200, "the new user")
+        door.topic("POST", "users/ann/t").expect(403)
 
     def test_a_ban_meets_the_address_of_the_proxy_header(self):
         def status(header):
