@@ -25,6 +25,7 @@ class WithPage:
 
     @classmethod
     def setUpClass(cls):
+        super().setUpClass()
         cls.page = Browser()
         cls.addClassCleanup(cls.page.close)
 

@@ -31,7 +31,7 @@ check_python() {
 }
 
 # The scripts of the page have their types in comments.
-check_page() { tsc --project broker/admin/page; }
+check_page() { tsc --project broker/admin/page && tsc --project broker/net/door/page; }
 
 # With the headers that are made of schemas.
 configure_tidy() { configure tidy && compile tidy room_proto >/dev/null; }

@@ -1,3 +1,3 @@
 # The parts of the page, in the order in which they are joined. The scripts share one scope.
-set(PAGE_STYLES page.css)
-set(PAGE_SCRIPTS page.js)
+set(PAGE_STYLES ../../../admin/page/page.css page.css)
+set(PAGE_SCRIPTS ../../../admin/page/script/dom.js requests.js page.js)
