@@ -123,6 +123,12 @@ prepare_broker() {
 
 verb_run() {
   prepare_broker
+  # Many programs listen on port 8080 (1F90), and that must not stop the first start.
+  if (($# == 0)) && ! grep -qsE ':1F90 [0:]+ 0A ' /proc/net/tcp /proc/net/tcp6; then
+    set -- --set listener.http.bind=localhost:8080
+  elif (($# == 0)); then
+    say "Port 8080 is taken. For the HTTP door, add --set listener.http.bind=localhost:PORT."
+  fi
   say "starting: build/release/bin/godwit serve --development $*"
   say "Ctrl-C stops it. Its two \`hint\` lines are commands to try in other terminals."
   exec "$RELEASE_BINARY" serve --development "$@"
