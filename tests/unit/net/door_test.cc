@@ -60,7 +60,7 @@ class HttpPeer {
 };
 
 class HttpDoor : public testing::Test {
- protected:
+ public:
   void pass(Duration time) {
     for (; time > Duration::zero(); time -= DoorLimits::kSweep) {
       loop.clock.advance(DoorLimits::kSweep);
