@@ -64,6 +64,9 @@ std::string message_json(const mqtt::Publish& message) {
   while (walk.next(property)) {
     add_property(object, property);
   }
+  if (message.message_expiry_interval) {  // A stored message has it only in this field.
+    object["message_expiry_interval"] = *message.message_expiry_interval;
+  }
   return object.dump();
 }
 
