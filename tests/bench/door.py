@@ -10,7 +10,9 @@ import base64
 import contextlib
 import dataclasses
 import pathlib
+import re
 import resource
+import shutil
 import socket
 import statistics
 import subprocess
@@ -31,13 +33,13 @@ ROUNDS = 50
 ONE_BY_ONE = 300
 REPETITIONS = 7
 PAYLOAD = b"x" * 256
+LOGIN = "Authorization: Basic " + base64.b64encode(b"bench:secret").decode()
 CONFIG = """[access]\nfirst_user = "bench:secret"\n[listener.http]\nbind = "127.0.0.1:0"
 [limits]\nqueue_messages_max = 1000000\nqueue_bytes_max = "1 GiB"\n"""
 
 
 def request(line: str, body: bytes = b"") -> bytes:
-    login = base64.b64encode(b"bench:secret").decode()
-    return (f"{line} HTTP/1.1\r\nHost: localhost\r\nAuthorization: Basic {login}\r\n"
+    return (f"{line} HTTP/1.1\r\nHost: localhost\r\n{LOGIN}\r\n"
             f"Content-Length: {len(body)}\r\n\r\n").encode() + body
 
 
@@ -123,6 +125,27 @@ def print_publishes(is_queued: bool) -> None:
         print(f"| {'a queue on disk' if is_queued else 'nobody'} | {way.name} | {cpu:.1f} µs | {trip:.0f} µs |")
 
 
+def print_saturated() -> None:
+    """The loop above is slower than the broker, which therefore sleeps between requests."""
+    if shutil.which("wrk") is None:
+        print("\nskipped: the saturated broker (apt install wrk)")
+        return
+    with godwit() as broker:
+        broker.write("post.lua", f'wrk.method = "POST"\nwrk.body = "{PAYLOAD.decode()}"\n')
+        command = ["wrk", "-t1", f"-c{CONNECTIONS}", "-d2", "-s", "post.lua", "-H", LOGIN,
+                   f"http://127.0.0.1:{broker.ports_of('http_door')[0]}/v1/topics/a/b"]
+        costs = []
+        for _ in range(REPETITIONS):
+            before = procfs.exact_cpu_seconds([broker.process.pid])
+            report = subprocess.check_output(command, cwd=broker.folder, text=True)
+            if "Non-2xx" in report or "errors" in report:
+                sys.exit(report)
+            [count] = re.findall(r"(\d+) requests in", report)
+            costs.append(1e6 * (procfs.exact_cpu_seconds([broker.process.pid]) - before) / int(count))
+    print(f"\nUnder wrk, a publish for nobody takes {statistics.median(costs):.1f} µs "
+          f"({min(costs):.1f} to {max(costs):.1f}).")
+
+
 def print_streams(count: int) -> None:
     with godwit() as broker:
         port, streams = broker.ports_of("http_door")[0], []
@@ -144,6 +167,7 @@ def main() -> None:
     print("| Receiver | Way | CPU a publish | One by one, p50 |\n|---|---|---:|---:|")
     print_publishes(is_queued=False)
     print_publishes(is_queued=True)
+    print_saturated()
     print_streams(streams)
 
 
