@@ -145,7 +145,8 @@ void MembershipDriver::look(Instant now) {
                                .is_stopping = leaves_since_.has_value(),
                                .lacks_space = needs_.peers.load().lacks_space};
   for (std::uint32_t group = 0; group < membership_->self().shape.groups; ++group) {
-    facts.replicas.push_back(local_replica(raft::GroupId(group)));
+    const auto& replica = facts.replicas.emplace_back(local_replica(raft::GroupId(group)));
+    was_cast_out_ |= replica.id != raft::ReplicaId() && replica.condition == Condition::kMissing;
   }
   membership_->see(std::move(facts), now);
   tell_acquaintances(false);

@@ -92,6 +92,9 @@ class MembershipDriver {
   [[nodiscard]] bool is_needed() const { return is_needed_; }
   // Returns whether this node is being removed and has no votes left. It has to stop then.
   [[nodiscard]] bool has_retired() const { return has_retired_; }
+  // Returns whether this process has had an amnesiac replica (P-13). The answer stays after the
+  // replica is renewed, which may take only milliseconds.
+  [[nodiscard]] bool was_cast_out() const { return was_cast_out_; }
   // Returns a time until which the replica here has applied all that was acknowledged.
   [[nodiscard]] Instant has_all_until(ShardId shard) const {
     return needs_.leases.has_all_until(shard);
@@ -128,6 +131,7 @@ class MembershipDriver {
   std::optional<Instant> leaves_since_;
   bool is_needed_ = false;
   bool has_retired_ = false;
+  bool was_cast_out_ = false;
   std::optional<membership::Wait> wait_;
   Instant waits_since_;
   std::optional<membership::Wait> lasting_wait_;

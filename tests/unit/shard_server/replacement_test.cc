@@ -83,6 +83,7 @@ TEST_F(ReplacementTest, fills_an_empty_node_which_is_ready_only_when_its_replica
     EXPECT_FALSE(one.applied_configuration().is_member(raft::ReplicaId(3))) << group;
   }
   EXPECT_EQ(cluster_.server(2).shards().identity().node, NodeId(4));
+  EXPECT_FALSE(cluster_.server(2).members().was_cast_out());
   ASSERT_TRUE(becomes_whole());
   EXPECT_EQ(cluster_.compare_all(), "");
   EXPECT_EQ(traffic_.acknowledged(), 20U);
@@ -199,6 +200,21 @@ TEST_F(ReplacementTest, a_replica_is_renewed_while_the_write_of_its_state_is_und
   EXPECT_EQ(cluster_.metric(node, "godwit_replicas_renewed_total"), 1);
   EXPECT_EQ(cluster_.compare_all(), "");
   EXPECT_EQ(traffic_.missing(cluster_.server(node)), "");
+}
+
+TEST_F(ReplacementTest, a_node_still_knows_that_it_was_cast_out_when_its_replicas_are_renewed) {
+  const std::size_t node = a_follower_of_both();
+  const Disk old_copy = cluster_.disk(node);
+  publish(10);
+  cluster_.crash(node, 0);
+  cluster_.disk(node) = old_copy;
+  cluster_.start(node);
+  ASSERT_TRUE(
+      cluster_.until([&] { return cluster_.metric(node, "godwit_replicas_renewed_total") > 0; }));
+  ASSERT_TRUE(becomes_whole());
+  for (std::size_t one = 0; one < kNodes; ++one) {
+    EXPECT_EQ(cluster_.server(one).members().was_cast_out(), one == node) << one;
+  }
 }
 
 // The core refuses a transfer to a learner. A leader that chose one would ask for it again and

@@ -114,9 +114,9 @@ void NodePeers::tell_progress(const shard_server::ShardServer& shard_server, Ins
   for (std::uint16_t shard = 0; shard < shard_count_; ++shard) {
     const raft::Raft& core = shard_server.shards().core(ShardId(shard));
     committed += std::min(core.commit(), core.log().durable()).value();
-    if (core.hard_state().amnesiac) {
-      old_copies_.was_cast_out();
-    }
+  }
+  if (shard_server.members().was_cast_out()) {
+    old_copies_.was_cast_out();
   }
   old_copies_.tell(committed, [this](NodeId to, const transport::ProgressNote& note) {
     return transport_.send_progress(to, note);
