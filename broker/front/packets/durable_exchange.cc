@@ -59,7 +59,6 @@ bool DurableExchange::has_unanswered(const Connection& connection) {
 void DurableExchange::acknowledge(Connection& connection, const mqtt::PublishAck& packet) {
   SessionSlot& slot = *connection.slot();
   InShard& session = *slot.in_shard;
-  session.released.erase(packet.packet_id);
   const bool is_over = packet.type == PacketType::kPuback || packet.type == PacketType::kPubcomp ||
                        (packet.type == PacketType::kPubrec && mqtt::is_error(packet.reason_code));
   if (is_over) {
@@ -71,10 +70,11 @@ void DurableExchange::acknowledge(Connection& connection, const mqtt::PublishAck
       needs_.link.acknowledge(session, {AckKind::kPuback, packet.packet_id}, waiter);
       break;
     case PacketType::kPubrec:
+      if (!is_over) {
+        session.unreleased.insert(packet.packet_id);
+      }
       needs_.link.acknowledge(
-          session,
-          {mqtt::is_error(packet.reason_code) ? AckKind::kPubrecRefused : AckKind::kPubrec,
-           packet.packet_id},
+          session, {is_over ? AckKind::kPubrecRefused : AckKind::kPubrec, packet.packet_id},
           waiter);
       break;
     case PacketType::kPubcomp:
@@ -173,10 +173,19 @@ void DurableExchange::operator()(const records::Qos2Completed& completed) {
   needs_.order.received(*connection);
 }
 
+// MQTT-4.4.0-1: a PUBREL answers a PUBREC, or resumes an exchange of an earlier connection. After
+// an election or a lost peer batch the shard asks for PUBRELs again, even while their PUBCOMP is on
+// its way. It always asks for those of earlier connections before it sends a message.
 void DurableExchange::operator()(const records::SendPubrel& pubrel) {
   Connection* connection = find(pubrel.owner);
-  if (connection != nullptr &&
-      (!pubrel.known || connection->slot()->in_shard->released.insert(pubrel.packet_id))) {
+  if (connection == nullptr) {
+    return;
+  }
+  InShard& session = *connection->slot()->in_shard;
+  const bool answers = session.unreleased.erase(pubrel.packet_id);
+  const bool resumes = session.taken == records::QueueSequence() && pubrel.known &&
+                       session.released_at_start.insert(pubrel.packet_id);
+  if (answers || resumes) {
     needs_.wire.send_ack(
         *connection, PacketType::kPubrel, pubrel.packet_id,
         pubrel.known ? ReasonCode::kSuccess : ReasonCode::kPacketIdentifierNotFound);

@@ -32,9 +32,10 @@ struct InShard {
   // These resent QoS 2 publishes were refused. The PUBREC carries the reason code once the shard
   // has released its state for the packet id.
   std::map<mqtt::PacketId, mqtt::ReasonCode> refused;
-  // The packet ids for which this connection has sent PUBREL and has no reply yet. A shard may ask
-  // for the PUBREL twice, but the client gets it once (MQTT-4.4.0-1).
-  session::PacketIdSet released;
+  // The packet ids whose PUBREC has no PUBREL yet.
+  session::PacketIdSet unreleased;
+  // The packet ids whose PUBREL was sent before the first message arrived from the shard.
+  session::PacketIdSet released_at_start;
   // If false, the shard holds only the will of a clean session, so that the will is published even
   // if this process fails (P-5). If true, it also holds subscriptions, queue, window and QoS 2 ids,
   // even for a session that ends with its connection.

@@ -19,6 +19,19 @@ namespace {
 
 constexpr std::size_t kPacketIdsMax = 65'535;
 
+// MQTT-4.6.0-4: PUBRELs have the order of their PUBRECs.
+void resend_pubrels(const DurableSession& session, Effects& effects) {
+  std::map<std::uint64_t, mqtt::PacketId> received;
+  for (const InFlight& entry : session.window) {
+    if (entry.row.state == WindowState::kAwaitPubcomp) {
+      received.emplace(entry.row.received, entry.row.packet_id);
+    }
+  }
+  for (const auto& [place, packet_id] : received) {
+    effects.events.emplace_back(SendPubrel{session.owner(), packet_id});
+  }
+}
+
 }  // namespace
 
 QueuedMessage copy_by(const records::SubscriptionRecord& options,
@@ -118,17 +131,10 @@ void SessionDelivery::begin_connection(DurableSession& session) {
   }
   session.used = 0;
   session.to_resend = 0;
-  std::map<std::uint64_t, mqtt::PacketId> received;
   for (const InFlight& entry : session.window) {
-    if (entry.row.state == WindowState::kAwaitPubcomp) {
-      received.emplace(entry.row.received, entry.row.packet_id);
-    } else {
-      ++session.to_resend;
-    }
+    session.to_resend += entry.row.state == WindowState::kAwaitPubcomp ? 0 : 1;
   }
-  for (const auto& [place, packet_id] : received) {
-    effects_->events.emplace_back(SendPubrel{session.owner(), packet_id});
-  }
+  resend_pubrels(session, *effects_);
   sessions_.touch(session);
   if (session.aside != nullptr) {
     ask_again(session);  // The group may have other members by now.
@@ -276,12 +282,11 @@ Delivery SessionDelivery::delivery_of(const DurableSession& session, const InFli
 }
 
 void SessionDelivery::tell_again(const DurableSession& session, Effects& effects) {
+  resend_pubrels(session, effects);
   for (const InFlight& entry : session.window) {
-    if (entry.row.state == WindowState::kAwaitPubcomp) {
-      effects.events.emplace_back(SendPubrel{session.owner(), entry.row.packet_id});
-    } else if (const auto body = entry.row.sent == session.row.epoch
-                                     ? bodies_.read(entry.row.message.body)
-                                     : std::nullopt) {
+    const bool is_sent =
+        entry.row.state != WindowState::kAwaitPubcomp && entry.row.sent == session.row.epoch;
+    if (const auto body = is_sent ? bodies_.read(entry.row.message.body) : std::nullopt) {
       // The session's owner knows which deliveries it has received already.
       effects.deliveries.push_back(delivery_of(session, entry, *body));
     }

@@ -308,6 +308,32 @@ TEST_F(Cluster, a_connection_that_lasts_hears_nothing_twice) {
   }
 }
 
+// MQTT-4.4.0-1: the shard has not got the PUBCOMP when it asks for the PUBREL again.
+TEST_F(Cluster, no_pubrel_follows_its_pubcomp) {
+  TestClient& publisher = cluster_.connect(0, "publisher", ConnectSpec{});
+  std::uint16_t number = 0;
+  for (const bool resumes : {false, true}) {
+    for (const std::size_t node : {0, 1, 2}) {
+      const std::string name = "client" + std::to_string(++number);
+      TestClient* client = &cluster_.connect(node, name, persistent_v5());
+      cluster_.subscribe(*client, name, Qos::kExactlyOnce);
+      cluster_.send(publisher, make_publish(name, "x", Qos::kExactlyOnce, number));
+      const PacketId id = client->expect<mqtt::Publish>().packet_id;
+      cluster_.send(*client, make_ack(PacketType::kPubrec, id));
+      if (resumes) {
+        client = &cluster_.connect(node, name, persistent_v5());
+      }
+      EXPECT_EQ(client->expect<mqtt::PublishAck>().type, PacketType::kPubrel);
+      cluster_.cut_off(node, true);
+      cluster_.send(*client, make_ack(PacketType::kPubcomp, id));
+      cluster_.pass(std::chrono::seconds(2));
+      cluster_.cut_off(node, false);
+      cluster_.pass(std::chrono::seconds(2));
+      EXPECT_FALSE(client->has_packets()) << name;
+    }
+  }
+}
+
 // MQTT-4.3.1: a message comes once or not at all. The shard does not know that the message has
 // reached everybody, and resends it when the next clients are connected.
 TEST_F(Cluster, what_a_crash_has_kept_back_is_for_nobody_at_qos_0) {

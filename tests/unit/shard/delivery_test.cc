@@ -146,6 +146,19 @@ TEST_F(DeliveryTest, repeats_pubrels_in_the_order_of_pubrecs) {
                                              "pubrel 4", "deliver 1 id 2 t:x q2 dup"));
 }
 
+// MQTT-4.6.0-4: a repeated Open means that the first answers were lost.
+TEST_F(DeliveryTest, tells_lost_pubrels_again_in_the_order_of_pubrecs) {
+  const Owned by = subscriber("a", 5, mqtt::Qos::kExactlyOnce);
+  const Said said{"t", "x", mqtt::Qos::kExactlyOnce};
+  kit_.publish({said, said});
+  ack(by, 2, AckKind::kPubrec);
+  ack(by, 1, AckKind::kPubrec);
+  kit_.apply(Close{.by = by});
+  const auto open = kit_.open_command("a", {.receive_maximum = 5});
+  kit_.apply(open);
+  EXPECT_THAT(kit_.apply(open), ElementsAre("opened 1 epoch 2 present", "pubrel 2", "pubrel 1"));
+}
+
 TEST_F(DeliveryTest, is_not_acknowledged_by_packets_of_another_qos) {
   const Owned by = subscriber("a", 5, mqtt::Qos::kExactlyOnce);
   kit_.publish({{"t", "1"}, {"t", "2", mqtt::Qos::kExactlyOnce}});
