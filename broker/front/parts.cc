@@ -167,6 +167,7 @@ void Front::Parts::give_up_lost_sessions(Instant now) {
     }
   });
   for (Connection* connection : lost) {
+    probe.lease_expired();
     wire.drop_output(*connection);  // Another owner may have sent this output by now.
     lifecycle.close_silently(*connection, mqtt::ReasonCode::kServerBusy);
   }

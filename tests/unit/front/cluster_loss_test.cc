@@ -4,6 +4,7 @@
 
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "tests/unit/front/cluster_fixture.h"
@@ -212,6 +213,20 @@ TEST_F(Cluster, a_client_of_a_dead_node_waits_for_its_session) {
   const auto connack = client.expect<mqtt::Connack>();
   EXPECT_EQ(connack.reason_code, ReasonCode::kSuccess);
   EXPECT_TRUE(connack.session_present);
+}
+
+TEST_F(Cluster, a_node_counts_the_clients_that_it_closes_when_its_lease_ends) {
+  constexpr std::string_view kCounter = "godwit_lease_disconnects_total";
+  for (const std::string id : {"0", "1", "2"}) {
+    cluster_.connect(0, id, persistent_v5());
+  }
+  cluster_.connect(1, "other", persistent_v5());
+  cluster_.cut_off(0, true);
+  cluster_.pass(std::chrono::seconds(3));
+  EXPECT_EQ(cluster_.node(0).metric(kCounter), 0);
+  cluster_.pass(std::chrono::seconds(10));
+  EXPECT_EQ(cluster_.node(0).metric(kCounter), 3);
+  EXPECT_EQ(cluster_.node(1).metric(kCounter), 0);
 }
 
 // P-14: this holds however often the shard's leader changes, and however idle the shard is.
