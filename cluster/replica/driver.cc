@@ -13,6 +13,16 @@ namespace {
 // Housekeeping is rare without writes: no marker changes, and log compaction is not urgent.
 constexpr Duration kIdleHouseKeepingInterval = std::chrono::seconds(1);
 
+void for_each_replica_on(NodeId node, const auto& groups, const auto& visit) {
+  for (const auto& [id, one] : groups) {
+    for (const raft::Member& member : one->raft.configuration().members()) {
+      if (member.node == node) {
+        visit(*one, member.replica);
+      }
+    }
+  }
+}
+
 }  // namespace
 
 Driver::Driver(const Ports& ports, const DriverOptions& options)
@@ -128,37 +138,24 @@ void Driver::snapshot_sent(raft::GroupId group_id, raft::ReplicaId to,
 }
 
 void Driver::unreachable(NodeId node) {
-  for (const auto& [id, one] : groups_) {
-    for (const raft::Member& member : one->raft.configuration().members()) {
-      if (member.node == node) {
-        one->raft.unreachable(member.replica);
-        touch(*one);
-      }
-    }
-  }
+  for_each_replica_on(node, groups_, [&](Group& one, raft::ReplicaId replica) {
+    one.raft.unreachable(replica);
+    touch(one);
+  });
 }
 
 void Driver::lost(NodeId node) {
   const Instant now = ports_.clock.now();
-  for (const auto& [id, one] : groups_) {
-    for (const raft::Member& member : one->raft.configuration().members()) {
-      if (member.node == node) {
-        one->raft.lost(member.replica, now);
-        touch(*one);
-      }
-    }
-  }
+  for_each_replica_on(node, groups_, [&](Group& one, raft::ReplicaId replica) {
+    one.raft.lost(replica, now);
+    touch(one);
+  });
 }
 
 void Driver::delayed(NodeId node) {
   const Instant now = ports_.clock.now();
-  for (const auto& [id, one] : groups_) {
-    for (const raft::Member& member : one->raft.configuration().members()) {
-      if (member.node == node) {
-        one->raft.delayed(member.replica, now);
-      }
-    }
-  }
+  for_each_replica_on(node, groups_,
+                      [&](Group& one, raft::ReplicaId replica) { one.raft.delayed(replica, now); });
 }
 
 // --- requests ------------------------------------------------------------------------------------
