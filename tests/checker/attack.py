@@ -31,6 +31,8 @@ HURRY_SECONDS = (0.1, 0.6)
 # After this share of the faults, the run waits until clients and rates are back to normal, because
 # the judge must see a recovery.
 CALM_SHARE = 0.5
+PUBLISHES = "godwit_publish_received_total"
+LEASE_DISCONNECTS = "godwit_lease_disconnects_total"
 HEAD = ("row", "fault", "in flight", "answered after s", "pause s", "acknowledged", "lost", "again",
         "with cause", "elections", "rate before")
 
@@ -50,6 +52,7 @@ class Plan:
     strikes_max: int = 10**9  # The largest number of faults.
     rate: int = 1500
     readers: str = "many"  # Or "few": see clients/plan.h.
+    lease_milliseconds: int | None = None  # The nodes' default if None.
 
 
 @dataclasses.dataclass
@@ -60,6 +63,7 @@ class Struck:
     nodes: list
     elections: int = 0
     rate: float = 0  # Publishes a second that the nodes received in the calm before the fault.
+    false_alarms: int = 0  # Clients that a mild fault has disconnected, because a lease expired.
 
     @property
     def elected_nobody(self) -> bool:
@@ -75,7 +79,9 @@ class Found:
         self.struck = struck
         self.trouble = trouble
         self.judgement = judgement
-        self.wrong = [trouble] * bool(trouble) + judgement.violations
+        self.wrong = [trouble] * bool(trouble) + judgement.violations + [
+            f"false alarm: {each.false_alarms} clients lost their lease at fault {number}, {each.fault.name}"
+            for number, each in enumerate(struck, 1) if each.false_alarms]
         self.weaknesses = judgement.weaknesses + [
             f"INVALID: nobody else was elected at the {each.fault.name}"
             for each in struck if each.elected_nobody]
@@ -128,16 +134,17 @@ def elections(cluster) -> dict:
     return {node.process.pid: node.metric("godwit_raft_leaderships_total") for node in cluster.nodes}
 
 
-def publishes(cluster) -> float:
-    return sum(node.metric("godwit_publish_received_total") for node in cluster.nodes)
+def total(cluster, metric: str) -> float:
+    return sum(node.metric(metric) for node in cluster.nodes)
 
 
 def strike(struck: Struck, cluster, harm: Nemesis, crowd: Crowd):
     fault, nodes = struck.fault, struck.nodes
-    began, received = time.monotonic(), publishes(cluster)
+    began, received = time.monotonic(), total(cluster, PUBLISHES)
     harm.wait(CALM_SECONDS)
-    struck.rate = (publishes(cluster) - received) / (time.monotonic() - began)
+    struck.rate = (total(cluster, PUBLISHES) - received) / (time.monotonic() - began)
     before = elections(cluster)
+    disconnected = total(cluster, LEASE_DISCONNECTS)
     crowd.tell("hurry")
     harm.wait(HURRY_SECONDS)
     crowd.tell(f"fault {fault.kind} {nodes[0].number if len(nodes) == 1 else 0}")
@@ -149,6 +156,8 @@ def strike(struck: Struck, cluster, harm: Nemesis, crowd: Crowd):
         crowd.tell("calm")
     struck.elections = int(sum(count - before.get(pid, 0)
                                for pid, count in elections(cluster).items()))
+    if fault.is_mild:
+        struck.false_alarms = int(total(cluster, LEASE_DISCONNECTS) - disconnected)
 
 
 def attack(plan: Plan, programs: Programs, folder: pathlib.Path) -> Found:
@@ -159,6 +168,9 @@ def attack(plan: Plan, programs: Programs, folder: pathlib.Path) -> Found:
     # The relays take CPU time from the nodes, and so limit the rate.
     on_links = any(fault.on_links for fault in plan.faults)
     cluster = make_cluster(programs.godwit, folder, user_file(programs.godwit, folder), on_links)
+    if plan.lease_milliseconds is not None:
+        for node in cluster.all_nodes:
+            node.command += ["--set", f"cluster.lease_milliseconds={plan.lease_milliseconds}"]
     relays = Links(cluster.all_nodes) if on_links else contextlib.nullcontext()
     struck = []
     trouble = ""

@@ -137,6 +137,7 @@ class Fault:
     victims: int
     strike: Callable
     elects: bool = True  # The fault must cause an election.
+    is_mild: bool = False  # No lease may expire: that would be a false alarm.
     on_disks: bool = False  # The fault needs faulty disks (ground.py), and therefore root.
     on_links: bool = True  # If no fault of a run needs the relays of links.py, the nodes do without.
     needs_previous: bool = False  # The fault runs an earlier program, which has to know the cluster's level.

@@ -46,6 +46,7 @@ def parse_arguments():
                         help="publishes a second, between faults (1500)")
     parser.add_argument("--readers", choices=("many", "few"), default="many",
                         help="few: one fast reader for most messages, which allows a higher rate")
+    parser.add_argument("--lease", type=int, metavar="MS", help="cluster.lease_milliseconds of the nodes")
     parser.add_argument("--list", action="store_true", help="tell the faults, and end")
     parser.add_argument("--keep", action="store_true",
                         help="keep history and data of a run without violations too")
@@ -94,7 +95,7 @@ def find_programs(arguments) -> attack.Programs:
 
 def list_faults():
     for fault in strikes.FAULTS:
-        print(f"{fault.name:10} {fault.row}  {fault.told}")
+        print(f"{fault.name:14} {fault.row}  {fault.told}")
     print("\nDone elsewhere, in part or not at all:", *(gap.told for gap in strikes.GAPS), sep="\n")
 
 
@@ -112,7 +113,7 @@ def main() -> int:
     began = time.monotonic()
     print(f"--seed {seed}, everything is in {folder}", flush=True)
     plan = attack.Plan(seed, faults, arguments.seconds, arguments.strikes, arguments.rate,
-                       arguments.readers)
+                       arguments.readers, arguments.lease)
     found = attack.attack(plan, programs, folder)
     print(found.table())
     print(f"{time.monotonic() - began:.0f} s; {found.sentence()}")

@@ -1,5 +1,6 @@
 """Attacks a cluster in every test run, and tests that the judge notices violations."""
 
+import dataclasses
 import os
 import pathlib
 import shutil
@@ -83,6 +84,13 @@ class Judge(unittest.TestCase):
                 done, found = tricks.attempt(GODWIT, trick, 500, SECONDS_MAX, times=5)
                 self.assertGreaterEqual(done, 5)
                 self.assertIn(invariant, found.invariants())
+
+    def test_reports_a_lease_that_expires_in_a_mild_fault(self):
+        too_long = dataclasses.replace(strikes.BY_NAME["pause"], is_mild=True)
+        plan = attack.Plan(1, [too_long], SECONDS_MAX, strikes_max=1, lease_milliseconds=2500)
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "run"
+        found = attack.attack(plan, attack.Programs(GODWIT, CHECKER, None), folder)
+        self.assertRegex("\n".join(found.wrong), r"^false alarm: \d+ clients .* fault 1, pause$")
 
     def test_has_nothing_against_a_relay_that_changes_nothing(self):
         _, found = tricks.attempt(GODWIT, "drop", 10**9, TRICK_SECONDS)

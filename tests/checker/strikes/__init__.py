@@ -9,10 +9,12 @@ TESTS = pathlib.Path(__file__).resolve().parents[2]
 sys.path += [str(TESTS / "bench"), str(TESTS / "faults")]
 
 from strikes import (  # noqa: E402
-    always, clients, clocks, disks, files, members, network, processes, storms, strangers, versions)
+    always, clients, clocks, disks, files, members, network, processes, stalls, storms, strangers,
+    versions)
 
 FAULTS = [*processes.FAULTS, *disks.FAULTS, *files.FAULTS, *members.FAULTS, *network.FAULTS,
-          *strangers.FAULTS, *clocks.FAULTS, *clients.FAULTS, *storms.FAULTS, *versions.FAULTS]
+          *strangers.FAULTS, *clocks.FAULTS, *clients.FAULTS, *stalls.FAULTS, *storms.FAULTS,
+          *versions.FAULTS]
 GAPS = [*processes.GAPS, *disks.GAPS, *files.GAPS, *network.GAPS, *strangers.GAPS, *clients.GAPS,
         *storms.GAPS, *always.GAPS]
 for rows in (FAULTS, GAPS):

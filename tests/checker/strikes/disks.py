@@ -118,7 +118,7 @@ FAULTS = [
     Fault("call", "R10", "pause", "a node dies, is told of an error or stands still at one of its "
           "calls to the disk or to a client", 1, fail_call, elects=False, on_disks=True),
     Fault("slow", "R21", "pause", "the disk of a node does 50 writes or flushes a second", 1,
-          slow_down, elects=False, on_disks=True),
+          slow_down, elects=False, on_disks=True, is_mild=True),
     Fault("hang", "R22", "pause", "the disk of a node does not answer for longer than a lease", 1,
           hang, elects=False, on_disks=True),
 ]
@@ -130,5 +130,5 @@ GAPS = [
     Gap("R15", "every state that a loss of power can leave",
         "by simulation: tests/node_sim, tests/session_sim", "done"),
     Gap("R21", "a slow disk", "how long others wait for it is shown, and not judged"),
-    Gap("R22", "a disk that hangs", "for six to nine seconds, not for a minute"),
+    Gap("R22", "a disk that hangs", "for one second, and for six to nine, not for a minute"),
 ]

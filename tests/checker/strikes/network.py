@@ -80,7 +80,7 @@ FAULTS = [
     Fault("cut-pair", "R31", "cut", "two nodes do not reach each other, the third reaches both", 2,
           cut_pair, elects=False),
     Fault("delay", "R33", "slow", "between all nodes 5 to 100 ms, each time another", 3,
-          functools.partial(worsen, weather=DELAYED), elects=False),
+          functools.partial(worsen, weather=DELAYED), elects=False, is_mild=True),
     Fault("loss", "R33", "slow", "one piece in ten stalls until it is repeated", 3,
           functools.partial(worsen, weather=LOSSY), elects=False),
     Fault("narrow", "R33", "slow", "1 Mbit/s to and from a node", 1,

@@ -47,6 +47,6 @@ FAULTS = [
 ]
 
 GAPS = [
-    Gap("R05", "nodes stand still", "for six to nine seconds; for half a second and for a minute a node "
+    Gap("R05", "nodes stand still", "for one second, and for six to nine; for a minute a node "
         "alone (tests/faults)"),
 ]

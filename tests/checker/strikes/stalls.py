@@ -1,0 +1,50 @@
+"""Short stalls and a busy machine, which a node has to survive without losing its lease."""
+
+import contextlib
+import signal
+from collections.abc import Callable
+
+from harness.storms import busy_machine
+from nemesis import BEYOND_LEASE_SECONDS, Fault, Nemesis
+
+STALL_SECONDS = (1, 1)
+# Stalls repeat after this time, so that they meet every phase of the lease requests.
+BETWEEN_SECONDS = (0.5, 1.5)
+STALLS = 3
+
+
+def repeat(nemesis: Nemesis, victims: list, begin: Callable, end: Callable) -> None:
+    for _ in range(STALLS):
+        with contextlib.ExitStack() as stalled:
+            for node in victims:
+                begin(node)
+                stalled.callback(end, node)
+            nemesis.wait(STALL_SECONDS)
+        nemesis.wait(BETWEEN_SECONDS)
+
+
+def stall(nemesis: Nemesis, victims: list) -> None:
+    repeat(nemesis, victims, lambda node: node.process.send_signal(signal.SIGSTOP),
+           lambda node: node.process.send_signal(signal.SIGCONT))
+
+
+def stall_disk(nemesis: Nemesis, victims: list) -> None:
+    repeat(nemesis, victims, lambda node: nemesis.place(node).disk.tell("hang"),
+           lambda node: nemesis.place(node).disk.tell("restore"))
+
+
+def occupy(nemesis: Nemesis, _: list) -> None:
+    with busy_machine(), busy_machine():
+        nemesis.wait(BEYOND_LEASE_SECONDS)
+
+
+FAULTS = [
+    Fault("busy", "R05", "slow", "two other processes spin on each processor", 3, occupy,
+          elects=False, is_mild=True),
+    Fault("stall", "R05", "pause", "a node stands still for a second, three times", 1, stall,
+          elects=False, is_mild=True),
+    Fault("disk-stall", "R22", "pause", "the disk of a node does not answer for a second, three times", 1,
+          stall_disk, elects=False, on_disks=True, is_mild=True),
+    Fault("disk-stall-all", "R22", "pause", "all disks do so at once", 3, stall_disk,
+          elects=False, on_disks=True, is_mild=True),
+]
