@@ -33,7 +33,6 @@ class ShardServer final : private replica::StateMachine, private replica::Observ
   Result<void, shard::ApplyError> add(std::unique_ptr<ShardReplica> replica, FoundReplica found);
   // In a cluster, the owner starts this role, and tells it about links and reports.
   [[nodiscard]] MembershipDriver& members() { return members_; }
-  [[nodiscard]] const MembershipDriver& members() const { return members_; }
 
   // `logins` outlives the last turn; it may be null.
   void use(const access::Logins* logins) { proposer_.use(logins); }

@@ -115,9 +115,6 @@ void NodePeers::tell_progress(const shard_server::ShardServer& shard_server, Ins
     const raft::Raft& core = shard_server.shards().core(ShardId(shard));
     committed += std::min(core.commit(), core.log().durable()).value();
   }
-  if (shard_server.members().was_cast_out()) {
-    old_copies_.was_cast_out();
-  }
   old_copies_.tell(committed, [this](NodeId to, const transport::ProgressNote& note) {
     return transport_.send_progress(to, note);
   });

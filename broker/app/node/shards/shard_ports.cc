@@ -80,6 +80,9 @@ class NodeShards::Here final : public front::ShardPort {
       shards_.membership_log_.look(members.wait(), now);
       shards_.membership_log_.look(*own, now);
     }
+    if (members.was_cast_out()) {
+      shards_.peers_->old_copies().was_cast_out();
+    }
     shards_.peers_->tell_progress(server, now);
     using admin::Readiness;
     if (!members.takes_part()) {
