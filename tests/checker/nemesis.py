@@ -108,11 +108,11 @@ class Nemesis:
         if node.process.returncode not in statuses:
             raise NodeFailed(f"node {node.number} ended with {node.process.returncode}")
 
-    def pause(self, victims: list):
+    def pause(self, victims: list, seconds=BEYOND_LEASE_SECONDS):
         for node in victims:
             node.process.send_signal(signal.SIGSTOP)
         try:
-            self.wait(BEYOND_LEASE_SECONDS)
+            self.wait(seconds)
         finally:
             for node in victims:
                 node.process.send_signal(signal.SIGCONT)

@@ -1,8 +1,6 @@
 """Short stalls and a busy machine, which a node has to survive without losing its lease."""
 
 import contextlib
-import signal
-from collections.abc import Callable
 
 from harness.storms import busy_machine
 from nemesis import BEYOND_LEASE_SECONDS, Fault, Nemesis
@@ -13,24 +11,21 @@ BETWEEN_SECONDS = (0.5, 1.5)
 STALLS = 3
 
 
-def repeat(nemesis: Nemesis, victims: list, begin: Callable, end: Callable) -> None:
+def stall(nemesis: Nemesis, victims: list) -> None:
     for _ in range(STALLS):
-        with contextlib.ExitStack() as stalled:
-            for node in victims:
-                begin(node)
-                stalled.callback(end, node)
-            nemesis.wait(STALL_SECONDS)
+        nemesis.pause(victims, STALL_SECONDS)
         nemesis.wait(BETWEEN_SECONDS)
 
 
-def stall(nemesis: Nemesis, victims: list) -> None:
-    repeat(nemesis, victims, lambda node: node.process.send_signal(signal.SIGSTOP),
-           lambda node: node.process.send_signal(signal.SIGCONT))
-
-
 def stall_disk(nemesis: Nemesis, victims: list) -> None:
-    repeat(nemesis, victims, lambda node: nemesis.place(node).disk.tell("hang"),
-           lambda node: nemesis.place(node).disk.tell("restore"))
+    disks = [nemesis.place(node).disk for node in victims]
+    for _ in range(STALLS):
+        with contextlib.ExitStack() as stalled:
+            for disk in disks:
+                disk.tell("hang")
+                stalled.callback(disk.tell, "restore")
+            nemesis.wait(STALL_SECONDS)
+        nemesis.wait(BETWEEN_SECONDS)
 
 
 def occupy(nemesis: Nemesis, _: list) -> None:
