@@ -41,6 +41,8 @@ class RowWriter {
     return u64(state.term.value()).u64(state.vote.value()).u8(state.amnesiac ? 1 : 0);
   }
   RowWriter& rest(ByteView bytes) {
+    // Without room for the seal, its four bytes would move a whole entry into a new buffer.
+    bytes_.reserve(bytes_.size() + bytes.size() + storage::kSealBytes);
     append(bytes_, bytes);
     return *this;
   }
