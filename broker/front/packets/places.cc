@@ -4,6 +4,8 @@
 #include <string>
 #include <utility>
 
+#include "broker/front/state/session_table.h"
+
 namespace godwit::front {
 namespace {
 
