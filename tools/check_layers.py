@@ -80,7 +80,7 @@ SUB_ROOMS = {
     "broker/app/node": "process shards status admin",
     "broker/app/tools": "import ctl",
     "broker/front": "common state delivery shards retained fanout connections packets",
-    "broker/front/connections": "admission steering",
+    "broker/front/connections": "admission ownership steering",
     "broker/front/fanout": "shared",
     "broker/mqtt": "types text codec",
     "broker/mqtt/codec": "decode encode",

@@ -4,7 +4,7 @@ add_room(front
           connections/auth_flow.cc connections/client_ids.cc connections/connect_flow.cc
           connections/lifecycle.cc connections/registry.cc connections/session_end.cc
           connections/session_on_demand.cc connections/session_opens.cc connections/session_start.cc
-          connections/takeovers.cc
+          connections/ownership/lease_guard.cc connections/ownership/takeovers.cc
           connections/steering/client_mover.cc connections/steering/directory.cc
           connections/steering/steering.cc
           connections/admission/admission.cc connections/admission/admission_report.cc
@@ -31,7 +31,7 @@ add_room(front
           connections/auth_flow.h connections/client_ids.h connections/connect_flow.h
           connections/lifecycle.h connections/registry.h connections/session_end.h
           connections/session_on_demand.h connections/session_opens.h connections/session_start.h
-          connections/takeovers.h
+          connections/ownership/lease_guard.h connections/ownership/takeovers.h
           connections/steering/client_mover.h connections/steering/directory.h
           connections/steering/steering.h
           connections/admission/admission.h connections/admission/admission_report.h

@@ -238,7 +238,7 @@ void Front::tick(Turn& turn) {
     }
   });
   parts_->stages.tick(turn.now);
-  parts_->give_up_lost_sessions(turn.now);
+  parts_->lease_guard.advance(turn.now);
   parts_->connect_flow.take_over_waiting(turn.now);
   parts_->session_opens.admit_waiting(turn.now);
   parts_->large_publishes.advance(turn.now);
@@ -262,7 +262,7 @@ Instant Front::next_deadline() const {
   return std::min({parts_->timers.next_deadline(), parts_->group_storage.next_deadline(),
                    parts_->route_wait.next_deadline(), parts_->places.next_deadline(),
                    parts_->admission.next_deadline(), parts_->large_publishes.next_deadline(),
-                   parts_->event_publisher.next_deadline(), parts_->sessions_end});
+                   parts_->event_publisher.next_deadline(), parts_->lease_guard.next_deadline()});
 }
 
 void Front::set_policy(const access::Policy& policy, Turn& turn) {
@@ -335,8 +335,9 @@ void Front::take_dirty(std::vector<ConnectionIndex>& out) {
 Effects& Front::effects() { return parts_->wire.effects(); }
 std::vector<MailBatch>& Front::outgoing() { return parts_->mailroom.batches(); }
 records::ShardMail& Front::shard_mail() { return parts_->link.mail(); }
-WriteBuffer& Front::write_buffer(ConnectionIndex index) {
-  return parts_->connections.at(index).write_buffer;
+const WriteBuffer& Front::write_buffer(ConnectionIndex index) const {
+  const Connection& connection = at(index);
+  return connection.is_suspended ? parts_->no_output : connection.write_buffer;
 }
 std::size_t Front::output_bytes() const { return parts_->wire.output_bytes(); }
 std::size_t Front::connection_count() const { return parts_->connections.size(); }

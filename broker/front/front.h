@@ -157,7 +157,8 @@ class Front {
   [[nodiscard]] std::vector<MailBatch>& outgoing();  // Indexed by thread; its own stays empty.
   // Returns the mail to the shards. The caller sends it after the mail to other fronts.
   [[nodiscard]] records::ShardMail& shard_mail();
-  [[nodiscard]] WriteBuffer& write_buffer(ConnectionIndex connection);
+  // Returns the bytes that may be sent now.
+  [[nodiscard]] const WriteBuffer& write_buffer(ConnectionIndex connection) const;
   // Returns the bytes in all write buffers, so that the caller can flush before it reads more.
   [[nodiscard]] std::size_t output_bytes() const;
 

@@ -140,39 +140,6 @@ void Front::Parts::begin_next_turn(Instant now) {
   }
 }
 
-void Front::Parts::give_up_lost_sessions(Instant now) {
-  const Instant ended = std::exchange(sessions_end, leases.next_end(now));
-  const std::vector<ShardId> interrupted = leases.take_interrupted();
-  if (now < ended && interrupted.empty()) {
-    return;
-  }
-  std::vector<bool> is_lost(settings.shards.count);
-  for (std::uint16_t shard = 0; shard < settings.shards.count; ++shard) {
-    const bool may_own = leases.may_own(ShardId(shard), now);
-    is_lost[shard] =
-        !may_own || std::ranges::find(interrupted, ShardId(shard)) != interrupted.end();
-    if (is_lost[shard]) {
-      // Pending publishes are given up too, even those of disconnected clients. Front 0 is the
-      // first to learn of a new lease. So if it has no lease, no front has one, and it gives up the
-      // publishes of all fronts.
-      const bool is_of_all = !may_own && settings.self == ThreadIndex(0);
-      link.mail().given_up.push_back(
-          {ShardId(shard), is_of_all ? std::nullopt : std::optional(settings.self)});
-    }
-  }
-  std::vector<Connection*> lost;
-  sessions.for_each([&](SessionSlot& slot) {
-    if (slot.in_shard != nullptr && is_lost[slot.in_shard->shard.value()]) {
-      lost.push_back(slot.connection);
-    }
-  });
-  for (Connection* connection : lost) {
-    probe.lease_expired();
-    wire.drop_output(*connection);  // Another owner may have sent this output by now.
-    lifecycle.close_silently(*connection, mqtt::ReasonCode::kServerBusy);
-  }
-}
-
 void Front::Parts::take_mail(Instant now) {
   RecordWalk walk(ByteView(mail.publishes).subspan(mail_used));
   const std::uint64_t deliveries_end = long_fanouts.deliveries() + settings.turn.deliveries_max;

@@ -9,10 +9,11 @@
 
 #include "broker/front/connections/auth_flow.h"
 #include "broker/front/connections/connect_flow.h"
+#include "broker/front/connections/ownership/lease_guard.h"
+#include "broker/front/connections/ownership/takeovers.h"
 #include "broker/front/connections/steering/client_mover.h"
 #include "broker/front/connections/steering/directory.h"
 #include "broker/front/connections/steering/steering.h"
-#include "broker/front/connections/takeovers.h"
 #include "broker/front/delivery/door_port.h"
 #include "broker/front/fanout/shared/group_nodes.h"
 #include "broker/front/fanout/wills.h"
@@ -75,9 +76,6 @@ struct Front::Parts {
   void end_turn_of(Connection& connection);
   // Resumes the connections and the mail that used up their share in the previous turn.
   void begin_next_turn(Instant now);
-  // P-7: closes the connections of sessions whose shard's lease has expired, because another
-  // process may own these sessions already.
-  void give_up_lost_sessions(Instant now);
   // Processes the rest of the mail batch. Pauses at a publish that needs several turns, or when the
   // mail has used up its share of this turn.
   void take_mail(Instant now);
@@ -140,6 +138,7 @@ struct Front::Parts {
   SessionOpens session_opens;
   ConnectFlow connect_flow;
   Takeovers takeovers;
+  LeaseGuard lease_guard{{settings, leases, connections, sessions, lifecycle, link, wire, probe}};
   AuthFlow auth_flow;
   SubscribeReplies subscribe_replies;
   SubscribeFlow subscribe_flow;
@@ -170,7 +169,7 @@ struct Front::Parts {
   std::optional<InputShare> input_share;  // Share of the connection that is being read.
   std::vector<ConnectionId> had_their_turn;
 
-  Instant sessions_end = kNever;  // Time at which the next lease to own sessions expires.
+  const WriteBuffer no_output;  // A suspended connection shows this instead of its own.
   bool stopping = false;
 };
 

@@ -40,6 +40,7 @@ struct TakeEvent {
       parts.groups.opened(shard, opened, now);
     } else if (parts.leases.may_own(shard, now)) {
       parts.session_opens.opened(shard, opened, now);
+      parts.lease_guard.opened(shard, opened.owner.connection, now);
     } else {
       if (opened.owner.session == records::SessionNumber()) {
         parts.link.leave(shard, opened.owner.connection);

@@ -82,14 +82,14 @@ struct RetainedBarrier {
   std::optional<ShardId> of;  // If not set, the barrier covers all shards.
 };
 
-// Reports that the lease to own the sessions of a shard has expired, so their clients may have
-// moved to another node. Their publishes that still wait here must not arrive after the publishes
-// that they send at the new node (P-22).
+// Reports that a front has lost the sessions of these shards, so their clients may have moved to
+// another node. Their publishes that still wait here must not arrive after the publishes that they
+// send at the new node (P-22).
 struct GivenUp {
-  ShardId sessions;
-  // If set, only this front's publishes are given up: the lease may have been renewed since, and
-  // other fronts may have new clients.
-  std::optional<ThreadIndex> of_front;
+  std::vector<ShardId> sessions;
+  // Only this front's publishes are given up: the lease may have been renewed since, and other
+  // fronts may have new clients.
+  ThreadIndex front;
 };
 
 // A registered client, which only its shard's leader knows, has disconnected (P-12).
@@ -180,11 +180,15 @@ struct NodeRouteTold {
   NodeRoute route;
 };
 // Says when the leases of a front in a cluster expire for this shard unless they are renewed. Every
-// thread gets this answer about once a second.
+// thread gets this answer about twice a second.
 struct LeaseState {
   ShardId shard;
-  // From this time on, clients with sessions in the shard are disconnected, because another process
+  // The attachment has ended since the last answer, so the sessions of that time are lost.
+  bool is_interrupted = false;
+  // From this time on, clients with sessions in the shard are suspended, because another process
   // may own the sessions (P-7).
+  Instant fresh_until = Instant::min();
+  // From this time on, they are disconnected.
   Instant owns_sessions_until = Instant::min();
   // From this time on, every publish at QoS 1 or 2 goes to the shard as if it matched (P-1).
   Instant knows_routes_until = Instant::min();

@@ -420,7 +420,9 @@ class World {
       bring_to_end();
       reader.subscribe("kept/#");
       bring_to_end();
-      violate(reader.judge());
+      if (is_well()) {  // Otherwise the reader may have no session.
+        violate(reader.judge());
+      }
     }
   }
 

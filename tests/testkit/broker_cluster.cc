@@ -41,10 +41,16 @@ void BrokerCluster::kill(std::size_t place) {
   network_.ended(place);
 }
 
+void BrokerCluster::stall(std::size_t place, Duration time) {
+  stalled_ = place;
+  pass(time);
+  stalled_.reset();
+}
+
 void BrokerCluster::pass(Duration time) {
   for (const Instant end = now_ + time; now_ < end;) {
     for (std::size_t place = 0; place < shard_server::kNodes; ++place) {
-      if (nodes_.at(place) != nullptr) {
+      if (nodes_.at(place) != nullptr && place != stalled_) {
         node(place).settle();
         network_.take_from(place, node(place).shards().kit().take_to_peers(), now_);
       }

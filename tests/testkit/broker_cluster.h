@@ -4,6 +4,7 @@
 
 #include <array>
 #include <memory>
+#include <optional>
 #include <string_view>
 
 #include "tests/testkit/front_world.h"
@@ -36,6 +37,8 @@ class BrokerCluster {
 
   // Cuts the node's power, which also ends the connections of its clients.
   void kill(std::size_t place);
+  // Lets the time pass while this node does nothing. Its connections to the others stay.
+  void stall(std::size_t place, Duration time);
   // Changes to these options and limits apply to nodes that start afterwards.
   [[nodiscard]] WorldOptions& options() { return options_; }
   [[nodiscard]] shard_server::ServerLimits& limits() { return limits_; }
@@ -62,6 +65,7 @@ class BrokerCluster {
   std::array<std::unique_ptr<FrontWorld>, shard_server::kNodes>
       nodes_;  // Destroyed before the disks.
   shard_server::ServerNetwork network_;
+  std::optional<std::size_t> stalled_;
 };
 
 }  // namespace godwit::testkit

@@ -40,6 +40,9 @@ FrontProbe::FrontProbe(MetricSheet& sheet)
       sessions_abandoned_(
           &sheet.add({kCounter, "godwit_sessions_abandoned_total",
                       "Sessions that ended because their owner could no longer log in."})),
+      lease_suspensions_(
+          &sheet.add({kCounter, "godwit_lease_suspensions_total",
+                      "Connections paused because the lease on their session was renewed late."})),
       lease_disconnects_(
           &sheet.add({kCounter, "godwit_lease_disconnects_total",
                       "Connections closed because the lease on their session had expired."})),

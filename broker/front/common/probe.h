@@ -55,6 +55,7 @@ class FrontProbe {
   void session_created() { sessions_->increment(); }
   void session_ended() { sessions_->decrement(); }
   void session_abandoned() { sessions_abandoned_->increment(); }
+  void client_suspended() { lease_suspensions_->increment(); }
   void lease_expired() { lease_disconnects_->increment(); }
   void session_taken_over() { takeovers_->increment(); }
   void client_moved() { moved_->increment(); }
@@ -128,6 +129,7 @@ class FrontProbe {
   Metric* connects_accepted_;
   Metric* sessions_;
   Metric* sessions_abandoned_;
+  Metric* lease_suspensions_;
   Metric* lease_disconnects_;
   Metric* takeovers_;
   Metric* moved_;

@@ -24,11 +24,7 @@ void Wire::send_ack(Connection& connection, mqtt::PacketType type, mqtt::PacketI
 void Wire::grew(Connection& connection, std::size_t bytes) {
   output_bytes_ += bytes;
   probe_->write_buffer_changed(static_cast<std::int64_t>(bytes));
-  if (connection.dirty) {
-    return;
-  }
-  connection.dirty = true;
-  dirty_.push_back(connection.id.index);
+  mark_dirty(connection);
 }
 
 std::byte* Wire::append(Connection& connection, ByteView bytes) {

@@ -42,6 +42,13 @@ class Wire {
   void append_shared(Connection& connection, const SharedBytes& bytes, std::size_t offset);
   void written(Connection& connection, std::size_t count);
   void drop_output(Connection& connection);
+  // Puts the connection on the list of those to flush.
+  void mark_dirty(Connection& connection) {
+    if (!connection.dirty) {
+      connection.dirty = true;
+      dirty_.push_back(connection.id.index);
+    }
+  }
 
   void effect(Effect effect) { effects_.push_back(std::move(effect)); }
   // Cancels the pending effects of a connection that has closed.

@@ -6,7 +6,7 @@
 #pragma once
 
 #include <algorithm>
-#include <utility>
+#include <cstdint>
 #include <vector>
 
 #include "broker/front/common/mutant.h"
@@ -18,18 +18,21 @@ namespace godwit::front {
 class HeldLeases {
  public:
   explicit HeldLeases(const ShardSettings& shards)
-      : of_(shards.is_clustered ? shards.count : 0), all_known_until_(end_of(&routes_until)) {}
+      : of_(shards.is_clustered ? shards.count : 0), all_known_until_(first_end_of_routes()) {}
 
   void hear(const records::LeaseState& lease, Instant now) {
     records::LeaseState& its = of_.at(lease.shard.value());
-    if (sessions_until(its) > Instant::min() && now >= sessions_until(its)) {
+    const bool had_one = its.owns_sessions_until > Instant::min();
+    if (lease.is_interrupted || (had_one && now >= its.owns_sessions_until)) {
       interrupted_.push_back(lease.shard);
     }
+    has_changed_ = has_changed_ || lease.is_interrupted || (had_one && now >= its.fresh_until);
     if (now >= routes_until(its)) {
       last_lapse_ = std::max(last_lapse_, routes_until(its));
     }
     its = lease;
-    all_known_until_ = end_of(&routes_until);
+    all_known_until_ = first_end_of_routes();
+    find_next_change();
   }
 
   // Returns true if this front knows the routes of every shard.
@@ -44,34 +47,52 @@ class HeldLeases {
            });
   }
   [[nodiscard]] bool may_own(ShardId shard, Instant now) const {
-    return of_.empty() || now < sessions_until(of_.at(shard.value()));
+    return of_.empty() || now < of_.at(shard.value()).owns_sessions_until;
   }
-  // Returns the shards whose lease on sessions expired before it was renewed: another process may
-  // own those sessions now. Each interruption is returned once.
-  [[nodiscard]] std::vector<ShardId> take_interrupted() { return std::exchange(interrupted_, {}); }
-  // Returns when the first valid lease on sessions expires, or kNever if none is valid.
-  [[nodiscard]] Instant next_end(Instant now) const {
-    Instant soonest = kNever;
-    for (const records::LeaseState& lease : of_) {
-      const Instant until = sessions_until(lease);
-      soonest = until > now ? std::min(soonest, until) : soonest;
+  [[nodiscard]] bool is_fresh(ShardId shard, Instant now) const {
+    return of_.empty() || now < of_.at(shard.value()).fresh_until;
+  }
+  // Returns when a lease on sessions first differs from what it was at the last `take_lost`.
+  [[nodiscard]] Instant next_change() const { return next_change_; }
+  // Returns, in order, the shards that have no lease on sessions, or have been without one since
+  // the last call.
+  [[nodiscard]] std::vector<ShardId> take_lost(Instant now) {
+    std::vector<ShardId> lost;
+    for (std::uint16_t shard = 0; shard < of_.size(); ++shard) {
+      if (!may_own(ShardId(shard), now) || std::ranges::count(interrupted_, ShardId(shard)) > 0) {
+        lost.emplace_back(shard);
+      }
     }
-    return soonest;
+    interrupted_.clear();
+    has_changed_ = false;
+    taken_at_ = now;
+    find_next_change();
+    return lost;
   }
 
  private:
   static Instant routes_until(const records::LeaseState& of) { return of.knows_routes_until; }
-  static Instant sessions_until(const records::LeaseState& of) { return of.owns_sessions_until; }
-  [[nodiscard]] Instant end_of(Instant (*until)(const records::LeaseState&)) const {
+  [[nodiscard]] Instant first_end_of_routes() const {
     Instant soonest = kNever;
     for (const records::LeaseState& lease : of_) {
-      soonest = std::min(soonest, until(lease));
+      soonest = std::min(soonest, routes_until(lease));
     }
     return soonest;
+  }
+  void find_next_change() {
+    next_change_ = has_changed_ ? Instant::min() : kNever;
+    for (const records::LeaseState& lease : of_) {
+      for (const Instant change : {lease.fresh_until, lease.owns_sessions_until}) {
+        next_change_ = change > taken_at_ ? std::min(next_change_, change) : next_change_;
+      }
+    }
   }
 
   std::vector<records::LeaseState> of_;  // Leases by shard; empty on a single node.
   std::vector<ShardId> interrupted_;
+  bool has_changed_ = false;  // A lease that was not fresh has been renewed since `taken_at_`.
+  Instant taken_at_ = Instant::min();
+  Instant next_change_ = kNever;
   Instant last_lapse_ = Instant::min();  // Latest expiry of a route lease that was renewed late.
   Instant all_known_until_;
 };

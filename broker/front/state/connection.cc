@@ -51,25 +51,11 @@ Connection& ConnectionTable::add(Instant now) {
 void ConnectionTable::remove(Connection& connection) {
   CHECK(!connection.is<Vacant>() && connection.write_buffer.empty());
   const ConnectionId id{connection.id.index, connection.id.generation + 1};
-  // The slot is reset in place, because the list of dirty connections may still refer to it.
-  connection.state = Vacant{};
+  const bool is_dirty = connection.dirty;  // The list of dirty connections may still name the slot.
+  std::destroy_at(&connection);            // A write buffer cannot be assigned.
+  std::construct_at(&connection);
   connection.id = id;
-  connection.version = mqtt::ProtocolVersion::k5_0;
-  connection.answered_early = false;
-  connection.is_bridge = false;
-  connection.fanning_out = false;
-  connection.had_its_turn = false;
-  connection.waits_for_shards = false;
-  connection.waits_for_retained = false;
-  connection.silenced = false;
-  connection.keep_alive_seconds = 0;
-  connection.maximum_packet_size = UINT32_MAX;
-  connection.aliases = nullptr;
-  connection.reauthentication = nullptr;
-  connection.pending_acks = nullptr;
-  connection.timer_armed = kNever;
-  connection.address.clear();
-  connection.certificate_name.reset();
+  connection.dirty = is_dirty;
   free_.push_back(id.index);
   --size_;
 }

@@ -88,6 +88,7 @@ struct Connection {
   bool answered_early : 1 = false;  // Copied from PeerInfo.
   bool is_bridge : 1 = false;       // The CONNECT had mqtt::kBridgeBit.
   bool is_local : 1 = false;        // The peer is a PeerKind::kLocalClient.
+  bool is_suspended : 1 = false;    // Input and output wait for the renewal of a lease (P-7).
   bool fanning_out = false;         // Input waits for a fan-out over several turns.
   bool had_its_turn = false;        // No more input is processed in this turn.
   // Input is paused until shards reply. The client waits for routes (packets/route_wait.h), its
@@ -128,7 +129,8 @@ struct Connection {
   }
   // Returns true if the broker has paused the input. The keep alive does not expire meanwhile.
   [[nodiscard]] bool is_held_back() const {
-    return fanning_out || waits_for_shards || waits_for_retained || waits_for_disk();
+    return fanning_out || waits_for_shards || waits_for_retained || is_suspended ||
+           waits_for_disk();
   }
   // Returns the session, or null if the connection is not open.
   [[nodiscard]] SessionSlot* slot() const {

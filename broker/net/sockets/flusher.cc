@@ -59,7 +59,7 @@ void Flusher::send(ConnectionIndex index, front::Turn& turn) {
 }
 
 Flusher::Outcome Flusher::send_plain(ConnectionIndex index, front::Turn& turn) {
-  front::WriteBuffer& write_buffer = needs_.front.write_buffer(index);
+  const front::WriteBuffer& write_buffer = needs_.front.write_buffer(index);
   for (unsigned sends = 0; sends < kSendsMax; ++sends) {
     if (write_buffer.empty()) {
       return Outcome::kAllSent;
@@ -87,7 +87,7 @@ Flusher::Outcome Flusher::send_encoded(ConnectionIndex index, front::Turn& turn)
     return before;
   }
   Stream& stream = *needs_.sockets.at(index).stream;
-  front::WriteBuffer& write_buffer = needs_.front.write_buffer(index);
+  const front::WriteBuffer& write_buffer = needs_.front.write_buffer(index);
   for (unsigned sends = 0; sends < kSendsMax && !write_buffer.empty(); ++sends) {
     const std::span<const ByteView> chunks(chunks_.data(), write_buffer.gather(chunks_));
     const std::size_t plain_bytes = total(chunks);

@@ -121,6 +121,7 @@ struct PeerBatch {
   std::uint64_t lease_request = 0;  // Number of the request; 0 means that no lease is wanted.
   // The writer's process holds no lease for longer. This is sent with a lease_request.
   std::chrono::milliseconds lease_length{};
+  std::chrono::milliseconds lease_fresh_length{};  // It serves no client under an older lease.
   std::vector<RoutesKnown> routes_known;
   std::vector<AttachRequest> attach_requests;
   std::vector<Unregistered> unregistered;

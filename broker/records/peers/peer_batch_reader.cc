@@ -110,6 +110,7 @@ class PeerBatchReader {
   void read_questions(pb::PeerBatch& from, PeerBatch& peer_batch) {
     peer_batch.lease_request = from.lease_request();
     peer_batch.lease_length = std::chrono::milliseconds(from.lease_ms());
+    peer_batch.lease_fresh_length = std::chrono::milliseconds(from.lease_fresh_ms());
     for (const pb::RoutesKnown& known : from.routes_known()) {
       peer_batch.routes_known.push_back({shard(known.shard()), known.index()});
     }

@@ -125,6 +125,7 @@ class AnswerWriter {
 void write_questions(pb::PeerBatch& to, PeerBatch& peer_batch) {
   to.set_lease_request(peer_batch.lease_request);
   to.set_lease_ms(static_cast<std::uint32_t>(peer_batch.lease_length.count()));
+  to.set_lease_fresh_ms(static_cast<std::uint32_t>(peer_batch.lease_fresh_length.count()));
   for (const RoutesKnown& known : peer_batch.routes_known) {
     pb::RoutesKnown& one = *to.add_routes_known();
     one.set_shard(known.shard.value());

@@ -47,7 +47,11 @@ class Lane {
   // Resends all waiting messages, because those that were sent may be lost.
   void rewind() { sent_ = 0; }
 
-  [[nodiscard]] bool has_unsent() const { return sent_ < waiting_.size(); }
+  // A suspended lane has nothing to send.
+  void set_suspended(bool is_suspended) { is_suspended_ = is_suspended; }
+  [[nodiscard]] bool holds_back() const { return is_suspended_ && sent_ < waiting_.size(); }
+
+  [[nodiscard]] bool has_unsent() const { return !is_suspended_ && sent_ < waiting_.size(); }
   // Returns the sequence number that the next message gets.
   [[nodiscard]] records::LaneSequence end() const {
     return records::after(first_, waiting_.size());
@@ -80,6 +84,7 @@ class Lane {
   std::deque<Waiting> waiting_;
   std::size_t sent_ = 0;  // Number of messages in `waiting_` that are sent.
   std::size_t bytes_ = 0;
+  bool is_suspended_ = false;
   int denials_ = 0;  // Reports of missing messages since the shard last took one.
 };
 

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "broker/shard_server/common/command_size.h"
-#include "broker/shard_server/common/leases.h"
 #include "broker/shard_server/common/mutant.h"
 
 namespace godwit::shard_server {
@@ -15,6 +14,7 @@ namespace {
 // This epoch marks an Open whose client disconnected before the answer. Work that was done for the
 // client must be undone, and any other connection that has the session by now must keep it.
 constexpr records::Epoch kGone{1};
+constexpr Duration kAttachRetry = std::chrono::seconds(2);
 
 }  // namespace
 
@@ -240,7 +240,7 @@ void ShardClient::forgive(records::Qos2Completed& completed) const {
 }
 
 void ShardClient::attach_again_if_late(Instant now, Answers& answers) {
-  if (has_sent_attach_ && now > attach_sent_at_ + 2 * kLeaseInterval) {
+  if (has_sent_attach_ && now > attach_sent_at_ + kAttachRetry) {
     attach_again(answers);
   }
 }
@@ -279,7 +279,8 @@ bool ShardClient::is_too_late(const Asked& asked, Instant now) const {
 
 void ShardClient::write_requests(std::vector<Request>& requests, Instant now, bool may_own,
                                  Answers& answers) {
-  if (attachment_ == records::Attachment() || !may_own) {
+  // A slice of retained messages must not overtake their live copies in the lane (P-10).
+  if (attachment_ == records::Attachment() || !may_own || lane_.holds_back()) {
     return;
   }
   RefusedPublishers late;

@@ -70,7 +70,7 @@ class ShardClient {
     return !asked_.empty() && asked_.rbegin()->first > sent_;
   }
   // Appends everything that is due for the leader.
-  // `may_own` says whether this process has the lease to keep the sessions that it opens.
+  // `may_own` says whether this process has a fresh lease on the sessions that it opens.
   void write(records::PeerBatch& peer_batch, Instant now, bool may_own, Answers& answers);
   // Appends only the requests, which is all that a leader in this process needs. An expired request
   // is refused instead (is_too_late).

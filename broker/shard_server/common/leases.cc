@@ -24,7 +24,7 @@ std::uint64_t Leases::ask(NodeId node, Instant now) {
   return ++asked.number;
 }
 
-void Leases::renewed(NodeId by, const records::Lease& lease) {
+void Leases::renewed(NodeId by, const records::Lease& lease, Instant now) {
   const Asked& asked = asked_[by];
   const std::uint64_t later = asked.number - lease.request;  // Number of newer requests.
   if (lease.request > asked.number || later >= asked.at.size()) {
@@ -32,25 +32,87 @@ void Leases::renewed(NodeId by, const records::Lease& lease) {
   }
   const Instant at = asked.at[asked.at.size() - 1 - later];
   Held& its = held(lease.shard);
-  raise(its, its.lease.owns_sessions_until, at + length_);
-  if (lease.routes > 0) {
-    its.routes = {LogIndex(lease.routes), at + routes_length()};
+  if (!renew(its, lease.attachment, at, now)) {
+    ask_again(by);
+  } else if (lease.routes > 0) {
+    if (its.routes.size() >= kLeaseRequestsMax) {
+      its.routes.erase(its.routes.begin());
+    }
+    its.routes.emplace_back(LogIndex(lease.routes), at + fresh_length());
   }
 }
 
-void Leases::leads(ShardId shard, Instant confirmed) {
+void Leases::leads(ShardId shard, records::Attachment attachment, Instant confirmed, Instant now) {
+  attached(shard, attachment, now);
   Held& its = held(shard);
-  if (confirmed + length_ >= its.lease.owns_sessions_until + interval() / 2) {
-    raise(its, its.lease.owns_sessions_until, confirmed + length_);
-    raise(its, its.lease.knows_routes_until, confirmed + routes_length());
+  if (confirmed + length_ >= its.lease.owns_sessions_until + interval() &&
+      renew(its, attachment, confirmed, now)) {
+    raise(its, its.lease.knows_routes_until, confirmed + fresh_length());
   }
+}
+
+// Under a stale lease the former attachment stays, so that the renewal shows the difference.
+void Leases::attached(ShardId shard, records::Attachment attachment, Instant now) {
+  Held& its = held(shard);
+  if (attachment != records::Attachment() && (!its.is_running || now < its.lease.fresh_until)) {
+    its.attachment = attachment;
+  }
+}
+
+bool Leases::renew(Held& held, records::Attachment attachment, Instant from, Instant now) {
+  const bool is_named = attachment != records::Attachment();
+  if (held.is_running && now >= held.lease.owns_sessions_until) {
+    lose(held);
+  }
+  if (now >= from + fresh_length()) {
+    // A renewal that arrives stale only postpones the expiry, and no client is suspended for longer
+    // than one lease. It is better off at another node then.
+    if (held.is_running && attachment == held.attachment) {
+      raise(held, held.lease.owns_sessions_until, std::min(from, held.lease.fresh_until) + length_);
+    }
+    return true;
+  }
+  if (held.is_running && now >= held.lease.fresh_until) {
+    if (!is_named) {
+      return false;
+    }
+    if (attachment != held.attachment && !planted(Mutant::kResumesLostSessions)) {
+      lose(held);
+      held.lease.is_interrupted = held.is_news = has_news_ = true;
+    }
+  }
+  held.attachment = is_named ? attachment : held.attachment;
+  held.is_running = true;
+  raise(held, held.lease.fresh_until, from + fresh_length());
+  raise(held, held.lease.owns_sessions_until, from + length_);
+  next_review_ = std::min(next_review_, held.lease.fresh_until);
+  return true;
+}
+
+void Leases::lose(Held& held) {
+  held.is_running = false;
+  lost_.push_back(held.lease.shard);
+}
+
+Leases::Review Leases::review(Instant now) {
+  if (now >= next_review_) {
+    next_review_ = kNever;
+    for (auto& [shard, its] : held_) {
+      if (its.is_running && now >= its.lease.owns_sessions_until) {
+        lose(its);
+      } else if (its.is_running) {
+        next_review_ = std::min(next_review_, its.lease.fresh_until);
+      }
+    }
+  }
+  return {.lost = std::exchange(lost_, {}), .has_stale = now >= next_review_};
 }
 
 void Leases::knows(ShardId shard, LogIndex applied) {
   Held& its = held(shard);
-  if (its.routes && applied >= its.routes->first) {
-    raise(its, its.lease.knows_routes_until, its.routes->second);
-    its.routes.reset();
+  while (!its.routes.empty() && applied >= its.routes.front().first) {
+    raise(its, its.lease.knows_routes_until, its.routes.front().second);
+    its.routes.erase(its.routes.begin());
   }
 }
 
@@ -71,6 +133,11 @@ bool Leases::may_own(ShardId shard, Instant now) const {
   return found != held_.end() && now < found->second.lease.owns_sessions_until;
 }
 
+bool Leases::is_fresh(ShardId shard, Instant now) const {
+  const auto found = held_.find(shard);
+  return found != held_.end() && now < found->second.lease.fresh_until;
+}
+
 bool Leases::knows_routes(ShardId shard, Instant now) const {
   const auto found = held_.find(shard);
   return found != held_.end() && now < found->second.lease.knows_routes_until;
@@ -79,7 +146,7 @@ bool Leases::knows_routes(ShardId shard, Instant now) const {
 Instant Leases::has_all_until(ShardId shard) const {
   const auto found = held_.find(shard);
   return found != held_.end() && found->second.lease.knows_routes_until != Instant::min()
-             ? found->second.lease.knows_routes_until - routes_length()
+             ? found->second.lease.knows_routes_until - fresh_length()
              : Instant::min();
 }
 
@@ -91,12 +158,26 @@ std::vector<records::LeaseState> Leases::take_news() {
   for (auto& [shard, its] : held_) {
     if (std::exchange(its.is_news, false)) {
       news.push_back(its.lease);
+      its.lease.is_interrupted = false;
     }
   }
   return news;
 }
 
 // --- granting leases -----------------------------------------------------------------------------
+
+void LeaseLengths::hear(NodeId node, const records::LaneId& process, Lengths named) {
+  const auto at_most = [](Duration length, Duration longest) {
+    return length < kOwnerLeaseMin ? longest : std::min(length, longest);
+  };
+  const Duration whole = at_most(named.whole, kOwnerLease);
+  named_[node] = {process, {whole, at_most(named.fresh, whole)}};
+}
+
+LeaseLengths::Lengths LeaseLengths::of(NodeId node, const records::LaneId& process) const {
+  const auto found = named_.find(node);
+  return found != named_.end() && found->second.first == process ? found->second.second : Lengths();
+}
 
 GrantedLeases::GrantedLeases(Instant begin)
     : begin_(planted(Mutant::kNewLeaderHurries) ? Instant::min() : begin) {}
@@ -120,8 +201,9 @@ GrantedLeases::Allowed GrantedLeases::of(NodeId node) const {
 }
 
 bool GrantedLeases::has_lost_sessions(NodeId node, Instant now, Duration length) const {
-  return now >= of(node).sessions +
-                    with_margin(planted(Mutant::kLeaderImpatient) ? kLeaseInterval : length);
+  return now >=
+         of(node).sessions +
+             with_margin(planted(Mutant::kLeaderImpatient) ? std::chrono::seconds(1) : length);
 }
 
 bool GrantedLeases::knows_routes(NodeId node, LogIndex index, Instant now) const {

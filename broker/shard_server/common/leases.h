@@ -1,16 +1,22 @@
 // A lease says how long a process may do two things without hearing from a shard's leader: own
 // sessions (P-7), and skip the shard for publishes that match no subscription there (P-1).
 //
-// Five times in a lease, each process requests leases from the others. A leader grants one if a
-// quorum has confirmed its leadership since the request arrived. The requester counts the lease
-// from the time of its request. The leader counts a tenth longer, from the time of its reply. Each
-// side uses its own clock.
+// Twice a second, each process requests leases from the others. A leader grants one if a quorum has
+// confirmed its leadership since the request arrived. The requester counts the lease from the time
+// of its request. The leader counts a tenth longer, from the time of its reply. Each side uses its
+// own clock.
 //
-// A process may choose a shorter lease when it starts, and names its length in each request. A
-// leader that has heard no request of a process counts the longest lease for it.
+//   request           2.5 s                5 s
+//      ├──── fresh ─────┼────── stale ──────┤ expired
+//      clients are      clients are         clients are
+//      served           suspended           disconnected
 //
-//   process ── request 7 ──► leader: waits until a quorum confirms its leadership
-//   process ◄── lease 7 ──── leader; the lease on sessions ends 5 s after request 7 was sent
+// A process does nothing under a stale lease, so a leader may end the attachment of a dead node as
+// soon as its lease is stale. A renewal names the attachment, and so tells a process that was only
+// late whether its clients may go on.
+//
+// A process names both times in each request. A leader that has heard no request of a process
+// counts the longest lease for it.
 //
 // The shard server has one `Leases`, and each leadership has a `GrantedLeases`. Both are used on
 // the shard server's thread. Pure.
@@ -19,7 +25,6 @@
 #include <algorithm>
 #include <deque>
 #include <map>
-#include <optional>
 #include <utility>
 #include <vector>
 
@@ -29,12 +34,15 @@
 
 namespace godwit::shard_server {
 
-inline constexpr Duration kLeaseInterval = std::chrono::seconds(1);
 inline constexpr Duration kOwnerLease = std::chrono::seconds(5);
 inline constexpr Duration kOwnerLeaseMin = std::chrono::seconds(2);
+inline constexpr Duration kLeaseFreshMax = std::chrono::milliseconds(2'500);
+// A process asks this many times while one lease is fresh.
+inline constexpr int kRequestsWhileFresh = 5;
+// A leader counts this for a lease on routes, because a node of 0.1.0 relies on routes so long.
 inline constexpr Duration kRoutesValidity = std::chrono::seconds(3);
 // Only this many requests are remembered; the lease for an older request would have expired.
-inline constexpr std::size_t kLeaseRequestsMax = kOwnerLease / kLeaseInterval;
+inline constexpr std::size_t kLeaseRequestsMax = kRequestsWhileFresh * kOwnerLease / kLeaseFreshMax;
 // Adds a tenth, because the clocks of two nodes may differ in speed by that much.
 [[nodiscard]] constexpr Duration with_margin(Duration duration) { return duration + duration / 10; }
 
@@ -45,9 +53,10 @@ class Leases {
   explicit Leases(Duration length = kOwnerLease) : length_(length) {}
 
   [[nodiscard]] Duration length() const { return length_; }
-  [[nodiscard]] Duration interval() const { return length_ / (kOwnerLease / kLeaseInterval); }
-  // A lease on routes never outlasts an attachment, because leaders wait only for attached nodes.
-  [[nodiscard]] Duration routes_length() const { return std::min(length_, kRoutesValidity); }
+  // This is also the length of a lease on routes, which must not outlast an attachment: leaders
+  // wait only for attached nodes.
+  [[nodiscard]] Duration fresh_length() const { return std::min(length_, kLeaseFreshMax); }
+  [[nodiscard]] Duration interval() const { return fresh_length() / kRequestsWhileFresh; }
 
   // Returns the number of a new request to `node`, or 0 if the last is less than `interval` old.
   [[nodiscard]] std::uint64_t ask(NodeId node, Instant now);
@@ -56,13 +65,16 @@ class Leases {
 
   void forget(NodeId node) { asked_.erase(node); }
   // Records a lease that a leader has granted.
-  void renewed(NodeId by, const records::Lease& lease);
+  void renewed(NodeId by, const records::Lease& lease, Instant now);
   // Renews the lease of a shard that this node leads; a quorum confirmed that at `confirmed`.
-  void leads(ShardId shard, Instant confirmed);
+  void leads(ShardId shard, records::Attachment attachment, Instant confirmed, Instant now);
+  // Records the attachment under which sessions are opened from now on.
+  void attached(ShardId shard, records::Attachment attachment, Instant now);
   // Records that this node has the shard's routes at least up to entry `applied`.
   void knows(ShardId shard, raft::LogIndex applied);
 
   [[nodiscard]] bool may_own(ShardId shard, Instant now) const;
+  [[nodiscard]] bool is_fresh(ShardId shard, Instant now) const;
   // Returns true while the lease on the shard's routes lasts. The local replica then has all that
   // the leader had applied when the lease was requested.
   [[nodiscard]] bool knows_routes(ShardId shard, Instant now) const;
@@ -70,6 +82,13 @@ class Leases {
   [[nodiscard]] Instant has_all_until(ShardId shard) const;
   // Returns the leases that have changed since the last call, for the fronts.
   [[nodiscard]] std::vector<records::LeaseState> take_news();
+
+  struct Review {
+    // The sessions of these shards may have other owners now. Each loss is reported once.
+    std::vector<ShardId> lost;
+    bool has_stale = false;
+  };
+  [[nodiscard]] Review review(Instant now);
 
  private:
   struct Asked {
@@ -79,35 +98,41 @@ class Leases {
   };
   struct Held {
     records::LeaseState lease;
-    // A granted lease on routes, which becomes valid when this node has applied the given entry.
-    std::optional<std::pair<raft::LogIndex, Instant>> routes;
+    // Each granted lease on routes becomes valid when this node has applied the given entry.
+    std::vector<std::pair<raft::LogIndex, Instant>> routes;
+    records::Attachment attachment;  // Sessions were opened under this one.
+    bool is_running = false;         // The lease was granted, and its end is not noted yet.
     bool is_news = false;
   };
   Held& held(ShardId shard);
+  // Counts a new lease on sessions from `from`. Returns false if the current one is stale and the
+  // leader has named no attachment, because the sessions may or may not be lost then.
+  [[nodiscard]] bool renew(Held& held, records::Attachment attachment, Instant from, Instant now);
+  void lose(Held& held);
   void raise(Held& held, Instant& until, Instant to);
 
   const Duration length_;
   std::map<NodeId, Asked> asked_;
   std::map<ShardId, Held> held_;
   bool has_news_ = false;  // Some element of `held_` has `is_news` set.
+  std::vector<ShardId> lost_;
+  Instant next_review_ = kNever;  // No running lease is stale before this time.
 };
 
 // The lease lengths that the latest process of each other node has named.
 class LeaseLengths {
  public:
+  struct Lengths {
+    Duration whole = kOwnerLease;
+    Duration fresh = kOwnerLease;
+  };
   // A length that is out of range counts as the longest. A node of an earlier version sends 0.
-  void hear(NodeId node, const records::LaneId& process, Duration length) {
-    named_[node] = {process, length < kOwnerLeaseMin ? kOwnerLease : std::min(length, kOwnerLease)};
-  }
+  void hear(NodeId node, const records::LaneId& process, Lengths named);
   void forget(NodeId node) { named_.erase(node); }
-  [[nodiscard]] Duration of(NodeId node, const records::LaneId& process) const {
-    const auto found = named_.find(node);
-    return found != named_.end() && found->second.first == process ? found->second.second
-                                                                   : kOwnerLease;
-  }
+  [[nodiscard]] Lengths of(NodeId node, const records::LaneId& process) const;
 
  private:
-  std::map<NodeId, std::pair<records::LaneId, Duration>> named_;
+  std::map<NodeId, std::pair<records::LaneId, Lengths>> named_;
 };
 
 // The leases that a shard's leader has granted. The leader has to wait until they expire.
@@ -120,8 +145,7 @@ class GrantedLeases {
   void allow(NodeId node, Instant now, bool routes);
   void confirm(NodeId node, raft::LogIndex routes);
 
-  // Returns true if the node's lease of this length has expired, so it has closed its connections
-  // of this shard.
+  // Returns true if `length` has passed on the node's clock since its last lease began.
   [[nodiscard]] bool has_lost_sessions(NodeId node, Instant now,
                                        Duration length = kOwnerLease) const;
   // Returns true if the node has the routes up to `index`, or no longer skips this shard.

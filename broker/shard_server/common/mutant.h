@@ -49,6 +49,7 @@ enum class Mutant : std::uint32_t {
   kReleasesAgain = 392,  // A PUBREL that was repeated ends the next message with its packet id.
   kOverlooksRegistered = 393,  // A takeover leaves a registered client connected.
   kAdmitsTooEarly = 394,       // A new leader does not wait to learn the registered clients.
+  kResumesLostSessions = 396,  // Suspended clients go on although their attachment has ended.
   // tests/member_sim finds these bugs.
   kPlansOnOldState = 512,     // The meta leader proposes while an earlier entry is not applied.
   kReadyBeforeVoting = 513,   // A new replica counts as whole before it votes.

@@ -204,10 +204,10 @@ AttachedProcess* Leadership::attach(const shard::Attached& attached) {
   return process;
 }
 
-void Leadership::dismiss_lost_owners(const LeaseLengths& lengths, Instant now) {
+void Leadership::dismiss_lost_owners(const LengthOf& length_of, Instant now) {
   for (const auto& [attachment, row] : shard().lanes().attachments()) {
     if (row.node != needs_.identity.node &&
-        granted_leases_.has_lost_sessions(row.node, now, lengths.of(row.node, row.process)) &&
+        granted_leases_.has_lost_sessions(row.node, now, length_of(row.node, row.process)) &&
         processes_.mark_lost(attachment)) {
       propose(records::OwnerLost{attachment});
       if (planted(Mutant::kForgetsAttachRequests)) {

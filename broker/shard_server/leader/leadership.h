@@ -79,8 +79,9 @@ class Leadership {
   [[nodiscard]] bool is_attached(NodeId node) const;
   // Records a process's attachment and returns the process, or null if it has not asked to attach.
   AttachedProcess* attach(const shard::Attached& attached);
-  // Ends the attachment of each process whose lease has expired (P-7).
-  void dismiss_lost_owners(const LeaseLengths& lengths, Instant now);
+  // Ends the attachment of each process that has had no lease granted for its length (P-7).
+  using LengthOf = std::function<Duration(NodeId, const records::LaneId& process)>;
+  void dismiss_lost_owners(const LengthOf& length_of, Instant now);
 
   [[nodiscard]] AttachedProcesses& processes() { return processes_; }
   [[nodiscard]] GrantedLeases& granted_leases() { return granted_leases_; }

@@ -40,6 +40,10 @@ class PeerNodes {
   [[nodiscard]] bool exist() const { return identity_.is_clustered; }
   // Returns whether this node and the nodes that it reaches are a majority of every group.
   [[nodiscard]] bool reaches_majority() const;
+  // Returns whether neither this node nor any that it reaches has a peer session with `node`.
+  [[nodiscard]] bool nobody_reaches(NodeId node) const {
+    return !sessions_.is_open(node) && !gossip_.way_to(node);
+  }
 
   [[nodiscard]] PeerSessions& sessions() { return sessions_; }
   [[nodiscard]] const PeerSessions& sessions() const { return sessions_; }

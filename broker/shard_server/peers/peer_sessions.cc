@@ -18,6 +18,7 @@ namespace {
 PeerBatch take_leases(PeerBatch& draft) {
   PeerBatch urgent{.lease_request = std::exchange(draft.lease_request, 0),
                    .lease_length = std::exchange(draft.lease_length, {}),
+                   .lease_fresh_length = std::exchange(draft.lease_fresh_length, {}),
                    .statuses = std::exchange(draft.statuses, {})};
   const bool all_prolong = draft.attach_replies.empty() &&
                            std::ranges::none_of(draft.leases, [](const records::Lease& lease) {

@@ -58,7 +58,7 @@ void BatchExchange::ask_own_leaders() {
     }
     std::vector<Request> requests;
     const Instant now = needs_.shards.now();
-    local.client.write_requests(requests, now, needs_.leases.may_own(local.id, now),
+    local.client.write_requests(requests, now, needs_.leases.is_fresh(local.id, now),
                                 needs_.router.to_fronts());
     for (Request& request : requests) {
       needs_.proposer.ask(local, std::move(request), self);
@@ -74,7 +74,7 @@ void BatchExchange::write(Instant now) {
     // A node has no peer session with itself.
     if (const auto leader = local.client.leader();
         leader && local.client.has_news() && sessions.is_open(*leader)) {
-      local.client.write(sessions.to(*leader), now, needs_.leases.may_own(local.id, now),
+      local.client.write(sessions.to(*leader), now, needs_.leases.is_fresh(local.id, now),
                          needs_.router.to_fronts());
     }
   }
@@ -140,6 +140,7 @@ void BatchExchange::read_as_owner(NodeId from, PeerBatch& peer_batch) {
   for (const records::AttachReply& reply : peer_batch.attach_replies) {
     if (LocalShard* local = needs_.shards.find(reply.shard);
         local != nullptr && local->client.leader() == from) {
+      needs_.leases.hear(reply);
       local->client.take_attach_reply(reply, needs_.router.to_fronts());
     }
   }

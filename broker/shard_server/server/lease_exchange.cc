@@ -16,6 +16,34 @@ constexpr Duration kElectionGrace = std::chrono::seconds(1);
 
 }  // namespace
 
+void LeaseExchange::guard_lanes(Instant now) {
+  const Leases::Review review = held_.review(now);
+  give_up(review.lost, std::nullopt);
+  if (std::exchange(are_lanes_suspended_, review.has_stale) != review.has_stale) {
+    for (LocalShard& local : shards_) {
+      local.client.lane().set_suspended(review.has_stale);
+    }
+  }
+}
+
+void LeaseExchange::give_up(const std::vector<ShardId>& lost, std::optional<ThreadIndex> of_front) {
+  if (lost.empty() || planted(Mutant::kKeepsGivenUp)) {
+    return;
+  }
+  std::vector<bool> is_lost(shards_.size());
+  for (const ShardId shard : lost) {
+    is_lost.at(shard.value()) = true;
+  }
+  const auto is_theirs = [&](ThreadIndex front, const records::MessageRecord& message) {
+    // `publisher` is the hash that assigned the client's session to its shard.
+    return message.publisher != 0 && is_lost[message.publisher % shards_.size()] &&
+           of_front.value_or(front) == front;
+  };
+  for (LocalShard& local : shards_) {
+    local.client.lane().give_up(is_theirs, router_.to_fronts());
+  }
+}
+
 void LeaseExchange::keep(Instant now) {
   for (auto& [node, requests] : requests_) {
     for (LeaseRequest& request : requests) {
@@ -86,8 +114,13 @@ bool LeaseExchange::follows_closely(ShardId shard, NodeId node) const {
 
 void LeaseExchange::look(LocalShard& local, Instant now) {
   if (Leadership* leadership = local.ready_leadership()) {
-    confirm(local.id);
-    leadership->dismiss_lost_owners(lengths_, now);
+    confirm(local.id, now);
+    // The shorter length is always safe. But a node that is still reached may only be late.
+    const auto length_of = [this](NodeId node, const records::LaneId& process) {
+      const LeaseLengths::Lengths lengths = lengths_.of(node, process);
+      return peers_.nobody_reaches(node) ? lengths.fresh : lengths.whole;
+    };
+    leadership->dismiss_lost_owners(length_of, now);
   } else if (!local.leadership && !held_.may_own(local.id, now)) {
     local.client.attach_again_if_late(now, router_.to_fronts());
   }
@@ -110,10 +143,12 @@ void LeaseExchange::look_at_readiness(Instant now) {
   }
 }
 
-void LeaseExchange::confirm(ShardId shard) {
+void LeaseExchange::confirm(ShardId shard, Instant now) {
   const auto confirmed = shards_.core(shard).quorum_confirmed_at();
-  if (confirmed && shards_.leadership(shard)->is_attached(shards_.identity().node)) {
-    held_.leads(shard, *confirmed);
+  const NodeId self = shards_.identity().node;
+  Leadership& leadership = *shards_.leadership(shard);
+  if (confirmed && leadership.is_attached(self)) {
+    held_.leads(shard, leadership.processes().attachment_of(self), *confirmed, now);
   }
 }
 
@@ -134,6 +169,7 @@ void LeaseExchange::ask(Instant now) {
     records::PeerBatch& draft = peers_.sessions().to(node);
     draft.lease_request = request;
     draft.lease_length = std::chrono::ceil<std::chrono::milliseconds>(held_.length());
+    draft.lease_fresh_length = std::chrono::ceil<std::chrono::milliseconds>(held_.fresh_length());
     draft.statuses = peers_.gossip().told();
     for (const LocalShard& local : shards_) {
       if (local.client.leader() == node) {
@@ -167,7 +203,7 @@ void LeaseExchange::has_new_leader(ShardId shard) {
 }
 
 void LeaseExchange::hear_request(NodeId from, const records::PeerBatch& peer_batch) {
-  lengths_.hear(from, peer_batch.from, peer_batch.lease_length);
+  lengths_.hear(from, peer_batch.from, {peer_batch.lease_length, peer_batch.lease_fresh_length});
   std::deque<LeaseRequest>& requests = requests_[from];
   requests.push_back({peer_batch.lease_request, shards_.now(), std::vector<Reply>(shards_.size()),
                       shards_.size()});
@@ -181,7 +217,7 @@ void LeaseExchange::hear(NodeId from, const records::Lease& lease) {
   if (local == nullptr) {
     return;
   }
-  held_.renewed(from, lease);
+  held_.renewed(from, lease, shards_.now());
   // The next entry may not come soon, so check now whether the lease on routes is valid.
   held_.knows(lease.shard, local->replica->applied());
   if (local->client.leader() == from) {
@@ -191,7 +227,7 @@ void LeaseExchange::hear(NodeId from, const records::Lease& lease) {
 
 // --- routes --------------------------------------------------------------------------------------
 
-void LeaseExchange::applied(LocalShard& local) {
+void LeaseExchange::applied(LocalShard& local, Instant now) {
   const raft::LogIndex index = local.replica->applied();
   if (local.replica->routes_changed_at() == index) {
     local.replica->front_routes().told(index);
@@ -204,7 +240,7 @@ void LeaseExchange::applied(LocalShard& local) {
   if (!local.leadership) {
     held_.knows(local.id, index);
   } else if (local.leadership->knows_all()) {
-    confirm(local.id);
+    confirm(local.id, now);
   }
   tell_fronts();  // A front needs the lease, or it would close the clients that it accepts.
 }

@@ -7,6 +7,7 @@
 
 #include <deque>
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "broker/shard_server/common/leases.h"
@@ -20,11 +21,19 @@ class LeaseExchange {
   LeaseExchange(LocalShards& shards, PeerNodes& peers, AnswerRouter& router)
       : shards_(shards), peers_(peers), router_(router), held_(shards.limits().lease) {}
 
+  // Keeps a client's waiting publishes from arriving after those that it sends at another node
+  // (P-22): suspends the lanes while a lease is stale, and gives up the publishes of lost sessions.
+  // Call it first in each turn.
+  void guard_lanes(Instant now);
+  // Refuses the waiting publishes of the clients of these shards, of one front or of all.
+  void give_up(const std::vector<ShardId>& lost, std::optional<ThreadIndex> of_front);
   // Grants the requested leases, acts on expired ones, and tells the fronts. Call it in each turn.
   void keep(Instant now);
   // Returns whether clients of this node can have sessions in every shard.
   [[nodiscard]] bool is_ready() const { return is_ready_; }
-  [[nodiscard]] bool may_own(ShardId shard, Instant now) const { return held_.may_own(shard, now); }
+  [[nodiscard]] bool is_fresh(ShardId shard, Instant now) const {
+    return held_.is_fresh(shard, now);
+  }
   // Returns whether the replica here has all that its leader had applied some seconds ago.
   [[nodiscard]] bool has_caught_up(ShardId shard, Instant now) const {
     return held_.knows_routes(shard, now);
@@ -46,11 +55,14 @@ class LeaseExchange {
   void has_new_leader(ShardId shard);
   void hear_request(NodeId from, const records::PeerBatch& peer_batch);
   void hear(NodeId from, const records::Lease& lease);
+  void hear(const records::AttachReply& reply) {
+    held_.attached(reply.shard, reply.attachment, shards_.now());
+  }
 
   // --- routes ----------------------------------------------------------------------------------
 
   // Notes that the replica has applied an entry or a snapshot, whose routes the fronts were sent.
-  void applied(LocalShard& local);
+  void applied(LocalShard& local, Instant now);
   // Takes a front's acknowledgement of a shard's routes.
   void heard(ShardId shard, const records::RoutesTold& routes);
   // Tells followers at once of this turn's commits that change routes, because a SUBACK waits until
@@ -78,7 +90,7 @@ class LeaseExchange {
   void look_at_readiness(Instant now);
   // Renews this process's lease for a shard led here, from the time of a quorum's last
   // confirmation.
-  void confirm(ShardId shard);
+  void confirm(ShardId shard, Instant now);
   void tell_fronts();
 
   LocalShards& shards_;
@@ -89,6 +101,7 @@ class LeaseExchange {
   std::map<NodeId, std::deque<LeaseRequest>> requests_;  // Each node's latest requests.
   Instant next_look_ = Instant::min();                   // Next check for expired leases.
   std::vector<Instant> last_led_;  // By shard: the last check at which it had a leader.
+  bool are_lanes_suspended_ = false;
   bool has_caught_up_ = false;
   bool is_ready_ = false;                 // Result of the last check.
   std::vector<ShardId> with_new_routes_;  // Shards led here whose routes changed in this turn.

@@ -8,27 +8,6 @@
 
 namespace godwit::shard_server {
 
-namespace {
-
-// Refuses the waiting publishes of clients that a front has closed because a lease expired (P-7).
-void give_up(const std::vector<records::GivenUp>& all, LocalShards& shards, Answers& answers) {
-  std::vector<const records::GivenUp*> by_sessions(shards.size());
-  for (const records::GivenUp& one : all) {
-    by_sessions.at(one.sessions.value()) = &one;
-  }
-  const auto is_theirs = [&](ThreadIndex front, const records::MessageRecord& message) {
-    // `publisher` is the hash that assigned the client's session to its shard.
-    const records::GivenUp* one =
-        message.publisher == 0 ? nullptr : by_sessions[message.publisher % shards.size()];
-    return one != nullptr && one->of_front.value_or(front) == front;
-  };
-  for (LocalShard& local : shards) {
-    local.client.lane().give_up(is_theirs, answers);
-  }
-}
-
-}  // namespace
-
 ShardServer::ShardServer(const ServerPorts& ports, const ServerIdentity& identity,
                          const ServerLimits& limits, const replica::DriverOptions& options)
     : heartbeat_interval_(options.raft.heartbeat_interval),
@@ -89,8 +68,8 @@ void ShardServer::take(records::ShardMail& mail) {
   for (const records::RetainedBarrier& barrier : mail.retained_barriers) {
     barriers_.wait(barrier);
   }
-  if (!mail.given_up.empty() && !planted(Mutant::kKeepsGivenUp)) {
-    give_up(mail.given_up, shards_, router_.to_fronts());
+  for (const records::GivenUp& one : mail.given_up) {
+    leases_.give_up(one.sessions, one.front);
   }
   mail.clear();
 }
@@ -144,6 +123,15 @@ void ShardServer::turn() {
   if (!members_.takes_part()) {
     members_.look(shards_.now());
     return;
+  }
+  if (peers_.exist()) {
+    const Instant now = shards_.now();
+    // A process that stood still has sent no heartbeats, so its leaders cannot expect replies yet.
+    // If they stepped down, their followers would have to wait for an election.
+    if (now > std::exchange(last_turn_, now) + 2 * heartbeat_interval_) {
+      delayed(shards_.identity().node);
+    }
+    leases_.guard_lanes(now);
   }
   shards_.driver().turn();
   if (peers_.exist()) {
@@ -240,7 +228,7 @@ void ShardServer::apply(raft::GroupId group, const raft::Entry& entry,
     local.leadership->applied(entry.position(), now, done);
   }
   if (peers_.exist()) {
-    leases_.applied(local);
+    leases_.applied(local, now);
   }
   if (local.leadership) {
     probe_.applied(effects);
@@ -266,7 +254,7 @@ void ShardServer::install(raft::GroupId group, const raft::InstallSnapshot& snap
   storage_.install(group, snapshot, router_.to_fronts());
   members_.wake();
   if (group != membership::kMetaGroup && failure().empty()) {
-    leases_.applied(shards_.at(shard_of(group)));
+    leases_.applied(shards_.at(shard_of(group)), shards_.now());
     holdings_changed_ = true;
   }
 }

@@ -125,6 +125,7 @@ class ShardServer final : private replica::StateMachine, private replica::Observ
   void read_lost(raft::GroupId group, raft::ReadToken token) override;
 
   const Duration heartbeat_interval_;
+  Instant last_turn_ = Instant::min();
   bool holdings_changed_ = false;  // An entry was applied or a role changed in this turn.
   // Each of these uses only those above it.
   Probe probe_;

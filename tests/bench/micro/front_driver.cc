@@ -160,7 +160,7 @@ void FrontDriver::flush_dirty(Thread& thread) {
 }
 
 void FrontDriver::flush(Thread& thread, ConnectionIndex index) {
-  front::WriteBuffer& write_buffer = thread.front->write_buffer(index);
+  const front::WriteBuffer& write_buffer = thread.front->write_buffer(index);
   while (!write_buffer.empty()) {
     const std::span<const ByteView> chunks(chunks_.data(), write_buffer.gather(chunks_));
     std::size_t bytes = 0;

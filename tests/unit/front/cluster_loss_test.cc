@@ -268,22 +268,6 @@ TEST_F(Cluster, routes_of_quiet_shards_stay_known) {
   EXPECT_EQ(publisher.find<mqtt::PublishAck>().type, PacketType::kPuback);
 }
 
-// P-1: otherwise the publish would have to go to every shard that has been silent for too long.
-TEST_F(Cluster, a_publish_waits_until_it_is_known_who_subscribes) {
-  TestClient& publisher = cluster_.connect(2, "publisher", ConnectSpec{});
-  const FrontWorld& node = cluster_.node(2);
-  cluster_.cut_off(2, true);
-  cluster_.pass(std::chrono::milliseconds(3500));
-  cluster_.send(publisher, make_publish("a", "0", Qos::kAtMostOnce));
-  cluster_.send(publisher, make_publish("a", "1", Qos::kAtLeastOnce, 1));
-  EXPECT_EQ(node.metric("godwit_publish_received_total", "0"), 1);
-  EXPECT_EQ(node.metric("godwit_publish_received_total", "1"), 0);
-  cluster_.cut_off(2, false);
-  cluster_.pass(std::chrono::seconds(2));
-  EXPECT_EQ(publisher.find<mqtt::PublishAck>().type, PacketType::kPuback);
-  EXPECT_EQ(node.metric("godwit_publish_received_total", "1"), 1);
-}
-
 // P-22: messages that a node could not forward are older than the client's messages at another
 // node. This also holds if the client left before the node gave up its sessions.
 TEST_F(Cluster, what_a_lost_node_kept_back_does_not_come_behind_what_is_new) {

@@ -39,6 +39,18 @@ TEST_F(ShardClientTest, asks_whoever_has_attached_it) {
   EXPECT_EQ(written().requests.size(), 0U);
 }
 
+// P-10.
+TEST_F(ShardClientTest, lets_no_request_overtake_a_suspended_lane) {
+  attach_reply(5);
+  shard_client_.append_to_lane({ThreadIndex(0), kShard, Token(2), "record"}, kStart, answers_);
+  for (const bool is_suspended : {true, false}) {
+    shard_client_.lane().set_suspended(is_suspended);
+    const records::PeerBatch peer_batch = written();
+    EXPECT_EQ(peer_batch.batches.empty(), is_suspended);
+    EXPECT_EQ(peer_batch.requests.empty(), is_suspended);
+  }
+}
+
 // Two attach requests were in flight, and the second attachment has ended the first. Requests under
 // the first attachment are refused without a reply.
 TEST_F(ShardClientTest, asks_again_under_another_attachment) {

@@ -91,9 +91,10 @@ constexpr std::array kClusterRows = {
         .type = OptionType::kInteger,
         .min = shard_server::kOwnerLeaseMin / std::chrono::milliseconds(1),
         .max = shard_server::kOwnerLease / std::chrono::milliseconds(1),
-        .help = "How long this node serves its clients without hearing from the leader of their "
-                "shard. If it dies, they wait a tenth longer than this for another node. With a "
-                "shorter lease, a shorter stall of any node disconnects them. Nodes may differ.",
+        .help = "How long this node keeps its clients without hearing from the leader of their "
+                "shard. If it falls silent, they wait up to a tenth longer than this for another "
+                "node. With a shorter lease, a shorter stall of any node disconnects them. Nodes "
+                "may differ.",
         .field = OPTION_FIELD(config.cluster.lease_milliseconds),
     },
     Option{

@@ -48,8 +48,9 @@ class Takeovers {
   void carry_out(const Heard& heard);
 
   Needs needs_;
-  std::vector<Heard> heard_;  // Fences received in this turn.
-  std::vector<Heard> due_;    // Fences received in the previous turn.
+  std::vector<Heard> heard_;      // Fences received in this turn.
+  std::vector<Heard> suspended_;  // Their connections wait for a lease.
+  std::vector<Heard> due_;        // Fences received in the previous turn.
 };
 
 }  // namespace godwit::front

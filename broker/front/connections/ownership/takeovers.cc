@@ -1,4 +1,4 @@
-#include "broker/front/connections/takeovers.h"
+#include "broker/front/connections/ownership/takeovers.h"
 
 #include <utility>
 
@@ -33,9 +33,20 @@ bool Takeovers::remembers_goodbye(const records::Fence& fence) {
   return said_goodbye;
 }
 
+// A suspended connection may have a DISCONNECT in its socket, so its last turn comes when it
+// resumes.
 void Takeovers::advance() {
-  for (const Heard& heard : std::exchange(due_, std::exchange(heard_, {}))) {
+  if (heard_.empty() && suspended_.empty() && due_.empty()) {
+    return;
+  }
+  for (const Heard& heard : std::exchange(due_, {})) {
     carry_out(heard);
+  }
+  for (std::vector<Heard>* fences : {&suspended_, &heard_}) {
+    for (const Heard& heard : std::exchange(*fences, {})) {
+      const SessionSlot* slot = former(heard.fence);
+      (slot != nullptr && slot->connection->is_suspended ? suspended_ : due_).push_back(heard);
+    }
   }
 }
 

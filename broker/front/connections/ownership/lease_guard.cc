@@ -1,0 +1,60 @@
+#include "broker/front/connections/ownership/lease_guard.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+namespace godwit::front {
+
+void LeaseGuard::opened(ShardId shard, records::ConnectionNumber number, Instant now) {
+  if (needs_.leases.is_fresh(shard, now)) {
+    return;
+  }
+  if (Connection* connection = needs_.connections.find(number);
+      connection != nullptr && connection->is<Open>()) {
+    suspend(*connection);
+  }
+}
+
+void LeaseGuard::follow_leases(Instant now) {
+  std::vector<ShardId> lost_shards = needs_.leases.take_lost(now);
+  std::vector<Connection*> lost;
+  needs_.sessions.for_each([&](SessionSlot& slot) {
+    if (slot.in_shard == nullptr) {
+      return;
+    }
+    if (std::ranges::binary_search(lost_shards, slot.in_shard->shard)) {
+      lost.push_back(slot.connection);
+    } else if (needs_.leases.is_fresh(slot.in_shard->shard, now)) {
+      resume(*slot.connection);
+    } else {
+      suspend(*slot.connection);
+    }
+  });
+  if (!lost_shards.empty()) {
+    // Pending publishes are given up too, even those of disconnected clients.
+    needs_.link.mail().given_up.push_back({std::move(lost_shards), needs_.settings.self});
+  }
+  for (Connection* connection : lost) {
+    needs_.probe.lease_expired();
+    needs_.wire.drop_output(*connection);  // Another owner may have sent this output by now.
+    needs_.lifecycle.close_silently(*connection, mqtt::ReasonCode::kServerBusy);
+  }
+}
+
+void LeaseGuard::suspend(Connection& connection) {
+  if (!connection.is_suspended) {
+    connection.is_suspended = true;
+    needs_.probe.client_suspended();
+  }
+}
+
+void LeaseGuard::resume(Connection& connection) {
+  if (connection.is_suspended) {
+    connection.is_suspended = false;
+    needs_.wire.mark_dirty(connection);
+    needs_.wire.effect(ResumeInput{connection.id.index});
+  }
+}
+
+}  // namespace godwit::front

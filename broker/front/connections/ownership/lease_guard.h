@@ -1,0 +1,47 @@
+// The LeaseGuard keeps a front from serving a session that another process may own (P-7).
+//
+// While the lease of a shard is stale, the connections of its sessions are suspended: nothing is
+// read from them or sent to them. They go on if the lease is renewed for the same attachment. They
+// are closed, without their pending output, if the attachment has ended or the lease expires.
+//
+// Thread: the front's. Pure.
+#pragma once
+
+#include "broker/front/connections/lifecycle.h"
+#include "broker/front/shards/held_leases.h"
+
+namespace godwit::front {
+
+class LeaseGuard {
+ public:
+  struct Needs {
+    const FrontSettings& settings;
+    HeldLeases& leases;
+    ConnectionTable& connections;
+    SessionTable& sessions;
+    Lifecycle& lifecycle;
+    ShardLink& link;
+    Wire& wire;
+    FrontProbe& probe;
+  };
+  explicit LeaseGuard(const Needs& needs) : needs_(needs) {}
+
+  // Call it in each turn, before anything is sent.
+  void advance(Instant now) {
+    if (now >= next_deadline()) {
+      follow_leases(now);
+    }
+  }
+  [[nodiscard]] Instant next_deadline() const { return needs_.leases.next_change(); }
+  // Holds back the CONNACK of a session that was opened under a stale lease.
+  void opened(ShardId shard, records::ConnectionNumber number, Instant now);
+
+ private:
+  void follow_leases(Instant now);
+  void suspend(Connection& connection);
+  void resume(Connection& connection);
+
+  Needs needs_;
+};
+
+}  // namespace godwit::front
