@@ -38,7 +38,7 @@ if(CCACHE_PROGRAM AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   # one has compiled.
   set(CMAKE_CXX_COMPILER_LAUNCHER
       env "CCACHE_BASEDIR=${PROJECT_SOURCE_DIR}" CCACHE_NOHASHDIR=1 CCACHE_COMPILERCHECK=content
-      "${CCACHE_PROGRAM}"
+      CCACHE_IGNOREOPTIONS=--param=ggc-* "${CCACHE_PROGRAM}"
   )
 endif()
 
@@ -77,6 +77,14 @@ add_compile_options("-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=")
 if(GODWIT_UNITY AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # A class of one source that has something of its anonymous namespace looks like one of a header.
   add_compile_options(-Wno-subobject-linkage)
+  # g++ spends a fifth of its time for a batch on collecting its own garbage. It may leave a GiB of
+  # that lying if each job has the memory. The objects are the same.
+  cmake_host_system_information(RESULT mebibytes QUERY TOTAL_PHYSICAL_MEMORY)
+  cmake_host_system_information(RESULT cores QUERY NUMBER_OF_LOGICAL_CORES)
+  math(EXPR mebibytes_a_core "${mebibytes} / ${cores}")
+  if(GODWIT_TESTS AND mebibytes_a_core GREATER 6000)
+    add_compile_options(--param=ggc-min-heapsize=1000000)
+  endif()
 endif()
 
 if(GODWIT_SANITIZE)
