@@ -58,9 +58,10 @@ class HeldLeases {
   // the last call.
   [[nodiscard]] std::vector<ShardId> take_lost(Instant now) {
     std::vector<ShardId> lost;
-    for (std::uint16_t shard = 0; shard < of_.size(); ++shard) {
-      if (!may_own(ShardId(shard), now) || std::ranges::count(interrupted_, ShardId(shard)) > 0) {
-        lost.emplace_back(shard);
+    for (std::size_t place = 0; place < of_.size(); ++place) {
+      const ShardId shard(static_cast<std::uint16_t>(place));
+      if (!may_own(shard, now) || std::ranges::count(interrupted_, shard) > 0) {
+        lost.push_back(shard);
       }
     }
     interrupted_.clear();
