@@ -4,6 +4,8 @@
 If header B includes header A, a source that includes A and then B shows that both compile alone:
 nothing comes before A, and only headers that B includes anyway come before B. So the headers
 are divided into as few such chains as possible, and each chain is one run.
+
+A header is left out if the list of clean headers has its hash, which covers all that it includes.
 """
 
 import argparse
@@ -16,8 +18,10 @@ import subprocess
 import sys
 
 import check_layers
+import clean_list
 
 TOP = pathlib.Path(__file__).resolve().parent.parent
+CLEAN_LIST = "tools/headers_clean.txt"
 FOLDERS = (*check_layers.SCANNED, "tests/testkit", "tests/model")
 INCLUDE = re.compile(r'^#include "([^"]+)"', re.MULTILINE)
 FLAGS = ("-std=c++20", "-fsyntax-only", "-I.", "-DASIO_STANDALONE", "-DASIO_NO_DEPRECATED")
@@ -38,6 +42,12 @@ def included_by_each(top: pathlib.Path) -> dict[str, set[str]]:
             seen |= new
             waiting += new
     return reached
+
+
+def hashes_of(top: pathlib.Path, included: dict[str, set[str]]) -> dict[str, str]:
+    code = {header: clean_list.code_of((top / header).read_text(encoding="utf-8")) for header in included}
+    return {header: clean_list.hash_of("\n".join([*FLAGS, *(code[one] for one in (header, *sorted(others)))]))
+            for header, others in included.items()}
 
 
 def chains(included: dict[str, set[str]]) -> list[list[str]]:
@@ -76,15 +86,26 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--top", type=pathlib.Path, default=TOP, help="the tree to check")
     parser.add_argument("--jobs", type=int, default=os.cpu_count())
+    parser.add_argument("--all", action="store_true", help=f"also those in {CLEAN_LIST}")
+    parser.add_argument("--record", action="store_true", help=f"update {CLEAN_LIST}")
     options = parser.parse_args()
     included = included_by_each(options.top)
-    runs = chains(included)
+    hashes = hashes_of(options.top, included)
+    clean = {} if options.all else clean_list.read(options.top / CLEAN_LIST, hashes)
+    new = {header: others - clean.keys() for header, others in included.items() if header not in clean}
+    runs = chains(new)
+    failed = 0
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
-        failed = [text for text in pool.map(lambda run: errors_of(run, options.top), runs) if text]
-    for text in failed:
-        print(text)
-    print(f"headers: {len(included)} in {len(runs)} runs, {len(failed)} of which failed")
-    return 1 if failed or not runs else 0
+        for run, errors in zip(runs, pool.map(lambda run: errors_of(run, options.top), runs)):
+            if errors:
+                failed += 1
+                print(errors)
+            else:
+                clean |= {header: hashes[header] for header in run}
+    if options.record:
+        clean_list.write(options.top / CLEAN_LIST, "These headers compile alone.", clean)
+    print(f"headers: {len(new)} of {len(included)} checked in {len(runs)} runs, {failed} of which failed")
+    return 1 if failed or not included else 0
 
 
 if __name__ == "__main__":

@@ -9,7 +9,6 @@ in `./dev check` and `./dev deep`.
 
 import argparse
 import concurrent.futures
-import hashlib
 import json
 import os
 import pathlib
@@ -21,7 +20,7 @@ import sys
 import tempfile
 from dataclasses import dataclass
 
-import check_layers
+import clean_list
 import tidy
 
 TOP = pathlib.Path(__file__).resolve().parent.parent
@@ -41,35 +40,16 @@ class Batch:
     paths: tuple[str, ...]
 
 
-def code_of(text: str) -> str:
-    """Returns the text without its layout and without the comments that clang-tidy ignores."""
-
-    def kept(match: re.Match[str]) -> str:
-        found = match.group(0)
-        return "" if found.startswith("//") and "NOLINT" not in found else found
-
-    return " ".join(check_layers.NOISE.sub(kept, text).split())
-
-
 def hashes_of(top: pathlib.Path) -> dict[str, str]:
     configuration = "".join((top / name).read_text() for name in CONFIGURATIONS)
     return {
-        path: hashlib.sha256((configuration + code_of((top / path).read_text())).encode())
-        .hexdigest()[:16]
+        path: clean_list.hash_of(configuration + clean_list.code_of((top / path).read_text()))
         for path in tidy.files_of(top) if path.endswith((".h", ".cc"))
     }
 
 
-def read_list(top: pathlib.Path) -> dict[str, str]:
-    file = top / CLEAN_LIST
-    lines = file.read_text().splitlines() if file.exists() else []
-    return dict(line.split() for line in lines if not line.startswith("#"))
-
-
 def write_list(top: pathlib.Path, clean: dict[str, str]) -> None:
-    lines = [f"{path} {clean[path]}\n" for path in sorted(clean)]
-    title = "# clang-tidy has found these files clean. `./dev tidy` writes this list.\n"
-    (top / CLEAN_LIST).write_text(title + "".join(lines))
+    clean_list.write(top / CLEAN_LIST, "clang-tidy has found these files clean.", clean)
 
 
 def read_commands(top: pathlib.Path, build: pathlib.Path) -> dict[str, tuple[str, Flags]]:
@@ -135,7 +115,7 @@ def main() -> int:
     top = arguments.top.resolve()
 
     hashes = hashes_of(top)
-    clean = dict(hashes.items() & read_list(top).items())
+    clean = clean_list.read(top / CLEAN_LIST, hashes)
     new = [path for path in hashes if path not in clean]
     batches = make_batches(new, read_commands(top, top / arguments.build))
     findings: dict[str, str] = {}

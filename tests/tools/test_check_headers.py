@@ -1,6 +1,8 @@
 """Chains of headers hide no header that fails to compile alone."""
 
 import itertools
+import subprocess
+import sys
 import unittest
 
 from planted_tree import PlantedTree
@@ -39,6 +41,21 @@ class Chains(PlantedTree):
         self.header("a", "struct A {};", '#include "base/b.h"', "inline B b;")
         self.header("b", '#include "base/a.h"', "struct B {};")
         self.assert_found(self.errors(), "base/a.h:4")
+
+    def test_a_clean_header_is_checked_again_when_one_that_it_includes_changes(self):
+        def recorded():
+            return subprocess.run([sys.executable, check_headers.__file__, "--top", self.top, "--record"],
+                                  capture_output=True, text=True, check=False)
+
+        self.write(check_headers.CLEAN_LIST, "")
+        self.header("a", "#include <cstdint>")
+        self.header("b", '#include "base/a.h"')
+        self.header("c", '#include "base/b.h"', "inline std::uint8_t c;")
+        self.assertIn("3 of 3 checked", recorded().stdout)
+        self.assertIn("0 of 3 checked", recorded().stdout)
+        self.header("a")
+        self.assertIn("base/c.h:3", recorded().stdout)
+        self.assertEqual(recorded().returncode, 1)
 
     def test_each_header_of_the_tree_stands_once_and_behind_its_own_includes(self):
         included = check_headers.included_by_each(check_headers.TOP)

@@ -76,12 +76,16 @@ verb_check() {
   step "clang-tidy" "the checks and names are in .clang-tidy" tidy_changed "$@"
 }
 
+readonly HEADERS_HINT="a header has to include what it uses"
+check_headers() { "$PYTHON" tools/check_headers.py --jobs "$(jobs_max)" "$@"; }
+
 verb_tidy() {
-  STEPS=3
+  STEPS=4
   step "packages" "$PACKAGES_HINT" packages build test
   step "configure tidy" "$CONFIGURE_HINT" configure_tidy
   step "clang-tidy" "the checks and names are in .clang-tidy" \
     tools/clang_tidy.py --record --jobs "$(jobs_max)"
+  step "headers alone" "$HEADERS_HINT" check_headers --record
 }
 
 verb_format() {

@@ -36,7 +36,7 @@ deep_sim() {
 deep_tidy() { source_files | for_clang_tidy | clang_tidy; }
 
 verb_deep() {
-  STEPS=19
+  STEPS=20
   step "packages" "$PACKAGES_HINT" packages build run test image
   configure_and_compile tsan unit_tests godwit
   step "unit tests under TSan" "the report above names both threads" deep_tsan
@@ -53,6 +53,7 @@ verb_deep() {
   step "the image" "$IMAGE_HINT" tests/deploy/image.py
   step "builds in another project" "$BUILD_HINT" tests/deploy/from_outside.sh
   step "Debian 13 in a chroot" "$BUILD_HINT" as_root tests/deploy/other_debian.py
+  step "all headers alone" "$HEADERS_HINT" check_headers --all
   step "configure tidy" "$CONFIGURE_HINT" configure_tidy
   step "clang-tidy on the whole tree" "the checks and names are in .clang-tidy" deep_tidy
 }

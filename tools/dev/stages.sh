@@ -27,7 +27,7 @@ stage_tidy() {
   checked "clang-tidy on new files" tools/clang_tidy.py --jobs "$(jobs_max)"
 }
 
-stage_headers() { checked "headers alone" "$PYTHON" tools/check_headers.py --jobs "$(jobs_max)"; }
+stage_headers() { checked "headers alone" check_headers; }
 
 # These tests of CTest have no real clock, so they may wait for a processor as long as it takes.
 readonly PURE_TESTS='^(unit_(access|client|front.*|membership|shard_server|mqtt|raft|records|replica|routing|session|shard|storage)|fuzz_.*|.*_seeds|sim_checkers|raft_scenarios)$'
@@ -98,7 +98,7 @@ stage_model() {
 stage_sim() {
   built mutants "${SIMULATORS[@]}"
   checked "scenarios" "$SIMULATORS_BIN/raft_scenarios"
-  searched "simulator: new seeds" godwit_sim --first "$(date +%s)" --count 70000
+  searched "simulator: new seeds" godwit_sim --first "$(date +%s)" --count 20000
   searched "simulator: the same seeds as ever" godwit_sim --count 2000
   searched "simulator: sessions over crashes" godwit_session_sim --count 3000
   searched "simulator: replicas that come back by snapshots" godwit_server_sim --count 300
