@@ -42,8 +42,8 @@ OF_THE_STORE = {422, 423}  # These bugs show without any fault, in a single node
 RARE = {336, 341, 342, 343, 363, 367, 370, 375, 377, 378, 379, 380, 381, 386, 387, 388, 389, 390, 391, 392, 394, 413, 414, 421}
 # A search for these bugs begins at a seed that is known to find them, which saves minutes. If a
 # change of the broker makes that seed miss, the search goes on from there.
-FIRST_SEEDS = {208: 669, 340: 623, 369: 1218, 396: 193, 411: 1376, 416: 513, 418: 1135, 420: 2803,
-               502: 440, 503: 2002, 512: 646}
+FIRST_SEEDS = {208: 1978, 340: 732, 369: 1923, 393: 385, 396: 697, 411: 1406, 416: 513, 418: 1135,
+               420: 2803, 502: 440, 503: 2002, 512: 2068}
 OF_THE_COMMIT_CYCLE = {210}  # Scenarios and godwit_sim have their own disk.
 OF_THE_GROUPS = range(330, 340)  # These bugs concern shared groups, whose homes are fronts.
 # Bugs from this number on do not concern shards, and godwit_session_sim has no fronts.
