@@ -55,6 +55,22 @@ std::optional<RemovalRefusal> judge_others(const Node& node, const State& state,
   return fit >= kVoters ? std::nullopt : refusal;
 }
 
+// Returns whether a majority of each group's voters report the voters of the placement.
+bool are_groups_settled(const State& state, const Peers& peers) {
+  for (std::uint32_t number = 0; number < state.placement.size(); ++number) {
+    const std::vector<raft::Member>& voters = state.placement[number].voters();
+    const auto settled = std::ranges::count_if(voters, [&](const raft::Member& voter) {
+      const Report* report = current_report_of(state, peers, *state.find(voter.node));
+      return report != nullptr && report->replicas.at(number) == Condition::kVotes &&
+             std::ranges::count(report->unsettled, raft::GroupId(number)) == 0;
+    });
+    if (2 * settled <= std::ssize(voters)) {
+      return false;
+    }
+  }
+  return true;
+}
+
 }  // namespace
 
 std::optional<RemovalRefusal> judge(const Removal& removal, const State& state,
@@ -83,9 +99,14 @@ std::optional<RemovalRefusal> judge(const Removal& removal, const State& state,
   return judge_others(*node, state, peers);
 }
 
-bool may_stop_for_good(const State& state, const Node& node, const Report& own) {
-  return node.is_retiring && state.votes_of(node.id) == 0 &&
-         (own.unsettled.empty() || planted(Mutant::kStopsBeforeSettled));
+// The node's own report is not enough: a log may count on its vote in an entry that it has not got.
+bool may_stop_for_good(const State& state, const Peers& peers, const Node& node) {
+  if (!node.is_retiring || state.votes_of(node.id) > 0) {
+    return false;
+  }
+  return (peer_at(peers, node.address).report.unsettled.empty() &&
+          are_groups_settled(state, peers)) ||
+         planted(Mutant::kStopsBeforeSettled);
 }
 
 // A node that still runs has clients, which it has to hand over first.
@@ -96,21 +117,8 @@ bool may_drop(const State& state, const Peers& peers, const Node& node) {
   if (planted(Mutant::kDropsBeforeSettled)) {
     return true;
   }
-  if (report_of(state, peers, node) != nullptr || is_reached(state, peers, node)) {
-    return false;
-  }
-  for (std::uint32_t number = 0; number < state.placement.size(); ++number) {
-    const std::vector<raft::Member>& voters = state.placement[number].voters();
-    const auto settled = std::ranges::count_if(voters, [&](const raft::Member& voter) {
-      const Report* report = current_report_of(state, peers, *state.find(voter.node));
-      return report != nullptr && report->replicas.at(number) == Condition::kVotes &&
-             std::ranges::count(report->unsettled, raft::GroupId(number)) == 0;
-    });
-    if (2 * settled <= std::ssize(voters)) {
-      return false;
-    }
-  }
-  return true;
+  return report_of(state, peers, node) == nullptr && !is_reached(state, peers, node) &&
+         are_groups_settled(state, peers);
 }
 
 std::string_view name_of(Reason reason) {

@@ -39,8 +39,8 @@ struct RemovalRefusal {
 [[nodiscard]] std::optional<RemovalRefusal> judge(const Removal& removal, const State& state,
                                                   const Peers& peers);
 
-// Returns whether a node that retires is no longer needed by any group, as its own report shows.
-[[nodiscard]] bool may_stop_for_good(const State& state, const Node& node, const Report& own);
+// Returns whether a node that retires is no longer needed by any group.
+[[nodiscard]] bool may_stop_for_good(const State& state, const Peers& peers, const Node& node);
 
 // Returns whether the next state may leave out a node that retires.
 [[nodiscard]] bool may_drop(const State& state, const Peers& peers, const Node& node);

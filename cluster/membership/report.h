@@ -67,7 +67,7 @@ struct Report {
   std::vector<Condition> replicas;  // By group.
   // The whole replicas of these groups may lack what was committed more than seconds ago.
   std::vector<raft::GroupId> lagging;
-  // The whole replicas of these groups have applied other voters than the placement names.
+  // The whole replicas of these groups have applied or logged other voters than the placement.
   std::vector<raft::GroupId> unsettled;
   std::optional<Removal> removal;
   bool needs_level = false;  // An operator is about to store what needs kChangesLevel.

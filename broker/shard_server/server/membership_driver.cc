@@ -190,8 +190,12 @@ membership::LocalReplica MembershipDriver::local_replica(raft::GroupId group) co
     const bool lags =
         group != kMetaGroup && !needs_.leases.has_caught_up(shard_of(group), needs_.shards.now());
     const auto& state = membership_->record().state;
-    const bool is_settled =
-        state && !applied.joint() && applied.voters() == state->placement[group.value()].voters();
+    const auto is_placed = [&](const raft::Configuration& one) {
+      return state && !one.joint() && one.voters() == state->placement[group.value()].voters();
+    };
+    // A change for an earlier placement is in force as soon as it is in the log, and needs its
+    // voters even if the placement has gone back to the applied ones.
+    const bool is_settled = is_placed(applied) && is_placed(running->raft.configuration());
     return {running->replica, votes ? Condition::kVotes : Condition::kFollows, lags, is_settled};
   }
   return {running->replica,
@@ -343,7 +347,7 @@ void MembershipDriver::note(const membership::Peers& peers) {
     }
   }
   const membership::Node& self = *state.find(own.node);
-  has_retired_ = may_stop_for_good(state, self, own);
+  has_retired_ = may_stop_for_good(state, peers, self);
   if (leaves_since_ && needs_.peers.reaches_majority()) {
     const bool may_get_votes = state.nodes.size() > membership::kVoters &&
                                needs_.shards.now() < *leaves_since_ + kNoticeOfStop;

@@ -31,13 +31,14 @@ class Removals : public testing::Test {
 TEST_F(Removals, move_the_votes_and_drop_the_node_when_it_has_stopped_and_all_is_settled) {
   peers_[kFirst].report.removal = {NodeId(2)};
   know(decide().next.value());
-  EXPECT_FALSE(may_stop_for_good(state_, state_.nodes[1], peers_[kSecond].report));
+  EXPECT_FALSE(may_stop_for_good(state_, peers_, state_.nodes[1]));
   know(decide().next.value());
-  EXPECT_TRUE(may_stop_for_good(state_, state_.nodes[1], peers_[kSecond].report));
+  EXPECT_TRUE(may_stop_for_good(state_, peers_, state_.nodes[1]));
   EXPECT_FALSE(decide().next) << "the node still has clients";
 
-  peers_[kSecond] = {};
   peers_[kThird].report.unsettled = peers_[kFourth].report.unsettled = {raft::GroupId(1)};
+  EXPECT_FALSE(may_stop_for_good(state_, peers_, state_.nodes[1]));
+  peers_[kSecond] = {};
   EXPECT_FALSE(decide().next);
   peers_[kThird].report.unsettled.clear();
   const State last = decide().next.value();
