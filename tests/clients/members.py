@@ -259,7 +259,8 @@ class MembersTest(unittest.TestCase):
     def expect_refusal(self, node, reason, advice):
         """Waits until `node` has refused another process, and has logged and counted that."""
         self.assertIn(advice, self.wait_for_event(node, "peer_refused", reason=reason)["detail"])
-        self.assertGreater(node.metric("godwit_peer_refused_total", reason), 0)
+        # A starting node talks to its peers before it serves its metrics.
+        self.wait(lambda: node.metric("godwit_peer_refused_total", reason) > 0, f"the count of {reason}")
 
     def expect_no_start(self, node, *words):
         """Starts the node, which must end by itself and say all of `words`."""
