@@ -17,8 +17,9 @@ from nemesis import Fault, Nemesis, NodeFailed
 from harness.broker import PortSource
 
 TOP = pathlib.Path(__file__).resolve().parents[2]
-sys.path.append(str(TOP / "tools"))
-from local_cluster import NODES_MAX, LocalCluster, Ports  # noqa: E402
+sys.path.append(str(TOP / "tests" / "clients"))
+from metrics_page import NotServed  # noqa: E402
+from nodes import NODES_MAX, LocalCluster, Ports  # noqa: E402
 
 EVIDENCE = TOP / "build" / "checker"
 # The queues of offline sessions must not drop messages, because the judge would count them as lost.
@@ -188,7 +189,7 @@ def attack(plan: Plan, programs: Programs, folder: pathlib.Path) -> Found:
                     strike(struck[-1], cluster, harm, crowd)
                 crowd.finish()
             trouble = "\n".join(remains.wait_for_none(cluster.nodes, before))
-        except (RuntimeError, NodeFailed) as error:
+        except (RuntimeError, NodeFailed, NotServed) as error:
             trouble = str(error)
         finally:
             cluster.stop()

@@ -18,6 +18,8 @@ import unittest
 import urllib.error
 import urllib.request
 
+from metrics_page import sum_of
+
 TOP = pathlib.Path(__file__).resolve().parent.parent.parent
 # The deadline is long because sanitizers are slow and machines are shared. Nothing waits this long
 # when all is well.
@@ -227,17 +229,8 @@ class Broker:
                 return error.code, error.read().decode()
 
     def metric(self, name, **labels):
-        """The sum of all samples of that name that carry these labels."""
-        total = 0
-        _, text = self.http("/metrics")
-        for line in text.splitlines():
-            match = re.match(r"([a-z_]+)(?:\{(.*)\})? ([-+.e0-9]+)$", line)
-            if match is None or match.group(1) != name:
-                continue
-            found = dict(re.findall(r'(\w+)="([^"]*)"', match.group(2) or ""))
-            if labels.items() <= found.items():
-                total += float(match.group(3))
-        return total
+        """The sum of all samples of that name that carry these labels. Fails if there is none."""
+        return sum_of(self.http("/metrics")[1], name, **labels)
 
     def configure(self, config):
         """Rewrites the broker's configuration file."""

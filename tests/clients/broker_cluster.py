@@ -8,14 +8,11 @@
 import collections
 import pathlib
 import signal
-import sys
 import tempfile
 
-from broker import BROKEN, TOP, parse_logfmt, program, wait_until
+from broker import BROKEN, parse_logfmt, program, wait_until
+from nodes import NODES, LocalCluster, Ports
 from reserved_ports import reserve_ports
-
-sys.path.append(str(TOP / "tools"))
-from local_cluster import NODES, LocalCluster, Ports  # noqa: E402
 
 TRANSPORTS = ("tcp", "tls", "ws", "wss")
 

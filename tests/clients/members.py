@@ -2,16 +2,13 @@
 
 import pathlib
 import shutil
-import sys
 import tempfile
 import unittest
 
-from broker import BROKEN, TOP, parse_logfmt, program, run, wait_until
+from broker import BROKEN, parse_logfmt, program, run, wait_until
+from nodes import NODES, LocalCluster, Node, Ports
 from raw_client import RawClient
 from reserved_ports import HOST, reserve_ports
-
-sys.path.append(str(TOP / "tools"))
-from local_cluster import NODES, LocalCluster, Node, Ports  # noqa: E402
 
 SHARDS = 4
 GROUPS = SHARDS + 1  # The meta group has a replica on every node too.
@@ -259,7 +256,6 @@ class MembersTest(unittest.TestCase):
     def expect_refusal(self, node, reason, advice):
         """Waits until `node` has refused another process, and has logged and counted that."""
         self.assertIn(advice, self.wait_for_event(node, "peer_refused", reason=reason)["detail"])
-        # A starting node talks to its peers before it serves its metrics.
         self.wait(lambda: node.metric("godwit_peer_refused_total", reason) > 0, f"the count of {reason}")
 
     def expect_no_start(self, node, *words):

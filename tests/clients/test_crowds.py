@@ -50,11 +50,7 @@ class CrowdsTest(unittest.TestCase):
         return client
 
     def metric(self, name):
-        pages = [wait_until(lambda n=node: n.page("metrics"), "metrics") for node in self.cluster.nodes]
-        samples = [float(line.split()[-1]) for page in pages for line in page.splitlines()
-                   if line.startswith((f"{name} ", f"{name}{{"))]
-        self.assertTrue(samples, name)
-        return sum(samples)
+        return sum(node.metric(name) for node in self.cluster.nodes)
 
     def check_bystanders(self):
         self.assertEqual(self.publisher.publish("others", b"still here", qos=1), 0)

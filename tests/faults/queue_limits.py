@@ -9,7 +9,8 @@ from scene import Scene
 from steps import MESSAGES, STEPS, Publisher, connected, mqtt
 from story import READY_SECONDS, Story
 
-DROPPED = 'godwit_messages_dropped_total{reason="queue_full"}'
+from metrics_page import sum_of  # It is in tests/clients, which `steps` adds to the path.
+
 LIMIT = 50  # The limit is below the number of messages of one publisher.
 LATER = 20
 READERS = 8
@@ -65,5 +66,4 @@ class TenThousandFullQueues(FullQueues):
 def dropped(broker) -> int:
     """Returns the broker's own count of messages dropped from full queues."""
     with urllib.request.urlopen(f"http://127.0.0.1:{broker.other_port}/metrics") as page:
-        lines = page.read().decode().splitlines()
-    return sum(int(float(line.split()[-1])) for line in lines if line.startswith(DROPPED))
+        return int(sum_of(page.read().decode(), "godwit_messages_dropped_total", reason="queue_full"))

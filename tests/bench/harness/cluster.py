@@ -9,8 +9,8 @@ import time
 from harness.broker import BrokerFailed
 from harness.programs import TOP
 
-sys.path.append(str(TOP / "tools"))
-from local_cluster import LocalCluster, Ports  # noqa: E402
+sys.path.append(str(TOP / "tests" / "clients"))
+from nodes import LocalCluster, Ports  # noqa: E402
 
 READY_SECONDS = 60
 LOG_LINES_SHOWN = 12

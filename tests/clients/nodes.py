@@ -1,0 +1,31 @@
+"""The nodes of tools/local_cluster.py as tests need them: no missing metric is taken for a zero."""
+
+import sys
+
+from broker import TOP, wait_until
+from metrics_page import NotServed, sum_of
+
+sys.path.append(str(TOP / "tools"))
+import local_cluster  # noqa: E402
+from local_cluster import NODES, NODES_MAX, Ports  # noqa: E402
+
+__all__ = ["NODES", "NODES_MAX", "LocalCluster", "Node", "Ports"]
+
+
+class Node(local_cluster.Node):
+    def metric(self, name, *label_values, **labels):
+        """Returns the sum of the samples that match. Waits for a node that does not serve yet."""
+
+        def page():
+            if not self.runs:
+                raise NotServed(f"node {self.number} does not run, so it has no {name}; see {self.log}")
+            return self.page("metrics")
+
+        return sum_of(wait_until(page, f"the metrics of node {self.number}"), name, *label_values, **labels)
+
+
+class LocalCluster(local_cluster.LocalCluster):
+    def __init__(self, *arguments, **settings):
+        super().__init__(*arguments, **settings)
+        self.all_nodes = [Node(one.number, one.command, one.folder, one.ports) for one in self.all_nodes]
+        self.nodes = self.all_nodes[:len(self.nodes)]
