@@ -133,8 +133,11 @@ class WithClients:
 
 
 class AdminOfOne(WithClients, BrokerTest):
-    def start_with_admin(self, *settings, files=None):
-        """Starts a node that lets anonymous clients in. `files` maps options to their contents."""
+    def start_with_admin(self, *settings, files=None, wrapper_for=lambda folder: ()):
+        """Starts a node that lets anonymous clients in. `files` maps options to their contents.
+
+        `wrapper_for` gets the node's directory, and returns a prefix for its command.
+        """
         flags = ["--allow-anonymous", "--directory", "data"]
         for setting in ("storage.ballast_bytes=0", "storage.shards=4", "http.tokens_file=tokens", *settings,
                         *(f"{name}={name}" for name in files or ())):
@@ -143,7 +146,7 @@ class AdminOfOne(WithClients, BrokerTest):
         self.tokens = make_tokens(self.broker.folder / "tokens")
         for name, text in (files or {}).items():
             self.broker.write(name, text)
-        self.broker.start()
+        self.broker.start(wrapper_for(self.broker.folder / "data"))
         self.admin = Admin(self.broker.http_port, self.tokens["all"])
 
     def ctl(self, *words, **settings):

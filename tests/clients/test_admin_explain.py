@@ -1,6 +1,5 @@
 """For each reason of a drop or refusal, `explain` names it, and the message then meets that fate."""
 
-import shutil
 import signal
 import unittest
 
@@ -8,6 +7,7 @@ import mqtt_packets as mqtt
 from administration import AdminOfCluster, AdminOfOne
 from broker import wait_until
 from members import KEPT
+from small_disk import WANTS_HALF_AS_WORDS, SmallDisk
 
 MEBIBYTE = 1 << 20
 NO_LOCAL = 4
@@ -134,10 +134,8 @@ class Explain(AdminOfOne):
         self.expect("unrouted", "no_session", topic="first", retain=True)
 
     def test_a_full_disk(self):
-        self.start_with_admin("storage.space_reserve_percent=50", "storage.space_reserve_bytes_max=1024 GiB")
-        usage = shutil.disk_usage(self.broker.folder)
-        if usage.free > min(usage.total / 2, 1024 << 30) * 0.9:
-            self.skipTest("more than half of this disk is free")
+        self.start_with_admin(*WANTS_HALF_AS_WORDS,
+                              wrapper_for=lambda folder: SmallDisk(self, folder).fill_beyond_half().wrapper)
         self.expect_refusal("disk_full", 0x97)
         self.assertIn("disk_space_low", self.admin.column("name", "/alarms"))
 

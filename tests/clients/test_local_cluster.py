@@ -1,6 +1,5 @@
 """`./dev cluster`: three nodes that end with the command that started them, and know each other."""
 
-import json
 import shutil
 import signal
 import socket
@@ -12,12 +11,13 @@ import unittest
 
 from broker import TOP, program, wait_until
 from broker_cluster import BrokerCluster
+from members import MembersTest, with_settings
 from programs import Program
 from raw_client import RawClient
 from reserved_ports import HOST, reserve_row
+from small_disk import WANTS_HALF, SmallDisk
 
 SECONDS_MAX = 60
-GIBIBYTE = 2**30
 SUCCESS, QUOTA_EXCEEDED = 0x00, 0x97
 
 
@@ -116,36 +116,33 @@ class ClusterPage(unittest.TestCase):
 
     def _wait_for(self, node, holds):
         deadline = time.monotonic() + SECONDS_MAX
-        while not holds(nodes := json.loads(node.page("cluster"))["nodes"]):
+        while not ((nodes := node.view().get("nodes")) and holds(nodes)):
             self.assertLess(time.monotonic(), deadline, nodes)
             time.sleep(0.1)
 
 
-class FullDisks(unittest.TestCase):
+class FullDisks(MembersTest):
     def test_are_everybodys_affair_if_no_majority_has_space(self):
         """P-6: a message is refused before any processing, also at a node that has space."""
-        disk = shutil.disk_usage(tempfile.gettempdir())
-        if disk.free > disk.total / 2 - GIBIBYTE:
-            self.skipTest("more than half of this disk is free: nobody can call that too little")
-        cluster = BrokerCluster().start()
-        self.addCleanup(cluster.stop)
-        first, *others = cluster.nodes
+        first, *others = nodes = self.make_nodes()
+        for node in others:
+            node.command = [*SmallDisk(self, node.folder).fill_beyond_half().wrapper, *node.command]
+        self.start(*nodes)
+        self.wait_until_whole(*nodes)
         usual = others[0].command
         self._wait_for_answer(first, SUCCESS)
-        full = ["--set", "storage.space_reserve_percent=50",
-                "--set", f"storage.space_reserve_bytes_max={1024 * GIBIBYTE}"]
-        self._restart(others[0], [*usual, *full])
+        self._restart(others[0], with_settings(usual, WANTS_HALF))
         # While the others have space, the full node leaves the load balancer.
-        self._wait_until(lambda: 'godwit_not_ready{reason="disk_space"} 1' in others[0].page("metrics")
-                         and not others[0].is_ready())
-        self._restart(others[1], [*others[1].command, *full])
+        self.wait(lambda: others[0].metric("godwit_not_ready", "disk_space") == 1 and not others[0].is_ready(),
+                  "the full node to leave")
+        self._restart(others[1], with_settings(others[1].command, WANTS_HALF))
         # When all nodes refuse, all stay ready, so that subscribers can empty their queues.
-        self._wait_until(lambda: all(node.is_ready() for node in cluster.nodes))
+        self.wait_until_ready(*nodes)
         self._wait_for_answer(first, QUOTA_EXCEEDED)
-        self._wait_until(lambda: [node["state"] for node in json.loads(first.page("cluster"))["nodes"]]
-                         == ["up", "lacks space", "lacks space"])
+        self.wait(lambda: [node["state"] for node in first.view().get("nodes", ())]
+                  == ["up", "lacks space", "lacks space"], "the states of the nodes")
         self._restart(others[0], usual)
-        self._wait_until(others[0].is_ready)
+        self.wait_until_ready(others[0])
         self._wait_for_answer(first, SUCCESS)
 
     def _restart(self, node, command):
@@ -153,19 +150,10 @@ class FullDisks(unittest.TestCase):
         node.command = command
         node.start()
 
-    def _wait_until(self, condition):
-        deadline = time.monotonic() + SECONDS_MAX
-        while not condition():
-            self.assertLess(time.monotonic(), deadline)
-            time.sleep(0.1)
-
     def _wait_for_answer(self, node, wanted):
-        deadline = time.monotonic() + SECONDS_MAX
         with RawClient(node.ports.mqtt) as client:
             client.connect("publisher")
-            while (reason := client.publish("topic", b"value", qos=1)) != wanted:
-                self.assertLess(time.monotonic(), deadline, reason)
-                time.sleep(0.1)
+            self.wait(lambda: client.publish("topic", b"value", qos=1) == wanted, f"the answer {wanted:#x}")
 
 
 def ignore_interrupts():

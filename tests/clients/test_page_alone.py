@@ -1,21 +1,23 @@
 """The page of a node alone: the first minute of a newcomer, what such a node promises, and the file itself."""
 
-import shutil
 import unittest
 import urllib.request
 
 from broker import BrokerTest
 from page import WithPage
+from small_disk import WANTS_HALF_AS_WORDS, SmallDisk
 
 PAGE_BYTES_MAX = 150_000
 
 
 class PageOfOneTest(WithPage, BrokerTest):
-    def begin(self, *settings):
+    def begin(self, *settings, on_a_full_disk=False):
         flags = ["--development", "--directory", "data"]
         for setting in ("storage.ballast_bytes=0", *settings):
             flags += ["--set", setting]
-        self.broker = self.start_broker(flags=flags)
+        self.broker = self.make_broker(flags=flags)
+        self.broker.start(SmallDisk(self, self.broker.folder / "data").fill_beyond_half().wrapper
+                          if on_a_full_disk else ())
         self.open_page(self.broker.http_port)
 
     def test_a_newcomer_gets_to_a_message_with_two_clicks(self):
@@ -35,10 +37,7 @@ class PageOfOneTest(WithPage, BrokerTest):
         self.page.expect("with exceptions", "acknowledges QoS 1 before it is on disk")
 
     def test_a_full_disk_is_said_first(self):
-        self.begin("storage.space_reserve_percent=50", "storage.space_reserve_bytes_max=1024 GiB")
-        usage = shutil.disk_usage(self.broker.folder)
-        if usage.free > min(usage.total / 2, 1024 << 30) * 0.9:
-            self.skipTest("more than half of this disk is free")
+        self.begin(*WANTS_HALF_AS_WORDS, on_a_full_disk=True)
         self.page.expect("This node cannot acknowledge", "Disk space low")
         self.page.click("Show the longest queues")
         self.page.expect("No message waits for a client")

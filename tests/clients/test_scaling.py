@@ -11,6 +11,7 @@ from broker import program
 from members import (GROUPS, Data, MembersTest, address_of, events, ids_seen_by, lose_disk, status_of,
                      steer, votes_of, with_settings)
 from reserved_ports import HOST
+from small_disk import WANTS_HALF, SmallDisk
 
 
 class ScalingTest(MembersTest):
@@ -60,12 +61,9 @@ class Growing(ScalingTest):
         data.check(fourth)
 
     def test_a_node_with_a_full_disk_is_not_admitted(self):
-        disk = shutil.disk_usage(self.new_folder())
-        if disk.free > 0.45 * disk.total:
-            self.skipTest("about half of this disk is free: nobody can call that too little")
         first, _, _, fourth, _ = self.start_some(3)
-        fourth.command = with_settings(fourth.command, {"storage.space_reserve_percent": 50,
-                                                        "storage.space_reserve_bytes_max": "1024 GiB"})
+        disk = SmallDisk(self, fourth.folder).fill_beyond_half()
+        fourth.command = [*disk.wrapper, *with_settings(fourth.command, WANTS_HALF)]
         fourth.start()
         self.expect_wait(first, "lacks_space", fourth, "Make room")
         self.expect_no_member(fourth)

@@ -10,9 +10,7 @@ import os
 import pathlib
 import re
 import resource
-import shutil
 import signal
-import subprocess
 import time
 import unittest
 
@@ -25,6 +23,7 @@ from members import KEPT, SHARDS, Data, alone, copy_folder, lose_disk
 from paused_thread import paused_thread
 from prometheus import rules
 from raw_client import RawClient
+from small_disk import SmallDisk
 from test_old_copies import committed_at_others
 
 TILES = dict(panels("stat"))
@@ -32,10 +31,6 @@ TILES = dict(panels("stat"))
 TILES_OF_THE_MACHINE = ("godwit: Acknowledged in", "godwit-node: Busiest thread",
                         "godwit-storage: Slowest sync", "godwit-storage: Room lasts")
 STALL_SECONDS = 2
-MEBIBYTE = 1 << 20
-# This prefix of a command gives it a disk of 256 MiB in memory, which only it sees, at the folder that follows.
-ON_A_SMALL_DISK = ["unshare", "--map-root-user", "--mount", "sh", "-c",
-                   'mount -t tmpfs -o size=256m,mode=700 disk "$0" && exec "$@"']
 
 
 @contextlib.contextmanager
@@ -196,25 +191,15 @@ class Causes(WatchedCluster):
         self.expect_warning("godwit: Dropped")
 
     def test_a_disk_that_fills(self):
-        if subprocess.run([*ON_A_SMALL_DISK, self.folder, "true"], capture_output=True).returncode != 0:
-            self.skipTest("this user may not mount a tmpfs in a namespace")
         third = self.nodes[2]
-        third.command = [*ON_A_SMALL_DISK, str(third.folder), *third.command]
+        disk = SmallDisk(self, third.folder)
+        third.command = [*disk.wrapper, *third.command]
         self.start_well()
-        disk = pathlib.Path(f"/proc/{third.process.pid}/root{third.folder}")
-        filler = self.enterContext(open(disk / "filler", "wb"))
-
-        def leave_free(mebibytes):
-            """The store takes and frees room meanwhile."""
-            size = os.fstat(filler.fileno()).st_size + shutil.disk_usage(disk).free - mebibytes * MEBIBYTE
-            filler.truncate(size)
-            os.posix_fallocate(filler.fileno(), 0, size)
-
-        self.expect_alert("GodwitStoreFillsUp", third, meanwhile=lambda: leave_free(28))
-        self.expect_alert("GodwitStoreSpaceLow", third, meanwhile=lambda: leave_free(14))
+        self.expect_alert("GodwitStoreFillsUp", third, meanwhile=lambda: disk.leave_free(28))
+        self.expect_alert("GodwitStoreSpaceLow", third, meanwhile=lambda: disk.leave_free(14))
         self.expect_warning("godwit-storage: Full disks")
         self.expect_warning("godwit-storage: Room lasts")
-        filler.truncate(0)
+        disk.empty()
         self.expect_end("GodwitStoreFillsUp", "GodwitStoreSpaceLow")
 
     def test_disks_that_stall(self):
