@@ -172,7 +172,7 @@ def attack(plan: Plan, programs: Programs, folder: pathlib.Path) -> Found:
     if plan.lease_milliseconds is not None:
         for node in cluster.all_nodes:
             node.command += ["--set", f"cluster.lease_milliseconds={plan.lease_milliseconds}"]
-    relays = Links(cluster.all_nodes) if on_links else contextlib.nullcontext()
+    relays = Links(cluster.all_nodes, plan.seed) if on_links else contextlib.nullcontext()
     struck = []
     trouble = ""
     with ground_of(plan, cluster, programs) as ground, relays as links:

@@ -68,10 +68,10 @@ class Weather:
     bytes_per_second: float = math.inf
     piece_bytes_max: float = math.inf  # A larger chunk never arrives, nor does any later data.
 
-    def delay(self) -> float:
-        seconds = random.uniform(*self.delay_seconds)
+    def delay(self, chance: random.Random) -> float:
+        seconds = chance.uniform(*self.delay_seconds)
         repetition = self.repetition_seconds
-        while random.random() < self.losses:
+        while chance.random() < self.losses:
             seconds += repetition
             repetition *= 2
         return seconds
@@ -83,7 +83,8 @@ CLEAR = Weather()
 class Way:
     """One direction of the link between two nodes."""
 
-    def __init__(self):
+    def __init__(self, chance: random.Random):
+        self._chance = chance
         self.is_open = asyncio.Event()
         self.is_open.set()
         self._is_clear = asyncio.Event()
@@ -102,7 +103,8 @@ class Way:
             now = time.monotonic()
             self._free_at = max(self._free_at, now) + len(data) / weather.bytes_per_second
             stuck = len(data) > weather.piece_bytes_max
-            await self._until_clear(math.inf if stuck else self._free_at - now + weather.delay())
+            seconds = self._free_at - now + weather.delay(self._chance)
+            await self._until_clear(math.inf if stuck else seconds)
         return data
 
     async def _until_clear(self, seconds: float):
@@ -127,10 +129,11 @@ class Taped:
 class Links(Relay):
     """The links of a cluster whose nodes listen at `cluster_bind` and are reached at `cluster`."""
 
-    def __init__(self, nodes: list):
+    def __init__(self, nodes: list, seed: int):
         super().__init__({node.ports.cluster: node.ports.cluster_bind for node in nodes})
         self._nodes = nodes
-        self._ways = {(a.number, b.number): Way() for a in nodes for b in nodes}
+        self._chance = random.Random(seed)
+        self._ways = {(a.number, b.number): Way(self._chance) for a in nodes for b in nodes}
         # Each node's tapes hold the first bytes that it received on its latest connections.
         self.tapes = {node.number: collections.deque(maxlen=TAPES) for node in nodes}
 
@@ -142,7 +145,7 @@ class Links(Relay):
             if inode and node.process and inode in sockets_of(node.process.pid):
                 return (Taped(self._ways[node.number, there], self.tapes[there]),
                         self._ways[there, node.number])
-        return Way(), Way()  # The connecting node has died meanwhile.
+        return Way(self._chance), Way(self._chance)  # The connecting node has died meanwhile.
 
     def cut(self, ways):
         """Cuts `ways`, which are pairs of node numbers: (from, to)."""
@@ -170,9 +173,9 @@ class Links(Relay):
 
     def forget(self):
         """Ends one random connection on one side. The other side is never told."""
-        self._do(self._end_one(lambda joint: joint.forget(random.randrange(2))))
+        self._do(self._end_one(lambda joint: joint.forget(self._chance.randrange(2))))
 
     async def _end_one(self, end):
         whole = [joint for joint in self.joints if joint.is_whole]
         if whole:
-            end(random.choice(whole))
+            end(self._chance.choice(whole))

@@ -72,7 +72,7 @@ class Relay:
 
     def __init__(self, ports: dict):
         """`ports` maps each listening port to its target port."""
-        self.joints = set()
+        self.joints = []  # In the order of their arrival, so that a seed decides a choice.
         self._ports = ports
         self._servers = []
         self._loop = asyncio.new_event_loop()
@@ -116,11 +116,11 @@ class Relay:
             writer.close()
             return
         joint = Joint((reader, writer), far, self.ways(writer.get_extra_info("peername")[1], to))
-        self.joints.add(joint)
+        self.joints.append(joint)
         try:
             await joint.serve()
         finally:
-            self.joints.discard(joint)
+            self.joints.remove(joint)
 
     def ways(self, from_port: int, to: int) -> tuple:
         """Returns both directions of a new connection. Each has `async passed(data)`."""

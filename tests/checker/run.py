@@ -11,7 +11,6 @@ say so. README.md says how to read the table and what is judged.
 
 import argparse
 import pathlib
-import random
 import shutil
 import signal
 import sys
@@ -20,11 +19,13 @@ import time
 HERE = pathlib.Path(__file__).resolve().parent
 TOP = HERE.parent.parent
 sys.path[:0] = [str(HERE), str(HERE.parent / "bench"), str(HERE.parent / "faults")]
+sys.path.append(str(HERE.parent / "clients"))
 
 import attack  # noqa: E402
 import ground  # noqa: E402
 import record  # noqa: E402
 import strikes  # noqa: E402
+from seeds import seed_of_a_search  # noqa: E402
 
 RELEASE = TOP / "build" / "release" / "bin"
 
@@ -41,7 +42,8 @@ def parse_arguments():
     parser.add_argument("--previous", type=pathlib.Path, metavar="PATH",
                         help="the earlier broker of the upgrades, such as that of ./dev previous 59292b3")
     parser.add_argument("--seed", type=int, metavar="S",
-                        help="decides who the clients are and what strikes when; else another each time")
+                        help="decides who the clients are and what strikes when; "
+                             "else GODWIT_TEST_SEED, or another each time")
     parser.add_argument("--rate", type=int, default=1500, metavar="N",
                         help="publishes a second, between faults (1500)")
     parser.add_argument("--readers", choices=("many", "few"), default="many",
@@ -107,7 +109,7 @@ def main() -> int:
     faults, programs = chosen(arguments), find_programs(arguments)
     # SIGTERM also stops the nodes.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(130))
-    seed = arguments.seed if arguments.seed is not None else random.randrange(10**6)
+    seed = arguments.seed if arguments.seed is not None else seed_of_a_search()
     folder = attack.EVIDENCE / f"seed-{seed}"
     shutil.rmtree(folder, ignore_errors=True)
     began = time.monotonic()

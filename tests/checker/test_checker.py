@@ -19,6 +19,7 @@ import strikes  # noqa: E402
 import tricks  # noqa: E402
 from crowd import judged  # noqa: E402
 from released import first_release_in  # noqa: E402
+from seeds import SEED, seeded  # noqa: E402
 from tamper import Tamper  # noqa: E402
 from harness import programs, settings  # noqa: E402
 from harness.broker import Broker, PortSource  # noqa: E402
@@ -59,9 +60,10 @@ class Cluster(unittest.TestCase):
     def test_keeps_its_word_when_all_disks_forget_what_they_may(self):
         self.attack("forget-all")
 
+    @seeded()
     def attack(self, *names, previous=None):
         faults = [strikes.BY_NAME[name] for name in names]
-        for seed in range(1, ATTACKS_MAX + 1):
+        for seed in range(SEED, SEED + ATTACKS_MAX):
             plan = attack.Plan(seed, faults, SECONDS_MAX, strikes_max=len(faults))
             folder = attack.EVIDENCE / f"test-{names[0]}-{seed}"
             shutil.rmtree(folder, ignore_errors=True)  # A failed run leaves its folder.

@@ -9,19 +9,22 @@ import unittest
 
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE), str(HERE.parent / "bench")]
+sys.path.append(str(HERE.parent / "clients"))
 
 from harness.broker import PortSource  # noqa: E402
 from links import Links  # noqa: E402
+from seeds import SEED, seeded  # noqa: E402
 
 
 class LinksTest(unittest.TestCase):
+    @seeded()
     def test_end_no_connection_twice(self):
         source = PortSource()
         ports = types.SimpleNamespace(cluster=source.take(), cluster_bind=source.take())
         # The node connects to itself.
         node = types.SimpleNamespace(number=1, ports=ports,
                                      process=types.SimpleNamespace(pid=os.getpid()))
-        with socket.create_server(("127.0.0.1", ports.cluster_bind)) as server, Links([node]) as links:
+        with socket.create_server(("127.0.0.1", ports.cluster_bind)) as server, Links([node], SEED) as links:
             with socket.create_connection(("127.0.0.1", ports.cluster)) as near:
                 far, _ = server.accept()
                 with far:

@@ -15,6 +15,7 @@ import unittest
 
 from broker import readable, wait_until
 from http_door import DoorClient, DoorClusterTest, DoorTest, insist, payloads_of
+from seeds import SEED, seeded
 
 KILLS = int(os.environ.get("GODWIT_TEST_KILLS", "0"))
 PUBLISHERS = 8
@@ -28,6 +29,8 @@ class Kills:
         self.outcomes = collections.defaultdict(set)  # It maps a status, or None, to payloads.
         self.found = collections.Counter()
         self.ack = ""
+        # How often an answer is chosen depends on timing, so the moments have a source of their own.
+        self.answers, self.moments = random.Random(SEED), random.Random(SEED)
 
     def publish_and_kill(self):
         """Kills the node right after a 200. Returns whether a request has stayed unanswered."""
@@ -48,7 +51,7 @@ class Kills:
 
         def has_enough():
             while len(self.outcomes[200]) < enough and (ready := readable(pending, 1)):
-                client = pending[random.choice(ready)][0]
+                client = pending[self.answers.choice(ready)][0]
                 status = hear(client.socket)
                 self.assertIn(status, (200, 503, 504))
                 ask(client if status == 200 else stack.enter_context(DoorClient(port)))
@@ -57,7 +60,7 @@ class Kills:
                     break
             return len(self.outcomes[200]) >= enough
 
-        port, enough = self.port(), len(self.outcomes[200]) + random.randint(1, 60)
+        port, enough = self.port(), len(self.outcomes[200]) + self.moments.randint(1, 60)
         with contextlib.ExitStack() as stack:
             for _ in range(PUBLISHERS):
                 ask(stack.enter_context(DoorClient(port)))
@@ -79,6 +82,7 @@ class Kills:
 
         wait_until(has_all, "every message that has got a 200")
 
+    @seeded()
     def check_kills(self, wanted):
         began, kills, counted = time.monotonic(), 0, 0
         self.fetch()

@@ -1,16 +1,16 @@
 """In a memory cgroup the broker refuses or drops with a reason before the kernel kills it."""
 
 import json
-import os
 import subprocess
 import unittest
 
 from administration import WithClients
 from broker import BrokerTest, environment, program, run
 from memory_cgroup import MemoryCgroup
+from seeds import noise
 
 LIMIT = 512 << 20
-PAYLOAD = os.urandom(128 << 10)
+PAYLOAD = noise(128 << 10)
 TOO_MANY = LIMIT * 5 // 4 // len(PAYLOAD)  # So many payloads do not fit into the limit.
 QUOTA_EXCEEDED = 0x97
 

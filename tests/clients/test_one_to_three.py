@@ -1,6 +1,5 @@
 """A node that ran alone becomes a cluster with all its data, and a cluster shrinks to one node."""
 
-import os
 import re
 import shutil
 import unittest
@@ -9,6 +8,7 @@ import mqtt_packets as mqtt
 from members import (GROUPS, KEPT, Data, MembersTest, address_of, alone, copy_folder, ids_seen_by, put_back, votes_of,
                      with_settings)
 from raw_client import RawClient
+from seeds import noise
 
 JOBS = 40
 WINDOW = 5
@@ -120,7 +120,7 @@ class OneToThree(MembersTest):
         self.wait_until_ready(first)
         with RawClient(first.ports.mqtt) as publisher:
             publisher.connect("large")
-            self.assertEqual(publisher.publish("large", os.urandom(34 << 20), qos=1, retain=True), 0)
+            self.assertEqual(publisher.publish("large", noise(34 << 20), qos=1, retain=True), 0)
         self.stop(first)
         first.command = with_settings(clustered, {"cluster.id": cluster_id_in(first.folder)})
         self.expect_no_start(first, "a message of 34 MiB", "configuration that it had")

@@ -1,7 +1,6 @@
 """A node that comes back with an empty directory is admitted and filled by the other two."""
 
 import json
-import os
 import pathlib
 import re
 import sys
@@ -11,6 +10,7 @@ from broker import TOP, program
 from members import (GROUPS, Data, MembersTest, address_of, events, ids_seen_by, lose_disk,
                      put_back, set_aside, status_of)
 from raw_client import RawClient
+from seeds import noise
 
 sys.path.append(str(TOP / "tests" / "bench"))
 from harness.wall_clock import WallClock  # noqa: E402
@@ -113,7 +113,7 @@ class SlowCopy(MembersTest):
         with RawClient(first.ports.mqtt) as publisher:
             publisher.connect("bulk")
             for number in range(BULK_ROUNDS * BULK_TOPICS):
-                topic, payload = f"bulk/{number % BULK_TOPICS}", os.urandom(BULK_BYTES)
+                topic, payload = f"bulk/{number % BULK_TOPICS}", noise(BULK_BYTES, number)
                 self.assertEqual(publisher.publish(topic, payload, qos=1, retain=True), 0)
         # A snapshot is the state as it was last written, and that write follows the log's.
         written = (BULK_ROUNDS + 1) * BULK_TOPICS * BULK_BYTES

@@ -2,9 +2,9 @@
 
 import base64
 import hashlib
-import os
 
 from raw_client import Closed
+from seeds import noise
 
 CONTINUATION, TEXT, BINARY, CLOSE, PING, PONG = 0x0, 0x1, 0x2, 0x8, 0x9, 0xA
 KEY = base64.b64encode(b"sixteen bytes :)").decode()
@@ -111,7 +111,7 @@ class WebSocket:
         return first & 0x0F, self._take(size)
 
     def sendall(self, data):
-        self.plain.sendall(frame(BINARY, data, mask=os.urandom(4)))
+        self.plain.sendall(frame(BINARY, data, mask=noise(4, len(data))))
 
     def recv(self, _):
         """Returns the payload of the next data frame, or b"" once the broker has closed."""

@@ -13,7 +13,6 @@ not begin. README.md says how to read the tables.
 
 import argparse
 import pathlib
-import random
 import shutil
 import signal
 import sys
@@ -21,6 +20,7 @@ import time
 
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE))
+sys.path.append(str(HERE.parent / "clients"))
 
 import story  # noqa: E402  It also finds the harness of the bench.
 import catalogue  # noqa: E402
@@ -28,6 +28,7 @@ import counts  # noqa: E402
 import cycle  # noqa: E402
 import page  # noqa: E402
 from harness import programs, settings  # noqa: E402
+from seeds import seed_of_a_search  # noqa: E402
 
 EVIDENCE = story.TOP / "build" / "faults"
 
@@ -43,7 +44,7 @@ def parse_arguments():
     amount.add_argument("--cycles", type=int, metavar="N", help="so many of each row")
     parser.add_argument("--row", default="", metavar="R11,R12", help="only these")
     parser.add_argument("--list", action="store_true", help="tell the rows, and end")
-    parser.add_argument("--seed", type=int, help="decides the moments; else another each time")
+    parser.add_argument("--seed", type=int, help="decides the moments; else GODWIT_TEST_SEED, or another each time")
     parser.add_argument("--godwit", metavar="PATH", help="the broker; else that of ./dev build")
     parser.add_argument("--broker", default="godwit", help="of tests/bench/bench.toml: godwit, "
                         "mosquitto or nats")
@@ -100,7 +101,7 @@ def run_row(row, spec, places: dict, arguments) -> bool:
     """Runs one row, and returns whether it passed."""
     story_class, wanted = row.run_in(arguments.depth)
     wanted = arguments.cycles or wanted
-    seed = arguments.seed if arguments.seed is not None else random.randrange(10**6)
+    seed = arguments.seed if arguments.seed is not None else seed_of_a_search()
     print(f"\n{row.number}: {row.fault}\n{spec.name}, {wanted} cycles, --seed {seed}")
     print("  ".join(cycle.HEAD).rstrip(), flush=True)
     evidence = EVIDENCE / f"{row.number}-{seed}"

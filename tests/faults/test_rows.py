@@ -3,7 +3,6 @@
 import concurrent.futures
 import os
 import pathlib
-import random
 import shutil
 import sys
 import time
@@ -11,6 +10,7 @@ import unittest
 
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE))
+sys.path.append(str(HERE.parent / "clients"))
 
 import story  # noqa: E402, F401  It finds the harness of the bench.
 import catalogue  # noqa: E402
@@ -21,6 +21,7 @@ import scene  # noqa: E402
 from disks import NoDisk  # noqa: E402
 from harness import durable, measure, programs, settings  # noqa: E402
 from harness.broker import Broker, PortSource  # noqa: E402
+from seeds import SEED, seeded  # noqa: E402
 
 BROKERS = settings.load(programs.BENCH / "bench.toml").brokers
 GODWIT = programs.find_godwit(os.environ.get("GODWIT_BIN"))
@@ -69,19 +70,19 @@ class Godwit(unittest.TestCase):
         cls.runs = {number: cls.begin(number) for number in cls.wanted}
 
     @classmethod
-    def begin(cls, number: str) -> tuple:
-        seed = random.randrange(10**6)
-        return seed, cls.pool.submit(run_row, number, seed)
+    def begin(cls, number: str) -> concurrent.futures.Future:
+        return cls.pool.submit(run_row, number, SEED)
 
+    @seeded()
     def check(self, row):
         if row.measures:
-            concurrent.futures.wait([run for _, run in self.runs.values()])
-        seed, run = self.runs.get(row.number) or self.begin(row.number)
+            concurrent.futures.wait(self.runs.values())
+        run = self.runs.get(row.number) or self.begin(row.number)
         found = run.result()
         if isinstance(found, str):
             self.skipTest(found)
-        self.assertEqual([each.faults for each in found if each.faults], [], f"seed {seed}")
-        self.assertEqual(sum(each.valid for each in found), row.short, f"seed {seed}")
+        self.assertEqual([each.faults for each in found if each.faults], [])
+        self.assertEqual(sum(each.valid for each in found), row.short)
 
     def test_gives_clients_that_were_killed_what_they_missed(self):
         # The broker stays up, so this also shows that the clients resend and count correctly.
@@ -138,10 +139,11 @@ class Judge(unittest.TestCase):
         self.assertGreater(found.faults["sessions_lost"], 0)
 
     @unittest.skipIf(GODWIT is None, "there is no godwit")
+    @seeded()
     def test_notices_acknowledgements_that_come_a_moment_too_early(self):
         spec = BROKERS["godwit"].configured("durable")
         early = spec.with_settings({"listener.tcp.durability": "memory"})
-        harm = WithoutPower(early, places(), random.randrange(10**6))
+        harm = WithoutPower(early, places(), SEED)
         try:
             found = cycle.run(harm, EARLY_CYCLES)
         except NoDisk as reason:
