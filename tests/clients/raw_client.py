@@ -199,6 +199,8 @@ def eventually_refused(port, host="127.0.0.1"):
     while time.monotonic() < deadline:
         try:
             socket.create_connection((host, port), timeout=1).close()
+        except TimeoutError:
+            continue  # A slow listener is still a listener.
         except OSError:
             return True
         time.sleep(0.01)

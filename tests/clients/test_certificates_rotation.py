@@ -5,7 +5,6 @@ import pathlib
 import shutil
 import ssl
 import threading
-import time
 import unittest
 
 import certificates
@@ -134,11 +133,10 @@ class WithoutASignal(RotationTest):
         self.put(self.authority.issue("put-back"))
         broker = self.start_with(self.files)
         os.rename(self.files.key, self.files.key + ".away")
-        wait_until(lambda: self.reloads("refused") == 1, "a look at the files")
+        wait_until(lambda: broker.metric("godwit_config_reload_failed") == 1, "the complaint")
         os.rename(self.files.key + ".away", self.files.key)
-        three_looks_later = time.monotonic() + 3
-        while broker.metric("godwit_config_reload_failed") == 1:
-            self.assertLess(time.monotonic(), three_looks_later)
+        wait_until(lambda: broker.metric("godwit_config_reload_failed") == 0, "the end of the complaint")
+        self.assertEqual([self.reloads("refused"), self.reloads("applied")], [1, 0])
 
     def test_a_new_ca_of_clients(self):
         other = certificates.Authority(self.secret, "other")

@@ -37,6 +37,18 @@ def faulty_row():
     return dataclasses.replace(whole, client=dataclasses.replace(whole.client, command=command))
 
 
+def impatient_for(words):
+    """Shortens only the waits whose failure begins with `words`. A slow start or answer may take long."""
+    wait = adapter.Adapter._wait
+
+    def shortened(self, what, take):
+        seconds = PATIENCE_SECONDS if f"no {what}".startswith(words) else adapter.ANSWER_SECONDS
+        with mock.patch.object(adapter, "ANSWER_SECONDS", seconds):
+            return wait(self, what, take)
+
+    return mock.patch.object(adapter.Adapter, "_wait", shortened)
+
+
 class Faults(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -54,8 +66,7 @@ class Faults(unittest.TestCase):
     def test_every_scenario_has_a_fault_that_it_finds(self):
         self.assertEqual({title for _, title, _ in FAULTS}, set(scenarios.SCENARIOS))
         for fault, title, words in FAULTS:
-            with self.subTest(fault), \
-                    mock.patch.object(adapter, "ANSWER_SECONDS", PATIENCE_SECONDS):
+            with self.subTest(fault), impatient_for(words):
                 cell = self.run_scenario(title, fault)
                 self.assertEqual(cell.outcome, matrix.FAILED)
                 self.assertTrue(cell.why.startswith(words), cell.why)

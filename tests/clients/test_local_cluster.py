@@ -9,6 +9,7 @@ import tempfile
 import time
 import unittest
 
+import mqtt_packets as mqtt
 from broker import TOP, program, wait_until
 from broker_cluster import BrokerCluster
 from members import MembersTest, with_settings
@@ -73,18 +74,19 @@ class LocalCluster(unittest.TestCase):
         raise AssertionError("three nodes do not start")
 
 
-class Stop(unittest.TestCase):
+class Stop(MembersTest):
     def test_keeps_nobody_waiting_elsewhere(self):
         """SUBACK waits for all fronts of all nodes, and one of these fronts has no work left."""
-        cluster = BrokerCluster("io_threads = 2\n").start()
-        self.addCleanup(cluster.stop)
-        first, second, _ = cluster.nodes
+        first, second, _ = self.start_nodes(
+            {"io_threads": 2, "drain_seconds": 3600, "limits.close_grace_seconds": 3600})
         with RawClient(first.ports.mqtt) as vanished, RawClient(second.ports.mqtt) as other:
             vanished.connect("vanished")  # The client never closes its socket, so the node waits.
             other.connect("other")
             first.stop()
-            time.sleep(0.5)
+            vanished.expect(mqtt.DISCONNECT)
+            # The idle front hears of the stop with the other, and has taken a turn after one SUBACK.
             other.subscribe("new")
+            other.subscribe("newer")
             self.assertGreater(first.metric("godwit_network_sockets"), 0)
 
     def test_hands_its_shards_over_whatever_its_clients_do(self):

@@ -9,6 +9,7 @@ import unittest
 import programs
 from broker import DEADLINE_SECONDS, program, run, wait_until
 from pub_sub import PubSubTest
+from reserved_ports import HOST, reserve_ports
 
 
 class Endings(PubSubTest):
@@ -39,13 +40,13 @@ class Endings(PubSubTest):
         self.assertIn("cannot write to standard output: No space left on device", done.stderr)
 
     def test_no_broker(self):
-        self.broker.stop()
+        [port] = reserve_ports(1)  # Nobody listens there, and no other test's server can.
         for arguments in (["pub", "-t", "a", "-m", "x"], ["sub", "-t", "a"]):
-            done = run(arguments[0], *self.flags(), *arguments[1:])
+            done = run(arguments[0], "-h", HOST, "-p", str(port), *arguments[1:])
             self.assertEqual(done.returncode, 1)
             self.assertEqual(
                 done.stderr,
-                f"godwit {arguments[0]}: cannot connect to 127.0.0.1:{self.broker.port}: Connection "
+                f"godwit {arguments[0]}: cannot connect to {HOST}:{port}: Connection "
                 "refused; is the broker running? (`godwit serve --development`)\n",
             )
 

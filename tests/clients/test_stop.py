@@ -7,15 +7,18 @@ import mqtt_packets as mqtt
 from broker import BrokerTest, spread_over
 from mqtt_packets import Will
 from raw_client import RawClient, eventually_refused
+from reserved_ports import HOST, reserve_ports
 
 SERVER_SHUTTING_DOWN = 0x8B
+# With these flags a stop waits for a client as long as the test does, however slow that is.
+PATIENT = ("--set", "drain_seconds=3600", "--set", "limits.close_grace_seconds=3600")
 
 
 class Stop(BrokerTest):
     io_threads = 1
 
-    def start(self, *flags):
-        return self.start_open_broker(flags=[*spread_over(self.io_threads), *flags])
+    def start(self, *flags, **settings):
+        return self.start_open_broker(flags=[*spread_over(self.io_threads), *flags], **settings)
 
     def test_clients_are_told(self):
         for number in (signal.SIGTERM, signal.SIGINT):
@@ -44,7 +47,7 @@ class Stop(BrokerTest):
                 self.assertEqual(broker.join(), 0)
 
     def test_what_is_owed_is_drained(self):
-        broker = self.start()
+        broker = self.start(*PATIENT)
         count = 200
         with RawClient(broker.port, receive_buffer=4096) as slow, RawClient(broker.port) as fast:
             slow.connect("slow")
@@ -73,7 +76,8 @@ class Stop(BrokerTest):
             self.assertEqual(broker.join(), 0)
 
     def test_nobody_is_let_in_meanwhile_and_a_second_signal_ends_it(self):
-        broker = self.start("--set", "drain_seconds=20")
+        # No other test's server gets a reserved port when the broker has closed it.
+        broker = self.start(*PATIENT, bind=[f"{HOST}:{reserve_ports(1)[0]}"])
         with RawClient(broker.port, receive_buffer=4096) as stuck, RawClient(broker.port) as fast:
             stuck.connect("stuck")
             stuck.subscribe("bulk")

@@ -1,6 +1,5 @@
 """Handshakes that are slow, cut, wrong, too many, or resumed."""
 
-import os
 import ssl
 import time
 import unittest
@@ -8,14 +7,15 @@ import unittest
 import tls_client
 from broker import DEADLINE_SECONDS, table, readable, wait_until
 from raw_client import Closed
+from seeds import noise
 from tls_broker import TLS_1_2, TLS_1_3, TlsTest, listener
 
 
 class Bounds(TlsTest):
     """A bystander over plain TCP is on the same I/O thread, and notices nothing."""
 
-    def start(self, **limits):
-        self.broker = self.start_tls(config=table("limits", **limits), bind=["127.0.0.1:0"])
+    def start(self, *flags, **limits):
+        self.broker = self.start_tls(config=table("limits", **limits), flags=flags, bind=["127.0.0.1:0"])
         self.bystander = tls_client.RawClient(self.broker.port)
         self.addCleanup(self.bystander.socket.close)
         self.bystander.connect("bystander")
@@ -91,7 +91,7 @@ class Bounds(TlsTest):
             ("garbage", bytes(range(256)) * 4),
             ("MQTT", b"\x10\x10\x00\x04MQTT\x05\x02\x00\x3c\x00\x00\x00\x00"),
             ("HTTP", b"GET / HTTP/1.1\r\nHost: localhost\r\n\r\n"),
-            ("SSL 2", b"\x80\x2e\x01\x00\x02\x00\x15\x00\x00\x00\x10" + os.urandom(37)),
+            ("SSL 2", b"\x80\x2e\x01\x00\x02\x00\x15\x00\x00\x00\x10" + noise(37)),
             ("application data first", b"\x17\x03\x03\x00\x20" + bytes(32)),
             ("empty hello", b"\x16\x03\x01\x00\x04\x01\x00\x00\x00"),
             # A record of 16 KiB that announces a hello of 16 MiB.
@@ -134,16 +134,13 @@ class Bounds(TlsTest):
         last.close()
 
     def test_a_stop_does_not_wait_for_them(self):
-        # A broker that waited for handshakes would run until the grace or drain time is over.
-        grace_seconds = 8  # The drain takes 10.
-        self.start(handshake_deadline_seconds=3600, close_grace_seconds=grace_seconds)
+        # A broker that waited for handshakes would run for an hour, and `join` would kill it.
+        self.start("--set", "drain_seconds=3600", handshake_deadline_seconds=3600, close_grace_seconds=3600)
         silent, half = self.begin(0), self.begin(50)
-        began = time.monotonic()
         self.broker.signal()
         self.bystander.expect_closed()
         self.bystander.socket.close()
         self.assertEqual(self.broker.join(), 0)
-        self.assertLess(time.monotonic() - began, grace_seconds)
         for plain, _ in (silent, half):
             self.assertTrue(self.closed(plain))
 

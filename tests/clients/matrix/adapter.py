@@ -64,7 +64,8 @@ class ProcessChannel:
 
     def _read_events(self, deliver):
         for line in self._process.stdout:
-            deliver(line.rstrip("\n"))
+            if line.endswith("\n"):  # A kill can leave half a line.
+                deliver(line.rstrip("\n"))
         # The last error output and the exit code tell why the process ended.
         self._threads[0].join(DEADLINE_SECONDS)
         try:

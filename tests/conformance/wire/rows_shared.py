@@ -1,6 +1,7 @@
 """Shared subscriptions: which member gets a message, and what happens if that member leaves."""
 
 import collections
+import time
 
 from mqtt_packets import PUBCOMP, PUBLISH, PUBREC, PUBREL, V5, V311
 from packets import ack
@@ -26,14 +27,24 @@ def publisher(server, version=V5):
     return server.connect("publisher", version)
 
 
-def all_of(client):
-    """Returns the payloads that are in flight to a client, and acknowledges those of QoS 1."""
-    found = []
-    for packet in client.until_ping():
-        found.append(packet.payload)
-        if packet.qos == 1:
-            client.acknowledge(4, packet.packet_id)
+def dealt_to(server, clients, count):
+    """Returns the packets of each client, and acknowledges those of QoS 1.
+
+    Between nodes a message may be slower than a ping, so it asks until `count` have come in all.
+    """
+    found = [[] for _ in clients]
+    deadline = time.monotonic() + server.deadline
+    while sum(map(len, found)) < count and time.monotonic() < deadline:
+        for client, its in zip(clients, found):
+            for packet in client.until_ping():
+                its.append(packet)
+                if packet.qos == 1:
+                    client.acknowledge(4, packet.packet_id)
     return found
+
+
+def payloads_dealt_to(server, clients, count):
+    return [packet.payload for its in dealt_to(server, clients, count) for packet in its]
 
 
 @row("E-024", cases={
@@ -47,8 +58,7 @@ def each_message_goes_to_exactly_one_member(server, case):
     for payload in wanted:
         source.publish(server.topic("t"), payload, qos=qos)
     source.ping()
-    found = [all_of(one) for one in members]
-    check_equal(sorted(sum(found, [])), sorted(wanted), "messages")
+    check_equal(sorted(payloads_dealt_to(server, members, len(wanted))), sorted(wanted), "messages")
 
 
 @row("E-025")
@@ -62,7 +72,7 @@ def share_names_and_plain_subscriptions_each_get_a_copy(server):
     source = publisher(server)
     for number in range(10):
         source.publish(server.topic("t"), b"%d" % number, qos=1)
-    found = collections.Counter(all_of(one) + all_of(other))
+    found = collections.Counter(payloads_dealt_to(server, [one, other], 30))
     check_equal(found, {b"%d" % number: 3 for number in range(10)}, "copies")
 
 
@@ -99,8 +109,8 @@ def a_second_subscribe_is_still_one_membership(server):
     source = publisher(server)
     for number in range(20):
         source.publish(server.topic("t"), b"%d" % number, qos=1)
-    ids = [subscription_ids(packet) for packet in first.until_ping()]
-    others = [subscription_ids(packet) for packet in second.until_ping()]
+    ids, others = ([subscription_ids(packet) for packet in its]
+                   for its in dealt_to(server, [first, second], 20))
     check_equal(len(ids) + len(others), 20, "messages")
     check(all(one == [2] for one in ids), f"identifiers of the first member {ids}")
     check(all(one == [3] for one in others), f"identifiers of the second member {others}")
@@ -132,8 +142,7 @@ def each_member_is_served_at_its_own_qos(server):
     for number in range(15):
         source.publish(server.topic("t"), b"%d" % number, qos=2)
     count = 0
-    for qos, client in members.items():
-        found = client.until_ping()
+    for qos, found in zip(members, dealt_to(server, list(members.values()), 15)):
         count += len(found)
         check_equal({packet.qos for packet in found} - {qos}, set(), f"other QoS than {qos}")
     check_equal(count, 15, "messages")

@@ -2,14 +2,20 @@
 #include "broker/net/io/io_thread.h"
 
 #include <gtest/gtest.h>
-#include <time.h>
+#include <malloc.h>
 
+#include <algorithm>
 #include <deque>
 #include <string>
+#include <utility>
 
 #include "broker/mqtt/codec/encoder.h"
 #include "tests/testkit/shorthand.h"
 #include "tests/unit/net/broker_loop.h"
+
+// The sanitizers replace malloc and define this function. In other builds its address is null.
+// NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming)
+extern "C" [[gnu::weak]] std::size_t __sanitizer_get_current_allocated_bytes();
 
 namespace godwit::net::test {
 namespace {
@@ -236,35 +242,37 @@ TEST(IoThread, packets_longer_than_the_read_buffer_arrive_whole) {
   }
 }
 
-// Returns the CPU time needed to receive one packet of `size` bytes in pieces of 1 KiB.
-double seconds_to_take_in(std::size_t size) {
+// Returns the bytes that the process has allocated and not freed.
+std::size_t heap_bytes_in_use() {
+  if (__sanitizer_get_current_allocated_bytes != nullptr) {
+    return __sanitizer_get_current_allocated_bytes();
+  }
+  const auto heap = mallinfo2();
+  return heap.uordblks + heap.hblkhd;
+}
+
+// The bytes of an unfinished packet are copied whenever their buffer is replaced by a larger one.
+TEST(IoThread, a_long_packet_in_small_pieces_costs_linear_work) {
+  constexpr std::size_t kPieceBytes = 1'024;
   LoopOptions options;
   options.limits.codec.maximum_packet_size = 32U << 20U;
   BrokerLoop loop(options);
   LoopClient publisher(loop, "p");
-  const Bytes packet = publish_bytes("t", patterned_text(size));
-  const auto cpu_seconds = [] {
-    timespec now{};
-    clock_gettime(CLOCK_THREAD_CPUTIME_ID, &now);
-    return static_cast<double>(now.tv_sec) + static_cast<double>(now.tv_nsec) / 1e9;
-  };
-  const double before = cpu_seconds();
-  for (std::size_t at = 0; at < packet.size(); at += 1'024) {
-    publisher.send(ByteView(packet).subspan(at, std::min<std::size_t>(1'024, packet.size() - at)));
+  const Bytes packet = publish_bytes("t", patterned_text(4 * kMiB));
+  std::size_t copied = 0;
+  std::size_t in_use = heap_bytes_in_use();
+  for (std::size_t at = 0; at < packet.size(); at += kPieceBytes) {
+    publisher.send(ByteView(packet).subspan(at, std::min(kPieceBytes, packet.size() - at)));
     loop.turn();
+    const std::size_t before = std::exchange(in_use, heap_bytes_in_use());
+    copied += in_use > before ? at : 0;
   }
-  const double after = cpu_seconds();
   publisher.send(testkit::bytes({0xC0, 0x00}));
   publisher.expect(PacketType::kPingresp);
-  return after - before;
-}
-
-TEST(IoThread, a_long_packet_in_small_pieces_costs_linear_work) {
-  static_cast<void>(seconds_to_take_in(kMiB / 4));
-  const double quarter = seconds_to_take_in(kMiB);
-  const double whole = seconds_to_take_in(4 * kMiB);
-  // Linear work gives a factor of 4, quadratic work a factor of 16.
-  EXPECT_LT(whole, 9 * quarter);
+  EXPECT_GT(copied, 0U);
+  // A buffer that grows by a third copies the packet up to four times. One that grows by a piece
+  // copies it 2,000 times, and one that grows by 64 KiB 32 times.
+  EXPECT_LT(copied, 16 * packet.size());
 }
 
 TEST(IoThread, a_slow_reader_gets_everything_in_order_after_short_sends) {
