@@ -157,6 +157,10 @@ class Differences(unittest.TestCase):
 
 
 class Ports(unittest.TestCase):
+    def test_two_sources_that_begin_at_the_same_port_give_different_ones(self):
+        one, other = broker.PortSource(), broker.PortSource()
+        self.assertNotEqual(one.take(), other.take())
+
     def test_are_those_that_the_broker_is_told(self):
         brokers = settings.load(HERE / "bench.toml").brokers
         self.assertEqual(broker.transports_of(brokers["floor"]), ["tcp"])

@@ -11,6 +11,7 @@ import subprocess
 import tempfile
 import unittest
 
+from folder_lock import locked
 from source_tree import TOP
 
 SOURCE = pathlib.Path(__file__).resolve().parent / "schemas"
@@ -25,11 +26,12 @@ def install():
         if not shutil.which(name):
             raise unittest.SkipTest(f"there is no {name}")
     stamp = INSTALLED / "installed.json"
-    if not (stamp.exists() and filecmp.cmp(SOURCE / LOCK, stamp)):
-        shutil.copytree(SOURCE, INSTALLED, dirs_exist_ok=True)
-        subprocess.run(["npm", "ci", "--no-audit", "--no-fund", "--loglevel=error"], cwd=INSTALLED,
-                       stdout=subprocess.DEVNULL, check=True)
-        shutil.copy(SOURCE / LOCK, stamp)
+    with locked(INSTALLED):
+        if not (stamp.exists() and filecmp.cmp(SOURCE / LOCK, stamp)):
+            shutil.copytree(SOURCE, INSTALLED, dirs_exist_ok=True)
+            subprocess.run(["npm", "ci", "--no-audit", "--no-fund", "--loglevel=error"], cwd=INSTALLED,
+                           stdout=subprocess.DEVNULL, check=True)
+            shutil.copy(SOURCE / LOCK, stamp)
 
 
 def literal(number: int, document: dict) -> str:

@@ -10,7 +10,9 @@ import unittest
 
 import conda_tools
 from chart import CHART
+from folder_lock import locked
 from manifest import Manifest
+from source_tree import TOP
 
 
 class Refused(Exception):
@@ -18,7 +20,8 @@ class Refused(Exception):
 
 
 def program() -> pathlib.Path:
-    found = os.environ.get("HELM_BIN") or conda_tools.find("helm")
+    with locked(TOP / "build" / "conda"):  # The first to ask installs it.
+        found = os.environ.get("HELM_BIN") or conda_tools.find("helm")
     if not found:
         raise unittest.SkipTest("there is no helm, and no micromamba to install it")
     return pathlib.Path(found)

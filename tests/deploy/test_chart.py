@@ -13,7 +13,7 @@ import yaml
 
 HERE = pathlib.Path(__file__).resolve().parent
 TOP = HERE.parent.parent
-sys.path[:0] = [str(HERE), str(TOP / "tools")]
+sys.path[:0] = [str(HERE), str(TOP / "tools"), str(TOP / "tests" / "clients")]
 
 import api_types  # noqa: E402
 import chart  # noqa: E402

@@ -1,5 +1,6 @@
 """Starts one broker process with a fresh directory and ports, watches it, and stops it by pid."""
 
+import collections
 import os
 import pathlib
 import shutil
@@ -20,6 +21,8 @@ PORT_PLACES = {"tcp": "@PORT@", "tls": "@PORT_TLS@", "ws": "@PORT_WS@", "wss": "
 # These ports are below the kernel's range for outgoing connections, because a run opens thousands
 # of those.
 PORTS = range(21000, 30000)
+# A process keeps its claims to this many ports, the latest. A cluster of five nodes has twenty.
+CLAIMS_MAX = 128
 
 
 class BrokerFailed(Exception):
@@ -33,20 +36,31 @@ def environment() -> dict:
 
 
 class PortSource:
-    """Hands out free ports, never the same twice in a row: the last may be in TIME_WAIT."""
+    """Hands out free ports, never the same twice in a row: the last may be in TIME_WAIT.
+
+    A port is free until its server starts, and again at each restart. So the source claims it by
+    the name of an abstract Unix socket, which keeps the sources of other processes away from it.
+    """
+
+    _claims: collections.deque = collections.deque()  # Descriptors, for all sources of the process.
 
     def __init__(self):
         self._next = PORTS.start + os.getpid() * 997 % len(PORTS)
 
     def take(self) -> int:
-        while True:
+        for _ in PORTS:
             self._next = self._next + 1 if self._next + 1 in PORTS else PORTS.start
-            with socket.socket() as probe:
+            with socket.socket(socket.AF_UNIX) as claim, socket.socket() as probe:
                 try:
+                    claim.bind(f"\0godwit-test-port-{self._next}")
                     probe.bind(("127.0.0.1", self._next))
-                    return self._next
                 except OSError:
                     continue
+                self._claims.append(claim.detach())
+            if len(self._claims) > CLAIMS_MAX:
+                os.close(self._claims.popleft())
+            return self._next
+        raise BrokerFailed(f"no port from {PORTS.start} to {PORTS.stop - 1} is free")
 
 
 class Broker:
