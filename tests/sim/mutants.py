@@ -1,13 +1,14 @@
 #!/usr/bin/env python3
 """Switches on each planted bug of the rooms' mutant.h and checks that a scenario or seed finds it.
 
-  mutants.py [--build DIR] [--seeds N] [--jobs N] [name or number ...]
+  mutants.py [--build DIR] [--seeds N] [--cpu-seconds N] [--jobs N] [name or number ...]
   mutants.py --clean DIR       checks that no program or library of a build has a planted bug
 
 A bug is found when a scenario (build/mutants/bin/raft_scenarios) or a simulator (godwit_sim,
 godwit_session_sim, godwit_server_sim, godwit_member_sim, godwit_scale_sim, godwit_node_sim,
 godwit_cluster_sim, godwit_storm_sim, model_check_nodes, model_check_store, N seeds each) fails with it, also by a
-CHECK. Fails if one survives.
+CHECK. Fails if one survives. Only the number of seeds limits a search, so the speed of the machine
+does not change the result. A search that is killed, as after --cpu-seconds, fails as UNDECIDED.
 """
 
 import argparse
@@ -23,8 +24,10 @@ from dataclasses import dataclass
 TOP = pathlib.Path(__file__).resolve().parent.parent.parent
 ROW = re.compile(r"^\s*k(\w+) = (\d+),\s*// (.*)$", re.MULTILINE)
 ENUMERATOR = re.compile(r"^\s*k\w+ =", re.MULTILINE)
-SECONDS_MAX = 300
-SESSION_SECONDS_MAX = 60
+SEEDS = 10000
+STORM_SEEDS = 500  # A storm takes far longer than a seed of the other simulators.
+# This limit only ends a search that hangs. Such a search says nothing about its bug.
+CPU_SECONDS = 3600
 NOT_STARTED = (126, 127)  # prlimit ends with these if it cannot run the program.
 OF_THE_BROKER = 300  # Bugs from this number on do not concern consensus.
 # These bugs concern state snapshots; only godwit_server_sim has replicas of such states.
@@ -50,6 +53,10 @@ OF_THE_GROUPS = range(330, 340)  # These bugs concern shared groups, whose homes
 OF_THE_FRONTS = 400
 
 
+class Undecided(Exception):
+    """A search has neither found its bug nor played all its seeds."""
+
+
 @dataclass(frozen=True)
 class Mutant:
     name: str
@@ -68,12 +75,13 @@ def read_mutants(top=TOP):
     return sorted(mutants, key=lambda mutant: mutant.number)
 
 
-def run(words, seconds_max=SECONDS_MAX):
-    """Returns (found nothing, output). A search that uses up its CPU time has found nothing."""
-    done = subprocess.run(["prlimit", f"--cpu={seconds_max}", "--core=0", *words],
+def run(words, options):
+    """Returns (found nothing, output)."""
+    done = subprocess.run(["prlimit", f"--cpu={options.cpu_seconds}", "--core=0", *words],
                           capture_output=True, text=True, check=False, cwd=TOP)
     if done.returncode == -signal.SIGKILL:
-        return True, ""
+        raise Undecided(f"{pathlib.Path(words[0]).name} was killed before its end; "
+                        f"it may use {options.cpu_seconds} CPU seconds")
     if done.returncode in NOT_STARTED:
         raise OSError(done.stderr)
     return done.returncode == 0, done.stdout + done.stderr
@@ -84,11 +92,11 @@ def first_match(pattern, text, otherwise):
     return found.group(1) if found else otherwise
 
 
-def find_by_seed(program, mutant, options, seconds_max):
+def find_by_seed(program, mutant, options, seeds=SEEDS):
     """Returns the simulator's failure message, or None if it did not fail."""
     fine, said = run([str(options.build / "bin" / program), "--mutant", str(mutant.number),
                       "--first", str(FIRST_SEEDS.get(mutant.number, 1)),
-                      "--count", str(options.seeds)], seconds_max)
+                      "--count", str(options.seeds or seeds)], options)
     if fine:
         return None
     otherwise = f"{program}: {said[-200:].strip()}"
@@ -96,7 +104,8 @@ def find_by_seed(program, mutant, options, seconds_max):
 
 
 def find_by_scenario(mutant, options):
-    fine, said = run([str(options.build / "bin" / "raft_scenarios"), "--mutant", str(mutant.number)])
+    fine, said = run([str(options.build / "bin" / "raft_scenarios"), "--mutant", str(mutant.number)],
+                     options)
     if fine:
         return None
     played = re.findall(r"^running (\S+)", said, re.MULTILINE)
@@ -107,25 +116,34 @@ def find(mutant, options):
     """Returns the scenario or seed that found the bug, or None."""
     found = None
     if mutant.number in OF_SNAPSHOTS:
-        return find_by_seed("godwit_server_sim", mutant, options, SECONDS_MAX)
+        return find_by_seed("godwit_server_sim", mutant, options)
     if mutant.number in OF_SCALING:
-        return find_by_seed("godwit_scale_sim", mutant, options, SECONDS_MAX)
+        return find_by_seed("godwit_scale_sim", mutant, options)
     if mutant.number in OF_MEMBERSHIP:
-        return find_by_seed("godwit_member_sim", mutant, options, SECONDS_MAX)
+        return find_by_seed("godwit_member_sim", mutant, options)
     if mutant.number in OF_STORMS:
-        return find_by_seed("godwit_storm_sim", mutant, options, SECONDS_MAX)
+        return find_by_seed("godwit_storm_sim", mutant, options, STORM_SEEDS)
     if mutant.number in OF_THE_MODEL:
-        return find_by_seed("model_check_nodes", mutant, options, SECONDS_MAX)
+        return find_by_seed("model_check_nodes", mutant, options)
     if mutant.number in OF_THE_STORE:
-        return find_by_seed("model_check_store", mutant, options, SECONDS_MAX)
+        return find_by_seed("model_check_store", mutant, options)
     if mutant.number in OF_THE_CLUSTER:
-        return find_by_seed("godwit_cluster_sim", mutant, options, SECONDS_MAX)
+        return find_by_seed("godwit_cluster_sim", mutant, options)
     if mutant.number < OF_THE_BROKER and mutant.number not in OF_THE_COMMIT_CYCLE:
         found = (find_by_scenario(mutant, options)
-                 or find_by_seed("godwit_sim", mutant, options, SECONDS_MAX))
+                 or find_by_seed("godwit_sim", mutant, options))
     if mutant.number < OF_THE_FRONTS and mutant.number not in OF_THE_GROUPS:
-        found = found or find_by_seed("godwit_session_sim", mutant, options, SESSION_SECONDS_MAX)
-    return found or find_by_seed("godwit_node_sim", mutant, options, SESSION_SECONDS_MAX)
+        found = found or find_by_seed("godwit_session_sim", mutant, options)
+    return found or find_by_seed("godwit_node_sim", mutant, options)
+
+
+def verdict(mutant, options):
+    """Returns whether the bug was found, and the words for its line."""
+    try:
+        how = find(mutant, options)
+    except Undecided as why:
+        return False, f"UNDECIDED: {why}"
+    return how is not None, how or "SURVIVES"
 
 
 def planted_symbols(build):
@@ -151,7 +169,8 @@ def check_clean(build):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("--build", type=pathlib.Path, default=TOP / "build" / "mutants")
-    parser.add_argument("--seeds", type=int, default=10000)
+    parser.add_argument("--seeds", type=int, help=f"of each search ({SEEDS}, or {STORM_SEEDS} storms)")
+    parser.add_argument("--cpu-seconds", type=int, default=CPU_SECONDS)
     parser.add_argument("--jobs", type=int, default=os.cpu_count())
     parser.add_argument("--clean", type=pathlib.Path, metavar="DIR")
     parser.add_argument("names", nargs="*", metavar="name")
@@ -162,13 +181,13 @@ def main():
     mutants = [mutant for mutant in read_mutants()
                if (mutant.number not in RARE if not options.names
                    else mutant.name in options.names or str(mutant.number) in options.names)]
-    survived = 0
+    missed = 0
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
-        for mutant, how in zip(mutants, pool.map(lambda one: find(one, options), mutants)):
-            survived += how is None
-            print(f"{mutant.number} {mutant.name}: {how or 'SURVIVES'}", flush=True)
-    print(f"{len(mutants) - survived} of {len(mutants)} planted bugs found")
-    return 1 if survived or not mutants else 0
+        for mutant, (is_found, how) in zip(mutants, pool.map(lambda one: verdict(one, options), mutants)):
+            missed += not is_found
+            print(f"{mutant.number} {mutant.name}: {how}", flush=True)
+    print(f"{len(mutants) - missed} of {len(mutants)} planted bugs found")
+    return 1 if missed or not mutants else 0
 
 
 if __name__ == "__main__":

@@ -1,7 +1,9 @@
-"""The list of mutants matches the source: each mutant applies at exactly one place."""
+"""Each mutant applies at exactly one place, and only seeds decide whether a planted bug survives."""
 
 import pathlib
+import subprocess
 import sys
+import tempfile
 import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "model"))
@@ -26,3 +28,26 @@ class Mutants(unittest.TestCase):
         mutant = {"name": "x", "file": "README.md", "find": "no such text anywhere", "put": ""}
         with self.assertRaisesRegex(mutants.Broken, "0 times"):
             mutants.mutate(mutant)
+
+
+class Search(unittest.TestCase):
+    """Runs tests/sim/mutants.py for one planted bug, with a script in place of its simulator."""
+
+    def search(self, script, *flags):
+        build = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        simulator = build / "bin" / "godwit_server_sim"
+        simulator.parent.mkdir()
+        simulator.write_text(f"#!/bin/sh\n{script}\n", encoding="ascii")
+        simulator.chmod(0o755)
+        words = [sys.executable, mutants.TOP / "tests" / "sim" / "mutants.py", "--build", build]
+        done = subprocess.run([*words, *flags, "211"], capture_output=True, text=True, check=False)
+        return done.returncode, done.stdout.splitlines()[0].partition(": ")[2]
+
+    def test_a_bug_survives_all_its_seeds_or_is_found(self):
+        script = 'test "$6" -lt 7 || { echo "FAILED: seed 7"; exit 1; }'
+        self.assertEqual(self.search(script, "--seeds", "6"), (1, "SURVIVES"))
+        self.assertEqual(self.search(script, "--seeds", "7"), (0, "seed 7"))
+
+    def test_a_search_that_is_killed_has_no_survivor_and_has_found_nothing(self):
+        code, said = self.search("kill -KILL $$")
+        self.assertEqual((code, said.partition(":")[0]), (1, "UNDECIDED"))
