@@ -2,17 +2,23 @@
 """Checks the lists of what scripts may rely on: tests/data/interface, one item a line, sorted.
 
 The lists may grow. docs/compatibility.md promises that no item is removed. This tool reads the log
-events from the source; tests/clients/program_interface.py asks the program for everything else.
+events, the chart's values and the HTTP door's routes from the source;
+tests/clients/program_interface.py asks the program for everything else.
 
-  tools/interface.py --add     adds the new events of the source to the list
+  tools/interface.py --add     adds what is new in the source to the lists
 """
 
 import argparse
+import json
 import pathlib
 import re
 import sys
 from collections.abc import Iterator
+from typing import Any
 
+import yaml  # type: ignore[import]
+
+import chart_values
 import check_layers
 
 TOP = pathlib.Path(__file__).resolve().parent.parent
@@ -106,14 +112,60 @@ def log_events(top: pathlib.Path = TOP) -> set[str]:
     return found
 
 
+# --- the chart and the HTTP door -----------------------------------------------------------------
+
+CHART_VALUES = TOP / "deploy" / "helm" / "values.yaml"
+DOOR_DOCUMENT = TOP / "broker" / "net" / "door" / "page" / "openapi.yaml"
+
+
+def choices(name: str, schema: dict[str, Any]) -> set[str]:
+    return {f"{name} may be {json.dumps(choice)}" for choice in schema.get("enum", ())}
+
+
+def values_of_chart(text: str) -> set[str]:
+    """Returns each value of a values.yaml with its default, and each of its choices."""
+    found: set[str] = set()
+    for value in chart_values.parse(text):
+        name = ".".join(value.path)
+        found |= {f"{name}: default {json.dumps(value.default, sort_keys=True)}", *choices(name, value.schema())}
+    return found
+
+
+def routes_of_door(text: str) -> set[str]:
+    """Returns the routes of an OpenAPI document with parameters and statuses, and its names in JSON."""
+    document = yaml.safe_load(text)
+    components = document["components"]
+    found: set[str] = set()
+    for path, operations in document["paths"].items():
+        for method in operations.keys() - {"parameters"}:
+            route = f"{method.upper()} {path}"
+            found |= {f"{route}: status {status}" for status in operations[method]["responses"] if status != "default"}
+            for one in operations[method].get("parameters", ()):
+                one = components["parameters"][one["$ref"].rpartition("/")[2]] if "$ref" in one else one
+                name, schema = f"{route}: {one['name']}", one["schema"]
+                default = f", default {json.dumps(schema['default'])}" if "default" in schema else ""
+                found |= {f"{name}, {schema['type']}{default}", *choices(name, schema)}
+    for kind, schema in components["schemas"].items():
+        for field, its in schema["properties"].items():
+            found |= {f"{kind}.{field}", *choices(f"{kind}.{field}", its)}
+    return found
+
+
+def described() -> dict[str, set[str]]:
+    """Returns the current content of the lists that come from a description in the source."""
+    return {"chart_values": values_of_chart(CHART_VALUES.read_text(encoding="utf-8")),
+            "http_door": routes_of_door(DOOR_DOCUMENT.read_text(encoding="utf-8"))}
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--add", action="store_true", help="put what is new into the list")
-    difference = Difference(LOG_EVENTS, log_events())
-    text = difference.add() if parser.parse_args().add else difference.text(ADD_EVENTS)
-    if text:
-        print(text)
-    return 1 if text else 0
+    parser.add_argument("--add", action="store_true", help="put what is new into the lists")
+    add = parser.parse_args().add
+    differences = [Difference(kind, said) for kind, said in ({LOG_EVENTS: log_events()} | described()).items()]
+    texts = [text for one in differences if (text := one.add() if add else one.text(ADD_EVENTS))]
+    if texts:
+        print("\n".join(texts))
+    return 1 if texts else 0
 
 
 if __name__ == "__main__":

@@ -8,14 +8,22 @@ import unittest
 import program_interface
 from program_interface import ADD, Difference
 
+import interface  # program_interface has put tools/ on the path.
+
 
 class Interface(unittest.TestCase):
-    def test_is_what_was_promised(self):
-        for kind, said in program_interface.ask().items():
+    def hold(self, lists, command):
+        for kind, said in lists.items():
             with self.subTest(kind):
-                text = Difference(kind, said).text(ADD)
+                text = Difference(kind, said).text(command)
                 if text:
                     self.fail(text)
+
+    def test_is_what_was_promised(self):
+        self.hold(program_interface.ask(), ADD)
+
+    def test_of_the_chart_and_the_http_door_is_what_was_promised(self):
+        self.hold(interface.described(), interface.ADD_EVENTS)
 
 
 if __name__ == "__main__":
