@@ -1,35 +1,41 @@
 #!/usr/bin/env python3
-"""Makes golden stores: what this version of the broker leaves on disk, for all later ones to open.
+"""Makes golden stores: what a version of the broker leaves on disk, for all later ones to open.
 
-  golden_store.py alone tests/data/golden/0123abc-alone.tar.xz
-  golden_store.py cluster tests/data/golden/0123abc-cluster.tar.xz
-  golden_store.py replaced tests/data/golden/0123abc-cluster-replaced.tar.xz    # a node was replaced before
+  golden_store.py tests/data/golden/0123abc-alone.tar.xz
+  golden_store.py tests/data/golden/0123abc-cluster.tar.xz             # three nodes
+  golden_store.py tests/data/golden/0123abc-replaced-cluster.tar.xz    # a node was replaced before
+  golden_store.py tests/data/golden/0123abc-backup.tar.xz              # a backup of three nodes
+  own_network.py golden_store.py tests/data/golden/0123abc-five.tar.xz
 
-Its clients are in the middle of everything when the broker is killed, on all nodes at once. What
-each of them must get when it comes back is in a list beside the stores, 0123abc.toml, which is
-written by hand. test_golden_store.py opens a copy of each store. One that exists is never made anew: a later
-version gets stores of its own, and a new list if its clients differ.
+GODWIT_BIN names the program, and the name of the archive says what is made. The clients are in the middle
+of everything when the broker is killed, on all nodes at once. What each of them must get when it comes
+back is in a list beside the stores, 0123abc.toml, which no program generates. A store that exists is never
+made anew: a later version gets stores of its own, and a new list if its clients differ.
 """
 
 import io
 import pathlib
 import sys
 import tarfile
+import tempfile
 import time
+from collections.abc import Callable
 
 import mqtt_packets as mqtt
-from broker import Broker, wait_until
-from broker_cluster import BrokerCluster
-from members import lose_disk
+from broker import run
+from golden_nodes import GoldenNodes
+from golden_steering import ACK, FOR_EVER, KEPT, store_access, store_more_access, store_queues, store_sessions
+from members import GROUPS, lose_disk, votes_of
 from raw_client import RawClient
 
-# The content of a store must not depend on when the store is opened.
-FOR_EVER = 0xFFFFFFFF
-KEPT = {"clean": False, "properties": {"session_expiry_interval": FOR_EVER}}
-DIRECTORY = "godwit-data"
-SMALL = "[storage]\nballast_bytes = 0\nshards = 4\n"
-FLAGS = ["--allow-anonymous", "--directory", DIRECTORY]
-BESIDE_STORES = (".log", ".toml")  # Files beside the nodes' stores in a cluster's folder.
+NODE_COUNTS = {"alone": 1, "cluster": 3, "replaced-cluster": 3, "five": 5, "backup": 3}
+BACKUP = "godwit.backup"
+# The nodes of a backup have these files, and so the backup has them too.
+ACCESS_FILES = {
+    "passwords": "carol:SCRAM-SHA-256$4096:bTM8y76p9kzcFijrLRYv/A==$HSnkbDOrejT+t4p+JAo6olg4cyzQP6rf+Bc6hnN3R5Q="
+                 ":lT55av9GQ2HnnJi3jJwym2CXkU5WPBWQBU1xmNyBNJ0=\n",
+    "rules": "allow everyone any #\n",
+}
 
 STATE_IS_WRITTEN_SECONDS = 1.5  # Longer than a shard waits to write its state.
 WILL_SECONDS = 10  # Longer than the rest of `fill`, so that the will is due after the kill.
@@ -38,7 +44,7 @@ LONG = 40_000  # A subscriber reads two retained messages of this size at once.
 
 
 class Clients:
-    """The clients of a single node, or of three nodes that take connections in turn."""
+    """The clients of a single node, or of several nodes that take connections in turn."""
 
     def __init__(self, ports):
         self._ports = ports
@@ -59,8 +65,8 @@ def will(topic, delay_seconds):
     return mqtt.Will(topic, b"gone", qos=1, properties={"will_delay_interval": delay_seconds})
 
 
-def fill(clients):
-    """Every client leaves something unfinished."""
+def fill(nodes: GoldenNodes, clients: Clients, pause: Callable[[], None]) -> None:
+    """Every client leaves something unfinished. `pause` is called half-way."""
     publisher = clients.new("publisher")
     for qos in range(3):
         publisher.publish(f"kept/{qos}", b"qos %d" % qos, qos=qos, retain=True)
@@ -82,8 +88,10 @@ def fill(clients):
     for client in clients.all:
         if client not in (publisher, busy):
             client.cut()
-    # Later changes are only in the log; earlier changes are in the state as well.
-    time.sleep(STATE_IS_WRITTEN_SECONDS)
+    cut = {"away", "old", "lamp-1", "lamp-2", "late", "hopeful"}
+    nodes.wait(lambda: cut <= {one["client_id"] for one in nodes.ctl("sessions", "list", "--state", "absent")["items"]},
+               "the end of the connections that were cut")
+    pause()
 
     publisher.publish("news", b"a", qos=1, properties=PROPERTIES)
     publisher.publish("news", b"b", qos=2)
@@ -106,15 +114,14 @@ def fill(clients):
         curious.expect(mqtt.PUBLISH)
 
 
-def pack(directory, archive):
-    """Archives the stores without owner data and without files that are made anew at a start."""
-    tops = [path for path in directory.iterdir() if path.suffix not in BESIDE_STORES]
-    paths = [path for top in tops for path in (top, *top.rglob("*"))]
+def pack(folder: pathlib.Path, archive: pathlib.Path) -> None:
+    """Archives a folder without owner data, logs, and the files that are made anew at a start."""
     with tarfile.open(archive, "w:xz", format=tarfile.USTAR_FORMAT) as tar:
-        for path in sorted(paths):
-            if path.name.startswith(("LOG", "LOCK")):
+        for path in sorted(folder.rglob("*")):
+            is_log_of_node = path.parent == folder and path.suffix == ".log"
+            if is_log_of_node or path.is_socket() or path.name.startswith(("LOG", "LOCK")):
                 continue
-            entry = tarfile.TarInfo(str(path.relative_to(directory)))
+            entry = tarfile.TarInfo(str(path.relative_to(folder)))
             if path.is_dir():
                 entry.type, entry.mode = tarfile.DIRTYPE, 0o700
                 tar.addfile(entry)
@@ -124,52 +131,74 @@ def pack(directory, archive):
                 tar.addfile(entry, io.BytesIO(data))
 
 
-def unpack(archive, directory):
+def unpack(archive: pathlib.Path, folder: pathlib.Path) -> None:
+    """Puts the stores where GoldenNodes has them. Some archives are the directory of one node."""
     with tarfile.open(archive) as tar:
-        tar.extractall(directory)
+        tar.extractall(folder / "node-1" if "FORMAT" in tar.getnames() else folder)
 
 
-def make_alone(archive):
-    broker = Broker(config=SMALL, flags=FLAGS)
+def access_settings(folder: pathlib.Path) -> dict[str, pathlib.Path]:
+    return {"access.password_file": folder / "passwords", "access.rules_file": folder / "rules"}
+
+
+def prepare(kind: str, nodes: GoldenNodes) -> None:
+    """Starts the nodes, and gives them a past. The restart moves rows into the tables of RocksDB."""
+    nodes.start()
+    store_access(nodes)
+    nodes.stop()
+    nodes.start()
+    if kind == "replaced-cluster":
+        lose_disk(nodes.nodes[-1])
+        nodes.nodes[-1].start()
+        nodes.wait_until_whole()
+    if kind == "five":
+        nodes.wait(lambda: votes_of(*nodes.nodes) == [3 * GROUPS // 5] * 5, "the nodes to share the votes")
+
+
+def leave_unfinished(nodes: GoldenNodes, pause: Callable[[], None] = lambda: None) -> Clients:
+    """Stores all that follows `store_access`. Some of the returned clients are still connected."""
+    store_sessions(nodes)
+    store_queues(nodes)
+    clients = Clients(nodes.ports)
+    fill(nodes, clients, pause)
+    store_more_access(nodes)
+    return clients
+
+
+def back_up(nodes: GoldenNodes, folder: pathlib.Path) -> None:
+    done = run("backup", str(folder / BACKUP), "--directory", str(nodes.nodes[-1].folder))
+    if done.returncode != 0:
+        raise AssertionError(done.stderr)
+    (nodes.folder / ACK).rename(folder / ACK)
+
+
+def make(kind: str, archive: pathlib.Path, work: pathlib.Path) -> None:
+    for name, text in ACCESS_FILES.items():
+        (work / name).write_text(text, encoding="ascii")
+    nodes = GoldenNodes(work / "nodes", NODE_COUNTS[kind], access_settings(work) if kind == "backup" else {})
+    kept = work / "backup" if kind == "backup" else nodes.folder
     try:
-        clients = Clients([broker.start().port])
-        fill(clients)
-        broker.process.kill()
-        broker.join()
-        pack(broker.folder / DIRECTORY, archive)
+        prepare(kind, nodes)
+        # Changes after the pause are only in the log; earlier changes are in the state as well.
+        clients = leave_unfinished(nodes, lambda: time.sleep(STATE_IS_WRITTEN_SECONDS))
+        if kind == "backup":
+            kept.mkdir()
+            back_up(nodes, kept)
     finally:
-        broker.remove()
+        nodes.kill()
+    for client in clients.all:
+        client.socket.close()
+    pack(kept, archive)
 
 
-def make_cluster(archive, is_replaced=False):
-    cluster = BrokerCluster(SMALL).start()
-    try:
-        if is_replaced:
-            last = cluster.nodes[-1]
-            lose_disk(last)
-            last.start()
-            wait_until(last.is_ready, "the last node to be filled")
-        clients = Clients(cluster.ports["tcp"])
-        fill(clients)
-        for node in cluster.nodes:
-            node.process.kill()
-        for node in cluster.nodes:
-            node.wait()
-        pack(cluster.folder, archive)
-    finally:
-        cluster.stop()
-
-
-MAKERS = {"alone": make_alone, "cluster": make_cluster,
-          "replaced": lambda archive: make_cluster(archive, is_replaced=True)}
-
-
-def main():
-    kind, archive = sys.argv[1:] if len(sys.argv) == 3 else (None, "")
-    if kind not in MAKERS or pathlib.Path(archive).exists():
-        sys.exit(f"{__doc__}\nName an archive that does not exist.")
-    MAKERS[kind](archive)
-    print(f"{archive}: {pathlib.Path(archive).stat().st_size} bytes")
+def main() -> None:
+    archive = pathlib.Path(sys.argv[1] if len(sys.argv) == 2 else "")
+    kind = archive.name.removesuffix(".tar.xz").partition("-")[2]
+    if kind not in NODE_COUNTS or archive.exists():
+        sys.exit(f"{__doc__}\nName such an archive that does not exist.")
+    with tempfile.TemporaryDirectory(prefix="godwit-golden-") as work:
+        make(kind, archive, pathlib.Path(work))
+    print(f"{archive}: {archive.stat().st_size} bytes")
 
 
 if __name__ == "__main__":

@@ -1,0 +1,53 @@
+"""What an earlier version has backed up or left on a disk is restored with all its content."""
+
+import shutil
+import unittest
+
+from broker import run
+from golden_lists import LISTS, GoldenTest, without
+from golden_steering import ACK
+from golden_store import ACCESS_FILES, BACKUP, access_settings
+
+
+def restored(listed):
+    """A restore releases the packet ids of publishers, so none of them repeats a publish."""
+    return listed | {"client": {name: without(its, "repeats") for name, its in listed["client"].items()}}
+
+
+class GoldenBackup(GoldenTest):
+    def succeed(self, *words):
+        done = run(*map(str, words))
+        self.assertEqual(done.returncode, 0, done.stderr)
+
+    def restore(self, source):
+        """Returns a folder with the store of the first node, the access files and the cluster's id."""
+        folder = self.new_folder()
+        self.succeed("restore", source / BACKUP, "--directory", folder / "node-1", "--access-files", folder)
+        lines = (folder / "node-1" / "FORMAT").read_text().splitlines()
+        (folder / "cluster-id").write_text(next(line.split()[1] for line in lines if line.startswith("cluster ")))
+        shutil.copy(source / ACK, folder)
+        return folder
+
+    def check_backups(self, count):
+        for name in self.names_of("backup"):
+            with self.subTest(name):
+                folder = self.restore(self.unpacked(name))
+                self.assertEqual({file: (folder / file).read_text() for file in ACCESS_FILES}, ACCESS_FILES)
+                self.check_with_a_restart(self.start(folder, count, access_settings(folder)), restored(LISTS[name]))
+
+    def test_every_backup_makes_a_node_alone(self):
+        self.check_backups(1)
+
+    def test_every_backup_makes_a_cluster(self):
+        self.check_backups(3)
+
+    def test_the_fifth_of_five_nodes_has_all_data_as_a_survivor(self):
+        for name in self.names_of("five"):
+            with self.subTest(name):
+                source = self.unpacked(name)
+                self.succeed("backup", source / BACKUP, "--stopped", "--accept-loss", "--directory", source / "node-5")
+                self.check_with_a_restart(self.start(self.restore(source), 1), restored(LISTS[name]))
+
+
+if __name__ == "__main__":
+    unittest.main()
