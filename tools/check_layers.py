@@ -116,6 +116,12 @@ LIBRARIES = {
 }
 EVERYWHERE_IN_SOURCES = ("fmt",)
 
+# These libraries cost the compiler many seconds in each batch that includes them. A room with
+# add_batch (cmake/unity.cmake) keeps them in the batches that name them after READS. In another
+# room, no header may bring them to a source.
+HEAVY_LIBRARIES = ("cli11", "nlohmann")
+LIGHT_HEADERS = ("nlohmann/json_fwd.hpp",)
+
 # A pure room must not include these system headers. Each value names the replacement.
 IMPURE_HEADERS = {
     "thread": "base/threads/runner.h",
@@ -314,6 +320,52 @@ def check_package(where, room, target):
     return []
 
 
+ADD_BATCH = re.compile(r"\badd_batch\s*\(([^)]*?)\bSOURCES\b([^)]*)\)")
+
+
+def batches_of(room, top):
+    """Returns the beginnings of the paths, and the heavy libraries, of each batch of a room."""
+    folder = ROOMS[room].folder
+    file = top / folder / "CMakeLists.txt"
+    text = re.sub(r"#[^\n]*", "", file.read_text(encoding="utf-8")) if file.exists() else ""
+    return [
+        (tuple(f"{folder}/{path}" for path in paths.split()), head.partition("READS")[2].split())
+        for head, paths in ADD_BATCH.findall(text)
+    ]
+
+
+def check_heavy_libraries(includes, foreign_includes, top):
+    """Checks which sources include a heavy library, directly or through headers of this tree."""
+    batches = {room: batches_of(room, top) for room in ROOMS}
+    problems = []
+    for library in HEAVY_LIBRARIES:
+        # Each file that includes the library has the files on the way to it, and then its header.
+        ways = {
+            path: [f"<{header}>"]
+            for path, headers in foreign_includes.items()
+            for header in headers
+            if library_of(header) == library and header not in LIGHT_HEADERS
+        }
+        while further := {
+            path: [header] + ways[header]
+            for path, headers in includes.items()
+            for header in headers
+            if path not in ways and header in ways
+        }:
+            ways.update(further)
+        for path, way in sorted(ways.items()):
+            room = room_of(path)
+            if room is None or not path.endswith(".cc") or (not batches[room] and len(way) == 1):
+                continue
+            reads = next((reads for paths, reads in batches[room] if path.startswith(paths)), [])
+            if library not in reads:
+                problems.append(
+                    f"{path}:1: includes {' -> '.join(way)}; keep the library out of shared "
+                    f"headers, or put this source into an add_batch with READS {library}"
+                )
+    return problems
+
+
 def check_table():
     """Checks that every arrow of the table points to a room that is listed earlier."""
     problems = []
@@ -329,17 +381,21 @@ def check_table():
 def check_tree(top):
     problems = check_table()
     includes = {}
+    foreign_includes = {}
     for folder in SCANNED:
         for file in sorted((top / folder).rglob("*")):
             path = file.relative_to(top).as_posix()
             if file.suffix in (".h", ".cc"):
                 text = file.read_text(encoding="utf-8")
-                includes[path] = [own for _, own in INCLUDE.findall(text) if own]
+                found = INCLUDE.findall(text)
+                includes[path] = [own for _, own in found if own]
+                foreign_includes[path] = [foreign for foreign, _ in found if foreign]
                 problems += check_source(path, text, top)
             elif file.name == "CMakeLists.txt":
                 problems += check_build_list(path, file.read_text(encoding="utf-8"))
             elif file.suffix in (".hpp", ".cpp", ".cxx", ".hh", ".c"):
                 problems.append(f"{path}:1: source files end in .h and .cc")
+    problems += check_heavy_libraries(includes, foreign_includes, top)
     problems += sub_rooms.check(includes, SUB_ROOMS, {room.folder for room in ROOMS.values()})
     return len(includes), problems
 

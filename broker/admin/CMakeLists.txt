@@ -9,8 +9,8 @@ add_room(admin
           api/routes/retained_routes.cc api/routes/trace_routes.cc
           metrics/metrics_text.cc metrics/process_metrics.cc
   HEADERS cluster_page.h control.h handlers.h json.h operations.h readiness.h tokens.h workers.h
-          agent/agent.h agent/host.h agent/node_status.h agent/problem.h agent/questions.h
-          agent/scans.h agent/stored_access.h agent/trace_logs.h agent/visits.h
+          agent/agent.h agent/host.h agent/json_values.h agent/node_status.h agent/problem.h
+          agent/questions.h agent/scans.h agent/stored_access.h agent/trace_logs.h agent/visits.h
           api/api.h api/arguments.h api/call.h api/openapi.h api/route.h
           api/routes/explanation.h api/routes/lookup.h api/routes/publishing.h
           api/routes/session_change.h
@@ -19,5 +19,10 @@ add_room(admin
   MAY_USE base mqtt access session records shard front
   PACKAGES fmt::fmt prometheus-cpp::core
   PUBLIC_PACKAGES nlohmann_json::nlohmann_json)
+
+# The handlers have threads of their own. The rest works for them on the threads of the data path,
+# or reads and writes all their JSON.
+add_batch(admin api COLD READS nlohmann SOURCES api/ agent/agent.cc handlers.cc)
+add_batch(admin rest READS nlohmann SOURCES agent/ metrics/ json.cc tokens.cc workers.cc)
 
 add_web_page(admin page)

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/encoding/plain_text.h"
+#include "broker/admin/agent/json_values.h"
 #include "broker/admin/cluster_page.h"
 #include "broker/admin/metrics/metrics_text.h"
 #include "broker/admin/metrics/process_metrics.h"

@@ -1,6 +1,8 @@
 #include "broker/admin/json.h"
 
+#include <nlohmann/json.hpp>
 #include <utility>
+#include <vector>
 
 namespace godwit::admin {
 
@@ -48,6 +50,8 @@ std::optional<Json> parse_json(std::string_view text) {
 std::string text_of(const Json& json) {
   return json.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
+
+Json typed_schema(const char* type) { return typed_schema(type, Json()); }
 
 Json typed_schema(const char* type, Json items) {
   Json schema = Json::object();

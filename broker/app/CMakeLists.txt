@@ -117,6 +117,14 @@ if(TARGET room_app)
   )
 endif()
 
+# A source belongs to the first batch that names it or its folder.
+add_batch(app clients READS nlohmann
+  SOURCES bench/ pub_sub/ system/ load/hash_renewal.cc node/process/log_sink.cc)
+add_batch(app node SOURCES node/ store/)
+add_batch(app cli COLD READS cli11 SOURCES cli/ manual/)
+add_batch(app tools COLD READS nlohmann SOURCES config/print/show.cc run.cc tools/)
+add_batch(app config COLD SOURCES config/ load/)
+
 # Memory for sessions in shards is allocated and freed on different threads. The malloc of the C
 # library then takes up to half of the broker's time (docs/performance.md), so the program uses
 # jemalloc. The sanitizers bring their own allocator.
@@ -126,3 +134,4 @@ else()
   set(allocator PkgConfig::jemalloc)
 endif()
 add_room_executable(godwit SOURCES main.cc MAY_USE app PACKAGES ${allocator})
+link_cold_batches_last(godwit)

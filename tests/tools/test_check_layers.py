@@ -134,6 +134,33 @@ class Layers(PlantedTree):
         problems = self.problems()
         self.assertEqual(len(problems), 2, problems)
 
+    def test_finds_a_header_that_brings_a_heavy_library_to_a_source(self):
+        self.write("broker/admin/json.h", "#include <nlohmann/json_fwd.hpp>\n")
+        self.write("broker/admin/handlers.h", '#include "broker/admin/json.h"\n')
+        self.write("broker/app/run.cc", '#include "broker/admin/handlers.h"\n')
+        self.write("broker/client/message_json.cc", "#include <nlohmann/json.hpp>\n")
+        self.assertEqual(self.problems(), [])
+        self.write("broker/admin/json.h", "#include <nlohmann/json.hpp>\n")
+        self.assert_found(self.problems(), "run.cc:1:", "handlers.h -> broker/admin/json.h -> <nlo")
+
+    def test_finds_a_heavy_library_outside_its_batches(self):
+        self.write(
+            "broker/app/CMakeLists.txt",
+            """\
+            add_batch(app first READS nlohmann SOURCES cli/early.cc)
+            add_batch(app cli COLD READS cli11
+              SOURCES cli/)
+            """,
+        )
+        self.write("broker/app/cli/flags.h", "#include <CLI/App.hpp>\n")
+        self.write("broker/app/cli/cli.cc", '#include "broker/app/cli/flags.h"\n')
+        self.assertEqual(self.problems(), [])
+        for source in ("broker/app/run.cc", "broker/app/cli/early.cc"):
+            with self.subTest(source):
+                self.write(source, "#include <CLI/App.hpp>\n")
+                self.assert_found(self.problems(), source, "READS cli11")
+                self.write(source)
+
     def test_the_table_points_in_one_direction(self):
         self.assertEqual(check_layers.check_table(), [])
 

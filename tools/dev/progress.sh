@@ -5,7 +5,8 @@
 # because the estimate follows the speed of the machine as soon as objects are finished.
 usual_seconds() {
   case "$1" in
-    broker/app/*/Unity/* | broker/front/*/Unity/* | broker/shard_server/*/Unity/*) say 30 ;;
+    */batches/node.cc.o | */batches/cold/api.cc.o) say 35 ;;
+    */batches/* | broker/front/*/Unity/* | broker/shard_server/*/Unity/*) say 22 ;;
     base/* | storage/CMakeFiles/* | broker/mqtt/* | broker/session/* | broker/access/crypto/*) say 3 ;;
     broker/access/* | broker/routing/* | broker/client/* | broker/shard_server/transport/*) say 5 ;;
     */Unity/*) say 13 ;;

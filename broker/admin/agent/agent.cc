@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/admin/agent/json_values.h"
 #include "broker/admin/agent/scans.h"
 #include "broker/front/connections/steering/directory.h"
 #include "broker/front/connections/steering/steering.h"

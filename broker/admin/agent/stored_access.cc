@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "base/encoding/hex.h"
-#include "broker/admin/json.h"
+#include "broker/admin/agent/json_values.h"
 
 namespace godwit::admin {
 

@@ -9,6 +9,7 @@
 
 #include "base/encoding/percent.h"
 #include "base/encoding/split.h"
+#include "broker/admin/agent/json_values.h"
 #include "broker/mqtt/text/topic.h"
 #include "broker/mqtt/text/utf8.h"
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "broker/admin/agent/agent.h"
+#include "broker/admin/agent/json_values.h"
 #include "broker/admin/api/route.h"
 #include "broker/admin/handlers.h"
 

@@ -1,12 +1,15 @@
 // These flags of `godwit pub` and `godwit sub` set the connection and the client's identity.
 #pragma once
 
-#include <CLI/App.hpp>
 #include <cstdint>
 #include <optional>
 #include <string>
 
 #include "broker/app/pub_sub/pub_sub.h"
+
+namespace CLI {  // NOLINT(readability-identifier-naming): its library spells it so.
+class App;
+}  // namespace CLI
 
 namespace godwit::app {
 

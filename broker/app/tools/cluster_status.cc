@@ -69,7 +69,7 @@ std::string copy_line(const Page& node) {
       shards.empty() ? "" : fmt::format("; shards on their way: {}", fmt::join(shards, ", ")));
 }
 
-std::string table_of(const Page& page) {
+std::string status_table_of(const Page& page) {
   const auto nodes = page.at("nodes").get<std::vector<Page>>();
   if (nodes.empty()) {
     return "This node is alone: it has no cluster.members.\n";
@@ -108,7 +108,7 @@ Result<std::string> cluster_table(std::string_view page) {
     return depth <= kDepthMax;
   };
   try {
-    return table_of(Page::parse(page, is_shallow));
+    return status_table_of(Page::parse(page, is_shallow));
   } catch (const Page::exception&) {
     return fail(Error{"its page /cluster is not that of a Godwit node"});
   }

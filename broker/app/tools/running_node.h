@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "broker/admin/json.h"
+#include "broker/admin/agent/json_values.h"
 #include "broker/app/cli/cli.h"
 #include "broker/net/client/client_socket.h"
 #include "broker/net/layers/http_message.h"

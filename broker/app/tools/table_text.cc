@@ -1,6 +1,7 @@
 #include "broker/app/tools/table_text.h"
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
 #include "base/encoding/plain_text.h"
 #include "base/encoding/split.h"

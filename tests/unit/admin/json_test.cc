@@ -1,4 +1,5 @@
 #include "broker/admin/json.h"
+#include "broker/admin/agent/json_values.h"
 
 #include <gtest/gtest.h>
 
