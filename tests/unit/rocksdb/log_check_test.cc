@@ -11,7 +11,8 @@ namespace {
 // Returns a log that RocksDB has written, with records of all sizes, some over several blocks.
 std::string written_log() {
   Rows rows;
-  for (const std::size_t size : {1, 100, 32'000, 500, 700, 70'000, 3, 32'768, 9, 40'000}) {
+  for (const std::size_t size :
+       {1U, 100U, 32'000U, 500U, 700U, 70'000U, 3U, 32'768U, 9U, 40'000U}) {
     Batch batch;
     batch.put(Table::kQueue, as_bytes("key"), as_bytes(std::string(size, 'v')));
     rows.store().write(batch, Sync::kNo);

@@ -87,7 +87,7 @@ TEST_F(MarkerFiles, keep_their_size) {
 TEST_F(MarkerFiles, a_torn_copy_leaves_the_older_one) {
   write("one", Sync::kYes);  // Copy 0.
   write("two", Sync::kYes);  // Copy 1.
-  for (const std::size_t byte : {0, 7, 15, 16, 20, 22, 300, 507, 508, 511}) {
+  for (const std::size_t byte : {0U, 7U, 15U, 16U, 20U, 22U, 300U, 507U, 508U, 511U}) {
     change_byte(offset_of(1) + byte);
     reopen();
     EXPECT_EQ(read(), "one") << byte;

@@ -183,7 +183,7 @@ TEST_F(PeerTransportTest, brings_peer_batches_in_order_however_long_they_are) {
     said.peer_batches.push_back({other_.id(), std::move(peer_batch)});
   }
   one_.post().send(std::move(said));
-  for (const std::size_t size : {5, 5'000'000, 6}) {
+  for (const std::size_t size : {5U, 5'000'000U, 6U}) {
     const auto heard = other_.wait_for<BatchFrom>();
     EXPECT_EQ(heard.node, one_.id());
     ASSERT_EQ(heard.peer_batch.number, size);
