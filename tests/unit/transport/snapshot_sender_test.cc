@@ -32,6 +32,8 @@ class SnapshotRateTest : public testing::Test, SnapshotSender::Way, Clock {
     store_.write(batch, storage::Sync::kYes);
     sender_.start();
   }
+  // The thread calls this object, so it has to end before any destructor begins.
+  void TearDown() override { sender_.stop(); }
 
   // The snapshot for each node has the id of that node.
   void begin(std::uint64_t node) {
