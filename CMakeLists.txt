@@ -19,6 +19,10 @@ option(GODWIT_INSTALL "Let `cmake --install` install Godwit" ${PROJECT_IS_TOP_LE
 include(cmake/compiler.cmake)
 include(cmake/packages.cmake)
 include(cmake/rooms.cmake)
+if(GODWIT_SANITIZE MATCHES "thread")
+  add_subdirectory(tests/thread_sanitizer)
+  link_libraries(thread_sanitizer)
+endif()
 
 # The rooms in build order (docs/ARCHITECTURE.md). A room whose folder has no CMakeLists.txt yet is
 # left out. Which room may use which is decided in tools/check_layers.py and nowhere else.

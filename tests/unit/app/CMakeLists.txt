@@ -15,4 +15,4 @@ add_test_suite(threaded_node
   SOURCES ../net/loopback.cc commit_thread_test.cc node_threads_test.cc
   MAY_USE app
   PACKAGES fmt::fmt
-  LABELS unit)
+  LABELS unit threaded)
