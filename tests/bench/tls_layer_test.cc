@@ -24,7 +24,7 @@ const TlsIdentity& identity() {
 std::size_t records_in(Bytes bytes) {
   std::size_t count = 0;
   while (bytes.size() >= kRecordHeaderBytes) {
-    const std::size_t size = kRecordHeaderBytes + (bytes[3] << 8U | bytes[4]);
+    const std::size_t size = kRecordHeaderBytes + (std::size_t{bytes[3]} << 8U | bytes[4]);
     if (size > bytes.size()) {
       return 0;
     }

@@ -88,7 +88,7 @@ void TlsPeer::write(const std::string& text) {
 void TlsPeer::close() { SSL_shutdown(ssl_); }
 
 Buffer TlsPeer::output() {
-  Buffer bytes(BIO_pending(SSL_get_wbio(ssl_)));
+  Buffer bytes(BIO_ctrl_pending(SSL_get_wbio(ssl_)));
   if (!bytes.empty()) {
     BIO_read(SSL_get_wbio(ssl_), bytes.data(), static_cast<int>(bytes.size()));
   }

@@ -160,7 +160,8 @@ void Node::wake_for_deadline() {
 
 void Node::turn() {
   Process& process = *process_;
-  around_.trace.add(around_.scheduler.now().time_since_epoch().count() ^ index_);
+  const auto now = around_.scheduler.now().time_since_epoch().count();
+  around_.trace.add(static_cast<std::uint64_t>(now) ^ index_);
   for (const auto& call : std::exchange(process.calls, {})) {
     call();
   }

@@ -13,7 +13,7 @@ TEST(BenchLedger, tells_loss_repeat_disorder_and_strangers_apart) {
     ledger.published(0);
     ledger.answered(0, place, /*is_accepted=*/place != 4);
   }
-  for (const std::uint32_t place : {0, 2, 2, 1, 5}) {
+  for (const std::uint32_t place : {0U, 2U, 2U, 1U, 5U}) {
     ledger.received(7, 0, place);
   }
   EXPECT_FALSE(ledger.received(8, 0, 3));

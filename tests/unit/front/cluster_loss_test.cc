@@ -193,12 +193,12 @@ TEST_F(Cluster, a_stopping_node_leaves_no_session_behind) {
 // No shard has a leader if no two nodes reach each other.
 TEST_F(Cluster, the_number_of_shards_that_are_led_is_true) {
   cluster_.pass(std::chrono::seconds(5));  // Each shard reaches its home.
-  for (const std::size_t node : {0, 1, 2}) {
+  for (const std::size_t node : {0U, 1U, 2U}) {
     EXPECT_EQ(cluster_.node(node).metric("godwit_shards_led"), 1);
     cluster_.cut_off(node, true);
   }
   cluster_.pass(std::chrono::seconds(10));
-  for (const std::size_t node : {0, 1, 2}) {
+  for (const std::size_t node : {0U, 1U, 2U}) {
     EXPECT_EQ(cluster_.node(node).metric("godwit_shards_led"), 0);
   }
 }
@@ -322,7 +322,7 @@ TEST_F(Cluster, two_nodes_that_do_not_reach_each_other_have_a_third) {
 TEST_F(Cluster, what_comes_late_does_not_come_behind_what_is_new) {
   TestClient& subscriber = cluster_.connect(0, "subscriber", ConnectSpec{});
   cluster_.subscribe(subscriber, "a", Qos::kAtMostOnce);
-  for (const std::size_t next : {1, 0}) {
+  for (const std::size_t next : {1U, 0U}) {
     cluster_.hold(0, 2);
     cluster_.send(cluster_.connect(2, "publisher", ConnectSpec{}), make_publish("a", "old"));
     cluster_.send(cluster_.connect(next, "publisher", ConnectSpec{}), make_publish("a", "new"));
@@ -389,7 +389,7 @@ TEST_F(Cluster, a_leader_that_is_out_of_sight_is_believed_all_the_same) {
       cluster_.pass(std::chrono::milliseconds(5));
     }
   };
-  for (const std::size_t leader : {1, 2}) {
+  for (const std::size_t leader : {1U, 2U}) {
     cluster_.hold(0, leader, testkit::BrokerCluster::Streams::kFrames);
     publish_for(420);
     cluster_.mend();

@@ -74,7 +74,7 @@ TEST_P(Subscribed, gets_what_is_retained_at_any_node) {
     publish.retain = true;
     cluster_.send(publisher, publish);
   }
-  for (const std::size_t node : {0, 1, 2}) {
+  for (const std::size_t node : {0U, 1U, 2U}) {
     const std::string name = "subscriber" + std::to_string(node);
     TestClient& exact = cluster_.connect(node, name, ConnectSpec{});
     cluster_.subscribe(exact, "a/1", GetParam());
@@ -113,13 +113,13 @@ TEST_F(Cluster, a_node_that_comes_back_knows_what_is_retained) {
 // P-11: each message goes to one member, whoever publishes it at whichever node.
 TEST_P(Subscribed, shares_messages_with_members_at_other_nodes) {
   std::vector<TestClient*> members;
-  for (const std::size_t node : {0, 1, 2}) {
+  for (const std::size_t node : {0U, 1U, 2U}) {
     const std::string name = "member" + std::to_string(node);
     members.push_back(&cluster_.connect(node, name, node == 1 ? persistent_v5() : ConnectSpec{}));
     cluster_.subscribe(*members.back(), "$share/g/a/+", GetParam());
   }
   std::vector<std::string> heard;
-  for (const std::size_t node : {0, 1, 2}) {
+  for (const std::size_t node : {0U, 1U, 2U}) {
     TestClient& publisher =
         cluster_.connect(node, "publisher" + std::to_string(node), persistent_v5());
     publish_three(publisher, "a/b");
@@ -135,7 +135,7 @@ TEST_P(Subscribed, shares_messages_with_members_at_other_nodes) {
 
 // Publishers are at a node without members.
 TEST_P(Subscribed, shares_messages_from_afar) {
-  for (const std::size_t node : {0, 1}) {
+  for (const std::size_t node : {0U, 1U}) {
     TestClient& member = cluster_.connect(node, "member" + std::to_string(node), ConnectSpec{});
     cluster_.subscribe(member, "$share/g/a", GetParam());
     publish_three(cluster_.connect(2, "publisher", node == 0 ? ConnectSpec{} : persistent_v5()),
@@ -148,7 +148,7 @@ TEST_P(Subscribed, shares_messages_from_afar) {
 // MQTT-3.8.4-8: a member that has just asked for QoS 1 gets no message by the path that does not
 // store messages.
 TEST_F(Cluster, a_new_group_gets_nothing_at_a_lower_qos) {
-  for (const std::size_t node : {0, 1, 2}) {
+  for (const std::size_t node : {0U, 1U, 2U}) {
     const std::string topic = std::to_string(node);
     TestClient& member = cluster_.connect(node, "member" + topic, ConnectSpec{});
     TestClient& publisher = cluster_.connect(node, "publisher" + topic, ConnectSpec{});
@@ -254,7 +254,7 @@ TEST_F(Cluster, a_client_that_said_goodbye_and_is_back_at_once_has_no_will) {
   TestClient& watcher = cluster_.connect(2, "watcher", ConnectSpec{});
   cluster_.subscribe(watcher, "will", Qos::kAtLeastOnce);
   for (const ConnectSpec& kind : {ConnectSpec{}, persistent_v5()}) {
-    for (const std::size_t node : {0, 1, 2}) {
+    for (const std::size_t node : {0U, 1U, 2U}) {
       ConnectSpec with_will = kind;
       with_will.will = testkit::WillSpec{.topic = "will"};
       TestClient& client = cluster_.connect(node, "client", with_will);
@@ -292,7 +292,7 @@ TEST_F(Cluster, a_client_that_said_goodbye_and_moves_twice_has_no_will) {
 TEST_F(Cluster, a_connection_that_lasts_hears_nothing_twice) {
   TestClient& publisher = cluster_.connect(0, "publisher", ConnectSpec{});
   std::uint16_t number = 0;
-  for (const std::size_t node : {0, 1, 2}) {
+  for (const std::size_t node : {0U, 1U, 2U}) {
     const std::string name = "client" + std::to_string(node);
     TestClient& client = cluster_.connect(node, name, persistent_v5());
     cluster_.subscribe(client, name, Qos::kExactlyOnce);
@@ -313,7 +313,7 @@ TEST_F(Cluster, no_pubrel_follows_its_pubcomp) {
   TestClient& publisher = cluster_.connect(0, "publisher", ConnectSpec{});
   std::uint16_t number = 0;
   for (const bool resumes : {false, true}) {
-    for (const std::size_t node : {0, 1, 2}) {
+    for (const std::size_t node : {0U, 1U, 2U}) {
       const std::string name = "client" + std::to_string(++number);
       TestClient* client = &cluster_.connect(node, name, persistent_v5());
       cluster_.subscribe(*client, name, Qos::kExactlyOnce);
@@ -349,10 +349,10 @@ TEST_F(Cluster, what_a_crash_has_kept_back_is_for_nobody_at_qos_0) {
   while (!subscriber.has_packets()) {
     cluster_.pass(std::chrono::milliseconds(1));
   }
-  for (const std::size_t node : {0, 1, 2}) {
+  for (const std::size_t node : {0U, 1U, 2U}) {
     cluster_.kill(node);
   }
-  for (const std::size_t node : {0, 1, 2}) {
+  for (const std::size_t node : {0U, 1U, 2U}) {
     cluster_.start(node);
   }
   std::vector<TestClient*> others;

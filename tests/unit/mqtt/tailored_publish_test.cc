@@ -64,7 +64,7 @@ TEST(TailoredPublish, is_what_the_encoder_would_write) {
   const Identifiers identifier_lists[] = {
       {}, {1}, {127, 128}, {268'435'455}, Identifiers(20, 5), Identifiers(60, 16'384)};
   for (const Identifiers& identifiers : identifier_lists) {
-    for (const std::size_t payload_size : {0, 1, 90, 110, 120, 16'250, 16'380}) {
+    for (const std::size_t payload_size : {0U, 1U, 90U, 110U, 120U, 16'250U, 16'380U}) {
       for (const Qos qos : {Qos::kAtMostOnce, Qos::kExactlyOnce}) {
         for (const int form : {0, 1, 2, 3}) {
           SCOPED_TRACE(std::to_string(identifiers.size()) + " identifiers, payload " +

@@ -167,7 +167,7 @@ TEST(PaperElection, a_new_leader_tells_everybody_at_once) {
 // Section 5.2: a candidate follows a leader of its own or a later term. It rejects a leader of an
 // earlier term and stays a candidate.
 TEST(PaperElection, a_candidate_follows_a_leader_of_its_term_or_later_only) {
-  for (const std::uint64_t term : {4, 5, 6}) {
+  for (const std::uint64_t term : {4U, 5U, 6U}) {
     for (const MessageBody& body : {MessageBody(Heartbeat{}), MessageBody(AppendRequest{})}) {
       ReplicaKit kit(2, recovered(voters({1, 2, 3}), {}, 4));
       kit.stand({1});
@@ -252,9 +252,9 @@ TEST(PaperElection, a_voter_compares_with_all_that_it_has) {
 // Section 5.2, election safety: no term has two leaders, whichever replicas are cut off, and a
 // majority elects a leader.
 TEST(PaperElection, a_group_elects_one_leader_a_term) {
-  for (const std::uint64_t lost : {0, 1, 2}) {
+  for (const std::uint64_t lost : {0U, 1U, 2U}) {
     GroupKit group;
-    for (const std::uint64_t id : {1, 2, 3, 4, 5}) {
+    for (const std::uint64_t id : {1U, 2U, 3U, 4U, 5U}) {
       group.add(id, recovered(voters({1, 2, 3, 4, 5}), {})).chance = id * 200'000'000;
     }
     for (std::uint64_t id = 1; id <= lost; ++id) {
@@ -262,7 +262,7 @@ TEST(PaperElection, a_group_elects_one_leader_a_term) {
     }
     group.pass(seconds(4));
     std::vector<std::uint64_t> leaders;
-    for (const std::uint64_t id : {1, 2, 3, 4, 5}) {
+    for (const std::uint64_t id : {1U, 2U, 3U, 4U, 5U}) {
       if (group[id].role() == RoleName::kLeader) {
         leaders.push_back(id);
       }

@@ -244,7 +244,7 @@ TEST(PaperReplication, a_rejection_skips_whole_terms) {
 // Section 5.3: a leader resends for as long as a follower lacks entries.
 TEST(PaperReplication, what_is_lost_is_sent_again) {
   GroupKit group;
-  for (const std::uint64_t id : {1, 2, 3}) {
+  for (const std::uint64_t id : {1U, 2U, 3U}) {
     group.add(id, recovered(voters({1, 2, 3}), {}));
   }
   group.elect(1);

@@ -111,7 +111,7 @@ TEST(PaperTerms, requests_of_an_old_term_are_rejected_and_told_the_new_one) {
 // also learn this from the reply to its own old request.
 TEST(PaperTerms, an_answer_to_an_old_term_deposes_the_old_leader) {
   GroupKit group;
-  for (const std::uint64_t id : {1, 2, 3}) {
+  for (const std::uint64_t id : {1U, 2U, 3U}) {
     group.add(id, recovered(voters({1, 2, 3}), {}));
   }
   group.elect(1);

@@ -34,7 +34,7 @@ TEST(ThesisTransfer, the_target_is_brought_up_to_date_and_asked) {
 // not wait for the old leader to be silent.
 TEST(ThesisTransfer, the_target_stands_at_once_and_is_elected) {
   GroupKit group;
-  for (const std::uint64_t id : {1, 2, 3}) {
+  for (const std::uint64_t id : {1U, 2U, 3U}) {
     group.add(id, recovered(voters({1, 2, 3}), {}));
   }
   group.elect(1);
@@ -352,7 +352,7 @@ TEST(ThesisPreVote, binds_nobody) {
 // A server that was cut off comes back and disturbs nobody: its term has not grown.
 TEST(ThesisPreVote, who_was_cut_off_comes_back_in_the_old_term) {
   GroupKit group;
-  for (const std::uint64_t id : {1, 2, 3}) {
+  for (const std::uint64_t id : {1U, 2U, 3U}) {
     group.add(id, recovered(voters({1, 2, 3}), {}));
   }
   group.elect(1);

@@ -59,7 +59,8 @@ class SnapshotTest : public testing::Test {
     put_state(batch, kGroup, state_);
     put(batch, Table::kShard, 3, "c", "counters");
     for (int number = 10; number < 30; ++number) {
-      put(batch, Table::kSession, 3, fmt::format("s{}", number), std::string(number, 'x'));
+      put(batch, Table::kSession, 3, fmt::format("s{}", number),
+          std::string(static_cast<std::size_t>(number), 'x'));
     }
     put(batch, Table::kRetained, 3, "topic", "message");
     put(batch, Table::kRetained, 4, "topic", "of another generation");

@@ -180,7 +180,8 @@ TEST(Replicas, say_the_same_whenever_they_are_written_and_restarted) {
           commands.push_back(draw.command(steady));
         }
       }
-      const auto time = steady.time() + std::chrono::milliseconds(draw.below(100) * step);
+      const auto later = draw.below(100) * static_cast<std::uint64_t>(step);
+      const auto time = steady.time() + std::chrono::milliseconds(later);
       const Bytes entry = records::encode({time, std::move(commands)});
       const auto expected = comparable(steady.apply_bytes(entry));
       ASSERT_EQ(comparable(shaken.apply_bytes(entry)), expected)

@@ -55,7 +55,7 @@ class OverlayScripts : public testing::TestWithParam<std::string> {};
 
 TEST_P(OverlayScripts, are_answered_as_by_the_store_itself) {
   const std::string script = testkit::read_script(GetParam());
-  for (const std::size_t lag : {0, 1, 2, 5, 100}) {
+  for (const std::size_t lag : {0U, 1U, 2U, 5U, 100U}) {
     LaggingStore store(lag);
     EXPECT_EQ(testkit::play(script, store), testkit::expected_answers(script)) << "lag " << lag;
   }
