@@ -100,17 +100,6 @@ class Node:
         replicas = self.replicas()
         return bool(replicas) and replicas["copying"] == replicas["missing"] == 0
 
-    def metric(self, name, label_value=""):
-        """Returns the sum of a metric over all rows, or over the rows with this label value."""
-        lines = [line.split() for line in self.page("metrics").splitlines()]
-        return sum(
-            float(line[1])
-            for line in lines
-            if len(line) == 2
-            and line[0].split("{")[0] == name
-            and (not label_value or f'"{label_value}"' in line[0])
-        )
-
     def kill(self):
         """Kills the process with SIGKILL and waits for it."""
         self.process.kill()

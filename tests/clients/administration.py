@@ -90,14 +90,15 @@ class Admin:
             return problem
         raise AssertionError(f"{method} {path} has succeeded: {answer}")
 
+    def pages(self, path, **arguments):
+        """A busy node ends a page early, so even a short list may have several."""
+        pages = [self.get(path, **arguments)]
+        while pages[-1]["next"] is not None:
+            pages.append(self.get(path, **arguments, cursor=pages[-1]["next"]))
+        return pages
+
     def items(self, path, **arguments):
-        """Returns the items of all pages."""
-        page = self.get(path, **arguments)
-        items = page["items"]
-        while page["next"] is not None:
-            page = self.get(path, **arguments, cursor=page["next"])
-            items += page["items"]
-        return items
+        return [item for page in self.pages(path, **arguments) for item in page["items"]]
 
     def column(self, name, path, **arguments):
         return sorted(item[name] for item in self.items(path, **arguments))

@@ -73,15 +73,16 @@ def readable(sockets, seconds):
 
 
 def wait_until(condition, what):
-    """Waits until `condition()` is true, or fails."""
-    deadline = time.monotonic() + DEADLINE_SECONDS
+    """Waits until `condition()` is true, or fails. A long wait asks less often, to save CPU time."""
+    began = time.monotonic()
     while True:
         value = condition()
         if value:
             return value
-        if time.monotonic() > deadline:
+        waited = time.monotonic() - began
+        if waited > DEADLINE_SECONDS:
             raise AssertionError(f"waited {DEADLINE_SECONDS} s for {what}")
-        time.sleep(0.01)
+        time.sleep(min(0.01 + waited / 10, 0.1))
 
 
 def parse_logfmt(line):

@@ -9,8 +9,8 @@ import datetime
 import pathlib
 import subprocess
 
-from broker import DEADLINE_SECONDS
-
+# The search for the primes of a large RSA key takes a random time, and has a long tail.
+OPENSSL_SECONDS_MAX = 600
 EC = ("ec", "-pkeyopt", "ec_paramgen_curve:P-256")
 RSA = ("rsa:2048",)
 SERVER, CLIENT = "serverAuth", "clientAuth"
@@ -48,7 +48,7 @@ def openssl(*arguments, cwd=None, input_text=None):
         input=input_text,
         capture_output=True,
         text=True,
-        timeout=DEADLINE_SECONDS,
+        timeout=OPENSSL_SECONDS_MAX,
         check=False,
     )
     if done.returncode != 0:

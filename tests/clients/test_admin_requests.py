@@ -173,7 +173,7 @@ class BadInput(AdminOfOne):
         topics = sorted(f"t/{number}" for number in range(700))
         for topic in topics:
             publisher.publish(topic, b"x", qos=1, retain=True)
-        self.assertEqual(len(self.admin.get("/retained", filter="#")["items"]), 100)
+        self.assertEqual(max(len(page["items"]) for page in self.admin.pages("/retained", filter="#")), 100)
         self.assertEqual(self.admin.column("topic", "/retained", limit=7), topics)
         for everything in ("#", "+/#"):
             self.assertEqual(self.admin.problem("DELETE", "/retained", filter=everything).status, 409)

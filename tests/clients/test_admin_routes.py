@@ -39,7 +39,8 @@ class Tour:
         for number, name in enumerate(names):
             self.connected((self.here, self.there)[number % 2], name, **(KEPT if number < 4 else {}))
         self.absent(self.there, "find-away", "find")
-        self.expect_missing(self.admin.get("/clients"))
+        self.assertEqual({one["node"] for page in self.admin.pages("/clients") for one in page["missing"]},
+                         set(self.away))
         self.assertEqual(self.admin.column("client_id", "/clients", search="find-", limit=5), names)
         self.assertEqual(self.admin.items("/clients", address="192.0.2.1"), [])
         for state, wanted in (("absent", ["find-away"]), ("connected", names[:4])):

@@ -38,7 +38,8 @@ lintian --fail-on error,warning build/deb/*.changes
 dpkg-deb --extract build/deb/godwit_*.deb build/unpacked
 cd tests/clients
 GODWIT_BIN=/source/build/unpacked/usr/bin/godwit python3 -m unittest \\
-  test_golden_store test_golden_files test_configuration test_pub_sub test_kept_sessions
+  test_golden_store test_golden_filling test_golden_backup \\
+  test_golden_files test_configuration test_pub_sub test_kept_sessions
 """
 
 
