@@ -17,13 +17,16 @@
 # program with nothing but its declared dependencies; all of them: target link_tests), its headers
 # by tools/check_headers.py (each must compile alone).
 
+include("${CMAKE_CURRENT_LIST_DIR}/precompiled.cmake")
 include("${CMAKE_CURRENT_LIST_DIR}/unity.cmake")
 
-# Rooms whose unit tests also run under the thread sanitizer in ./dev test.
-set(GODWIT_THREADED_ROOMS base net)
+# Rooms whose unit tests also run under the thread sanitizer in ./dev test all.
+set(GODWIT_THREADED_ROOMS base net peer transport rocksdb)
 
-# The tests of these rooms take longest, so they start first and do not end up running alone.
-set(GODWIT_SLOW_ROOMS front shard rocksdb routing)
+# These tests use real clocks, so ./dev test does not let them wait for a processor.
+set(GODWIT_REAL_TIME_TESTS unit_base unit_crypto unit_net unit_admin unit_peer unit_transport
+                           unit_rocksdb unit_app threaded_node bench_test checker_test
+)
 
 # A parent project may have targets of these names, and does not build Godwit's tests.
 if(PROJECT_IS_TOP_LEVEL)
@@ -31,6 +34,7 @@ if(PROJECT_IS_TOP_LEVEL)
   add_custom_target(unit_tests)
   add_custom_target(threaded_tests)
   add_custom_target(fuzz_targets)
+  add_custom_target(simulators)
 endif()
 
 # Sets `out` to the targets of the named rooms and testkits. A missing one ends up in `out_missing`.
@@ -75,6 +79,7 @@ function(_godwit_add_library target)
     set(visibility PUBLIC)
     target_link_libraries(${target} PRIVATE ${arg_PRIVATE_LINKS})
     compile_in_batches(${target})
+    use_precompiled_headers(${target} rooms)
   else()
     add_library(${target} INTERFACE)
     set(visibility INTERFACE)
@@ -129,6 +134,7 @@ function(add_room_executable name)
   endif()
   add_executable(${name} ${arg_SOURCES})
   compile_in_batches(${name})
+  use_precompiled_headers(${name} rooms)
   target_include_directories(${name} PRIVATE "${PROJECT_SOURCE_DIR}")
   target_link_libraries(${name} PRIVATE ${rooms} ${arg_PACKAGES})
 endfunction()
@@ -156,6 +162,7 @@ function(add_simulator name)
   if(NOT TARGET ${name})
     return()
   endif()
+  add_dependencies(simulators ${name})
   if(NOT GODWIT_SANITIZE)
     target_link_libraries(${name} PRIVATE PkgConfig::jemalloc)
   endif()
@@ -167,7 +174,7 @@ function(add_simulator name)
 endfunction()
 
 # One GoogleTest program and one CTest test: starting a sanitized program once is cheap, once per
-# test is not. The names are printed by the program; the report file lets ./dev count them.
+# test is not. The names are printed by the program; the label `gtest` lets ./dev count them.
 function(_godwit_add_gtest name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "SOURCES;MAY_USE;PACKAGES;LABELS")
   _godwit_reject_unknown("test ${name}" "${arg_UNPARSED_ARGUMENTS}")
@@ -181,6 +188,7 @@ function(_godwit_add_gtest name)
   endif()
   add_executable(${name} EXCLUDE_FROM_ALL ${arg_SOURCES})
   compile_in_batches(${name})
+  use_precompiled_headers(${name} tests)
   target_include_directories(${name} PRIVATE "${PROJECT_SOURCE_DIR}")
   target_link_libraries(${name} PRIVATE ${rooms} ${arg_PACKAGES} GTest::gmock_main)
   target_compile_definitions(${name} PRIVATE GODWIT_TEST_DATA="${PROJECT_SOURCE_DIR}/tests/data")
@@ -189,11 +197,10 @@ function(_godwit_add_gtest name)
     add_dependencies(threaded_tests ${name})
   endif()
   add_test(NAME ${name} COMMAND ${name} WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}")
-  set_tests_properties(
-    ${name}
-    PROPERTIES LABELS "${arg_LABELS}" ENVIRONMENT
-               "GTEST_OUTPUT=xml:${PROJECT_BINARY_DIR}/gtest/${name}.xml"
-  )
+  if(name IN_LIST GODWIT_REAL_TIME_TESTS)
+    list(APPEND arg_LABELS real_time)
+  endif()
+  set_tests_properties(${name} PROPERTIES LABELS "gtest;${arg_LABELS}")
 endfunction()
 
 # The tests of one room, tests/unit/<room>/: the program unit_<room>.
@@ -204,9 +211,6 @@ function(add_room_test room)
   endif()
   # Keywords and their values are passed on; the room itself comes last, as one more of MAY_USE.
   _godwit_add_gtest(unit_${room} LABELS ${labels} ${ARGN} MAY_USE ${room})
-  if(TEST unit_${room} AND room IN_LIST GODWIT_SLOW_ROOMS)
-    set_tests_properties(unit_${room} PROPERTIES COST 100)
-  endif()
 endfunction()
 
 # Tests of more than one room, such as tests/conformance: the program <name>.
@@ -225,6 +229,7 @@ function(add_fuzz_target name)
     return()
   endif()
   add_executable(fuzz_${name} EXCLUDE_FROM_ALL ${arg_SOURCES})
+  use_precompiled_headers(fuzz_${name} rooms)
   target_include_directories(fuzz_${name} PRIVATE "${PROJECT_SOURCE_DIR}")
   target_link_libraries(fuzz_${name} PRIVATE ${rooms} ${arg_PACKAGES})
   add_dependencies(fuzz_targets fuzz_${name})

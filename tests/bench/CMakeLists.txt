@@ -66,13 +66,4 @@ add_test_suite(
   MAY_USE bench_load
 )
 
-find_program(GODWIT_PYTHON NAMES python3)
-if(GODWIT_PYTHON AND NOT GODWIT_FUZZ)
-  foreach(part IN ITEMS harness measure durable targets counts peers)
-    add_test(NAME bench_${part} COMMAND "${GODWIT_PYTHON}" -B
-                                        "${CMAKE_CURRENT_SOURCE_DIR}/test_${part}.py")
-    set_tests_properties(bench_${part} PROPERTIES LABELS suite)
-  endforeach()
-endif()
-
 add_subdirectory(micro)
