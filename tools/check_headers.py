@@ -5,49 +5,29 @@ If header B includes header A, a source that includes A and then B shows that bo
 nothing comes before A, and only headers that B includes anyway come before B. So the headers
 are divided into as few such chains as possible, and each chain is one run.
 
-A header is left out if the list of clean headers has its hash, which covers all that it includes.
+A header is left out if it was found clean before, with all that it includes (clean_cache.py).
 """
 
 import argparse
 import concurrent.futures
 import os
 import pathlib
-import re
-import shutil
 import subprocess
 import sys
 
 import check_layers
-import clean_list
+import clean_cache
+from testing import changes
 
 TOP = pathlib.Path(__file__).resolve().parent.parent
-CLEAN_LIST = "tools/headers_clean.txt"
 FOLDERS = (*check_layers.SCANNED, "tests/testkit", "tests/model")
-INCLUDE = re.compile(r'^#include "([^"]+)"', re.MULTILINE)
 FLAGS = ("-std=c++20", "-fsyntax-only", "-I.", "-DASIO_STANDALONE", "-DASIO_NO_DEPRECATED")
 
 
 def included_by_each(top: pathlib.Path) -> dict[str, set[str]]:
     """Maps each header to the headers that it includes, directly or indirectly."""
-    direct = {
-        file.relative_to(top).as_posix(): set(INCLUDE.findall(file.read_text(encoding="utf-8")))
-        for folder in FOLDERS for file in sorted((top / folder).rglob("*.h"))
-    }
-    reached: dict[str, set[str]] = {}
-    for header in direct:
-        seen = reached[header] = set()
-        waiting = [header]
-        while waiting:
-            new = (direct[waiting.pop()] & direct.keys()) - seen
-            seen |= new
-            waiting += new
-    return reached
-
-
-def hashes_of(top: pathlib.Path, included: dict[str, set[str]]) -> dict[str, str]:
-    code = {header: clean_list.code_of((top / header).read_text(encoding="utf-8")) for header in included}
-    return {header: clean_list.hash_of("\n".join([*FLAGS, *(code[one] for one in (header, *sorted(others)))]))
-            for header, others in included.items()}
+    headers = (file for folder in FOLDERS for file in sorted((top / folder).rglob("*.h")))
+    return clean_cache.included_by_each(top, (file.relative_to(top).as_posix() for file in headers))
 
 
 def chains(included: dict[str, set[str]]) -> list[list[str]]:
@@ -76,8 +56,7 @@ def errors_of(chain: list[str], top: pathlib.Path) -> str:
     source = pathlib.Path("build", "headers", chain[-1].replace("/", "_") + ".cc")
     (top / source).parent.mkdir(parents=True, exist_ok=True)
     (top / source).write_text("".join(f'#include "{name}"\n' for name in chain), encoding="utf-8")
-    cache = ["ccache"] if shutil.which("ccache") else []
-    done = subprocess.run([*cache, "g++", *FLAGS, "-c", str(source)], cwd=top,
+    done = subprocess.run(["g++", *FLAGS, str(source)], cwd=top,
                           capture_output=True, text=True, check=False)
     return "" if done.returncode == 0 else f"{done.stderr}{source} does not compile"
 
@@ -86,13 +65,14 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--top", type=pathlib.Path, default=TOP, help="the tree to check")
     parser.add_argument("--jobs", type=int, default=os.cpu_count())
-    parser.add_argument("--all", action="store_true", help=f"also those in {CLEAN_LIST}")
-    parser.add_argument("--record", action="store_true", help=f"update {CLEAN_LIST}")
+    parser.add_argument("--changed", action="store_true", help="only the files of `./dev test changed`")
     options = parser.parse_args()
     included = included_by_each(options.top)
-    hashes = hashes_of(options.top, included)
-    clean = {} if options.all else clean_list.read(options.top / CLEAN_LIST, hashes)
-    new = {header: others - clean.keys() for header, others in included.items() if header not in clean}
+    hashes = clean_cache.hashes_of(options.top, included, " ".join((clean_cache.version_of("g++"), *FLAGS)))
+    cache = clean_cache.CleanCache("headers")
+    wanted = included.keys() & changes.changed_paths(options.top) if options.changed else included.keys()
+    unknown = {header for header in wanted if hashes[header] not in cache}
+    new = {header: included[header] & unknown for header in sorted(unknown)}
     runs = chains(new)
     failed = 0
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
@@ -101,9 +81,7 @@ def main() -> int:
                 failed += 1
                 print(errors)
             else:
-                clean |= {header: hashes[header] for header in run}
-    if options.record:
-        clean_list.write(options.top / CLEAN_LIST, "These headers compile alone.", clean)
+                cache.add(hashes[header] for header in run)
     print(f"headers: {len(new)} of {len(included)} checked in {len(runs)} runs, {failed} of which failed")
     return 1 if failed or not included else 0
 

@@ -1,10 +1,8 @@
 #!/usr/bin/env python3
-"""Runs clang-tidy on every C++ file that is not in the list of files that were found clean.
+"""Runs clang-tidy on every C++ file that it has not found clean before (clean_cache.py).
 
-The list holds a hash of each clean file together with the configuration of clang-tidy, so a clean
-clone checks only what is new. Files of one target are checked in batches, because reading the
-headers takes most of the time. The static analyzer does not look into the files of a batch; it runs
-in `./dev check` and `./dev deep`.
+Files of one target are checked in batches, because reading the headers takes most of the time. The
+static analyzer does not look into the files of a batch; it runs in `./dev check` and `./dev deep`.
 """
 
 import argparse
@@ -20,11 +18,11 @@ import sys
 import tempfile
 from dataclasses import dataclass
 
-import clean_list
+import clean_cache
 import tidy
+from testing import changes
 
 TOP = pathlib.Path(__file__).resolve().parent.parent
-CLEAN_LIST = "tools/clang_tidy_clean.txt"
 CONFIGURATIONS = (".clang-tidy", "tests/.clang-tidy")
 BATCH_FILES_MAX = 40
 # A batch consists of includes of source files.
@@ -40,16 +38,10 @@ class Batch:
     paths: tuple[str, ...]
 
 
-def hashes_of(top: pathlib.Path) -> dict[str, str]:
+def hashes_of(top: pathlib.Path, included: dict[str, set[str]]) -> dict[str, str]:
     configuration = "".join((top / name).read_text() for name in CONFIGURATIONS)
-    return {
-        path: clean_list.hash_of(configuration + clean_list.code_of((top / path).read_text()))
-        for path in tidy.files_of(top) if path.endswith((".h", ".cc"))
-    }
-
-
-def write_list(top: pathlib.Path, clean: dict[str, str]) -> None:
-    clean_list.write(top / CLEAN_LIST, "clang-tidy has found these files clean.", clean)
+    settings = clean_cache.version_of("clang-tidy") + CHECKS_LEFT_OUT + configuration
+    return clean_cache.hashes_of(top, included, settings)
 
 
 def read_commands(top: pathlib.Path, build: pathlib.Path) -> dict[str, tuple[str, Flags]]:
@@ -110,13 +102,16 @@ def main() -> int:
     parser.add_argument("--top", type=pathlib.Path, default=TOP, help="the tree to check")
     parser.add_argument("--build", default="build/tidy", help="has compile_commands.json")
     parser.add_argument("--jobs", type=int, default=1)
-    parser.add_argument("--record", action="store_true", help=f"update {CLEAN_LIST}")
+    parser.add_argument("--changed", action="store_true", help="only the files of `./dev test changed`")
     arguments = parser.parse_args()
     top = arguments.top.resolve()
 
-    hashes = hashes_of(top)
-    clean = clean_list.read(top / CLEAN_LIST, hashes)
-    new = [path for path in hashes if path not in clean]
+    paths = [path for path in tidy.files_of(top) if path.endswith((".h", ".cc"))]
+    included = clean_cache.included_by_each(top, paths)
+    hashes = hashes_of(top, included)
+    cache = clean_cache.CleanCache("clang-tidy")
+    wanted = changes.changed_paths(top) if arguments.changed else hashes
+    new = [path for path in wanted if path in hashes and hashes[path] not in cache]
     batches = make_batches(new, read_commands(top, top / arguments.build))
     findings: dict[str, str] = {}
     with concurrent.futures.ThreadPoolExecutor(arguments.jobs) as pool:
@@ -125,16 +120,9 @@ def main() -> int:
             fresh = sorted(found.keys() - findings.keys())
             print(*fresh, f"[{number}/{len(batches)}]", sep="\n", flush=True)
             findings |= found
-            clean |= {path: hashes[path] for path in checked}
-            # A header can have a finding that shows only in a file of another batch.
-            for path in findings.values():
-                clean.pop(path, None)
-            if arguments.record:
-                write_list(top, clean)
-    if arguments.record:
-        write_list(top, clean)
-    elif new:
-        print("`./dev tidy` records the clean files, so that they are not checked again")
+            # A finding in a header may show only through a source that includes it.
+            faulty = set(findings.values())
+            cache.add(hashes[path] for path in checked if faulty.isdisjoint({path, *included[path]}))
     print(f"clang-tidy: {len(new)} of {len(hashes)} files checked, {len(findings)} findings")
     return 1 if findings else 0
 

@@ -4,7 +4,7 @@
   conformance.py [--write FILE | --check FILE] [--gaps]
 
 Reads the statements of tests/conformance/*.tsv, finds the tests that cite them, and looks up in the
-reports of the last run (build/asan/gtest, build/unittest-*.log) how those tests ended. Fails if a
+reports of the last run (build/test) how those tests ended. Fails if a
 statement that concerns a server has no test, or a test of one failed or did not run. --write makes
 the page docs/conformance.md, --check fails if it is not the page of this run; --gaps prints only what
 is missing.
@@ -21,7 +21,8 @@ import pathlib
 import re
 import sys
 import tomllib
-import xml.etree.ElementTree as xml
+
+from testing import jobs, reports
 
 TOP = pathlib.Path(__file__).resolve().parent.parent
 LISTS = {
@@ -34,7 +35,9 @@ NOT_OURS = "C"
 CITATION = re.compile(
     r"(?:MQTT(?:311)?-\d+(?:\.\d+)+-\d+|E-\d{3}(?!\w))(?:(?:,| and| to)\s+(?://\s*|#\s*)?-\d+)*"
 )
-# The log names the run of a wire row on Godwit with this prefix.
+# A test that cites a statement belongs to one of these stages of the gate.
+STAGES = ("asan", "asan-io", "wire", "clients")
+# The report names the run of a wire row on Godwit with this prefix.
 WIRE_ON_GODWIT = "test_wire_rows.GodwitRows.test_"
 
 Statement = collections.namedtuple("Statement", "id who duty section")
@@ -137,24 +140,15 @@ def citations(folder=TOP / "tests"):
     return cited
 
 
-def results(build=TOP / "build"):
+def results(folder=TOP / jobs.RESULTS):
     """Maps each test name to its result in the last run: "passed", "failed" or "skipped"."""
     found = {}
-    for report in sorted((build / "asan" / "gtest").glob("*.xml")):
-        for case in xml.parse(report).getroot().findall(".//testcase"):
-            # "Threads/Suite" and "name/0" are instances of Suite.name. One failure fails it.
-            suite = case.get("classname").split("/")[-1]
-            name = f"{suite}.{case.get('name').split('/')[0]}"
-            outcome = "failed" if case.find("failure") is not None else "passed"
-            outcome = "skipped" if case.get("result") != "completed" else outcome
-            if found.get(name) != "failed":
-                found[name] = outcome
-    for log in sorted(build.glob("unittest-*.log")):
-        pattern = re.compile(r"^(\w+) \(([\w.]+)\)(?:\n.*?)?? \.\.\. (\w+)", re.MULTILINE)
-        for test, owner, said in pattern.findall(log.read_text(encoding="utf-8")):
-            name = owner if owner.endswith(f".{test}") else f"{owner}.{test}"
-            name = name.replace(WIRE_ON_GODWIT, "wire.")
-            found[name] = {"ok": "passed", "skipped": "skipped"}.get(said, "failed")
+    for report in (report for stage in STAGES for report in sorted((folder / stage).glob("*.json"))):
+        for outcome in reports.read(report):
+            # "Threads/Suite.name/0" is an instance of Suite.name. It passes if all instances do.
+            name = re.sub(r"^\w+/|/.*$", "", outcome.test).replace(WIRE_ON_GODWIT, "wire.")
+            if found.get(name, reports.PASSED) == reports.PASSED:
+                found[name] = outcome.result
     return found
 
 

@@ -17,6 +17,7 @@ import deb
 import image_builder
 import source_tree
 from source_tree import TOP, git
+from testing import plan, record
 
 BUILD = TOP / "build" / "release"
 PROGRAM = BUILD / "bin" / "godwit"
@@ -36,6 +37,9 @@ def check(with_image: bool) -> None:
     if git("tag", "--list", tag) and not git("tag", "--list", tag, "--points-at", "HEAD"):
         raise Refusal(f"{tag} is another commit; raise the version in CMakeLists.txt, and begin "
                       "CHANGELOG.md with `## Unreleased`")
+    if missing := record.missing(plan.read(TOP)):
+        raise Refusal(f"these stages have not passed on this commit: {' '.join(missing)}; "
+                      "`./dev test all --rest` runs them")
     if with_image and not image_builder.host_release():
         raise Refusal("the image needs a program built on Debian 12 or 13; pass --no-image here")
     if with_image and os.geteuid() != 0 and not image_builder.find_engine():

@@ -1,11 +1,13 @@
 """A small tree on disk in which the tests plant faults."""
 
+import os
 import pathlib
 import shutil
 import sys
 import tempfile
 import textwrap
 import unittest
+import unittest.mock
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "tools"))
 
@@ -14,6 +16,8 @@ class PlantedTree(unittest.TestCase):
     def setUp(self):
         self.top = pathlib.Path(tempfile.mkdtemp(prefix="godwit-tree-"))
         self.addCleanup(shutil.rmtree, self.top)
+        # The caches of the checks begin empty, and the user's own stay untouched.
+        self.enterContext(unittest.mock.patch.dict(os.environ, XDG_CACHE_HOME=str(self.top / "build")))
 
     def write(self, path, text=""):
         file = self.top / path

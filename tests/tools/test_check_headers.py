@@ -44,10 +44,9 @@ class Chains(PlantedTree):
 
     def test_a_clean_header_is_checked_again_when_one_that_it_includes_changes(self):
         def recorded():
-            return subprocess.run([sys.executable, check_headers.__file__, "--top", self.top, "--record"],
+            return subprocess.run([sys.executable, check_headers.__file__, "--top", self.top],
                                   capture_output=True, text=True, check=False)
 
-        self.write(check_headers.CLEAN_LIST, "")
         self.header("a", "#include <cstdint>")
         self.header("b", '#include "base/a.h"')
         self.header("c", '#include "base/b.h"', "inline std::uint8_t c;")

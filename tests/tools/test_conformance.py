@@ -52,12 +52,14 @@ def the_second(server):
     pass
 '''
 
-LOG = """
-test_the_first (test_wire_rows.GodwitRows.test_the_first) ... ok
-test_the_second (test_wire_rows.GodwitRows.test_the_second) ... FAIL
-test_the_first (test_wire_rows.MosquittoRows.test_the_first) ... FAIL
-test_the_second (test_wire_rows.MuteRows.test_the_second) ... ok
-"""
+REPORT = [
+    ["test_wire_rows.GodwitRows.test_the_first", "passed"],
+    ["test_wire_rows.GodwitRows.test_the_second", "failed"],
+    ["test_wire_rows.MosquittoRows.test_the_first", "failed"],
+    ["test_wire_rows.MuteRows.test_the_second", "passed"],
+    ["Threads/Suite.name/0", "skipped"],
+    ["Threads/Suite.name/1", "passed"],
+]
 
 
 class Citations(unittest.TestCase):
@@ -122,10 +124,12 @@ class Citations(unittest.TestCase):
 
     def test_a_wire_row_ended_as_it_did_on_godwit(self):
         with tempfile.TemporaryDirectory() as folder:
-            (pathlib.Path(folder) / "unittest-wire.log").write_text(LOG, encoding="utf-8")
+            pathlib.Path(folder, "wire").mkdir()
+            conformance.reports.write(pathlib.Path(folder, "wire", "rows.json"), REPORT)
             found = conformance.results(pathlib.Path(folder))
         rows = {name: outcome for name, outcome in found.items() if name.startswith("wire.")}
         self.assertEqual(rows, {"wire.the_first": "passed", "wire.the_second": "failed"})
+        self.assertEqual(found["Suite.name"], "skipped")
 
 
 class Judgement(unittest.TestCase):

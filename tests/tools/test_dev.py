@@ -1,22 +1,13 @@
-"""./dev has the verbs that its help lists, judges its stages correctly, and explains problems of
-the machine."""
+"""./dev has the verbs that its help lists, and explains problems of the machine."""
 
 import os
-import pathlib
 import re
 import shutil
-import subprocess
 import unittest
 
-from planted_tree import PlantedTree
+from copy_of_dev import TOP, CopyOfDev, run
 
-TOP = pathlib.Path(__file__).resolve().parents[2]
 NOBODY = 65534
-
-
-def run(*words, **settings):
-    return subprocess.run(words, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True,
-                          stderr=subprocess.STDOUT, check=False, timeout=300, **settings)
 
 
 def functions(prefix):
@@ -33,66 +24,10 @@ class Help(unittest.TestCase):
         listed = set(re.findall(r"^  ([\w-]+) ", run(TOP / "dev", "help").stdout, re.MULTILINE))
         self.assertEqual(listed - {"help"}, functions("verb"))
 
-    def test_lists_stages_that_are_there(self):
-        listed = re.findall(r"^ {27}([\w-]+) ", run(TOP / "dev", "help").stdout, re.MULTILINE)
-        self.assertCountEqual(listed, functions("stage"))
-
     def test_says_which_verb_there_is_not(self):
         done = run(TOP / "dev", "nonsense")
         self.assertEqual(done.returncode, 1)
         self.assertIn("no verb `nonsense`", done.stdout)
-
-
-class CopyOfDev(PlantedTree):
-    """The real script in a tree that needs no packages."""
-
-    def setUp(self):
-        super().setUp()
-        self.dev = shutil.copy(TOP / "dev", self.top)
-        shutil.copytree(TOP / "tools" / "dev", self.top / "tools" / "dev")
-        self.write("deploy/packages.txt", "[build]\nbash\n")
-
-    def assert_stops(self, done, *parts):
-        self.assertNotEqual(done.returncode, 0, done.stdout)
-        for part in parts:
-            self.assertIn(part, done.stdout)
-
-
-class Stages(CopyOfDev):
-    def run_all(self, more="", **bodies):
-        """Each stage is one test that passes, unless it is given a body."""
-        stages = (f"stage_{name}() {{ {bodies.get(name, f'checked {name} true')}; }}\n"
-                  for name in functions("stage"))
-        self.write("tools/dev/stages.sh", "".join(stages) + more)
-        return run(self.dev, "test")
-
-    def test_each_runs_once(self):
-        done = self.run_all()
-        self.assertEqual(done.returncode, 0, done.stdout)
-        self.assertEqual(done.stdout.splitlines()[-1], f"{len(functions('stage'))} passed, 0 failed")
-        self.assertNotIn("WARNING", done.stdout)
-
-    def test_a_failure_in_any_lane_fails_the_run_and_is_repeated_at_the_end(self):
-        for stage in ("release", "sim", "faults"):
-            with self.subTest(stage):
-                done = self.run_all(**{stage: "echo seed 17; checked search false"})
-                self.assert_stops(done, f"{stage}.log\nseed 17\nFAILED: search\n", ", 1 failed",
-                                  f"failed stages: {stage} (")
-
-    def test_stages_of_a_lane_that_died_have_not_passed(self):
-        self.run_all()
-        self.assert_stops(self.run_all(model='kill -KILL "$PPID"'), "failed stages: model sim ")
-
-    def test_the_lanes_run_at_once_and_quiet_stages_after_both(self):
-        os.mkfifo(self.top / "meeting")
-        done = self.run_all(release="cat meeting", sim="echo >meeting",
-                            tsan="test -e build/test/asan.passed")
-        self.assertEqual(done.returncode, 0, done.stdout)
-
-    def test_a_run_of_over_an_hour_ends_with_a_warning(self):
-        done = self.run_all(more="packages() { SECONDS=$((SECONDS + 3601)); }\n")
-        self.assertEqual(done.returncode, 0, done.stdout)
-        self.assertIn("longer than an hour", done.stdout.splitlines()[-2])
 
 
 class FirstRun(CopyOfDev):

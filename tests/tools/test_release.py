@@ -40,6 +40,8 @@ class Checkout(unittest.TestCase):
     def setUp(self):
         self.top = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         shutil.copytree(TOP / "tools", self.top / "tools")
+        (self.top / "tests").mkdir()
+        (self.top / "tests" / "stages.toml").write_text("[stage]\n")  # test_tiers.py has stages.
         self.git("init")
         self.commit("0.9.0", OLD)
 

@@ -7,7 +7,7 @@ bench_counts() { "$PYTHON" tests/bench/micro/counts.py "$1" --jobs "$(jobs_max)"
 verb_bench() {
   [ $# -gt 0 ] || set -- quick
   STEPS=4
-  step "packages" "$PACKAGES_HINT" packages build run test
+  step "packages" "$PACKAGES_HINT" packages build run test test-all
   case "$1" in
     --check)
       configure_and_compile release godwit_micro_counted

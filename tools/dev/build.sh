@@ -61,7 +61,7 @@ configure_and_compile() {
 default_targets() {
   case "$1" in
     release) say all ;;
-    mutants) say "${SIMULATORS[*]}" ;;
+    mutants) say simulators ;;
     fuzz) say fuzz_targets ;;
     *) say "all unit_tests fuzz_targets" ;;
   esac

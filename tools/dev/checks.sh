@@ -30,9 +30,6 @@ check_python() {
     "$PYTHON" -m mypy --cache-dir=build/mypy --no-error-summary tools
 }
 
-# The scripts of the page have their types in comments.
-check_page() { tsc --project broker/admin/page && tsc --project broker/net/door/page; }
-
 # With the headers that are made of schemas.
 configure_tidy() { configure tidy && compile tidy room_proto >/dev/null; }
 
@@ -76,17 +73,11 @@ verb_check() {
   step "clang-tidy" "the checks and names are in .clang-tidy" tidy_changed "$@"
 }
 
-readonly HEADERS_HINT="a header has to include what it uses"
 check_headers() { "$PYTHON" tools/check_headers.py --jobs "$(jobs_max)" "$@"; }
 
-verb_tidy() {
-  STEPS=4
-  step "packages" "$PACKAGES_HINT" packages build test
-  step "configure tidy" "$CONFIGURE_HINT" configure_tidy
-  step "clang-tidy" "the checks and names are in .clang-tidy" \
-    tools/clang_tidy.py --record --jobs "$(jobs_max)"
-  step "headers alone" "$HEADERS_HINT" check_headers --record
-}
+check_tidy() { configure_tidy && "$PYTHON" tools/clang_tidy.py --jobs "$(jobs_max)" "$@"; }
+
+verb_tidy() { verb_test tidy headers; }
 
 verb_format() {
   if [ $# -gt 0 ]; then

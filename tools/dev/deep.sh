@@ -1,5 +1,14 @@
 # shellcheck shell=bash
-# These tests take hours, so `./dev test` leaves them out.
+# These tests take hours, so `./dev test all` leaves them out.
+
+# Address randomisation with many bits is too much for the thread sanitizer of clang 14.
+fixed_addresses() {
+  if setarch -R true 2>/dev/null; then
+    setarch -R "$@"
+  else
+    "$@"
+  fi
+}
 
 deep_tsan() {
   fixed_addresses ctest --test-dir build/tsan -j "$(jobs_max)" --output-on-failure -L unit
@@ -25,8 +34,7 @@ deep_fuzz() {
 
 # These two search with the release build, whose objects are those of the program itself.
 deep_model() {
-  build/release/bin/model_check_store --first $((MODEL_TRACES + 1)) --count $((10 * MODEL_TRACES)) \
-    --jobs "$(jobs_max)"
+  build/release/bin/model_check_store --first "$(date +%s)000" --count 2000000 --jobs "$(jobs_max)"
 }
 
 deep_sim() {
@@ -37,7 +45,7 @@ deep_tidy() { source_files | for_clang_tidy | clang_tidy; }
 
 verb_deep() {
   STEPS=20
-  step "packages" "$PACKAGES_HINT" packages build run test image
+  step "packages" "$PACKAGES_HINT" packages build run test test-all image
   configure_and_compile tsan unit_tests godwit
   step "unit tests under TSan" "the report above names both threads" deep_tsan
   step "client tests under TSan" "the report above names both threads" deep_tsan_clients
@@ -45,7 +53,7 @@ verb_deep() {
   step "fuzz every target: 10000000 runs" "$FUZZ_HINT" deep_fuzz
   configure_and_compile release model_check_store godwit_sim godwit godwit_load failing_calls \
     wall_clock godwit_checker
-  step "model checker: $((10 * MODEL_TRACES)) traces" \
+  step "model checker: 2000000 traces" \
     "build/release/bin/model_check_store --seed N tells the trace" deep_model
   step "simulator: an hour" "./dev sim --seed N tells the run" deep_sim
   step "faults: half an hour" "$FAULTS_HINT" faults --hours 0.5
@@ -53,7 +61,7 @@ verb_deep() {
   step "the image" "$IMAGE_HINT" tests/deploy/image.py
   step "builds in another project" "$BUILD_HINT" tests/deploy/from_outside.sh
   step "Debian 13 in a chroot" "$BUILD_HINT" as_root tests/deploy/other_debian.py
-  step "all headers alone" "$HEADERS_HINT" check_headers --all
+  step "all headers alone" "a header has to include what it uses" check_headers
   step "configure tidy" "$CONFIGURE_HINT" configure_tidy
   step "clang-tidy on the whole tree" "the checks and names are in .clang-tidy" deep_tidy
 }

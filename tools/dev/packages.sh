@@ -70,7 +70,7 @@ packages() {
     return 0
   fi
   local groups="$*"
-  case " $groups " in *" test "*) command -v npm >/dev/null || groups="$groups node" ;; esac
+  case " $groups " in *" test-all "*) command -v npm >/dev/null || groups="$groups node" ;; esac
   # shellcheck disable=SC2086  # a list of words
   install_missing $groups
 }

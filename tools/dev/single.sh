@@ -3,14 +3,14 @@
 
 verb_conformance() {
   local status=0
-  [ "${1:-}" = --last ] || "$TOP/dev" test release asan asan-io faults || status=1
+  [ "${1:-}" = --last ] || "$TOP/dev" test asan asan-io wire clients || status=1
   "$PYTHON" tools/conformance.py --write docs/conformance.md || status=1
   return "$status"
 }
 
 verb_clients() {
   STEPS=5
-  step "packages" "$PACKAGES_HINT" packages build run test
+  step "packages" "$PACKAGES_HINT" packages build run test test-all
   configure_and_compile release godwit
   step "build client programs" "what they need is in deploy/packages.txt and package-lock.json" \
     "$PYTHON" tests/clients/matrix/build.py
@@ -22,13 +22,13 @@ readonly IMAGE_HINT="build/image keeps what was made; without it the next time b
 
 verb_image() {
   STEPS=2
-  step "packages" "$PACKAGES_HINT" packages test image
+  step "packages" "$PACKAGES_HINT" packages test test-all image
   step "build and try the image" "$IMAGE_HINT" tests/deploy/image.py
 }
 
 verb_k8s() {
   STEPS=4
-  step "packages" "$PACKAGES_HINT" packages build run test image k8s
+  step "packages" "$PACKAGES_HINT" packages build run test test-all image k8s
   configure_and_compile release godwit godwit_checker
   step "k8s $*" "tests/k8s/README.md says what is needed, and where the logs are" \
     "$PYTHON" tests/k8s/run.py "$@"
@@ -58,7 +58,7 @@ verb_scenarios() {
 verb_mutants() {
   STEPS=4
   step "packages" "$PACKAGES_HINT" packages build test
-  configure_and_compile mutants "${SIMULATORS[@]}"
+  configure_and_compile mutants simulators
   step "planted bugs" "one that survives needs a scenario, or a simulator that goes there" \
     "$PYTHON" tests/sim/mutants.py "$@"
 }

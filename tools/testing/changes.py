@@ -1,0 +1,54 @@
+"""Finds the changed files of a checkout, and the stages that they need."""
+
+import pathlib
+import subprocess
+
+from testing.plan import Plan, PlanError, matches
+
+# Maps a stage to the Python modules that it has to run, or to None for all of its tests.
+Selection = dict[str, set[str] | None]
+EVERY_PATH = "*"
+
+
+def git(top: pathlib.Path, *words: str) -> str | None:
+    """Returns None if git fails."""
+    done = subprocess.run(["git", *words], cwd=top, capture_output=True, text=True, check=False)
+    return done.stdout.rstrip("\n") if done.returncode == 0 else None
+
+
+def _since(top: pathlib.Path, commit: str) -> list[str] | None:
+    changed = git(top, "diff", "--name-only", "--no-renames", "-z", commit, "--")
+    if changed is None:
+        return None
+    new = git(top, "ls-files", "-oz", "--exclude-standard") or ""
+    return sorted({*changed.split("\0"), *new.split("\0")} - {""})
+
+
+def changed_paths(top: pathlib.Path, since: str | None = None) -> list[str]:
+    """Without `since`: what the upstream branch lacks, and if that is nothing, the last commit."""
+    if since is None:
+        base = git(top, "merge-base", "HEAD", "@{upstream}") or "HEAD"
+        return _since(top, base) or _since(top, "HEAD~1") or []
+    paths = _since(top, since)
+    if paths is None:
+        raise PlanError(f"there is no commit `{since}`")
+    return paths
+
+
+def needed_by(plan: Plan, path: str) -> Selection:
+    """A test module needs itself. A path that no stage names needs everything."""
+    always: Selection = {name: None for name, stage in plan.stages.items() if EVERY_PATH in stage.paths}
+    own: Selection = {name: {path} for name, modules in plan.modules.items()
+                      if any(module.path == path for module in modules)}
+    named: Selection = {name: None for name, stage in plan.stages.items()
+                        if matches(path, [each for each in stage.paths if each != EVERY_PATH])}
+    return (own or named or dict.fromkeys(plan.stages)) | always
+
+
+def select(plan: Plan, paths: list[str]) -> Selection:
+    selection: Selection = {}
+    for path in paths:
+        for name, modules in needed_by(plan, path).items():
+            before = selection.get(name, set())
+            selection[name] = None if modules is None or before is None else before | modules
+    return {name: selection[name] for name in plan.stages if name in selection}
