@@ -6,7 +6,7 @@ set(GODWIT_SANITIZE "" CACHE STRING "Sanitizers for -fsanitize=, for example add
 option(GODWIT_HARDEN "Hardening flags for binaries that face a network" ON)
 option(GODWIT_FUZZ "Build the fuzz targets as libFuzzer binaries (needs clang)" OFF)
 option(GODWIT_MUTANTS "Planted bugs that can be switched on (base/mutant.h); never for use" OFF)
-option(GODWIT_PRECOMPILE "Precompile the headers of the system (needs clang and Ninja)" OFF)
+option(GODWIT_QUICK_SANITIZERS "See cmake/quick_sanitizers.cmake; needs clang and Ninja" OFF)
 option(GODWIT_UNITY "Compile sources in batches: quick from scratch, slower after a change" ON)
 option(GODWIT_WERROR "Treat warnings as errors" OFF)
 
@@ -36,7 +36,7 @@ endif()
 find_program(CCACHE_PROGRAM ccache)
 if(CCACHE_PROGRAM AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   set(precompiled "")
-  if(GODWIT_PRECOMPILE)
+  if(GODWIT_QUICK_SANITIZERS)
     set(precompiled CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_PCH_EXTSUM=1)
   endif()
   # Paths below this folder are told relative to the build, so that another checkout finds what this
@@ -97,13 +97,6 @@ if(GODWIT_SANITIZE)
     -fsanitize=${GODWIT_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer
   )
   add_link_options(-fsanitize=${GODWIT_SANITIZE})
-  if(GODWIT_SANITIZE MATCHES "undefined" AND GODWIT_PRECOMPILE)
-    # The compiler cache needs a relative path, and the older name of -fsanitize-ignorelist.
-    file(RELATIVE_PATH ignored "${PROJECT_BINARY_DIR}"
-         "${CMAKE_CURRENT_LIST_DIR}/undefined_ignored.txt"
-    )
-    add_compile_options(-fsanitize-blacklist=${ignored})
-  endif()
   if(GODWIT_SANITIZE MATCHES "thread" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     add_compile_options(-Wno-tsan) # Fences are not understood by the sanitizer; they may stay.
   endif()

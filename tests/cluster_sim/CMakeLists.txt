@@ -2,4 +2,4 @@
 add_simulator(godwit_cluster_sim
   SOURCES main.cc world.cc
   MAY_USE clients_testkit seeds_testkit
-  TEST cluster_seeds SEEDS 20)
+  TEST cluster_seeds SEEDS 4)

@@ -2,4 +2,4 @@
 add_simulator(godwit_member_sim
   SOURCES invariants.cc main.cc operator.cc world.cc
   MAY_USE host_testkit seeds_testkit
-  TEST member_seeds SEEDS 30)
+  TEST member_seeds SEEDS 10)

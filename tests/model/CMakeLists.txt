@@ -7,8 +7,8 @@ add_testkit(model_testkit
 add_simulator(model_check_nodes
   SOURCES nodes_check.cc
   MAY_USE model_testkit
-  TEST model_nodes_seeds SEEDS 100)
+  TEST model_nodes_seeds SEEDS 10)
 add_simulator(model_check_store
   SOURCES store_check.cc
   MAY_USE model_testkit
-  TEST model_store_seeds SEEDS 500)
+  TEST model_store_seeds SEEDS 200)

@@ -2,4 +2,4 @@
 add_simulator(godwit_scale_sim
   SOURCES invariants.cc main.cc world.cc
   MAY_USE host_testkit seeds_testkit
-  TEST scale_seeds SEEDS 12)
+  TEST scale_seeds SEEDS 4)

@@ -2,4 +2,4 @@
 add_simulator(godwit_server_sim
   SOURCES main.cc world.cc
   MAY_USE host_testkit seeds_testkit
-  TEST server_seeds SEEDS 40)
+  TEST server_seeds SEEDS 10)

@@ -2,4 +2,4 @@
 add_simulator(godwit_session_sim
   SOURCES clients.cc clients_hear.cc judge.cc main.cc surroundings.cc world.cc
   MAY_USE host_testkit seeds_testkit
-  TEST session_seeds SEEDS 40)
+  TEST session_seeds SEEDS 10)

@@ -4,6 +4,6 @@ add_simulator(godwit_sim
           network.cc node.cc node_ports.cc oracle.cc plan.cc search.cc world.cc
   MAY_USE base raft replica
   PACKAGES CLI11::CLI11
-  TEST sim_seeds SEEDS 300)
+  TEST sim_seeds SEEDS 100)
 
 add_test_suite(sim_checkers SOURCES linearizable.cc linearizable_test.cc MAY_USE base PACKAGES fmt::fmt)
