@@ -32,10 +32,10 @@ def known(kind: str, words: list[str], names: list[str]) -> list[str]:
 
 def choose(plan: Plan, options: argparse.Namespace) -> Selection:
     words = options.words
-    if options.since and words != ["changed"]:
-        raise PlanError("--since belongs to `./dev test changed`")
+    os.environ[changes.SINCE] = options.since
+    changed = changes.changed_paths(plan.top)
     if words == ["changed"]:
-        selection = changes.select(plan, changes.changed_paths(plan.top, options.since))
+        selection = changes.select(plan, changed)
     elif words[:1] == ["all"]:
         selection = dict.fromkeys(plan.stages_of(*known("part", words[1:], plan.parts) or plan.parts))
     else:
@@ -45,9 +45,8 @@ def choose(plan: Plan, options: argparse.Namespace) -> Selection:
 
 
 def show(plan: Plan, selection: Selection) -> None:
-    for name, modules in selection.items():
-        stage = plan.stages[name]
-        print(f"{name:14}{stage.part:9}{' '.join(sorted(modules)) if modules else stage.about}")
+    for stage in (plan.stages[name] for name in selection):
+        print(f"{stage.name:14}{stage.part:9}{stage.about}")
 
 
 def prepare(plan: Plan, selection: Selection, jobs: int) -> None:
@@ -68,7 +67,7 @@ def main() -> int:
     parser.add_argument("words", nargs="*", help=argparse.SUPPRESS)
     parser.add_argument("--list", action="store_true", help="name the stages, and run nothing")
     parser.add_argument("--rest", action="store_true", help="leave out what has passed on this commit")
-    parser.add_argument("--since", metavar="COMMIT", help="with `changed`: compare with this commit")
+    parser.add_argument("--since", metavar="COMMIT", default="", help="find the changed files by this commit")
     parser.add_argument("--jobs", type=int, default=1, help="the processors to use")
     options = parser.parse_intermixed_args()
     try:

@@ -18,6 +18,7 @@ class PlantedTree(unittest.TestCase):
         self.addCleanup(shutil.rmtree, self.top)
         # The caches of the checks begin empty, and the user's own stay untouched.
         self.enterContext(unittest.mock.patch.dict(os.environ, XDG_CACHE_HOME=str(self.top / "build")))
+        os.environ.pop("GODWIT_TEST_SINCE", None)  # That commit belongs to another repository.
 
     def write(self, path, text=""):
         file = self.top / path

@@ -73,6 +73,17 @@ class Changed(Checkout):
         self.module("test_a", "class B(unittest.TestCase):\n    def test_it(self): pass")
         self.assert_passes(self.dev_test("changed"), "2 passed, 0 failed, 0 skipped")
 
+    def test_a_source_of_a_room_needs_only_the_programs_that_link_it(self):
+        self.write("build/x/build.ninja", "rule link\n  command = true\nbuild bin/with: link libroom_front.a\n"
+                                          "build bin/without: link libroom_raft.a\n")
+        self.plan(stage("a", 'paths = ["broker/*"]', 'checks.other = "true"',
+                        'checks.with = "echo build/x/bin/with"', 'checks.without = "! echo build/x/bin/without"'))
+        self.commit()
+        self.write("broker/front/new.cc")
+        self.assert_passes(self.dev_test("changed"), "2 passed, 0 failed, 0 skipped")
+        self.write("broker/front/CMakeLists.txt")
+        self.assert_stops(self.dev_test("changed"), "2 passed, 1 failed")
+
     def test_commits_count_until_the_upstream_branch_has_them(self):
         self.git("branch", "upstream")
         for folder in ("room", "chart"):

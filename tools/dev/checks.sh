@@ -73,11 +73,17 @@ verb_check() {
   step "clang-tidy" "the checks and names are in .clang-tidy" tidy_changed "$@"
 }
 
+readonly HEADERS_HINT="a header has to include what it uses"
 check_headers() { "$PYTHON" tools/check_headers.py --jobs "$(jobs_max)" "$@"; }
 
 check_tidy() { configure_tidy && "$PYTHON" tools/clang_tidy.py --jobs "$(jobs_max)" "$@"; }
 
-verb_tidy() { verb_test tidy headers; }
+verb_tidy() {
+  STEPS=3
+  step "packages" "$PACKAGES_HINT" packages build test
+  step "clang-tidy" "the checks and names are in .clang-tidy" check_tidy
+  step "headers alone" "$HEADERS_HINT" check_headers
+}
 
 verb_format() {
   if [ $# -gt 0 ]; then

@@ -61,7 +61,7 @@ verb_deep() {
   step "the image" "$IMAGE_HINT" tests/deploy/image.py
   step "builds in another project" "$BUILD_HINT" tests/deploy/from_outside.sh
   step "Debian 13 in a chroot" "$BUILD_HINT" as_root tests/deploy/other_debian.py
-  step "all headers alone" "a header has to include what it uses" check_headers
+  step "all headers alone" "$HEADERS_HINT" check_headers
   step "configure tidy" "$CONFIGURE_HINT" configure_tidy
   step "clang-tidy on the whole tree" "the checks and names are in .clang-tidy" deep_tidy
 }

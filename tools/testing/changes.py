@@ -1,13 +1,18 @@
 """Finds the changed files of a checkout, and the stages that they need."""
 
+import os
 import pathlib
 import subprocess
 
+import check_layers
 from testing.plan import Plan, PlanError, matches
 
-# Maps a stage to the Python modules that it has to run, or to None for all of its tests.
+# Maps a stage to None for all of its tests, or to the test modules and sources of rooms whose tests
+# it has to run.
 Selection = dict[str, set[str] | None]
 EVERY_PATH = "*"
+# This variable passes `--since` on to the checks of changed files.
+SINCE = "GODWIT_TEST_SINCE"
 
 
 def git(top: pathlib.Path, *words: str) -> str | None:
@@ -24,9 +29,10 @@ def _since(top: pathlib.Path, commit: str) -> list[str] | None:
     return sorted({*changed.split("\0"), *new.split("\0")} - {""})
 
 
-def changed_paths(top: pathlib.Path, since: str | None = None) -> list[str]:
-    """Without `since`: what the upstream branch lacks, and if that is nothing, the last commit."""
-    if since is None:
+def changed_paths(top: pathlib.Path) -> list[str]:
+    """Without `--since`: what the upstream branch lacks, and if that is nothing, the last commit."""
+    since = os.environ.get(SINCE)
+    if not since:
         base = git(top, "merge-base", "HEAD", "@{upstream}") or "HEAD"
         return _since(top, base) or _since(top, "HEAD~1") or []
     paths = _since(top, since)
@@ -35,12 +41,17 @@ def changed_paths(top: pathlib.Path, since: str | None = None) -> list[str]:
     return paths
 
 
+def room_of_source(path: str) -> str | None:
+    return check_layers.room_of(path) if path.endswith((".h", ".cc")) else None
+
+
 def needed_by(plan: Plan, path: str) -> Selection:
     """A test module needs itself. A path that no stage names needs everything."""
     always: Selection = {name: None for name, stage in plan.stages.items() if EVERY_PATH in stage.paths}
     own: Selection = {name: {path} for name, modules in plan.modules.items()
                       if any(module.path == path for module in modules)}
-    named: Selection = {name: None for name, stage in plan.stages.items()
+    named: Selection = {name: {path} if room_of_source(path) else None
+                        for name, stage in plan.stages.items()
                         if matches(path, [each for each in stage.paths if each != EVERY_PATH])}
     return (own or named or dict.fromkeys(plan.stages)) | always
 

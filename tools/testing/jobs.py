@@ -10,11 +10,12 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
-from testing import reports
+from testing import changes, reports
 from testing.plan import Build, Lane, Module, Plan, Stage
 from testing.reports import FAILED, PASSED, Outcome
 
 RESULTS = "build/test"
+PROGRAM = re.compile(r"\b(build/\w+)/(bin/\w+)")
 RUN_MODULE = pathlib.Path(__file__).resolve().with_name("run_module.py")
 
 
@@ -88,14 +89,27 @@ def _of_ctest(top: pathlib.Path, stage: Stage) -> Iterator[Job]:
     yield from (_of_ctest_test(top, stage, test) for test in tests)
 
 
-def of_stage(plan: Plan, stage: Stage, only_paths: set[str] | None) -> list[Job]:
-    """The builds of the stage must be finished. `only_paths` limits it to these Python modules."""
+def _is_untouched(top: pathlib.Path, job: Job, rooms: set[str]) -> bool:
+    """Says whether the job runs a program of a build that links none of these rooms."""
+    program = PROGRAM.search(" ".join(job.command))
+    if not program:
+        return False
+    inputs = subprocess.run(["ninja", "-C", program[1], "-t", "inputs", program[2]], cwd=top, text=True,
+                            capture_output=True, check=False)
+    return inputs.returncode == 0 and not any(f"libroom_{room}.a" in inputs.stdout for room in rooms)
+
+
+def of_stage(plan: Plan, stage: Stage, only_for: set[str] | None) -> list[Job]:
+    """The builds of the stage must be finished. `only_for` is its entry in a Selection."""
+    rooms = {room for path in only_for or () if (room := changes.room_of_source(path))}
     found = [_of_module(plan.top, stage, module) for module in plan.modules[stage.name]
-             if only_paths is None or module.path in only_paths]
-    if only_paths is None:
+             if only_for is None or rooms or module.path in only_for]
+    if only_for is None or rooms:
         found += [Job(stage.name, name, stage.lane, shell(command), plan.top)
                   for name, command in stage.checks.items()]
         found += _of_ctest(plan.top, stage) if stage.ctest else []
+    if rooms:
+        found = [job for job in found if not _is_untouched(plan.top, job, rooms)]
     for job in found:
         job.environment |= {name: os.path.expandvars(value) for name, value in stage.environment.items()}
     return found

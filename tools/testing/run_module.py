@@ -77,6 +77,8 @@ def run(file: pathlib.Path, loader: Loader) -> list[Outcome]:
 
 
 def main() -> int:
+    # The modules share many helpers, which are then compiled only once.
+    sys.dont_write_bytecode, sys.pycache_prefix = False, str(pathlib.Path("build/pycache").resolve())
     report, file, only, *without = sys.argv[1:]
     outcomes = run(pathlib.Path(file), Loader(only, without))
     reports.write(pathlib.Path(report), outcomes)

@@ -70,11 +70,11 @@ class Summary:
         """Returns whether everything has passed."""
         for log in self._failed_logs[:FAILURES_SHOWN_MAX]:
             print(f"\n==== from {log.relative_to(self._top)}", *excerpt(log), sep="\n")
-        print(f"\n{'':22}{'tests':>6}{'CPU':>8}{'budget':>8}")
+        print(f"\n{'':24}{'tests':>6}{'CPU':>8}{'budget':>8}")
         for name, row in self.rows.items():
             word = "FAILED" if row.having(FAILED) else "ok"
             remark = "  over its budget" if row.cpu_seconds > row.budget else ""
-            print(f"{word:7}{name:15}{len(row.outcomes):6}{clock(row.cpu_seconds):>8}"
+            print(f"{word:7}{name:17}{len(row.outcomes):6}{clock(row.cpu_seconds):>8}"
                   f"{clock(row.budget):>8}{remark}")
         cpu_seconds = sum(row.cpu_seconds for row in self.rows.values())
         print(f"{clock(seconds)} on the clock, {clock(cpu_seconds)} of CPU time\n")
