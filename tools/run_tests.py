@@ -39,6 +39,7 @@ def choose(plan: Plan, options: argparse.Namespace) -> Selection:
     elif words[:1] == ["all"]:
         selection = dict.fromkeys(plan.stages_of(*known("part", words[1:], plan.parts) or plan.parts))
     else:
+        words = [name for word in words for name in plan.former.get(word, [word])]
         selection = dict.fromkeys(known("stage", words, list(plan.stages)) or plan.stages_of(GATE))
     wanted = record.missing(plan) if options.rest else plan.stages
     return {name: modules for name, modules in selection.items() if name in wanted}

@@ -7,7 +7,7 @@ import sys
 import unittest
 import unittest.mock
 
-from copy_of_dev import CopyOfDev, build, stage
+from copy_of_dev import CopyOfDev, build, run, stage
 
 from testing import jobs, processes
 from testing.plan import Lane
@@ -27,6 +27,10 @@ class Results(CopyOfDev):
         self.assert_passes(self.dev_test("all", "x", "y"), "2 passed, 0 failed, 0 skipped")
         self.assert_stops(self.dev_test("all", "z"), "there is no part `z`; the parts are: gate x y")
         self.assert_stops(self.dev_test("x"), "there is no stage `x`; the stages are: a b c")
+
+    def test_a_former_name_runs_the_stages_that_took_its_place(self):
+        self.plan('former.old = ["a", "c"]\n', stage("a"), stage("b"), stage("c", part="x"))
+        self.assert_passes(self.dev_test("old", "a"), "2 passed, 0 failed, 0 skipped")
 
     def test_a_failure_in_any_lane_fails_the_run_and_is_repeated_at_the_end(self):
         for lane in ("computes", "waits", "last"):
@@ -115,6 +119,14 @@ class Skips(CopyOfDev):
         for word in ("test_a", "no disk"):
             self.write("tests/allowed_skips.toml", self.ALLOWED.replace(word, "other"))
             self.assert_stops(self.dev_test(), "2 passed, 1 failed")
+
+    def test_an_entry_for_users_without_rights_holds_only_for_them(self):
+        self.write("tests/allowed_skips.toml", self.ALLOWED + "only_without_rights = true\n")
+        can_mount = run("unshare", "--mount", "true").returncode == 0
+        if can_mount:
+            self.assert_stops(self.dev_test(), "2 passed, 1 failed")
+        without = ["setpriv", "--bounding-set=-sys_admin", "--inh-caps=-sys_admin"] if can_mount else []
+        self.assert_passes(run(*without, self.dev, "test"), "2 passed, 0 failed, 1 skipped")
 
     def test_all_allows_less_than_the_gate(self):
         self.write("tests/allowed_skips.toml", self.ALLOWED)

@@ -67,6 +67,7 @@ class Plan:
     stages: dict[str, Stage]
     modules: dict[str, list[Module]]
     first: list[str]
+    former: dict[str, list[str]]
 
     @property
     def parts(self) -> list[str]:
@@ -122,4 +123,5 @@ def read(top: pathlib.Path) -> Plan:
         stages = {name: _stage(name, table, builds) for name, table in tables["stage"].items()}
     except (TypeError, ValueError) as error:
         raise PlanError(f"{FILE}: {error}") from error
-    return Plan(top, builds, stages, _divide_modules(top, stages), tables.get("first", []))
+    return Plan(top, builds, stages, _divide_modules(top, stages), tables.get("first", []),
+                tables.get("former", {}))
