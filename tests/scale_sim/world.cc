@@ -97,6 +97,9 @@ class World {
     ++outcome_.steps;
     violate(cluster_.problem());
     violate(invariants_.look(cluster_));
+    for (std::size_t seed = 0; seed < membership::kSeeds; ++seed) {
+      has_state_.at(seed) |= cluster_.runs(seed) && cluster_.server(seed).members().takes_part();
+    }
     for (std::uint16_t shard = 0; shard < kShards; ++shard) {
       Instant& led = led_at_.at(shard);
       led = !is_planned_ || cluster_.leader(ShardId(shard)) ? cluster_.now() : led;
@@ -163,6 +166,7 @@ class World {
     kill(place);
     say(place, "gets an empty disk");
     static_cast<void>(cluster_.swap_disk(place));
+    has_state_.at(place) = false;
     start(place);
   }
 
@@ -341,12 +345,24 @@ class World {
     }
   }
 
+  // Three seeds with empty directories found a second cluster (docs/internals/membership.md). So
+  // the operator starts a seed that is no member only while another one has the cluster's state.
+  [[nodiscard]] bool may_start(std::size_t place) const {
+    const auto keeps_state = [&](std::size_t other) {
+      return has_state_.at(other) && member_at(other) != nullptr;
+    };
+    return place >= membership::kSeeds || member_at(place) != nullptr ||
+           !places_where(keeps_state).empty();
+  }
+
   void act(std::size_t place) {
     const Places askable = places_where([&](std::size_t one) {
       return cluster_.runs(one) && cluster_.server(one).members().takes_part();
     });
     if (!cluster_.runs(place)) {
-      member_at(place) != nullptr || one_in(3) ? start(place) : start_empty(place);
+      if (may_start(place)) {
+        member_at(place) != nullptr || one_in(3) ? start(place) : start_empty(place);
+      }
     } else if (one_in(2)) {
       say(place, "is asked to stop");
       cluster_.stop(place);
@@ -376,6 +392,7 @@ class World {
   ServerCluster cluster_;
   Invariants invariants_;
   bool is_planned_ = false;
+  std::array<bool, kPlacesMax> has_state_{};  // Only seeds are tracked.
   std::array<Instant, kShards> led_at_{};
   Instant asked_at_{};  // The time of the last request for a removal under faults.
   testkit::SeedOutcome outcome_;
