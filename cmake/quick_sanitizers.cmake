@@ -8,6 +8,7 @@
 # These libraries are large, and no search spends its time in them.
 set(GODWIT_UNOPTIMISED_LIBRARIES room_admin room_app room_net room_otlp room_peer room_transport
                                  room_rocksdb seeds_testkit layers_testkit fuzz_replay_main
+                                 folders_testkit
 )
 
 # A precompiled header names its build folder, so the compiler cache must neither store it nor

@@ -9,6 +9,7 @@
 
 #include "base/mutant.h"
 #include "tests/scenarios/stage.h"
+#include "tests/testkit/folders.h"
 
 namespace godwit::scenarios {
 namespace {
@@ -57,7 +58,7 @@ bool play_file(const std::string& path, bool rewrite) {
 
 std::vector<std::string> all_files() {
   std::vector<std::string> files;
-  for (const auto& entry : std::filesystem::directory_iterator(GODWIT_SCENARIOS)) {
+  for (const auto& entry : std::filesystem::directory_iterator(testkit::data_path("raft"))) {
     files.push_back(entry.path().string());
   }
   std::sort(files.begin(), files.end());

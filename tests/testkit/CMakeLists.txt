@@ -1,5 +1,8 @@
 # Several programs share each of these libraries, so that no source is compiled twice.
 
+configure_file(folders.cc.in folders.cc @ONLY)
+add_testkit(folders_testkit SOURCES "${CMAKE_CURRENT_BINARY_DIR}/folders.cc" HEADERS folders.h)
+
 add_testkit(host_testkit
   SOURCES cluster_traffic.cc describe_member.cc node_kit.cc server_cluster.cc server_network.cc state_rows.cc
   HEADERS cluster_traffic.h node_kit.h server_cluster.h server_network.h
@@ -18,10 +21,8 @@ add_testkit(testkit
 add_testkit(store_testkit
   SOURCES store_files.cc store_script.cc
   HEADERS lossy_store.h store_files.h store_script.h
-  MAY_USE base storage
+  MAY_USE base storage folders_testkit
   PACKAGES fmt::fmt)
-target_compile_definitions(store_testkit PRIVATE
-  GODWIT_STORAGE_SCRIPTS="${PROJECT_SOURCE_DIR}/tests/data/storage")
 
 add_testkit(seeds_testkit
   SOURCES seeds.cc

@@ -6,11 +6,13 @@
 #include <sstream>
 #include <stdexcept>
 
+#include "tests/testkit/folders.h"
+
 namespace godwit::testkit {
 
 std::vector<std::string> script_files() {
   std::vector<std::string> files;
-  for (const auto& entry : std::filesystem::directory_iterator(GODWIT_STORAGE_SCRIPTS)) {
+  for (const auto& entry : std::filesystem::directory_iterator(data_path("storage"))) {
     files.push_back(entry.path().string());
   }
   std::sort(files.begin(), files.end());

@@ -8,13 +8,14 @@
 
 #include "base/encoding/hex.h"
 #include "cluster/membership/codec.h"
+#include "tests/testkit/folders.h"
 #include "tests/unit/membership/values.h"
 
 namespace godwit::membership {
 namespace {
 
 std::map<std::string, std::string> golden() {
-  std::ifstream file(GODWIT_TEST_DATA "/golden/membership-1.txt");
+  std::ifstream file(testkit::data_path("golden/membership-1.txt"));
   std::map<std::string, std::string> samples;
   std::string name;
   std::string bytes;

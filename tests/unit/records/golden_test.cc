@@ -7,13 +7,14 @@
 
 #include "base/encoding/hex.h"
 #include "broker/records/commands/command_codec.h"
+#include "tests/testkit/folders.h"
 #include "tests/unit/records/samples.h"
 
 namespace godwit::records {
 namespace {
 
 std::map<std::string, std::string> golden() {
-  std::ifstream file(GODWIT_TEST_DATA "/golden/records-1.txt");
+  std::ifstream file(testkit::data_path("golden/records-1.txt"));
   std::map<std::string, std::string> records;
   std::string name;
   std::string bytes;

@@ -22,6 +22,4 @@ if(TARGET unit_rocksdb)
     PACKAGES fmt::fmt)
   set_target_properties(rocksdb_child PROPERTIES EXCLUDE_FROM_ALL ON)
   add_dependencies(unit_rocksdb rocksdb_child)
-  target_compile_definitions(unit_rocksdb PRIVATE
-    GODWIT_ROCKSDB_CHILD="$<TARGET_FILE:rocksdb_child>")
 endif()

@@ -10,6 +10,8 @@
 #include <stdexcept>
 #include <utility>
 
+#include "tests/testkit/folders.h"
+
 namespace godwit::storage::rocks {
 namespace {
 
@@ -37,7 +39,7 @@ Child::Child(const std::string& mode, const std::string& folder) {
   posix_spawn_file_actions_adddup2(&actions, input.read.get(), STDIN_FILENO);
   posix_spawn_file_actions_adddup2(&actions, output.write.get(), STDOUT_FILENO);
   posix_spawn_file_actions_adddup2(&actions, errors.write.get(), STDERR_FILENO);
-  std::string program = GODWIT_ROCKSDB_CHILD;
+  std::string program = testkit::program_path("rocksdb_child");
   std::string mode_copy = mode;
   std::string folder_copy = folder;
   const std::array<char*, 4> arguments = {program.data(), mode_copy.data(), folder_copy.data(),
