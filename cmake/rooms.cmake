@@ -260,6 +260,5 @@ function(add_web_page room folder)
     COMMENT "Assembling the web page of ${room}"
     VERBATIM
   )
-  set_source_files_properties("${source}" PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
   target_sources(room_${room} PRIVATE "${source}")
 endfunction()

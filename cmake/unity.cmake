@@ -16,34 +16,61 @@ if(GODWIT_MUTANTS)
   list(TRANSFORM GODWIT_COMPILED_ALONE REPLACE "^file = \"(.*)\"$" "${PROJECT_SOURCE_DIR}/\\1")
 endif()
 
-# Cuts the sources of a target into batches of equal size. They are sorted, because sources with
-# similar names include the same heavy headers. A generated source changes often and a source of
-# another folder has private names of its own, so both stay alone.
-function(compile_in_batches target)
-  if(NOT GODWIT_UNITY)
-    return()
-  endif()
+# Sets `out` to the sources of a target that a batch may take. A generated source changes often, a
+# source of another folder has private names of its own, and some sources have their own definitions.
+function(_godwit_free_sources out target)
   get_target_property(sources ${target} SOURCES)
-  list(SORT sources)
-  set(count 0)
+  list(FILTER sources INCLUDE REGEX "\\.cc$")
+  list(FILTER sources EXCLUDE REGEX "^(/|\\.\\./)")
+  list(SORT sources) # Sources with similar names include the same heavy headers.
+  set(free "")
   foreach(source IN LISTS sources)
-    get_source_file_property(is_in_named_batch "${source}" HEADER_FILE_ONLY)
-    if(source MATCHES "^(/|\\.\\./)" OR "${CMAKE_CURRENT_SOURCE_DIR}/${source}" IN_LIST
-                                        GODWIT_COMPILED_ALONE
+    get_source_file_property(is_alone "${source}" SKIP_UNITY_BUILD_INCLUSION)
+    get_source_file_property(definitions "${source}" COMPILE_DEFINITIONS)
+    if(NOT is_alone AND NOT definitions
+       AND NOT "${CMAKE_CURRENT_SOURCE_DIR}/${source}" IN_LIST GODWIT_COMPILED_ALONE
     )
-      set_source_files_properties("${source}" PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-    elseif(source MATCHES "\\.cc$" AND NOT is_in_named_batch)
-      math(EXPR count "${count} + 1")
+      list(APPEND free "${source}")
     endif()
   endforeach()
+  set(${out} "${free}" PARENT_SCOPE)
+endfunction()
+
+# The batches of CMake's UNITY_BUILD have absolute paths, so the compiler cache would have to
+# preprocess each of them again in another checkout.
+function(_godwit_write_batch target batch)
+  file(RELATIVE_PATH folder "${PROJECT_SOURCE_DIR}" "${CMAKE_CURRENT_SOURCE_DIR}")
+  set(includes "")
+  foreach(source IN LISTS ARGN)
+    string(APPEND includes "#include \"${folder}/${source}\"\n")
+  endforeach()
+  file(CONFIGURE OUTPUT "${batch}" CONTENT "${includes}" @ONLY)
+  get_target_property(sources ${target} SOURCES)
+  list(REMOVE_ITEM sources ${ARGN})
+  set_property(TARGET ${target} PROPERTY SOURCES ${sources} "${batch}")
+endfunction()
+
+function(_godwit_cut_into_batches target)
+  _godwit_free_sources(sources ${target})
+  list(LENGTH sources count)
   if(count LESS 2)
     return()
   endif()
   math(EXPR batches "(${count} + ${GODWIT_BATCH_SOURCES_MAX} - 1) / ${GODWIT_BATCH_SOURCES_MAX}")
   math(EXPR size "(${count} + ${batches} - 1) / ${batches}")
-  set_target_properties(
-    ${target} PROPERTIES SOURCES "${sources}" UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE ${size}
-  )
+  foreach(number RANGE 1 ${batches})
+    math(EXPR first "(${number} - 1) * ${size}")
+    list(SUBLIST sources ${first} ${size} part)
+    _godwit_write_batch(${target} "${CMAKE_CURRENT_BINARY_DIR}/batches/${target}_${number}.cc" ${part})
+  endforeach()
+endfunction()
+
+# Cuts the sources of a target into batches of equal size. That happens at the end of the current
+# CMakeLists.txt, after add_batch has taken its sources.
+function(compile_in_batches target)
+  if(GODWIT_UNITY)
+    cmake_language(EVAL CODE "cmake_language(DEFER CALL _godwit_cut_into_batches ${target})")
+  endif()
 endfunction()
 
 #   add_batch(<room> <name> [COLD] [READS <libraries>] SOURCES <files, and folders with a slash>)
@@ -60,30 +87,15 @@ function(add_batch room name)
   if(NOT GODWIT_UNITY OR NOT TARGET room_${room})
     return()
   endif()
-  get_target_property(sources room_${room} SOURCES)
+  _godwit_free_sources(sources room_${room})
   list(JOIN arg_SOURCES "|" beginnings)
   list(FILTER sources INCLUDE REGEX "^(${beginnings})")
-  file(RELATIVE_PATH folder "${PROJECT_SOURCE_DIR}" "${CMAKE_CURRENT_SOURCE_DIR}")
-  set(includes "")
-  foreach(source IN LISTS sources)
-    get_source_file_property(is_taken "${source}" SKIP_UNITY_BUILD_INCLUSION)
-    get_source_file_property(definitions "${source}" COMPILE_DEFINITIONS)
-    if(NOT is_taken AND NOT definitions)
-      string(APPEND includes "#include \"${folder}/${source}\"\n")
-      set_source_files_properties(
-        "${source}" PROPERTIES HEADER_FILE_ONLY ON SKIP_UNITY_BUILD_INCLUSION ON
-      )
-    endif()
-  endforeach()
-
   set(batch "${CMAKE_CURRENT_BINARY_DIR}/batches/${name}.cc")
   if(arg_COLD)
     set(batch "${CMAKE_CURRENT_BINARY_DIR}/batches/cold/${name}.cc")
     set_source_files_properties("${batch}" PROPERTIES COMPILE_OPTIONS "${GODWIT_COLD_OPTIONS}")
   endif()
-  file(CONFIGURE OUTPUT "${batch}" CONTENT "${includes}" @ONLY)
-  target_sources(room_${room} PRIVATE "${batch}")
-  compile_in_batches(room_${room})
+  _godwit_write_batch(room_${room} "${batch}" ${sources})
 endfunction()
 
 # Many objects have a copy of the same inline function or template, and the linker keeps the first.

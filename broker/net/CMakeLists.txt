@@ -47,7 +47,6 @@ if(TARGET room_net)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS door/page/openapi.yaml)
   set(openapi_source "${CMAKE_CURRENT_BINARY_DIR}/openapi.cc")
   configure_file(door/page/openapi.cc.in "${openapi_source}" @ONLY)
-  set_source_files_properties("${openapi_source}" PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
   target_sources(room_net PRIVATE "${openapi_source}")
 
   # Asio 1.22 uses aligned_alloc if a header of the standard library is included before it, and

@@ -6,10 +6,10 @@
 usual_seconds() {
   case "$1" in
     */batches/node.cc.o | */batches/cold/api.cc.o) say 35 ;;
-    */batches/* | broker/front/*/Unity/* | broker/shard_server/*/Unity/*) say 22 ;;
+    broker/admin/*/batches/* | broker/app/*/batches/* | */room_front_* | */room_shard_server_*) say 22 ;;
     base/* | storage/CMakeFiles/* | broker/mqtt/* | broker/session/* | broker/access/crypto/*) say 3 ;;
     broker/access/* | broker/routing/* | broker/client/* | broker/shard_server/transport/*) say 5 ;;
-    */Unity/*) say 13 ;;
+    */batches/* | proto/*) say 13 ;;
     *) say 1 ;;
   esac
 }
