@@ -13,8 +13,8 @@ protocol (linux/fuse.h) for one file, and obeys lines of its standard input, eac
   hang         nothing is answered any more
   delay MS     each write and flush takes MS milliseconds longer
 
-`restore` also ends errors and hanging. The program exits when its input ends. Then all requests
-fail, so that no process waits for the disk forever.
+`restore` also ends errors and hanging, and `cut` fails the requests that hang. The program exits
+when its input ends. Then all requests fail, so that no process waits for the disk forever.
 """
 
 import ctypes
@@ -94,7 +94,7 @@ class Disk:
             self._is_cut = True
         self._works = order not in ("cut", "errors") and (order == "restore" or self._works)
         self._is_cut = self._is_cut and order != "restore"
-        self.hangs = order == "hang" or (order != "restore" and self.hangs)
+        self.hangs = order == "hang" or (order not in ("cut", "restore") and self.hangs)
         self._delay = float(words[1]) / 1000 if order == "delay" else self._delay
 
     def answer(self, request: memoryview) -> bytes | None:

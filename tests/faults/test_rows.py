@@ -18,7 +18,7 @@ import cycle  # noqa: E402
 import kill9  # noqa: E402
 import power  # noqa: E402
 import scene  # noqa: E402
-from disks import NoDisk  # noqa: E402
+from disks import Ext4, NoDisk  # noqa: E402
 from harness import durable, measure, programs, settings  # noqa: E402
 from harness.broker import Broker, PortSource  # noqa: E402
 from seeds import SEED, seeded  # noqa: E402
@@ -29,9 +29,6 @@ GODWIT = programs.find_godwit(os.environ.get("GODWIT_BIN"))
 JOURNAL_GROWS = 200_000
 DEADLINE_SECONDS = 30
 AT_A_TIME = 2
-# Most cycles lose a message when acknowledgements do not wait for the disk. The first loss ends the
-# test.
-EARLY_CYCLES = 10
 
 
 def places() -> dict:
@@ -123,8 +120,25 @@ class Killed(kill9.Kill9):
     CLIENTS = {"drain": 1}  # The test expects losses, so it waits only briefly for messages.
 
 
-class WithoutPower(power.PowerLoss):
-    CLIENTS = Killed.CLIENTS
+class CutOffWhileTheDiskHangs(power.ForgetfulDisk):
+    """The power fails as soon as a publish is acknowledged that cannot be on disk. At a random
+    moment, a fast disk may already have everything that was acknowledged."""
+
+    # At full speed, the broker may have stopped reading before the disk hangs.
+    CLIENTS = Killed.CLIENTS | {"rate": 500}
+
+    def cycle(self, stage, number):
+        self._stage = stage
+        return super().cycle(stage, number)
+
+    def fell(self, broker):
+        self._disk.tell("hang")
+        try:
+            begun = self._stage.publishes().begun
+            self._stage.wait_until(lambda: self._stage.publishes().answered > begun,
+                                   "an acknowledgement while the disk hangs")
+        finally:
+            super().fell(broker)
 
 
 class Judge(unittest.TestCase):
@@ -143,12 +157,25 @@ class Judge(unittest.TestCase):
     def test_notices_acknowledgements_that_come_a_moment_too_early(self):
         spec = BROKERS["godwit"].configured("durable")
         early = spec.with_settings({"listener.tcp.durability": "memory"})
-        harm = WithoutPower(early, places(), SEED)
         try:
-            found = cycle.run(harm, EARLY_CYCLES)
+            [found] = cycle.run(CutOffWhileTheDiskHangs(early, places(), SEED), 1)
         except NoDisk as reason:
             self.skipTest(str(reason))
-        self.assertGreater(found[-1].faults.get("lost", 0), 0)
+        self.assertIn("lost", found.faults)
+
+    def test_a_power_loss_takes_what_was_written_and_not_synced(self):
+        disk = Ext4(size_mib=64)
+        try:
+            folder = self.enterContext(disk)
+        except NoDisk as reason:
+            self.skipTest(str(reason))
+        with open(folder / "log", "wb", buffering=0) as log:
+            log.write(b"synced")
+            os.fsync(log)
+            log.write(b", only written")
+        disk.cut_power()
+        disk.restore_power()
+        self.assertEqual((folder / "log").read_bytes(), b"synced")
 
     def test_asks_of_a_broker_only_what_it_can(self):
         nats = scene.clients_of(BROKERS["nats"], protocol=5)
