@@ -1,17 +1,8 @@
 # shellcheck shell=bash
 # These tests take hours, so `./dev test all` leaves them out.
 
-# Address randomisation with many bits is too much for the thread sanitizer of clang 14.
-fixed_addresses() {
-  if setarch -R true 2>/dev/null; then
-    setarch -R "$@"
-  else
-    "$@"
-  fi
-}
-
 deep_tsan() {
-  fixed_addresses ctest --test-dir build/tsan -j "$(jobs_max)" --output-on-failure -L unit
+  ctest --test-dir build/tsan -j "$(jobs_max)" --output-on-failure -L unit
 }
 
 deep_tsan_clients() {
@@ -44,6 +35,7 @@ deep_sim() {
 deep_tidy() { source_files | for_clang_tidy | clang_tidy; }
 
 verb_deep() {
+  fix_addresses deep
   STEPS=20
   step "packages" "$PACKAGES_HINT" packages build run test test-all image
   configure_and_compile tsan unit_tests godwit

@@ -67,9 +67,6 @@ def _of_module(top: pathlib.Path, stage: Stage, module: Module) -> Job:
 def _of_ctest_test(top: pathlib.Path, stage: Stage, test: dict[str, Any]) -> Job:
     properties = {each["name"]: each["value"] for each in test["properties"]}
     command = test.get("command") or shell(f"echo {test['name']} is not built; false")
-    # The sanitizers of clang 14 cannot cope with the widest randomisation of addresses.
-    if subprocess.run(["setarch", "-R", "true"], capture_output=True, check=False).returncode == 0:
-        command = ["setarch", "-R", *command]
     job = Job(stage.name, test["name"], stage.lane, command, pathlib.Path(properties["WORKING_DIRECTORY"]))
     if "gtest" in properties.get("LABELS", []):
         report = job.file(top, ".xml")
