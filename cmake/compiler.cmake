@@ -35,15 +35,20 @@ endif()
 
 find_program(CCACHE_PROGRAM ccache)
 if(CCACHE_PROGRAM AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
-  set(precompiled "")
+  set(variables "")
   if(GODWIT_QUICK_SANITIZERS)
-    set(precompiled CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_PCH_EXTSUM=1)
+    list(APPEND variables CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_PCH_EXTSUM=1)
+  endif()
+  # Compilers allocate many small objects, and clang above all is faster with this allocator.
+  find_library(JEMALLOC_FOR_COMPILERS libjemalloc.so.2)
+  if(GODWIT_TESTS AND JEMALLOC_FOR_COMPILERS AND NOT CMAKE_CROSSCOMPILING)
+    list(APPEND variables "LD_PRELOAD=${JEMALLOC_FOR_COMPILERS}" MALLOC_CONF=thp:always)
   endif()
   # Paths below this folder are told relative to the build, so that another checkout finds what this
   # one has compiled.
   set(CMAKE_CXX_COMPILER_LAUNCHER
       env "CCACHE_BASEDIR=${PROJECT_SOURCE_DIR}" CCACHE_NOHASHDIR=1 CCACHE_COMPILERCHECK=content
-      CCACHE_IGNOREOPTIONS=--param=ggc-* ${precompiled} "${CCACHE_PROGRAM}"
+      CCACHE_IGNOREOPTIONS=--param=ggc-* ${variables} "${CCACHE_PROGRAM}"
   )
 endif()
 
