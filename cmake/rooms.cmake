@@ -6,8 +6,8 @@
 #     PACKAGES <targets>              third party, PRIVATE
 #     PUBLIC_PACKAGES <targets>)      third party that shows in the room's headers (rare)
 #   add_room_executable(<name> [SEARCHES] SOURCES … MAY_USE <rooms> PACKAGES <targets>)
-#   add_room_test(<room> SOURCES … MAY_USE <rooms> PACKAGES <targets>)
-#   add_test_suite(<name> SOURCES … MAY_USE <rooms> PACKAGES <targets>)
+#   add_room_test(<room> [LABELS …] SOURCES … MAY_USE <rooms> PACKAGES <targets>)
+#   add_test_suite(<name> [LABELS …] SOURCES … MAY_USE <rooms> PACKAGES <targets>)
 #   add_testkit(<name> SOURCES … HEADERS … MAY_USE <rooms> PACKAGES <targets>)
 #   add_simulator(<name> SOURCES … MAY_USE <rooms> PACKAGES <targets> TEST <test> SEEDS <count>)
 #   add_fuzz_target(<name> SOURCES … MAY_USE <rooms>)
@@ -16,17 +16,12 @@
 # against the table in tools/check_layers.py, its symbols by link_<room> (the whole room in an empty
 # program with nothing but its declared dependencies; all of them: target link_tests), its headers
 # by tools/check_headers.py (each must compile alone).
+#
+# Tests with the label `pure` use no real clock, so ./dev test may let them wait for a processor.
+# Those with `threaded` also run under the thread sanitizer.
 
 include("${CMAKE_CURRENT_LIST_DIR}/quick_sanitizers.cmake")
 include("${CMAKE_CURRENT_LIST_DIR}/unity.cmake")
-
-# Rooms whose unit tests also run under the thread sanitizer in ./dev test all.
-set(GODWIT_THREADED_ROOMS base net peer transport rocksdb)
-
-# These tests use real clocks, so ./dev test does not let them wait for a processor.
-set(GODWIT_REAL_TIME_TESTS unit_base unit_crypto unit_net unit_admin unit_peer unit_transport
-                           unit_rocksdb unit_app threaded_node bench_test checker_test
-)
 
 # A parent project may have targets of these names, and does not build Godwit's tests.
 if(PROJECT_IS_TOP_LEVEL)
@@ -172,7 +167,7 @@ function(add_simulator name)
   endif()
   if(arg_TEST)
     add_test(NAME ${arg_TEST} COMMAND ${name} --count ${arg_SEEDS})
-    set_tests_properties(${arg_TEST} PROPERTIES LABELS suite)
+    set_tests_properties(${arg_TEST} PROPERTIES LABELS "suite;pure")
     add_dependencies(unit_tests ${name})
   endif()
 endfunction()
@@ -200,20 +195,13 @@ function(_godwit_add_gtest name)
     add_dependencies(threaded_tests ${name})
   endif()
   add_test(NAME ${name} COMMAND ${name} WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}")
-  if(name IN_LIST GODWIT_REAL_TIME_TESTS)
-    list(APPEND arg_LABELS real_time)
-  endif()
   set_tests_properties(${name} PROPERTIES LABELS "gtest;${arg_LABELS}")
 endfunction()
 
 # The tests of one room, tests/unit/<room>/: the program unit_<room>.
 function(add_room_test room)
-  set(labels unit)
-  if(room IN_LIST GODWIT_THREADED_ROOMS)
-    list(APPEND labels threaded)
-  endif()
   # Keywords and their values are passed on; the room itself comes last, as one more of MAY_USE.
-  _godwit_add_gtest(unit_${room} LABELS ${labels} ${ARGN} MAY_USE ${room})
+  _godwit_add_gtest(unit_${room} LABELS unit ${ARGN} MAY_USE ${room})
 endfunction()
 
 # Tests of more than one room, such as tests/conformance: the program <name>.
@@ -241,7 +229,7 @@ function(add_fuzz_target name)
   else()
     target_link_libraries(fuzz_${name} PRIVATE fuzz_replay_main)
     add_test(NAME fuzz_${name} COMMAND fuzz_${name} "${PROJECT_SOURCE_DIR}/tests/data/fuzz/${name}")
-    set_tests_properties(fuzz_${name} PROPERTIES LABELS fuzz)
+    set_tests_properties(fuzz_${name} PROPERTIES LABELS "fuzz;pure")
   endif()
 endfunction()
 

@@ -7,6 +7,7 @@ add_room_executable(
 )
 if(TARGET raft_scenarios)
   add_test(NAME raft_scenarios COMMAND raft_scenarios)
+  set_tests_properties(raft_scenarios PROPERTIES LABELS pure)
   add_dependencies(unit_tests raft_scenarios)
   add_dependencies(simulators raft_scenarios)
 endif()

@@ -6,4 +6,5 @@ add_simulator(godwit_sim
   PACKAGES CLI11::CLI11
   TEST sim_seeds SEEDS 100)
 
-add_test_suite(sim_checkers SOURCES linearizable.cc linearizable_test.cc MAY_USE base PACKAGES fmt::fmt)
+add_test_suite(sim_checkers LABELS pure
+  SOURCES linearizable.cc linearizable_test.cc MAY_USE base PACKAGES fmt::fmt)

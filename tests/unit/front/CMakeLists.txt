@@ -1,4 +1,4 @@
-add_room_test(front
+add_room_test(front LABELS pure
   SOURCES abandoned_test.cc access_test.cc admission_test.cc auth_test.cc backpressure_test.cc
           bad_input_test.cc cluster_bounds_test.cc cluster_clean_test.cc cluster_groups_test.cc
           cluster_lease_test.cc cluster_load_test.cc cluster_loss_test.cc cluster_move_test.cc

@@ -1,4 +1,4 @@
-add_room_test(membership
+add_room_test(membership LABELS pure
   SOURCES codec_test.cc founding_test.cc golden_test.cc membership_test.cc
           next_configuration_test.cc plan_random_test.cc plan_test.cc removal_test.cc
           votes_test.cc

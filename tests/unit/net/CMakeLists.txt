@@ -1,4 +1,4 @@
-add_room_test(net
+add_room_test(net LABELS threaded
   SOURCES authentication_pool_test.cc broker_loop.cc client_connection_test.cc closing_test.cc
           distributor_test.cc door_test.cc handshakes_test.cc http_get_test.cc
           http_message_test.cc http_server_test.cc io_thread_test.cc

@@ -1,4 +1,4 @@
-add_room_test(replica
+add_room_test(replica LABELS pure
   SOURCES commit_cycle_test.cc driver_test.cc durable_node.cc end_marker_test.cc install_test.cc
           message_codec_test.cc recovery_test.cc renewal_test.cc rows_test.cc snapshot_queue_test.cc
           snapshot_test.cc

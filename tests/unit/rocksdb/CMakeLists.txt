@@ -1,4 +1,4 @@
-add_room_test(rocksdb
+add_room_test(rocksdb LABELS threaded
   SOURCES
     child.cc
     crash_test.cc
