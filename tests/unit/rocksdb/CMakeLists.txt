@@ -12,6 +12,7 @@ add_room_test(rocksdb LABELS threaded
     rows.cc
     space_test.cc
     tables_test.cc
+    threads_test.cc
     child.h damage.h rows.h temporary_folder.h
   MAY_USE base storage store_testkit
   PACKAGES fmt::fmt RocksDB::rocksdb-shared)
