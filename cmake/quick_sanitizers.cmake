@@ -27,10 +27,13 @@ function(_godwit_precompile kind)
   set(compile "${CMAKE_CXX_COMPILER}" ${flags} ${options} ${definitions} -DFMT_SHARED ${arg_OPTIONS}
               -std=c++${CMAKE_CXX_STANDARD} -x c++-header ${kind}.h
   )
+  # An upgraded header has the date of its package. Ninja takes it for old, and clang for changed.
+  file(GLOB installed_packages /var/lib/dpkg/status)
   add_custom_command(
     OUTPUT ${kind}.pch
     COMMAND ${compile} -E -dD -P -o ${kind}.pch.sum
     COMMAND ${compile} -fpch-instantiate-templates -MD -MF ${kind}.d -o ${kind}.pch
+    DEPENDS ${installed_packages}
     DEPFILE ${kind}.d
     COMMENT "Precompiling the headers of the system: ${kind}"
     VERBATIM
