@@ -112,7 +112,8 @@ class OneToThree(MembersTest):
         data.check(self.nodes[1])
 
     def test_a_message_that_no_cluster_replicates_keeps_the_node_alone(self):
-        self.nodes = self.make_nodes({"limits.maximum_packet_size": "64 MiB",
+        # If the store's cache cannot hold the message, a start reads it again for each row near it.
+        self.nodes = self.make_nodes({"limits.maximum_packet_size": "64 MiB", "storage.memory_bytes": "4 GiB",
                                       "limits.retained_bytes_max": "1 GiB"})
         first, clustered = self.nodes[0], self.nodes[0].command
         first.command = alone(clustered)
