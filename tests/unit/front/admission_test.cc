@@ -5,6 +5,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <array>
+#include <numeric>
+
 #include <deque>
 
 #include "tests/testkit/front_world.h"
@@ -82,6 +85,29 @@ TEST_F(AdmissionTest, opens_fewer_sessions_at_a_time_if_much_waits_for_each) {
     round_trip(milliseconds(20), 0);
   }
   EXPECT_GT(opening_.size(), 50U);
+}
+
+// Each client has 100 messages waiting and a Receive Maximum of 20.
+TEST_F(AdmissionTest, keeps_to_the_window_while_the_first_queues_arrive_in_pieces) {
+  arrive(10'000);
+  std::array<std::size_t, 5> fetching{};  // The sessions that opened in each of the last rounds.
+  for (std::size_t round = 0; round < 40; ++round) {
+    fetching.at(round % fetching.size()) = opening_.size();
+    const std::size_t messages = 20 * std::reduce(fetching.begin(), fetching.end());
+    ASSERT_LE(messages, 1'250U) << "round " << round;
+    for (std::size_t sent = 0; sent < messages; ++sent) {
+      admission_.count_message(0);
+    }
+    round_trip(milliseconds(round == 0 ? 2 : 20));
+  }
+}
+
+TEST_F(AdmissionTest, soon_opens_many_sessions_at_a_time_if_nothing_waits_for_them) {
+  arrive(10'000);
+  for (int round = 0; round < 12; ++round) {
+    round_trip(milliseconds(round == 0 ? 2 : 20));
+  }
+  EXPECT_GT(opening_.size(), 100U);
 }
 
 // A slow disk has a long round trip, and takes many sessions in each.

@@ -7,8 +7,9 @@ namespace godwit::front {
 namespace {
 
 constexpr std::size_t kBytesAsOneMessage = 4'096;
-// The cost of a session is averaged over about the last 64 sessions.
-constexpr double kFading = 63.0 / 64;
+// The cost of a session is averaged over about this many of the last sessions.
+constexpr double kSessionsAveraged = 64;
+constexpr double kFading = 1 - 1 / kSessionsAveraged;
 constexpr Duration kOverdueMin = std::chrono::milliseconds(100);
 constexpr Duration kOverdueMax = std::chrono::seconds(5);
 // A connection storm is over when no session has opened for this long.
@@ -22,9 +23,14 @@ constexpr double kWindowGain = 0.25;
 
 }  // namespace
 
+// A client with a small Receive Maximum gets its queue over several round trips, so the first
+// sessions of a storm look cheaper than they are. Until the average has all its sessions, the
+// missing ones count with the first guess, unless the others have cost more than that.
 std::size_t AdmissionWindow::sessions() const {
-  return std::clamp<std::size_t>(static_cast<std::size_t>(std::lround(messages_ / cost())), 1,
-                                 kSessionsMax);
+  const double missing = kSessionsAveraged - opened_;
+  const double cautious = kOpeningCost + (sent_ + missing * kFirstGuess) / kSessionsAveraged;
+  const double sessions = messages_ / std::max(cost(), cautious);
+  return std::clamp<std::size_t>(static_cast<std::size_t>(std::lround(sessions)), 1, kSessionsMax);
 }
 
 Duration AdmissionWindow::overdue_after() const {
