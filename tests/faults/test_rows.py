@@ -161,7 +161,7 @@ class Judge(unittest.TestCase):
             [found] = cycle.run(CutOffWhileTheDiskHangs(early, places(), SEED), 1)
         except NoDisk as reason:
             self.skipTest(str(reason))
-        self.assertIn("lost", found.faults)
+        self.assertGreater(found.faults.get("lost", 0), 0, found.faults)
 
     def test_a_power_loss_takes_what_was_written_and_not_synced(self):
         disk = Ext4(size_mib=64)
