@@ -105,6 +105,8 @@ metadata:
     app.kubernetes.io/instance: godwit
     app.kubernetes.io/name: godwit
     app.kubernetes.io/part-of: godwit
+  annotations:
+    checksum/pod: 85ee5fb20d38ff66237ab87562e6370ac7cf8dd984d68eb0a53bdb4530d14c6c
 spec:
   replicas: 3
   serviceName: "godwit-nodes"

@@ -31,9 +31,15 @@ SHAPES: dict[str, Schema] = {
     "probe": closed(dict.fromkeys(["initialDelaySeconds", "periodSeconds", "timeoutSeconds",
                                    "successThreshold", "failureThreshold"], INTEGER)),
     "resources": closed({"requests": QUANTITIES, "limits": QUANTITIES}),
+    "strategy": closed({"type": {"enum": ["RollingUpdate", "OnDelete"]},
+                        "rollingUpdate": closed({"partition": INTEGER | {"minimum": 0},
+                                                 "maxUnavailable": {"enum": [1]}})}),
     "strings": {"items": STRING},
     "texts": {"additionalProperties": STRING},
 }
+# `helm upgrade --reuse-values` takes the defaults of the installed chart. So the templates have to do
+# without each value that a released chart lacks.
+LATER_VALUES = {"rolloutGuard.enabled", "rolloutGuard.waitSeconds", "service.loadBalancerIP"}
 VALUE_TYPES: dict[type, Schema] = {
     bool: {"type": "boolean"}, int: INTEGER, str: STRING, dict: {"type": "object"},
     list: {"type": "array", "items": {"type": "object"}},
@@ -100,6 +106,8 @@ def schema(values: list[Value]) -> Schema:
     top = closed({"global": {"type": "object"}, "enabled": {"type": "boolean"}})
     for value in values:
         group_at(top, value.path[:-1])["properties"][value.path[-1]] = value.schema()
+        if ".".join(value.path) in LATER_VALUES:
+            continue
         # Helm deletes a key that is set to null. The templates take a missing list or map as
         # empty, but need every scalar and every group.
         needed = value.path[:-1] if isinstance(value.default, (dict, list)) else value.path

@@ -165,6 +165,11 @@ service:
   externalTrafficPolicy: Cluster
   # The class of the load balancer.
   loadBalancerClass: ""
+  # The address that the load balancer is asked for. Some providers take an annotation instead.
+  loadBalancerIP: ""
+  # Addresses of the machines at which the Service is offered too.
+  # @schema strings
+  externalIPs: []
   # The networks that the load balancer admits. Empty: all.
   # @schema strings
   loadBalancerSourceRanges: []
@@ -245,6 +250,18 @@ preStopSeconds: 5
 
 # How long a pod may take to stop. It must exceed `preStopSeconds` plus `config.drain_seconds`.
 terminationGracePeriodSeconds: 60
+
+# How changed pods are replaced: `{type: OnDelete}`, or `{rollingUpdate: {partition: 2}}` for all but
+# the first two. Empty: all, one at a time. To change to `OnDelete`, Helm 4 needs `--server-side=false`.
+# @schema strategy
+updateStrategy: {}
+
+rolloutGuard:
+  # Refuses an upgrade or rollback that would stop a pod [while another is down](#while-a-pod-is-down).
+  enabled: true
+  # How long it first waits for the pods. Keep that below Helm's `--timeout`.
+  # @schema {minimum: 0, maximum: 86400}
+  waitSeconds: 90
 
 podDisruptionBudget:
   # Makes a PodDisruptionBudget.
@@ -334,7 +351,7 @@ metrics:
     annotations: {}
 
 hooks:
-  # Annotations for the pods of the Job and of `helm test`, such as one that keeps a sidecar out.
+  # Annotations for the pods of the Jobs and of `helm test`, such as one that keeps a sidecar out.
   # @schema texts
   podAnnotations: {}
   # The resources of these pods.
@@ -346,6 +363,10 @@ hooks:
 # Further labels of all objects.
 # @schema texts
 commonLabels: {}
+
+# Annotations of the StatefulSet. A change restarts no pod.
+# @schema texts
+statefulSetAnnotations: {}
 
 # Further labels of the nodes' pods.
 # @schema texts

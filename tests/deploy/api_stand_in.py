@@ -1,4 +1,4 @@
-"""As much of an API server as a dry run of Helm and the chart's Job need, on a loopback port."""
+"""As much of an API server as a dry run of Helm and the chart's Jobs need, on a loopback port."""
 
 import http.server
 import json
@@ -44,7 +44,10 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def do_GET(self):
         found = self.server.find(self.path.partition("?")[0])
-        self._answer(200 if found else 404, found)
+        if self.headers["Authorization"] != f"Bearer {TOKEN}":
+            self._answer(403, {"message": "forbidden"})
+        else:
+            self._answer(200 if found else 404, found)
 
     def do_POST(self):
         secret = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
@@ -58,7 +61,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
             self._answer(201, secret)
 
     def _answer(self, status: int, body):
-        text = json.dumps(body).encode()
+        text = json.dumps(body, separators=(",", ":")).encode()
         self.send_response(status)
         self.send_header("Content-Type", "application/json")
         self.send_header("Content-Length", str(len(text)))
@@ -105,9 +108,23 @@ class ApiStandIn(http.server.ThreadingHTTPServer):
     def hold(self, manifest: Manifest):
         """Pretends that the release `godwit` is installed."""
         self.secrets |= helm.generated_secrets(manifest)
-        manifest.set["metadata"]["annotations"] = {"meta.helm.sh/release-name": "godwit",
-                                                   "meta.helm.sh/release-namespace": "mq"}
+        manifest.set["metadata"]["annotations"] |= {"meta.helm.sh/release-name": "godwit",
+                                                    "meta.helm.sh/release-namespace": "mq"}
         self._answers[f"{SETS}/godwit"] = manifest.set
+
+    def show_pods(self, pods: str):
+        """A letter a pod: `r` is ready, `o` ready but outdated, `t` terminating, `d` down, `-` missing."""
+        held = self._answers[f"{SETS}/godwit"]
+        held["metadata"]["generation"] = 1
+        held["spec"]["replicas"] = len(pods)
+        held["status"] = {"observedGeneration": 1, "updateRevision": "new",
+                          "readyReplicas": sum(map(pods.count, "rot")),
+                          "updatedReplicas": sum(map(pods.count, "rd"))}
+        for number, state in enumerate(pods, held["spec"].get("ordinals", {}).get("start", 0)):
+            metadata = {"labels": {"controller-revision-hash": "old" if state == "o" else "new"}}
+            self._answers[f"/api/v1/namespaces/mq/pods/godwit-{number}"] = state != "-" and {
+                "metadata": metadata | ({"deletionTimestamp": "now"} if state == "t" else {}),
+                "status": {"conditions": [{"type": "Ready", "status": str(state != "d")}]}}
 
     def dry_run(self, values="", side="server") -> tuple[Manifest, str]:
         """Returns the objects and the notes that Helm would make of what is here."""

@@ -30,6 +30,8 @@ service:
   annotations: {a: "1"}
   loadBalancerClass: "on"
   loadBalancerSourceRanges: [192.0.2.0/24]
+  loadBalancerIP: 192.0.2.1
+  externalIPs: [192.0.2.2]
   nodePorts: {mqtt: 31883}
   perPod: {enabled: true}
 ingress:
@@ -50,6 +52,8 @@ metrics:
   dashboard: {enabled: true}
 hooks: {podAnnotations: {sidecar: "false"}}
 commonLabels: {team: "007"}
+updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: 2}}
+statefulSetAnnotations: {reload: "true"}
 podLabels: {billed: "yes"}
 podAnnotations: {note: "a: b"}
 extraEnv: [{name: GODWIT_CLUSTER__CLIENT_ADDRESS, value: "$(POD_NAME):1883"}]

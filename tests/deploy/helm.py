@@ -28,9 +28,10 @@ def program() -> pathlib.Path:
 
 
 def run(*arguments, values="", kubeconfig=os.devnull) -> str:
-    """`values` is the text of a values file."""
+    """`values` is the text of a values file, or None for a command that takes none."""
+    flags = [] if values is None else ["--values", "-"]
     with tempfile.TemporaryDirectory() as home:
-        done = subprocess.run([program(), *arguments, "--namespace", "mq", "--values", "-"],
+        done = subprocess.run([program(), *arguments, "--namespace", "mq", *flags],
                               env={"HOME": home, "KUBECONFIG": kubeconfig}, input=values,
                               capture_output=True, text=True, check=False)
     if done.returncode != 0:

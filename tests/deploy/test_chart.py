@@ -107,6 +107,24 @@ class Rendering(unittest.TestCase):
                  if isinstance(value.default, (dict, list)) and "issuerRef" not in value.path]
         helm.run("template", chart.CHART, *nulls, values=EVERY_VALUE)
 
+    def test_the_values_of_the_first_chart_are_enough(self):
+        """`--reuse-values` has no others."""
+        manifest = helm.render("{rolloutGuard: null, updateStrategy: null, statefulSetAnnotations: null,"
+                               " service: {type: LoadBalancer, loadBalancerIP: null, externalIPs: null}}")
+        self.assertIn({"name": "WAIT_SECONDS", "value": "90"}, next(below(manifest.find("Job", "godwit-guard"), "env")))
+
+    def test_addresses_strategy_and_annotations_reach_only_their_objects(self):
+        manifest = helm.render(EVERY_VALUE)
+        service = manifest.find("Service", "godwit")["spec"]
+        for place, key, value in ((service, "loadBalancerIP", "192.0.2.1"), (service, "externalIPs", ["192.0.2.2"]),
+                                  (manifest.set["spec"]["updateStrategy"], "rollingUpdate", {"partition": 2}),
+                                  (manifest.set["metadata"]["annotations"], "reload", "true")):
+            self.assertEqual([place[key], *below(manifest.documents, key)], [value, value])
+
+    def test_no_pod_asks_for_an_id_on_openshift(self):
+        text = helm.run("template", chart.CHART, values=(chart.CHART / "examples" / "openshift.yaml").read_text())
+        self.assertEqual(set(re.findall(r"runAs\w+:|fsGroup:", text)), {"runAsNonRoot:"})
+
     def test_odd_release_names_give_valid_and_distinct_names(self):
         names = []
         for name in ODD_NAMES:
@@ -132,7 +150,7 @@ class Rendering(unittest.TestCase):
 
     def test_the_pods_of_hooks_are_not_taken_for_nodes(self):
         manifest = helm.render()
-        for pod in (manifest.find("Pod"), manifest.find("Job")["spec"]["template"]):
+        for pod in (manifest.find("Pod"), *(job["spec"]["template"] for job in manifest.all("Job"))):
             self.assertNotIn("app", pod["metadata"]["labels"])
 
     def test_the_manifest_keeps_what_cannot_change_since_the_first_release(self):

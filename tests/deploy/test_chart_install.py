@@ -21,11 +21,11 @@ class Installation(unittest.TestCase):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.api = self.enterContext(ApiStandIn(self.folder))
 
-    def run_job(self, manifest) -> subprocess.CompletedProcess:
+    def run_job(self, manifest, job="godwit-keygen") -> subprocess.CompletedProcess:
         candidates = tempfile.mkdtemp(dir=self.folder)
         for name, text in helm.candidates(manifest).items():
             pathlib.Path(candidates, name).write_bytes(text)
-        (container,) = manifest.find("Job")["spec"]["template"]["spec"]["containers"]
+        (container,) = manifest.find("Job", job)["spec"]["template"]["spec"]["containers"]
         variables = {one["name"]: one["value"] for one in container["env"]} | {
             "PATH": os.environ["PATH"], "ACCOUNT": self.folder, "CANDIDATES": candidates,
             "KUBERNETES_SERVICE_HOST": "127.0.0.1",
@@ -57,7 +57,7 @@ class Installation(unittest.TestCase):
         self.assertIn(f"Password: {self.api.secrets['godwit-credentials']['password']}\n", notes)
         manifest, notes = self.api.dry_run()
         self.assertNotIn("Password:", notes)
-        self.assertEqual(manifest.all("Job"), [])
+        self.assertEqual([job["metadata"]["name"] for job in manifest.all("Job")], ["godwit-guard"])
         self.assertNotIn("Password:", self.api.dry_run(side="client")[1])
 
     def test_a_secret_must_exist_and_have_its_key(self):
@@ -90,6 +90,38 @@ class Installation(unittest.TestCase):
         manifest, notes = self.api.dry_run()
         self.assertEqual(list(helm.candidates(manifest)), ["godwit-certificates"])
         self.assertIn("delete pod godwit-0", notes)
+
+    def test_the_guard_refuses_only_what_would_stop_a_second_pod(self):
+        base = "rolloutGuard: {waitSeconds: 0}\nordinals: {start: 8}\n"
+        changed = base + "image: {tag: other}\n"
+        self.api.hold(helm.render(base))
+        for values, cases in {
+                base: {"drr": "", "odr": "", "rrrdr": "", "dor": "restart godwit-9", "drrr": "remove godwit-11"},
+                changed: {"rrr": "", "ood": "", "ddd": "", "r": "", "oor": "about to restart godwit-9",
+                          "-rr": "while godwit-8", "rtr": "while godwit-9", "drd": "restart godwit-9"},
+                changed + "updateStrategy: {rollingUpdate: {partition: 2}}": {"drd": "", "drr": "restart godwit-10"}}.items():
+            manifest = helm.render(values)
+            for pods, words in cases.items():
+                with self.subTest(values=values, pods=pods):
+                    self.api.show_pods(pods)
+                    done = self.run_job(manifest, "godwit-guard")
+                    self.assertEqual((done.returncode, done.stderr), (1 if words else 0, ""), done.stdout)
+                    self.assertIn(words, done.stdout)
+
+    def test_the_guard_passes_a_first_installation_but_nothing_that_it_cannot_see(self):
+        manifest = helm.render("rolloutGuard: {waitSeconds: 0}")
+        self.assertEqual(self.run_job(manifest, "godwit-guard").returncode, 0)
+        (self.folder / "token").write_text("expired")
+        done = self.run_job(manifest, "godwit-guard")
+        self.assertEqual(done.returncode, 1)
+        self.assertIn("forbidden", done.stdout)
+
+    def test_an_upgrade_skips_the_guard_only_if_helm_sees_settled_pods(self):
+        self.api.hold(helm.render())
+        for pods, side, is_guarded in (("rrr", "server", False), ("orr", "server", True), ("rrr", "client", True)):
+            self.api.show_pods(pods)
+            job = self.api.dry_run(side=side)[0].find("Job", "godwit-guard")
+            self.assertEqual("pre-upgrade" in job["metadata"]["annotations"]["helm.sh/hook"], is_guarded)
 
 
 if __name__ == "__main__":

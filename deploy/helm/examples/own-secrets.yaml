@@ -1,5 +1,5 @@
-# With three Secrets of your own, the chart generates nothing and runs no Job. These are the values
-# of deploy/kubernetes.yaml.
+# With three Secrets of your own, the chart generates nothing. These are the values of
+# deploy/kubernetes.yaml.
 auth:
   existingSecret: godwit-users
 cluster:

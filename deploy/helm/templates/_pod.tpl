@@ -1,4 +1,4 @@
-{{/* What the pods of the nodes, of the Job and of the test have in common. */}}
+{{/* What the pods of the nodes, of the Jobs and of the test have in common. */}}
 {{- define "godwit.commonPodFields" -}}
 enableServiceLinks: false
 securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}

@@ -15,10 +15,12 @@ class Api:
         self._url = url
         self._pool = urllib3.PoolManager(
             ca_certs=authority, maxsize=16, timeout=60,
-            headers={"Authorization": f"Bearer {token}", "Content-Type": "application/json"})
+            headers={"Authorization": f"Bearer {token}"})
 
     def _call(self, method: str, path: str, body: Object | None = None) -> bytes:
-        response = self._pool.request(method, self._url + path, body=json.dumps(body) if body else None)
+        kind = "application/merge-patch+json" if method == "PATCH" else "application/json"
+        response = self._pool.request(method, self._url + path, body=json.dumps(body) if body else None,
+                                      headers={**self._pool.headers, "Content-Type": kind})
         if response.status >= 300:
             raise Failed(f"{method} {path}: {response.data.decode()}")
         return response.data
@@ -40,6 +42,9 @@ class Api:
 
     def create(self, path: str, body: Object) -> Object:
         return json.loads(self._call("POST", path, body))
+
+    def patch(self, path: str, changes: Object) -> None:
+        self._call("PATCH", path, changes)
 
     def delete(self, path: str) -> None:
         self._call("DELETE", path)

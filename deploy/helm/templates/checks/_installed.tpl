@@ -11,6 +11,10 @@ without items has some fields.
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "godwit.fullname" .) }}
 replicas: {{ .spec.replicas }}
 start: {{ dig "ordinals" "start" 0 .spec }}
+isSettled: {{ and
+    (eq (dig "status" "observedGeneration" -1 . | int) (int .metadata.generation))
+    (eq (dig "status" "readyReplicas" 0 . | int) (int .spec.replicas))
+    (eq (dig "status" "updatedReplicas" 0 . | int) (int .spec.replicas)) }}
 isCluster: {{ toJson .spec.template.spec.containers | contains "GODWIT_CLUSTER__MEMBERS" }}
 {{- end }}
 {{- end -}}

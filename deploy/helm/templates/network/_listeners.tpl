@@ -24,12 +24,15 @@ The port name `http` belongs to the administration, and monitors scrape every po
   {{- and .Values.listeners.mqtt.enabled .Values.listeners.mqtt.proxyProtocol | ternary 1884 1883 -}}
 {{- end -}}
 
-{{/* The type and ports of a Service for clients. It takes a dict with `root`, and maybe `nodePorts`. */}}
+{{/* The type and ports of a Service for clients. It takes a dict with `root`, and maybe `nodePorts` and `externalIPs`. */}}
 {{- define "godwit.clientServiceFields" -}}
 {{- $service := .root.Values.service -}}
 {{- $isExternal := ne $service.type "ClusterIP" -}}
 type: {{ quote $service.type }}
-{{- if $isExternal }}
+{{- with .externalIPs }}
+externalIPs: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- if or $isExternal .externalIPs }}
 externalTrafficPolicy: {{ quote $service.externalTrafficPolicy }}
 {{- end }}
 {{- if eq $service.type "LoadBalancer" }}

@@ -9,4 +9,7 @@ spec:
     # Pods that `kubectl scale` adds to a node alone are other brokers, and must get no clients.
     statefulset.kubernetes.io/pod-name: {{ include "godwit.podName" (list . 0) | quote }}
     {{- end }}
-  {{- include "godwit.clientServiceFields" (dict "root" . "nodePorts" .Values.service.nodePorts) | nindent 2 }}
+  {{- if and .Values.service.loadBalancerIP (eq .Values.service.type "LoadBalancer") }}
+  loadBalancerIP: {{ quote .Values.service.loadBalancerIP }}
+  {{- end }}
+  {{- include "godwit.clientServiceFields" (dict "root" . "nodePorts" .Values.service.nodePorts "externalIPs" .Values.service.externalIPs) | nindent 2 }}

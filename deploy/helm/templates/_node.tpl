@@ -1,0 +1,73 @@
+{{/* The template of the nodes' pods. */}}
+{{- define "godwit.nodePod" -}}
+{{- $annotations := dict "checksum/config" (include "godwit.configFiles" . | sha256sum) }}
+{{- if not (or .Values.metrics.serviceMonitor.enabled .Values.metrics.podMonitor.enabled) }}
+  {{- $annotations = merge $annotations (dict "prometheus.io/scrape" "true" "prometheus.io/port" "9883") }}
+{{- end }}
+{{- $mountedSecrets := omit (include "godwit.secrets" . | fromYaml) "cluster" -}}
+metadata:
+  labels: {{- include "godwit.labels" (dict "root" . "labels" .Values.podLabels) | nindent 4 }}
+  annotations: {{- mergeOverwrite $annotations (.Values.podAnnotations | default dict) | toYaml | nindent 4 }}
+spec:
+  {{- include "godwit.commonPodFields" . | nindent 2 }}
+  {{- include "godwit.placement" . | nindent 2 }}
+  serviceAccountName: {{ include "godwit.serviceAccountName" . | quote }}
+  automountServiceAccountToken: {{ .Values.serviceAccount.automount }}
+  terminationGracePeriodSeconds: {{ int .Values.terminationGracePeriodSeconds }}
+  {{- with .Values.extraInitContainers }}
+  initContainers: {{- toYaml . | nindent 4 }}
+  {{- end }}
+  containers:
+    - name: godwit
+      {{- include "godwit.commonContainerFields" . | nindent 6 }}
+      args: [serve]
+      env:
+        {{- include "godwit.environment" . | nindent 8 }}
+        {{- with .Values.extraEnv }}{{ toYaml . | nindent 8 }}{{ end }}
+      ports:
+        {{- range include "godwit.listeners" . | fromYaml }}
+        - {name: {{ .portName }}, containerPort: {{ .containerPort }}}
+        {{- end }}
+        - {name: cluster, containerPort: 7000}
+        - {name: http, containerPort: 9883}
+      {{- range $probe, $path := dict "startup" "/livez" "liveness" "/livez" "readiness" "/readyz" }}
+      {{ $probe }}Probe:
+        httpGet: {path: {{ $path }}, port: http}
+        {{- with get $.Values.probes $probe }}{{ toYaml . | nindent 8 }}{{ end }}
+      {{- end }}
+      lifecycle:
+        # The Services forget the pod meanwhile. On SIGTERM the node drains, and stays a member.
+        preStop:
+          exec: {command: [sleep, {{ int .Values.preStopSeconds | quote }}]}
+      resources: {{- toYaml .Values.resources | nindent 8 }}
+      volumeMounts:
+        - {name: data, mountPath: /data}
+        - {name: tmp, mountPath: /tmp}
+        - {name: config, mountPath: /config, readOnly: true}
+        {{- range $volume, $_ := $mountedSecrets }}
+        - {name: {{ $volume }}, mountPath: /{{ $volume }}, readOnly: true}
+        {{- end }}
+        {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 8 }}{{ end }}
+    {{- with .Values.extraContainers }}{{ toYaml . | nindent 4 }}{{ end }}
+  volumes:
+    - name: tmp
+      emptyDir: {}
+    - name: config
+      configMap: {name: {{ include "godwit.fullname" . | quote }}}
+    {{- range $volume, $secret := $mountedSecrets }}
+    - name: {{ $volume }}
+      secret:
+        secretName: {{ quote $secret.name }}
+        defaultMode: 0440
+        items:
+          {{- range $secret.keys }}
+          - {key: {{ . }}, path: {{ . }}}
+          {{- end }}
+    {{- end }}
+    {{- with .Values.extraVolumes }}{{ toYaml . | nindent 4 }}{{ end }}
+{{- end -}}
+
+{{/* It changes when the pods have to restart. */}}
+{{- define "godwit.nodePodChecksum" -}}
+  {{- include "godwit.nodePod" . | fromYaml | toJson | sha256sum -}}
+{{- end -}}
