@@ -64,6 +64,16 @@ class WebSocketServerTest : public testing::Test {
   std::shared_ptr<WebSocketSettings> settings_ = std::make_shared<WebSocketSettings>();
 };
 
+TEST_F(WebSocketServerTest, serves_every_path_for_a_star) {
+  settings_->path = "*";
+  for (const char* line : {"GET /", "GET /mqtt", "GET /a/b?c"}) {
+    StreamEnd end = make_end();
+    Bytes request = to_bytes(replaced("GET /mqtt", line));
+    end.feed(request);
+    EXPECT_TRUE(as_text(end.take_unsent()).starts_with("HTTP/1.1 101 ")) << line;
+  }
+}
+
 // RFC 6455, section 1.3 has this key and this answer. E-107: no extension is confirmed.
 // MQTT-6.0.0-4, MQTT311-6.0.0-4: the server selects `mqtt`.
 TEST_F(WebSocketServerTest, answers_the_handshake_of_the_standard) {

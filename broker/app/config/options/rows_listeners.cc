@@ -14,9 +14,9 @@ namespace {
 std::string_view refuse_path(std::string_view path) {
   const bool plain = std::ranges::all_of(
       path, [](char c) { return c > ' ' && c < '\x7f' && c != '?' && c != '#'; });
-  return path.starts_with('/') && plain
+  return path == "*" || (path.starts_with('/') && plain)
              ? ""
-             : "must begin with `/` and be printable ASCII without blank, `?` and `#`";
+             : "must begin with `/` and be printable ASCII without blank, `?` and `#`, or be `*`";
 }
 
 // Accepts an origin as browsers send it: "https://app.example", "http://localhost:8000" or "null".
@@ -147,7 +147,7 @@ constexpr Option path(std::string_view name, OptionField field) {
           .type = OptionType::kText,
           .help =
               "The path of the address, `ws://host:port/mqtt`, that is served; others are "
-              "answered with 404.",
+              "answered with 404. `*`: every path.",
           .refuse = &refuse_path,
           .field = field};
 }

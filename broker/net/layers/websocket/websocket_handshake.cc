@@ -68,7 +68,7 @@ Result<std::string, HttpRefusal> answer_upgrade(const HttpHead& head,
                                                 const WebSocketSettings& settings) {
   const HttpRequest& request = head.request;
   const std::string_view target(request.target);
-  if (target.substr(0, target.find('?')) != settings.path) {
+  if (settings.path != "*" && target.substr(0, target.find('?')) != settings.path) {
     return refused(404, "there is no WebSocket at this path");
   }
   if (request.method != "GET" || head.version_1_0) {

@@ -15,7 +15,7 @@
 namespace godwit::net {
 
 struct WebSocketSettings {
-  std::string path = "/mqtt";  // Path that clients request; a query after it is ignored.
+  std::string path = "/mqtt";  // Path that clients request, or "*" for any; a query is ignored.
   // Origins of the pages that may connect: "https://app.example". An empty list allows all.
   // Browsers send a page's true origin; other programs send none and are not checked.
   std::vector<std::string> origins;
