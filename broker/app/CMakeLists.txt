@@ -53,7 +53,7 @@ add_room(app
           tools/ctl/console.cc tools/ctl/ctl.cc tools/ctl/live_views.cc tools/ctl/token.cc
           tools/import/access.cc tools/import/acl.cc tools/import/conf.cc tools/import/import.cc
           tools/import/listeners.cc tools/import/notes.cc tools/import/options.cc
-          tools/import/passwords.cc tools/import/settings.cc
+          tools/import/passwords.cc tools/import/plugins.cc tools/import/settings.cc
           "${revision_file}"
   HEADERS run.h
           bench/bench.h bench/fleet.h bench/latencies.h bench/ledger.h bench/report.h
@@ -97,7 +97,7 @@ add_room(app
           tools/ctl/console.h tools/ctl/ctl.h tools/ctl/live_views.h tools/ctl/token.h
           tools/import/access.h tools/import/acl.h tools/import/conf.h tools/import/import.h
           tools/import/listeners.h tools/import/notes.h tools/import/options.h
-          tools/import/passwords.h tools/import/settings.h
+          tools/import/passwords.h tools/import/plugins.h tools/import/settings.h
   MAY_USE base mqtt session routing access crypto front client net admin storage rocksdb raft
           membership replica records shard shard_server peer transport otlp
   PACKAGES CLI11::CLI11 fmt::fmt nlohmann_json::nlohmann_json tomlplusplus::tomlplusplus)

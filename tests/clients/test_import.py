@@ -1,7 +1,11 @@
 """A setup that `godwit import mosquitto` has translated allows and denies what Mosquitto does."""
 
+import base64
 import contextlib
+import hashlib
 import os
+import re
+import socket
 import ssl
 import subprocess
 import unittest
@@ -171,6 +175,62 @@ class Import(BrokerTest):
         with self.assertRaises(OSError):
             tls_client.connect(ports["tls"], without_certificate)
         return found
+
+
+class VersionTwoOne(BrokerTest):
+    """Debian has no Mosquitto 2.1, so these tests say themselves what it allows."""
+
+    def translate(self, *lines):
+        """Returns the notes and the configuration."""
+        self.broker = self.make_broker(bind=())
+        salt = bytes(range(64))
+        parts = [base64.b64encode(part).decode() for part in (salt, hashlib.pbkdf2_hmac("sha512", b"right", salt, 1000))]
+        self.broker.write("users", "anna:$7$1000${}${}\n".format(*parts))
+        self.broker.write("acl", "user anna\ntopic home/door\n")
+        done = run("import", "mosquitto", self.broker.write("m.conf", "\n".join(lines)), cwd=self.broker.folder)
+        self.assertEqual((done.returncode, done.stderr), (0, ""))
+        return done.stdout, (self.broker.folder / "godwit.toml").read_text(encoding="utf-8")
+
+    def start(self, kind, *lines):
+        config = re.sub(r'"\*:\d+"', '"127.0.0.1:0"', self.translate(*lines)[1])
+        self.broker.configure(config)
+        self.broker.start()
+        return self.broker.ports_of(kind)[0]
+
+    def test_a_closed_listener_is_not_opened(self):
+        _, config = self.translate("allow_anonymous true", "listener 1883", "listener 1884",
+                                   "listener_allow_anonymous false")
+        self.assertEqual(re.findall('bind = "(.*)"', config), ["*:1883"])
+
+    def test_what_an_unknown_plugin_decided_is_denied(self):
+        port = self.start("tcp", "allow_anonymous true", "plugin_load dynsec X.so", "listener 1883", "plugin_use dynsec")
+        with RawClient(port) as client:
+            self.assertEqual((log_in(client, "a", None), allowed_to_publish(client)), (0, set()))
+
+    def test_the_files_of_plugins_hold(self):
+        port = self.start("tcp", "allow_anonymous true",
+                          "plugin_load acl mosquitto_acl_file.so", "plugin_opt_acl_file acl",
+                          "plugin_load users mosquitto_password_file.so", "plugin_opt_password_file users",
+                          "listener 1883", "plugin_use acl", "plugin_use users", "listener_allow_anonymous false")
+        with RawClient(port) as anna, RawClient(port) as stranger:
+            self.assertEqual((log_in(anna, "a", "anna"), allowed_to_publish(anna)), (0, {"home/door"}))
+            self.assertGreaterEqual(log_in(stranger, "b", None), 0x80)
+
+    def test_the_sqlite_plugin_means_persistence_and_denies_nothing(self):
+        _, config = self.translate("global_plugin mosquitto_persist_sqlite.so")
+        self.assertNotRegex(config, "enabled = false|rules_file")
+
+    def test_an_unknown_option_is_listed_as_allowing_more(self):
+        notes, _ = self.translate("listener 1883", "only_on_sundays true")
+        self.assertRegex(notes, "allows more than Mosquitto did:\n(  .*\n)*  .*only_on_sundays")
+
+    def test_a_websocket_serves_every_path_to_its_origins(self):
+        port = self.start("ws", "allow_anonymous true", "listener 9001", "protocol websockets",
+                          "websockets_origin https://a.example", "websockets_origin https://b.example")
+        for path, origin, status in (("/", "a", 101), ("/mqtt", "b", 101), ("/x/y?z", "a", 101), ("/mqtt", "c", 403)):
+            request = websocket_client.request(f"GET {path} HTTP/1.1", Origin=f"https://{origin}.example")
+            with self.subTest(path), socket.create_connection(("127.0.0.1", port), DEADLINE_SECONDS) as plain:
+                self.assertEqual(websocket_client.WebSocket(plain).shake_hands(request)[0], status)
 
 
 if __name__ == "__main__":

@@ -48,6 +48,13 @@ class Import : public ::testing::Test {
     return *said;
   }
 
+  // Imports, and returns the list of what Godwit allows more.
+  std::string allowed_more(std::string_view text) {
+    const std::string said = imported(text);
+    const std::size_t start = said.find("Godwit allows more than");
+    return said.substr(start, said.find("\n\n", start) - start);
+  }
+
   [[nodiscard]] std::vector<std::string> binds() const {
     std::vector<std::string> all;
     for (const auto* list :
@@ -93,7 +100,9 @@ TEST_F(Import, leaves_out_a_listener_that_would_lose_a_restriction) {
        {"listener 2\nmount_point a/", "listener 2\npsk_hint h", "listener 2\nbind_interface eth0",
         "listener 2 broker.example", "listener 0 /run/socket", "listener 70000", "listener 1",
         "listener 2\nrequire_certificate true", "listener 2\ncertfile none\nkeyfile none",
-        "listener 2\ncertfile acl\nkeyfile acl", "listener 2\nkeyfile acl"}) {
+        "listener 2\ncertfile acl\nkeyfile acl", "listener 2\nkeyfile acl",
+        "listener 2\nproxy_protocol_v2_require_tls true",
+        "listener 2\nprotocol websockets\nwebsockets_origin *"}) {
     SCOPED_TRACE(lines);
     EXPECT_THAT(imported(std::string("listener 1\n") + lines), HasSubstr("m.conf:2: the listener"));
     EXPECT_EQ(binds(), Binds{"*:1"});
@@ -130,6 +139,67 @@ TEST_F(Import, denies_everything_that_a_plugin_decided) {
                     Not(HasSubstr("secret"))));
   EXPECT_FALSE(config_.access.rules_file.empty());
   EXPECT_THAT(folder_.read("out/godwit.rules"), Not(HasSubstr("\nallow")));
+}
+
+TEST_F(Import, lets_a_listener_overrule_allow_anonymous) {
+  imported("listener 1\nlistener_allow_anonymous false\nallow_anonymous true\n");
+  EXPECT_FALSE(config_.access.allow_anonymous);
+  const std::string open = "listener 1\nlistener_allow_anonymous true\nallow_anonymous false\n";
+  imported(open);
+  EXPECT_TRUE(config_.access.allow_anonymous);
+  imported("per_listener_settings true\n" + open);
+  EXPECT_FALSE(config_.access.allow_anonymous);
+}
+
+TEST_F(Import, reads_the_files_of_the_plugins_that_each_listener_uses) {
+  imported(
+      "global_plugin C:\\Program Files\\mosquitto_acl_file.dll\nplugin_opt_acl_file acl\n"
+      "plugin_load a /lib/mosquitto_password_file.so\nplugin_load unused x.so\n"
+      "plugin_load b mosquitto_password_file.so\nplugin_opt_password_file others\n"
+      "listener 1\nplugin_use a\nplugin_opt_password_file users\nlistener 2\nplugin_use b\n");
+  EXPECT_EQ(binds(), Binds{"*:1"});
+  EXPECT_EQ(folder_.read("out/godwit.passwords"), folder_.read("users"));
+  EXPECT_THAT(folder_.read("out/godwit.rules"), HasSubstr("\nallow user anna"));
+}
+
+TEST_F(Import, lets_no_known_plugin_hide_an_unknown_one) {
+  for (const char* lines :
+       {"plugin x.so\nplugin mosquitto_persist_sqlite.so", "plugin mosquitto_acl_file.so",
+        "plugin x.so # /mosquitto_persist_sqlite.so", "plugin x.so\nplugin_opt_acl_file acl"}) {
+    SCOPED_TRACE(lines);
+    imported(std::string("listener 1\nallow_anonymous true\n") + lines);
+    EXPECT_FALSE(config_.access.rules_file.empty());
+    EXPECT_THAT(folder_.read("out/godwit.rules"), Not(HasSubstr("\nallow")));
+  }
+}
+
+TEST_F(Import, lists_each_lost_restriction_as_allowing_more) {
+  put("second", "topic deny #\n");
+  for (const char* lines :
+       {"new_option 1", "local_only true", "accept_protocol_versions 5", "global_max_clients 5",
+        "plugin_opt_new 1", "plugin_opt_acl_file second", "plugin x.so",
+        "plugin mosquitto_acl_file.so\nplugin_opt_acl_file second"}) {
+    const std::string start = "listener 1\nplugin mosquitto_acl_file.so\nplugin_opt_acl_file acl\n";
+    EXPECT_THAT(allowed_more(start + lines), HasSubstr("m.conf:4: ")) << lines;
+  }
+}
+
+TEST_F(Import, refuses_plugins_and_listener_options_that_mosquitto_refuses) {
+  for (const char* text :
+       {"listener 1\nplugin_use a", "plugin_load a", "plugin_load a x.so\nplugin_load a y.so",
+        "plugin_load a x.so\nplugin_use a\nlistener 1",
+        "listener_allow_anonymous false\nlistener 1",
+        "plugin mosquitto_acl_file.so\nplugin_opt_acl_file none"}) {
+    EXPECT_FALSE(try_import(text)) << text;
+  }
+}
+
+TEST_F(Import, translates_proxies_and_the_lower_bound_on_connections) {
+  imported("global_max_connections 7\nlistener 1\nmax_connections 9\nenable_proxy_protocol 2\n");
+  EXPECT_TRUE(config_.listeners.tcp.at(0).proxy_protocol);
+  EXPECT_THAT(folder_.read("out/godwit.toml"), HasSubstr("\nconnections_max = 7\n"));
+  imported("global_max_connections 7\nlistener 1\nmax_connections 5\n");
+  EXPECT_THAT(folder_.read("out/godwit.toml"), HasSubstr("\nconnections_max = 5\n"));
 }
 
 TEST_F(Import, reads_included_files_in_the_order_of_mosquitto) {

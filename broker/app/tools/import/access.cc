@@ -10,6 +10,7 @@
 #include "broker/app/system/file.h"
 #include "broker/app/tools/import/acl.h"
 #include "broker/app/tools/import/passwords.h"
+#include "broker/app/tools/import/plugins.h"
 
 namespace godwit::app {
 namespace {
@@ -58,9 +59,8 @@ struct ImportSecurity {
   }
 };
 
-std::string take_access_file(MosquittoConf& conf, std::string_view name, std::size_t listener,
-                             ImportNotes& notes) {
-  const Directive* directive = conf.take(name, listener);
+std::string locate_access_file(MosquittoConf& conf, const Directive* directive,
+                               ImportNotes& notes) {
   if (directive == nullptr) {
     return {};
   }
@@ -73,14 +73,49 @@ std::string take_access_file(MosquittoConf& conf, std::string_view name, std::si
   return {};
 }
 
+bool admits_anonymous(MosquittoConf& conf, const ImportedListener& listener) {
+  const Directive* line = conf.take("allow_anonymous", listener.index);
+  if (const Directive* own = conf.take("listener_allow_anonymous", listener.index)) {
+    // With per_listener_settings both set the same thing, and the later line counts.
+    line = line != nullptr && conf.belongs_to_listener(*line) ? std::max(line, own) : own;
+  }
+  return line == nullptr ? listener.is_local_only : line->number != 0;
+}
+
+// A listener has one file of each kind, so a plugin with a second one counts as unknown.
+void read_plugins(MosquittoConf& conf, ImportedListener& listener, ImportSecurity& security,
+                  ImportNotes& notes) {
+  std::vector<const Directive*> unknown;
+  for (const MosquittoPlugin& plugin : take_plugins(conf, listener.index)) {
+    std::string& kept =
+        plugin.stands_for == "acl_file" ? security.rights.acl_file : security.login.password_file;
+    const std::string file =
+        locate_access_file(conf, take_plugin_file(conf, plugin, listener.notes), notes);
+    if (!file.empty() && (kept.empty() || kept == file)) {
+      kept = file;
+    } else if (plugin.stands_for != "persistence") {
+      unknown.push_back(plugin.line);
+    }
+  }
+  security.rights.denies_all = !unknown.empty() && security.rights.acl_file.empty();
+  for (const Directive* line : unknown) {
+    listener.notes.add(
+        security.rights.denies_all ? NoteKind::kLeftOut : NoteKind::kAllowsMore, line->place,
+        fmt::format(
+            "{} {}: Godwit has no plugins, so the users and refusals of this one are gone{}",
+            line->name, line->value,
+            security.rights.denies_all ? "; the rules deny everything until you write some" : ""));
+  }
+}
+
 ImportSecurity read_security(MosquittoConf& conf, ImportedListener& listener, ImportNotes& notes) {
   const std::size_t index = listener.index;
   ImportSecurity security;
   security.by_certificate = listener.logs_in_by_certificate;
-  const Directive* anonymous = conf.take("allow_anonymous", index);
-  security.login = {anonymous == nullptr ? listener.is_local_only : anonymous->number != 0,
-                    take_access_file(conf, "password_file", index, notes)};
-  security.rights.acl_file = take_access_file(conf, "acl_file", index, notes);
+  security.login = {admits_anonymous(conf, listener),
+                    locate_access_file(conf, conf.take("password_file", index), notes)};
+  security.rights.acl_file = locate_access_file(conf, conf.take("acl_file", index), notes);
+  read_plugins(conf, listener, security, notes);
   if (conf.take_flag("use_username_as_clientid", index)) {
     security.rights.client_id_is_user_name = !security.rights.acl_file.empty();
     // With this option Mosquitto refuses clients without a user name.
@@ -88,19 +123,6 @@ ImportSecurity read_security(MosquittoConf& conf, ImportedListener& listener, Im
     listener.notes.add(NoteKind::kAllowsMore, listener.place,
                        "use_username_as_clientid: clients of Godwit choose their own ids, so a "
                        "user can connect several times; in the rules %c has become %u");
-  }
-  for (const std::string_view name : {"plugin", "auth_plugin", "global_plugin"}) {
-    const Directive* plugin = conf.take(name, index);
-    if (plugin == nullptr) {
-      continue;
-    }
-    security.rights.denies_all = security.rights.acl_file.empty();
-    listener.notes.add(
-        security.rights.denies_all ? NoteKind::kLeftOut : NoteKind::kAllowsMore, plugin->place,
-        fmt::format(
-            "{} {}: Godwit has no plugins, so the users and refusals of this one are gone{}", name,
-            plugin->value,
-            security.rights.denies_all ? "; the rules deny everything until you write some" : ""));
   }
   if (security.by_certificate) {
     security.login = {};

@@ -4,8 +4,10 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
 #include <set>
 #include <system_error>
+#include <tuple>
 #include <utility>
 
 #include "broker/app/config/sources/value.h"
@@ -16,6 +18,7 @@ namespace {
 
 constexpr std::size_t kDirectivesMax = 100'000;
 constexpr std::size_t kIncludedFilesMax = 10'000;
+constexpr std::size_t kPluginLinesMax = 1'000;
 constexpr std::size_t kImportPathBytesMax = 4'096;
 
 // Mosquitto reads A.conf, a.conf, B.conf, b.conf in this order.
@@ -54,6 +57,10 @@ std::string shown_name(const std::string& name) {
   return is_name ? name : "this line";
 }
 
+bool is_plugin_option(const Directive& directive) {
+  return directive.name.starts_with("plugin_opt_") || directive.name.starts_with("auth_opt_");
+}
+
 }  // namespace
 
 MosquittoConf::MosquittoConf(const std::string& file, const std::vector<ImportLine>& lines,
@@ -61,6 +68,7 @@ MosquittoConf::MosquittoConf(const std::string& file, const std::vector<ImportLi
     : notes_(notes), folder_(std::filesystem::path(file).parent_path().string()), sources_{file} {
   read_lines(lines, false);
   is_per_listener_ = take_flag("per_listener_settings");
+  number_plugins();
   note_bridges();
 }
 
@@ -147,6 +155,38 @@ void MosquittoConf::include(const Directive& directive) {
   }
 }
 
+// As in Mosquitto, an option belongs to the plugin that was loaded or used last.
+void MosquittoConf::number_plugins() {
+  std::map<std::string_view, std::size_t> named;
+  std::size_t current = 0;
+  std::size_t count = 0;
+  for (std::size_t i = 0; i < directives_.size(); ++i) {
+    Directive& line = directives_[i];
+    std::string_view rest = line.value;
+    const std::string_view name = take_first_word(rest);
+    if (line.name == "plugin_use") {
+      current = named.contains(name) ? named.at(name) : 0;
+      if (current == 0) {
+        notes_.add_mistake(line.place, "plugin_use needs a plugin_load of that name before it");
+      }
+    } else if (line.name == "plugin_load" || line.name == "plugin" || line.name == "auth_plugin" ||
+               line.name == "global_plugin") {
+      plugin_lines_.push_back(i);
+      current = plugin_lines_.size();
+      if (line.name == "plugin_load" && (rest.empty() || !named.emplace(name, current).second)) {
+        notes_.add_mistake(line.place, "plugin_load takes a new name and a path");
+      }
+    } else if (!is_plugin_option(line)) {
+      continue;
+    }
+    line.plugin = current;
+    if (++count > kPluginLinesMax) {
+      return notes_.add_mistake(
+          line.place, fmt::format("more than {} lines are about plugins", kPluginLinesMax));
+    }
+  }
+}
+
 // Each bridge gets one note. It names the options, but not their values, which may be secrets.
 void MosquittoConf::note_bridges() {
   std::vector<std::pair<const Directive*, std::set<std::string>>> bridges;
@@ -189,10 +229,28 @@ bool MosquittoConf::take_flag(std::string_view name, std::size_t listener) {
   return directive != nullptr && directive->number != 0;
 }
 
-std::vector<const Directive*> MosquittoConf::take_all(std::string_view name) {
+std::vector<const Directive*> MosquittoConf::take_all(std::string_view name, std::size_t listener) {
   std::vector<const Directive*> all;
   for (Directive& directive : directives_) {
-    if (directive.name == name) {
+    if (directive.name == name &&
+        (directive.listener == listener || !belongs_to_listener(directive))) {
+      directive.is_taken = true;
+      all.push_back(&directive);
+    }
+  }
+  return all;
+}
+
+const Directive& MosquittoConf::take_plugin(std::size_t plugin) {
+  Directive& line = directives_[plugin_lines_.at(plugin - 1)];
+  line.is_taken = true;
+  return line;
+}
+
+std::vector<const Directive*> MosquittoConf::take_plugin_options(std::size_t plugin) {
+  std::vector<const Directive*> all;
+  for (Directive& directive : directives_) {
+    if (directive.plugin == plugin && is_plugin_option(directive)) {
       directive.is_taken = true;
       all.push_back(&directive);
     }
@@ -253,9 +311,10 @@ Result<std::string> MosquittoConf::locate(const Directive& directive) {
 }
 
 void MosquittoConf::note_the_rest() {
-  std::set<std::pair<std::string, std::size_t>> taken;
+  std::set<std::tuple<std::string, std::size_t, std::size_t>> taken;
   const auto key = [this](const Directive& directive) {
-    return std::pair(directive.name, belongs_to_listener(directive) ? directive.listener : 0);
+    return std::tuple(directive.name, belongs_to_listener(directive) ? directive.listener : 0,
+                      directive.plugin);
   };
   for (const Directive& directive : directives_) {
     if (directive.is_taken) {
@@ -271,8 +330,7 @@ void MosquittoConf::note_the_rest() {
       notes_.add(kind, directive.place, fmt::format("{}: {}", shown_name(directive.name), why));
     };
     if (option == nullptr) {
-      note(NoteKind::kLeftOut,
-           "Mosquitto 2.0 has no such option; if it restricted anything, Godwit allows more");
+      note(NoteKind::kAllowsMore, kWhyUnknownOption);
     } else if (taken.contains(key(directive))) {
       note(NoteKind::kLeftOut, "another line sets the same option, and that one counts");
     } else if (!option->as_godwit.empty() && directive.value == option->as_godwit) {

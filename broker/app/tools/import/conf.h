@@ -27,6 +27,7 @@ struct Directive {
   std::int64_t number = 0;                  // The value of a number, or of a boolean as 0 or 1.
   const MosquittoOption* option = nullptr;  // Null if the name is unknown.
   std::size_t listener = 0;                 // Number of its `listener` line; 0: default listener.
+  std::size_t plugin = 0;  // Number of the plugin that it loads, uses or configures; 0: none.
   bool is_taken = false;
 };
 
@@ -39,11 +40,16 @@ class MosquittoConf {
   // belong to a listener.
   const Directive* take(std::string_view name, std::size_t listener = 0);
   [[nodiscard]] bool take_flag(std::string_view name, std::size_t listener = 0);
-  [[nodiscard]] std::vector<const Directive*> take_all(std::string_view name);
+  [[nodiscard]] std::vector<const Directive*> take_all(std::string_view name,
+                                                       std::size_t listener = 0);
+  // Takes the line that loads a plugin.
+  const Directive& take_plugin(std::size_t plugin);
+  [[nodiscard]] std::vector<const Directive*> take_plugin_options(std::size_t plugin);
   // Takes all lines of a listener that is left out, and returns the names of their options.
   [[nodiscard]] std::string take_listener(std::size_t listener);
   // Says whether any line belongs to the listener.
   [[nodiscard]] bool has_lines_of(std::size_t listener) const;
+  [[nodiscard]] bool belongs_to_listener(const Directive& directive) const;
   [[nodiscard]] std::size_t listener_lines() const { return listener_lines_; }
 
   // Returns the absolute path of the file or folder that a line names. The path is also looked for
@@ -58,12 +64,13 @@ class MosquittoConf {
   void read_lines(const std::vector<ImportLine>& lines, bool is_included);
   void read_value(Directive& directive);
   void include(const Directive& directive);
+  void number_plugins();
   void note_bridges();
-  [[nodiscard]] bool belongs_to_listener(const Directive& directive) const;
 
   ImportNotes& notes_;
   std::string folder_;
   std::vector<Directive> directives_;
+  std::vector<std::size_t> plugin_lines_;  // The directive that loads each plugin.
   std::vector<std::string> sources_;
   std::size_t listener_lines_ = 0;
   std::size_t included_bytes_ = 0;

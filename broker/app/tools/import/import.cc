@@ -49,7 +49,8 @@ MosquittoFile kind_of_file(const std::string& file, const std::vector<ImportLine
     if (word == "topic" || word == "pattern") {
       has_topics = true;
     } else if (line.text.find(":$6$") != std::string_view::npos ||
-               line.text.find(":$7$") != std::string_view::npos) {
+               line.text.find(":$7$") != std::string_view::npos ||
+               line.text.find(":$argon2id$") != std::string_view::npos) {
       has_hashes = true;
     } else if (word != "user" && find_mosquitto_option(word) != nullptr) {
       has_options = has_options || !rest.starts_with('=');  // A line with `=` would be TOML.
@@ -88,7 +89,9 @@ std::string imported_toml(const ImportedSettings& settings,
       }
       text += fmt::format("\n[[{}]]\nbind = {}\n", section.name, quoted_text(listener.bind));
       for (const auto& [key, value] : listener.options) {
-        text += fmt::format("{} = {}\n", key, quoted_text(value));
+        const bool is_flag =
+            find_option(listener.section + '.' + key)->type == OptionType::kBoolean;
+        text += fmt::format("{} = {}\n", key, is_flag ? value : quoted_text(value));
       }
     }
   }

@@ -34,6 +34,12 @@ class ListenerTranslator {
     if (take("tls_engine") != nullptr || word_of("tls_keyform") == "engine") {
       return cannot_listen("Godwit reads keys from PEM files only");
     }
+    if (flag("proxy_protocol_v2_require_tls")) {
+      return cannot_listen("Godwit does not check whether a client came to the proxy with TLS");
+    }
+    if (flag("enable_proxy_protocol")) {
+      listener_.options.emplace_back("proxy_protocol", "true");
+    }
     const std::string protocol = word_of("protocol");
     if (!protocol.empty() && protocol != "mqtt" && protocol != "websockets") {
       return cannot_listen("its protocol is neither mqtt nor websockets");
@@ -42,9 +48,7 @@ class ListenerTranslator {
     listener_.section = has_tls ? "listener.tls" : "listener.tcp";
     if (protocol == "websockets") {
       listener_.section = has_tls ? "listener.wss" : "listener.ws";
-      note(NoteKind::kDiffers,
-           "Mosquitto takes WebSocket clients on any path and Godwit on /mqtt; set `path` of the "
-           "listener if yours use another");
+      read_websocket();
     }
     if (has_tls) {
       const Result<void> read = read_tls();
@@ -105,6 +109,21 @@ class ListenerTranslator {
       return cannot_listen("Godwit binds addresses, not host names; name the address instead");
     }
     return {};
+  }
+
+  void read_websocket() {
+    listener_.options.emplace_back("path", "*");
+    std::vector<std::string_view> origins;
+    for (const Directive* line : conf_.take_all("websockets_origin", listener_.index)) {
+      std::string_view rest = line->value;
+      origins.push_back(take_first_word(rest));
+    }
+    if (!origins.empty()) {
+      listener_.options.emplace_back("origins", fmt::format("{}", fmt::join(origins, " ")));
+      note(
+          NoteKind::kAllowsMore,
+          "websockets_origin: Godwit refuses other pages, but lets in a program without an origin");
+    }
   }
 
   Result<void> add_file(std::string_view name, std::string key) {
@@ -203,6 +222,23 @@ Result<void> try_last_listener(const std::vector<ImportedListener>& listeners) {
   return {};
 }
 
+void leave_out_default_listener(const ImportedListener& listener, MosquittoConf& conf,
+                                ImportNotes& notes) {
+  // Mosquitto refuses these too. Without them, the listener that they were meant for would be open.
+  for (const std::string_view name : {"listener_allow_anonymous", "plugin_use"}) {
+    if (const Directive* line = conf.take(name)) {
+      notes.add_mistake(line->place,
+                        fmt::format("{} needs a `listener` before it in its file", name));
+    }
+  }
+  if (conf.has_lines_of(0)) {
+    leave_out_listener(listener,
+                       "these options stand before the first `listener` of their file, so they "
+                       "belong to the default listener, which no `port` asks for",
+                       conf, notes);
+  }
+}
+
 }  // namespace
 
 void leave_out_listener(const ImportedListener& listener, std::string_view why, MosquittoConf& conf,
@@ -223,12 +259,7 @@ std::vector<ImportedListener> import_listeners(MosquittoConf& conf, ImportNotes&
     line = line == nullptr ? conf.take("bind_address") : line;
     ImportedListener listener{.index = index, .place = line == nullptr ? "" : line->place};
     if (line == nullptr && conf.listener_lines() > 0) {
-      if (conf.has_lines_of(0)) {
-        leave_out_listener(listener,
-                           "these options stand before the first `listener` of their file, so they "
-                           "belong to the default listener, which no `port` asks for",
-                           conf, notes);
-      }
+      leave_out_default_listener(listener, conf, notes);
       continue;
     }
     if (line == nullptr) {

@@ -1,5 +1,6 @@
 #include "broker/app/tools/import/options.h"
 
+#include <algorithm>
 #include <array>
 
 namespace godwit::app {
@@ -10,6 +11,8 @@ using Type = MosquittoOption::Type;
 
 constexpr std::string_view kWhyCiphers = "the ciphers of Godwit cannot be chosen";
 constexpr std::string_view kWhyPlugins = "Godwit has no plugins";
+constexpr std::string_view kWhyIdPrefix =
+    "the client ids that Godwit makes up have no prefix to choose";
 constexpr std::string_view kWhyLog = "Godwit logs to standard error, in one format";
 constexpr std::string_view kWhyStore =
     "the store of Godwit writes each change at once, in files of its own";
@@ -25,6 +28,7 @@ constexpr MosquittoOption kMosquittoOptions[] = {
     {"persistence", Scope::kGlobal, Type::kBoolean},
     {"retained_persistence", Scope::kGlobal, Type::kBoolean},
     {"retain_available", Scope::kGlobal, Type::kBoolean},
+    {"global_max_connections", Scope::kGlobal, Type::kNumber},
     {"max_inflight_messages", Scope::kGlobal, Type::kNumber},
     {"max_keepalive", Scope::kGlobal, Type::kNumber},
     {"max_packet_size", Scope::kGlobal, Type::kNumber},
@@ -48,11 +52,16 @@ constexpr MosquittoOption kMosquittoOptions[] = {
     {"psk_hint", Scope::kListener, Type::kText},
     {"tls_engine", Scope::kListener, Type::kText},
     {"tls_keyform", Scope::kListener, Type::kText},
+    {"websockets_origin", Scope::kListener, Type::kText},
+    {"plugin_use", Scope::kListener, Type::kText},
+    {"enable_proxy_protocol", Scope::kListener, Type::kNumber},
     {"port", Scope::kListener, Type::kNumber},
     {"max_connections", Scope::kListener, Type::kNumber},
     {"max_qos", Scope::kListener, Type::kNumber},
     {"maximum_qos", Scope::kListener, Type::kNumber},
     {"max_topic_alias", Scope::kListener, Type::kNumber},
+    {"listener_allow_anonymous", Scope::kListener, Type::kBoolean},
+    {"proxy_protocol_v2_require_tls", Scope::kListener, Type::kBoolean},
     {"require_certificate", Scope::kListener, Type::kBoolean},
     {"use_identity_as_username", Scope::kListener, Type::kBoolean},
     {"use_subject_as_username", Scope::kListener, Type::kBoolean},
@@ -62,12 +71,17 @@ constexpr MosquittoOption kMosquittoOptions[] = {
     {"plugin", Scope::kSecurity, Type::kText},
     {"auth_plugin", Scope::kSecurity, Type::kText},
     {"global_plugin", Scope::kGlobal, Type::kText},
+    {"plugin_load", Scope::kGlobal, Type::kText},
     {"allow_anonymous", Scope::kSecurity, Type::kBoolean},
     // Godwit lacks these options and therefore allows more.
     {"clientid_prefixes", Scope::kGlobal, Type::kText, NoteKind::kAllowsMore,
      "Godwit lets in clients with any client id"},
     {"allow_zero_length_clientid", Scope::kSecurity, Type::kBoolean, NoteKind::kAllowsMore,
      "Godwit lets in clients without a client id", "true"},
+    {"accept_protocol_versions", Scope::kListener, Type::kText, NoteKind::kAllowsMore,
+     "every listener of Godwit speaks MQTT 3.1, 3.1.1 and 5.0"},
+    {"global_max_clients", Scope::kGlobal, Type::kNumber, NoteKind::kAllowsMore,
+     "Godwit has no bound on the number of sessions", "-1"},
     {"ciphers", Scope::kListener, Type::kText, NoteKind::kAllowsMore, kWhyCiphers},
     {"ciphers_tls1.3", Scope::kListener, Type::kText, NoteKind::kAllowsMore, kWhyCiphers},
     // Godwit has nothing like these options.
@@ -77,8 +91,12 @@ constexpr MosquittoOption kMosquittoOptions[] = {
      kWhyPlugins},
     {"psk_file", Scope::kSecurity, Type::kText, NoteKind::kLeftOut,
      "Godwit has no TLS with pre-shared keys"},
-    {"auto_id_prefix", Scope::kSecurity, Type::kText, NoteKind::kLeftOut,
-     "the client ids that Godwit makes up have no prefix to choose"},
+    {"auto_id_prefix", Scope::kSecurity, Type::kText, NoteKind::kLeftOut, kWhyIdPrefix},
+    {"listener_auto_id_prefix", Scope::kListener, Type::kText, NoteKind::kLeftOut, kWhyIdPrefix},
+    {"disable_client_cert_date_checks", Scope::kListener, Type::kBoolean, NoteKind::kLeftOut,
+     "Godwit refuses an expired certificate", "false"},
+    {"enable_control_api", Scope::kGlobal, Type::kBoolean, NoteKind::kLeftOut,
+     "Godwit is administered by `godwit ctl` and over HTTP", "false"},
     {"http_dir", Scope::kListener, Type::kText, NoteKind::kLeftOut,
      "Godwit serves no files over HTTP"},
     {"tls_engine_kpass_sha1", Scope::kListener, Type::kText, NoteKind::kLeftOut,
@@ -120,10 +138,33 @@ constexpr MosquittoOption kMosquittoOptions[] = {
 constexpr MosquittoOption kBridgeOption{"bridge_*", Scope::kBridge, Type::kText, NoteKind::kLeftOut,
                                         "Godwit opens no bridges"};
 // These bridge options do not begin with `bridge_`.
-constexpr auto kBridgeNames = std::to_array<std::string_view>(
-    {"address", "addresses", "cleansession", "clientid", "connection", "idle_timeout",
-     "keepalive_interval", "local_*", "notification*", "password", "remote_*", "restart_timeout",
-     "round_robin", "start_type", "threshold", "topic", "try_private", "username"});
+constexpr auto kBridgeNames = std::to_array<std::string_view>({
+    "address",
+    "addresses",
+    "cleansession",
+    "clientid",
+    "connection",
+    "idle_timeout",
+    "keepalive_interval",
+    "local_cleansession",
+    "local_clientid",
+    "local_password",
+    "local_username",
+    "notification_topic",
+    "notifications",
+    "notifications_local_only",
+    "password",
+    "remote_clientid",
+    "remote_password",
+    "remote_username",
+    "restart_timeout",
+    "round_robin",
+    "start_type",
+    "threshold",
+    "topic",
+    "try_private",
+    "username",
+});
 
 bool fits_option_name(std::string_view known, std::string_view name) {
   return known.ends_with('*') ? name.starts_with(known.substr(0, known.size() - 1)) : name == known;
@@ -137,12 +178,9 @@ const MosquittoOption* find_mosquitto_option(std::string_view name) {
       return &option;
     }
   }
-  for (const std::string_view known : kBridgeNames) {
-    if (fits_option_name(known, name)) {
-      return &kBridgeOption;
-    }
-  }
-  return fits_option_name(kBridgeOption.name, name) ? &kBridgeOption : nullptr;
+  const bool is_of_bridge = fits_option_name(kBridgeOption.name, name) ||
+                            std::ranges::find(kBridgeNames, name) != kBridgeNames.end();
+  return is_of_bridge ? &kBridgeOption : nullptr;
 }
 
 }  // namespace godwit::app

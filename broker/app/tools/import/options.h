@@ -26,6 +26,9 @@ struct MosquittoOption {
   std::string_view as_godwit = {};  // The value that makes Mosquitto behave like Godwit.
 };
 
+inline constexpr std::string_view kWhyUnknownOption =
+    "the import does not know this option, so whatever it restricted is allowed now";
+
 // Returns null for an unknown name.
 [[nodiscard]] const MosquittoOption* find_mosquitto_option(std::string_view name);
 

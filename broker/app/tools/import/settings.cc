@@ -12,6 +12,7 @@
 
 #include "broker/app/config/sources/value.h"
 #include "broker/app/system/file.h"
+#include "broker/app/tools/import/plugins.h"
 
 namespace godwit::app {
 namespace {
@@ -157,24 +158,44 @@ class SettingsTranslator {
       }
     }
     const bool is_bounded = bounded.size() == listeners_.size();
-    if (is_bounded) {
+    const Directive* global = conf_.take("global_max_connections");
+    std::string_view outcome = "keeps its default";
+    if (global != nullptr && global->number > 0 && (!is_bounded || global->number < sum)) {
+      set_number(*global, kOurs, global->number);
+      outcome = "is global_max_connections";
+    } else if (is_bounded) {
       set_number(*bounded.front(), kOurs, sum);
+      outcome = "is their sum";
     }
     for (std::size_t i = 0; i < bounded.size() && listeners_.size() > 1; ++i) {
-      notes_.add(NoteKind::kAllowsMore, bounded[i]->place,
-                 fmt::format("max_connections: {} counts all listeners together, and {}", kOurs,
-                             is_bounded ? "is their sum" : "keeps its default"));
+      notes_.add(
+          NoteKind::kAllowsMore, bounded[i]->place,
+          fmt::format("max_connections: {} counts all listeners together, and {}", kOurs, outcome));
     }
+  }
+
+  const Directive* persistence_plugin() {
+    for (const ImportedListener& listener : listeners_) {
+      for (const MosquittoPlugin& plugin : take_plugins(conf_, listener.index)) {
+        if (plugin.stands_for == "persistence") {
+          return plugin.line;
+        }
+      }
+    }
+    return nullptr;
   }
 
   void translate_persistence() {
     const Directive* line = conf_.take("persistence");
     line = line == nullptr ? conf_.take("retained_persistence") : line;
-    if (line == nullptr || line->number == 0) {
+    if (const Directive* plugin = persistence_plugin()) {
+      line = plugin;
+    } else if (line == nullptr || line->number == 0) {
       settings_["storage.enabled"] = false;
       return notes_.add(NoteKind::kNotNeeded, line == nullptr ? "" : line->place,
                         "persistence is off, so storage.enabled is false and a restart loses "
-                        "sessions and retained messages, as before; remove that line to keep them");
+                        "sessions and retained messages, as before unless a plugin stored them; "
+                        "remove that line to keep them");
     }
     const auto usual = std::get<std::string>(default_value(*find_option("storage.directory")));
     std::string directory = usual;
@@ -225,7 +246,8 @@ class SettingsTranslator {
     const auto default_of = [](std::string_view name) { return default_text(*find_option(name)); };
     if (!settings_.contains("limits.maximum_packet_size")) {
       notes_.add(NoteKind::kDiffers, {},
-                 fmt::format("packets had no size limit, and now limits.maximum_packet_size is {}",
+                 fmt::format("packets had no size limit, or 2,000,000 bytes since Mosquitto 2.1, "
+                             "and now limits.maximum_packet_size is {}",
                              default_of("limits.maximum_packet_size")));
     }
     notes_.add(NoteKind::kDiffers, {},
