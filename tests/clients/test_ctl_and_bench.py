@@ -95,6 +95,19 @@ class Bench(AdminOfOne):
             self.assertEqual(sum(count for _, count in result["delivery_us"]["histogram"]), result["received"])
         self.assertEqual(self.admin.items("/sessions"), [])
 
+    def test_rate_0_is_as_fast_as_possible(self):
+        self.start_with_admin()
+        code, result = self.bench("--rate", "0", "--devices", "2", "-M", "1")
+        self.assertGreater(result["published"], 0)
+        self.assertEqual((code, result["received"]), (0, result["published"]))
+
+    def test_it_says_that_a_rate_was_not_reached(self):
+        self.start_with_admin()
+        done = run("bench", "-h", "127.0.0.1", "-p", str(self.broker.port), "--seconds", "1", "--rate", "10000000",
+                   "--devices", "2", "-M", "1")
+        self.assertRegex(done.stderr, r"only \d+ of 10000000 messages were published")
+        self.assertEqual(done.returncode, 0)
+
     def test_it_notices_a_loss(self):
         self.start_with_admin("limits.queue_messages_max=2")
         code, result = self.bench("backlog", "--devices", "3", "--rate", "200")

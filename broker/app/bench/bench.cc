@@ -137,20 +137,22 @@ class BenchRun final : private Fleet::Listener {
   void publish() {
     const Instant begun = clock_.now();
     const Instant end = begun + std::chrono::seconds(command_.seconds);
-    const auto due = [&] {
+    const auto due = [&](Instant now) {
       const std::chrono::duration<double> offset(static_cast<double>(ledger_.tally().published) /
                                                  std::max(command_.rate, 1U));
-      return command_.rate == 0 ? clock_.now()
-                                : begun + std::chrono::duration_cast<Duration>(offset);
+      return command_.rate == 0 ? now : begun + std::chrono::duration_cast<Duration>(offset);
     };
     while (!has_failed() && clock_.now() < end) {
       bool has_room = true;
+      Instant now = clock_.now();
       for (std::uint32_t left = kBenchBatch;
-           left > 0 && has_room && due() <= clock_.now() && due() < end; --left) {
-        has_room = publish_one(due());
+           left > 0 && has_room && due(now) <= now && due(now) < end; --left) {
+        has_room = publish_one(due(now));
+        now = clock_.now();
       }
-      turn("publishing", has_room ? std::min(due(), end) : end);
+      turn("publishing", has_room ? std::min(due(now), end) : end);
     }
+    result_.asked = std::uint64_t{command_.rate} * command_.seconds;
     result_.publishing = clock_.now() - begun;
   }
 
@@ -270,6 +272,9 @@ int run_bench(const BenchCommand& command) {
   }
   const std::string text = command.json ? bench_json(*result) : bench_text(*result);
   const bool is_written = std::fputs(text.c_str(), stdout) >= 0 && std::fflush(stdout) == 0;
+  if (const std::string shortfall = bench_shortfall(*result); !shortfall.empty()) {
+    fmt::print(stderr, "godwit bench: {}\n", shortfall);
+  }
   return is_written && result->is_faultless() ? kExitOk : kExitFailure;
 }
 

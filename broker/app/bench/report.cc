@@ -86,4 +86,16 @@ std::string bench_json(const BenchResult& result) {
   return object.dump() + '\n';
 }
 
+std::string bench_shortfall(const BenchResult& result) {
+  if (result.tally.published == 0) {
+    return "no message was published, so nothing is checked";
+  }
+  if (result.tally.published >= result.asked - result.asked / 10) {
+    return {};
+  }
+  return fmt::format(
+      "only {} of {} messages were published: the broker or this machine does not reach --rate",
+      result.tally.published, result.asked);
+}
+
 }  // namespace godwit::app

@@ -12,6 +12,7 @@ namespace godwit::app {
 struct BenchResult {
   Tally tally;
   std::uint64_t lost = 0;
+  std::uint64_t asked = 0;  // The rate asks for so many publishes.
   Duration connecting{};
   Duration publishing{};
   std::optional<Duration> draining;  // The absent devices took so long to get all.
@@ -21,11 +22,13 @@ struct BenchResult {
 
   [[nodiscard]] bool is_faultless() const {
     return lost + tally.refused + tally.repeated + tally.out_of_order + tally.foreign == 0 &&
-           tally.acknowledged == tally.published;
+           tally.acknowledged == tally.published && tally.received > 0;
   }
 };
 
 [[nodiscard]] std::string bench_text(const BenchResult& result);
 [[nodiscard]] std::string bench_json(const BenchResult& result);
+// Returns a sentence if the load was none, or a tenth less than was asked for.
+[[nodiscard]] std::string bench_shortfall(const BenchResult& result);
 
 }  // namespace godwit::app

@@ -2,6 +2,7 @@
 
 #include "broker/app/bench/latencies.h"
 #include "broker/app/bench/ledger.h"
+#include "broker/app/bench/report.h"
 
 namespace godwit::app {
 namespace {
@@ -22,6 +23,22 @@ TEST(BenchLedger, tells_loss_repeat_disorder_and_strangers_apart) {
   EXPECT_EQ(std::vector({tally.expected, tally.refused, tally.received, tally.repeated,
                          tally.out_of_order, tally.foreign, ledger.lost()}),
             (std::vector<std::uint64_t>{4, 1, 3, 1, 1, 3, 1}));
+}
+
+TEST(BenchReport, a_run_without_a_message_is_no_success) {
+  const BenchResult result;
+  EXPECT_FALSE(result.is_faultless());
+  EXPECT_TRUE(bench_shortfall(result).starts_with("no message"));
+}
+
+TEST(BenchReport, names_a_rate_that_was_missed_by_more_than_a_tenth) {
+  BenchResult result;
+  result.tally = {.published = 90, .acknowledged = 90, .expected = 90, .received = 90};
+  result.asked = 100;
+  EXPECT_EQ(bench_shortfall(result), "");
+  result.asked = 101;
+  EXPECT_TRUE(bench_shortfall(result).starts_with("only 90 of 101 "));
+  EXPECT_TRUE(result.is_faultless());
 }
 
 TEST(BenchLatencies, a_percentile_is_never_too_low_and_at_most_7_percent_too_high) {
