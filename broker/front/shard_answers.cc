@@ -119,6 +119,9 @@ void done(Parts& parts, ShardWaiter waiter, Instant now) {
     case ShardWaiter::Kind::kPlaces:
       parts.places.caught_up();
       break;
+    case ShardWaiter::Kind::kCatchUp:
+      parts.link.caught_up();
+      break;
     case ShardWaiter::Kind::kFarewell:
       parts.lifecycle.farewell(records::ConnectionNumber(waiter.number));
       break;
@@ -174,6 +177,7 @@ void refused(Parts& parts, ShardWaiter waiter, Instant now) {
     case ShardWaiter::Kind::kNewestStored:
     case ShardWaiter::Kind::kRead:
     case ShardWaiter::Kind::kPlaces:
+    case ShardWaiter::Kind::kCatchUp:
     case ShardWaiter::Kind::kFarewell:
     case ShardWaiter::Kind::kFenced:
     case ShardWaiter::Kind::kNobody:

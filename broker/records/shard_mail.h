@@ -79,7 +79,8 @@ struct NodePublish {
 struct RetainedBarrier {
   ThreadIndex from;
   Token token;
-  std::optional<ShardId> of;  // If not set, the barrier covers all shards.
+  std::optional<ShardId> of;   // If not set, the barrier covers all shards.
+  bool covers_queues = false;  // The messages for sessions must have arrived too.
 };
 
 // Reports that a front has lost the sessions of these shards, so their clients may have moved to

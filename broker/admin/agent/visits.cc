@@ -2,9 +2,11 @@
 
 #include <condition_variable>
 #include <mutex>
+#include <optional>
 #include <thread>
 
 #include "broker/front/connections/steering/directory.h"
+#include "broker/front/connections/steering/steering.h"
 #include "broker/session/session_key.h"
 #include "broker/shard/maintenance/directory.h"
 
@@ -70,6 +72,24 @@ Outcome<std::vector<ShardFacts>> Visits::describe_shards() {
     return fail(visited.error());
   }
   return all;
+}
+
+bool Visits::catch_up(Instant until) {
+  std::optional<std::uint64_t> ticket;
+  bool is_reached = false;
+  const auto look = [&](front::Front& its, front::Turn& turn) {
+    if (!ticket) {
+      ticket = its.steering(turn).catch_up();
+    }
+    is_reached = its.steering(turn).has_reached(*ticket);
+  };
+  while (!front(ThreadIndex(0), look) || !is_reached) {
+    if (!pause(until)) {
+      return false;
+    }
+  }
+  // Each thread takes its mail in order, and the fronts hand records on to the service thread.
+  return fronts([](front::Front& /*front*/, front::Turn& /*turn*/) {}) && service([] {});
 }
 
 std::uint32_t Visits::part_count() const {

@@ -29,6 +29,9 @@ class Visits {
                       const std::function<void(shard::Shard&, records::ShardTime)>& call);
   Outcome<void> service(const std::function<void()>& call);
   [[nodiscard]] Outcome<std::vector<ShardFacts>> describe_shards();
+  // Returns true when the shards, the retained messages and Host::access of this node have all that
+  // any node had acknowledged before the call. Returns false if that is not confirmed by `until`.
+  [[nodiscard]] bool catch_up(Instant until);
 
   // The parts of a node are its shards, and then its fronts.
   [[nodiscard]] std::uint32_t part_count() const;

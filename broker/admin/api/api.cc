@@ -170,7 +170,9 @@ Response Api::run(const Admitted& admitted, const ApiRequest& request) {
   if (!arguments) {
     return count(fail(arguments.error()));
   }
-  Outcome<Response> outcome = route.handler->respond(Call(needs_.agent, admitted.who, *arguments));
+  Call call(needs_.agent, admitted.who, *arguments);
+  const Outcome<void> may_begin = call.catch_up(route);
+  Outcome<Response> outcome = may_begin ? route.handler->respond(call) : fail(may_begin.error());
   if (route.is_audited) {
     needs_.audit.info("admin_act", {{"who", admitted.who.name},
                                     {"peer", request.peer},

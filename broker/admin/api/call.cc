@@ -11,6 +11,8 @@ namespace {
 
 // Another node has this long for its answer. It is a little more than a visit there may take.
 constexpr Duration kAnswerTime = std::chrono::seconds(3);
+// A request waits this long for its node to catch up, which leaves time for an election.
+constexpr Duration kCatchUpTime = std::chrono::seconds(3);
 
 std::string with_letters_swapped(std::string text, std::string_view from, std::string_view to) {
   for (char& letter : text) {
@@ -74,22 +76,34 @@ Outcome<std::string> Call::chosen_node() const {
   return problem(kNotFound, "There is no such node. The nodes are: " + names + '.');
 }
 
-void Call::note_if_behind(std::vector<Missing>& missing) const {
+bool Call::is_ready() const {
   Readiness readiness = Readiness::kStarting;
   static_cast<void>(visits().service([&] { readiness = host().operations().readiness(); }));
-  if (readiness != Readiness::kReady && readiness != Readiness::kDiskSpace &&
-      readiness != Readiness::kRebalancing) {
-    missing.push_back({own_name(), "It is not ready, so what it has stored may be out of date."});
-  }
+  return readiness == Readiness::kReady || readiness == Readiness::kDiskSpace ||
+         readiness == Readiness::kRebalancing;
 }
 
-Outcome<void> Call::require_current() const {
-  std::vector<Missing> missing;
-  note_if_behind(missing);
-  if (!missing.empty()) {
-    return problem(kUnavailable, "Nothing is changed." + sentences_about(missing));
+Outcome<void> Call::catch_up(const Route& route) {
+  if (!route.reads_replicas) {
+    return {};
+  }
+  // During an outage, a read does not wait.
+  const bool is_change = route.method != "GET";
+  has_caught_up_ = (is_change || is_ready()) && visits().catch_up(host().now() + kCatchUpTime);
+  if (is_change && !*has_caught_up_) {
+    return problem(
+        kUnavailable,
+        "Nothing is changed. This node cannot confirm that it has all that was "
+        "acknowledged: it is behind, or reaches no majority. Try again, or at another node.");
   }
   return {};
+}
+
+void Call::note_if_behind(std::vector<Missing>& missing) const {
+  if (!(has_caught_up_.has_value() ? *has_caught_up_ : is_ready())) {
+    missing.push_back(
+        {own_name(), "It is not ready or is behind, so what it has stored may be out of date."});
+  }
 }
 
 Outcome<void> Call::raise_level() const {

@@ -58,6 +58,10 @@ class Call {
   Call(Agent& agent, const Operator& who, const Json& arguments)
       : agent_(agent), who_(who), arguments_(arguments) {}
 
+  // Waits until this node has all that was acknowledged before, if the route needs that. Without a
+  // confirmation a change fails, and a read goes on with the note of `note_if_behind`.
+  [[nodiscard]] Outcome<void> catch_up(const Route& route);
+
   [[nodiscard]] const Operator& who() const { return who_; }
   [[nodiscard]] bool has(const char* name) const { return arguments_.contains(name); }
   // These return an empty text, 0 or false for an argument that is not given.
@@ -93,8 +97,6 @@ class Call {
   [[nodiscard]] Outcome<std::string> chosen_node() const;
   // Adds a note if this node's replicas may be behind the cluster.
   void note_if_behind(std::vector<Missing>& missing) const;
-  // Fails if this node's replicas may be behind, so that no change is judged by what they have.
-  [[nodiscard]] Outcome<void> require_current() const;
   // Returns when no node can run the first release any more, which would not know the change.
   [[nodiscard]] Outcome<void> raise_level() const;
   // Returns the text that the argument `cursor` stands for; it is empty for the first page.
@@ -107,6 +109,7 @@ class Call {
   }
 
  private:
+  [[nodiscard]] bool is_ready() const;
   [[nodiscard]] Gathered<std::string> exchange(const Envelope& question,
                                                const std::string& only) const;
   [[nodiscard]] static tl::unexpected<Problem> bad_cursor();
@@ -114,6 +117,7 @@ class Call {
   Agent& agent_;
   const Operator& who_;
   const Json& arguments_;
+  std::optional<bool> has_caught_up_;  // It is empty if the route does not wait.
 };
 
 // Returns a cursor that needs no escapes in a query.

@@ -1,6 +1,16 @@
 #include "broker/admin/api/route.h"
 
 namespace godwit::admin {
+namespace {
+
+std::vector<Route> about_processes(std::vector<Route> all) {
+  for (Route& route : all) {
+    route.reads_replicas = false;
+  }
+  return all;
+}
+
+}  // namespace
 
 Route::Place Route::place_of(const Parameter& parameter) const {
   if (path.find('{' + std::string(parameter.name) + '}') != std::string_view::npos) {
@@ -19,8 +29,8 @@ std::vector<Route> joined(std::initializer_list<std::vector<Route>> lists) {
 
 std::span<const Route> routes() {
   static const std::vector<Route> kAll =
-      joined({list_routes(), client_routes(), retained_routes(), message_routes(), trace_routes(),
-              access_routes(), node_routes()});
+      joined({list_routes(), client_routes(), retained_routes(), message_routes(),
+              about_processes(trace_routes()), access_routes(), about_processes(node_routes())});
   return kAll;
 }
 

@@ -44,6 +44,8 @@ struct Route {
   std::string_view columns = {};
   const Handler* handler = nullptr;
   bool is_audited = method != "GET";
+  // The handler judges by what this node has stored, so the node catches up first (Call::catch_up).
+  bool reads_replicas = true;
 
   enum class Place : std::uint8_t { kPath, kQuery, kBody };
   [[nodiscard]] Place place_of(const Parameter& parameter) const;

@@ -39,4 +39,27 @@ void ShardLink::enqueue(ShardId shard, std::string record, ShardWaiter waiter) {
   mail_.publishes.push_back({settings_->self, shard, token_of(waiter), std::move(record)});
 }
 
+std::uint64_t ShardLink::catch_up() {
+  if (has_reached(last_ticket_)) {
+    await_all();
+    last_ticket_ = reached_ + 1;
+  } else {
+    last_ticket_ = reached_ + 2;  // The barrier on its way has begun too early for this caller.
+  }
+  return last_ticket_;
+}
+
+void ShardLink::caught_up() {
+  if (++reached_ < last_ticket_) {
+    await_all();
+  }
+}
+
+void ShardLink::await_all() {
+  mail_.retained_barriers.push_back({.from = settings_->self,
+                                     .token = token_of({ShardWaiter::Kind::kCatchUp}),
+                                     .of = std::nullopt,
+                                     .covers_queues = true});
+}
+
 }  // namespace godwit::front

@@ -35,6 +35,7 @@ struct ShardWaiter {
     kRoutes,          // A SUBSCRIBE that waits for other nodes (packets/subscribe_replies.h).
     kFenced,          // A connection that was fenced after its DISCONNECT (see Takeovers).
     kPlaces,          // Publishes that wait for a place to be retained (packets/places.h).
+    kCatchUp,         // The administration (ShardLink::catch_up).
   };
   Kind kind = Kind::kNobody;
   std::uint64_t number = 0;  // At most 56 bits.
@@ -97,12 +98,23 @@ class ShardLink {
     mail_.retained_barriers.push_back({settings_->self, token_of(waiter), of});
   }
 
+  // Returns a ticket that is reached when the replicas of this node have all that was acknowledged
+  // before this call, and every front has been told. Only one barrier is on its way at a time, so
+  // nothing piles up while there is no majority.
+  [[nodiscard]] std::uint64_t catch_up();
+  void caught_up();
+  [[nodiscard]] bool has_reached(std::uint64_t ticket) const { return ticket <= reached_; }
+
   // Returns the mail of this turn, which the caller takes away.
   [[nodiscard]] records::ShardMail& mail() { return mail_; }
 
  private:
+  void await_all();
+
   const FrontSettings* settings_;
   records::ShardMail mail_;
+  std::uint64_t reached_ = 0;
+  std::uint64_t last_ticket_ = 0;  // A barrier is on its way while this is above `reached_`.
 };
 
 }  // namespace godwit::front

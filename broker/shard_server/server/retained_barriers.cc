@@ -12,7 +12,6 @@ namespace godwit::shard_server {
 // --- the readers of this process -----------------------------------------------------------------
 
 void RetainedBarriers::ask_leaders(Instant now) {
-  look_at_outboxes();
   if (now < reads_.next_deadline()) {
     return;
   }
@@ -35,19 +34,25 @@ void RetainedBarriers::ask_leaders(Instant now) {
 }
 
 void RetainedBarriers::answer_readers() {
+  look_at_outboxes();
   const auto applied = [this](ShardId shard) { return shards_.replica(shard).applied(); };
   const std::vector<Reads::Reader> readers = reads_.take_done(applied);
   const bool has_new = std::ranges::any_of(readers, [](const auto& one) { return !one.is_second; });
-  const std::vector<Promised> promised = has_new ? promised_by_all() : std::vector<Promised>();
+  const std::vector<Promised> retained = has_new ? promised_by_all(false) : std::vector<Promised>();
   for (const Reads::Reader& reader : readers) {
     if (reader.is_second) {
       router_.to_fronts().tell(reader.barrier.from, Done{reader.barrier.token});
+      --readers_;
       continue;
     }
     const auto& of = reader.barrier.of;
     BehindOutboxes behind{{reader.barrier, true}, {}};
-    std::ranges::copy_if(promised, std::back_inserter(behind.promised),
-                         [&](const Promised& one) { return !of || *of == one.to; });
+    if (reader.barrier.covers_queues) {
+      behind.promised = promised_by_all(true);
+    } else {
+      std::ranges::copy_if(retained, std::back_inserter(behind.promised),
+                           [&](const Promised& one) { return !of || *of == one.to; });
+    }
     if (behind.promised.empty() || planted(Mutant::kReadsBeforeOutboxes)) {
       reads_.wait(behind.reader);
     } else {
@@ -56,8 +61,9 @@ void RetainedBarriers::answer_readers() {
   }
 }
 
-// Returns the last message to be retained in each lane between shards; earlier ones arrive first.
-std::vector<RetainedBarriers::Promised> RetainedBarriers::promised_by_all() const {
+// Returns the last message that matters in each lane between shards; earlier ones arrive first.
+std::vector<RetainedBarriers::Promised> RetainedBarriers::promised_by_all(
+    bool covers_queues) const {
   std::vector<Promised> promised;
   for (const LocalShard& source : shards_) {
     const auto& outboxes = source.replica->shard().outboxes();
@@ -67,7 +73,7 @@ std::vector<RetainedBarriers::Promised> RetainedBarriers::promised_by_all() cons
     outboxes.for_each([&](const records::Destination& destination, records::LaneSequence sequence,
                           const records::OutboxRow& row) {
       const auto* to = std::get_if<ShardId>(&destination);
-      if (to == nullptr || !records::is_to_retain(row.message)) {
+      if (to == nullptr || !(covers_queues || records::is_to_retain(row.message))) {
         return;
       }
       if (promised.empty() || promised.back().from != source.id || promised.back().to != *to) {

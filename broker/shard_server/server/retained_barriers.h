@@ -1,10 +1,13 @@
 // RetainedBarriers makes a front wait before a client reads retained messages, until every
 // acknowledged retained message has arrived on this node (P-10). It asks the leaders for the rounds
-// of peers/reads.h, and answers such queries for the shards that are led here.
+// of peers/reads.h, and answers such queries for the shards that are led here. The administration
+// waits in the same way, and also for the messages on their way to queues.
 //
-// Owned by the shard server, used on its thread. A node that is alone does not use it. Pure.
+// Owned by the shard server, used on its thread. On a node that is alone, only the administration
+// uses it. Pure.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <vector>
@@ -21,7 +24,11 @@ class RetainedBarriers {
 
   // --- the readers of this process ---------------------------------------------------------------
 
-  void wait(const records::RetainedBarrier& barrier) { reads_.wait({barrier}); }
+  void wait(const records::RetainedBarrier& barrier) {
+    ++readers_;
+    reads_.wait({barrier});
+  }
+  [[nodiscard]] bool has_readers() const { return readers_ > 0; }
   void ask_leaders(Instant now);
   void answered(const records::ReadIndex& index) { reads_.answered(index); }
   void answer_readers();
@@ -40,8 +47,7 @@ class RetainedBarriers {
     NodeId node;
     std::uint64_t number = 0;  // ReadQuery::number.
   };
-  // Identifies a message in transit from one shard to another, which stores it as a retained
-  // message.
+  // Identifies a message in transit from one shard to another.
   struct Promised {
     ShardId from;
     ShardId to;
@@ -52,12 +58,13 @@ class RetainedBarriers {
     std::vector<Promised> promised;
   };
 
-  [[nodiscard]] std::vector<Promised> promised_by_all() const;
+  [[nodiscard]] std::vector<Promised> promised_by_all(bool covers_queues) const;
   void look_at_outboxes();
 
   LocalShards& shards_;
   PeerSessions& peer_sessions_;
   AnswerRouter& router_;
+  std::size_t readers_ = 0;
   Reads reads_;
   std::vector<BehindOutboxes> behind_outboxes_;
   std::map<raft::ReadToken, Query> queries_;

@@ -137,6 +137,8 @@ void ShardServer::turn() {
   if (peers_.exist()) {
     members_.look(shards_.now());
     batches_.ask_own_leaders();
+  }
+  if (barriers_.has_readers()) {
     barriers_.ask_leaders(shards_.now());
   }
   // The committed entries have made room for new ones.
@@ -145,8 +147,10 @@ void ShardServer::turn() {
   if (has_work()) {
     shards_.driver().continue_turn();
   }
-  if (peers_.exist()) {
+  if (barriers_.has_readers()) {
     barriers_.answer_readers();
+  }
+  if (peers_.exist()) {
     const Instant now = shards_.now();
     leases_.keep(now);
     balancer_.look(now);

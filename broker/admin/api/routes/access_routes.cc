@@ -62,7 +62,7 @@ Outcome<Done> store_record(const Call& call, std::string_view kind, const std::s
   }
   // The first release would store the record, and ignore it.
   Outcome<void> stored = text ? call.raise_level() : Outcome<void>();
-  // A removal is published in any case, because this node may not know the record yet.
+  // A removal is published in any case, because an unconfirmed change may still be on its way.
   stored = stored ? publish_all(call, front::kOwnTenant, {record}) : stored;
   if (!stored) {
     return fail(stored.error());
@@ -121,9 +121,7 @@ Outcome<Done> remove_user(const Call& call) {
   const std::shared_ptr<const AccessState> access = call.host().access();
   if (access->file_users->find(name) == nullptr &&
       access->stored.find(StoredAccess::key_of(kUserRecord, name)) == nullptr) {
-    const auto current = call.require_current();
-    return current ? problem(kNotFound, "This node knows no user of this name.")
-                   : fail(current.error());
+    return problem(kNotFound, "This node knows no user of this name.");
   }
   return store_record(call, kUserRecord, name, "", "The user is removed and disconnected.");
 }
@@ -253,7 +251,8 @@ std::vector<Route> user_routes() {
                        .max = kRecordTextBytesMax},
                       {"scram", Parameter::Type::kFlag,
                        "Let the user log in by SCRAM-SHA-256 too"}},
-       .handler = &kHandler<set_user>},
+       .handler = &kHandler<set_user>,
+       .reads_replicas = false},
       {.method = "DELETE",
        .path = "users/{name}",
        .role = Role::kAll,
@@ -295,7 +294,8 @@ std::vector<Route> rule_routes() {
                        .help = "One line as in a rules file",
                        .is_required = true,
                        .max = kRecordTextBytesMax}},
-       .handler = &kHandler<set_rule>},
+       .handler = &kHandler<set_rule>,
+       .reads_replicas = false},
       {.method = "DELETE",
        .path = "rules/{name}",
        .role = Role::kAll,
@@ -336,7 +336,8 @@ std::vector<Route> ban_routes() {
                        .help = "How long the ban lasts; else until it is removed",
                        .min = 1},
                       {.name = "reason", .help = "A note for others", .max = kRecordTextBytesMax}},
-       .handler = &kHandler<change_ban<true>>},
+       .handler = &kHandler<change_ban<true>>,
+       .reads_replicas = false},
       {.method = "DELETE",
        .path = "bans/{kind}/{name}",
        .role = Role::kSteer,

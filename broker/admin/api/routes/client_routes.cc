@@ -123,7 +123,8 @@ std::vector<Route> client_routes() {
                  .command = "clients disconnect",
                  .summary = "Close a client's connection; its will is published",
                  .parameters = {kClientParameter},
-                 .handler = &kHandler<act_on_client<kDisconnect>>});
+                 .handler = &kHandler<act_on_client<kDisconnect>>,
+                 .reads_replicas = false});
   all.push_back({.method = "DELETE",
                  .path = "sessions/{client_id}",
                  .role = Role::kSteer,

@@ -106,7 +106,8 @@ std::vector<Route> message_routes() {
                                 kQosParameter,
                                 kRetainParameter,
                                 kExpiryParameter},
-                 .handler = &kHandler<publish_one>});
+                 .handler = &kHandler<publish_one>,
+                 .reads_replicas = false});
   all.push_back({.method = "GET",
                  .path = "explain",
                  .command = "explain",

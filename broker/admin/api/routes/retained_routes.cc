@@ -16,6 +16,12 @@ struct RetainedCursor {
 };
 GODWIT_FIELDS(RetainedCursor, fronts, front, after);
 
+struct RetainedMessage : session::MessageFacts {
+  std::vector<Missing> missing;
+};
+GODWIT_FIELDS(RetainedMessage, topic, qos, retain, payload_bytes, payload, encoding, truncated,
+              expires_in_seconds, missing);
+
 struct TreeLevel {
   std::string level;
   std::string topic;
@@ -99,7 +105,7 @@ Outcome<Page<session::MessageFacts>> list_retained(const Call& call) {
   return page;
 }
 
-Outcome<session::MessageFacts> show_retained(const Call& call) {
+Outcome<RetainedMessage> show_retained(const Call& call) {
   const std::string topic = call.text("topic");
   if (topic.starts_with("$share/")) {
     return problem(kNotFound, "The topic has no retained message.");
@@ -110,13 +116,16 @@ Outcome<session::MessageFacts> show_retained(const Call& call) {
       call.visits().home_of(topic), [&](front::Front& front, front::Turn& turn) {
         static_cast<void>(front.directory(turn).read_retained(read, found));
       });
-  if (visited && found.empty()) {
-    std::vector<Missing> missing;
-    call.note_if_behind(missing);
+  if (!visited) {
+    return fail(visited.error());
+  }
+  std::vector<Missing> missing;
+  call.note_if_behind(missing);
+  if (found.empty()) {
     return problem(missing.empty() ? kNotFound : kUnavailable,
                    "The topic has no retained message." + sentences_about(missing));
   }
-  return visited ? Outcome<session::MessageFacts>(std::move(found.front())) : fail(visited.error());
+  return RetainedMessage{std::move(found.front()), std::move(missing)};
 }
 
 Outcome<front::Directory::Levels> read_levels(const Call& call, ThreadIndex home,
@@ -206,7 +215,6 @@ Outcome<Deletion> delete_retained(const Call& call) {
     deletion.deleted += removals.size();
   }
   deletion.next = next_of(*at);
-  call.note_if_behind(deletion.missing);
   return deletion;
 }
 

@@ -39,8 +39,7 @@ class SessionChange {
         until_(call.host().now() + kChangeTime) {}
 
   Outcome<Done> run() {
-    const auto current = act_ == Act::kDisconnect ? Outcome<void>() : call_.require_current();
-    Outcome<Mark> mark = current ? read() : fail(current.error());
+    Outcome<Mark> mark = read();
     Effect effect = Effect::kNoClient;
     // A front may know the session a moment before the replica on this node does.
     while (mark && (effect = ask_fronts(*mark)) == Effect::kLeftToShard && !mark->exists()) {

@@ -30,6 +30,12 @@ class Steering {
   };
   explicit Steering(const Needs& needs) : needs_(needs) {}
 
+  // ShardLink describes these two.
+  [[nodiscard]] std::uint64_t catch_up() { return needs_.link.catch_up(); }
+  [[nodiscard]] bool has_reached(std::uint64_t ticket) const {
+    return needs_.link.has_reached(ticket);
+  }
+
   enum class Act : std::uint8_t { kDisconnect, kEndSession, kClearQueue, kUnsubscribe };
   struct Order {
     Act act;
