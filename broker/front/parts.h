@@ -104,7 +104,7 @@ struct Front::Parts {
   ClientIds client_ids;
   Timers timers;
   Wire wire;
-  DoorPort door_port{settings, connections, wire};
+  DoorPort door_port{settings, connections, wire, probe};
   HeldLeases leases;
   RouteWait route_wait;
   Admission admission;

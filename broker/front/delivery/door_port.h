@@ -17,8 +17,9 @@ namespace godwit::front {
 
 class DoorPort {
  public:
-  DoorPort(const FrontSettings& settings, ConnectionTable& connections, Wire& wire)
-      : settings_(settings), connections_(connections), wire_(wire) {}
+  DoorPort(const FrontSettings& settings, ConnectionTable& connections, Wire& wire,
+           FrontProbe& probe)
+      : settings_(settings), connections_(connections), wire_(wire), probe_(probe) {}
 
   [[nodiscard]] const FrontSettings& settings() const { return settings_; }
   [[nodiscard]] const Connection& at(ConnectionIndex index) const { return connections_.at(index); }
@@ -46,6 +47,15 @@ class DoorPort {
            at(client).write_buffer.empty();
   }
 
+  // Counts a message that has expired while the door held it for this client.
+  void expired(ConnectionIndex client, mqtt::TopicName topic) {
+    probe_.message_dropped(DropReason::kExpired);
+    if (probe_.traces() != nullptr) {
+      probe_.traces()->note_drop({client_id_of(at(client)), at(client).address, topic},
+                                 name_of(DropReason::kExpired));
+    }
+  }
+
   // This number changes with the users or the rules. A login from before is not used again.
   [[nodiscard]] std::uint32_t access_version() const { return access_version_; }
   void access_changed() { ++access_version_; }
@@ -54,6 +64,7 @@ class DoorPort {
   const FrontSettings& settings_;
   ConnectionTable& connections_;
   Wire& wire_;
+  FrontProbe& probe_;
   std::uint32_t access_version_ = 0;
 };
 

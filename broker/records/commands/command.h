@@ -159,7 +159,7 @@ enum class AckKind : std::uint8_t {
   kPubrec = 2,
   kPubcomp = 3,
   kPubrecRefused = 4,  // PUBREC with a reason code of 0x80 or more; it ends the exchange.
-  kSettled = 5,        // A member has the message of a group's session, at any QoS.
+  kSettled = 5,        // A member has a group's message, or an operator clears a client's.
   // The client may not see the message and has not seen it. The message goes to other members of
   // its shared group.
   kNotAllowed = 6,

@@ -184,8 +184,8 @@ void SessionDelivery::purge(DurableSession& session, const records::Purge& purge
   }
 }
 
-void SessionDelivery::drop(const DurableSession& session, const QueuedMessage& message,
-                           std::string_view reason) {
+void SessionDelivery::trace_drop(const DurableSession& session, const QueuedMessage& message,
+                                 std::string_view reason) {
   const bool is_traced =
       effects_->traces != nullptr && effects_->traces->may_follow(session.row.client_id);
   if (const auto body = is_traced ? bodies_.read(message.body) : std::nullopt) {
@@ -197,6 +197,11 @@ void SessionDelivery::drop(const DurableSession& session, const QueuedMessage& m
          records::take_record(reader).value_or(records::MessageRecord()).topic},
         reason);
   }
+}
+
+void SessionDelivery::drop(const DurableSession& session, const QueuedMessage& message,
+                           std::string_view reason) {
+  trace_drop(session, message, reason);
   if (auto share = share_of(message)) {
     ++finished_[{session.number, *share}];
     if (session.connected()) {
@@ -349,6 +354,11 @@ void SessionDelivery::acknowledge(DurableSession& session, Ack ack) {
   if (entry->row.state != expected) {
     effects_->events.emplace_back(WrongAck{session.owner(), ack.packet_id});
     return;
+  }
+  // Only an operator settles the message of a client, by clearing an HTTP queue.
+  if (ack.kind == AckKind::kSettled && !is_of_group(session.row.client_id)) {
+    trace_drop(session, entry->row.message, "cleared");
+    ++effects_->dropped.cleared;
   }
   if (expected == WindowState::kAwaitPubcomp) {
     // Until PUBCOMP, a message uses the quota of the connection that sent it (section 4.9).

@@ -118,6 +118,8 @@ class SessionDelivery {
                                  const Bodies::View& body) const;
   // Returns the filter of the shared subscription that brought the message, if there is one.
   [[nodiscard]] std::optional<std::string> share_of(const records::QueuedMessage& message) const;
+  void trace_drop(const DurableSession& session, const records::QueuedMessage& message,
+                  std::string_view reason);
   // Drops a message. If it came from a shared group, the group may give this member another.
   void drop(const DurableSession& session, const records::QueuedMessage& message,
             std::string_view reason);

@@ -21,12 +21,26 @@ struct Mark {
   records::Owned by;  // The session is 0 if there is none.
   bool is_connected = false;
   bool has_filter = false;
-  records::QueueSequence next_sequence;
+  records::QueueSequence next_sequence;  // A clearing spares the messages from here on.
   std::optional<records::QueueSequence> first_queued;
+  std::vector<records::Ack> read_ahead = {};  // These would clear what an HTTP queue has in flight.
+  bool is_deliverable = false;
 
   [[nodiscard]] bool exists() const { return by.session != records::SessionNumber(); }
   friend bool operator==(const Mark&, const Mark&) = default;
 };
+
+std::vector<records::Ack> settling_of(const shard::DurableSession& session,
+                                      records::QueueSequence before) {
+  std::vector<records::Ack> acks;
+  for (const shard::InFlight& one : session.window) {
+    if (one.sequence < before && one.row.state == records::WindowState::kAwaitPuback &&
+        acks.size() < kPurgedMessagesMax) {
+      acks.push_back({records::AckKind::kSettled, one.row.packet_id});
+    }
+  }
+  return acks;
+}
 
 class SessionChange {
  public:
@@ -42,7 +56,7 @@ class SessionChange {
     Outcome<Mark> mark = read();
     Effect effect = Effect::kNoClient;
     // A front may know the session a moment before the replica on this node does.
-    while (mark && (effect = ask_fronts(*mark)) == Effect::kLeftToShard && !mark->exists()) {
+    while (mark && (effect = ask_fronts(act_, *mark)) == Effect::kLeftToShard && !mark->exists()) {
       if (!call_.visits().pause(until_)) {
         return unconfirmed();
       }
@@ -68,7 +82,12 @@ class SessionChange {
   }
 
  private:
-  [[nodiscard]] Outcome<Mark> read() const {
+  [[nodiscard]] bool clears_http_queue() const {
+    return act_ == Act::kClearQueue && client_id_.starts_with(front::kLocalClientPrefix);
+  }
+
+  // The mark leaves out the messages that have come since `first`.
+  [[nodiscard]] Outcome<Mark> read(const Mark* first = nullptr) const {
     Mark mark;
     const auto visited = call_.visits().shard(shard_, [&](shard::Shard& shard, auto /*now*/) {
       shard::Sessions& sessions = shard.sessions();
@@ -79,17 +98,23 @@ class SessionChange {
       mark = {{session->number, session->row.epoch},
               session->connected(),
               !filter_.empty() && sessions.subscription(*session, filter_),
-              session->row.next_sequence};
+              first != nullptr ? first->next_sequence : session->row.next_sequence};
       const std::size_t count = act_ == Act::kClearQueue ? 1 : 0;
-      for (const auto& first : session->queue.peek(sessions.store_of(*session), count)) {
-        mark.first_queued = first.sequence;
+      for (const auto& one : session->queue.peek(sessions.store_of(*session), count)) {
+        if (one.sequence < mark.next_sequence) {
+          mark.first_queued = one.sequence;
+        }
+      }
+      if (clears_http_queue()) {
+        mark.read_ahead = settling_of(*session, mark.next_sequence);
+        mark.is_deliverable = session->deliverable();
       }
     });
     return after(visited, mark);
   }
 
-  Effect ask_fronts(const Mark& mark) {
-    auto gathered = call_.ask(SteerQuestion{static_cast<std::uint8_t>(act_), client_id_,
+  Effect ask_fronts(Act act, const Mark& mark) {
+    auto gathered = call_.ask(SteerQuestion{static_cast<std::uint8_t>(act), client_id_,
                                             mark.by.session.value(), filter_});
     missing_ = std::move(gathered.missing);
     Effect effect = Effect::kNoClient;
@@ -104,7 +129,7 @@ class SessionChange {
       return true;
     }
     if (act_ == Act::kClearQueue) {
-      return !mark.first_queued || *mark.first_queued >= first.next_sequence;
+      return !mark.first_queued && mark.read_ahead.empty();
     }
     return act_ == Act::kUnsubscribe && !mark.has_filter;
   }
@@ -117,8 +142,7 @@ class SessionChange {
     }
     Instant again = call_.host().now() + kAttemptTime;
     Outcome<Mark> mark = first;
-    for (; mark && !is_reached(first, *mark); mark = read()) {
-      mark->next_sequence = first.next_sequence;  // New messages are no reason to try again.
+    for (; mark && !is_reached(first, *mark); mark = read(&first)) {
       if (tried != *mark || call_.host().now() >= again) {
         if (const auto begun = attempt(*mark); !begun) {
           return fail(begun.error());
@@ -135,7 +159,11 @@ class SessionChange {
 
   Outcome<void> attempt(const Mark& mark) {
     if (mark.is_connected && act_ != Act::kClearQueue) {
-      ask_fronts(mark);
+      ask_fronts(act_, mark);
+      return {};
+    }
+    if (act_ == Act::kClearQueue && !mark.first_queued) {
+      drop_read_ahead(mark);
       return {};
     }
     if (act_ == Act::kUnsubscribe) {
@@ -153,7 +181,19 @@ class SessionChange {
     return {};
   }
 
+  // The door's reader has copies of the messages, so it must end first. The next reader begins a
+  // new epoch. If it gets the messages again, the shard therefore ignores this command.
+  void drop_read_ahead(const Mark& mark) {
+    if (!mark.is_connected ||
+        (mark.is_deliverable && ask_fronts(Act::kDisconnect, mark) == Effect::kDone)) {
+      call_.host().request(shard_, records::Acks{mark.by, mark.read_ahead}, until_);
+    }
+  }
+
   [[nodiscard]] Outcome<Done> done() const {
+    if (clears_http_queue()) {
+      return Done{"The queue is cleared, and so is any unacknowledged batch.", missing_};
+    }
     constexpr std::array<const char*, 4> kMessages{
         "The client is disconnected.", "The session has ended.",
         "The queue is cleared. Messages in flight stay.", "The subscription is removed."};

@@ -30,6 +30,7 @@ void QueueReader::serve(DoorConnection& caller) {
     served_->refuse({DoorProblem::kQueueInUse});
   }
   served_ = &caller;
+  ++request_;
   has_acknowledged_ = acknowledge();
   renew_subscriptions();
 }
@@ -49,6 +50,9 @@ void QueueReader::granted() {
     has_acknowledged_ = true;
     return renew_subscriptions();
   }
+  if (drop_expired()) {
+    return renew_subscriptions();
+  }
   is_granted_ = true;
   served_->wait_for(std::chrono::seconds(served_->request().call.wait_seconds));
 }
@@ -56,7 +60,8 @@ void QueueReader::granted() {
 void QueueReader::message(const mqtt::Publish& message) {
   // QoS 0 messages would be there or not, depending on whether this client is still connected.
   if (message.qos == mqtt::Qos::kAtLeastOnce) {
-    held_.push_back({message.packet_id, mqtt::MessageRef::make(message, now())});
+    held_.push_back(
+        {message.packet_id, mqtt::MessageRef::make(message, now()), message.dup ? 0 : request_});
     context().hold(held_bytes_, held_bytes_ + held_.back().message->size_bytes());
   }
 }
@@ -96,31 +101,53 @@ bool QueueReader::acknowledge() {
     return false;
   }
   for (; count > 0; --count) {
-    protocol().acknowledge(held_.front().packet_id, now());
-    context().hold(held_bytes_, held_bytes_ - held_.front().message->size_bytes());
-    held_.pop_front();
+    acknowledge_first();
   }
   return true;
+}
+
+void QueueReader::acknowledge_first() {
+  protocol().acknowledge(held_.front().packet_id, now());
+  context().hold(held_bytes_, held_bytes_ - held_.front().message->size_bytes());
+  held_.pop_front();
+}
+
+bool QueueReader::expire(Held& held) {
+  if (!held.has_expired && held.awaited_by != request_ && held.message->expired(now())) {
+    held.has_expired = true;
+    context().port.expired(index(), held.message->topic());
+  }
+  return held.has_expired;
+}
+
+bool QueueReader::drop_expired() {
+  const std::size_t before = held_.size();
+  while (!held_.empty() && expire(held_.front())) {
+    acknowledge_first();
+  }
+  return held_.size() < before;
 }
 
 std::string QueueReader::name_of_batch(std::size_t count) const {
   std::uint64_t hash = session_hash_;
   for (std::size_t at = 0; at < count; ++at) {
-    const auto& [packet_id, message] = held_[at];
-    hash = siphash({hash, packet_id.value()}, as_bytes(message->topic().text()));
-    hash = siphash({hash, packet_id.value()}, message->payload());
+    const Held& one = held_[at];
+    hash = siphash({hash, one.packet_id.value()}, as_bytes(one.message->topic().text()));
+    hash = siphash({hash, one.packet_id.value()}, one.message->payload());
   }
   return fmt::format("{}-{:016x}", count, hash);
 }
 
 void QueueReader::answer() {
-  const std::size_t count_max =
-      std::min<std::size_t>(held_.size(), served_->request().call.messages_max);
+  std::size_t room = served_->request().call.messages_max;
   std::string messages;
   std::size_t count = 0;
-  for (; count < count_max && messages.size() < DoorLimits::kBatchBytes; ++count) {
-    messages += count == 0 ? "" : ",";
-    messages += client::message_json(mqtt::to_publish(*held_[count].message, now()));
+  for (; count < held_.size() && room > 0 && messages.size() < DoorLimits::kBatchBytes; ++count) {
+    if (!expire(held_[count])) {
+      messages += messages.empty() ? "" : ",";
+      messages += client::message_json(mqtt::to_publish(*held_[count].message, now()));
+      --room;
+    }
   }
   served_->answer(
       {.body = fmt::format(R"({{"created":{},"acknowledged":{},"ack":"{}","messages":[{}]}})"

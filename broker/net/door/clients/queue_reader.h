@@ -8,6 +8,9 @@
 //
 // Each request sends a SUBSCRIBE behind its PUBACKs. By the SUBACK, the shard has applied them and
 // has sent the messages for which they made room.
+//
+// PUBACKs keep their order. So an expired message behind a live one belongs to the batch and to its
+// name, and only the answer leaves it out.
 #pragma once
 
 #include <deque>
@@ -31,6 +34,9 @@ class QueueReader final : public LocalClient {
   struct Held {
     mqtt::PacketId packet_id;
     mqtt::MessageRef message;
+    // The request that waited when the message first came gets it even with an expiry of 0 (E-076).
+    std::uint64_t awaited_by = 0;
+    bool has_expired = false;
   };
 
   void connected(const client::Connected& connected) override;
@@ -41,6 +47,11 @@ class QueueReader final : public LocalClient {
   void renew_subscriptions();
   // Returns true if the request names the first held messages, which are then acknowledged.
   bool acknowledge();
+  void acknowledge_first();
+  // Returns true if the message has expired, and counts that once.
+  bool expire(Held& held);
+  // Acknowledges the expired messages at the beginning. Returns false if there are none.
+  bool drop_expired();
   [[nodiscard]] std::string name_of_batch(std::size_t count) const;
   void answer();
 
@@ -49,6 +60,7 @@ class QueueReader final : public LocalClient {
   std::uint64_t session_hash_ = 0;
   bool is_new_ = false;  // No answer has said yet that the session was created.
   DoorConnection* served_ = nullptr;
+  std::uint64_t request_ = 0;  // This is the number of the latest request.
   // These flags belong to the request that is served.
   bool is_granted_ = false;
   bool has_acknowledged_ = false;
