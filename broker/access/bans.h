@@ -1,4 +1,4 @@
-// Bans keep clients out by client id, user name or IP address, each until its deadline.
+// Bans keep clients out by client id, user name or range of IP addresses, each until its deadline.
 //
 // The object is immutable once it is shared with other threads. The class is pure.
 #pragma once
@@ -9,9 +9,9 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <utility>
 
 #include "base/time.h"
+#include "broker/access/address_range.h"
 
 namespace godwit::access {
 
@@ -27,24 +27,17 @@ class Bans {
     std::string_view host;
   };
 
-  void add(BanKind kind, std::string name, Instant until) {
-    until_.at(static_cast<std::size_t>(kind)).insert_or_assign(std::move(name), until);
-  }
+  // Ignores an address that AddressRange cannot read.
+  void add(BanKind kind, std::string name, Instant until);
 
-  // Returns the kind of the first ban that applies.
-  [[nodiscard]] std::optional<BanKind> find(const Who& who, Instant now) const {
-    const std::array names{who.client_id, who.user_name, who.host};
-    for (std::size_t kind = 0; kind < names.size(); ++kind) {
-      const auto found = until_.at(kind).find(names.at(kind));
-      if (found != until_.at(kind).end() && now < found->second) {
-        return static_cast<BanKind>(kind);
-      }
-    }
-    return std::nullopt;
-  }
+  // Returns the kind of the first ban that applies. An address takes one search for each length of
+  // prefix that is in use.
+  [[nodiscard]] std::optional<BanKind> find(const Who& who, Instant now) const;
 
  private:
-  std::array<std::map<std::string, Instant, std::less<>>, kBanKindNames.size()> until_;
+  std::map<std::string, Instant, std::less<>> clients_;
+  std::map<std::string, Instant, std::less<>> users_;
+  std::map<unsigned, std::map<AddressRange, Instant>> ranges_by_bits_;
 };
 
 }  // namespace godwit::access

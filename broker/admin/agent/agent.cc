@@ -163,7 +163,7 @@ Outcome<NodeFacts> Agent::reply_to(const StatusQuestion& /*question*/) {
   return after(visits_.service([&] { reply = status_.facts(); }), reply);
 }
 
-Outcome<Nothing> Agent::reply_to(const RecordQuestion& question) {
+Outcome<RecordReply> Agent::reply_to(const RecordQuestion& question) {
   const auto is_in_force = [&] {
     const std::shared_ptr<const AccessState> access = host_.access();
     const StoredAccess::Entry* entry = access->stored.find(question.key);
@@ -176,7 +176,7 @@ Outcome<Nothing> Agent::reply_to(const RecordQuestion& question) {
     }
   }
   // The fronts have the new rules and bans when they have taken these calls.
-  Nothing reply;
+  RecordReply reply{.knows_ranges = true, .ignores_user_names = host_.access()->ignores_user_names};
   return after(visits_.fronts([](front::Front& /*front*/, front::Turn& /*turn*/) {}), reply);
 }
 

@@ -51,7 +51,7 @@ class Agent {
   [[nodiscard]] Outcome<Nothing> reply_to(const TraceStart& question);
   [[nodiscard]] Outcome<TraceReply> reply_to(const TraceRead& question);
   [[nodiscard]] Outcome<NodeFacts> reply_to(const StatusQuestion& question);
-  [[nodiscard]] Outcome<Nothing> reply_to(const RecordQuestion& question);
+  [[nodiscard]] Outcome<RecordReply> reply_to(const RecordQuestion& question);
   [[nodiscard]] Outcome<ConfigurationReply> reply_to(const ConfigurationQuestion& question);
   [[nodiscard]] Outcome<ReloadFacts> reply_to(const ReloadQuestion& question);
   [[nodiscard]] Outcome<LogLevelsReply> reply_to(const LogLevelsQuestion& question);

@@ -259,9 +259,16 @@ struct StatusQuestion {
 };
 GODWIT_FIELDS(StatusQuestion, ok);
 
-// The reply comes when this record is in force on the node.
+// Version 0.2.0 sends neither field.
+struct RecordReply {
+  bool knows_ranges = false;
+  bool ignores_user_names = false;
+};
+GODWIT_FIELDS(RecordReply, knows_ranges, ignores_user_names);
+
+// The reply comes when the node has applied this record.
 struct RecordQuestion {
-  using Reply = Nothing;
+  using Reply = RecordReply;
   std::string key;
   std::string value;  // It is empty for a record that is removed.
 };

@@ -81,6 +81,7 @@ struct AccessState {
   std::shared_ptr<const std::string> file_rules;  // It is null without a rules file.
   std::shared_ptr<const access::Policy> policy;
   std::shared_ptr<const access::Bans> bans;  // It may be null.
+  bool ignores_user_names = false;           // Only a certificate makes a client a user.
 };
 
 }  // namespace godwit::admin

@@ -22,6 +22,11 @@ std::vector<std::string_view> segments_of(std::string_view target) {
   return split(target.substr(0, target.find('?')).substr(kApiPrefix.size()), '/');
 }
 
+std::optional<std::string> normal_host(std::string_view text) {
+  const auto range = access::AddressRange::parse(text);
+  return range && range->is_single() ? std::optional(spelling_of(*range)) : std::nullopt;
+}
+
 // Gives a text of the target the type that it would have in a body.
 Json typed_argument(const Parameter& parameter, const std::string& text) {
   std::uint64_t number = 0;
@@ -197,18 +202,10 @@ Outcome<Json> read_arguments(const Route& route, std::string_view target, std::s
   return Outcome<Json>(tl::in_place, std::move(all));
 }
 
-std::optional<std::string> normal_host(const std::string& text) {
-  constexpr std::string_view kMapped = "::ffff:";
-  std::array<char, INET6_ADDRSTRLEN> written{};
-  in6_addr address{};
-  for (const int family : {AF_INET, AF_INET6}) {
-    if (::inet_pton(family, text.c_str(), &address) == 1) {
-      const std::string host = ::inet_ntop(family, &address, written.data(), written.size());
-      const bool is_mapped = host.starts_with(kMapped) && host.find('.') != std::string::npos;
-      return host.substr(is_mapped ? kMapped.size() : 0);
-    }
-  }
-  return std::nullopt;
+std::string spelling_of(const access::AddressRange& range) {
+  std::array<char, INET6_ADDRSTRLEN> text{};
+  ::inet_ntop(range.is_v6 ? AF_INET6 : AF_INET, range.bytes.data(), text.data(), text.size());
+  return range.is_single() ? text.data() : fmt::format("{}/{}", text.data(), range.bits);
 }
 
 }  // namespace godwit::admin

@@ -4,6 +4,7 @@
 
 #include <string_view>
 
+#include "broker/access/address_range.h"
 #include "broker/admin/agent/problem.h"
 #include "broker/admin/api/route.h"
 #include "broker/admin/json.h"
@@ -18,7 +19,7 @@ namespace godwit::admin {
 [[nodiscard]] Outcome<Json> read_arguments(const Route& route, std::string_view target,
                                            std::string_view body);
 
-// Returns an IP address in the form that connections have, or nothing if the text is none.
-[[nodiscard]] std::optional<std::string> normal_host(const std::string& text);
+// Returns the one spelling of a range. A single address is spelt as in the facts of a connection.
+[[nodiscard]] std::string spelling_of(const access::AddressRange& range);
 
 }  // namespace godwit::admin

@@ -75,6 +75,8 @@ access::AuthenticationMethods make_methods(const access::PasswordFile& users,
   return access::AuthenticationMethods(std::move(methods));
 }
 
+}  // namespace
+
 access::Anonymous anonymous_of(const AccessConfig& config, bool has_stored_users) {
   if (!config.allow_anonymous) {
     return access::Anonymous::kNobody;
@@ -83,8 +85,6 @@ access::Anonymous anonymous_of(const AccessConfig& config, bool has_stored_users
       has_stored_users || !config.password_file.empty() || !config.first_user.empty();
   return has_users ? access::Anonymous::kWithoutName : access::Anonymous::kEverybody;
 }
-
-}  // namespace
 
 std::shared_ptr<const access::Authenticators> make_authenticators(const access::PasswordFile& users,
                                                                   const AccessConfig& config,

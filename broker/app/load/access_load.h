@@ -41,6 +41,8 @@ struct AuthenticatorPorts {
   const Log& log;
 };
 
+[[nodiscard]] access::Anonymous anonymous_of(const AccessConfig& config, bool has_stored_users);
+
 // The result offers SCRAM if at least one user has a verifier. With `has_stored_users`, it checks
 // names even without a password file and without users, so that a removed user stays out.
 [[nodiscard]] std::shared_ptr<const access::Authenticators> make_authenticators(

@@ -2,9 +2,11 @@
 // message, so a node that is away or joins later gets it too. The files stay as they are.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 
 #include "broker/access/lines.h"
+#include "broker/access/rules/rule_parser.h"
 #include "broker/admin/agent/scans.h"
 #include "broker/admin/api/arguments.h"
 #include "broker/admin/api/routes/publishing.h"
@@ -42,9 +44,35 @@ GODWIT_FIELDS(RulesCursor, after, line);
 
 namespace {
 
+// A record keeps nobody out at a node that lacks this.
+enum class Ability : std::uint8_t { kNone, kUserNames, kRanges };
+
+// Answers with `message` only if every node applies the stored record.
+Done confirm_record(const Call& call, const Publication& record, Ability needed,
+                    std::string message) {
+  auto gathered = call.ask(RecordQuestion{record.topic, record.payload});
+  for (const auto& [node, reply] : gathered.replies) {
+    if (needed == Ability::kUserNames && reply.ignores_user_names) {
+      gathered.missing.push_back(
+          {node,
+           "It ignores user names, except those of certificates, until it has a user or a password "
+           "file. Ban the client id or the address."});
+    } else if (needed == Ability::kRanges && !reply.knows_ranges) {
+      gathered.missing.push_back(
+          {node, "It runs version 0.2.0, and lets the range in until it is upgraded."});
+    }
+  }
+  if (!gathered.missing.empty()) {
+    message =
+        "The change is stored, but may have no effect at the nodes that are named as missing.";
+  }
+  return {std::move(message), std::move(gathered.missing)};
+}
+
 // Without `text`, the record is removed.
 Outcome<Done> store_record(const Call& call, std::string_view kind, const std::string& name,
-                           const std::optional<std::string>& text, std::string message) {
+                           const std::optional<std::string>& text, std::string message,
+                           Ability needed = Ability::kNone) {
   Publication record{.topic = StoredAccess::key_of(kind, name), .retain = true};
   AccessRecord value{name, text.value_or("")};
   if (call.has("seconds")) {
@@ -70,7 +98,7 @@ Outcome<Done> store_record(const Call& call, std::string_view kind, const std::s
   if (!text && !is_stored) {
     return problem(kNotFound, fmt::format("No {} of this name is stored.", kind));
   }
-  return Done{std::move(message), call.ask(RecordQuestion{record.topic, record.payload}).missing};
+  return confirm_record(call, record, text ? needed : Ability::kNone, std::move(message));
 }
 
 // --- users ---------------------------------------------------------------------------------------
@@ -174,10 +202,16 @@ Outcome<Done> set_rule(const Call& call) {
   if (rule.empty() || rule.starts_with('#') || rule.find_first_of("\r\n") != std::string::npos) {
     return problem(kInvalid, "`rule` must be one line, such as: deny user ann publish alarms/#");
   }
-  if (const auto parsed = access::Policy::parse(rule, "rule"); !parsed) {
+  const auto parsed = access::parse_rules(rule, "rule");
+  if (!parsed) {
     return problem(kInvalid, parsed.error().front().text);
   }
-  return store_record(call, kRuleRecord, call.text("name"), rule, "The rule is in force.");
+  const bool denies_users = std::ranges::any_of(*parsed, [](const access::Rule& one) {
+    return !one.allow &&
+           (one.who == access::Rule::Who::kUser || one.who == access::Rule::Who::kAuthenticated);
+  });
+  return store_record(call, kRuleRecord, call.text("name"), rule, "The rule is in force.",
+                      denies_users ? Ability::kUserNames : Ability::kNone);
 }
 
 Outcome<Done> remove_rule(const Call& call) {
@@ -215,14 +249,26 @@ Outcome<Page<BanFacts>> list_bans(const Call& call) {
 template <bool IsSet>
 Outcome<Done> change_ban(const Call& call) {
   const std::string kind = call.text("kind");
-  const auto name = kind == "address" ? normal_host(call.text("name")) : call.text("name");
-  if (!name) {
-    return problem(kInvalid, "`name` must be an IP address, without a port.");
+  std::string name = call.text("name");
+  Ability needed = kind == "user" ? Ability::kUserNames : Ability::kNone;
+  if (kind == "address") {
+    const auto range = access::AddressRange::parse(name);
+    if (!range) {
+      return problem(
+          kInvalid, "`name` must be an IP address, without a port, or a range such as 10.0.0.0/8.");
+    }
+    name = spelling_of(range->prefix(range->bits));
+    if (name != spelling_of(*range)) {
+      return problem(kInvalid,
+                     "`name` has bits behind its prefix. The whole range is " + name + '.');
+    }
+    needed = range->is_single() ? Ability::kNone : Ability::kRanges;
   }
   return store_record(
-      call, kBanRecord, kind + ':' + *name,
+      call, kBanRecord, kind + ':' + name,
       IsSet ? std::optional(call.text("reason")) : std::nullopt,
-      IsSet ? "The ban is in force, and its clients are disconnected." : "The ban is lifted.");
+      IsSet ? "The ban is in force, and its clients are disconnected." : "The ban is lifted.",
+      needed);
 }
 
 constexpr std::uint64_t kRecordTextBytesMax = 1'024;
@@ -312,15 +358,16 @@ std::vector<Route> ban_routes() {
                             .help = "What is banned",
                             .is_required = true,
                             .choices = "client user address"};
-  constexpr Parameter kName{.name = "name",
-                            .help = "The client id, user name or IP address",
-                            .is_required = true,
-                            .max = kRecordTextBytesMax};
+  constexpr Parameter kName{
+      .name = "name",
+      .help = "The client id, user name, IP address, or range such as 10.0.0.0/8",
+      .is_required = true,
+      .max = kRecordTextBytesMax};
   return {
       {.method = "GET",
        .path = "bans",
        .command = "bans list",
-       .summary = "List the bans in force",
+       .summary = "List the stored bans",
        .parameters = {kLimitParameter, kCursorParameter},
        .columns = "kind name expires_in_seconds reason",
        .handler = &kHandler<list_bans>},
@@ -328,7 +375,7 @@ std::vector<Route> ban_routes() {
        .path = "bans/{kind}/{name}",
        .role = Role::kSteer,
        .command = "bans add",
-       .summary = "Disconnect a client, user or address, and keep it out of all nodes",
+       .summary = "Disconnect a client, user, address or range, and keep it out of all nodes",
        .parameters = {kKind,
                       kName,
                       {.name = "seconds",

@@ -69,6 +69,8 @@ void LiveAccess::apply(Changes changes) {
     changes_ = {};
     is_posted_ = false;
   }
+  now->ignores_user_names = anonymous_of(config_, !now->stored.all(admin::kUserRecord).empty()) ==
+                            access::Anonymous::kEverybody;
   now->policy = changes.rules ? now->stored.rules_before(files_.policy) : before->policy;
   now->bans = changes.bans ? now->stored.bans() : before->bans;
   if (changes.users) {
