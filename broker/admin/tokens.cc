@@ -87,4 +87,16 @@ const Operator* Tokens::find(const access::Digest256& hash) const {
   return found == by_hash_.end() ? nullptr : &found->second;
 }
 
+std::vector<std::string> Tokens::revoked_by(const Tokens& next) const {
+  std::vector<std::string> names;
+  for (const auto& [hash, who] : by_hash_) {
+    const auto found = next.by_hash_.find(hash);
+    if (found == next.by_hash_.end() || found->second.role < who.role) {
+      names.push_back(who.name);
+    }
+  }
+  std::ranges::sort(names);
+  return names;
+}
+
 }  // namespace godwit::admin

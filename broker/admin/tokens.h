@@ -46,6 +46,8 @@ class Tokens {
   // Returns null for an unknown token. The time of the search tells only about the hash.
   [[nodiscard]] const Operator* find(const access::Digest256& hash) const;
   [[nodiscard]] bool empty() const { return by_hash_.empty(); }
+  // Returns the sorted names of the tokens that `next` lacks, or gives a lesser role.
+  [[nodiscard]] std::vector<std::string> revoked_by(const Tokens& next) const;
 
  private:
   std::map<std::string, Operator> by_hash_;

@@ -24,7 +24,8 @@ add_room(app
           config/sources/apply.cc config/sources/environment.cc config/sources/mosquitto_hint.cc
           config/sources/profile.cc config/sources/toml.cc config/sources/toml_cause.cc
           config/sources/sizing.cc config/sources/value.cc
-          load/access_load.cc load/hash_renewal.cc load/loaded.cc load/tls_load.cc load/warnings.cc
+          load/access_load.cc load/hash_renewal.cc load/loaded.cc load/still_in_force.cc
+          load/tls_load.cc load/warnings.cc
           manual/cli_tree.cc manual/completion.cc manual/completion_fish.cc
           manual/completion_values.cc manual/completion_zsh.cc manual/man_page.cc
           node/admin/administration.cc node/admin/current_logins.cc node/admin/live_access.cc
@@ -67,7 +68,8 @@ add_room(app
           config/sources/environment.h config/sources/mosquitto_hint.h config/sources/profile.h
           config/sources/setting.h config/sources/sizing.h config/sources/toml_cause.h
           config/sources/value.h
-          load/access_load.h load/hash_renewal.h load/loaded.h load/tls_load.h load/warnings.h
+          load/access_load.h load/hash_renewal.h load/loaded.h load/still_in_force.h
+          load/tls_load.h load/warnings.h
           manual/cli_tree.h manual/completion.h manual/completion_values.h manual/man_page.h
           node/admin/administration.h node/admin/current_logins.h node/admin/live_access.h
           node/admin/node_host.h

@@ -45,6 +45,7 @@ struct ReloadFacts {
   std::vector<std::string> changed;
   std::vector<std::string> need_restart;
   std::vector<std::string> problems;
+  std::vector<std::string> still_in_force;  // A refused reload has failed to take these away.
 };
 
 inline constexpr std::string_view kLogRooms = "app access admin front net peer shards storage";

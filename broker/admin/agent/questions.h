@@ -30,7 +30,7 @@ GODWIT_FIELDS(session::WillFacts, message, delay_seconds);
 GODWIT_FIELDS(session::QueuedFacts, state, packet_id, message);
 GODWIT_FIELDS(ShardFacts, shard, leader, term, applied, voters, sessions, queued_messages,
               queued_bytes);
-GODWIT_FIELDS(ReloadFacts, applied, changed, need_restart, problems);
+GODWIT_FIELDS(ReloadFacts, applied, changed, need_restart, problems, still_in_force);
 GODWIT_FIELDS(LogLevelFacts, room, level);
 
 struct Nothing {

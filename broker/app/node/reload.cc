@@ -8,6 +8,7 @@
 #include "broker/app/config/check.h"
 #include "broker/app/config/options/table.h"
 #include "broker/app/config/print/show.h"
+#include "broker/app/load/still_in_force.h"
 #include "broker/app/load/warnings.h"
 #include "broker/app/node/shards/node_shards.h"
 
@@ -95,6 +96,7 @@ Reload::Reload(LoadedConfig running, const LoadedFiles& files, const net::TlsTic
       probe_(needs.metrics),
       ticket_key_(ticket_key),
       ticket_key_since_(needs.clock.now()),
+      tokens_(files.tokens),
       users_(files.access.users),
       rules_(files.access.rules),
       stamp_(tls_files_stamp(running_)) {
@@ -107,7 +109,7 @@ admin::ReloadFacts Reload::everything() {
   needs_.log.info("reloading");
   const auto wanted = load_config_with_origins(needs_.sources);
   if (!wanted) {
-    return refuse(wanted.error());
+    return refuse(wanted.error(), nullptr);
   }
   // Options that need a restart keep their values, and the reloaded options must be valid with
   // them.
@@ -128,7 +130,7 @@ admin::ReloadFacts Reload::everything() {
     add_problems(files.error(), problems);
   }
   if (!problems.empty()) {
-    return refuse(problems);
+    return refuse(problems, &next);
   }
   const ConfigChanges changes = compare_configs(running_, wanted->config);
   const UserChanges users = compare_users(users_, files->access.users);
@@ -169,11 +171,18 @@ admin::ReloadFacts Reload::everything() {
   return facts;
 }
 
-admin::ReloadFacts Reload::refuse(const Problems& problems) {
+admin::ReloadFacts Reload::refuse(const Problems& problems, const Config* wanted) {
   admin::ReloadFacts facts;
+  facts.still_in_force = still_in_force({running_, tokens_, users_, rules_}, wanted);
+  if (tls_files_stamp(wanted != nullptr ? *wanted : running_) != stamp_) {
+    facts.still_in_force.emplace_back("the earlier certificates and revocation lists");
+  }
   for (const Error& problem : problems) {
     facts.problems.push_back(problem.text);
     needs_.log.error("reload_refused", {{"problem", problem.text}});
+  }
+  for (const std::string& what : facts.still_in_force) {
+    needs_.log.error("still_in_force", {{"detail", what}});
   }
   probe_.configuration(false);
   return facts;
@@ -185,6 +194,7 @@ void Reload::apply(const Config& wanted, const LoadedFiles& files) {
   needs_.sink.set_format(wanted.log.format);
   needs_.access.set_files(files.access, wanted.access);
   needs_.administration.set_tokens(files.tokens, wanted);
+  tokens_ = files.tokens;
   users_ = files.access.users;
   rules_ = files.access.rules;
   log_warnings(needs_.log, files.access);

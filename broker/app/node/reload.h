@@ -76,7 +76,8 @@ class Reload {
   // The ticket key is replaced at this age, so that earlier TLS sessions cannot be decrypted.
   static constexpr Duration kTicketKeyAge = std::chrono::hours(24);
 
-  admin::ReloadFacts refuse(const Problems& problems);
+  // `wanted` is null if the configuration cannot be read.
+  admin::ReloadFacts refuse(const Problems& problems, const Config* wanted);
   void apply(const Config& wanted, const LoadedFiles& files);
   void take(const Certificates& certificates);
 
@@ -86,6 +87,7 @@ class Reload {
   ReloadProbe probe_;
   net::TlsTicketKey ticket_key_;
   Instant ticket_key_since_;
+  admin::Tokens tokens_;
   access::PasswordFile users_;        // The users in use; a reload logs how they change.
   std::optional<std::string> rules_;  // The rules of the policy in use.
   std::string stamp_;                 // The stamp of the TLS files in use.

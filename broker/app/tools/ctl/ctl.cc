@@ -220,6 +220,10 @@ void run_route(const RunningNode& node, const CtlCommand& command, Console& cons
   for (const admin::Json& item : answer->value("items", admin::Json::array())) {
     if (cell_of(item, "reload.applied") == "no") {
       console.fail_with({"node " + cell_of(item, "node") + " keeps its earlier configuration."});
+      for (const admin::Json& what :
+           item.at("reload").value("still_in_force", admin::Json::array())) {
+        fmt::print(stderr, "  Still in force are {}\n", printable(what.get<std::string>()));
+      }
     }
   }
 }
