@@ -84,8 +84,7 @@ class Tour:
             numbers = [publisher.send_publish("queue/b", b"x", qos=1) for _ in range(50)]
             self.assertEqual([publisher.expect(mqtt.PUBACK).packet_id for _ in numbers], numbers)
         wanted = [("queue-absent", 2503), ("queue-clean", 2), ("queue-kept", 2)]
-        wait_until(lambda: sorted((one["client_id"], one["messages"]) for one in self.admin.items("/queues")) == wanted,
-                   "the queues")
+        self.assertEqual(sorted((one["client_id"], one["messages"]) for one in self.admin.items("/queues")), wanted)
         self.assertEqual(self.admin.column("client_id", "/queues", limit=1), ["queue-absent"])
         self.assertEqual(self.admin.column("client_id", "/slow-subscribers"), ["queue-clean", "queue-kept"])
         shown = self.admin.get(QUEUE, client_id="queue-absent", messages=100)["items"]
@@ -132,7 +131,7 @@ class Tour:
     def retained(self):
         for topic in ("kept/a", "kept/b/1", "kept/b/2"):
             self.admin.publish(topic, topic, retain=True)
-        wait_until(lambda: len(self.admin.items("/retained", filter="kept/#", limit=1)) == 3, "the retained messages")
+        self.assertEqual(len(self.admin.items("/retained", filter="kept/#", limit=1)), 3)
         self.assertEqual(self.admin.get("/retained/message", topic="kept/a")["payload"], "kept/a")
         self.assertEqual(self.admin.call("DELETE", "/retained", filter="kept/b/+")["deleted"], 2)
         reader = self.connected(self.there, "reader", "kept/#")
@@ -204,7 +203,7 @@ class Tour:
         for topic in (*names, "tree/07/deep/down", "tree//", "/top"):
             self.admin.publish(topic, retain=True)
         wanted = [("tree/", False, True), *((name, True, name == "tree/07") for name in names)]
-        wait_until(lambda: levels(below="tree") == wanted and levels(below="") == [("/top", True, False)], "the tree")
+        self.assertEqual((levels(below="tree"), levels(below="")), (wanted, [("/top", True, False)]))
         for limit in (1, 3):
             self.assertEqual(levels(below="tree", limit=limit), wanted)
         self.assertLessEqual({("", False, True), ("tree", False, True)}, set(levels()))

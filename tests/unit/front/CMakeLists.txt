@@ -15,6 +15,6 @@ add_room_test(front LABELS pure
           simulated_client.cc simulated_client_packets.cc simulation_test.cc steady_path_test.cc
           stop_test.cc subscribe_order_test.cc subscribe_test.cc subscription_identifier_test.cc
           takeover_test.cc threads_test.cc topic_alias_test.cc turn_test.cc v311_test.cc
-          will_test.cc
+          shard_link_test.cc will_test.cc
           ../routing/allocation_count.cc
   MAY_USE testkit)
