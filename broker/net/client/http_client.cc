@@ -45,6 +45,29 @@ Result<std::string> read_response(int socket, const Clock& clock, Instant deadli
   return fail(Error{"its answer is too long"});
 }
 
+// RFC 9112 section 8: a closed connection does not make a body complete.
+Result<void> check_length(const std::vector<HttpField>& fields, std::size_t body_bytes) {
+  for (const auto& [name, value] : fields) {
+    if (http_names_equal(name, "Transfer-Encoding")) {
+      return fail(Error{"its answer has a Transfer-Encoding, which was not asked for"});
+    }
+    if (!http_names_equal(name, "Content-Length")) {
+      continue;
+    }
+    const std::string_view digits = value;
+    std::size_t length = 0;
+    const auto [end, error] = std::from_chars(digits.begin(), digits.end(), length);
+    if (error != std::errc() || end != digits.end() || body_bytes > length) {
+      return fail(Error{"its answer has a wrong Content-Length"});
+    }
+    if (body_bytes < length) {
+      return fail(
+          Error{fmt::format("its answer is cut off after {} of {} bytes", body_bytes, length)});
+    }
+  }
+  return {};
+}
+
 Result<HttpResponse> parse_response(const std::string& text) {
   constexpr std::string_view kEndOfHead = "\r\n\r\n";
   constexpr std::size_t kStatusAt = std::string_view("HTTP/1.1 ").size();
@@ -54,7 +77,16 @@ Result<HttpResponse> parse_response(const std::string& text) {
       std::from_chars(&text[kStatusAt], &text[end], response.status).ec != std::errc()) {
     return fail(Error{"it does not answer in HTTP"});
   }
+  const std::size_t first_line = text.find("\r\n");
+  const auto fields =
+      parse_http_fields(std::string_view(text).substr(first_line + 2, end - first_line));
+  if (!fields) {
+    return fail(Error{"it does not answer in HTTP"});
+  }
   response.body = text.substr(end + kEndOfHead.size());
+  if (auto whole = check_length(*fields, response.body.size()); !whole) {
+    return fail(std::move(whole.error()));
+  }
   return response;
 }
 

@@ -1,5 +1,6 @@
 // Makes one small request over plain HTTP. The calls block their thread, and are meant for the
-// command line.
+// command line. A response that is shorter than its Content-Length is an error. A proxy may leave
+// that field out, so a body must also show its own end, as JSON does.
 #pragma once
 
 #include <cstddef>

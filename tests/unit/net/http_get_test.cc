@@ -114,5 +114,22 @@ TEST_F(HttpGetTest, names_a_server_that_does_not_listen) {
             "cannot connect to " + address_text(server_) + ": Connection refused");
 }
 
+TEST_F(HttpGetTest, takes_a_body_only_if_it_has_the_announced_length) {
+  const auto with = [&](const std::string& fields) {
+    return outcome_of("HTTP/1.1 200 OK\r\n" + fields + "\r\n\r\nfour");
+  };
+  EXPECT_EQ(with("Content-Length: 4"), "four");
+  EXPECT_EQ(with("content-length: 5"), ": its answer is cut off after 4 of 5 bytes");
+  for (const char* length :
+       {"3", "", "-4", "4x", "99999999999999999999", "4\r\nContent-Length: 3"}) {
+    EXPECT_EQ(with(std::string("Content-Length: ") + length),
+              ": its answer has a wrong Content-Length")
+        << length;
+  }
+  EXPECT_EQ(with("Content-Length : 5"), ": it does not answer in HTTP");
+  EXPECT_EQ(with("Transfer-Encoding: chunked"),
+            ": its answer has a Transfer-Encoding, which was not asked for");
+}
+
 }  // namespace
 }  // namespace godwit::net::test
