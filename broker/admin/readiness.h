@@ -14,6 +14,7 @@ enum class Readiness : std::uint8_t {
   kCopying,      // Some replica of this node is missing or new.
   kLeaders,      // Some shard has no leader that this node follows.
   kOldCopy,      // Like kLeaders, and the store lacks entries that this node had acknowledged.
+  kFormerNode,   // This node has started while one that is no member any more still owns sessions.
   kDiskSpace,    // This node lacks disk space for publishes that the other nodes would accept.
   kRebalancing,  // This node sends clients away, and a load balancer must not bring them back.
   kStopping,
@@ -32,6 +33,8 @@ inline constexpr std::array kNotReady{
     NotReady{Readiness::kLeaders, "leaders", "waiting for leaders of shards"},
     NotReady{Readiness::kOldCopy, "old_copy",
              "waiting for leaders of shards, and the store is an old copy"},
+    NotReady{Readiness::kFormerNode, "former_node",
+             "waiting for the lease of a replaced node to end"},
     NotReady{Readiness::kDiskSpace, "disk_space",
              "the disk is nearly full, and other nodes have room"},
     NotReady{Readiness::kRebalancing, "rebalancing", "moving clients to other nodes"},

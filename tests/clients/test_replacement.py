@@ -6,8 +6,9 @@ import re
 import sys
 import unittest
 
+from administration import AdminOfCluster
 from broker import TOP, program
-from members import (GROUPS, Data, MembersTest, address_of, events, ids_seen_by, lose_disk,
+from members import (GROUPS, KEPT, Data, MembersTest, address_of, events, ids_seen_by, lose_disk,
                      put_back, set_aside, status_of)
 from raw_client import RawClient
 from seeds import noise
@@ -103,6 +104,19 @@ class Replacement(MembersTest):
         third.start()
         self.wait_until_whole(*nodes)
         data.check(third)
+
+
+class Readiness(AdminOfCluster):
+    def test_the_replaced_node_owns_no_session_when_the_new_one_is_ready(self):
+        """Otherwise the CONNECT of such a client would still wait for the end of a lease."""
+        third = self.start_steered()[2]
+        for number in range(Data.CLIENTS):
+            self.connected(third, f"device-{number}", **KEPT)
+        lose_disk(third)
+        third.start()
+        self.wait_until_ready(third)
+        self.assertEqual(self.admin_at(third).column("connected", "/sessions"), [False] * Data.CLIENTS)
+        self.assertEqual(self.connected(third, "device-0", "topic", **KEPT).publish("topic", qos=1), 0)
 
 
 class SlowCopy(MembersTest):

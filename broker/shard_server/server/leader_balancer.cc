@@ -98,10 +98,12 @@ std::optional<raft::ReplicaId> LeaderBalancer::successor(LocalShard& local) cons
       return is_fit(member) && gossip.is_complete(member.node, now);
     });
   }
-  // Rebalance only while all voters are up: a new leader would have to wait all over again for the
-  // lease of a dead node to expire.
-  const bool is_whole = std::ranges::all_of(
-      voters, [&](const raft::Member& member) { return member.node == self || is_fit(member); });
+  // Rebalance only while all voters are up and no former one is attached: a new leader would have
+  // to wait all over again for the lease of a dead node to expire.
+  const bool is_whole = !members_.has_former_owner(local) &&
+                        std::ranges::all_of(voters, [&](const raft::Member& member) {
+                          return member.node == self || is_fit(member);
+                        });
   // A node that still copies other shards is busy enough.
   if (!is_whole || home == self || !gossip.is_complete(home, now) || members_.is_incomplete(home)) {
     return std::nullopt;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "broker/shard_server/common/mutant.h"
+#include "cluster/membership/state.h"
 
 namespace godwit::shard_server {
 namespace {
@@ -13,6 +14,8 @@ constexpr Duration kLookInterval = std::chrono::milliseconds(100);
 // A node stays ready while a shard has no leader for this long. Every hand-over has such a moment,
 // and requests simply wait for the next leader.
 constexpr Duration kElectionGrace = std::chrono::seconds(1);
+// No more nodes than a cluster has can leave it within one lease.
+constexpr std::size_t kFormerMembersMax = membership::kNodesMax;
 
 }  // namespace
 
@@ -126,20 +129,19 @@ void LeaseExchange::look(LocalShard& local, Instant now) {
   }
 }
 
-// After a start, this node is not ready until it has caught up with the other nodes once. Only then
-// may another node be stopped.
+// A node becomes ready only while nothing holds its publishers back. It has then caught up, and
+// another node may be stopped. It stays ready through a pause that its clients survive, because one
+// late leader would otherwise take all nodes out of a load balancer.
 void LeaseExchange::look_at_readiness(Instant now) {
-  has_caught_up_ = has_caught_up_ || std::ranges::all_of(shards_, [&](const LocalShard& local) {
-                     return held_.knows_routes(local.id, now);
-                   });
-  const bool was_ready = std::exchange(is_ready_, has_caught_up_);
+  const bool was_ready = std::exchange(is_ready_, true);
   last_led_.resize(shards_.size());
   for (const LocalShard& local : shards_) {
     Instant& led = last_led_[local.id.value()];
     const bool has_leader = local.leadership || shards_.leader_of(local.id);
     led = has_leader ? now : led;
-    is_ready_ = is_ready_ && held_.may_own(local.id, now) &&
-                (has_leader || (was_ready && now < led + kElectionGrace));
+    const bool serves = has_leader && is_fresh(local.id, now) && has_caught_up(local.id, now);
+    const bool pauses = held_.may_own(local.id, now) && now < led + kElectionGrace;
+    is_ready_ = is_ready_ && (serves || (was_ready && pauses));
   }
 }
 
@@ -193,7 +195,12 @@ void LeaseExchange::meet(NodeId node) {
 void LeaseExchange::forget(NodeId node) {
   requests_.erase(node);
   held_.forget(node);
-  lengths_.forget(node);
+  // The node may still own sessions. Without its lengths, their clients would wait twice as long.
+  former_.push_back(node);
+  if (former_.size() > kFormerMembersMax) {
+    lengths_.forget(former_.front());
+    former_.pop_front();
+  }
 }
 
 void LeaseExchange::has_new_leader(ShardId shard) {

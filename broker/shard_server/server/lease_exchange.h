@@ -98,11 +98,11 @@ class LeaseExchange {
   AnswerRouter& router_;
   Leases held_;
   LeaseLengths lengths_;
+  std::deque<NodeId> former_;  // The latest former members, which `lengths_` still has.
   std::map<NodeId, std::deque<LeaseRequest>> requests_;  // Each node's latest requests.
   Instant next_look_ = Instant::min();                   // Next check for expired leases.
   std::vector<Instant> last_led_;  // By shard: the last check at which it had a leader.
   bool are_lanes_suspended_ = false;
-  bool has_caught_up_ = false;
   bool is_ready_ = false;                 // Result of the last check.
   std::vector<ShardId> with_new_routes_;  // Shards led here whose routes changed in this turn.
 };

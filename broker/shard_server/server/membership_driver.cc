@@ -364,6 +364,13 @@ void MembershipDriver::note(const std::optional<membership::Wait>& wait, Instant
   probe_.waits(lasting_wait_);
 }
 
+bool MembershipDriver::has_former_owner(const LocalShard& local) const {
+  const membership::State& state = *membership_->record().state;
+  return std::ranges::any_of(local.replica->shard().lanes().attachments(), [&](const auto& one) {
+    return state.find(one.second.node) == nullptr;
+  });
+}
+
 bool MembershipDriver::is_incomplete(NodeId node) const {
   return std::ranges::count(incomplete_, node) > 0;
 }

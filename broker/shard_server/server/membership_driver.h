@@ -88,6 +88,9 @@ class MembershipDriver {
   [[nodiscard]] bool takes_part() const { return takes_part_; }
   // Returns whether a member has reported a replica that is missing or new. It may be this node.
   [[nodiscard]] bool is_incomplete(NodeId node) const;
+  // Returns whether a node that was replaced or removed is still attached to the shard. Its clients
+  // wait for the end of its lease then, wherever they connect (P-9). This node must take part.
+  [[nodiscard]] bool has_former_owner(const LocalShard& local) const;
   // Returns whether this node, which leaves, has to go on for now because votes are moving.
   [[nodiscard]] bool is_needed() const { return is_needed_; }
   // Returns whether this node is being removed and has no votes left. It has to stop then.

@@ -1,6 +1,7 @@
 // These tests check what the other roles of a shard server do when members and replicas change.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <vector>
@@ -88,6 +89,21 @@ TEST_F(ReplacementTest, fills_an_empty_node_which_is_ready_only_when_its_replica
   EXPECT_EQ(cluster_.compare_all(), "");
   EXPECT_EQ(traffic_.acknowledged(), 20U);
   EXPECT_EQ(traffic_.missing(cluster_.server(2)), "");
+}
+
+TEST_F(ReplacementTest, the_sessions_of_a_replaced_node_are_free_as_early_as_those_of_a_dead_one) {
+  const Instant died = cluster_.kit(0).now();
+  replace(2);
+  ShardServer& server = cluster_.server(0);
+  const auto is_attached = [&] {
+    return std::ranges::any_of(server.shards(), [&](const LocalShard& local) {
+      return server.members().has_former_owner(local);
+    });
+  };
+  ASSERT_TRUE(cluster_.until(is_attached));
+  ASSERT_TRUE(cluster_.until([&] { return !is_attached(); }));
+  EXPECT_GT(cluster_.kit(0).now(), died + kLeaseFreshMax);
+  EXPECT_LT(cluster_.kit(0).now(), died + kOwnerLease);
 }
 
 // P-1: a node that has left the configuration may still trust its routes. If the SUBACK waited only

@@ -89,9 +89,26 @@ class NodeShards::Here final : public front::ShardPort {
       shards_.readiness_ = Readiness::kOtherNodes;
     } else if (members.is_incomplete(server.shards().identity().node)) {
       shards_.readiness_ = Readiness::kCopying;
+    } else if (!server.is_ready()) {
+      shards_.readiness_ = Readiness::kLeaders;
     } else {
-      shards_.readiness_ = server.is_ready() ? Readiness::kReady : Readiness::kLeaders;
+      was_ready_ = was_ready_ || are_former_clients_back(now);
+      shards_.readiness_ = was_ready_ ? Readiness::kReady : Readiness::kFormerNode;
     }
+  }
+
+  // A rollout goes on when this node is ready. If it ended the next node before the clients of a
+  // replaced one are served again, their wait would begin anew. Nodes that are ready stay so.
+  [[nodiscard]] bool are_former_clients_back(Instant now) {
+    // Those that have waited for their sessions get CONNACK and resend within this time.
+    constexpr Duration kReturn = std::chrono::milliseconds(500);
+    shard_server::ShardServer& server = shards_.shard_server_;
+    for (const shard_server::LocalShard& local : server.shards()) {
+      if (server.members().has_former_owner(local)) {
+        former_clients_back_at_ = now + kReturn;
+      }
+    }
+    return now >= former_clients_back_at_;
   }
 
   void take(records::ShardMail& mail) {
@@ -174,6 +191,8 @@ class NodeShards::Here final : public front::ShardPort {
 
   NodeShards& shards_;
   shard_server::ShardTurn& turn_;
+  bool was_ready_ = false;
+  Instant former_clients_back_at_ = Instant::min();
   std::size_t said_goodbye_ = 0;  // Number of other fronts that have sent Goodbye.
   std::vector<InboxItem> items_;  // Reused from turn to turn.
 };
