@@ -32,9 +32,11 @@ class Backups {
  public:
   virtual ~Backups() = default;
   [[nodiscard]] virtual Result<std::uint64_t> begin() = 0;
-  // Returns no bytes if none are ready, and nothing after the last ones.
-  [[nodiscard]] virtual Result<std::optional<std::string>> next(std::uint64_t id) = 0;
-  virtual void cancel(std::uint64_t id) = 0;
+  // Returns no bytes if none are ready, and nothing after the last ones. `offset` says how many
+  // bytes the caller has; without it, the last answer counts as received.
+  [[nodiscard]] virtual Result<std::optional<std::string>> next(
+      std::uint64_t id, std::optional<std::uint64_t> offset) = 0;
+  [[nodiscard]] virtual Result<void> cancel(std::uint64_t id) = 0;
 };
 
 }  // namespace godwit::admin

@@ -42,6 +42,7 @@ struct RunCommand {
   int operator()(const BenchCommand& command) const { return run_bench(command); }
   int operator()(const RecoverCommand& command) const { return run_recover(command); }
   int operator()(const BackupCommand& command) const { return run_backup(command); }
+  int operator()(const VerifyBackupCommand& command) const { return run_verify_backup(command); }
   int operator()(const RestoreCommand& command) const { return run_restore(command); }
   int operator()(const ClusterStatusCommand& command) const { return run_cluster_status(command); }
   int operator()(const ClusterRemoveCommand& command) const { return run_cluster_remove(command); }

@@ -67,6 +67,10 @@ struct BackupCommand {
   bool accept_loss = false;
 };
 
+struct VerifyBackupCommand {
+  std::string file;  // "-" stands for standard input.
+};
+
 struct RestoreCommand {
   std::string file;  // "-" stands for standard input.
   std::string directory;
@@ -76,6 +80,7 @@ struct RestoreCommand {
 struct ClusterStatusCommand {
   std::string address = "localhost:9883";  // Where a node serves HTTP.
   bool json = false;                       // If false, the output is a table.
+  bool check = false;                      // The exit code says how the cluster is.
 };
 
 struct ClusterRemoveCommand {
@@ -123,11 +128,11 @@ struct PrintCommand {
 };
 
 using Command =
-    std::variant<ServeCommand, PasswdCommand, RecoverCommand, BackupCommand, RestoreCommand,
-                 ClusterStatusCommand, ClusterRemoveCommand, ClusterRebalanceCommand, ImportCommand,
-                 ConfigCheckCommand, ConfigShowCommand, ConfigSampleCommand, ConfigReferenceCommand,
-                 PubCommand, SubCommand, BenchCommand, TokenCommand, CtlCommand, VersionCommand,
-                 PrintCommand>;
+    std::variant<ServeCommand, PasswdCommand, RecoverCommand, BackupCommand, VerifyBackupCommand,
+                 RestoreCommand, ClusterStatusCommand, ClusterRemoveCommand,
+                 ClusterRebalanceCommand, ImportCommand, ConfigCheckCommand, ConfigShowCommand,
+                 ConfigSampleCommand, ConfigReferenceCommand, PubCommand, SubCommand, BenchCommand,
+                 TokenCommand, CtlCommand, VersionCommand, PrintCommand>;
 
 // Parses the arguments. A command that reads a configuration gets `environment` in its sources.
 [[nodiscard]] Command parse_command_line(int argc, const char* const* argv,

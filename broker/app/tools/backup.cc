@@ -24,6 +24,7 @@
 #include "broker/app/tools/offline_store.h"
 #include "broker/app/tools/running_node.h"
 #include "broker/app/tools/table_text.h"
+#include "broker/shard_server/backup/backup_check.h"
 #include "broker/shard_server/backup/backup_source.h"
 #include "broker/shard_server/members/stored_member.h"
 
@@ -34,8 +35,12 @@ namespace {
 constexpr Duration kBackupPollInterval = std::chrono::milliseconds(20);
 constexpr Duration kBackupProgressInterval = std::chrono::seconds(5);
 
-// A BackupOutput is standard output or a file. A file gets its name only when it is whole, so a
-// failure leaves an earlier backup of that name as it was.
+tl::unexpected<Error> not_whole(const std::string& why) {
+  return fail(Error{"the backup is not whole: " + why});
+}
+
+// A BackupOutput is standard output or a file, and verifies what it gets. A file gets its name only
+// when it is whole, so a failure leaves an earlier backup of that name as it was.
 class BackupOutput {
  public:
   explicit BackupOutput(std::string path) : path_(std::move(path)) {}
@@ -63,6 +68,9 @@ class BackupOutput {
   }
 
   [[nodiscard]] Result<void> write(ByteView bytes) {
+    if (const auto fits = check_.add(bytes); !fits) {
+      return not_whole(fits.error().text);
+    }
     const int to = file_ ? file_.get() : STDOUT_FILENO;
     for (ByteView rest = bytes; !rest.empty();) {
       const ssize_t count = ::write(to, rest.data(), rest.size());
@@ -83,7 +91,13 @@ class BackupOutput {
     return {};
   }
 
+  [[nodiscard]] std::uint64_t written_bytes() const { return bytes_; }
+  [[nodiscard]] bool is_whole() const { return check_.result().has_value(); }
+
   [[nodiscard]] Result<void> finish() {
+    if (const auto whole = check_.result(); !whole) {
+      return not_whole(whole.error().text);
+    }
     if (file_) {
       if (auto renamed = storage::rocks::rename_file(unfinished_, path_); !renamed) {
         return renamed;
@@ -102,9 +116,37 @@ class BackupOutput {
   const std::string path_;
   std::string unfinished_;
   storage::rocks::Descriptor file_;
+  shard_server::BackupCheck check_;
   std::uint64_t bytes_ = 0;
   Instant next_line_ = BootClock().now() + kBackupProgressInterval;
 };
+
+// A node of 0.2.0 takes no offset, and would answer a repeated request with the next piece.
+Result<void> fetch_pieces(const RunningNode& node, const std::string& path, bool takes_offset,
+                          BackupOutput& output) {
+  net::HttpRequest request{"POST",
+                           std::string(admin::kApiPrefix) + path + "/next",
+                           {{"Content-Type", "application/json"}}};
+  while (true) {
+    if (takes_offset) {
+      request.body = admin::text_of(admin::Json{{"offset", output.written_bytes()}});
+    }
+    const auto bytes = takes_offset ? node.fetch_patiently(request) : node.fetch(request);
+    if (!bytes) {
+      // Only the bytes say whether they are whole. The lines after the first help to find a node.
+      const std::string& why = bytes.error().text;
+      return output.is_whole() || bytes.error().status == 410
+                 ? Result<void>()
+                 : not_whole(why.substr(0, why.find('\n')));
+    }
+    if (auto written = output.write(as_bytes(*bytes)); !written) {
+      return written;
+    }
+    if (bytes->empty()) {
+      std::this_thread::sleep_for(kBackupPollInterval);
+    }
+  }
+}
 
 Result<void> fetch_backup(const RunningNode& node, BackupOutput& output) {
   const auto begun = node.call("POST", "backups");
@@ -112,22 +154,11 @@ Result<void> fetch_backup(const RunningNode& node, BackupOutput& output) {
     return fail(Error{begun.error().text});
   }
   const std::string path = "backups/" + percent_encoded(cell_of(*begun, "id"));
-  while (true) {
-    const auto bytes = node.fetch({"POST", std::string(admin::kApiPrefix) + path + "/next"});
-    if (!bytes && bytes.error().status == 0) {
-      return fail(Error{"the node no longer answers, so the backup is not whole."});
-    }
-    if (!bytes) {
-      return bytes.error().status == 410 ? Result<void>() : fail(Error{bytes.error().text});
-    }
-    if (auto written = output.write(as_bytes(*bytes)); !written) {
-      static_cast<void>(node.call("DELETE", path));  // Otherwise it ends by itself.
-      return written;
-    }
-    if (bytes->empty()) {
-      std::this_thread::sleep_for(kBackupPollInterval);
-    }
+  Result<void> fetched = fetch_pieces(node, path, begun->contains("takes_offset"), output);
+  if (!fetched) {
+    static_cast<void>(node.call("DELETE", path));  // Otherwise it ends by itself.
   }
+  return fetched;
 }
 
 // An Examined store is known to be whole, or its loss is accepted.
@@ -207,6 +238,9 @@ Result<void> read_stopped_node(const Config& config, bool accept_loss, BackupOut
 }  // namespace
 
 int run_backup(const BackupCommand& command) {
+  if (command.file == "verify") {
+    fmt::print(stderr, "This makes a backup named \"verify\". To check one, add its name.\n");
+  }
   Result<Config, Problems> config = command.directory.empty() && command.remote.address.empty()
                                         ? load_config(command.sources)
                                         : Config();

@@ -1,5 +1,6 @@
-// `godwit backup` writes the data of a node or its cluster to one file, and `godwit restore` makes
-// a store from that file (docs/operations/backup.md). Both return the exit code.
+// `godwit backup` writes the data of a node or its cluster to one file, `godwit backup verify`
+// checks that file, and `godwit restore` makes a store from it (docs/operations/backup.md). All
+// return the exit code.
 #pragma once
 
 #include "broker/app/cli/cli.h"
@@ -7,6 +8,7 @@
 namespace godwit::app {
 
 [[nodiscard]] int run_backup(const BackupCommand& command);
+[[nodiscard]] int run_verify_backup(const VerifyBackupCommand& command);
 [[nodiscard]] int run_restore(const RestoreCommand& command);
 
 }  // namespace godwit::app

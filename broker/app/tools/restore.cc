@@ -147,6 +147,27 @@ Result<void> write_access_files(const shard_server::AccessFiles& files, const st
   return {};
 }
 
+Result<void> read_to_end(const BackupHeader& header, BackupInput& input) {
+  shard_server::BackupRows content(header.shard_count);
+  auto record = input.next();
+  for (; record && *record; record = input.next()) {
+    storage::Batch unused;
+    if (const auto taken = content.take(**record, unused); !taken) {
+      return fail(input.about_it(taken.error()));
+    }
+  }
+  if (!record) {
+    return fail(record.error());
+  }
+  const Result<void> ended = content.finish();
+  return ended ? ended : fail(input.about_it(ended.error()));
+}
+
+std::string made_at(const BackupHeader& header) {
+  return fmt::format("{:%F %T} UTC",
+                     fmt::gmtime(static_cast<std::time_t>(header.made_at_ms / 1000)));
+}
+
 storage::rocks::Identity identity_for(const BackupHeader& header) {
   storage::rocks::Identity identity{.cluster = {header.cluster}};
   crypto::fill_random(identity.node.bytes);
@@ -155,6 +176,17 @@ storage::rocks::Identity identity_for(const BackupHeader& header) {
 }
 
 }  // namespace
+
+int run_verify_backup(const VerifyBackupCommand& command) {
+  BackupInput input(command.file);
+  const auto header = input.open();
+  if (const auto whole = header ? read_to_end(*header, input) : fail(header.error()); !whole) {
+    return complain(whole.error().text);
+  }
+  fmt::print("{}: the backup of {} is whole. It has {} shards.\n", command.file, made_at(*header),
+             header->shard_count);
+  return kExitOk;
+}
 
 int run_restore(const RestoreCommand& command) {
   if (auto usable =
@@ -178,10 +210,9 @@ int run_restore(const RestoreCommand& command) {
                     (emptied ? "Nothing was restored." : emptied.error().text));
   }
   fmt::print(
-      "{} has the backup of {:%F %T} UTC. Its node needs storage.shards = {}. For a cluster, "
+      "{} has the backup of {}. Its node needs storage.shards = {}. For a cluster, "
       "cluster.id is in the line \"cluster\" of the file FORMAT there.\n",
-      command.directory, fmt::gmtime(static_cast<std::time_t>(header->made_at_ms / 1000)),
-      header->shard_count);
+      command.directory, made_at(*header), header->shard_count);
   const auto written = write_access_files(*files, command.access_files);
   return written ? kExitOk : complain(written.error().text);
 }

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <charconv>
 #include <cstdio>
+#include <thread>
 #include <utility>
 
 #include "base/encoding/plain_text.h"
@@ -93,12 +94,29 @@ Result<std::string, ApiFailure> RunningNode::fetch(net::HttpRequest request) con
   }
   const auto problem = admin::parse_json(response->body);
   if (!problem || !problem->contains("detail") || !problem->at("detail").is_string()) {
-    return fail(ApiFailure{"this is no node of a version with an administration"});
+    return fail(
+        ApiFailure{fmt::format("the answer has the status {}, and comes from a proxy, or from no "
+                               "node of a version with an administration",
+                               response->status)});
   }
   const bool lacks_token = response->status == 401 && token_.empty();
   return fail(ApiFailure{lacks_token ? "--http needs --token-file. `godwit token` makes a token."
                                      : printable(problem->at("detail").get<std::string>()),
                          response->status});
+}
+
+Result<std::string, ApiFailure> RunningNode::fetch_patiently(
+    const net::HttpRequest& request) const {
+  constexpr int kAttemptsMax = 6;
+  constexpr Duration kPauseStep = std::chrono::milliseconds(100);
+  for (int attempt = 1;; ++attempt) {
+    auto body = fetch(request);
+    const bool may_pass = !body && (body.error().status == 0 || body.error().status >= 500);
+    if (!may_pass || attempt == kAttemptsMax) {
+      return body;
+    }
+    std::this_thread::sleep_for(attempt * kPauseStep);
+  }
 }
 
 Result<admin::Json, ApiFailure> RunningNode::call(std::string_view method, std::string_view path,

@@ -27,6 +27,9 @@ class RunningNode {
 
   // Returns the body of a response with the status 200.
   [[nodiscard]] Result<std::string, ApiFailure> fetch(net::HttpRequest request) const;
+  // Asks again a few times if the answer is lost or cut off. The request must be safe to repeat.
+  [[nodiscard]] Result<std::string, ApiFailure> fetch_patiently(
+      const net::HttpRequest& request) const;
   // `path` follows admin::kApiPrefix. The result is an object.
   [[nodiscard]] Result<admin::Json, ApiFailure> call(std::string_view method, std::string_view path,
                                                      const admin::Json& body = {}) const;

@@ -5,12 +5,10 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 
 #include "base/encoding/siphash.h"
 #include "broker/records/ids.h"
-#include "broker/shard_server/backup/backup_format.h"
-#include "cluster/replica/snapshots/snapshot_intake.h"
+#include "broker/shard_server/backup/backup_rows.h"
 #include "storage/marker_store.h"
 #include "storage/store.h"
 
@@ -26,20 +24,14 @@ class BackupIntake {
   // Fails if the backup has not ended. The rows are synced afterwards.
   [[nodiscard]] Result<void> finish(records::ShardTime now, const HashKey& hash_key);
 
-  [[nodiscard]] std::uint16_t whole_shards() const { return whole_shards_; }
-  [[nodiscard]] const AccessFiles& files() const { return files_; }
+  [[nodiscard]] std::uint16_t whole_shards() const { return content_.whole_shards(); }
+  [[nodiscard]] const AccessFiles& files() const { return content_.files(); }
 
  private:
-  [[nodiscard]] bool take_file(ByteView body);
-  [[nodiscard]] bool take_chunk(ByteView body);
-
   storage::Store& rows_;
   storage::MarkerStore& markers_;
   const BackupHeader header_;
-  AccessFiles files_;
-  std::uint16_t whole_shards_ = 0;
-  std::optional<replica::SnapshotIntake> shard_;
-  bool has_ended_ = false;
+  BackupRows content_;
 };
 
 }  // namespace godwit::shard_server

@@ -3,8 +3,10 @@
 
 #include "broker/records/rows/keys.h"
 #include "broker/records/rows/row_codec.h"
+#include "broker/shard_server/backup/backup_check.h"
 #include "broker/shard_server/backup/backup_intake.h"
 #include "broker/shard_server/backup/backup_source.h"
+#include "broker/shard_server/backup/backup_window.h"
 #include "storage/seal.h"
 #include "tests/testkit/node_kit.h"
 
@@ -116,6 +118,50 @@ TEST_F(BackupTest, is_refused_with_any_byte_changed_or_missing) {
     changed[at] ^= std::byte{1};
     Disk after_change;
     EXPECT_FALSE(restore(changed, after_change)) << at;
+  }
+}
+
+// Some of these gaps are whole records, which no checksum shows.
+TEST_F(BackupTest, is_checked_and_fails_with_any_gap_in_its_shards) {
+  forward(5, 5);
+  const Bytes whole = bytes_of(*read(disk_));
+  const auto passes_without = [&](std::size_t from, std::size_t to) {
+    BackupCheck check;
+    return check.add(ByteView(whole).first(from)) && check.add(ByteView(whole).subspan(to)) &&
+           check.result();
+  };
+  std::vector<std::size_t> borders{
+      begin_backup(kBackupHeader, {{AccessFile::kRules, "rules"}}).size()};
+  for (const auto source = read(disk_); const auto record = source->next().value();) {
+    borders.push_back(borders.back() + record->size());
+  }
+  for (std::size_t from = 0; from < whole.size(); ++from) {
+    EXPECT_TRUE(passes_without(from, from)) << from;
+    for (std::size_t next = 1; next < borders.size(); ++next) {
+      EXPECT_FALSE(from < borders[next] && passes_without(from, borders[next])) << from;
+    }
+  }
+}
+
+TEST(BackupWindow, gives_again_what_was_not_confirmed_and_nothing_else) {
+  BackupWindow window;
+  window.fill("abcdef");
+  EXPECT_FALSE(window.confirm(1));
+  EXPECT_EQ(window.answer(), "abcdef");
+  ASSERT_TRUE(window.confirm(2));
+  EXPECT_EQ(window.answer(), "cdef");
+  EXPECT_FALSE(window.confirm(1));
+  EXPECT_FALSE(window.confirm(7));
+  ASSERT_TRUE(window.confirm(6));
+  EXPECT_TRUE(window.is_empty());
+}
+
+TEST(BackupWindow, halves_its_answers_after_each_loss_down_to_a_minimum) {
+  BackupWindow window;
+  window.fill(std::string(BackupWindow::kAnswerBytesMax, 'x'));
+  for (const std::size_t kibibytes : {1024U, 512U, 256U, 128U, 64U, 32U, 32U}) {
+    ASSERT_TRUE(window.confirm(0));
+    EXPECT_EQ(window.answer().size(), kibibytes * 1024);
   }
 }
 

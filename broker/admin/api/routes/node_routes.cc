@@ -38,8 +38,9 @@ GODWIT_FIELDS(RemovalBegun, address);
 
 struct BackupBegun {
   std::uint64_t id = 0;
+  bool takes_offset = true;  // A node of 0.2.0 refuses that argument.
 };
-GODWIT_FIELDS(BackupBegun, id);
+GODWIT_FIELDS(BackupBegun, id, takes_offset);
 
 namespace {
 
@@ -182,8 +183,9 @@ Outcome<BackupBegun> begin_backup(const Call& call) {
 }
 
 Outcome<Response> continue_backup(const Call& call) {
+  const auto offset = call.has("offset") ? std::optional(call.long_number("offset")) : std::nullopt;
   auto bytes = use_port(call, &Host::backups, kNoStore,
-                        [&](Backups& port) { return port.next(call.long_number("id")); });
+                        [&](Backups& port) { return port.next(call.long_number("id"), offset); });
   if (!bytes || !*bytes) {
     return bytes ? problem(kGone, "The backup is whole.") : fail(bytes.error());
   }
@@ -192,8 +194,8 @@ Outcome<Response> continue_backup(const Call& call) {
 
 Outcome<Done> cancel_backup(const Call& call) {
   return use_port(call, &Host::backups, kNoStore, [&](Backups& port) -> Result<Done> {
-    port.cancel(call.long_number("id"));
-    return Done{"The backup has ended."};
+    const auto ended = port.cancel(call.long_number("id"));
+    return ended ? Result<Done>(Done{"The backup has ended."}) : fail(ended.error());
   });
 }
 
@@ -278,6 +280,7 @@ std::vector<Route> setting_routes() {
 // `godwit cluster` and `godwit backup` use these routes, and follow the work to its end.
 std::vector<Route> long_work_routes() {
   using enum Parameter::Type;
+  constexpr std::uint64_t kOffsetMax = (std::uint64_t{1} << 53U) - 1;  // JSON is exact up to here.
   constexpr Parameter kId{
       .name = "id", .type = kNumber, .help = "The id of the backup", .is_required = true};
   return {
@@ -306,7 +309,12 @@ std::vector<Route> long_work_routes() {
        .path = "backups/{id}/next",
        .role = Role::kAll,
        .summary = "Fetch the next bytes of a backup, which may be none yet; 410 follows the last",
-       .parameters = {kId},
+       .parameters =
+           {kId,
+            {.name = "offset",
+             .type = kNumber,
+             .help = "The bytes received so far; what is missing of the last answer comes again",
+             .max = kOffsetMax}},
        .handler = &kHandler<continue_backup>,
        .is_audited = false},
       {.method = "DELETE",

@@ -5,6 +5,7 @@
 #include <CLI/Formatter.hpp>
 
 #include "broker/app/cli/subcommand.h"
+#include "broker/app/system/exit_code.h"
 
 namespace godwit::app {
 namespace {
@@ -14,6 +15,8 @@ constexpr const char* kBackupFooter =
     "--http and a token. The backup has "
     "all sessions, queues, retained messages and wills that were acknowledged when the command "
     "began, and the files with users and rules. It has cluster.id too, so keep it secret."
+    "\n\nThe file is verified before it gets its name. `godwit backup verify FILE` does that again "
+    "later, and needs no node."
     "\n\nExit codes: 0 done, 1 the backup is not whole, 2 the command line or the configuration is "
     "wrong, 3 the disk of a stopped node failed.";
 constexpr const char* kRestoreFooter =
@@ -30,6 +33,10 @@ class BackupSubcommand final : public Subcommand {
     app_.add_option("file", command_.file, "Where the backup goes; - for standard output")
         ->type_name("FILE")
         ->required();
+    // A subcommand would take the name "verify" from the files that a backup can go to.
+    app_.add_option("backup", to_verify_,
+                    "After the word `verify`: the backup to check; - for standard input")
+        ->type_name("FILE");
     add_node_flags(app_, command_.sources, command_.directory, command_.remote);
     CLI::Option* stopped = app_.add_flag("--stopped", command_.is_stopped,
                                          "Read the directory of a node that does not run")
@@ -40,12 +47,22 @@ class BackupSubcommand final : public Subcommand {
   }
 
   [[nodiscard]] std::optional<Command> chosen() const override {
-    return app_.parsed() ? std::optional<Command>(command_) : std::nullopt;
+    if (app_.count("backup") == 0) {
+      return app_.parsed() ? std::optional<Command>(command_) : std::nullopt;
+    }
+    if (command_.file != "verify" || app_.parse_order().size() != 2) {
+      return PrintCommand{
+          "godwit: say `godwit backup FILE` with its options, or `godwit backup verify FILE` "
+          "without any.\n",
+          kExitUsage};
+    }
+    return VerifyBackupCommand{to_verify_};
   }
 
  private:
   CLI::App& app_;
   BackupCommand command_;
+  std::string to_verify_;
 };
 
 class RestoreSubcommand final : public Subcommand {

@@ -1,5 +1,6 @@
 #include "broker/app/node/shards/backup_job.h"
 
+#include <fmt/format.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -12,7 +13,7 @@
 namespace godwit::app {
 namespace {
 
-constexpr std::size_t kBackupPieceBytes = std::size_t{1} << 20U;
+constexpr std::size_t kBackupPieceBytes = shard_server::BackupWindow::kAnswerBytesMax;
 constexpr std::size_t kBackupPiecesMax = 8;
 // A backup that nobody has fetched for this long gives way to a new one.
 constexpr Duration kBackupGivesWayAfter = std::chrono::seconds(3);
@@ -21,10 +22,22 @@ constexpr Duration kBackupPatience = std::chrono::minutes(10);
 constexpr Duration kCatchingUpPatience = std::chrono::seconds(20);
 constexpr Duration kBackupRetryInterval = std::chrono::milliseconds(100);
 constexpr int kBackupViewsMax = 10;
-constexpr int kLowestPriority = 19;
+// Beside a busy thread of the node, the backup gets a quarter of a processor. At the lowest
+// priority it would get a seventieth.
+constexpr int kBackupNiceness = 5;
+// The API takes ids of 32 bits.
+constexpr std::uint64_t kFirstBackupIdMax = std::uint64_t{1} << 30U;
 
 tl::unexpected<Error> given_up() {
-  return fail(Error{"the node has given this backup up, because it was not fetched in time"});
+  return fail(
+      Error{"this backup is over: it was not fetched in time, was cancelled, or has been fetched "
+            "to its end"});
+}
+
+tl::unexpected<Error> begun_elsewhere() {
+  return fail(Error{
+      "this node has not begun that backup: the request has reached another node, or the node has "
+      "restarted. All requests of a backup must go to one node, not through a load balancer"});
 }
 
 }  // namespace
@@ -37,7 +50,8 @@ BackupJob::BackupJob(Needs needs)
                                   "Backups that this node has ended.", "result", "failed"})),
       last_made_(needs_.metrics.add(
           {MetricKind::kGauge, "godwit_backup_last_made_timestamp_seconds",
-           "When this process last handed over a whole backup, as Unix time; 0 if never."})) {}
+           "When this process last handed over a whole backup, as Unix time; 0 if never."})),
+      first_id_(1 + crypto::KernelRandom().next_u64() % kFirstBackupIdMax) {}
 
 BackupJob::~BackupJob() {
   {
@@ -58,33 +72,35 @@ Result<std::uint64_t> BackupJob::begin() {
   if (order_) {
     end("another backup has begun");
   }
-  if (last_id_ == 0) {
+  if (next_id_ == first_id_) {
     runner_.start("backup", [this] { run(); });
   }
   fetched_at_ = now;
-  fetched_bytes_ = 0;
   needs_.log.info("backup_started");
   const std::lock_guard lock(mutex_);
-  order_ = {++last_id_, now, needs_.access()};
+  order_ = {next_id_++, now, needs_.access()};
   changed_.notify_all();
-  return last_id_;
+  return order_->id;
 }
 
-Result<std::optional<std::string>> BackupJob::next(std::uint64_t id) {
+Result<std::optional<std::string>> BackupJob::next(std::uint64_t id,
+                                                   std::optional<std::uint64_t> offset) {
   if (!order_ || order_->id != id) {
-    return given_up();
+    return has_begun(id) ? given_up() : begun_elsewhere();
+  }
+  if (!window_.confirm(offset.value_or(window_.sent()))) {
+    return fail(Error{fmt::format("the backup can go on only at an offset from {} to {}",
+                                  window_.confirmed(), window_.sent())});
   }
   fetched_at_ = needs_.clock.now();
   std::unique_lock lock(mutex_);
-  if (!pieces_.empty()) {
-    std::string piece = std::move(pieces_.front());
+  if (window_.is_empty() && !pieces_.empty()) {
+    window_.fill(std::move(pieces_.front()));
     pieces_.pop_front();
     changed_.notify_all();
-    fetched_bytes_ += piece.size();
-    return piece;
   }
-  if (!outcome_) {
-    return std::string();
+  if (!window_.is_empty() || !outcome_) {
+    return window_.answer();
   }
   const Result<void> outcome = *outcome_;
   lock.unlock();
@@ -92,10 +108,11 @@ Result<std::optional<std::string>> BackupJob::next(std::uint64_t id) {
   return outcome ? Result<std::optional<std::string>>() : fail(outcome.error());
 }
 
-void BackupJob::cancel(std::uint64_t id) {
+Result<void> BackupJob::cancel(std::uint64_t id) {
   if (order_ && order_->id == id) {
-    end("the command could not write it");
+    end("the command could not fetch or write it");
   }
+  return has_begun(id) ? Result<void>() : begun_elsewhere();
 }
 
 void BackupJob::look() {
@@ -108,11 +125,12 @@ void BackupJob::end(std::string_view why) {
   if (why.empty()) {
     made_.increment();
     last_made_.set(static_cast<std::int64_t>(SystemWallClock().milliseconds_since_1970() / 1000));
-    needs_.log.info("backup_made", {{"bytes", std::to_string(fetched_bytes_)}});
+    needs_.log.info("backup_made", {{"bytes", std::to_string(window_.confirmed())}});
   } else {
     failed_.increment();
     needs_.log.warn("backup_failed", {{"what", why}});
   }
+  window_ = {};
   const std::lock_guard lock(mutex_);
   order_.reset();
   outcome_.reset();
@@ -124,7 +142,9 @@ void BackupJob::end(std::string_view why) {
 
 void BackupJob::run() {
   // Linux keeps a priority for each thread. A failure only makes the backup compete with clients.
-  static_cast<void>(::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), kLowestPriority));
+  const auto self = static_cast<id_t>(::gettid());
+  static_cast<void>(
+      ::setpriority(PRIO_PROCESS, self, ::getpriority(PRIO_PROCESS, self) + kBackupNiceness));
   std::unique_lock lock(mutex_);
   while (true) {
     changed_.wait(lock, [&] { return is_stopping_ || (order_ && !outcome_); });

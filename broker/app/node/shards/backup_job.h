@@ -1,5 +1,5 @@
 // The BackupJob makes the backups of a running node, one at a time (docs/internals/backup.md). Its
-// thread reads a snapshot of the store at the lowest priority. `godwit backup` fetches the bytes
+// thread reads a snapshot of the store at a lower priority. `godwit backup` fetches the bytes
 // through the administration, and the thread waits while they are not fetched.
 //
 // The node owns it. The service thread calls the functions of admin::Backups.
@@ -19,6 +19,7 @@
 #include "broker/app/node/shards/cluster_view.h"
 #include "broker/app/store/node_store.h"
 #include "broker/shard_server/backup/backup_source.h"
+#include "broker/shard_server/backup/backup_window.h"
 
 namespace godwit::app {
 
@@ -37,8 +38,9 @@ class BackupJob final : public admin::Backups {
   ~BackupJob() override;
 
   [[nodiscard]] Result<std::uint64_t> begin() override;
-  [[nodiscard]] Result<std::optional<std::string>> next(std::uint64_t id) override;
-  void cancel(std::uint64_t id) override;
+  [[nodiscard]] Result<std::optional<std::string>> next(
+      std::uint64_t id, std::optional<std::uint64_t> offset) override;
+  [[nodiscard]] Result<void> cancel(std::uint64_t id) override;
   // Gives up a backup that nobody fetches. The service thread calls it once a second.
   void look();
 
@@ -50,8 +52,9 @@ class BackupJob final : public admin::Backups {
     AccessConfig access;
   };
 
-  // The service thread calls this. `why` is empty after a success.
+  // The service thread calls these. `why` is empty after a success.
   void end(std::string_view why);
+  [[nodiscard]] bool has_begun(std::uint64_t id) const { return id >= first_id_ && id < next_id_; }
 
   // The job's thread calls these. Each returns at once when its order is no longer the current one.
   void run();
@@ -70,8 +73,9 @@ class BackupJob final : public admin::Backups {
   Metric& failed_;
   Metric& last_made_;
   // Only the service thread uses these.
-  std::uint64_t last_id_ = 0;
-  std::uint64_t fetched_bytes_ = 0;
+  const std::uint64_t first_id_;  // It is random, so that the id of another process is noticed.
+  std::uint64_t next_id_ = first_id_;
+  shard_server::BackupWindow window_;
   Instant fetched_at_;
 
   // This guards the following fields. Only the service thread writes `order_`, and reads it freely.
