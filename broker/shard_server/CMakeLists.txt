@@ -1,6 +1,7 @@
 add_room(shard_server
   SOURCES shard_turn.cc
           backup/backup_format.cc backup/backup_intake.cc backup/backup_source.cc
+          backup/backup_check.cc backup/backup_rows.cc
           client/lane.cc client/shard_client.cc
           common/command_size.cc common/leases.cc common/probe.cc
           leader/leadership.cc leader/proposals.cc leader/queue_guard.cc leader/registrar.cc
@@ -16,6 +17,7 @@ add_room(shard_server
           server/retained_barriers.cc server/shard_server.cc server/shard_storage.cc
   HEADERS driver_options.h shard_turn.h
           backup/backup_format.h backup/backup_intake.h backup/backup_source.h
+          backup/backup_check.h backup/backup_rows.h backup/backup_window.h
           client/lane.h client/shard_client.h
           common/command_size.h common/leases.h common/mutant.h common/probe.h
           common/refused_publishers.h common/request.h common/settings.h
