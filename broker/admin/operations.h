@@ -55,12 +55,21 @@ struct ClusterWait {
   std::string detail;   // Sentences that say what to do.
 };
 
+// Describes the shards that have no leader, as the local node sees them.
+struct ClusterOutage {
+  std::uint64_t shards = 0;
+  // These nodes are down or have lost their data, and vote in shards that have no majority.
+  std::vector<std::string> absent;
+  std::uint64_t needed = 0;  // Any so many of them give each shard a majority.
+};
+
 struct Cluster {
   std::vector<ClusterNode> nodes;  // Empty for a standalone node.
   std::uint64_t version = 0;       // Rises with each change of the members or their replicas.
   std::uint32_t level = 0;         // The feature level; 0 if the node is no member of a cluster.
   std::optional<ClusterWait> wait;
   bool is_rebalancing = false;
+  std::optional<ClusterOutage> outage = {};
 };
 
 class Operations {

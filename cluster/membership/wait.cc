@@ -21,10 +21,12 @@ constexpr std::array<ObstacleText, kObstacles> kObstacleTexts{{
     {"outdated", " runs a version of Godwit that cannot admit nodes. Upgrade it."},
     {"empty",
      " has an empty directory too, so no majority has the data. Start one of the two nodes with "
-     "the volume that it had."},
+     "the volume that it had. If both are lost, follow \"Recover from a lost majority\" in "
+     "docs/operations/backup.md."},
     {"incomplete",
      " lacks a replica too, so a shard has no majority. If that lasts, start one of the two nodes "
-     "with its directory as it was before the damage."},
+     "with its directory as it was before the damage. Otherwise follow \"Recover from a lost "
+     "majority\" in docs/operations/backup.md."},
     {"still_runs",
      " is the name of two processes: one has an empty directory, and the other is the running "
      "member. Stop one of them, or correct cluster.self and the DNS record."},
@@ -51,8 +53,8 @@ constexpr std::array<ObstacleText, kObstacles> kObstacleTexts{{
      " has the data of a node that ran alone, and another node has data too. Two stores cannot be "
      "merged. Delete nothing; start one of the two with a new, empty directory."},
     {"only_vote",
-     " has lost the only replica that votes. Start it with the directory that it had, or with a "
-     "backup of that."},
+     " has lost the only replica that votes. Start it with the directory that it had. If that is "
+     "lost, follow \"Recover from a lost majority\" in docs/operations/backup.md."},
 }};
 
 }  // namespace

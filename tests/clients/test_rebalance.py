@@ -120,7 +120,7 @@ class Rebalance(MembersTest):
             self.wait(lambda: fleet.serve() or fleet.moves, "the first move")
             self.assertEqual(nodes[0].metric("godwit_not_ready", "rebalancing"), 1)
             self.assertEqual(steer(nodes[2], "rebalance", "--stop").returncode, 0)
-            self.assertIn("They stay uneven.", command.communicate()[1])
+            self.assertIn("They stay uneven. The rebalance was ended early", command.communicate()[1])
         self.assertEqual(command.returncode, 1)
         self.assertLess(nodes[0].metric("godwit_clients_moved_total"), 60)
 

@@ -107,9 +107,10 @@ Error misfit_text(const shard_server::Misfit& misfit, const ClusterPlan& plan,
                       directory, advice_on_new_store(directory))};
     case Kind::kOtherAddress:
       return {fmt::format(
-          "{}: this is the directory of {}, and cluster.self is {}. Is a volume mounted "
-          "in the wrong place, or was the directory copied? A node that has lost its own directory "
-          "starts with an empty one.",
+          "{0}: this is the directory of {1}, and cluster.self is {2}. If cluster.self was "
+          "changed, set it back to {1}: a member keeps its name. Otherwise a volume is mounted in "
+          "the wrong place, or the directory was copied. A node that has lost its own directory, "
+          "or is to join under a new name, starts with an empty one.",
           directory, misfit.address, plan.self)};
     case Kind::kReplaced:
       return replaced_text(directory);

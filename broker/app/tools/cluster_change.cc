@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <functional>
 #include <nlohmann/json.hpp>
+#include <numeric>
 #include <optional>
 #include <thread>
 #include <utility>
@@ -38,7 +39,7 @@ struct Progress {
 std::optional<int> follow(const RunningNode& node,
                           const std::function<Progress(const ClusterPage&)>& step) {
   for (std::string shown;; std::this_thread::sleep_for(kPollInterval)) {
-    const auto response = node.fetch({"GET", "/cluster"});
+    const auto response = node.fetch_patiently({"GET", "/cluster"});
     Progress progress;
     try {
       progress = step(ClusterPage::parse(response.value_or("")));
@@ -58,9 +59,37 @@ std::optional<int> follow(const RunningNode& node,
   }
 }
 
-// A RemovalWatch reads from the pages of a node how far a removal has come.
+// A RemovalWatch asks a node for a removal, and reads from its pages how far that has come.
 struct RemovalWatch {
+  Progress ask() {
+    const auto begun =
+        asked.call("POST", "cluster/remove", {{"name", address}, {"to_one", to_one}});
+    if (!begun) {
+      return {begun.error().text, kExitFailure};
+    }
+    address = cell_of(*begun, "address");
+    // The node passes the request on within a second, and shows the result within another.
+    begins_by =
+        BootClock().now() + membership::Membership::kRemovalPatience + std::chrono::seconds(3);
+    return {};
+  }
+
+  // The meta leader does not say why it passes a request over. The node knows by now what has come
+  // in between, such as another removal, and refuses a second request with that reason.
+  Progress after_vain_request(const ClusterPage& page) {
+    if (page.at("version") != version && !std::exchange(has_asked_again, true)) {
+      return ask();
+    }
+    return {page.at("version") == version
+                ? "nothing was removed: no majority of the cluster has taken the request. `godwit "
+                  "cluster status` says what is missing."
+                : "nothing was removed: other changes of the cluster came in between. Try again "
+                  "when `godwit cluster status` shows none.",
+            kExitFailure};
+  }
+
   Progress step(const ClusterPage& page, Instant now) {
+    version = version.is_null() ? page.at("version") : version;
     const ClusterPage& nodes = page.at("nodes");
     const auto node = std::find_if(nodes.begin(), nodes.end(), [&](const ClusterPage& one) {
       return one.at("address") == address;
@@ -71,46 +100,84 @@ struct RemovalWatch {
     }
     has_begun = node->at("state") == "being removed";
     if (!has_begun) {
-      return now < begins_by ? Progress()
-                             : Progress{
-                                   "nothing was removed: the cluster has no majority, or has "
-                                   "changed meanwhile. See `godwit cluster status`.",
-                                   kExitFailure};
+      return now < begins_by ? Progress() : after_vain_request(page);
     }
     const ClusterPage& wait = page.at("waits_for");
     return {wait.is_null() ? address + " gives up its votes and its clients."
                            : "The removal waits: " + wait.at("detail").get<std::string>()};
   }
 
-  std::string address;
-  Instant begins_by;
-  ClusterPage id = {};  // An empty node may take the address at once, under another id.
+  const RunningNode& asked;
+  std::string address;  // It is the operator's word until the node has answered.
+  bool to_one = false;
+  Instant begins_by = {};
+  ClusterPage version = {};  // The first page had this one.
+  ClusterPage id = {};       // An empty node may take the address at once, under another id.
+  bool has_asked_again = false;
   bool has_begun = false;
 };
 
-Progress rebalance_step(const ClusterPage& page) {
-  std::vector<std::uint64_t> clients;
-  for (const ClusterPage& node : page.at("nodes")) {
-    const ClusterPage& replicas = node.at("replicas");
-    if (node.at("state") == "up" && !replicas.is_null() && replicas.at("copying") == 0) {
-      clients.push_back(node.at("clients").get<std::uint64_t>());
+// A RebalanceWatch reads from the pages of a node what a rebalance achieves.
+struct RebalanceWatch {
+  Progress step(const ClusterPage& page, Instant now) {
+    std::vector<std::uint64_t> clients;
+    for (const ClusterPage& node : page.at("nodes")) {
+      const ClusterPage& replicas = node.at("replicas");
+      if (node.at("state") == "up" && !replicas.is_null() && replicas.at("copying") == 0) {
+        clients.push_back(node.at("clients").get<std::uint64_t>());
+      }
+      moved_at = node.at("moves_clients") == true ? now : moved_at;
     }
+    before = before.empty() ? clients : before;
+    const std::string counts = fmt::format("Connections: {}", fmt::join(clients, ", "));
+    if (page.at("rebalancing") == true) {
+      return {counts};
+    }
+    if (!clients.empty() && is_balanced(std::ranges::min(clients), std::ranges::max(clients))) {
+      return {counts + ". They are even.", kExitOk};
+    }
+    // A rebalance gives up only when no node has moved clients for twice this time.
+    const bool was_ended = now < moved_at + Rebalancer::kSettling;
+    return {counts + ". They stay uneven. " +
+                (was_ended ? "The rebalance was ended early: by --stop, or because this node takes "
+                             "no clients."
+                           : why_uneven(before, clients)),
+            kExitFailure};
   }
-  const std::string counts = fmt::format("Connections: {}", fmt::join(clients, ", "));
-  if (page.at("rebalancing") == true) {
-    return {counts};
-  }
-  if (!clients.empty() && is_balanced(std::ranges::min(clients), std::ranges::max(clients))) {
-    return {counts + ". They are even.", kExitOk};
-  }
-  return {counts +
-              ". They stay uneven. Either the rebalance was ended, or the clients that were moved "
-              "came back to the same node or not at all. They have to connect through a load "
-              "balancer that asks /readyz, or to follow cluster.client_address.",
-          kExitFailure};
-}
+
+  Instant moved_at;
+  std::vector<std::uint64_t> before = {};
+};
 
 }  // namespace
+
+std::string why_uneven(const std::vector<std::uint64_t>& before,
+                       const std::vector<std::uint64_t>& after) {
+  if (before.size() != after.size()) {
+    return "A node has come or gone meanwhile. Run the command again.";
+  }
+  std::uint64_t left = 0;
+  std::uint64_t arrived = 0;
+  for (std::size_t node = 0; node < before.size(); ++node) {
+    left += before[node] - std::min(before[node], after[node]);
+    arrived += after[node] - std::min(before[node], after[node]);
+  }
+  // Some clients of a large fleet come and go at any time.
+  if (100 * left <= std::reduce(before.begin(), before.end())) {
+    return "The clients that were sent away came back to the same node. They have to connect "
+           "through a load balancer that asks /readyz, or to follow cluster.client_address. HTTP "
+           "clients are not moved.";
+  }
+  if (2 * arrived < left) {
+    return fmt::format("{} of the clients that were sent away have not connected again.",
+                       left - arrived);
+  }
+  return fmt::format(
+      "{} of them went to other nodes, but not in even shares, and a rebalance moves no client "
+      "twice. Run the command again. Only clients that follow cluster.client_address go exactly "
+      "where they are needed.",
+      std::min(left, arrived));
+}
 
 int run_cluster_remove(const ClusterRemoveCommand& command) {
   const auto is_of_address = [](char letter) {
@@ -123,15 +190,10 @@ int run_cluster_remove(const ClusterRemoveCommand& command) {
   if (!node) {
     return report(node.error());
   }
-  const auto begun =
-      node->call("POST", "cluster/remove", {{"name", command.name}, {"to_one", command.to_one}});
-  if (!begun) {
-    return complain(begun.error().text);
+  RemovalWatch watch{*node, command.name, command.to_one};
+  if (const Progress asked = watch.ask(); asked.exit_code) {
+    return complain(asked.line);
   }
-  // The node passes the request on within a second, and shows the result within another.
-  RemovalWatch watch{
-      cell_of(*begun, "address"),
-      BootClock().now() + membership::Membership::kRemovalPatience + std::chrono::seconds(3)};
   const auto exit_code =
       follow(*node, [&](const ClusterPage& page) { return watch.step(page, BootClock().now()); });
   if (exit_code) {
@@ -159,7 +221,9 @@ int run_cluster_rebalance(const ClusterRebalanceCommand& command) {
     fmt::print("The nodes end the rebalance within some seconds.\n");
     return kExitOk;
   }
-  const auto exit_code = follow(*node, rebalance_step);
+  RebalanceWatch watch{BootClock().now()};
+  const auto exit_code =
+      follow(*node, [&](const ClusterPage& page) { return watch.step(page, BootClock().now()); });
   return exit_code ? *exit_code : complain("this node has ended. The others go on without it.");
 }
 

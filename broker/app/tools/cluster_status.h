@@ -13,6 +13,9 @@ namespace godwit::app {
 // texts cannot steer a terminal.
 [[nodiscard]] Result<std::string> cluster_table(std::string_view page);
 
+// Returns the exit code of --check for a page that cluster_table has taken.
+[[nodiscard]] int cluster_verdict(std::string_view page);
+
 // Returns the exit code.
 [[nodiscard]] int run_cluster_status(const ClusterStatusCommand& command);
 

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "broker/app/system/exit_code.h"
+#include "broker/app/tools/cluster_change.h"
 #include "tests/unit/app/inputs.h"
 
 namespace godwit::app {
@@ -113,6 +114,34 @@ TEST(ClusterStatus, ends_with_2_after_a_mistake_in_the_command_line) {
        {"", "localhost", "localhost:", "localhost:0", "localhost:65536", "localhost:x"}) {
     EXPECT_EQ(run_cluster_status({.address = address}), kExitUsage) << address;
   }
+}
+
+TEST(ClusterStatus, judges_by_shards_first_and_then_by_nodes) {
+  EXPECT_EQ(cluster_verdict(R"({"nodes": [{"state": "up"}], "outage": null})"), kExitOk);
+  EXPECT_EQ(cluster_verdict(R"({"nodes": [{"state": "down"}], "outage": null})"), kExitDegraded);
+  EXPECT_EQ(cluster_verdict(R"({"nodes": [{"state": "up", "replicas": {"copying": 1}}]})"),
+            kExitDegraded);
+  const char* page = R"({"nodes": [{}], "outage": {"shards": 1, "needed": 1,
+                                                   "absent": ["a:1", "\u001b"]}})";
+  EXPECT_EQ(cluster_verdict(page), kExitOutage);
+  EXPECT_THAT(cluster_table(page).value(), testing::HasSubstr("that it had: a:1, ?."));
+}
+
+TEST(ClusterStatus, finds_an_outage_in_the_page_of_the_second_release) {
+  const char* page = R"({"version": 5, "nodes": [
+      {"state": "up", "shards_led": 45, "replicas": {"voting": 39, "following": 26, "copying": 0}},
+      {"address": "b:1", "state": "down"}, {"address": "c:1", "state": "down"}]})";
+  EXPECT_EQ(cluster_verdict(page), kExitOutage);
+  EXPECT_THAT(cluster_table(page).value(), testing::HasSubstr("19 shards have no leader"));
+}
+
+TEST(ClusterRebalance, says_where_the_clients_went) {
+  using testing::HasSubstr;
+  EXPECT_THAT(why_uneven({9, 0, 0}, {9, 0, 0}), HasSubstr("came back to the same node"));
+  EXPECT_THAT(why_uneven({9000, 0, 0}, {8990, 2, 0}), HasSubstr("came back to the same node"));
+  EXPECT_THAT(why_uneven({9, 0, 0}, {3, 1, 0}), HasSubstr("5 of the clients that were sent away"));
+  EXPECT_THAT(why_uneven({9, 0, 0}, {3, 6, 0}), HasSubstr("6 of them went to other nodes"));
+  EXPECT_THAT(why_uneven({9, 0, 0}, {9, 0}), HasSubstr("A node has come or gone"));
 }
 
 }  // namespace

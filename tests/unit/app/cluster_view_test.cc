@@ -150,5 +150,28 @@ TEST_F(ClusterViewTest, others_have_space_only_if_they_are_a_majority_that_runs)
   EXPECT_FALSE(ClusterView(ClusterPlan()).others_have_space());
 }
 
+TEST_F(ClusterViewTest, counts_shards_without_a_leader_and_names_the_nodes_of_a_lost_majority) {
+  const auto outage = [&](bool is_led) {
+    const raft::Configuration& voters = state_->placement.front();
+    return describe_cluster(
+               {shape_.seeds, state_, peers_, gossip_, wait_, {{voters, true}, {voters, is_led}}},
+               kLater)
+        .outage;
+  };
+  gossip_.see(NodeId(2), false, kLost);
+  EXPECT_FALSE(outage(true));
+  EXPECT_EQ(outage(false).value().shards, 1U);
+  EXPECT_TRUE(outage(false).value().absent.empty());
+
+  report_as(3, {Condition::kVotes, Condition::kMissing, Condition::kVotes});
+  EXPECT_EQ(outage(true).value().shards, 1U);
+
+  report_as(0, {});
+  gossip_.see(NodeId(3), false, kLost);
+  EXPECT_EQ(outage(true).value().shards, 2U);
+  EXPECT_EQ(outage(true).value().absent, (std::vector<std::string>{"b:1", "c:1"}));
+  EXPECT_EQ(outage(true).value().needed, 1U);
+}
+
 }  // namespace
 }  // namespace godwit::app

@@ -17,9 +17,10 @@ constexpr const char* kClusterFooter =
     "command line is wrong.";
 constexpr const char* kStatusFooter =
     "Asks one node for its page /cluster, and prints the members with their ids and disks, how far "
-    "each has copied its replicas, and what the cluster waits for."
+    "each has copied its replicas, how many shards have no leader, and what to do. Only --check "
+    "gives the last two exit codes."
     "\n\nExit codes: 0 done, 1 the node did not answer or the output could not be written, 2 the "
-    "command line is wrong.";
+    "command line is wrong, 7 a node is down or not ready, 8 a shard has no leader.";
 constexpr const char* kRemoveFooter =
     "The node gives its votes to the others, sends its clients away and ends. A node that is down "
     "can be removed too. Its directory is refused from then on. The removal goes on if this "
@@ -49,6 +50,7 @@ class ClusterSubcommand final : public Subcommand {
         ->type_name("HOST:PORT")
         ->capture_default_str();
     status_.add_flag("--json", status_command_.json, "Print the page itself instead of a table");
+    status_.add_flag("--check", status_command_.check, "Say by the exit code whether all is well");
 
     remove_.footer(kRemoveFooter);
     remove_

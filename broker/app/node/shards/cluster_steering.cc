@@ -64,6 +64,14 @@ Result<std::string> ClusterSteering::remove(std::string_view name, bool to_one) 
   if (const auto refusal = judge(removal, *known->state, known->peers)) {
     return fail(refuse(*refusal));
   }
+  // A node carries one request to the meta leader, so a second would take the place of the first.
+  const Instant now = needs_.clock.now();
+  if (const membership::Node* other = known->state->find(removing_);
+      other != nullptr && other != node && !node->is_retiring && now < removing_until_) {
+    return fail(refuse({RemovalRefusal::Reason::kBusy, other->address}));
+  }
+  removing_ = node->id;
+  removing_until_ = now + membership::Membership::kRemovalPatience;
   needs_.view.ask_for(removal);
   return node->address;
 }

@@ -53,6 +53,8 @@ class ClusterSteering final : public admin::Steering {
   const Needs needs_;
   std::array<Metric*, membership::RemovalRefusal::kReasons> refusals_{};
   Metric& rebalancing_;
+  NodeId removing_;  // This node asks for that one's removal until the following time.
+  Instant removing_until_ = Instant::min();
   Rebalancer rebalancer_;
   std::uint64_t noted_ = 0;  // The rebalance that the fronts know of.
   records::Rebalancing told_;

@@ -1,6 +1,7 @@
 #include "broker/app/node/shards/cluster_view.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "base/encoding/hex.h"
@@ -105,6 +106,75 @@ std::vector<admin::ClusterNode> list_nodes(const ClusterFacts& facts) {
   return nodes;
 }
 
+std::vector<ShardVotes> votes_of_shards(shard_server::ShardServer& server) {
+  std::vector<ShardVotes> all;
+  if (!server.members().takes_part()) {
+    return all;
+  }
+  const membership::Record& record = server.members().membership().record();
+  for (const shard_server::LocalShard& local : server.shards()) {
+    const raft::GroupId group = shard_server::group_of(local.id);
+    const raft::Configuration& own = server.shards().core(local.id).configuration();
+    // A shard without a majority cannot follow the placement, and a new replica knows only that.
+    const bool knows = own.is_member(record.state->replica_on(group, record.node));
+    // A node is ready during a hand-over, which is no outage.
+    all.push_back({knows ? own : record.state->placement.at(group.value()),
+                   server.is_ready() || local.leadership || server.shards().leader_of(local.id)});
+  }
+  return all;
+}
+
+// Returns the addresses of the voters that are down, or run without their replica of the shard.
+std::vector<std::string> absent_voters(const ClusterFacts& facts, ShardId shard,
+                                       const std::vector<raft::Member>& voters, Instant now) {
+  std::vector<std::string> absent;
+  for (const raft::Member& voter : voters) {
+    const membership::Node* node = facts.state->find(voter.node);
+    if (node == nullptr) {
+      continue;
+    }
+    const membership::Report* report = report_of(*facts.state, facts.peers, *node);
+    if (report != nullptr ? report->replicas.at(shard_server::group_of(shard).value()) ==
+                                membership::Condition::kMissing
+                          : !facts.gossip.runs(node->id, now)) {
+      absent.push_back(node->address);
+    }
+  }
+  return absent;
+}
+
+std::optional<admin::ClusterOutage> outage_of(const ClusterFacts& facts, Instant now) {
+  const auto is_member = [&](const raft::Member& one) {
+    return facts.state->find(one.node) != nullptr;
+  };
+  std::uint64_t shards = 0;
+  std::set<std::string> all_absent;
+  std::ptrdiff_t dispensable = PTRDIFF_MAX;  // So many of those may stay away.
+  for (std::size_t index = 0; index < facts.shards.size(); ++index) {
+    const ShardVotes& shard = facts.shards[index];
+    bool is_led = shard.is_led;
+    for (const auto* voters : {&shard.configuration.voters(), &shard.configuration.outgoing()}) {
+      const auto absent =
+          absent_voters(facts, ShardId(static_cast<std::uint16_t>(index)), *voters, now);
+      const std::ptrdiff_t spare =
+          std::ranges::count_if(*voters, is_member) - (std::ssize(*voters) / 2 + 1);
+      if (spare >= 0 && std::ssize(absent) > spare) {
+        is_led = false;
+        all_absent.insert(absent.begin(), absent.end());
+        dispensable = std::min(dispensable, spare);
+      }
+    }
+    shards += is_led ? 0 : 1;
+  }
+  if (shards == 0) {
+    return std::nullopt;
+  }
+  return admin::ClusterOutage{
+      shards,
+      {all_absent.begin(), all_absent.end()},
+      all_absent.empty() ? 0 : all_absent.size() - static_cast<std::size_t>(dispensable)};
+}
+
 std::vector<records::NodeStatus> serving_nodes(const ClusterFacts& facts) {
   std::vector<records::NodeStatus> serving;
   for (std::size_t index = 0; facts.state && index < facts.state->nodes.size(); ++index) {
@@ -134,7 +204,8 @@ void note_progress(shard_server::ShardServer& shard_server, Instant now,
 admin::Cluster describe_cluster(const ClusterFacts& facts, Instant now) {
   admin::Cluster page{.nodes = list_nodes(facts),
                       .version = facts.state ? facts.state->version : 0,
-                      .level = facts.state ? facts.state->level() : 0};
+                      .level = facts.state ? facts.state->level() : 0,
+                      .outage = outage_of(facts, now)};
   for (admin::ClusterNode& one : page.nodes) {
     const membership::Peer& peer = peer_at(facts.peers, one.address);
     if (!facts.state ||
@@ -167,7 +238,7 @@ std::optional<membership::Report> ClusterView::exchange(shard_server::ShardServe
   auto snapshot = std::make_shared<Snapshot>(
       Snapshot{.self = own.record().node, .state = own.record().state, .peers = own.peers()});
   const ClusterFacts facts{own.self().shape.seeds, snapshot->state, snapshot->peers,
-                           shard_server.gossip(), members.wait()};
+                           shard_server.gossip(),  members.wait(),  votes_of_shards(shard_server)};
   snapshot->page = describe_cluster(facts, now);
   snapshot->serving = serving_nodes(facts);
   note_progress(shard_server, now, *snapshot);

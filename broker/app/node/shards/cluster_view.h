@@ -18,6 +18,11 @@
 
 namespace godwit::app {
 
+struct ShardVotes {
+  raft::Configuration configuration;
+  bool is_led = false;
+};
+
 // ClusterFacts holds this node's view of the cluster. The references last for one call.
 struct ClusterFacts {
   const std::vector<membership::Address>& seeds;
@@ -25,6 +30,7 @@ struct ClusterFacts {
   const membership::Peers& peers;
   const shard_server::Gossip& gossip;
   std::optional<membership::Wait> wait;
+  std::vector<ShardVotes> shards = {};  // An applicant has none.
 };
 
 // Returns the content of /cluster.
