@@ -126,7 +126,10 @@ TEST_F(ReplacementTest, a_subscription_waits_for_an_attached_node_that_is_no_vot
   ASSERT_TRUE(may_trust_routes(node_at(lost)));
 
   ASSERT_TRUE(cluster_.until([&] { return traffic_.acknowledged() > done; }));
-  EXPECT_FALSE(may_trust_routes(node_at(lost)));
+  // The node has named this length, and trusts its routes no longer.
+  EXPECT_TRUE(leadership().granted_leases().has_lost_sessions(node_at(lost), cluster_.kit(0).now(),
+                                                              kLeaseFreshMax));
+  EXPECT_FALSE(leadership().is_attached(node_at(lost)));
 }
 
 // A process that took such an attachment for its own would never ask for another one.
