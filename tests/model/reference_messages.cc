@@ -254,7 +254,7 @@ void Reference::acknowledge(std::size_t client, PacketType type, std::uint16_t i
   }
   const auto sent = std::ranges::find(session.window, id, &Sent::id);
   if (sent == session.window.end()) {
-    if (type == PacketType::kPubrec) {
+    if (type == PacketType::kPubrec && !refused) {
       say(session, {.type = PacketType::kPubrel,
                     .packet_id = id,
                     .reason = session.v5 ? kNotFound : std::uint8_t{0}});

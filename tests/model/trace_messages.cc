@@ -140,12 +140,14 @@ void Trace::acknowledge(std::size_t client) {
 }
 
 void Trace::acknowledge_wrongly(std::size_t client) {
-  const auto type = static_cast<PacketType>(4 + chance(4));
+  const std::uint32_t draw = chance(8);
+  const auto type = static_cast<PacketType>(4 + draw % 4);
   const auto all = reference_.in_flight(client);
   // This acknowledges an unknown id, or a message in flight with possibly the wrong packet type.
   const std::uint16_t id =
       all.empty() || type == PacketType::kPubrel || chance(2) == 0 ? 60'000 : all.front().id;
-  send_ack(client, type, id, false);
+  const bool may_refuse = type == PacketType::kPubrec && id == 60'000 && reference_.is_v5(client);
+  send_ack(client, type, id, may_refuse && draw >= 4);
 }
 
 void Trace::send_ack(std::size_t client, PacketType type, std::uint16_t id, bool refused) {

@@ -43,8 +43,10 @@ void AckFlow::acknowledge(Connection& connection, const mqtt::Frame& frame, Inst
   }
   if (outcome == AckOutcome::kSendPubrel) {
     needs_.wire.send_ack(connection, PacketType::kPubrel, packet->packet_id, ReasonCode::kSuccess);
-  } else if (outcome == AckOutcome::kUnknown && packet->type == PacketType::kPubrec) {
+  } else if (outcome == AckOutcome::kUnknown && packet->type == PacketType::kPubrec &&
+             !mqtt::is_error(packet->reason_code)) {
     // MQTT-2.2.1-5: the PUBREL tells the client that this packet id is unknown.
+    // MQTT-4.3.3-4: after a failure code, the client expects none.
     needs_.wire.send_ack(connection, PacketType::kPubrel, packet->packet_id,
                          ReasonCode::kPacketIdentifierNotFound);
   }

@@ -184,6 +184,7 @@ TEST(Publish, lets_the_server_finish_what_we_have_forgotten) {
   session.connect();
   session.receive(ack(PacketType::kPuback, 9));
   session.receive(ack(PacketType::kPubcomp, 9));
+  session.receive(ack(PacketType::kPubrec, 9, ReasonCode::kQuotaExceeded));
   EXPECT_TRUE(session.sent().empty());
   session.receive(ack(PacketType::kPubrec, 9));
   const auto pubrel = session.only_sent<mqtt::PublishAck>();
