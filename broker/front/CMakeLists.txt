@@ -13,7 +13,7 @@ add_room(front
           delivery/packet_trace.cc delivery/share_ledger.cc delivery/stages.cc delivery/wire.cc
           fanout/fanout.cc fanout/forwarding.cc fanout/long_fanouts.cc fanout/receivers.cc
           fanout/subscriptions.cc fanout/wills.cc
-          fanout/shared/group_storage.cc fanout/shared/shared_groups.cc
+          fanout/shared/group_nodes.cc fanout/shared/group_storage.cc fanout/shared/shared_groups.cc
           fanout/shared/shared_subscriptions.cc fanout/shared/stored_groups.cc
           packets/ack_flow.cc packets/durable_exchange.cc packets/large_publishes.cc
           packets/places.cc packets/publish_flow.cc packets/route_wait.cc packets/subscribe_flow.cc

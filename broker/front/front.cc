@@ -137,8 +137,9 @@ void Front::written(ConnectionIndex index, std::size_t count, Turn& turn) {
     parts_->wire.effect(ResumeInput{index});
   }
   parts_->retained.room_has_grown(*slot);
-  if (!slot->session.queue.empty()) {
+  if (!slot->session.queue.empty() || slot->session.shares.has_stalled()) {
     parts_->delivery.pump(*slot, turn.now);
+    parts_->shared.written(*slot);
     parts_->take_own_mail(turn.now);
   }
 }

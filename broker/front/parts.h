@@ -121,7 +121,7 @@ struct Front::Parts {
   Retained retained;
   Places places;
   SharedSubscriptions shared;
-  GroupNodes group_nodes;
+  GroupNodes group_nodes{settings, link};
   GroupStorage group_storage;
   SharedGroups groups;
   LongFanouts long_fanouts;

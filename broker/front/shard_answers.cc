@@ -227,7 +227,7 @@ bool hand_out(Parts& parts, const records::ForNode& message, Instant published, 
       planted(Mutant::kForgetsWhoPublished) ? 0 : static_cast<std::uint32_t>(record.publisher);
   if (record.is_for_groups_only) {
     record.groups.for_each([&](records::GroupId group) {
-      parts.shared.bring(group.value(), publish, record.tenant, publisher, now);
+      parts.shared.bring({group.value(), record.tenant, publish, publisher, message.hand_ons}, now);
     });
     confirm(parts, message);
     return true;
@@ -294,11 +294,8 @@ struct TakeAnswer {
       return;
     }
     const std::uint64_t group = SharedSubscriptions::group_of(route.tenant, filter, parts.settings);
-    change_route(parts, route, routing::Destination::of_group_at_nodes(group));
-    if (route.add) {
-      parts.group_nodes.add(group, told.node);
-    } else {
-      parts.group_nodes.remove(group, told.node);
+    if (parts.group_nodes.hear(group, told)) {
+      change_route(parts, route, routing::Destination::of_group_at_nodes(group));
     }
   }
   void operator()(const records::RetainedTold& told) const {

@@ -60,7 +60,17 @@ struct NodeRoute {
   std::string filter;
   bool takes_all = false;  // If false, only messages published at QoS 0 are wanted.
   bool add = true;         // True adds one subscription, false removes one.
+  // The shard server adds how many members a shared group has at the node, and how many of them
+  // have no room. It repeats the route when these change. 0 members: the node does not say.
+  std::uint32_t members = 0;
+  std::uint32_t full = 0;
   friend bool operator==(const NodeRoute&, const NodeRoute&) = default;
+};
+// The home of a shared group reports how many of the members at this node have no room.
+struct FullMembers {
+  TenantId tenant;
+  std::string filter;
+  std::uint32_t count = 0;
 };
 // Done answers this barrier when all fronts of every other reachable node know the routes that were
 // sent before it.
@@ -71,7 +81,8 @@ struct NodeBarrier {
 // A message for the clients of other nodes. It arrives at most once.
 struct NodePublish {
   std::vector<NodeId> nodes;
-  std::string record;  // A message record.
+  std::string record;          // A message record.
+  std::uint32_t hand_ons = 0;  // As in ForNode.
 };
 
 // Done answers this barrier when every front of this process has been told of all retained messages
@@ -108,6 +119,7 @@ struct ShardMail {
   std::vector<Request> requests;
   std::vector<RoutesTold> routes_heard;
   std::vector<NodeRoute> node_routes;
+  std::vector<FullMembers> full_members;
   std::vector<NodeBarrier> node_barriers;
   std::vector<RetainedBarrier> retained_barriers;
   std::vector<GivenUp> given_up;
@@ -115,7 +127,8 @@ struct ShardMail {
   [[nodiscard]] bool empty() const {
     return publishes.empty() && node_publishes.empty() && clients_left.empty() &&
            requests.empty() && routes_heard.empty() && node_routes.empty() &&
-           node_barriers.empty() && retained_barriers.empty() && given_up.empty();
+           full_members.empty() && node_barriers.empty() && retained_barriers.empty() &&
+           given_up.empty();
   }
   // Keeps the memory.
   void clear() {
@@ -125,6 +138,7 @@ struct ShardMail {
     requests.clear();
     routes_heard.clear();
     node_routes.clear();
+    full_members.clear();
     node_barriers.clear();
     retained_barriers.clear();
     given_up.clear();
@@ -218,6 +232,8 @@ struct ForNode {
   bool is_old = false;
   // Time for which the message has been delayed since it was published.
   std::chrono::milliseconds age{};
+  // So many nodes have handed on this message of a shared group, because no member there took it.
+  std::uint32_t hand_ons = 0;
 };
 // Asks a front to match a will and to reply by a request with WillFire.
 struct WillToMatch {

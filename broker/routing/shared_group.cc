@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "broker/routing/mix_hash.h"
 
 namespace godwit::routing {
 namespace {
@@ -11,13 +12,6 @@ namespace {
 // The broker assigns both numbers, so no client can choose colliding keys.
 std::uint64_t session_number(const SharedMember& member) {
   return std::uint64_t{member.thread.value()} << 32U | member.subscriber.value();
-}
-
-// Finalizer of splitmix64 (Steele, Lea, Flood: "Fast splittable pseudorandom number generators").
-std::uint64_t mix_hash(std::uint64_t value) {
-  value = (value ^ value >> 30U) * 0xBF58476D1CE4E5B9U;
-  value = (value ^ value >> 27U) * 0x94D049BB133111EBU;
-  return value ^ value >> 31U;
 }
 
 }  // namespace
@@ -86,6 +80,7 @@ void SharedGroup::connected(const SharedMember& member, std::uint16_t window, st
   }
   entries_[*index].credit_max = window;
   connected_.add(*index);
+  full_.remove(*index);
   set_present(*index, true);
   ++version_;
   set_credit(*index, std::int32_t{window} - held);
@@ -106,9 +101,17 @@ void SharedGroup::pass_over(const SharedMember& member) {
   }
 }
 
+void SharedGroup::set_full(const SharedMember& member) {
+  if (const auto index = find(member)) {
+    take_out(*index);
+    full_.add(*index);
+  }
+}
+
 void SharedGroup::take_out(std::uint32_t index) {
   with_credit_.remove(index);
   connected_.remove(index);
+  full_.remove(index);
   entries_[index].credit = 0;
   entries_[index].credit_max = 0;
   ++version_;
@@ -148,9 +151,17 @@ std::optional<SharedMember> SharedGroup::choose(ShareStrategy strategy, std::uin
     return std::nullopt;
   }
   if (strategy != ShareStrategy::kRoundRobin) {
-    return entries_[by_hash(hash)].member;
+    return entries_[by_hash(connected_, hash)].member;
   }
   return entries_[with_credit_.empty() ? connected_.next() : with_credit_.next()].member;
+}
+
+std::optional<SharedMember> SharedGroup::last_resort(ShareStrategy strategy, std::uint64_t hash) {
+  if (full_.empty()) {
+    return std::nullopt;
+  }
+  const bool by_turns = strategy == ShareStrategy::kRoundRobin;
+  return entries_[by_turns ? full_.next() : by_hash(full_, hash)].member;
 }
 
 std::optional<SharedMember> SharedGroup::assign(ShareStrategy strategy, std::uint64_t hash) {
@@ -158,7 +169,7 @@ std::optional<SharedMember> SharedGroup::assign(ShareStrategy strategy, std::uin
   if (by_turns ? with_credit_.empty() : connected_.empty()) {
     return std::nullopt;
   }
-  const std::uint32_t index = by_turns ? with_credit_.next() : by_hash(hash);
+  const std::uint32_t index = by_turns ? with_credit_.next() : by_hash(connected_, hash);
   set_credit(index, entries_[index].credit - 1);
   return entries_[index].member;
 }
@@ -178,11 +189,11 @@ std::optional<SharedMember> SharedGroup::after(const SharedMember& last, bool us
 // Returns the member with the highest hash, so a member that joins or leaves moves only its own
 // share of messages. D. Thaler, C. Ravishankar: "Using name-based mappings to increase hit rates"
 // (1998).
-std::uint32_t SharedGroup::by_hash(std::uint64_t hash) const {
+std::uint32_t SharedGroup::by_hash(const MemberRing& ring, std::uint64_t hash) const {
   const auto weight = [&](std::uint32_t index) {
     return mix_hash(hash ^ mix_hash(session_number(entries_[index].member)));
   };
-  const auto& members = connected_.members();
+  const auto& members = ring.members();
   return *std::max_element(members.begin(), members.end(),
                            [&](std::uint32_t a, std::uint32_t b) { return weight(a) < weight(b); });
 }

@@ -68,6 +68,8 @@ class SharedGroup {
   void disconnected(const SharedMember& member);
   // Skips a member whose client is still connected, until connected() is called for it again.
   void pass_over(const SharedMember& member);
+  // Does the same for a member that has no room. It remains a last resort.
+  void set_full(const SharedMember& member);
   // Records that the access rights of some members may have changed.
   void rights_changed() { ++version_; }
   // Records that the member has finished `credit` messages.
@@ -75,6 +77,8 @@ class SharedGroup {
 
   // Returns a connected member for a QoS 0 message; none if no member is connected.
   [[nodiscard]] std::optional<SharedMember> choose(ShareStrategy strategy, std::uint64_t hash);
+  // Returns a full member for a QoS 0 message that no other member takes.
+  [[nodiscard]] std::optional<SharedMember> last_resort(ShareStrategy strategy, std::uint64_t hash);
   // Returns a member with credit for a QoS 1 or 2 message, and uses one credit. The hash strategies
   // choose regardless of credit: a message waits for its member in that session's queue.
   [[nodiscard]] std::optional<SharedMember> assign(ShareStrategy strategy, std::uint64_t hash);
@@ -85,7 +89,8 @@ class SharedGroup {
   [[nodiscard]] std::size_t size() const { return by_session_.size(); }
   // Returns the number of members that accept messages.
   [[nodiscard]] std::size_t connected_count() const { return connected_.members().size(); }
-  // Returns connected_count() plus the number of members that pass_over() has excluded.
+  [[nodiscard]] std::size_t full_count() const { return full_.members().size(); }
+  // Returns connected_count() plus the number of members that are full or passed over.
   [[nodiscard]] std::size_t present_count() const { return present_; }
   // The version changes when the members that accept messages, or their access rights, change.
   [[nodiscard]] std::uint32_t version() const { return version_; }
@@ -101,7 +106,7 @@ class SharedGroup {
   };
 
   [[nodiscard]] std::optional<std::uint32_t> find(const SharedMember& member) const;
-  [[nodiscard]] std::uint32_t by_hash(std::uint64_t hash) const;
+  [[nodiscard]] std::uint32_t by_hash(const MemberRing& ring, std::uint64_t hash) const;
   void set_credit(std::uint32_t index, std::int32_t credit);
   void set_present(std::uint32_t index, bool is_present);
   void take_out(std::uint32_t index);
@@ -111,6 +116,7 @@ class SharedGroup {
   std::unordered_map<std::uint64_t, std::uint32_t> by_session_;  // By thread and subscriber.
   MemberRing connected_;
   MemberRing with_credit_;  // A subset of connected_.
+  MemberRing full_;         // None of these is in connected_.
   std::size_t present_ = 0;
   std::uint32_t version_ = 0;
 };

@@ -9,9 +9,11 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <utility>
 
 #include "base/check.h"
 #include "broker/mqtt/types/types.h"
@@ -57,6 +59,7 @@ class Shares {
   void erase(std::uint16_t number) {
     if (table_ != nullptr) {
       table_->by_number.erase(number);
+      table_->stalled.erase(number);
     }
   }
 
@@ -107,6 +110,18 @@ class Shares {
     }
   }
 
+  // A membership is stalled from when a QoS 0 message of its group finds the write buffer full
+  // until the client has caught up. `stall` returns false if it was stalled already.
+  bool stall(std::uint16_t number) { return table_->stalled.insert(number).second; }
+  [[nodiscard]] bool has_stalled() const { return table_ != nullptr && !table_->stalled.empty(); }
+  [[nodiscard]] bool is_stalled(std::uint16_t number) const {
+    return has_stalled() && table_->stalled.contains(number);
+  }
+  // Ends all stalls, and returns their memberships. Requires has_stalled().
+  [[nodiscard]] std::set<std::uint16_t> take_stalled() {
+    return std::exchange(table_->stalled, {});
+  }
+
   // Records the membership of a message in flight, for a session whose window is in its shard.
   void note_in_flight(mqtt::PacketId id, std::uint16_t share) { table_->in_flight[id] = share; }
   // Removes the record of message `id` and returns its membership number, or 0 if it has none.
@@ -147,6 +162,7 @@ class Shares {
     std::map<std::uint16_t, Share> by_number;
     std::map<std::string, std::uint16_t, std::less<>> by_filter;
     std::unordered_map<mqtt::PacketId, std::uint16_t> in_flight;
+    std::set<std::uint16_t> stalled;
     std::uint16_t last = 0;
     bool is_crowded = false;
   };

@@ -159,10 +159,17 @@ struct LimitsConfig {
 
 // Selects how a shared group picks the member for a message (routing::ShareStrategy), or disables
 // shared subscriptions.
-enum class SharedSubscriptions : std::uint8_t { kRoundRobin, kHashTopic, kHashClient, kOff };
+enum class SharedSubscriptions : std::uint8_t {
+  kRoundRobin,
+  kHashTopic,
+  kHashClient,
+  kLocalFirst,
+  kOff
+};
 
 struct MqttConfig {
   SharedSubscriptions shared_subscriptions = SharedSubscriptions::kRoundRobin;
+  bool queue_prefix = false;
   bool retained_messages = true;
   std::uint8_t maximum_qos = 2;
   std::string response_information;

@@ -26,6 +26,7 @@ routing::ShareStrategy strategy_of(SharedSubscriptions shared) {
     case SharedSubscriptions::kHashClient:
       return routing::ShareStrategy::kHashClient;
     case SharedSubscriptions::kRoundRobin:
+    case SharedSubscriptions::kLocalFirst:
     case SharedSubscriptions::kOff:
       break;
   }
@@ -39,6 +40,7 @@ front::FrontSettings front_settings(const Config& config, const HashKey& key) {
   settings.limits = config.limits.session;
   settings.offers = {
       .shared_subscriptions = config.mqtt.shared_subscriptions != SharedSubscriptions::kOff,
+      .queue_prefix = config.mqtt.queue_prefix,
       .retained_messages = config.mqtt.retained_messages,
       .maximum_qos = static_cast<mqtt::Qos>(config.mqtt.maximum_qos),
       .response_information = config.mqtt.response_information,
@@ -46,6 +48,8 @@ front::FrontSettings front_settings(const Config& config, const HashKey& key) {
       .server_has_moved = config.mqtt.server_has_moved};
   settings.has_door = !config.listeners.http.empty() || !config.listeners.https.empty();
   settings.share_strategy = strategy_of(config.mqtt.shared_subscriptions);
+  settings.shares_local_first =
+      config.mqtt.shared_subscriptions == SharedSubscriptions::kLocalFirst;
   settings.retained = config.limits.retained;
   settings.queue_rules = config.queues;
   settings.client_events = config.mqtt.client_events;

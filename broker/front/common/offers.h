@@ -11,6 +11,9 @@ namespace godwit::front {
 struct Offers {
   // If false, CONNACK says so, and shared subscriptions are refused (E-035).
   bool shared_subscriptions = true;
+  // If true, "$queue/…" subscribes to a shared group (mqtt/text/queue_prefix.h). It is not
+  // announced.
+  bool queue_prefix = false;
   // If false, CONNACK says so, RETAIN is refused (0x9A), and nothing is retained (E-043).
   bool retained_messages = true;
   // A PUBLISH or will with a higher QoS is refused (0x9B). Subscriptions get at most this QoS.

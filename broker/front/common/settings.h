@@ -95,6 +95,9 @@ struct FrontSettings {
   ShardSettings shards;
   PendingAckLimits pending_acks;
   routing::ShareStrategy share_strategy = routing::ShareStrategy::kRoundRobin;
+  // If true, members at this node get what is published here for delivery at QoS 0, while they have
+  // room. This is no ShareStrategy, because shards store those and it does not concern them.
+  bool shares_local_first = false;
   // These limits apply to the whole process; each front enforces its thread's share of them.
   routing::RetainedLimits retained;
   // The budget for the queues, write buffers, retained messages and subscriptions of the whole

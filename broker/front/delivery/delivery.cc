@@ -171,11 +171,8 @@ mqtt::PacketId Delivery::put_in_flight(session::Session& session,
 
 Outcome Delivery::deliver_at_most_once(Connection& connection, const Grant& grant,
                                        PublishLayouts& layouts) {
-  if (connection.write_buffer.size() >= settings_->limits.write_buffer_max) {
-    return drop(connection, layouts.publish().topic, DropReason::kWriteBufferFull);
-  }
-  if (!connection.write_buffer.empty() && settings_->is_over_budget(probe_->memory_bytes())) {
-    return drop(connection, layouts.publish().topic, DropReason::kMemoryBudget);
+  if (const auto why = lack_of_room(connection)) {
+    return drop(connection, layouts.publish().topic, *why);
   }
   const DeliveryFlags flags{
       .qos = Qos::kAtMostOnce,

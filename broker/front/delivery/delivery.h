@@ -70,6 +70,17 @@ class Delivery {
   // Sends, queues or drops one copy for one subscriber, and counts it.
   Outcome deliver(SessionSlot& slot, const Grant& grant, PublishLayouts& layouts);
 
+  // Returns why a QoS 0 message for this connection would be dropped, or nothing if it has room.
+  [[nodiscard]] std::optional<DropReason> lack_of_room(const Connection& connection) const {
+    if (connection.write_buffer.size() >= settings_->limits.write_buffer_max) {
+      return DropReason::kWriteBufferFull;
+    }
+    if (!connection.write_buffer.empty() && settings_->is_over_budget(probe_->memory_bytes())) {
+      return DropReason::kMemoryBudget;
+    }
+    return std::nullopt;
+  }
+
   // Returns why a connected member cannot have its group's message (kRefused or kForbidden), or
   // nothing if it can.
   [[nodiscard]] std::optional<Outcome> objection(const SessionSlot& slot, const Grant& grant,

@@ -105,6 +105,7 @@ struct ShareUpdate {
     kLeave,
     kConnected,   // The member takes messages from now on.
     kPassedOver,  // The member takes no messages, although its client is connected.
+    kFull,        // The member has no room, and is only a last resort.
     kDisconnected,
     kCredit,
     kRights  // The member's rights to see messages have changed.

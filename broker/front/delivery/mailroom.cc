@@ -36,6 +36,7 @@ constexpr std::uint8_t kDeliver = 0x02;
 constexpr std::uint8_t kRetain = 0x04;
 constexpr std::uint8_t kShared = 0x08;  // A ShareTarget follows the head.
 constexpr std::uint8_t kForGroups = 0x10;
+constexpr std::uint8_t kInShards = 0x20;
 
 std::uint8_t flags_of(const MailedPublish& mailed) {
   unsigned flags = mailed.publish.message_expiry_interval ? kExpires : 0U;
@@ -43,6 +44,7 @@ std::uint8_t flags_of(const MailedPublish& mailed) {
   flags |= mailed.retain ? kRetain : 0U;
   flags |= mailed.share ? kShared : 0U;
   flags |= mailed.is_for_groups ? kForGroups : 0U;
+  flags |= mailed.is_in_shards ? kInShards : 0U;
   return static_cast<std::uint8_t>(flags);
 }
 static_assert(sizeof(RecordHead) == 48);
@@ -158,6 +160,7 @@ bool RecordWalk::next(MailedPublish& mailed) {
   mailed.deliver = (head.flags & kDeliver) != 0;
   mailed.retain = (head.flags & kRetain) != 0;
   mailed.is_for_groups = (head.flags & kForGroups) != 0;
+  mailed.is_in_shards = (head.flags & kInShards) != 0;
   mailed.received = Instant(Duration(head.received_ns));
   mailed.published = Instant(Duration(head.published_ns));
   mailed.version = head.version;

@@ -32,6 +32,8 @@ struct ShareTarget {
   std::uint32_t refusals = 0;
   std::uint32_t version = 0;
   bool is_forbidden = false;
+  bool is_last_resort = false;  // The member is full, and drops what it has no room for.
+  std::uint32_t hand_ons = 0;   // As in records::ForNode.
   std::uint32_t publisher = 0;  // A hash of the publisher.
   // This is the message's packet id in the group's session, where it stays until the member has
   // finished with it (fanout/shared/group_storage.h). kNoPacketId means that no shard stores the
@@ -52,7 +54,8 @@ struct MailedPublish {
   Instant published = kNever;  // As PublishSource::published.
   std::optional<ShareTarget> share;
   bool is_for_groups = true;  // False: only for sessions.
-  // These groups get the message in their shards.
+  bool is_in_shards = false;  // As in PublishSource.
+  // These groups get the message in their shards or at other nodes.
   records::GroupList named = {};
   mqtt::Publish publish;
   // This is `publish` as a whole packet without topic alias, in the layout of `version`. If it is

@@ -79,9 +79,13 @@ void ShareLedger::tell_all_groups(SessionSlot& slot) {
 }
 
 void ShareLedger::tell_availability(SessionSlot& slot, std::uint16_t share) {
-  const session::Shares& shares = slot.session.shares;
-  const bool takes_part = !shares.is_crowded() && !slot.session.shares.at(share).is_barred;
-  tell(takes_part ? ShareUpdate::Kind::kConnected : ShareUpdate::Kind::kPassedOver, slot, share);
+  session::Shares& shares = slot.session.shares;
+  if (shares.at(share).is_barred) {
+    tell(ShareUpdate::Kind::kPassedOver, slot, share);
+    return;
+  }
+  const bool is_full = shares.is_crowded() || shares.is_stalled(share);
+  tell(is_full ? ShareUpdate::Kind::kFull : ShareUpdate::Kind::kConnected, slot, share);
 }
 
 void ShareLedger::tell(ShareUpdate::Kind kind, SessionSlot& slot, std::uint16_t share) {

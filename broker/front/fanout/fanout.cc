@@ -10,7 +10,7 @@ FanoutResult Fanout::distribute(const mqtt::Publish& publish, const PublishSourc
       publish.retain || needs_.forwarding.may_have_destinations(source.received);
   if (is_for_others) {
     needs_.forwarding.find(publish, source);
-    named = source.named != nullptr ? *source.named : needs_.forwarding.named();
+    named = source.named != nullptr ? *source.named : needs_.forwarding.share_out(publish, source);
   }
   const bool done = deliver_locally(publish, source, named);
   const mqtt::Publish* retained = publish.retain ? to_retain(publish, source) : nullptr;
@@ -82,6 +82,7 @@ bool Fanout::from_mail(const MailedPublish& mailed) {
                              .received = mailed.received,
                              .published = mailed.published,
                              .ticket = {.whom = FanoutTicket::For::kMail},
+                             .is_in_shards = mailed.is_in_shards,
                              .is_for_groups = mailed.is_for_groups};
   const bool done = !mailed.deliver || deliver_locally(mailed.publish, source, mailed.named);
   if (mailed.retain) {
@@ -106,7 +107,8 @@ bool Fanout::deliver_locally(const mqtt::Publish& publish, const PublishSource& 
   }
   if (groups_match && source.is_for_groups) {
     for (const routing::Subscriber group : receivers_.groups()) {
-      needs_.groups.publish(group, source.share_hash(needs_.settings), named, layouts_);
+      needs_.groups.publish(group, {source.share_hash(needs_.settings), source.is_in_shards}, named,
+                            layouts_);
     }
   }
   if (needs_.long_fanouts.is_long(receivers_, publish.topic)) {
@@ -132,6 +134,7 @@ void Fanout::hand_to_others(const mqtt::Publish& publish, const mqtt::Publish* r
                        .received = source.received,
                        .published = source.published,
                        .is_for_groups = source.is_for_groups,
+                       .is_in_shards = source.is_in_shards,
                        .named = named,
                        .publish = publish};
   if (source.frame != nullptr) {

@@ -83,6 +83,44 @@ void Forwarding::leave_it_to_all_shards() {
 
 // --- sending -------------------------------------------------------------------------------------
 
+template <class Give>
+void Forwarding::choose_nodes(const mqtt::Publish& publish, const PublishSource& source,
+                              Give give) {
+  for (const std::uint64_t group : loose_groups_) {
+    if (!named().contains(records::GroupId(group))) {
+      const GroupNodes::Parcel parcel{group, source.tenant, publish,
+                                      source.share_hash(needs_.settings)};
+      give(parcel, needs_.group_nodes.choose(parcel));
+    }
+  }
+}
+
+records::GroupList Forwarding::share_out(const mqtt::Publish& publish,
+                                         const PublishSource& source) {
+  if (loose_groups_.empty() || source.is_in_shards) {
+    return named();
+  }
+  skipped_ = named_;
+  std::size_t sent = 0;
+  choose_nodes(publish, source, [&](const GroupNodes::Parcel& parcel, NodeId node) {
+    if (node == needs_.settings.shards.node) {
+      return;  // The local fan-out reaches the group's home.
+    }
+    if (records::GroupList(skipped_).size() < records::GroupList::kMax) {
+      records::add_group(skipped_, records::GroupId(parcel.group));
+    } else if (needs_.group_nodes.has_members_here(parcel.group)) {
+      return;  // Beyond the limit, the home cannot be told to skip the message.
+    }
+    needs_.group_nodes.send(parcel, node);
+    ++sent;
+  });
+  if (sent > 0 && records::GroupList(skipped_).size() > 1) {
+    records::sort_groups(skipped_);
+    needs_.long_fanouts.charge(sent);
+  }
+  return records::GroupList(skipped_);
+}
+
 bool Forwarding::send(const mqtt::Publish& publish, const mqtt::Publish* retained,
                       const PublishSource& source, bool is_fanned_out) {
   if (!nodes_.empty()) {
@@ -95,7 +133,6 @@ bool Forwarding::send(const mqtt::Publish& publish, const mqtt::Publish* retaine
          .epoch = session == nullptr ? records::Epoch() : session->by.epoch},
         nodes_);
   }
-  give_to_loose_groups(publish, source, false);
   const mqtt::Publish* to_store = needs_.settings.shards.is_in_memory ? nullptr : retained;
   return (!shards_.empty() || to_store != nullptr) &&
          hand_to_shards(publish, to_store, source, is_fanned_out);
@@ -111,28 +148,15 @@ records::Destinations Forwarding::leave_to_shard(const mqtt::Publish& publish,
     to.retained = needs_.shards.shard_of(source.tenant, publish.topic);
   }
   if (!publish.dup) {  // The groups may already have a resent message.
-    give_to_loose_groups(publish, source, true);
+    choose_nodes(publish, source, [&](const GroupNodes::Parcel& parcel, NodeId node) {
+      if (node == needs_.settings.shards.node) {
+        needs_.members.bring(parcel, source.received);
+      } else {
+        needs_.group_nodes.send(parcel, node);
+      }
+    });
   }
   return to;
-}
-
-void Forwarding::give_to_loose_groups(const mqtt::Publish& publish, const PublishSource& source,
-                                      bool and_here) {
-  const NodeId self = needs_.settings.shards.node;
-  for (const std::uint64_t group : loose_groups_) {
-    if (named().contains(records::GroupId(group))) {
-      continue;  // The group gets the message from its shard.
-    }
-    const NodeId node = needs_.group_nodes.choose(group, self);
-    if (node == self && and_here) {
-      needs_.members.bring(group, publish, source.tenant, source.share_hash(needs_.settings),
-                           source.received);
-    } else if (node != self && node != NodeId()) {
-      needs_.shards.publish_to_group(
-          publish, {.tenant = source.tenant, .publisher = source.full_hash(needs_.settings)}, group,
-          node);
-    }
-  }
 }
 
 bool Forwarding::hand_to_shards(const mqtt::Publish& publish, const mqtt::Publish* retained,

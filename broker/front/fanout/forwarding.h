@@ -43,6 +43,10 @@ class Forwarding {
   // Returns the shared groups that get the message in their shards.
   [[nodiscard]] records::GroupList named() const { return records::GroupList(named_); }
 
+  // Sends the publish to other nodes for the groups whose next member is there. Returns the groups
+  // whose homes on this node must skip it: these and the named ones.
+  [[nodiscard]] records::GroupList share_out(const mqtt::Publish& publish,
+                                             const PublishSource& source);
   // Sends the publish to its nodes and shards. `retained` is the topic's new retained message, or
   // null. `is_fanned_out` means that the local subscribers have the message. Returns true if
   // PendingAcks will acknowledge the publish.
@@ -61,11 +65,9 @@ class Forwarding {
   // P-1: makes all shards destinations of the publish, because the route lease of some shard has
   // expired.
   void leave_it_to_all_shards();
-  // Sends the message to a member of each group that does not get it from a shard (P-21). A group
-  // with a member on this node is served only if `and_here` is true; otherwise the local fan-out
-  // reaches that group's home.
-  void give_to_loose_groups(const mqtt::Publish& publish, const PublishSource& source,
-                            bool and_here);
+  // Calls give(parcel, node) for each group that does not get the message from a shard (P-21).
+  template <class Give>
+  void choose_nodes(const mqtt::Publish& publish, const PublishSource& source, Give give);
   // Returns true if it created a pending acknowledgement.
   bool hand_to_shards(const mqtt::Publish& publish, const mqtt::Publish* retained,
                       const PublishSource& source, bool is_fanned_out);
@@ -77,6 +79,7 @@ class Forwarding {
   std::vector<NodeId> nodes_;
   std::vector<ShardId> shards_;
   Bytes named_;                              // A GroupList.
+  Bytes skipped_;                            // The GroupList that share_out returns.
   std::vector<std::uint64_t> loose_groups_;  // Other matching groups, in a cluster.
 };
 

@@ -5,6 +5,7 @@
 
 #include "broker/front/common/mutant.h"
 #include "broker/front/fanout/shared/group_storage.h"
+#include "broker/mqtt/text/queue_prefix.h"
 
 namespace godwit::front {
 namespace {
@@ -14,6 +15,7 @@ using mqtt::ReasonCode;
 // The front evaluates at most this many filters of one SUBSCRIBE, or as many as a client's
 // subscription limit if that is higher. So one packet cannot cause a million authorization checks.
 constexpr std::size_t kFiltersAsked = 1'000;
+constexpr std::size_t kLoggedFilterBytes = 200;
 
 // Returns the SUBACK code for this protocol version. MQTT 3.1.1 has one failure code. MQTT 3.1 has
 // none, so a refused client is told the QoS it asked for, and gets no messages (E-097).
@@ -60,11 +62,11 @@ void SubscribeFlow::subscribe(Connection& connection, const mqtt::Frame& frame) 
       request.options.no_local = !request.filter.is_shared();  // MQTT-3.8.3-4
       request.options.retain_as_published = true;
     }
-    const bool is_too_many = subscribed.reply.reason_codes.size() >= asked_max;
-    const ReasonCode code = is_too_many ? ReasonCode::kQuotaExceeded
-                                        : subscribe_one(*connection.slot(), request, subscribed);
-    if (!mqtt::is_error(code)) {
-      announce(request, subscribed.reply);
+    ReasonCode code = ReasonCode::kQuotaExceeded;
+    if (subscribed.reply.reason_codes.size() < asked_max) {
+      code = request.filter.text().starts_with(mqtt::kQueuePrefix)
+                 ? subscribe_to_queue(*connection.slot(), request, subscribed)
+                 : subscribe_one(*connection.slot(), request, subscribed);
     }
     subscribed.reply.reason_codes.push_back(
         suback_code(code, connection.version, request.options.qos));
@@ -127,7 +129,45 @@ mqtt::ReasonCode SubscribeFlow::subscribe_one(SessionSlot& slot, const mqtt::Fil
   if (reads_retained) {
     subscribed.reply.reads.push_back(needs_.retained.prepare(slot, request.filter, reader));
   }
+  announce(request, subscribed.reply);
   return static_cast<ReasonCode>(request.options.qos);
+}
+
+mqtt::ReasonCode SubscribeFlow::subscribe_to_queue(SessionSlot& slot,
+                                                   const mqtt::FilterRequest& request,
+                                                   Subscribed& subscribed) {
+  const std::string group = mqtt::queue_as_share(request.filter.text());
+  // A session that has joined at another node, or before the option changed, stays a member.
+  if (!needs_.settings.offers.queue_prefix && slot.session.shares.number_of(group) == 0) {
+    needs_.log.client_event(
+        LogLevel::kWarn, "queue_prefix_off",
+        {{"client", slot.session.key.client_id},
+         {"filter", request.filter.text().substr(0, kLoggedFilterBytes)},
+         {"detail",
+          "this is an ordinary filter; for a shared group, set mqtt.queue_prefix = true"}});
+    return subscribe_one(slot, request, subscribed);
+  }
+  if (mqtt::TopicFilter::check(group, needs_.settings.limits.codec)) {
+    return ReasonCode::kTopicFilterInvalid;
+  }
+  mqtt::FilterRequest shared{mqtt::TopicFilter::from_checked(group), request.options};
+  shared.options.no_local = false;  // MQTT-3.8.3-4
+  const ReasonCode code = subscribe_one(slot, shared, subscribed);
+  // MQTT-3.8.4-3: it replaces the ordinary subscription that the same text has made earlier.
+  const bool replaces = needs_.settings.offers.queue_prefix && !mqtt::is_error(code);
+  if (replaces && end(slot, request.filter) && slot.is_durable()) {
+    needs_.link.request(
+        slot.in_shard->shard,
+        records::Unsubscribe{slot.in_shard->by, {std::string(request.filter.text())}},
+        {ShardWaiter::Kind::kSession, slot.in_shard->connection.value()});
+  }
+  return code;
+}
+
+bool SubscribeFlow::end(SessionSlot& slot, mqtt::TopicFilter filter) {
+  const bool existed = needs_.subscriptions.remove(slot, filter);
+  needs_.retained.cancel(slot, filter.text());
+  return existed;
 }
 
 void SubscribeFlow::note_group(const SessionSlot& slot, const mqtt::FilterRequest& request,
@@ -163,16 +203,26 @@ void SubscribeFlow::unsubscribe(Connection& connection, const mqtt::Frame& frame
   SubscribeReply reply{
       .connection = connection.id, .packet_id = packet->packet_id, .unsubscribes = true};
   std::vector<std::string> ended;
+  const auto end_one = [&](mqtt::TopicFilter filter) {
+    if (end(slot, filter)) {
+      ended.emplace_back(filter.text());
+      announce({.filter = filter}, reply);
+    }
+  };
   mqtt::FilterRequest request;
   for (mqtt::FilterRequests rest = packet->requests; rest.next(request);) {
-    const bool existed = needs_.subscriptions.remove(slot, request.filter);
-    needs_.retained.cancel(slot, request.filter.text());
+    const std::size_t ended_before = ended.size();
+    end_one(request.filter);
+    // The option does not matter here, because it may have differed when the client subscribed.
+    if (request.filter.text().starts_with(mqtt::kQueuePrefix)) {
+      const std::string group = mqtt::queue_as_share(request.filter.text());
+      if (slot.session.shares.number_of(group) != 0) {
+        end_one(mqtt::TopicFilter::from_checked(group));
+      }
+    }
+    const bool existed = ended.size() > ended_before;
     reply.reason_codes.push_back(
         std::byte(existed ? ReasonCode::kSuccess : ReasonCode::kNoSubscriptionExisted));
-    if (existed) {
-      ended.emplace_back(request.filter.text());
-      announce(request, reply);
-    }
   }
   if (!slot.is_durable() || ended.empty()) {
     needs_.replies.add(std::move(reply));

@@ -20,8 +20,9 @@ class SubscribeFlow {
     Retained& retained;
     SubscribeReplies& replies;
     Lifecycle& lifecycle;
-    const ShardLink& link;
+    ShardLink& link;
     FrontProbe& probe;
+    const Log& log;
   };
   explicit SubscribeFlow(const Needs& needs) : needs_(needs) {}
 
@@ -39,6 +40,12 @@ class SubscribeFlow {
   [[nodiscard]] mqtt::ReasonCode subscribe_one(SessionSlot& slot,
                                                const mqtt::FilterRequest& request,
                                                Subscribed& subscribed);
+  // Handles a filter that begins with "$queue/", which may stand for a shared group.
+  [[nodiscard]] mqtt::ReasonCode subscribe_to_queue(SessionSlot& slot,
+                                                    const mqtt::FilterRequest& request,
+                                                    Subscribed& subscribed);
+  // Ends a subscription in this front. Returns true if it existed.
+  bool end(SessionSlot& slot, mqtt::TopicFilter filter);
   // Notes where a shared group's messages are stored when a session in a shard joins the group.
   void note_group(const SessionSlot& slot, const mqtt::FilterRequest& request,
                   Subscribed& subscribed) const;

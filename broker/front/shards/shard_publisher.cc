@@ -83,15 +83,6 @@ void ShardPublisher::publish_to_nodes(const mqtt::Publish& publish, const Source
       {nodes, to_record(publish, source.tenant, source.publisher, source.epoch)});
 }
 
-void ShardPublisher::publish_to_group(mqtt::Publish publish, const Source& source,
-                                      std::uint64_t group, NodeId node) {
-  publish.qos = mqtt::Qos::kAtMostOnce;
-  link_->mail().node_publishes.push_back(
-      {{node},
-       records::for_group_only(to_record(publish, source.tenant, source.publisher),
-                               records::GroupId(group))});
-}
-
 void ShardPublisher::store_newest(const mqtt::Publish& publish, const Source& source) {
   std::string record = records::to_retain(to_record(publish, source.tenant, source.publisher));
   const std::string name = name_of(source.tenant, publish.topic);

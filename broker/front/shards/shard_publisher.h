@@ -58,9 +58,6 @@ class ShardPublisher {
   // Sends the publish to the clients connected to `nodes`, at most once and without a reply.
   void publish_to_nodes(const mqtt::Publish& publish, const Source& source,
                         const std::vector<NodeId>& nodes);
-  // Sends the publish to one member of a shared group on `node`, at QoS 0 and without a reply.
-  void publish_to_group(mqtt::Publish publish, const Source& source, std::uint64_t group,
-                        NodeId node);
   // Handles the reply for a QoS 0 retained message, and sends the topic's newest one if it waits.
   void stored(std::uint64_t number);
   // Stops reading from the publisher of a QoS 0 retained message if too many bytes wait. At QoS 0

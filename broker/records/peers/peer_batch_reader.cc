@@ -206,8 +206,9 @@ class PeerBatchReader {
     // Each node has its own limit on a filter's levels, so no such limit applies here.
     fields_.expect(
         !mqtt::TopicFilter::check(from.filter(), {.topic_levels_max = UINT16_MAX}).has_value());
-    return {TenantId(from.tenant()), std::move(*from.mutable_filter()), from.takes_all(),
-            !from.removed()};
+    return {TenantId(from.tenant()), std::move(*from.mutable_filter()),
+            from.takes_all(),        !from.removed(),
+            from.members(),          from.full()};
   }
 
   void read_relayed(pb::PeerBatch& from, std::vector<Relayed>& relayed) {
@@ -323,8 +324,9 @@ class PeerBatchReader {
   }
   Answer for_node(pb::ForNode& from) {
     fields_.expect(check_.is_message(from.message()));
-    return ForNode{shard(from.shard()), LaneSequence(from.sequence()),
-                   std::move(*from.mutable_message()), from.is_old(), duration(from.age_ms())};
+    return ForNode{
+        shard(from.shard()), LaneSequence(from.sequence()), std::move(*from.mutable_message()),
+        from.is_old(),       duration(from.age_ms()),       from.hand_ons()};
   }
 
   const Check check_;

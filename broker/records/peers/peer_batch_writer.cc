@@ -106,6 +106,7 @@ class AnswerWriter {
     to.set_sequence(message.sequence.value());
     to.set_message(std::move(message.record));
     to.set_is_old(message.is_old);
+    to.set_hand_ons(message.hand_ons);
     to.set_age_ms(static_cast<std::uint64_t>(message.age.count()));
   }
   // These answers go only to fronts of the same process, never into a peer batch.
@@ -207,6 +208,8 @@ void write(pb::NodeRoute& to, NodeRoute& route) {
   to.set_filter(std::move(route.filter));
   to.set_takes_all(route.takes_all);
   to.set_removed(!route.add);
+  to.set_members(route.members);
+  to.set_full(route.full);
 }
 
 void write(pb::NodeRoutes& to, NodeRoutes& routes) {

@@ -22,6 +22,10 @@ bool is_of_same_process(std::uint64_t one, std::uint64_t other) {
   return one >> kCountBits == other >> kCountBits;
 }
 
+bool is_of_shared_group(const NodeRoute& route) {
+  return mqtt::TopicFilter::from_checked(route.filter).is_shared();
+}
+
 }  // namespace
 
 NodeRoutes::NodeRoutes(const records::LaneId& process, std::uint16_t thread_count,
@@ -40,24 +44,56 @@ std::uint64_t NodeRoutes::hash_of(const Route& route) {
 // --- routes of this node -------------------------------------------------------------------------
 
 void NodeRoutes::change(const NodeRoute& change, NodeId self, Answers& answers) {
-  std::uint32_t& count = ours_[route_of(change)];
+  const Route route = route_of(change);
+  std::uint32_t& count = ours_[route];
   CHECK(change.add || count > 0);
   count += change.add ? 1 : planted(Mutant::kCountsNodeRoutesOnce) ? -count : -1U;
-  if (count != (change.add ? 1U : 0U)) {
-    return;
+  const bool begins_or_ends = count == (change.add ? 1U : 0U);
+  if (begins_or_ends) {
+    digest_ += change.add ? hash_of(route) : -hash_of(route);
   }
-  const std::uint64_t hash = hash_of(route_of(change));
-  digest_ += change.add ? hash : -hash;
-  if (!change.add) {
-    ours_.erase(route_of(change));
+  if (count == 0) {
+    ours_.erase(route);
   }
-  if (mqtt::TopicFilter::from_checked(change.filter).is_shared()) {
+  if (begins_or_ends || is_of_shared_group(change)) {
+    announce(route, self, answers);
+  }
+}
+
+// The home and the members may be on different threads, so their reports come in any order.
+void NodeRoutes::set_full(const records::FullMembers& full, NodeId self, Answers& answers) {
+  const Route route{full.tenant, full.filter, true};
+  if (full.count == 0) {
+    full_.erase(route);
+  } else {
+    full_[route] = full.count;
+  }
+  if (ours_.contains(route)) {
+    announce(route, self, answers);
+  }
+}
+
+NodeRoute NodeRoutes::state_of(const Route& route) const {
+  const auto& [tenant, filter, takes_all] = route;
+  const auto subscribed = ours_.find(route);
+  NodeRoute state{tenant, filter, takes_all, subscribed != ours_.end()};
+  if (state.add && is_of_shared_group(state)) {
+    const auto full = full_.find(route);
+    state.members = subscribed->second;
+    state.full = full == full_.end() ? 0 : full->second;
+  }
+  return state;
+}
+
+void NodeRoutes::announce(const Route& route, NodeId self, Answers& answers) {
+  const NodeRoute change = state_of(route);
+  if (is_of_shared_group(change)) {
     answers.tell_every(thread_count_, records::NodeRouteTold{self, change});
   }
   ++version_;
   for (const NodeId node : peer_sessions_.partners()) {
     const auto telling = telling_.find(node);
-    const bool comes_later = telling != telling_.end() && *telling->second.last < route_of(change);
+    const bool comes_later = telling != telling_.end() && *telling->second.last < route;
     if (peer_sessions_.is_open(node) && !comes_later) {
       records::NodeRoutes& routes = peer_sessions_.to(node).node_routes;
       routes.version = version_for(node);
@@ -84,8 +120,7 @@ void NodeRoutes::tell_more(NodeId node) {
   records::NodeRoutes::Slice slice{.is_first = telling.slices == 0};
   auto next = telling.last ? ours_.upper_bound(*telling.last) : ours_.begin();
   for (; next != ours_.end() && slice.routes.size() < kSliceRoutesMax; ++next) {
-    const auto& [tenant, filter, takes_all] = next->first;
-    slice.routes.push_back({tenant, filter, takes_all, true});
+    slice.routes.push_back(state_of(next->first));
     telling.last = next->first;
   }
   ++telling.slices;
@@ -174,10 +209,37 @@ void NodeRoutes::hear(NodeId node, const records::NodeRoutes::Slice& slice, Answ
 void NodeRoutes::hear(NodeId node, const NodeRoute& change, Answers& answers) {
   Others& its = others_[node];
   const Route route = route_of(change);
-  // A repeated change is an error of the sender. It is ignored and does no harm.
-  if (change.add ? its.routes.insert(route).second : its.routes.erase(route) > 0) {
+  bool is_news = change.add ? its.routes.insert(route).second : its.routes.erase(route) > 0;
+  if (is_news) {
     its.digest += change.add ? hash_of(route) : -hash_of(route);
-    answers.tell_every(thread_count_, records::NodeRouteTold{node, change});
+  }
+  if (!change.add) {
+    its.groups.erase(route);
+  } else if (is_of_shared_group(change)) {
+    is_news = std::exchange(its.groups[route], change) != change;
+  }
+  if (is_news) {
+    tell_fronts(node, change, answers);
+  }
+}
+
+void NodeRoutes::tell_fronts(NodeId node, NodeRoute route, Answers& answers) const {
+  if (route.add && is_of_shared_group(route)) {
+    route.members = std::max(route.members, 1U);  // A node that does not say counts as one member.
+    route.full = others_.at(node).is_linked ? route.full : route.members;
+  }
+  answers.tell_every(thread_count_, records::NodeRouteTold{node, std::move(route)});
+}
+
+void NodeRoutes::follow_links(Answers& answers) {
+  for (auto& [node, its] : others_) {
+    const bool is_linked = peer_sessions_.is_open(node);
+    if (std::exchange(its.is_linked, is_linked) == is_linked) {
+      continue;
+    }
+    for (const auto& [route, heard] : its.groups) {
+      tell_fronts(node, heard, answers);
+    }
   }
 }
 

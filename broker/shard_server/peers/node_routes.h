@@ -5,6 +5,9 @@
 //   front ── NodeRoute ────► change ───────────── peer batch ──► hear ──► every front
 //   front ── NodeBarrier ──► wait ◄── known ◄──── peer batch ─── heard ◄───────┘
 //
+// The route of a shared group is sent again whenever its numbers of members change. They are not in
+// the digest, and versions that do not know them ignore the repetition.
+//
 // Owned by the shard server, used on its thread. Pure.
 #pragma once
 
@@ -37,6 +40,7 @@ class NodeRoutes {
 
   // Adds or removes one subscription. Local fronts are also told about routes of shared groups.
   void change(const records::NodeRoute& change, NodeId self, Answers& answers);
+  void set_full(const records::FullMembers& full, NodeId self, Answers& answers);
   // Starts sending all routes to `node` again; what the two nodes exchanged before is void.
   void meet(NodeId node);
   void known(NodeId by, std::uint64_t version);
@@ -52,6 +56,9 @@ class NodeRoutes {
 
   // Applies the route changes of `node` and passes them to every front.
   void hear(NodeId node, const records::NodeRoutes& routes, Answers& answers);
+  // Tells the fronts that the members of shared groups at a node have no room while there is no
+  // peer session with it. Its routes stay, because a third node may relay messages.
+  void follow_links(Answers& answers);
   // Returns true if the status has the version that is known here, but another digest.
   [[nodiscard]] bool differ(const records::NodeStatus& status) const;
   // Takes all routes of a former member from the fronts.
@@ -85,6 +92,8 @@ class NodeRoutes {
     };
 
     std::set<Route> routes;
+    std::map<Route, records::NodeRoute> groups;  // The routes of shared groups, as last heard.
+    bool is_linked = true;                       // As the fronts know it.
     std::uint64_t digest = 0;
     std::optional<Route> last;  // Last route of the last slice.
     std::uint64_t told = 0;     // Last version that was passed to the fronts.
@@ -93,6 +102,10 @@ class NodeRoutes {
     std::vector<std::uint64_t> heard;  // Last acknowledged update, by front.
   };
 
+  // Returns the present state of a route of this node, which may have ended.
+  [[nodiscard]] records::NodeRoute state_of(const Route& route) const;
+  void announce(const Route& route, NodeId self, Answers& answers);
+  void tell_fronts(NodeId node, records::NodeRoute route, Answers& answers) const;
   void tell_more(NodeId node);
   // Returns the version to send to `node`. It is below `version_` until the node has all slices.
   [[nodiscard]] std::uint64_t version_for(NodeId node) const;
@@ -103,6 +116,7 @@ class NodeRoutes {
   const std::uint16_t thread_count_;
   PeerSessions& peer_sessions_;
   std::map<Route, std::uint32_t> ours_;  // Number of subscriptions for each route.
+  std::map<Route, std::uint32_t> full_;  // Members without room, for groups that have some.
   const std::uint64_t first_version_;
   std::uint64_t version_;     // Rises with each change that is sent to other nodes.
   std::uint64_t digest_ = 0;  // Digest of the routes in `ours_`.

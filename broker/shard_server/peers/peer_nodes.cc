@@ -72,7 +72,10 @@ void PeerNodes::hear(const std::vector<records::NodeStatus>& statuses, Instant n
 
 void PeerNodes::bring(const records::NodePublish& message) {
   for (const NodeId node : message.nodes) {
-    if (!sessions_.bring(node, message.record) && !bring_around(node, message.record)) {
+    // A relay does not carry the count of hand-ons, without which a message could go in circles.
+    const bool is_sent = sessions_.bring(node, message.record, message.hand_ons) ||
+                         (message.hand_ons == 0 && bring_around(node, message.record));
+    if (!is_sent) {
       probe_.node_message_dropped(message.record);
     }
   }

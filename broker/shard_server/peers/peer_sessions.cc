@@ -84,14 +84,15 @@ PeerSessions::Partner* PeerSessions::with_room(NodeId node) {
   return has_room ? &found->second : nullptr;
 }
 
-bool PeerSessions::bring(NodeId node, const std::string& record) {
+bool PeerSessions::bring(NodeId node, const std::string& record, std::uint32_t hand_ons) {
   Partner* partner = with_room(node);
   if (partner == nullptr) {
     return false;
   }
   partner->brought_bytes += record.size();
   // The first front passes the message on to the other fronts.
-  partner->draft.answers.push_back({ThreadIndex(0), records::ForNode{.record = record}});
+  partner->draft.answers.push_back(
+      {ThreadIndex(0), records::ForNode{.record = record, .hand_ons = hand_ons}});
   return true;
 }
 

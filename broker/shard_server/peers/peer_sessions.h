@@ -60,7 +60,7 @@ class PeerSessions {
   }
   // Adds a message for the clients of that node. Returns false and drops the message if too many
   // bytes are in flight or the peer session is not open.
-  [[nodiscard]] bool bring(NodeId node, const std::string& record);
+  [[nodiscard]] bool bring(NodeId node, const std::string& record, std::uint32_t hand_ons = 0);
   // Adds a message that node `by` relays to a node which this process cannot reach (P-20). Returns
   // false in the same cases.
   [[nodiscard]] bool bring(NodeId by, records::Relayed message);

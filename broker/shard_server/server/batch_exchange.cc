@@ -68,6 +68,7 @@ void BatchExchange::ask_own_leaders() {
 
 void BatchExchange::write(Instant now) {
   PeerSessions& sessions = needs_.peers.sessions();
+  needs_.peers.routes().follow_links(needs_.router.to_fronts());
   needs_.peers.routes().answer_barriers(needs_.router.to_fronts());
   needs_.leases.ask(now);
   for (LocalShard& local : needs_.shards) {

@@ -62,6 +62,9 @@ void ShardServer::take(records::ShardMail& mail) {
   for (const records::NodeRoute& change : mail.node_routes) {
     peers_.routes().change(change, shards_.identity().node, router_.to_fronts());
   }
+  for (const records::FullMembers& full : mail.full_members) {
+    peers_.routes().set_full(full, shards_.identity().node, router_.to_fronts());
+  }
   for (const records::NodeBarrier& barrier : mail.node_barriers) {
     peers_.routes().wait(barrier);
   }

@@ -31,6 +31,16 @@ std::string why_away(const Situation& situation) {
                      last->reason);
 }
 
+std::string hint_at_queue(const Situation& situation) {
+  if (!situation.queue_filter) {
+    return {};
+  }
+  return fmt::format(
+      " `{}` is an ordinary filter. It joins a shared group if the client subscribes again at a "
+      "node with mqtt.queue_prefix = true.",
+      *situation.queue_filter);
+}
+
 std::optional<Explanation> explain_publish(const Situation& situation) {
   if (situation.objection) {
     return Explanation{"refused", std::string(situation.objection->reason),
@@ -167,8 +177,8 @@ Explanation explain_reception(const Situation& situation) {
   std::vector<session::SubscriptionFacts> matching = holding->subscriptions;
   if (matching.empty()) {
     return {"unrouted", "no_subscription",
-            fmt::format("None of the client's {} subscriptions matches the topic.",
-                        holding->session.subscriptions)};
+            fmt::format("None of the client's {} subscriptions matches the topic.{}",
+                        holding->session.subscriptions, hint_at_queue(situation))};
   }
   std::erase_if(matching,
                 [&](const auto& one) { return one.no_local && situation.is_own_message; });

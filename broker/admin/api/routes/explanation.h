@@ -23,6 +23,8 @@ struct Situation {
   bool has_leaders = true;
   std::optional<access::BanKind> ban = {};
   Lookup client = {};  // It lists only the subscriptions that match.
+  // An ordinary subscription "$queue/…" of the client that would match as a shared one.
+  std::optional<std::string> queue_filter = {};
 };
 
 struct Explanation {

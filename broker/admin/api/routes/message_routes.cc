@@ -4,6 +4,7 @@
 #include "base/encoding/base64.h"
 #include "broker/admin/api/routes/explanation.h"
 #include "broker/admin/api/routes/publishing.h"
+#include "broker/mqtt/text/queue_prefix.h"
 
 namespace godwit::admin {
 namespace {
@@ -46,6 +47,18 @@ void judge_publisher(const Call& call, const access::Policy& policy, Situation& 
   }
 }
 
+// Looks for Situation::queue_filter. It is only a hint, so a failure leaves it out.
+std::optional<std::string> find_queue_filter(const Call& call) {
+  const std::string topic = std::string(mqtt::kQueuePrefix) + call.text("topic");
+  const auto found = look_up(call, {call.text("client_id"), topic, {}, 1});
+  const Holding* holding = found ? found->holding() : nullptr;
+  if (holding == nullptr || holding->subscriptions.empty()) {
+    return std::nullopt;
+  }
+  const std::string& filter = holding->subscriptions.front().filter;
+  return filter.starts_with(mqtt::kQueuePrefix) ? std::optional(filter) : std::nullopt;
+}
+
 Outcome<Explanation> explain_message(const Call& call) {
   constexpr std::uint32_t kMatchesMax = 1'000;
   const std::string topic = call.text("topic");
@@ -74,6 +87,11 @@ Outcome<Explanation> explain_message(const Call& call) {
     situation.ban = access->bans->find(
         {id, holding != nullptr ? holding->session.user : std::string_view(), {}},
         call.host().now());
+  }
+  // A second look would wait again for a missing node.
+  if (const Holding* holding = situation.client.holding();
+      holding != nullptr && holding->subscriptions.empty() && situation.client.missing.empty()) {
+    situation.queue_filter = find_queue_filter(call);
   }
   return explain(situation);
 }

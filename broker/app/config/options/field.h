@@ -25,8 +25,8 @@ template <>
 inline constexpr std::string_view kChoices<LogLevel>[] = {"trace", "debug", "info",
                                                           "warn",  "error", "off"};
 template <>
-inline constexpr std::string_view kChoices<SharedSubscriptions>[] = {"round_robin", "hash_topic",
-                                                                     "hash_client", "off"};
+inline constexpr std::string_view kChoices<SharedSubscriptions>[] = {
+    "round_robin", "hash_topic", "hash_client", "local_first", "off"};
 template <>
 inline constexpr std::string_view kChoices<LogFormat>[] = {"logfmt", "json"};
 template <>

@@ -93,10 +93,19 @@ constexpr std::array kGeneralRows = {
     Option{
         .name = "mqtt.shared_subscriptions",
         .type = OptionType::kChoice,
-        .choices = "round_robin hash_topic hash_client off",
+        .choices = "round_robin hash_topic hash_client local_first off",
         .help = "Which member of a `$share` group gets a message: the next one that has room, or "
-                "always the same one for a topic or for a publisher; `off`: there are none.",
+                "always the same one for a topic or for a publisher. `local_first` is "
+                "`round_robin`, but at QoS 0 members at the publisher's node come first while they "
+                "have room. `off`: there are no groups.",
         .field = OPTION_FIELD(config.mqtt.shared_subscriptions),
+    },
+    Option{
+        .name = "mqtt.queue_prefix",
+        .type = OptionType::kBoolean,
+        .help = "Whether a subscription to `$queue/FILTER` joins the shared group "
+                "`$share/$queue/FILTER`, as clients of EMQX expect. Off: it is an ordinary filter.",
+        .field = OPTION_FIELD(config.mqtt.queue_prefix),
     },
     Option{
         .name = "mqtt.retained_messages",

@@ -81,6 +81,13 @@ void SharedGroups::end_if_empty(Group& group) {
   needs_.probe.shared_groups_are(by_id_.size());
 }
 
+void SharedGroups::tell_full(Group& group) {
+  const auto full = static_cast<std::uint32_t>(group.members.full_count());
+  if (needs_.settings.shards.is_clustered && std::exchange(group.told_full, full) != full) {
+    needs_.nodes.tell({group.tenant, group.text, full});
+  }
+}
+
 void SharedGroups::update(const ShareUpdate& update, Instant now) {
   if (update.kind == Kind::kJoin) {
     find_or_make(update.group, update.tenant, update.filter).members.join(update.member);
@@ -100,15 +107,19 @@ void SharedGroups::update(const ShareUpdate& update, Instant now) {
     case Kind::kLeave:
       group->members.leave(update.member);
       serve(*group);
+      tell_full(*group);
       end_if_empty(*group);
       return;
     case Kind::kDisconnected:
       group->members.disconnected(update.member);
       serve(*group);
-      return;
+      break;
     case Kind::kPassedOver:
       group->members.pass_over(update.member);
-      return;
+      break;
+    case Kind::kFull:
+      group->members.set_full(update.member);
+      break;
     case Kind::kConnected:
       group->members.connected(update.member, update.window, update.count);
       serve(*group);
@@ -122,39 +133,29 @@ void SharedGroups::update(const ShareUpdate& update, Instant now) {
       group->members.add_credit(update.member, update.count);
       break;
   }
+  tell_full(*group);
   drain(*group, now);
 }
 
 // --- from publishers to members ------------------------------------------------------------------
 
-void SharedGroups::publish(routing::Subscriber number, std::uint32_t publisher,
+void SharedGroups::publish(routing::Subscriber number, Origin origin,
                            const records::GroupList& named, PublishLayouts& layouts) {
   Group& group = *groups_[number.value() & ~kGroupBit];
-  const Offer its{.publisher = publisher};
+  if (named.contains(records::GroupId(group.id))) {
+    return;
+  }
+  const Offer its{.publisher = origin.publisher,
+                  .hand_ons = origin.stays_here ? GroupNodes::kHandOnsMax : 0};
   if (!is_counted(layouts)) {
     static_cast<void>(offer(group, its, layouts));
     return;
-  }
-  if (named.contains(records::GroupId(group.id))) {
-    return;  // The group's shard delivers the message to this home.
   }
   // Waiting messages go first. A stored group delivers only messages that come from its shard.
   const bool waits = !group.queue.empty() || needs_.group_storage.is_named(group.id);
   if (waits || !offer(group, its, layouts)) {
     wait(group, its, layouts);
   }
-}
-
-std::uint64_t SharedGroups::hash_of(const Offer& offer, mqtt::TopicName topic) const {
-  switch (needs_.settings.share_strategy) {
-    case ShareStrategy::kHashTopic:
-      return siphash(needs_.settings.hash_key, as_bytes(topic.text()));
-    case ShareStrategy::kHashClient:
-      return offer.publisher;
-    case ShareStrategy::kRoundRobin:
-      break;
-  }
-  return 0;
 }
 
 std::optional<routing::SharedMember> SharedGroups::choose(Group& group, Offer& offer,
@@ -169,7 +170,8 @@ std::optional<routing::SharedMember> SharedGroups::choose(Group& group, Offer& o
     return group.members.after(offer.last, counted);
   }
   const ShareStrategy strategy = needs_.settings.share_strategy;
-  const std::uint64_t hash = hash_of(offer, layouts.publish().topic);
+  const std::uint64_t hash =
+      strategy_hash(needs_.settings, layouts.publish().topic, offer.publisher).value_or(0);
   return counted ? group.members.assign(strategy, hash) : group.members.choose(strategy, hash);
 }
 
@@ -178,16 +180,20 @@ bool SharedGroups::offer(Group& group, Offer offer, PublishLayouts& layouts) {
   if (counted && is_moving(group)) {
     return false;
   }
+  // In a cluster, a home has only messages that its members get at QoS 0.
+  const bool may_overflow = !counted || needs_.settings.shards.is_clustered;
   while (!was_refused_by_all(group, offer)) {
     const auto member = choose(group, offer, layouts);
     if (!member) {
-      return false;
+      return may_overflow && group.members.connected_count() == 0 &&
+             overflow(group, offer, layouts);
     }
     const ShareTarget target{.group = group.id,
                              .member = *member,
                              .refusals = offer.refusals,
                              .version = offer.version,
                              .is_forbidden = offer.is_forbidden,
+                             .hand_ons = offer.hand_ons,
                              .publisher = offer.publisher,
                              .kept = offer.kept,
                              .opening = needs_.group_storage.opening(group.id)};
@@ -203,9 +209,36 @@ bool SharedGroups::offer(Group& group, Offer offer, PublishLayouts& layouts) {
     offer.is_forbidden |= outcome == Outcome::kForbidden;
     offer.last = *member;
   }
+  if (may_overflow && overflow(group, offer, layouts)) {
+    return true;
+  }
   if (counted && offer.is_forbidden) {
     set_aside(group, offer, layouts);
   } else {
+    drop(group, offer.kept, DropReason::kRefusedByShare);
+  }
+  return true;
+}
+
+bool SharedGroups::overflow(Group& group, const Offer& offer, PublishLayouts& layouts) {
+  const mqtt::Publish& publish = layouts.publish();
+  if (needs_.nodes.hand_on({group.id, group.tenant, publish, offer.publisher, offer.hand_ons})) {
+    return true;
+  }
+  const auto member = group.members.last_resort(
+      needs_.settings.share_strategy,
+      strategy_hash(needs_.settings, publish.topic, offer.publisher).value_or(0));
+  if (!member) {
+    return false;
+  }
+  const ShareTarget target{.group = group.id,
+                           .member = *member,
+                           .is_last_resort = true,
+                           .hand_ons = offer.hand_ons,
+                           .publisher = offer.publisher};
+  if (member->thread != needs_.settings.self) {
+    mail(group, target, layouts);
+  } else if (!conclude(group, target, needs_.members.deliver(target, layouts), layouts)) {
     drop(group, offer.kept, DropReason::kRefusedByShare);
   }
   return true;
@@ -232,10 +265,12 @@ bool SharedGroups::conclude(Group& group, const ShareTarget& target, std::option
     case Outcome::kToClaim:
       claim(target, layouts.message());
       return true;
+    case Outcome::kCrowded:
+      group.members.set_full(target.member);
+      return false;
     case Outcome::kDone:
     case Outcome::kRefused:
     case Outcome::kForbidden:
-    case Outcome::kCrowded:
       break;
   }
   if (is_counted(layouts)) {
@@ -268,9 +303,24 @@ bool SharedGroups::is_stale(const ShareTarget& from) const {
          (opening == 0 || (from.opening != 0 && from.opening != opening));
 }
 
+void SharedGroups::hand_on_all(const ShareReturned& returned) {
+  if (!needs_.nodes.has_members(returned.group)) {
+    return;  // E-032: the messages end with the group.
+  }
+  RecordWalk walk(returned.records);
+  MailedPublish mailed;
+  while (walk.next(mailed)) {
+    if (!needs_.nodes.hand_on({returned.group, mailed.tenant, mailed.publish,
+                               mailed.share->publisher, mailed.share->hand_ons})) {
+      needs_.probe.message_dropped(DropReason::kRefusedByShare);
+    }
+  }
+}
+
 void SharedGroups::take_back(const ShareReturned& returned, Instant now) {
   Group* group = find(returned.group);
   if (group == nullptr) {
+    hand_on_all(returned);
     return;
   }
   RecordWalk walk(returned.records);
@@ -285,7 +335,12 @@ void SharedGroups::take_back(const ShareReturned& returned, Instant now) {
       claim(from, message);
       continue;
     }
-    if (message->expired(now)) {
+    if (from.is_last_resort) {
+      drop(*group, from.kept, DropReason::kRefusedByShare);
+      continue;
+    }
+    // E-076: a QoS 0 message has not waited, so even an expiry interval of 0 lets it pass.
+    if (mailed.publish.qos != mqtt::Qos::kAtMostOnce && message->expired(now)) {
       drop(*group, from.kept, DropReason::kExpired);
       continue;
     }
@@ -295,8 +350,9 @@ void SharedGroups::take_back(const ShareReturned& returned, Instant now) {
                       .refusals = from.refusals,
                       .version = from.version,
                       .is_forbidden = from.is_forbidden,
-                      .last = from.member};
-    if (!is_counted(layouts_)) {  // A member refused it, or its node has no member.
+                      .last = from.member,
+                      .hand_ons = from.hand_ons};
+    if (!is_counted(layouts_)) {  // A member did not take it, or it is from another node.
       static_cast<void>(offer(*group, again, layouts_));
       continue;
     }

@@ -3,6 +3,7 @@
 //
 //   no member connected    QoS 1 and 2 wait with the group, QoS 0 is dropped
 //   no member has credit   QoS 1 and 2 wait with the group
+//   no member has room     QoS 0 goes to another node, or else to a full member, which may drop it
 //   no member may see it   QoS 1 and 2 wait aside, so that other messages pass, until a member
 //                          connects or gains rights
 //   last member leaves     the group ends, and its waiting messages are dropped (E-032)
@@ -28,6 +29,7 @@
 
 #include "broker/front/delivery/mailroom.h"
 #include "broker/front/delivery/publish_layouts.h"
+#include "broker/front/fanout/shared/group_nodes.h"
 #include "broker/front/fanout/shared/group_storage.h"
 #include "broker/front/fanout/shared/shared_subscriptions.h"
 #include "broker/records/group_list.h"
@@ -43,6 +45,7 @@ class SharedGroups {
     const FrontSettings& settings;
     SharedSubscriptions& members;
     GroupStorage& group_storage;
+    GroupNodes& nodes;
     Mailroom& mailroom;
     routing::TopicIndex& index;
     FrontProbe& probe;
@@ -57,9 +60,13 @@ class SharedGroups {
     return (subscriber.value() & kGroupBit) != 0;
   }
 
-  // Handles a publish that matches the group's filter. `publisher` is a hash of the publishing
-  // client. `named` lists the groups that get the message through their shards.
-  void publish(routing::Subscriber number, std::uint32_t publisher, const records::GroupList& named,
+  struct Origin {
+    std::uint32_t publisher = 0;  // A hash of the publishing client.
+    bool stays_here = false;      // The message is not for other nodes.
+  };
+  // Handles a publish that matches the group's filter. `named` lists the groups that get the
+  // message through their shards or at other nodes.
+  void publish(routing::Subscriber number, Origin origin, const records::GroupList& named,
                PublishLayouts& layouts);
   // Returns true if at least one of `groups` is not in `named`.
   [[nodiscard]] bool want(std::span<const routing::Subscriber> groups,
@@ -113,6 +120,7 @@ class SharedGroups {
     routing::SharedGroup members;
     std::string text;                   // The filter, "$share/…".
     std::uint32_t durable_members = 0;  // Count reported by shards, connected or not.
+    std::uint32_t told_full = 0;        // Number of full members, as the other nodes know it.
     std::deque<Waiting> queue;
     std::deque<Waiting> aside;    // Messages that no connected member may see.
     std::size_t queue_bytes = 0;  // Bytes in `queue` and `aside` together.
@@ -127,6 +135,7 @@ class SharedGroups {
     std::uint32_t version = 0;
     bool is_forbidden = false;
     routing::SharedMember last = {};
+    std::uint32_t hand_ons = 0;  // As in records::ForNode.
   };
   // A message that a member gets as soon as the group's shard has removed it.
   struct Claim {
@@ -137,6 +146,8 @@ class SharedGroups {
   [[nodiscard]] Group* find(std::uint64_t id);
   Group& find_or_make(std::uint64_t id, TenantId tenant, const std::string& filter);
   void end_if_empty(Group& group);
+  // Tells the other nodes if the number of full members has changed.
+  void tell_full(Group& group);
   void serve(const Group& group) {
     needs_.group_storage.serve(group.id, group.members.present_count() > 0);
   }
@@ -148,10 +159,13 @@ class SharedGroups {
   }
   [[nodiscard]] bool is_stale(const ShareTarget& from) const;
 
-  // Returns the hash by which the strategy picks a member, or 0 if the strategy uses no hash.
-  [[nodiscard]] std::uint64_t hash_of(const Offer& offer, mqtt::TopicName topic) const;
   // Returns false if the message has to wait, because no member is connected or none has room.
   [[nodiscard]] bool offer(Group& group, Offer offer, PublishLayouts& layouts);
+  // Passes a message that cannot wait, and that no member with room takes, to another node or to a
+  // full member. Returns false if there is neither.
+  [[nodiscard]] bool overflow(Group& group, const Offer& offer, PublishLayouts& layouts);
+  // Hands on messages that were on their way when the last member at this node left.
+  void hand_on_all(const ShareReturned& returned);
   [[nodiscard]] static bool was_refused_by_all(const Group& group, const Offer& offer);
   // Returns the member to ask next.
   [[nodiscard]] std::optional<routing::SharedMember> choose(Group& group, Offer& offer,

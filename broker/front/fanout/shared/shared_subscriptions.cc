@@ -55,6 +55,19 @@ void SharedSubscriptions::connected(SessionSlot& slot) {
   ledger_->tell_all_groups(slot);
 }
 
+void SharedSubscriptions::written(SessionSlot& slot) {
+  session::Shares& shares = slot.session.shares;
+  if (!shares.has_stalled() || delivery_->lack_of_room(*slot.connection) ||
+      slot.connection->write_buffer.size() > settings_->limits.write_buffer_max / 2) {
+    return;
+  }
+  for (const std::uint16_t share : shares.take_stalled()) {
+    if (!shares.at(share).left) {
+      ledger_->tell_availability(slot, share);
+    }
+  }
+}
+
 void SharedSubscriptions::authorize(SessionSlot& slot, std::uint16_t share, bool all_topics_allowed,
                                     bool is_barred) {
   session::Share& membership = slot.session.shares.at(share);
@@ -127,9 +140,15 @@ std::optional<Outcome> SharedSubscriptions::deliver(const ShareTarget& target,
                     .publisher = target.publisher,
                     .kept = target.kept,
                     .identifiers = {&membership.identifier, membership.identifier == 0 ? 0U : 1U}};
+  if (grant.qos == mqtt::Qos::kAtMostOnce && !target.is_last_resort &&
+      delivery_->lack_of_room(*slot->connection)) {
+    if (slot->session.shares.stall(member.share)) {
+      ledger_->tell_availability(*slot, member.share);
+    }
+    return Outcome::kCrowded;
+  }
   if (!is_kept || (!is_for_shard && grant.qos != mqtt::Qos::kExactlyOnce)) {
-    const Outcome outcome = delivery_->deliver(*slot, grant, layouts);
-    return outcome == Outcome::kCrowded ? std::nullopt : std::optional(outcome);
+    return delivery_->deliver(*slot, grant, layouts);
   }
   if (const auto objection = delivery_->objection(*slot, grant, layouts)) {
     return objection;
@@ -148,18 +167,19 @@ std::string SharedSubscriptions::client_id(const routing::SharedMember& member) 
 void SharedSubscriptions::take(const MailedPublish& mailed) {
   layouts_.begin(mailed.publish, 1, mailed.received);
   const std::optional<Outcome> outcome = deliver(*mailed.share, layouts_);
-  const bool is_refused = outcome == Outcome::kRefused || outcome == Outcome::kForbidden;
-  if (mailed.publish.qos != mqtt::Qos::kAtMostOnce || is_refused) {
+  if (mailed.publish.qos != mqtt::Qos::kAtMostOnce || outcome != Outcome::kDone) {
     answer(mailed, outcome);
   }
 }
 
-void SharedSubscriptions::bring(std::uint64_t group, const mqtt::Publish& publish, TenantId tenant,
-                                std::uint32_t publisher, Instant received) {
-  MailedPublish message{.tenant = tenant,
-                        .received = received,
-                        .share = ShareTarget{.group = group, .publisher = publisher},
-                        .publish = publish};
+void SharedSubscriptions::bring(const GroupNodes::Parcel& parcel, Instant received) {
+  const std::uint64_t group = parcel.group;
+  MailedPublish message{
+      .tenant = parcel.tenant,
+      .received = received,
+      .share =
+          ShareTarget{.group = group, .hand_ons = parcel.hand_ons, .publisher = parcel.publisher},
+      .publish = parcel.publish};
   message.publish.qos = mqtt::Qos::kAtMostOnce;
   message.publish.packet_id = mqtt::kNoPacketId;
   message.publish.dup = false;

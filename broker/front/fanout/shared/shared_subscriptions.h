@@ -17,6 +17,7 @@
 
 #include "broker/front/delivery/delivery.h"
 #include "broker/front/delivery/share_ledger.h"
+#include "broker/front/fanout/shared/group_nodes.h"
 #include "broker/front/state/session_table.h"
 
 namespace godwit::front {
@@ -42,6 +43,8 @@ class SharedSubscriptions {
   void leave(SessionSlot& slot, std::uint16_t share);
   // Tells the session's groups that the client is connected and its window is set.
   void connected(SessionSlot& slot);
+  // Lets groups give a stalled member messages again, once its write buffer is half empty.
+  void written(SessionSlot& slot);
   // Applies the current access rules for the client and the group's topics. If `is_barred` is true,
   // the session stays a member but gets no messages.
   void authorize(SessionSlot& slot, std::uint16_t share, bool all_topics_allowed, bool is_barred);
@@ -52,14 +55,13 @@ class SharedSubscriptions {
   void session_ends(SessionSlot& slot);
 
   // Delivers a message that was assigned to a session of this front. Returns nothing if the session
-  // has ended, is no longer a member, or has a full queue.
+  // has ended or is no longer a member.
   [[nodiscard]] std::optional<Outcome> deliver(const ShareTarget& target, PublishLayouts& layouts);
   // Returns the client id of a member of this front.
   [[nodiscard]] std::string client_id(const routing::SharedMember& member) const;
   // Passes a message from another node or from a shard to the group's home, which gives it to a
   // member on this node at QoS 0.
-  void bring(std::uint64_t group, const mqtt::Publish& publish, TenantId tenant,
-             std::uint32_t publisher, Instant received);
+  void bring(const GroupNodes::Parcel& parcel, Instant received);
   // Delivers a message that a home on another front has assigned, and mails the outcome back.
   void take(const MailedPublish& mailed);
 
