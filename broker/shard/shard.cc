@@ -72,8 +72,14 @@ Result<void, ApplyError> Shard::apply(std::uint64_t index, ByteView bytes, Effec
     }
   }
   tell_finished(false);
-  sessions_.take_back(setup_.take_back_max, [this](const records::QueuedMessage& message,
-                                                   bool in_flight) { let_go(message, in_flight); });
+  sessions_.take_back(
+      setup_.take_back_max,
+      [this](const DurableSession& session, const records::QueuedMessage& message, bool in_flight) {
+        if (!message.of_group) {
+          delivery_.trace_drop(session, message, "session_ended");
+        }
+        effects_->dropped.session_ended += let_go(message, in_flight) ? 0 : 1;
+      });
   // Follow-up work goes to the log now: memory is lost on restart, and the chain may be long.
   tell_crowding();
   for (const records::QueuedMessage& unwanted : delivery_.take_unwanted()) {

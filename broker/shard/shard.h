@@ -206,8 +206,8 @@ class Shard {
   // Gives the group's queued messages to its members, as far as they have room.
   void serve(DurableSession& group);
   // Releases a message that its session no longer needs. A message of a shared group may return to
-  // the group; `later` works as in tell_group.
-  void let_go(const records::QueuedMessage& message, bool in_flight, bool later = false);
+  // the group, and the result says whether it has; `later` works as in tell_group.
+  bool let_go(const records::QueuedMessage& message, bool in_flight, bool later = false);
 
   // Reads the next message. Returns nothing, and the replica fails, if it cannot be read.
   [[nodiscard]] std::optional<records::MessageRecord> take_message(BigEndianReader& from);

@@ -139,13 +139,14 @@ void Shard::give_to_groups(const MessageRecord& message, Published& published) {
   });
 }
 
-void Shard::let_go(const records::QueuedMessage& message, bool in_flight, bool later) {
+bool Shard::let_go(const records::QueuedMessage& message, bool in_flight, bool later) {
   // MQTT-4.8.2-5: a message that a client may have received at QoS 2 goes to no other client.
   const bool goes_back = message.of_group && !(in_flight && message.qos == mqtt::Qos::kExactlyOnce);
   if (const auto body = goes_back ? bodies_.read(message.body) : std::nullopt) {
     give_back(*body, later);
   }
   bodies_.release(message.body);
+  return goes_back;
 }
 
 }  // namespace godwit::shard

@@ -68,7 +68,9 @@ void Shard::apply_publish(ByteView record, const MessageRecord& message) {
     return;
   }
   if (message.qos == mqtt::Qos::kAtMostOnce) {
-    ++effects_->dropped.expired;  // The message expired in transit; it only uses up a sequence.
+    // The message only uses up a sequence. It expired in transit, or has no topic because it was
+    // given up before its acknowledgement.
+    effects_->dropped.expired += message.topic.text().empty() ? 0 : 1;
     if (message.target && !planted(Mutant::kExpiredKeepsRoom)) {
       const DurableSession* session = free_member(message);
       if (session != nullptr && session->connected()) {

@@ -37,8 +37,9 @@ class Broker {
   // Takes the packets that a connection has received since the last call, as Ear::take does.
   [[nodiscard]] virtual std::vector<Heard> take_heard(std::size_t connection) = 0;
   [[nodiscard]] virtual bool is_closed(std::size_t connection) const = 0;
-  // Returns the sum of a gauge or counter over all its labels.
-  [[nodiscard]] virtual std::int64_t metric(std::string_view name) const = 0;
+  // Returns the sum of a gauge or counter over all its labels, or with one value of its label.
+  [[nodiscard]] virtual std::int64_t metric(std::string_view name,
+                                            std::string_view label) const = 0;
 };
 
 }  // namespace godwit::model

@@ -33,10 +33,10 @@ std::vector<Heard> Nodes::take_heard(std::size_t number) {
   return connection.ear.take();
 }
 
-std::int64_t Nodes::metric(std::string_view name) const {
+std::int64_t Nodes::metric(std::string_view name, std::string_view label) const {
   std::int64_t sum = 0;
   for (std::size_t place = 0; place < shard_server::kNodes; ++place) {
-    sum += cluster_.node(place).metric(name);
+    sum += cluster_.node(place).metric(name, label);
   }
   return sum;
 }

@@ -32,7 +32,7 @@ class Nodes final : public Broker {
   [[nodiscard]] bool is_closed(std::size_t connection) const override {
     return !connections_[connection].client->open();
   }
-  [[nodiscard]] std::int64_t metric(std::string_view name) const override;
+  [[nodiscard]] std::int64_t metric(std::string_view name, std::string_view label) const override;
 
  private:
   struct Connection {

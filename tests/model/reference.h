@@ -122,6 +122,9 @@ class Reference {
   }
   // Returns whether a topic that matches the filter has a retained message, possibly expired.
   [[nodiscard]] bool has_retained(FilterIndex filter) const;
+  // Counts the copies at QoS 1 and 2 that a session has taken, and that no client has acknowledged
+  // or will get: a full queue, their expiry or the end of the session has dropped them.
+  [[nodiscard]] std::int64_t lost() const { return lost_; }
   [[nodiscard]] Instant now() const { return now_; }
 
  private:
@@ -229,6 +232,7 @@ class Reference {
   Rules rules_;
   Instant now_;
   Instant last_due_{};
+  std::int64_t lost_ = 0;
   bool is_unclear_ = false;
   std::vector<Session> sessions_;  // By client.
   std::map<TopicIndex, Message> retained_;

@@ -142,6 +142,7 @@ void Reference::deliver(Session& session, const Message& message) {
     session.queue.push_back(message);
     if (session.queue.size() > limits_.queue_messages_max) {
       session.queue.pop_front();  // The oldest message is dropped.
+      ++lost_;
     }
   }
 }
@@ -234,7 +235,9 @@ void Reference::pump(Session& session) {
   while (!session.queue.empty() && has_room(session)) {
     const Message first = session.queue.front();
     session.queue.pop_front();
-    if (!has_expired(first)) {
+    if (has_expired(first)) {
+      ++lost_;
+    } else {
       send(session, first);
     }
   }

@@ -170,6 +170,7 @@ void Reference::end_session(Session& session) {
   if (session.will) {
     publish_will(session);
   }
+  lost_ += std::ssize(session.queue) + std::ranges::count(session.window, false, &Sent::released);
   session = Session{};
 }
 

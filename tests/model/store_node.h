@@ -29,8 +29,8 @@ class StoreNode final : public Broker {
   [[nodiscard]] bool is_closed(std::size_t connection) const override {
     return !connections_[connection].client->open();
   }
-  [[nodiscard]] std::int64_t metric(std::string_view name) const override {
-    return world_.metric(name);
+  [[nodiscard]] std::int64_t metric(std::string_view name, std::string_view label) const override {
+    return world_.metric(name, label);
   }
 
  private:

@@ -146,9 +146,17 @@ void Trace::end_all() {
        {"godwit_connections", "godwit_sessions", "godwit_subscriptions", "godwit_queue_messages",
         "godwit_queue_bytes", "godwit_in_flight_bytes", "godwit_outbox_bytes",
         "godwit_topic_alias_bytes", "godwit_retained_read_bytes", "godwit_subscription_bytes"}) {
-    if (broker_->metric(gauge) != 0) {
-      difference_ = fmt::format("{} is {} when nobody is left", gauge, broker_->metric(gauge));
+    if (broker_->metric(gauge, {}) != 0) {
+      difference_ = fmt::format("{} is {} when nobody is left", gauge, broker_->metric(gauge, {}));
     }
+  }
+  // Nothing waits any more, so each copy was acknowledged by its client or is counted.
+  constexpr std::string_view kDrops = "godwit_messages_dropped_total";
+  const std::int64_t counted =
+      broker_->metric(kDrops, {}) - broker_->metric(kDrops, "not_authorized");
+  if (counted != reference_.lost()) {
+    difference_ =
+        fmt::format("{} messages are lost, and {} are counted", reference_.lost(), counted);
   }
 }
 

@@ -28,6 +28,8 @@ enum class DropReason : std::uint8_t {
   kMemoryBudget,     // QoS 0 while the process is over its budget.
   kRefusedByShare,   // No connected member of a shared group could take it.
   kCleared,          // An operator has cleared the queue.
+  kSessionEnded,     // The session or shared group ended before a client had acknowledged it.
+  kOvertaken,        // QoS 0 that is late, and whose publisher may have moved to another node.
   kCount,
 };
 

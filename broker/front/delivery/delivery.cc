@@ -296,7 +296,21 @@ void Delivery::clear(SessionSlot& slot) {
 void Delivery::forget(SessionSlot& slot) {
   session::MessageQueue& queue = slot.session.queue;
   probe_->queue_changed(-as_delta(queue.size()), -as_delta(queue.bytes()));
-  queue = {};
+  while (!queue.empty()) {
+    const session::OutgoingMessage first = queue.pop();
+    probe_->message_dropped(DropReason::kSessionEnded);
+    if (probe_->traces() != nullptr) {
+      probe_->traces()->note_drop({slot.session.key.client_id.view(), {}, first.message->topic()},
+                                  name_of(DropReason::kSessionEnded));
+    }
+  }
+  slot.session.window.for_each([&](const session::InFlight& entry) {
+    // A group has taken its QoS 1 messages back, and a PUBREC has confirmed the arrival.
+    if (entry.state == session::SendState::kAwaitPubrec ||
+        (entry.state == session::SendState::kAwaitPuback && entry.share == 0)) {
+      probe_->message_dropped(DropReason::kSessionEnded);
+    }
+  });
   probe_->in_flight_changed(slot.session.window.bytes(), 0);
   slot.session.window = {};
 }

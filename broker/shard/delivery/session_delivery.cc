@@ -185,7 +185,7 @@ void SessionDelivery::purge(DurableSession& session, const records::Purge& purge
 }
 
 void SessionDelivery::trace_drop(const DurableSession& session, const QueuedMessage& message,
-                                 std::string_view reason) {
+                                 std::string_view reason) const {
   const bool is_traced =
       effects_->traces != nullptr && effects_->traces->may_follow(session.row.client_id);
   if (const auto body = is_traced ? bodies_.read(message.body) : std::nullopt) {

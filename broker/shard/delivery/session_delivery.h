@@ -54,6 +54,10 @@ class SessionDelivery {
   // Drops the queued messages that `purge` names. Messages in flight stay.
   void purge(DurableSession& session, const records::Purge& purge);
 
+  // Shows the drop of a message to the traces that follow its session or topic.
+  void trace_drop(const DurableSession& session, const records::QueuedMessage& message,
+                  std::string_view reason) const;
+
   void acknowledge(DurableSession& session, records::Ack ack);
   // Applies an acknowledgement from a former connection. Only a PUBACK counts: at QoS 2 the client
   // recognises a repeat by itself.
@@ -118,8 +122,6 @@ class SessionDelivery {
                                  const Bodies::View& body) const;
   // Returns the filter of the shared subscription that brought the message, if there is one.
   [[nodiscard]] std::optional<std::string> share_of(const records::QueuedMessage& message) const;
-  void trace_drop(const DurableSession& session, const records::QueuedMessage& message,
-                  std::string_view reason);
   // Drops a message. If it came from a shared group, the group may give this member another.
   void drop(const DurableSession& session, const records::QueuedMessage& message,
             std::string_view reason);

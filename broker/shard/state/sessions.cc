@@ -258,7 +258,7 @@ bool Sessions::take_back(DurableSession& session, std::size_t& rows, const LetGo
     --rows;
     const InFlight& entry = session.window.front();
     if (entry.row.state != records::WindowState::kAwaitPubcomp) {
-      let_go(entry.row.message, true);
+      let_go(session, entry.row.message, true);
     }
     if (entry.stored) {
       writer_.remove(Table::kQueue, keys_.window(session.number, entry.sequence));
@@ -269,7 +269,7 @@ bool Sessions::take_back(DurableSession& session, std::size_t& rows, const LetGo
       return false;
     }
     --rows;
-    let_go(session.queue.pop(store_of(session)).message, false);
+    let_go(session, session.queue.pop(store_of(session)).message, false);
   }
   return true;
 }

@@ -83,7 +83,8 @@ class Sessions {
   void find_group_by(DurableSession& group, std::string_view filter);
 
   // Passes up to `rows` messages of ended sessions to `let_go`. Returns false if none are left.
-  using LetGo = std::function<void(const records::QueuedMessage& message, bool in_flight)>;
+  using LetGo = std::function<void(const DurableSession& session,
+                                   const records::QueuedMessage& message, bool in_flight)>;
   bool take_back(std::size_t rows, const LetGo& let_go);
   [[nodiscard]] bool has_ended() const { return !ended_.empty(); }
 

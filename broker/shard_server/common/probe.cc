@@ -11,6 +11,11 @@ namespace {
 constexpr auto kCounter = MetricKind::kCounter;
 constexpr auto kGauge = MetricKind::kGauge;
 
+Metric* add_drops(MetricSheet& sheet, std::string_view reason) {
+  return &sheet.add({kCounter, "godwit_messages_dropped_total",
+                     "Messages not delivered to a matching subscriber.", "reason", reason});
+}
+
 }  // namespace
 
 Probe::Probe(MetricSheet& sheet)
@@ -28,24 +33,13 @@ Probe::Probe(MetricSheet& sheet)
       session_bytes_(&sheet.add({kGauge, "godwit_shard_memory_bytes",
                                  "Memory of sessions, subscriptions and delayed wills in shards, "
                                  "about."})),
-      queue_full_(
-          &sheet.add({kCounter, "godwit_messages_dropped_total",
-                      "Messages not delivered to a matching subscriber.", "reason", "queue_full"})),
-      expired_(
-          &sheet.add({kCounter, "godwit_messages_dropped_total",
-                      "Messages not delivered to a matching subscriber.", "reason", "expired"})),
-      not_authorized_(&sheet.add({kCounter, "godwit_messages_dropped_total",
-                                  "Messages not delivered to a matching subscriber.", "reason",
-                                  "not_authorized"})),
-      cleared_(
-          &sheet.add({kCounter, "godwit_messages_dropped_total",
-                      "Messages not delivered to a matching subscriber.", "reason", "cleared"})),
-      node_full_(
-          &sheet.add({kCounter, "godwit_messages_dropped_total",
-                      "Messages not delivered to a matching subscriber.", "reason", "node_full"})),
-      overtaken_(
-          &sheet.add({kCounter, "godwit_messages_dropped_total",
-                      "Messages not delivered to a matching subscriber.", "reason", "overtaken"})),
+      queue_full_(add_drops(sheet, "queue_full")),
+      expired_(add_drops(sheet, "expired")),
+      not_authorized_(add_drops(sheet, "not_authorized")),
+      cleared_(add_drops(sheet, "cleared")),
+      session_ended_(add_drops(sheet, "session_ended")),
+      node_full_(add_drops(sheet, "node_full")),
+      overtaken_(add_drops(sheet, "overtaken")),
       relayed_(&sheet.add({kCounter, "godwit_messages_relayed_total",
                            "Messages passed on between two nodes that do not reach each other."})),
       node_routes_differed_(

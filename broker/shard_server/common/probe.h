@@ -58,6 +58,7 @@ class Probe {
     expired_->add(static_cast<std::int64_t>(effects.dropped.expired));
     not_authorized_->add(static_cast<std::int64_t>(effects.dropped.not_authorized));
     cleared_->add(static_cast<std::int64_t>(effects.dropped.cleared));
+    session_ended_->add(static_cast<std::int64_t>(effects.dropped.session_ended));
     sessions_expired_->add(static_cast<std::int64_t>(effects.sessions_expired));
     sessions_abandoned_->add(static_cast<std::int64_t>(effects.sessions_abandoned));
   }
@@ -99,6 +100,7 @@ class Probe {
   Metric* expired_;
   Metric* not_authorized_;
   Metric* cleared_;
+  Metric* session_ended_;
   Metric* node_full_;
   Metric* overtaken_;
   Metric* relayed_;

@@ -72,6 +72,11 @@ void SharedGroups::end_if_empty(Group& group) {
   const std::uint32_t number = by_id_.at(group.id);
   needs_.probe.queue_changed(-signed_size(group.queue.size() + group.aside.size()),
                              -signed_size(group.queue_bytes));
+  for (const auto* queue : {&group.queue, &group.aside}) {
+    // The group's shard counts the messages that it keeps.
+    const auto lost = std::ranges::count(*queue, mqtt::kNoPacketId, &Waiting::kept);
+    needs_.probe.message_dropped(DropReason::kSessionEnded, static_cast<std::size_t>(lost));
+  }
   const Weighing weighing(needs_.index, needs_.probe);
   needs_.index.erase(group.filter, routing::Subscriber(kGroupBit | number));
   needs_.group_storage.end(group.id);
@@ -304,14 +309,15 @@ bool SharedGroups::is_stale(const ShareTarget& from) const {
 }
 
 void SharedGroups::hand_on_all(const ShareReturned& returned) {
-  if (!needs_.nodes.has_members(returned.group)) {
-    return;  // E-032: the messages end with the group.
-  }
   RecordWalk walk(returned.records);
   MailedPublish mailed;
   while (walk.next(mailed)) {
-    if (!needs_.nodes.hand_on({returned.group, mailed.tenant, mailed.publish,
-                               mailed.share->publisher, mailed.share->hand_ons})) {
+    if (!needs_.nodes.has_members(returned.group)) {
+      // E-032: the message ends with the group, whose shard counts what it keeps.
+      needs_.probe.message_dropped(DropReason::kSessionEnded,
+                                   mailed.share->kept == mqtt::kNoPacketId ? 1 : 0);
+    } else if (!needs_.nodes.hand_on({returned.group, mailed.tenant, mailed.publish,
+                                      mailed.share->publisher, mailed.share->hand_ons})) {
       needs_.probe.message_dropped(DropReason::kRefusedByShare);
     }
   }
