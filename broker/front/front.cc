@@ -61,7 +61,7 @@ const Connection& Front::at(ConnectionIndex index) const { return parts_->connec
 
 std::size_t Front::receive(ConnectionIndex index, std::span<const std::byte> input, Turn& turn) {
   Connection& connection = parts_->connections.at(index);
-  parts_->turn_time = turn.now;
+  check_leases(turn);
   Parts::InputShare& share = parts_->input_share_of(connection);
   std::size_t used = 0;
   while (used < input.size()) {
@@ -221,6 +221,7 @@ void Front::know_retained(std::string_view bytes, std::chrono::milliseconds age,
 
 void Front::mail(MailBatch& batch, Turn& turn) {
   CHECK(wants_mail());
+  check_leases(turn);
   std::swap(parts_->mail, batch);
   parts_->take_mail(turn.now);
   parts_->take_own_mail(turn.now);
@@ -252,6 +253,14 @@ void Front::tick(Turn& turn) {
   parts_->retained.advance(turn.now);
   parts_->event_publisher.advance(turn.now);
   parts_->take_own_mail(turn.now);
+}
+
+void Front::check_leases(const Turn& turn) {
+  parts_->turn_time = turn.now;
+  if (turn.now >= parts_->lease_guard.next_deadline()) [[unlikely]] {
+    parts_->lease_guard.advance(turn.now);
+    parts_->take_own_mail(turn.now);
+  }
 }
 
 Instant Front::next_deadline() const {

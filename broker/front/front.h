@@ -10,7 +10,7 @@
 //   receive / written / lost / adopt / mail / authenticated / tick   any number of times
 //   for each of outgoing(): send its publishes to that thread
 //   for each of outgoing(): send its control messages to that thread
-//   for each of take_dirty(): send write_buffer(c) to the socket, report written(c, n)
+//   for each of take_dirty(): check_leases, send write_buffer(c), report written(c, n)
 //   for each of effects(): carry it out
 //
 // Thread: the I/O thread it belongs to.
@@ -157,6 +157,9 @@ class Front {
   [[nodiscard]] std::vector<MailBatch>& outgoing();  // Indexed by thread; its own stays empty.
   // Returns the mail to the shards. The caller sends it after the mail to other fronts.
   [[nodiscard]] records::ShardMail& shard_mail();
+  // Suspends or closes the clients whose lease has run out (P-7). The process may be paused at any
+  // point of a turn, so the caller reads the clock and calls this before it sends to a socket.
+  void check_leases(const Turn& turn);
   // Returns the bytes that may be sent now.
   [[nodiscard]] const WriteBuffer& write_buffer(ConnectionIndex connection) const;
   // Returns the bytes in all write buffers, so that the caller can flush before it reads more.

@@ -145,6 +145,12 @@ void Front::Parts::take_mail(Instant now) {
   const std::uint64_t deliveries_end = long_fanouts.deliveries() + settings.turn.deliveries_max;
   MailedPublish mailed;
   while (walk.next(mailed)) {
+    // P-22: the publisher may have gone on at another node. In a cluster mail has only QoS 0 to
+    // give.
+    if (mailed.received < leases.went_stale() && !mailed.retain && !mailed.share) {
+      probe.message_dropped(DropReason::kOvertaken);
+      continue;
+    }
     const bool is_done = fanout.from_mail(mailed);
     // The mail gets a limited share of the turn, so that other work on this thread can run.
     mail_had_its_turn = is_done && long_fanouts.deliveries() >= deliveries_end;

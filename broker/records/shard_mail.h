@@ -42,6 +42,8 @@ struct Publish {
   ShardId shard;
   Token token;
   std::string record;  // A message record.
+  Instant received =
+      kNever;  // The front read it from its client then, under the lease of that time.
 };
 
 // Tells a front in a cluster that it has been sent every route of a shard up to this log index, or

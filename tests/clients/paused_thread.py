@@ -5,7 +5,7 @@ import ctypes
 import os
 import pathlib
 
-PTRACE_DETACH, PTRACE_SEIZE, PTRACE_INTERRUPT = 17, 0x4206, 0x4207
+PTRACE_DETACH, PTRACE_SYSCALL, PTRACE_SEIZE, PTRACE_INTERRUPT = 17, 24, 0x4206, 0x4207
 WAIT_ALL = 0x40000000  # __WALL: also for threads.
 
 
@@ -23,11 +23,15 @@ def threads(process_id, name):
 
 
 @contextlib.contextmanager
-def paused_thread(process_id, name):
+def paused_thread(process_id, name, before_next_call=False):
+    """A pause ends a wait for sockets without a result. With `before_next_call`, the thread runs up to its next system call."""
     (thread,) = threads(process_id, name)
     _ptrace(PTRACE_SEIZE, thread)
     _ptrace(PTRACE_INTERRUPT, thread)
     os.waitpid(thread, WAIT_ALL)
+    if before_next_call:
+        _ptrace(PTRACE_SYSCALL, thread)
+        os.waitpid(thread, WAIT_ALL)
     try:
         yield
     finally:

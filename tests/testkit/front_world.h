@@ -95,6 +95,9 @@ class FrontWorld {
   void advance(Duration duration);
   // Advances the clock without running anything.
   void pass_time(Duration duration) { now_ += duration; }
+  // Lets a thread stand still in its next turn, when it has read its sockets, until `go_on`.
+  void stall_after_reading(std::size_t thread) { threads_[thread].will_stall = true; }
+  void go_on(std::size_t thread);
   // Tells every front to stop in its next turn.
   void stop();
   // Ends the process after stop(), and saves all state so that the next process replays nothing.
@@ -173,6 +176,8 @@ class FrontWorld {
     std::vector<std::pair<std::string, std::string>> internal_publishes;
     std::vector<records::Answer> answers;  // From shards.
     bool stop_asked = false;
+    bool will_stall = false;
+    bool is_stalled = false;
   };
 
   [[nodiscard]] access::AuthenticationResult answer(access::AuthenticationQuestion question) const;

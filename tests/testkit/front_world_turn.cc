@@ -19,6 +19,9 @@ bool FrontWorld::due(const TestClient& client) {
 }
 
 bool FrontWorld::due(const Thread& thread) const {
+  if (thread.is_stalled) {
+    return false;
+  }
   if (!thread.unposted.empty() || !thread.inbox.empty() || !thread.authentications.empty() ||
       !thread.answers.empty() || !thread.internal_publishes.empty() || thread.stop_asked) {
     return true;
@@ -91,12 +94,28 @@ void FrontWorld::run_turn(Thread& thread) {
     }
     feed(*client, turn);
   }
+  if (std::exchange(thread.will_stall, false)) {
+    thread.is_stalled = true;
+    return;
+  }
   // In a node, answers and mail share one mailbox. A shard's notice to all fronts therefore arrives
   // before any mail that depends on it.
   thread.front->answers(std::exchange(thread.answers, {}), turn);
   take_mail(thread, turn);
   thread.front->tick(turn);
   finish_turn(thread, turn);
+}
+
+// The thread passes on what it has read before it looks at the clock again.
+void FrontWorld::go_on(std::size_t thread) {
+  Thread& its = threads_[thread];
+  collect_mail(its);
+  while (!its.unposted.empty()) {
+    post(its);
+  }
+  shards_->take(its.front->shard_mail());
+  settle();
+  its.is_stalled = false;
 }
 
 void FrontWorld::take_mail(Thread& thread, front::Turn& turn) {
@@ -253,6 +272,7 @@ void FrontWorld::feed(TestClient& client, front::Turn& turn) {
 
 bool FrontWorld::flush(TestClient& client, std::size_t bytes_max, front::Turn& turn) {
   front::Front& front = this->front(client.thread_);
+  front.check_leases(turn);
   std::size_t sum = 0;
   while (!client.lost_ && sum < bytes_max) {
     std::array<ByteView, 8> spans;

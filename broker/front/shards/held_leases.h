@@ -30,6 +30,7 @@ class HeldLeases {
     if (now >= routes_until(its)) {
       last_lapse_ = std::max(last_lapse_, routes_until(its));
     }
+    note_if_stale(its, now);
     its = lease;
     all_known_until_ = first_end_of_routes();
     find_next_change();
@@ -52,6 +53,8 @@ class HeldLeases {
   [[nodiscard]] bool is_fresh(ShardId shard, Instant now) const {
     return of_.empty() || now < of_.at(shard.value()).fresh_until;
   }
+  // Returns the last time at which a lease on sessions went stale, as far as `take_lost` has seen.
+  [[nodiscard]] Instant went_stale() const { return went_stale_; }
   // Returns when a lease on sessions first differs from what it was at the last `take_lost`.
   [[nodiscard]] Instant next_change() const { return next_change_; }
   // Returns, in order, the shards that have no lease on sessions, or have been without one since
@@ -60,6 +63,7 @@ class HeldLeases {
     std::vector<ShardId> lost;
     for (std::size_t place = 0; place < of_.size(); ++place) {
       const ShardId shard(static_cast<std::uint16_t>(place));
+      note_if_stale(of_[place], now);
       if (!may_own(shard, now) || std::ranges::count(interrupted_, shard) > 0) {
         lost.push_back(shard);
       }
@@ -80,6 +84,11 @@ class HeldLeases {
     }
     return soonest;
   }
+  void note_if_stale(const records::LeaseState& lease, Instant now) {
+    if (now >= lease.fresh_until) {
+      went_stale_ = std::max(went_stale_, lease.fresh_until);
+    }
+  }
   void find_next_change() {
     next_change_ = has_changed_ ? Instant::min() : kNever;
     for (const records::LeaseState& lease : of_) {
@@ -94,6 +103,7 @@ class HeldLeases {
   bool has_changed_ = false;  // A lease that was not fresh has been renewed since `taken_at_`.
   Instant taken_at_ = Instant::min();
   Instant next_change_ = kNever;
+  Instant went_stale_ = Instant::min();
   Instant last_lapse_ = Instant::min();  // Latest expiry of a route lease that was renewed late.
   Instant all_known_until_;
 };

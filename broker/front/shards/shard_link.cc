@@ -35,8 +35,9 @@ void ShardLink::tell_nodes(TenantId tenant, std::string_view filter, mqtt::Qos g
   }
 }
 
-void ShardLink::enqueue(ShardId shard, std::string record, ShardWaiter waiter) {
-  mail_.publishes.push_back({settings_->self, shard, token_of(waiter), std::move(record)});
+void ShardLink::enqueue(ShardId shard, std::string record, ShardWaiter waiter, Instant received) {
+  mail_.publishes.push_back(
+      {settings_->self, shard, token_of(waiter), std::move(record), received});
 }
 
 std::uint64_t ShardLink::catch_up() {

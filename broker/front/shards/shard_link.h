@@ -79,7 +79,7 @@ class ShardLink {
                Instant until = kNever);
   // Queues a client's acknowledgement. Consecutive acknowledgements of a session share one request.
   void acknowledge(const InShard& session, records::Ack ack, ShardWaiter waiter);
-  void enqueue(ShardId shard, std::string record, ShardWaiter waiter);
+  void enqueue(ShardId shard, std::string record, ShardWaiter waiter, Instant received = kNever);
   // Reports that a registered client has disconnected (P-12).
   void leave(ShardId shard, records::ConnectionNumber connection) {
     mail_.clients_left.push_back({shard, connection});

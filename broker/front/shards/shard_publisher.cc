@@ -50,7 +50,7 @@ void ShardPublisher::send(const mqtt::Publish& publish, const Source& source,
     if (!groups.empty()) {
       its = records::with_groups(its, records::GroupList(groups));
     }
-    link_->enqueue(shard, std::move(its), waiter);
+    link_->enqueue(shard, std::move(its), waiter, source.routed);
   }
 }
 
@@ -69,7 +69,8 @@ void ShardPublisher::outdate(TenantId tenant, const mqtt::TopicName& topic) {
 void ShardPublisher::store_retained(const mqtt::Publish& publish, const Source& source,
                                     const std::string& record, ShardWaiter waiter) {
   link_->enqueue(shard_of(source.tenant, publish.topic), records::to_retain(record),
-                 link_->is_clustered() ? until_stored(waiter, source.routed) : waiter);
+                 link_->is_clustered() ? until_stored(waiter, source.routed) : waiter,
+                 source.routed);
 }
 
 ShardWaiter ShardPublisher::until_stored(ShardWaiter waiter, Instant routed) {
@@ -93,6 +94,7 @@ void ShardPublisher::store_newest(const mqtt::Publish& publish, const Source& so
       storing.next_write = begin_write(source);
     }
     replace_newest(storing, std::move(record));
+    storing.newest_routed = source.routed;
     return;
   }
   storing.number = next_number_++;
@@ -102,7 +104,7 @@ void ShardPublisher::store_newest(const mqtt::Publish& publish, const Source& so
   storing.bytes = record.size();
   storing_bytes_ += record.size() + listed_bytes(name);
   link_->enqueue(storing.shard, std::move(record),
-                 {ShardWaiter::Kind::kNewestStored, storing.number});
+                 {ShardWaiter::Kind::kNewestStored, storing.number}, source.routed);
 }
 
 void ShardPublisher::replace_newest(Storing& storing, std::string record) {
@@ -130,7 +132,7 @@ void ShardPublisher::stored(std::uint64_t number) {
     by_number_.erase(name);
   } else {
     link_->enqueue(storing.shard, std::exchange(storing.newest, {}),
-                   {ShardWaiter::Kind::kNewestStored, number});
+                   {ShardWaiter::Kind::kNewestStored, number}, storing.newest_routed);
   }
   if (link_->is_clustered()) {
     pending_retained_->end(stored);

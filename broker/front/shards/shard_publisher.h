@@ -83,6 +83,7 @@ class ShardPublisher {
     ShardId shard;
     std::size_t bytes = 0;  // Size of the message in flight.
     std::string newest;     // The record to send next; empty means none.
+    Instant newest_routed;
     // The numbers in PendingRetained of the message in flight and of `newest`.
     std::uint64_t write = 0;
     std::uint64_t next_write = 0;

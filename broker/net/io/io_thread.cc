@@ -24,7 +24,7 @@ IoThread::IoThread(IoThreadSettings settings, const Needs& needs)
       closer_({needs.front, door_, sockets_, probe_}, settings_.close_grace),
       reader_({needs.front, door_, sockets_, closer_, stream_buffers_, needs.clock, probe_, log_},
               settings_.read_buffer_bytes),
-      flusher_({needs.front, door_, sockets_, closer_, stream_buffers_, probe_}),
+      flusher_({needs.front, door_, sockets_, closer_, stream_buffers_, needs.clock, probe_}),
       handshakes_({sockets_, closer_, probe_}, settings_.handshakes),
       working_since_(needs.clock.now()) {}
 
@@ -69,7 +69,7 @@ bool IoThread::turn(Duration longest) {
     take_mail(turn);
   }
   accept_arrivals(turn);
-  turn.now = needs_.clock.now();  // The clock is read before anything is sent (P-7).
+  turn.now = needs_.clock.now();
   if (!stalled_ && turn.now >= door_.next_deadline()) {
     door_.advance(turn);
   }

@@ -31,7 +31,18 @@ bool Flusher::flush_dirty(front::Turn& turn) {
   return !dirty_.empty();
 }
 
+void Flusher::check_leases(front::Turn& turn) {
+  turn.now = needs_.clock.now();
+  needs_.front.check_leases(turn);
+}
+
+void Flusher::writable(ConnectionIndex index, front::Turn& turn) {
+  check_leases(turn);
+  send(index, turn);
+}
+
 void Flusher::flush(ConnectionIndex index, front::Turn& turn) {
+  check_leases(turn);
   if (!needs_.sockets.has(index)) {
     needs_.door.flush_client(index, turn);
     return;

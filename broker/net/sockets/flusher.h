@@ -30,6 +30,7 @@ class Flusher {
     SocketTable& sockets;
     Closer& closer;
     StreamBuffers& buffers;
+    const Clock& clock;
     IoProbe& probe;
   };
   explicit Flusher(const Needs& needs) : needs_(needs) {}
@@ -45,7 +46,7 @@ class Flusher {
   bool flush_dirty(front::Turn& turn);
   void flush(front::ConnectionIndex index, front::Turn& turn);
   // The socket is writable again.
-  void writable(front::ConnectionIndex index, front::Turn& turn) { send(index, turn); }
+  void writable(front::ConnectionIndex index, front::Turn& turn);
 
  private:
   enum class Outcome : std::uint8_t { kAllSent, kWait, kFailed };
@@ -56,6 +57,7 @@ class Flusher {
   // waits for the next turn, so that one fast reader of a long queue does not delay the others.
   static constexpr unsigned kSendsMax = 4;
 
+  void check_leases(front::Turn& turn);
   void send(front::ConnectionIndex index, front::Turn& turn);
   Outcome send_plain(front::ConnectionIndex index, front::Turn& turn);
   Outcome send_encoded(front::ConnectionIndex index, front::Turn& turn);

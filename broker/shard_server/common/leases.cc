@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/records/message_record.h"
 #include "broker/shard_server/common/mutant.h"
 
 namespace godwit::shard_server {
@@ -91,7 +92,19 @@ bool Leases::renew(Held& held, records::Attachment attachment, Instant from, Ins
 
 void Leases::lose(Held& held) {
   held.is_running = false;
+  held.lost_at = held.lease.fresh_until;
+  last_lost_at_ = std::max(last_lost_at_, held.lost_at);
   lost_.push_back(held.lease.shard);
+}
+
+bool Leases::is_outlived(const records::Publish& publish, std::size_t shard_count) const {
+  if (publish.received >= last_lost_at_ || planted(Mutant::kKeepsGivenUp)) {
+    return false;
+  }
+  BigEndianReader reader(as_bytes(publish.record));
+  const std::uint64_t publisher = records::take_record(reader).value().publisher;
+  const auto found = held_.find(ShardId(static_cast<std::uint16_t>(publisher % shard_count)));
+  return publisher != 0 && found != held_.end() && publish.received < found->second.lost_at;
 }
 
 Leases::Review Leases::review(Instant now) {

@@ -80,6 +80,8 @@ class Leases {
   [[nodiscard]] bool knows_routes(ShardId shard, Instant now) const;
   // Returns the time of that request, or the lowest time if there was none.
   [[nodiscard]] Instant has_all_until(ShardId shard) const;
+  // Returns true if a front has read the publish under a lease that is lost since (P-22).
+  [[nodiscard]] bool is_outlived(const records::Publish& publish, std::size_t shard_count) const;
   // Returns the leases that have changed since the last call, for the fronts.
   [[nodiscard]] std::vector<records::LeaseState> take_news();
 
@@ -103,6 +105,7 @@ class Leases {
     records::Attachment attachment;  // Sessions were opened under this one.
     bool is_running = false;         // The lease was granted, and its end is not noted yet.
     bool is_news = false;
+    Instant lost_at = Instant::min();  // The last lease that was lost was fresh until then.
   };
   Held& held(ShardId shard);
   // Counts a new lease on sessions from `from`. Returns false if the current one is stale and the
@@ -116,7 +119,8 @@ class Leases {
   std::map<ShardId, Held> held_;
   bool has_news_ = false;  // Some element of `held_` has `is_news` set.
   std::vector<ShardId> lost_;
-  Instant next_review_ = kNever;  // No running lease is stale before this time.
+  Instant last_lost_at_ = Instant::min();  // The latest of all shards.
+  Instant next_review_ = kNever;           // No running lease is stale before this time.
 };
 
 // The lease lengths that the latest process of each other node has named.

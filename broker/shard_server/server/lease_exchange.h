@@ -27,6 +27,10 @@ class LeaseExchange {
   void guard_lanes(Instant now);
   // Refuses the waiting publishes of the clients of these shards, of one front or of all.
   void give_up(const std::vector<ShardId>& lost, std::optional<ThreadIndex> of_front);
+  // Returns true for a publish that `give_up` would have refused, had its front not stalled.
+  [[nodiscard]] bool is_outlived(const Publish& publish) const {
+    return held_.is_outlived(publish, shards_.size());
+  }
   // Grants the requested leases, acts on expired ones, and tells the fronts. Call it in each turn.
   void keep(Instant now);
   // Returns whether clients of this node can have sessions in every shard.

@@ -40,6 +40,10 @@ Result<void, shard::ApplyError> ShardServer::add(std::unique_ptr<ShardReplica> r
 void ShardServer::take(records::ShardMail& mail) {
   const Instant now = shards_.now();
   for (Publish& one : mail.publishes) {
+    if (leases_.is_outlived(one)) {
+      router_.to_fronts().tell(one.from, Refused{one.token, Refusal::kUnavailable});
+      continue;
+    }
     ShardClient& client = shards_.at(one.shard).client;
     client.append_to_lane(std::move(one), now, router_.to_fronts());
   }

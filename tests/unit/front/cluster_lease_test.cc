@@ -159,5 +159,40 @@ TEST_F(ClusterLease, a_node_that_was_taken_for_dead_gives_up_clients_and_their_p
   }
 }
 
+TEST_F(ClusterLease, a_node_reads_and_sends_nothing_in_its_first_turn_after_a_long_pause) {
+  TestClient& slow = *devices_[0];
+  cluster_.subscribe(slow, "t", mqtt::Qos::kAtMostOnce);
+  slow.reads_bytes_max = 0;
+  cluster_.send(*devices_[1], make_publish("t", "before", mqtt::Qos::kAtMostOnce));
+  cluster_.stall(0, std::chrono::seconds(10));
+  slow.reads_bytes_max = SIZE_MAX;
+  devices_[1]->send(make_publish("t", "after", mqtt::Qos::kAtMostOnce));
+  EXPECT_FALSE(slow.has_packets());
+  EXPECT_EQ(cluster_.node(0).metric("godwit_publish_received_total", "0"), 1);
+}
+
+// P-22: the attachment ends and begins anew while the second thread holds a publish.
+TEST(ClusterThreads, the_publish_of_a_stalled_thread_does_not_follow_those_at_the_next_node) {
+  for (const mqtt::Qos qos : {mqtt::Qos::kAtMostOnce, mqtt::Qos::kAtLeastOnce}) {
+    const auto id = static_cast<std::uint16_t>(qos);
+    BrokerCluster cluster({.thread_count = 2});
+    TestClient& device = cluster.node(0).open(1);
+    device.send_connect("device", persistent_v5());
+    cluster.subscribe(cluster.connect(0, "reader", persistent_v5()), "t", qos);
+    cluster.node(0).stall_after_reading(1);
+    device.send(make_publish("t", "old", qos, id));
+    cluster.cut_off(0, true);
+    cluster.pass(std::chrono::seconds(10));
+    cluster.cut_off(0, false);
+    cluster.pass(std::chrono::seconds(10));
+    TestClient& reader = cluster.connect(0, "reader", persistent_v5());
+    cluster.pass(std::chrono::seconds(1));
+    cluster.send(cluster.connect(1, "device", persistent_v5()), make_publish("t", "new", qos, id));
+    cluster.node(0).go_on(1);
+    cluster.pass(std::chrono::seconds(1));
+    EXPECT_EQ(texts_of(reader.take_publishes()), std::vector<std::string>{"new"});
+  }
+}
+
 }  // namespace
 }  // namespace godwit::testkit

@@ -26,7 +26,7 @@ class LeaseGuard {
   };
   explicit LeaseGuard(const Needs& needs) : needs_(needs) {}
 
-  // Call it in each turn, before anything is sent.
+  // Call it before anything is read or sent.
   void advance(Instant now) {
     if (now >= next_deadline()) {
       follow_leases(now);
