@@ -337,6 +337,7 @@ struct TakeAnswer {
     }
   }
   void operator()(const records::WillToMatch& will) const { parts.wills.match(will, now); }
+  void operator()(const records::ConnectionLost& lost) const { parts.events.lost(lost); }
 };
 
 }  // namespace

@@ -28,6 +28,7 @@ struct Opened {
   // The subscriptions of a resumed session. The leader looks them up.
   std::vector<Subscribe::One> subscriptions = {};
   std::uint64_t client_hash = 0;  // The hash in message records. The leader looks it up too.
+  std::uint64_t serial = 0;       // That of the connection's Presence (rows/row.h).
 };
 enum class OpenRefusal : std::uint8_t {
   kAttachmentEnded,  // The node has to attach anew (P-7).
@@ -86,6 +87,18 @@ struct ShareFreed {
 
 using SessionEvent = std::variant<Opened, OpenRefused, Fence, Qos2Received, Qos2Completed,
                                   SendPubrel, WrongAck, ShareFreed>;
+
+// A connection with client events has ended with its node's attachment. This event goes to a front
+// of the leader, which publishes what that node could not.
+struct ConnectionLost {
+  TenantId tenant;
+  std::string client_id;
+  std::string user_name;
+  std::string address;
+  NodeId node;
+  ConnectionNumber connection;
+  std::uint64_t serial = 0;
+};
 
 // A PUBLISH for a client. The message is already in the session's window.
 struct Delivery {

@@ -245,10 +245,12 @@ struct WillToMatch {
   std::string client_id;  // The client that the will belongs to.
   std::string user_name;  // The user as whom the will is published.
   std::string record;
+  bool by_password = false;  // No certificate has proven the user name.
 };
 
-using Answer = std::variant<Done, Refused, Told, Delivered, RouteTold, RetainedTold, NodeRouteTold,
-                            RoutesTold, LeaseState, NodeNamed, MoveClients, ForNode, WillToMatch>;
+using Answer =
+    std::variant<Done, Refused, Told, Delivered, RouteTold, RetainedTold, NodeRouteTold, RoutesTold,
+                 LeaseState, NodeNamed, MoveClients, ForNode, WillToMatch, ConnectionLost>;
 
 // Returns the thread that holds the retained messages of a shard's topics in memory.
 [[nodiscard]] constexpr ThreadIndex home_of(ShardId shard, std::uint16_t thread_count) {

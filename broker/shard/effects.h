@@ -16,6 +16,7 @@
 
 namespace godwit::shard {
 
+using records::ConnectionLost;
 using records::Delivery;
 using records::Fence;
 using records::Opened;
@@ -76,9 +77,10 @@ struct SessionEnded {
   records::SessionNumber session;
 };
 
-using Event = std::variant<Attached, Opened, OpenRefused, Fence, LaneTaken, LaneRefused,
-                           RouteChanged, RetainedStored, Qos2Received, Qos2Completed, SendPubrel,
-                           WrongAck, ShareFreed, OutboxAdded, WillDue, SessionEnded>;
+using Event =
+    std::variant<Attached, Opened, OpenRefused, Fence, LaneTaken, LaneRefused, RouteChanged,
+                 RetainedStored, Qos2Received, Qos2Completed, SendPubrel, WrongAck, ShareFreed,
+                 OutboxAdded, WillDue, SessionEnded, ConnectionLost>;
 
 // Dropped counts the messages that were dropped for sessions, by reason.
 struct Dropped {

@@ -149,7 +149,7 @@ class Shard {
   void stop_expiry(DurableSession& session);
   // Shortens the expiry interval of disconnected sessions, counted from the disconnection.
   void limit_expiry(std::uint32_t seconds_max);
-  void end_attachment(records::Attachment attachment);
+  void end_attachment(records::Attachment attachment, NodeId node);
   // `message` is the decoded `record`.
   void apply_publish(ByteView record, const records::MessageRecord& message);
   // Records a live message that arrives while retained messages are read for the session. The older

@@ -27,7 +27,33 @@ records::Former former_of(const DurableSession& there, const records::Open& next
   if (is_too_soon || !there.deliverable()) {
     former.will.reset();
   }
+  if (there.deliverable() && row.presence.serial != 0) {
+    former.presence = row.presence;
+    former.user_name = row.user_name;
+  }
   return former;
+}
+
+Opened opened_of(const DurableSession& session) {
+  return {.owner = session.owner(),
+          .session_present = session.row.session_present,
+          .serial = session.row.presence.serial};
+}
+
+// Reports the connections of a session that end with an attachment of `node`, oldest first.
+void tell_lost(const DurableSession& session, records::Attachment attachment, NodeId node,
+               Effects& effects) {
+  const auto tell_of = [&](const auto& one) {
+    if (one.attachment == attachment && one.presence.serial != 0) {
+      effects.events.emplace_back(ConnectionLost{session.row.tenant, session.row.client_id,
+                                                 one.user_name, one.presence.address, node,
+                                                 one.connection, one.presence.serial});
+    }
+  };
+  std::ranges::for_each(session.row.formers, tell_of);
+  if (session.deliverable()) {
+    tell_of(session.row);
+  }
 }
 
 }  // namespace
@@ -43,7 +69,7 @@ void Shard::operator()(const records::Attach& attach) {
   const Attachment attachment(index_);
   const records::AttachmentRow row{attach.node, attach.process, outboxes_.next(attach.node)};
   for (const Attachment ended : lanes_.attach(attachment, row, counters_.time)) {
-    end_attachment(ended);
+    end_attachment(ended, attach.node);
   }
   if (attach.expiry_seconds_max) {
     limit_expiry(*attach.expiry_seconds_max);
@@ -78,18 +104,19 @@ void Shard::operator()(const records::OwnerLost& lost) {
   }
   // The node's clients are no longer connected, so no message waits for them any more (P-21).
   const NodeId node = found->second.node;
-  end_attachment(lost.attachment);
+  end_attachment(lost.attachment, node);
   (*this)(records::OutboxDone{node, outboxes_.last(node)});
 }
 
 // P-7: the attachment's sessions get new epochs, and their will delays and expiry intervals start.
-void Shard::end_attachment(Attachment attachment) {
+void Shard::end_attachment(Attachment attachment, NodeId node) {
   lanes_.detach(attachment);
   std::vector<records::SessionNumber> numbers;
   sessions_.for_each([&](const DurableSession& session) { numbers.push_back(session.number); });
   std::sort(numbers.begin(), numbers.end());
   for (const records::SessionNumber number : numbers) {
     DurableSession& session = *sessions_.find(number);
+    tell_lost(session, attachment, node, *effects_);
     const bool was_let_in = session.deliverable();
     const std::size_t gone = end_formers(
         session, [&](const records::Former& former) { return former.attachment == attachment; });
@@ -133,7 +160,7 @@ void Shard::operator()(const records::Open& open) {
   if (there != nullptr && !is_stranger && there->row.attachment == open.attachment &&
       there->row.connection == open.connection) {
     if (there->deliverable()) {
-      tell(Opened{there->owner(), there->row.session_present});
+      tell(opened_of(*there));
       // The deliveries of this entry are in the window too, and are resent after the older ones.
       std::erase_if(effects_->deliveries, [&](const Delivery& delivery) {
         return delivery.owner.session == there->number;
@@ -202,7 +229,14 @@ void Shard::connect(DurableSession& session, const records::Open& open) {
   session.row.user_name = open.user_name;
   // The values are ordered: "yes" replaces "no", and both replace "unknown".
   session.row.by_certificate = std::max(session.row.by_certificate, open.by_certificate);
+  session.row.is_name_ignored = open.is_name_ignored;
   session.row.client_hash = open.client_hash;
+  if (open.announced_address && open.registered == Epoch()) {
+    // The time keeps the order over a restore, and over the restart of a node without a disk.
+    counters_.last_serial =
+        std::max(counters_.last_serial + 1, records::to_milliseconds(counters_.time));
+    session.row.presence = {counters_.last_serial, *open.announced_address};
+  }
   sessions_.attach(session, open.attachment);
   session.row.connection = open.connection;
   session.row.expiry_interval_seconds = open.expiry_interval_seconds;
@@ -221,7 +255,7 @@ void Shard::connect(DurableSession& session, const records::Open& open) {
 }
 
 void Shard::begin_connection(DurableSession& session) {
-  tell(Opened{session.owner(), session.row.session_present});
+  tell(opened_of(session));
   delivery_.begin_connection(session);
   tell_groups(session, standing_of(session));
   if (session.row.is_crowded) {
@@ -285,6 +319,7 @@ void Shard::end_connection(DurableSession& session, bool keeps_will) {
   session.row.will.reset();
   sessions_.attach(session, {});
   session.row.connection = {};
+  session.row.presence = {};
   tell_groups(session, MemberReport::Kind::kAway);
   if (planted(Mutant::kWindowEndsAtClose)) {
     session.window.clear();
@@ -363,7 +398,8 @@ void Shard::leave_will(DurableSession& session, const records::WillRow& will, Sh
                            .due = due,
                            .client_id = session.row.client_id,
                            .user_name = session.row.user_name,
-                           .tenant = session.row.tenant});
+                           .tenant = session.row.tenant,
+                           .by_password = session.row.by_certificate == false});
   session.awaits_wills = true;
 }
 

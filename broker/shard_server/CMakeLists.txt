@@ -18,7 +18,7 @@ add_room(shard_server
   HEADERS driver_options.h shard_turn.h
           backup/backup_format.h backup/backup_intake.h backup/backup_source.h
           backup/backup_check.h backup/backup_rows.h backup/backup_window.h
-          client/lane.h client/shard_client.h
+          client/lane.h client/namesakes.h client/shard_client.h
           common/command_size.h common/leases.h common/mutant.h common/probe.h
           common/refused_publishers.h common/request.h common/settings.h
           leader/attached_processes.h leader/entry_times.h leader/leader_rules.h

@@ -1,10 +1,12 @@
 """`mqtt.client_events` publishes what clients do (docs/operations/client-events.md)."""
 
 import json
+import signal
+import time
 import unittest
 
 import mqtt_packets as mqtt
-from broker import BrokerTest, run, spread_over
+from broker import BrokerTest, run, spread_over, wait_until
 from members import KEPT, MembersTest, with_settings
 from raw_client import RawClient
 
@@ -29,6 +31,7 @@ def next_event(reader):
 
 class OneNode(BrokerTest):
     def test_a_life_has_four_events(self):
+        began = time.time()
         broker = self.start_open_broker(config=ON, flags=spread_over(2))
         reader = reader_of(self, broker.port, 'a%2f"b/+')
         device = connected(self, broker.port, 'a/"b', keep_alive=30)
@@ -45,10 +48,28 @@ class OneNode(BrokerTest):
             "unsubscribed": {"filters": [{"filter": "y"}]},
             "disconnected": {"by": "client", "reason": "normal_disconnection", "detail": ""},
         }
+        last = 0
         for message, (kind, fields) in zip(messages, expected.items()):
+            event = json.loads(message.payload)
+            self.assertTrue(last < (last := event.pop("sequence")) < 2**53)
+            self.assertTrue(began <= event.pop("time_ms") / 1000 <= time.time())
             self.assertEqual((message.topic, message.qos), (f'$SYS/clients/a%2f"b/{kind}', 1))
-            self.assertEqual(json.loads(message.payload), {"event": kind} | common | fields)
+            self.assertEqual(event, {"event": kind} | common | fields)
         reader_of(self, broker.port, "+/disconnected", "late").expect_silence()
+
+    def test_a_restart_tells_the_end_of_the_clients_of_a_killed_process(self):
+        broker = self.start_open_broker(config=ON, flags=["--directory", "data", "--set", "storage.ballast_bytes=0"])
+        reader_of(self, broker.port, "device/+", **KEPT).disconnect()
+        connected(self, broker.port, "device")
+        wait_until(lambda: broker.metric("godwit_queue_messages") == 1, "the first event")
+        broker.signal(signal.SIGKILL)
+        broker.join()
+        broker.restart()
+        reader = connected(self, broker.port, "reader", **KEPT)
+        came, went = next_event(reader), next_event(reader)
+        self.assertEqual((went["reason"], went["connection"]), ("node_lost", came["connection"]))
+        connected(self, broker.port, "device")
+        self.assertTrue(came["sequence"] < went["sequence"] < next_event(reader)["sequence"])
 
     def test_rules_decide_who_reads_and_nobody_writes(self):
         broker = self.make_broker()
@@ -89,6 +110,37 @@ class ThreeNodes(MembersTest):
             self.assertCountEqual(lives.values(), [["connected", "session_taken_over"],
                                                    ["connected", "subscribed", "unsubscribed", "administrative_action"]])
             reader.expect_silence()
+
+    def test_a_presence_table_is_right_after_moves_and_kills(self):
+        names = [f"device-{number}" for number in range(30)]
+        reader_of(self, self.ports[0], "+/+", **KEPT).disconnect()
+        for port in self.ports:
+            for name in names:
+                connected(self, port, name)
+        lives = {}
+
+        def present_after(count):
+            """Reads until so many different events of devices have come, and goes by the highest number of each."""
+            reader = connected(self, self.ports[0], "reader", **KEPT)
+            while sum(len(lives.get(name, ())) for name in names) < count:
+                event = next_event(reader)
+                lives.setdefault(event["client_id"], {})[event["sequence"]] = event
+            reader.disconnect()
+            return [name for name in names if lives[name][max(lives[name])]["event"] == "connected"]
+
+        self.assertEqual(present_after(150), names)
+        self.nodes[2].kill()
+        for name in names[:10]:
+            connected(self, self.ports[1], name)
+        self.assertEqual(present_after(190), names[:10])
+        for node in self.nodes[:2]:
+            node.kill()
+        self.start(*self.nodes)
+        self.wait_until_ready(*self.nodes)
+        self.assertEqual(present_after(200), [])
+        for name in names:
+            life = [[event[field] for field in ("connection", "address", "node")] for _, event in sorted(lives[name].items())]
+            self.assertEqual(life[0::2], life[1::2])
 
     def test_the_events_of_a_stop_wait_for_an_absent_reader(self):
         reader_of(self, self.ports[0], "+/disconnected", **KEPT).disconnect()

@@ -45,6 +45,8 @@ class PasswordAuthenticator {
   [[nodiscard]] Digest256 fingerprint(const Credentials& credentials, const Digest256& key) const;
   // Says whether this user can log in by password or SCRAM. The empty name stands for anonymous.
   [[nodiscard]] bool knows(std::string_view user_name) const;
+  [[nodiscard]] bool ignores_names() const { return anonymous_ == Anonymous::kEverybody; }
+  [[nodiscard]] const PasswordFile& users() const { return file_; }
 
  private:
   [[nodiscard]] bool verify(std::string_view hash, std::string_view password) const;

@@ -6,6 +6,9 @@ namespace godwit::access {
 
 bool can_log_in(const SessionOwner& owner, const PasswordAuthenticator& passwords,
                 CertificateNames certificates) {
+  if (owner.is_name_ignored) {
+    return passwords.ignores_names();
+  }
   if (passwords.knows(owner.user_name)) {
     return true;
   }

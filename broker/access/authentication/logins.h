@@ -1,8 +1,8 @@
 // Logins says whether the owner of a session can still log in. If not, the session ends when
 // another user connects with its client id (P-17).
 //
-// Any thread may call it. It is called when a user has logged in, and when two different users
-// use the same client id.
+// Any thread may call it. It is called when a user has logged in, when two different users use the
+// same client id, and for a will.
 #pragma once
 
 #include <cstdint>
@@ -17,6 +17,8 @@ struct SessionOwner {
   std::string_view user_name;  // It is empty for an anonymous owner.
   // True if a client certificate has ever proven the name; empty if an old store does not say.
   std::optional<bool> by_certificate;
+  // The owner is anonymous only because the broker ignored the name that its client sent.
+  bool is_name_ignored = false;
 };
 
 // Fronts and shards use this port to ask about the users that are configured now.

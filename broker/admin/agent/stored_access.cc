@@ -83,4 +83,9 @@ std::shared_ptr<const access::Bans> StoredAccess::bans() const {
   return bans;
 }
 
+bool AccessState::has_user(const std::string& name) const {
+  const StoredAccess::Entry* entry = stored.find(StoredAccess::key_of(kUserRecord, name));
+  return entry != nullptr ? !entry->record.text.empty() : file_users->find(name) != nullptr;
+}
+
 }  // namespace godwit::admin

@@ -82,6 +82,8 @@ struct AccessState {
   std::shared_ptr<const access::Policy> policy;
   std::shared_ptr<const access::Bans> bans;  // It may be null.
   bool ignores_user_names = false;           // Only a certificate makes a client a user.
+
+  [[nodiscard]] bool has_user(const std::string& name) const;
 };
 
 }  // namespace godwit::admin

@@ -10,6 +10,7 @@
 #include "broker/app/node/listen_problem.h"
 #include "broker/app/store/node_store.h"
 #include "broker/app/store/volatile_store.h"
+#include "broker/app/system/clocks.h"
 #include "broker/app/system/exit_code.h"
 #include "broker/app/system/open_files.h"
 #include "storage/rocksdb/engine/rocks_store.h"
@@ -53,6 +54,7 @@ front::FrontSettings front_settings(const Config& config, const HashKey& key) {
   settings.retained = config.limits.retained;
   settings.queue_rules = config.queues;
   settings.client_events = config.mqtt.client_events;
+  settings.milliseconds_since_1970 = [] { return SystemWallClock().milliseconds_since_1970(); };
   settings.memory_budget_bytes = config.limits.memory_budget_bytes;
   return settings;
 }

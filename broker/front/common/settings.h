@@ -111,6 +111,8 @@ struct FrontSettings {
   StageSettings stages = {};
   std::vector<QueueRule> queue_rules = {};
   bool client_events = false;  // If true, the front publishes below $SYS/clients/.
+  // This port gives the time of client events.
+  std::uint64_t (*milliseconds_since_1970)() = [] { return std::uint64_t{0}; };
 
   // Returns true if a front that uses this much memory exceeds its share of the budget.
   [[nodiscard]] bool is_over_budget(std::size_t bytes) const {

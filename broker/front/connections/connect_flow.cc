@@ -67,6 +67,7 @@ void ConnectFlow::connect(Connection& connection, const mqtt::Frame& frame, Inst
     return;
   }
   auto pending = take_connect(*packet, needs_.settings.limits, now);
+  pending->has_user_name = !packet->user_name.value_or("").empty();
   if (packet->client_id.empty()) {
     pending->key.client_id = make_client_id();
     pending->client_id_assigned = true;

@@ -42,20 +42,21 @@ void SessionEnd::close_in_shard(SessionSlot& slot, bool is_publishing) {
       remember_goodbye(its.connection);
     }
   }
-  if (!is_publishing || !needs_.link.is_clustered()) {
+  if (its.serial == 0 && (!is_publishing || !needs_.link.is_clustered())) {
     needs_.link.request(its.shard, close, waiter);
     return;
   }
-  if (!its.keeps_will) {
+  if (its.will && !its.keeps_will) {
     needs_.link.request(its.shard, records::WillSet{its.by, std::nullopt});
   }
   close_behind_publishes(its.shard, close, waiter);
 }
 
-void SessionEnd::close_behind_publishes(ShardId shard, const records::Close& close,
-                                        ShardWaiter waiter) {
-  needs_.pending_acks.then(
-      [&link = needs_.link, shard, close, waiter] { link.request(shard, close, waiter); });
+void SessionEnd::close_behind_publishes(ShardId shard, records::Command end, ShardWaiter waiter) {
+  needs_.events.then([this, shard, end = std::move(end), waiter] {
+    needs_.pending_acks.then(
+        [this, shard, end, waiter] { needs_.link.request(shard, end, waiter); });
+  });
 }
 
 void SessionEnd::forget_goodbye(records::ConnectionNumber number) {

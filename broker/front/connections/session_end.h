@@ -11,6 +11,7 @@
 #include "broker/front/retained/retained.h"
 #include "broker/front/shards/pending_acks.h"
 #include "broker/front/shards/shard_link.h"
+#include "broker/front/state/client_events.h"
 
 namespace godwit::front {
 
@@ -26,14 +27,16 @@ class SessionEnd {
     ShardLink& link;
     PendingAcks& pending_acks;
     FrontProbe& probe;
+    ClientEvents& events;
   };
   explicit SessionEnd(const Needs& needs) : needs_(needs) {}
 
   // Separates the session from its connection, tells its shard, and destroys the slot.
   void end(SessionSlot& slot);
-  // Sends Close to the session's shard, but only after the connection's publishes are safe. The
-  // client may move to another node, and its publishes there must not overtake these (P-22).
-  void close_behind_publishes(ShardId shard, const records::Close& close, ShardWaiter waiter = {});
+  // Sends a Close or Fenced to the session's shard, but only after the connection's publishes and
+  // client events are safe. The client may move to another node, and its publishes there must not
+  // overtake these (P-22). And the shard must know the connection until its end is published.
+  void close_behind_publishes(ShardId shard, records::Command end, ShardWaiter waiter = {});
 
   // Remembers that a connection's DISCONNECT has discarded its will. The calls are counted, and
   // each needs its own `forget_goodbye`.

@@ -53,8 +53,13 @@ void SessionOpens::ask_shard(Connection& connection) {
                      .receive_maximum = std::min(connect->receive_maximum, limits.send_window_max),
                      .queue_messages_max = queue.messages_max,
                      .queue_bytes_max = queue.bytes_max};
-  if (!connect->principal.anonymous()) {
+  if (connect->principal.anonymous()) {
+    open.is_name_ignored = connect->has_user_name;
+  } else {
     open.by_certificate = connection.certificate_name != nullptr;
+  }
+  if (has_events(connection, needs_.settings)) {
+    open.announced_address = connection.address;
   }
   if (connect->will) {
     const mqtt::Message& will = *connect->will->message;
@@ -95,6 +100,7 @@ void SessionOpens::opened(ShardId shard, const records::Opened& opened, Instant 
                 .by = by,
                 .connection = opened.owner.connection,
                 .opened = now,
+                .serial = opened.serial,
                 .holds_session = is_in_shard && (outlasts || is_clustered),
                 .will = connect->will});
   }
@@ -114,7 +120,7 @@ void SessionOpens::opened_late(ShardId shard, const records::Opened& opened, Ses
     needs_.on_demand.entered(*slot, by);
   } else if (is_in_shard && !is_told_again) {
     // The connection has closed meanwhile, and its client never got a CONNACK.
-    needs_.session_end.close_behind_publishes(shard, {.by = by, .keeps_will = true});
+    needs_.session_end.close_behind_publishes(shard, records::Close{.by = by, .keeps_will = true});
   } else if (slot != nullptr && slot->is_registered()) {
     slot->in_shard->by = by;  // Another leader has registered the client again.
   } else if (!is_in_shard) {

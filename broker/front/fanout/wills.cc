@@ -17,9 +17,15 @@ PublishSource source_of(const records::MessageRecord& will, Instant now) {
 
 }  // namespace
 
-// E-021: a will is authorized again, because the rules may have changed since CONNECT.
-bool Wills::is_allowed(const access::Subject& subject, mqtt::TopicName topic) {
-  const bool allowed = needs_.policy.authorize(subject, access::Action::kPublish, topic);
+// E-021: a will is authorized again, because users, bans and rules may have changed since CONNECT.
+bool Wills::is_allowed(const Author& author, mqtt::TopicName topic, Instant now) {
+  const std::string_view user = author.subject.principal.user_name.view();
+  const access::Logins* logins = needs_.settings.logins;
+  const access::Bans* bans = needs_.settings.bans.get();
+  const bool is_out = (logins != nullptr && !logins->can_log_in({user, !author.by_password})) ||
+                      (bans != nullptr && bans->find({author.subject.client_id, user, {}}, now));
+  const bool allowed =
+      !is_out && needs_.policy.authorize(author.subject, access::Action::kPublish, topic);
   if (!allowed) {
     needs_.probe.denied(DeniedAction::kWill);
   }
@@ -31,7 +37,8 @@ void Wills::match(const records::WillToMatch& will, Instant now) {
   const mqtt::Publish publish = to_publish(record, std::chrono::milliseconds(0));
   const access::Principal principal{record.tenant, will.user_name};
   records::WillFire fire{.session = will.session, .will = will.will};
-  if (!are_all_out_ && is_allowed({principal, will.client_id}, publish.topic)) {
+  if (!are_all_out_ &&
+      is_allowed({{principal, will.client_id}, will.by_password}, publish.topic, now)) {
     needs_.probe.will_published();
     needs_.probe.show(will.client_id, publish);
     fire.destinations = needs_.fanout.destinations(publish, source_of(record, now));
@@ -54,21 +61,21 @@ void Wills::publish_at_stop(std::span<const records::WillToMatch> waiting, Insta
     const bool is_delayed = its->will->delay_seconds != 0 && slot.session.is_persistent();
     if (!is_delayed || needs_.settings.shards.is_in_memory) {
       const mqtt::Message& will = *its->will->message;
-      publish_at_stop(slot.session.subject(), mqtt::to_publish(will, will.received()),
+      publish_at_stop({slot.session.subject(), !slot.session.by_certificate},
+                      mqtt::to_publish(will, will.received()),
                       {.tenant = slot.session.key.tenant, .publisher = &slot, .received = now});
     }
   });
   for (const records::WillToMatch& will : waiting) {
     const records::MessageRecord record = read_record(will.record);
     const access::Principal principal{record.tenant, will.user_name};
-    publish_at_stop({principal, will.client_id}, to_publish(record, std::chrono::milliseconds(0)),
-                    source_of(record, now));
+    publish_at_stop({{principal, will.client_id}, will.by_password},
+                    to_publish(record, std::chrono::milliseconds(0)), source_of(record, now));
   }
 }
 
-void Wills::publish_at_stop(const access::Subject& subject, mqtt::Publish publish,
-                            PublishSource source) {
-  if (!is_allowed(subject, publish.topic)) {
+void Wills::publish_at_stop(const Author& author, mqtt::Publish publish, PublishSource source) {
+  if (!is_allowed(author, publish.topic, source.received)) {
     return;
   }
   // E-023: queues in memory end with the process. At QoS 0 the will passes them, and so it reaches

@@ -30,8 +30,13 @@ class Wills {
   void publish_at_stop(std::span<const records::WillToMatch> waiting, Instant now);
 
  private:
-  [[nodiscard]] bool is_allowed(const access::Subject& subject, mqtt::TopicName topic);
-  void publish_at_stop(const access::Subject& subject, mqtt::Publish publish, PublishSource source);
+  struct Author {
+    access::Subject subject;
+    bool by_password;  // No certificate has proven the user name.
+  };
+
+  [[nodiscard]] bool is_allowed(const Author& author, mqtt::TopicName topic, Instant now);
+  void publish_at_stop(const Author& author, mqtt::Publish publish, PublishSource source);
 
   Needs needs_;
   bool are_all_out_ = false;  // The shards are in memory, and the stop has published their wills.

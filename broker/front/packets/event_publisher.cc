@@ -9,7 +9,9 @@ void EventPublisher::publish_slice() {
   const std::uint64_t deliveries_end =
       needs_.long_fanouts.deliveries() + needs_.settings.turn.deliveries_max;
   for (std::size_t count = 0; count < kEventsPerTurnMax && can_publish(); ++count) {
-    publish(needs_.events.take());
+    const ClientEvents::Event event = needs_.events.take();
+    publish(event);
+    event.run_followers();
     if (needs_.long_fanouts.deliveries() >= deliveries_end) {
       return;
     }

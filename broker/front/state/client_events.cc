@@ -50,9 +50,8 @@ std::string topic_level_of(std::string_view client_id) {
   return level;
 }
 
-ClientEvents::ClientEvents(const FrontSettings& settings, Random& random, MetricSheet& metrics)
+ClientEvents::ClientEvents(const FrontSettings& settings, MetricSheet& metrics)
     : settings_(&settings),
-      run_(settings.client_events ? random.next_u64() : 0),
       published_(&metrics.add({MetricKind::kCounter, "godwit_client_events_published_total",
                                "Events that were published below $SYS/clients/."})),
       dropped_(&metrics.add({MetricKind::kCounter, "godwit_client_events_dropped_total",
@@ -61,30 +60,47 @@ ClientEvents::ClientEvents(const FrontSettings& settings, Random& random, Metric
 
 template <class Fill>
 void ClientEvents::add(const Connection& connection, std::string_view kind, Fill fill) {
-  // Each HTTP request to a queue subscribes, so a queue of these events would feed itself.
-  if (!settings_->client_events || !connection.is<Open>() || connection.is_local) {
+  if (!has_events(connection, *settings_) || !connection.is<Open>()) {
     return;
   }
+  const session::Session& session = connection.slot()->session;
+  InShard& its = *connection.slot()->in_shard;
+  if (its.serial == 0) {  // The shard's leader is of an earlier version.
+    its.serial = settings_->milliseconds_since_1970();
+  }
+  if (kind == "disconnected") {
+    its.last_event = kPlaces - 1;
+  } else if (kind != "connected" && its.last_event < kPlaces - 2) {
+    ++its.last_event;
+  }
+  add(Source{session.key.tenant, session.key.client_id.view(), session.principal.user_name.view(),
+             connection.address, settings_->shards.node, its.connection, its.serial,
+             its.last_event},
+      kind, fill);
+}
+
+template <class Fill>
+void ClientEvents::add(const Source& source, std::string_view kind, Fill fill) {
   if (bytes_ * settings_->thread_count >= settings_->memory_budget_bytes / kBudgetDivisor) {
     dropped_->increment();
     return;
   }
-  const session::Session& session = connection.slot()->session;
-  const access::Principal& principal = session.principal;
   EventJson json;
   json["event"] = kind;
-  json["client_id"] = session.key.client_id.view();
-  json["user"] = principal.anonymous() ? EventJson() : EventJson(principal.user_name.view());
-  json["address"] = connection.address;
-  json["node"] = settings_->shards.node.value();
-  json["connection"] = std::to_string(run_) + '-' + std::to_string(connection.id.index.value()) +
-                       '-' + std::to_string(connection.id.generation);
+  json["client_id"] = source.client_id;
+  json["user"] = source.user_name.empty() ? EventJson() : EventJson(source.user_name);
+  json["address"] = source.address;
+  json["node"] = source.node.value();
+  json["connection"] = std::to_string(source.serial) + '-' + std::to_string(source.node.value()) +
+                       '-' + std::to_string(source.connection.value());
+  json["sequence"] = source.serial * kPlaces + source.place;
+  json["time_ms"] = settings_->milliseconds_since_1970();
   fill(json);
-  std::string topic = "$SYS/clients/" + topic_level_of(session.key.client_id.view());
+  std::string topic = "$SYS/clients/" + topic_level_of(source.client_id);
   topic.append("/").append(kind);
   std::string payload = json.dump(-1, ' ', false, EventJson::error_handler_t::replace);
   payload.shrink_to_fit();
-  waiting_.push_back({session.key.tenant, std::move(topic), std::move(payload)});
+  waiting_.push_back({source.tenant, std::move(topic), std::move(payload)});
   bytes_ += waiting_.back().bytes();
 }
 
@@ -129,6 +145,27 @@ void ClientEvents::unsubscribed(const Connection& connection, std::span<const Fi
   });
 }
 
+void ClientEvents::lost(const records::ConnectionLost& lost) {
+  if (!settings_->client_events) {
+    return;
+  }
+  const Source source{lost.tenant, lost.client_id,  lost.user_name, lost.address,
+                      lost.node,   lost.connection, lost.serial,    kPlaces - 1};
+  add(source, "disconnected", [](EventJson& json) {
+    json["by"] = name_of(ClosedBy::kBroker);
+    json["reason"] = "node_lost";
+    json["detail"] = "the client's node has died or is cut off";
+  });
+}
+
+void ClientEvents::then(std::function<void()> follower) {
+  if (waiting_.empty()) {
+    follower();
+  } else {
+    waiting_.back().followers.push_back(std::move(follower));
+  }
+}
+
 ClientEvents::Event ClientEvents::take() {
   Event event = std::move(waiting_.front());
   waiting_.pop_front();
@@ -137,8 +174,10 @@ ClientEvents::Event ClientEvents::take() {
 }
 
 std::size_t ClientEvents::drop_all() {
-  const std::size_t dropped = std::exchange(waiting_, {}).size();
-  bytes_ = 0;
+  const std::size_t dropped = waiting_.size();
+  while (!waiting_.empty()) {
+    take().run_followers();
+  }
   dropped_->add(static_cast<std::int64_t>(dropped));
   return dropped;
 }

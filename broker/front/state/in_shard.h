@@ -24,6 +24,7 @@ struct InShard {
   // The time at which the session was opened on this front. The client got earlier messages
   // elsewhere, or not at all.
   Instant opened{};
+  std::uint64_t serial = 0;  // That of records::Presence.
   // The last queue sequence number that has arrived here; a leader may resend messages (P-8).
   records::QueueSequence taken;
   // The packet ids whose QoS 2 PUBLISH or PUBREL has no reply yet. A shard that gets a request
@@ -36,8 +37,8 @@ struct InShard {
   session::PacketIdSet unreleased;
   // The packet ids whose PUBREL was sent before the first message arrived from the shard.
   session::PacketIdSet released_at_start;
-  // If false, the shard holds only the will of a clean session, so that the will is published even
-  // if this process fails (P-5). If true, it also holds subscriptions, queue, window and QoS 2 ids,
+  // If false, the shard holds only the will and the presence of a clean session, which must outlast
+  // this process (P-5). If true, it also holds subscriptions, queue, window and QoS 2 ids,
   // even for a session that ends with its connection.
   bool holds_session = false;
   // If false, the client's DISCONNECT has discarded the will, so the shard drops it too (P-5).
@@ -60,6 +61,7 @@ struct InShard {
   // The number of queued messages that may still be counted as the cost of the session's admission.
   // The limit keeps one client with a very long queue from slowing the admission of all others.
   std::uint16_t backlog_uncounted = 2'000;
+  std::uint16_t last_event = 0;  // The place of the last client event within this connection.
   // Retained messages are going to the session's queue. The next slice waits for an empty queue.
   bool takes_retained = false;
   std::uint64_t retained_batches = 0;  // Number of retained batches sent to the shard.

@@ -29,6 +29,7 @@ struct PendingConnect {
   mqtt::ProtocolVersion version{};
   bool is_bridge = false;
   bool clean_start = false;
+  bool has_user_name = false;  // The CONNECT has one, proven or not.
   bool client_id_assigned = false;
   bool request_response_information = false;
   std::uint16_t keep_alive_seconds = 0;            // Granted value; 0 means none.

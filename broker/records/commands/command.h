@@ -50,6 +50,9 @@ struct Open {
   Epoch registered;
   std::optional<bool> by_certificate = {};
   std::optional<std::string> gone_user_name = {};
+  std::optional<std::string> announced_address = {};
+  bool is_name_ignored = false;
+  Epoch namesake_until = {};
   friend bool operator==(const Open&, const Open&) = default;
 };
 

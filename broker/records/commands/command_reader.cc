@@ -56,7 +56,9 @@ class CommandReader {
               .queue_messages_max = from.queue_messages_max(),
               .queue_bytes_max = from.queue_bytes_max(),
               .number = from.number(),
-              .registered = Epoch(from.registered())};
+              .registered = Epoch(from.registered()),
+              .is_name_ignored = from.is_name_ignored(),
+              .namesake_until = Epoch(from.namesake_until())};
     if (from.has_will()) {
       open.will = will(*from.mutable_will());
     }
@@ -65,6 +67,9 @@ class CommandReader {
     }
     if (from.has_gone_user_name()) {
       open.gone_user_name = std::move(*from.mutable_gone_user_name());
+    }
+    if (from.has_announced_address()) {
+      open.announced_address = std::move(*from.mutable_announced_address());
     }
     return open;
   }

@@ -71,6 +71,11 @@ class Writer {
     if (open.gone_user_name) {
       to.set_gone_user_name(*std::move(open.gone_user_name));
     }
+    if (open.announced_address) {
+      to.set_announced_address(*std::move(open.announced_address));
+    }
+    to.set_is_name_ignored(open.is_name_ignored);
+    to.set_namesake_until(open.namesake_until.value());
   }
   void operator()(const Fenced& fenced) {
     set_owned(*to_.mutable_fenced(), fenced.by);

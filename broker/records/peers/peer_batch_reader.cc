@@ -301,6 +301,7 @@ class PeerBatchReader {
   SessionEvent opened(pb::Opened& from) {
     Opened opened{.owner = owner(from.owner()), .session_present = from.session_present()};
     opened.client_hash = from.client_hash();
+    opened.serial = from.serial();
     for (pb::Subscription& one : *from.mutable_subscriptions()) {
       opened.subscriptions.push_back(records::read(fields_, one));
     }

@@ -35,6 +35,7 @@ class EventWriter {
     write(*to.mutable_owner(), opened.owner);
     to.set_session_present(opened.session_present);
     to.set_client_hash(opened.client_hash);
+    to.set_serial(opened.serial);
     for (Subscribe::One& one : opened.subscriptions) {
       records::write(*to.add_subscriptions(), one);
     }
@@ -118,6 +119,7 @@ class AnswerWriter {
   void operator()(const NodeNamed& /*named*/) const { CHECK(false); }
   void operator()(const MoveClients& /*move*/) const { CHECK(false); }
   void operator()(const WillToMatch& /*will*/) const { CHECK(false); }
+  void operator()(const ConnectionLost& /*lost*/) const { CHECK(false); }
 
  private:
   pb::Answer& to_;

@@ -30,7 +30,8 @@ struct ShardRow {
   BlockNumber last_block;
   WillNumber last_will;
   Epoch last_epoch;
-  std::uint64_t applied = 0;  // The index of the newest entry of commands in this state.
+  std::uint64_t applied = 0;      // The index of the newest entry of commands in this state.
+  std::uint64_t last_serial = 0;  // See Presence.
   friend bool operator==(const ShardRow&, const ShardRow&) = default;
 };
 
@@ -68,7 +69,15 @@ struct DueWillRow {
   // Number of destinations that the published will has yet to reach; its message is then in the
   // outbox. 0 means that the will is not published yet.
   std::uint32_t places = 0;
+  bool by_password = false;  // No certificate has proven the user name.
   friend bool operator==(const DueWillRow&, const DueWillRow&) = default;
+};
+
+// A connection that has client events. The shard reports its end if its node cannot.
+struct Presence {
+  std::uint64_t serial = 0;  // It orders the connections of a client id; 0 means no events.
+  std::string address;
+  friend bool operator==(const Presence&, const Presence&) = default;
 };
 
 struct Former {
@@ -76,6 +85,8 @@ struct Former {
   Attachment attachment;
   ConnectionNumber connection;
   std::optional<WillRow> will;  // Published unless the client had disconnected normally.
+  Presence presence = {};
+  std::string user_name = {};  // It is set only with `presence`.
   friend bool operator==(const Former&, const Former&) = default;
 };
 
@@ -120,7 +131,9 @@ struct SessionRow {
   // Messages that a shared group has set aside before this sequence are to be offered again.
   QueueSequence asked_before;
   std::optional<bool> by_certificate = {};
+  bool is_name_ignored = false;
   std::optional<ShardTime> absent_since = {};  // Set if the session never expires.
+  Presence presence = {};
   friend bool operator==(const SessionRow&, const SessionRow&) = default;
 };
 

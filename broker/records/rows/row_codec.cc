@@ -23,6 +23,29 @@ WillRow will_of(pb::WillRow& from) {
   return {WillNumber(from.number()), {std::move(*from.mutable_message()), from.delay_seconds()}};
 }
 
+template <class Row>
+void write_presence(Row& to, const Presence& presence) {
+  if (presence.serial != 0) {
+    to.mutable_presence()->set_serial(presence.serial);
+    to.mutable_presence()->set_address(presence.address);
+  }
+}
+
+Presence presence_of(const pb::Presence& from) {
+  return from.serial() == 0 ? Presence() : Presence{from.serial(), from.address()};
+}
+
+void write_former(pb::Former& to, const Former& former) {
+  to.set_epoch(former.epoch.value());
+  to.set_attachment(former.attachment.value());
+  to.set_connection(former.connection.value());
+  if (former.will) {
+    write_will(*to.mutable_will(), *former.will);
+  }
+  write_presence(to, former.presence);
+  to.set_user_name(former.user_name);
+}
+
 bool fits_u16(std::uint64_t value) { return value <= UINT16_MAX; }
 
 }  // namespace
@@ -35,6 +58,7 @@ Bytes encode(const ShardRow& row) {
   to.set_last_will(row.last_will.value());
   to.set_last_epoch(row.last_epoch.value());
   to.set_applied(row.applied);
+  to.set_last_serial(row.last_serial);
   return bytes_of(to);
 }
 
@@ -43,9 +67,13 @@ Result<ShardRow, RecordError> decode_shard(ByteView bytes) {
   if (!from) {
     return fail(from.error());
   }
-  return ShardRow{from_milliseconds(from->time_ms()), SessionNumber(from->last_session()),
-                  BlockNumber(from->last_block()),    WillNumber(from->last_will()),
-                  Epoch(from->last_epoch()),          from->applied()};
+  return ShardRow{from_milliseconds(from->time_ms()),
+                  SessionNumber(from->last_session()),
+                  BlockNumber(from->last_block()),
+                  WillNumber(from->last_will()),
+                  Epoch(from->last_epoch()),
+                  from->applied(),
+                  from->last_serial()};
 }
 
 Bytes encode(const AttachmentRow& row) {
@@ -96,13 +124,7 @@ Bytes encode(const SessionRow& row) {
   to.set_attachment(row.attachment.value());
   to.set_connection(row.connection.value());
   for (const Former& former : row.formers) {
-    pb::Former& one = *to.add_formers();
-    one.set_epoch(former.epoch.value());
-    one.set_attachment(former.attachment.value());
-    one.set_connection(former.connection.value());
-    if (former.will) {
-      write_will(*one.mutable_will(), *former.will);
-    }
+    write_former(*to.add_formers(), former);
   }
   to.set_expiry_interval_seconds(row.expiry_interval_seconds);
   if (row.expires) {
@@ -127,6 +149,8 @@ Bytes encode(const SessionRow& row) {
   to.set_is_crowded(row.is_crowded);
   to.set_retained_taken(row.retained_taken);
   to.set_asked_before(row.asked_before.value());
+  to.set_is_name_ignored(row.is_name_ignored);
+  write_presence(to, row.presence);
   if (row.by_certificate) {
     to.set_by_certificate(*row.by_certificate);
   }
@@ -176,7 +200,9 @@ Result<SessionRow, RecordError> decode_session(ByteView bytes) {
     row.formers.push_back({.epoch = Epoch(former.epoch()),
                            .attachment = Attachment(former.attachment()),
                            .connection = ConnectionNumber(former.connection()),
-                           .will = {}});
+                           .will = {},
+                           .presence = presence_of(former.presence()),
+                           .user_name = former.user_name()});
     if (former.has_will()) {
       row.formers.back().will = will_of(*former.mutable_will());
     }
@@ -187,6 +213,8 @@ Result<SessionRow, RecordError> decode_session(ByteView bytes) {
   if (from->has_expires_ms()) {
     row.expires = from_milliseconds(from->expires_ms());
   }
+  row.is_name_ignored = from->is_name_ignored();
+  row.presence = presence_of(from->presence());
   if (from->has_by_certificate()) {
     row.by_certificate = from->by_certificate();
   }
@@ -275,6 +303,7 @@ Bytes encode(const DueWillRow& row) {
   to.set_user_name(row.user_name);
   to.set_tenant(row.tenant.value());
   to.set_places(row.places);
+  to.set_by_password(row.by_password);
   return bytes_of(to);
 }
 
@@ -289,7 +318,8 @@ Result<DueWillRow, RecordError> decode_due_will(ByteView bytes) {
                     std::move(*from->mutable_client_id()),
                     std::move(*from->mutable_user_name()),
                     TenantId(from->tenant()),
-                    from->places()};
+                    from->places(),
+                    from->by_password()};
 }
 
 Bytes encode(const OutboxRow& row) {

@@ -24,7 +24,8 @@ struct Size {
   std::size_t operator()(const records::WillFire& fire) const { return of(fire.destinations); }
   std::size_t operator()(const records::Open& open) const {
     return open.client_id.size() + open.user_name.size() + of(open.will) +
-           (open.gone_user_name ? open.gone_user_name->size() : 0);
+           (open.gone_user_name ? open.gone_user_name->size() : 0) +
+           (open.announced_address ? open.announced_address->size() : 0);
   }
   std::size_t operator()(const records::WillSet& set) const { return of(set.will); }
   std::size_t operator()(const records::Subscribe& subscribe) const {

@@ -58,6 +58,11 @@ void Leadership::open(Request request, NodeId asker, bool has_lease, Answers& an
   // A resent Open that is already applied is not refused for a full queue. The front may not know
   // that the session is open, and could not close it after a refusal.
   const bool is_asked_again = there != nullptr && is_open(command, *there);
+  // P-17: a new user does not resume the session of an earlier one with the same name.
+  if (there != nullptr && command.namesake_until != records::Epoch() &&
+      there->row.epoch <= command.namesake_until && there->row.by_certificate != true) {
+    command.clean_start = true;
+  }
   command.gone_user_name = registrar_.gone_user_of(command, there);
   take(std::move(request), asker, is_asked_again, answers);
 }

@@ -18,9 +18,10 @@ using records::OpenRefusal;
   return one.attachment == other.attachment && one.connection == other.connection;
 }
 
-// Returns true if the connection leaves neither a session nor a will behind.
+// Returns true if the connection leaves no session, will or event behind.
 [[nodiscard]] bool is_clean(const Open& open) {
-  return open.clean_start && open.expiry_interval_seconds == 0 && !open.will;
+  return open.clean_start && open.expiry_interval_seconds == 0 && !open.will &&
+         !open.announced_address;
 }
 
 }  // namespace
@@ -84,9 +85,9 @@ std::optional<std::string> Registrar::gone_user_of(const Open& open,
   }
   access::SessionOwner owner{open.user_name, {}};
   if (there != nullptr) {
-    owner = {there->row.user_name, there->row.by_certificate};
+    owner = {there->row.user_name, there->row.by_certificate, there->row.is_name_ignored};
   } else if (const Client* client = find(open.client_hash)) {
-    owner = {client->open.user_name, client->open.by_certificate};
+    owner = {client->open.user_name, client->open.by_certificate, client->open.is_name_ignored};
   }
   if (owner.user_name == open.user_name || rules_.logins->can_log_in(owner)) {
     return std::nullopt;

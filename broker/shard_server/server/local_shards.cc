@@ -159,8 +159,8 @@ std::vector<WillToMatch> LocalShards::waiting_wills() const {
   for (const LocalShard& local : all_) {
     local.replica->shard().wills().for_each_unpublished(
         [&](records::WillNumber number, const records::DueWillRow& will) {
-          wills.push_back(
-              {local.id, will.session, number, will.client_id, will.user_name, will.message});
+          wills.push_back({local.id, will.session, number, will.client_id, will.user_name,
+                           will.message, will.by_password});
         });
   }
   return wills;

@@ -105,8 +105,11 @@ struct Performer::Handlers {
     if (const auto* will = shard.wills().find(due.will)) {
       performer.router_.to_fronts().tell(
           LaneExchange::kRouter, WillToMatch{local.id, due.session, due.will, will->client_id,
-                                             will->user_name, will->message});
+                                             will->user_name, will->message, will->by_password});
     }
+  }
+  void operator()(const shard::ConnectionLost& lost) const {
+    performer.router_.to_fronts().tell(LaneExchange::kRouter, lost);
   }
 };
 

@@ -111,7 +111,7 @@ TEST_P(Abandoned, anonymous_session_makes_way_for_a_clean_start) {
   EXPECT_EQ(metric("godwit_queue_messages"), 0);
 }
 
-TEST_P(Abandoned, connected_owner_is_taken_over_and_leaves_its_will_under_its_own_name) {
+TEST_P(Abandoned, connected_owner_is_taken_over_and_its_will_does_not_become_the_new_users) {
   TestClient& watcher = connect("watcher", ConnectSpec{});
   subscribe_to(watcher, "will");
   int count = 0;
@@ -126,10 +126,11 @@ TEST_P(Abandoned, connected_owner_is_taken_over_and_leaves_its_will_under_its_ow
       removed_.names = {"old"};
       connect(id, of_user("new"));
       EXPECT_EQ(before.expect<mqtt::Disconnect>().reason_code, ReasonCode::kSessionTakenOver) << id;
-      EXPECT_EQ(watcher.take_publishes().size(), has_will ? 1U : 0U) << id;
+      EXPECT_TRUE(watcher.take_publishes().empty()) << id;
     }
   }
   EXPECT_EQ(metric("godwit_sessions_abandoned_total"), count);
+  EXPECT_EQ(metric("godwit_authorization_denied_total"), 2);
 }
 
 TEST_P(Abandoned, session_remembers_that_its_owner_has_a_certificate) {

@@ -91,6 +91,44 @@ TEST_F(ClusterEvents, tell_a_rebalance_once) {
               ElementsAre(HasSubstr("use_another_server")));
 }
 
+TEST_F(ClusterEvents, tell_the_end_of_each_client_of_a_dead_node) {
+  constexpr std::size_t kEach = 9;  // So many clients are in every shard.
+  for (std::size_t at = 0; at < kEach; ++at) {
+    cluster_.connect(0, "stays-away-" + std::to_string(at), ConnectSpec{});
+    cluster_.connect(0, "moves-" + std::to_string(at), testkit::persistent_v5());
+  }
+  cluster_.kill(0);
+  for (std::size_t at = 0; at < kEach; ++at) {
+    cluster_.node(2).open().send_connect("moves-" + std::to_string(at), testkit::persistent_v5());
+  }
+  cluster_.pass(std::chrono::seconds(10));
+  const auto events = testkit::texts_of(reader_.take_publishes());
+  EXPECT_EQ(events.size(), 2 * kEach);
+  EXPECT_THAT(events, testing::Each(HasSubstr("node_lost")));
+}
+
+// Whichever node leads the reader's shard, some Close could be committed while its event is not.
+TEST(ClientEvents, are_not_lost_when_the_node_dies_just_after_its_clients_have_left) {
+  for (const std::size_t slow : {1U, 2U}) {
+    testkit::BrokerCluster cluster({.client_events = true});
+    std::vector<TestClient*> readers;
+    std::vector<TestClient*> devices;
+    for (int at = 0; at < 9; ++at) {
+      readers.push_back(&cluster.connect(1, "r" + std::to_string(at), testkit::persistent_v5()));
+      cluster.subscribe(*readers.back(), "$SYS/clients/+/disconnected", mqtt::Qos::kAtLeastOnce);
+      devices.push_back(&cluster.connect(0, "d" + std::to_string(at), ConnectSpec{}));
+    }
+    cluster.hold(0, slow, testkit::BrokerCluster::Streams::kPeerBatches);
+    std::ranges::for_each(devices, &TestClient::drop);
+    cluster.pass(std::chrono::milliseconds(200));
+    cluster.kill(0);
+    cluster.pass(std::chrono::seconds(10));
+    for (TestClient* reader : readers) {
+      EXPECT_GE(reader->take_publishes().size(), devices.size());
+    }
+  }
+}
+
 TEST_F(ClusterEvents, are_bounded_while_shards_do_not_answer) {
   // Each event has 40 kB, so 13 may be unconfirmed and 7 fit into the list.
   std::vector<TestClient*> devices(25);

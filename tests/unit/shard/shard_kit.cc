@@ -70,6 +70,7 @@ struct Words {
   std::string operator()(const WillDue& due) const {
     return fmt::format("will {} due", due.will.value());
   }
+  std::string operator()(const ConnectionLost& lost) const { return "lost " + lost.client_id; }
   std::string operator()(const SessionEnded& ended) const {
     return fmt::format("ended {}", ended.session.value());
   }

@@ -10,6 +10,7 @@
 #include "broker/admin/agent/scans.h"
 #include "broker/admin/api/arguments.h"
 #include "broker/admin/api/routes/publishing.h"
+#include "broker/admin/api/routes/user_end.h"
 
 namespace godwit::admin {
 
@@ -131,6 +132,22 @@ Outcome<Page<UserFacts>> list_users(const Call& call) {
   return page;
 }
 
+// Stores what is known about a user. A user who is out afterwards loses its sessions. Before a name
+// comes in again, a removal that was cut short, or that 0.2.0 has made, is completed.
+Outcome<Done> change_user(const Call& call, const std::string& name,
+                          const std::optional<std::string>& hash, std::string message) {
+  const std::shared_ptr<const AccessState> before = call.host().access();
+  const StoredAccess::Entry* entry = before->stored.find(StoredAccess::key_of(kUserRecord, name));
+  if (entry != nullptr && entry->record.text.empty()) {
+    if (auto ended = end_sessions_of(call, name); !ended) {
+      return fail(std::move(ended.error()));
+    }
+  }
+  Outcome<Done> done = store_record(call, kUserRecord, name, hash, std::move(message));
+  const bool is_out = hash ? hash->empty() : before->file_users->find(name) == nullptr;
+  return done && is_out ? after(end_sessions_of(call, name), *done) : done;
+}
+
 Outcome<Done> set_user(const Call& call) {
   const std::string name = call.text("name");
   if (!access::PasswordFile::valid_user_name(name)) {
@@ -140,7 +157,7 @@ Outcome<Done> set_user(const Call& call) {
   if (!hash) {
     return problem(kUnavailable, std::move(hash.error().text));
   }
-  return store_record(call, kUserRecord, name, *hash, "The user can log in with this password.");
+  return change_user(call, name, *hash, "The user can log in with this password.");
 }
 
 // The record stays without a hash, because the password file of any node may have the name.
@@ -149,14 +166,19 @@ Outcome<Done> remove_user(const Call& call) {
   const std::shared_ptr<const AccessState> access = call.host().access();
   if (access->file_users->find(name) == nullptr &&
       access->stored.find(StoredAccess::key_of(kUserRecord, name)) == nullptr) {
-    return problem(kNotFound, "This node knows no user of this name.");
+    const auto is_left = has_sessions(call, name);
+    if (!is_left.value_or(false)) {
+      return is_left ? problem(kNotFound, "This node knows no user of this name.")
+                     : fail(is_left.error());
+    }
   }
-  return store_record(call, kUserRecord, name, "", "The user is removed and disconnected.");
+  return change_user(call, name, "",
+                     "The user is removed and disconnected, and its sessions have ended.");
 }
 
 Outcome<Done> reset_user(const Call& call) {
-  return store_record(call, kUserRecord, call.text("name"), std::nullopt,
-                      "Only the password file decides about this user.");
+  return change_user(call, call.text("name"), std::nullopt,
+                     "Only the password file decides about this user.");
 }
 
 // --- rules ---------------------------------------------------------------------------------------

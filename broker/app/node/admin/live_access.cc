@@ -1,5 +1,7 @@
 #include "broker/app/node/admin/live_access.h"
 
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "broker/app/system/clocks.h"
@@ -15,9 +17,12 @@ admin::AccessState state_of_files(const Access& files) {
           .policy = files.policy};
 }
 
-bool has_user(const admin::AccessState& state, const std::string& key, const std::string& name) {
-  const admin::StoredAccess::Entry* entry = state.stored.find(key);
-  return entry != nullptr ? !entry->record.text.empty() : state.file_users->find(name) != nullptr;
+access::PasswordFile::Hashes users_only_in(const access::PasswordFile& one,
+                                           const access::PasswordFile& other) {
+  access::PasswordFile::Hashes users;
+  std::ranges::set_difference(one.hashes(), other.hashes(), std::inserter(users, users.end()),
+                              users.value_comp());
+  return users;
 }
 
 }  // namespace
@@ -96,15 +101,28 @@ void LiveAccess::apply(Changes changes) {
 
 // A user whom an operator removes is disconnected. A user who leaves the file is not.
 void LiveAccess::apply_users(const admin::AccessState& before, const admin::AccessState& now) {
-  needs_.logins.replace(make_authenticators(now.stored.users_over(*now.file_users), config_,
-                                            needs_.ports,
+  const access::PasswordFile users = now.stored.users_over(*now.file_users);
+  const auto former = needs_.logins.authenticators();
+  // Only the file counts here. A node that catches up learns of a stored removal long after it,
+  // when the sessions may be those of the next user already.
+  auto left = users_only_in(*before.file_users, *now.file_users);
+  std::erase_if(left, [&](const auto& one) {
+    return now.stored.find(admin::StoredAccess::key_of(admin::kUserRecord, one.first)) != nullptr;
+  });
+  needs_.shards.post([left = std::move(left),
+                      came = users_only_in(users, former->passwords.users())](auto& server) {
+    server.change_users(left, came);
+  });
+  needs_.logins.replace(make_authenticators(users, config_, needs_.ports,
                                             !now.stored.all(admin::kUserRecord).empty()));
   needs_.pool.replace(needs_.logins.authenticators());
   std::shared_ptr<access::Bans> removed;
   for (const admin::AccessState* state : {&before, &now}) {
     for (const auto& [key, entry] : state->stored.all(admin::kUserRecord)) {
       const std::string& name = entry.record.name;
-      if (has_user(before, key, name) && !has_user(now, key, name)) {
+      // A user who has left the file may still be connected when an operator removes the name.
+      const bool was_there = before.has_user(name) || before.stored.find(key) == nullptr;
+      if (was_there && !now.has_user(name)) {
         removed = removed != nullptr ? removed : std::make_shared<access::Bans>();
         removed->add(access::BanKind::kUser, name, kNever);
       }

@@ -64,10 +64,7 @@ void Takeovers::carry_out(const Heard& heard) {
   const ShardWaiter waiter =
       said_goodbye ? ShardWaiter{ShardWaiter::Kind::kFenced, fence.former.connection.value()}
                    : ShardWaiter();
-  // The former connection's publishes must not be ordered after its successor's packets (P-22).
-  needs_.pending_acks.then([&link = needs_.link, shard = heard.shard, fenced, waiter] {
-    link.request(shard, fenced, waiter);
-  });
+  needs_.session_end.close_behind_publishes(heard.shard, fenced, waiter);
 }
 
 }  // namespace godwit::front

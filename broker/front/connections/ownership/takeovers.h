@@ -11,8 +11,6 @@
 #include <vector>
 
 #include "broker/front/connections/session_opens.h"
-#include "broker/front/shards/pending_acks.h"
-#include "broker/front/shards/shard_link.h"
 #include "broker/records/session_event.h"
 
 namespace godwit::front {
@@ -24,8 +22,6 @@ class Takeovers {
     Lifecycle& lifecycle;
     SessionOpens& session_opens;
     SessionEnd& session_end;
-    PendingAcks& pending_acks;
-    ShardLink& link;
   };
   explicit Takeovers(const Needs& needs) : needs_(needs) {}
 

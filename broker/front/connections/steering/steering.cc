@@ -80,7 +80,16 @@ void Steering::expel(const access::Bans& who, std::string_view explanation) {
                                     needs_.now)) {
       return;
     }
-    needs_.lifecycle.disconnect(connection, mqtt::ReasonCode::kAdministrativeAction, explanation);
+    InShard* its = connection.is<Open>() ? connection.slot()->in_shard.get() : nullptr;
+    if (its != nullptr && its->will) {
+      its->keeps_will = false;
+      needs_.probe.denied(DeniedAction::kWill);
+    }
+    // A door would tell its caller to try again after an administrative action.
+    needs_.lifecycle.disconnect(connection,
+                                connection.is_local ? mqtt::ReasonCode::kNotAuthorized
+                                                    : mqtt::ReasonCode::kAdministrativeAction,
+                                explanation);
   });
 }
 

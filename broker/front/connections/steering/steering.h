@@ -55,7 +55,7 @@ class Steering {
 
   // Replaces the bans, and disconnects the clients to which they apply. `bans` may be null.
   void set_bans(std::shared_ptr<const access::Bans> bans);
-  // Disconnects the clients that `who` names, without keeping them out.
+  // Disconnects the clients that `who` names and drops their wills, without keeping them out.
   void expel(const access::Bans& who, std::string_view explanation);
   // Each of the two is null if none runs.
   void set_traces(std::shared_ptr<const session::Traces> traces,

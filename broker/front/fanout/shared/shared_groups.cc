@@ -75,7 +75,7 @@ void SharedGroups::end_if_empty(Group& group) {
   for (const auto* queue : {&group.queue, &group.aside}) {
     // The group's shard counts the messages that it keeps.
     const auto lost = std::ranges::count(*queue, mqtt::kNoPacketId, &Waiting::kept);
-    needs_.probe.message_dropped(DropReason::kSessionEnded, static_cast<std::size_t>(lost));
+    needs_.probe.message_dropped(DropReason::kSessionEnded, lost);
   }
   const Weighing weighing(needs_.index, needs_.probe);
   needs_.index.erase(group.filter, routing::Subscriber(kGroupBit | number));

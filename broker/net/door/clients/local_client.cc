@@ -122,6 +122,14 @@ void LocalClient::refused(const client::Refusal& refusal) {
   end(lacks_login ? DoorProblem{DoorProblem::kUnauthenticated} : problem_of(refusal.reason));
 }
 
+void LocalClient::disconnected(const client::Ending& ending) {
+  if (ending.reason == mqtt::ReasonCode::kNotAuthorized && !ending.text.empty()) {
+    return end(
+        {DoorProblem::kForbidden, fmt::format("Access has ended, because {}.", ending.text)});
+  }
+  end(problem_of(ending.reason));
+}
+
 void LocalClient::subscribe(std::span<const std::string> filters,
                             mqtt::SubscriptionOptions options) {
   std::vector<mqtt::FilterRequest> requests;

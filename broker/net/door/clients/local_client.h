@@ -71,7 +71,7 @@ class LocalClient : public Responder, protected client::ClientEvents {
   void discarded(mqtt::PacketId /*id*/) override {}
   void subscribed(mqtt::PacketId id, ByteView reason_codes) override;
   void unsubscribed(mqtt::PacketId /*id*/, ByteView /*reason_codes*/) override {}
-  void disconnected(const client::Ending& ending) override { end(problem_of(ending.reason)); }
+  void disconnected(const client::Ending& ending) override;
 
  private:
   void take(ByteView bytes);
