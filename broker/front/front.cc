@@ -120,11 +120,6 @@ void Front::note_unread(ConnectionIndex index, const Turn& turn) {
   }
 }
 
-bool Front::waits_for_turn(ConnectionIndex index) const {
-  const Connection& connection = parts_->connections.at(index);
-  return connection.is<Open>() && connection.waits_for_turn();
-}
-
 void Front::written(ConnectionIndex index, std::size_t count, Turn& turn) {
   Connection& connection = parts_->connections.at(index);
   const bool was_full = parts_->output_is_full(connection);

@@ -83,10 +83,6 @@ class Front {
   // the end of a fan-out over several turns, or because its peer does not read the replies. The
   // caller then stops reading until ResumeInput. Also returns false once the connection is closing.
   [[nodiscard]] bool wants_input(ConnectionIndex connection) const;
-  // Returns true if the connection's input waits only because it has used up its share of this
-  // turn, or for its own long fan-out. The input resumes by itself within a few turns, so the
-  // caller keeps the received bytes even if the peer has gone.
-  [[nodiscard]] bool waits_for_turn(ConnectionIndex connection) const;
   // Reports input that cannot be read now, so that the peer does not count as idle.
   void note_unread(ConnectionIndex connection, const Turn& turn);
   // Reports that `count` bytes of the write buffer have been written to the socket.

@@ -121,8 +121,10 @@ struct Connection {
   [[nodiscard]] bool has_client() const {
     return !is<Closed>() && !is<HandedOver>() && !is<AtDoor>();
   }
-  // Returns true if the input only waits for a later turn, and then resumes by itself.
-  [[nodiscard]] bool waits_for_turn() const { return fanning_out || had_its_turn; }
+  // Returns true if the connection's input waits only because it has used up its share of this
+  // turn, or for its own long fan-out. The input resumes by itself within a few turns, so the
+  // caller keeps the received bytes even if the peer has gone.
+  [[nodiscard]] bool waits_for_turn() const { return (fanning_out || had_its_turn) && is<Open>(); }
   // Returns true if input is paused because too many of the client's publishes are not safe yet.
   [[nodiscard]] bool waits_for_disk() const {
     return pending_acks != nullptr && pending_acks->held_back;

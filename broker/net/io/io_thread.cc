@@ -189,7 +189,7 @@ void IoThread::handle_readable(ConnectionIndex index, bool hung_up, front::Turn&
     } else if (handshakes_.may_step(index, turn.now)) {
       shake_hands(index, turn);
     }
-  } else if (needs_.front.waits_for_turn(index)) {
+  } else if (needs_.front.at(index).waits_for_turn()) {
     // The input resumes within a few turns, which do not sleep. A hang-up is handled only then.
   } else if (!stream_full && needs_.front.waits_outside(needs_.front.at(index).id)) {
     watch_login(index, hung_up, turn);

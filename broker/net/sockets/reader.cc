@@ -120,7 +120,7 @@ void Reader::read_stream(ConnectionIndex index, std::size_t count, front::Turn& 
 void Reader::end_stream(ConnectionIndex index) {
   const Socket& socket = needs_.sockets.at(index);
   const bool has_more = !socket.rest.empty() && !needs_.front.wants_input(index);
-  if (socket.stream_over && !has_more && !needs_.front.waits_for_turn(index)) {
+  if (socket.stream_over && !has_more && !needs_.front.at(index).waits_for_turn()) {
     needs_.closer.stream_ended(index);
   }
 }

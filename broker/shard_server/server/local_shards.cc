@@ -166,6 +166,15 @@ std::vector<WillToMatch> LocalShards::waiting_wills() const {
   return wills;
 }
 
+void LocalShards::change_users(const Namesakes::Hashes& left, const Namesakes::Hashes& came) {
+  std::vector<records::Epoch> epochs;
+  for (const LocalShard& local : all_) {
+    epochs.push_back(local.replica->shard().last_epoch());
+  }
+  namesakes_.left(left, std::move(epochs));
+  namesakes_.came(came);
+}
+
 bool LocalShards::have_settled() const {
   return std::ranges::all_of(all_, [](const LocalShard& local) {
     return local.leadership && local.leadership->attachment() != records::Attachment() &&

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "broker/records/group_list.h"
+#include "broker/shard_server/client/namesakes.h"
 #include "broker/shard_server/client/shard_client.h"
 #include "broker/shard_server/common/probe.h"
 #include "broker/shard_server/leader/leadership.h"
@@ -130,6 +131,10 @@ class LocalShards {
   // message while a newer one is on its way to replace it.
   [[nodiscard]] bool have_settled() const;
 
+  // Reports the users who are gone and the new ones, before the first of those logs in.
+  void change_users(const Namesakes::Hashes& left, const Namesakes::Hashes& came);
+  [[nodiscard]] const Namesakes& namesakes() const { return namesakes_; }
+
   // Records that a replica cannot continue. Only the first failure is kept.
   void fail_with(raft::GroupId group, const std::string& text);
   [[nodiscard]] const std::string& failure() const { return failure_; }
@@ -142,6 +147,7 @@ class LocalShards {
   replica::CommitQueue queue_;
   replica::Driver driver_;
   std::deque<LocalShard> all_;
+  Namesakes namesakes_;
   std::string failure_;
 };
 

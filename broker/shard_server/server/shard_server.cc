@@ -35,15 +35,6 @@ Result<void, shard::ApplyError> ShardServer::add(std::unique_ptr<ShardReplica> r
   return {};
 }
 
-void ShardServer::change_users(const Namesakes::Hashes& left, const Namesakes::Hashes& came) {
-  std::vector<records::Epoch> epochs;
-  for (const LocalShard& local : shards_) {
-    epochs.push_back(local.replica->shard().last_epoch());
-  }
-  namesakes_.left(left, std::move(epochs));
-  namesakes_.came(came);
-}
-
 // --- input ---------------------------------------------------------------------------------------
 
 void ShardServer::take(records::ShardMail& mail) {
@@ -93,7 +84,7 @@ void ShardServer::take(records::ShardMail& mail) {
 void ShardServer::request(Request request) {
   LocalShard& local = shards_.at(request.shard);
   if (auto* open = std::get_if<records::Open>(&request.command)) {
-    open->namesake_until = namesakes_.until(open->user_name, local.id);
+    open->namesake_until = shards_.namesakes().until(open->user_name, local.id);
   }
   if (peers_.exist()) {
     local.client.ask(std::move(request), router_.to_fronts());

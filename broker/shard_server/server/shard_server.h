@@ -13,7 +13,6 @@
 #include <utility>
 #include <vector>
 
-#include "broker/shard_server/client/namesakes.h"
 #include "broker/shard_server/server/batch_exchange.h"
 #include "broker/shard_server/server/leader_balancer.h"
 #include "broker/shard_server/server/membership_driver.h"
@@ -40,8 +39,6 @@ class ShardServer final : private replica::StateMachine, private replica::Observ
   // Sets the rules that decide which messages the shards led here queue. Until the first call,
   // every message is queued.
   void set_policy(const access::Policy& policy) { proposer_.set_policy(policy); }
-  // Reports the users who are gone and the new ones, before the first of those logs in.
-  void change_users(const Namesakes::Hashes& left, const Namesakes::Hashes& came);
   // Sets what other nodes learn by gossip about this process's clients and its disk.
   void set_load(const NodeLoad& load) { peers_.set_load(load); }
   // Sets the traces that see drops between nodes. Each replica has its own for its queues.
@@ -130,7 +127,6 @@ class ShardServer final : private replica::StateMachine, private replica::Observ
   const Duration heartbeat_interval_;
   Instant last_turn_ = Instant::min();
   bool holdings_changed_ = false;  // An entry was applied or a role changed in this turn.
-  Namesakes namesakes_;
   // Each of these uses only those above it.
   Probe probe_;
   PeerNodes peers_;

@@ -111,7 +111,7 @@ void LiveAccess::apply_users(const admin::AccessState& before, const admin::Acce
   });
   needs_.shards.post([left = std::move(left),
                       came = users_only_in(users, former->passwords.users())](auto& server) {
-    server.change_users(left, came);
+    server.shards().change_users(left, came);
   });
   needs_.logins.replace(make_authenticators(users, config_, needs_.ports,
                                             !now.stored.all(admin::kUserRecord).empty()));
