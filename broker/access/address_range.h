@@ -24,6 +24,7 @@ struct AddressRange {
   // Returns the range of all addresses that share the first `count` bits with this one.
   [[nodiscard]] AddressRange prefix(unsigned count) const;
 
+  // NOLINTNEXTLINE(modernize-use-nullptr): as in StrongId.
   friend auto operator<=>(const AddressRange&, const AddressRange&) = default;
 };
 

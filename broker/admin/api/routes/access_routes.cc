@@ -48,9 +48,14 @@ namespace {
 // A record keeps nobody out at a node that lacks this.
 enum class Ability : std::uint8_t { kNone, kUserNames, kRanges };
 
-// Answers with `message` only if every node applies the stored record.
-Done confirm_record(const Call& call, const Publication& record, Ability needed,
-                    std::string message) {
+// The answer to a change that every node applies.
+struct Success {
+  std::string message;
+  Ability needed = Ability::kNone;
+};
+
+Done confirm_record(const Call& call, const Publication& record, Success success) {
+  auto& [message, needed] = success;
   auto gathered = call.ask(RecordQuestion{record.topic, record.payload});
   for (const auto& [node, reply] : gathered.replies) {
     if (needed == Ability::kUserNames && reply.ignores_user_names) {
@@ -72,8 +77,7 @@ Done confirm_record(const Call& call, const Publication& record, Ability needed,
 
 // Without `text`, the record is removed.
 Outcome<Done> store_record(const Call& call, std::string_view kind, const std::string& name,
-                           const std::optional<std::string>& text, std::string message,
-                           Ability needed = Ability::kNone) {
+                           const std::optional<std::string>& text, Success success) {
   Publication record{.topic = StoredAccess::key_of(kind, name), .retain = true};
   AccessRecord value{name, text.value_or("")};
   if (call.has("seconds")) {
@@ -99,7 +103,7 @@ Outcome<Done> store_record(const Call& call, std::string_view kind, const std::s
   if (!text && !is_stored) {
     return problem(kNotFound, fmt::format("No {} of this name is stored.", kind));
   }
-  return confirm_record(call, record, text ? needed : Ability::kNone, std::move(message));
+  return confirm_record(call, record, std::move(success));
 }
 
 // --- users ---------------------------------------------------------------------------------------
@@ -143,7 +147,7 @@ Outcome<Done> change_user(const Call& call, const std::string& name,
       return fail(std::move(ended.error()));
     }
   }
-  Outcome<Done> done = store_record(call, kUserRecord, name, hash, std::move(message));
+  Outcome<Done> done = store_record(call, kUserRecord, name, hash, {std::move(message)});
   const bool is_out = hash ? hash->empty() : before->file_users->find(name) == nullptr;
   return done && is_out ? after(end_sessions_of(call, name), *done) : done;
 }
@@ -232,12 +236,13 @@ Outcome<Done> set_rule(const Call& call) {
     return !one.allow &&
            (one.who == access::Rule::Who::kUser || one.who == access::Rule::Who::kAuthenticated);
   });
-  return store_record(call, kRuleRecord, call.text("name"), rule, "The rule is in force.",
-                      denies_users ? Ability::kUserNames : Ability::kNone);
+  return store_record(
+      call, kRuleRecord, call.text("name"), rule,
+      {"The rule is in force.", denies_users ? Ability::kUserNames : Ability::kNone});
 }
 
 Outcome<Done> remove_rule(const Call& call) {
-  return store_record(call, kRuleRecord, call.text("name"), std::nullopt, "The rule is removed.");
+  return store_record(call, kRuleRecord, call.text("name"), std::nullopt, {"The rule is removed."});
 }
 
 // --- bans ----------------------------------------------------------------------------------------
@@ -289,8 +294,8 @@ Outcome<Done> change_ban(const Call& call) {
   return store_record(
       call, kBanRecord, kind + ':' + name,
       IsSet ? std::optional(call.text("reason")) : std::nullopt,
-      IsSet ? "The ban is in force, and its clients are disconnected." : "The ban is lifted.",
-      needed);
+      IsSet ? Success{"The ban is in force, and its clients are disconnected.", needed}
+            : Success{"The ban is lifted."});
 }
 
 constexpr std::uint64_t kRecordTextBytesMax = 1'024;
