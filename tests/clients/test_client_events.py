@@ -71,6 +71,17 @@ class OneNode(BrokerTest):
         connected(self, broker.port, "device")
         self.assertTrue(came["sequence"] < went["sequence"] < next_event(reader)["sequence"])
 
+    def test_the_next_connect_does_not_overtake_a_disconnect_whose_event_waits_for_the_disk(self):
+        broker = self.start_broker(config=f'{ON}[access]\nallow_anonymous = true\nfirst_user = "ann:pw"\n')
+        reader_of(self, broker.port, "#", **KEPT)
+        ends_session = mqtt.packet(mqtt.DISCONNECT, 0, b"\0\x05\x11\0\0\0\0")
+        ann = {"user_name": "ann", "password": b"pw"}
+        for number in range(20):
+            first, goodbye, second = (KEPT, ends_session, KEPT) if number % 2 else (ann, mqtt.packet(mqtt.DISCONNECT, 0, b""), {})
+            connected(self, broker.port, f"device-{number}", **first).send(goodbye)
+            answer = self.enterContext(RawClient(broker.port)).connect(f"device-{number}", **second)
+            self.assertEqual((answer.reason, answer.session_present), (0, False), number)
+
     def test_rules_decide_who_reads_and_nobody_writes(self):
         broker = self.make_broker()
         rules = broker.write("rules", "allow everyone any #\nallow user monitor any $SYS/clients/#\n")

@@ -42,14 +42,38 @@ void SessionEnd::close_in_shard(SessionSlot& slot, bool is_publishing) {
       remember_goodbye(its.connection);
     }
   }
-  if (its.serial == 0 && (!is_publishing || !needs_.link.is_clustered())) {
-    needs_.link.request(its.shard, close, waiter);
-    return;
-  }
-  if (its.will && !its.keeps_will) {
+  const bool waits_for_publishes = is_publishing && needs_.link.is_clustered();
+  // An expiry interval that the DISCONNECT has changed matters more than the event.
+  const bool waits_for_event = its.serial != 0 && !needs_.events.is_full() &&
+                               close.expiry_interval_seconds == its.opened_expiry_seconds;
+  if ((waits_for_publishes || waits_for_event) && its.will && !its.keeps_will) {
     needs_.link.request(its.shard, records::WillSet{its.by, std::nullopt});
   }
-  close_behind_publishes(its.shard, close, waiter);
+  if (waits_for_publishes) {
+    close_behind_publishes(its.shard, close, waiter);
+  } else if (waits_for_event) {
+    close_behind_event(slot.session.key, {its.shard, close, waiter});
+  } else {
+    needs_.link.request(its.shard, close, waiter);
+  }
+}
+
+void SessionEnd::close_behind_event(const session::SessionKey& key, const Closing& closing) {
+  close_now(key);
+  behind_event_.emplace(key, closing);
+  const auto close = [this, key, by = closing.close.by] {
+    if (const auto found = behind_event_.find(key);
+        found != behind_event_.end() && found->second.close.by == by) {
+      close_now(key);
+    }
+  };
+  needs_.events.then([this, close] { needs_.pending_acks.then(close); });
+}
+
+void SessionEnd::close_now(const session::SessionKey& key) {
+  if (const auto one = behind_event_.extract(key)) {
+    needs_.link.request(one.mapped().shard, one.mapped().close, one.mapped().waiter);
+  }
 }
 
 void SessionEnd::close_behind_publishes(ShardId shard, records::Command end, ShardWaiter waiter) {

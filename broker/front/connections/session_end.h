@@ -5,6 +5,7 @@
 #pragma once
 
 #include <set>
+#include <unordered_map>
 
 #include "broker/front/connections/client_ids.h"
 #include "broker/front/fanout/subscriptions.h"
@@ -37,6 +38,8 @@ class SessionEnd {
   // client events are safe. The client may move to another node, and its publishes there must not
   // overtake these (P-22). And the shard must know the connection until its end is published.
   void close_behind_publishes(ShardId shard, records::Command end, ShardWaiter waiter = {});
+  // Sends a Close that waits only for its client event, so that the next Open does not overtake it.
+  void close_now(const session::SessionKey& key);
 
   // Remembers that a connection's DISCONNECT has discarded its will. The calls are counted, and
   // each needs its own `forget_goodbye`.
@@ -48,10 +51,18 @@ class SessionEnd {
   }
 
  private:
+  struct Closing {
+    ShardId shard;
+    records::Close close;
+    ShardWaiter waiter;
+  };
+
+  void close_behind_event(const session::SessionKey& key, const Closing& closing);
   // `is_publishing` means that some publishes of the connection are not safe yet.
   void close_in_shard(SessionSlot& slot, bool is_publishing);
 
   Needs needs_;
+  std::unordered_map<session::SessionKey, Closing, session::SessionKeyHash> behind_event_;
   std::multiset<records::ConnectionNumber> takes_will_back_;
 };
 

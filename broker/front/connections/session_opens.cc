@@ -68,6 +68,7 @@ void SessionOpens::ask_shard(Connection& connection) {
         connect->will->delay_seconds};
   }
   const ShardId shard = needs_.link.shard_of(open.client_hash);
+  needs_.session_end.close_now(connect->key);
   // The request expires, because a late Open could fence the client's newer connection elsewhere.
   needs_.link.request(shard, std::move(open), {ShardWaiter::Kind::kOpen, number.value()},
                       add_saturating(connection.last_packet, limits.session_deadline));
@@ -101,6 +102,7 @@ void SessionOpens::opened(ShardId shard, const records::Opened& opened, Instant 
                 .connection = opened.owner.connection,
                 .opened = now,
                 .serial = opened.serial,
+                .opened_expiry_seconds = connect->session_expiry_seconds,
                 .holds_session = is_in_shard && (outlasts || is_clustered),
                 .will = connect->will});
   }

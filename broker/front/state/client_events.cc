@@ -81,7 +81,7 @@ void ClientEvents::add(const Connection& connection, std::string_view kind, Fill
 
 template <class Fill>
 void ClientEvents::add(const Source& source, std::string_view kind, Fill fill) {
-  if (bytes_ * settings_->thread_count >= settings_->memory_budget_bytes / kBudgetDivisor) {
+  if (is_full()) {
     dropped_->increment();
     return;
   }
@@ -159,7 +159,7 @@ void ClientEvents::lost(const records::ConnectionLost& lost) {
 }
 
 void ClientEvents::then(std::function<void()> follower) {
-  if (waiting_.empty()) {
+  if (waiting_.empty() || is_full()) {
     follower();
   } else {
     waiting_.back().followers.push_back(std::move(follower));

@@ -67,9 +67,13 @@ class ClientEvents {
   void unsubscribed(const Connection& connection, std::span<const Filter> filters);
   // Adds the `disconnected` that another node or an earlier process could not publish.
   void lost(const records::ConnectionLost& lost);
-  // Calls the function when all events so far are published or dropped, at once if none waits.
+  // Calls the function when all events so far are published or dropped. It does so at once if the
+  // list is empty or full, so the bound of the list holds for these functions too.
   void then(std::function<void()> follower);
 
+  [[nodiscard]] bool is_full() const {
+    return bytes_ * settings_->thread_count >= settings_->memory_budget_bytes / kBudgetDivisor;
+  }
   [[nodiscard]] bool empty() const { return waiting_.empty(); }
   // Removes the oldest event. The caller reports its fate to `count`.
   [[nodiscard]] Event take();

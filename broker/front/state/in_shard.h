@@ -24,7 +24,8 @@ struct InShard {
   // The time at which the session was opened on this front. The client got earlier messages
   // elsewhere, or not at all.
   Instant opened{};
-  std::uint64_t serial = 0;  // That of records::Presence.
+  std::uint64_t serial = 0;                 // That of records::Presence.
+  std::uint32_t opened_expiry_seconds = 0;  // The Session Expiry Interval that the shard knows.
   // The last queue sequence number that has arrived here; a leader may resend messages (P-8).
   records::QueueSequence taken;
   // The packet ids whose QoS 2 PUBLISH or PUBREL has no reply yet. A shard that gets a request
