@@ -8,7 +8,7 @@ import mqtt_packets as mqtt
 from administration import Admin, AdminOfCluster, Problem, WithClients, make_tokens
 from broker import BrokerTest, run, table, wait_until
 from http_door import LISTENER, SMALL_STORE, DoorClient, login, payloads_of
-from members import KEPT
+from members import KEPT, with_settings
 
 PAGE = pathlib.Path(__file__).parents[2] / "docs/operations/access.md"
 OLD, NEW = "old password", "new password"
@@ -156,10 +156,12 @@ class OneNode(WithClients, BrokerTest):
     def test_each_row_of_the_table(self):
         changes = {
             "A new password, in the file or by `users set`": [self.new_password(self.set_in_file), self.new_password(self.set_by_api)],
-            "The name leaves the file, and comes back with the same line": [self.leaves_file(self.put_file_back)],
+            "The name leaves the file, and comes back with the same line": [
+                self.leaves_file(self.put_file_back),
+                self.leaves_file(lambda: self.set_by_api(OLD) and self.put_file_back() and self.reset())],
             "The name leaves the file, and is added anew": [self.leaves_file(self.set_in_file), self.leaves_file(self.set_by_api)],
             "`users remove`": [self.removed(self.set_by_api), self.removed(self.reset), self.removed(self.set_by_api, "without")],
-            "`users reset` of a user who is in no file": [self.forgotten()],
+            "`users reset` of a user whom no node has in its file": [self.forgotten()],
             "`bans add user`": [self.banned("user", "bob")],
             "`bans add address`": [self.banned("address", "127.0.0.1")],
             "An open broker gets its first user": [
@@ -176,6 +178,21 @@ class OneNode(WithClients, BrokerTest):
 
 
 class ThreeNodes(AdminOfCluster):
+    def test_a_user_in_the_file_of_one_node_is_not_taken_for_removed(self):
+        nodes, file = self.make_steered(), self.new_folder() / "passwords"
+        self.assertEqual(run("passwd", str(file), "bob", "--stdin", input_text=OLD).returncode, 0)
+        nodes[0].command = with_settings(nodes[0].command, {"access.password_file": file})
+        self.start(*nodes)
+        self.wait_until_even(*nodes)
+        reader, names = self.connected(nodes[1], "reader", "wills/#"), [f"wills/{number}" for number in range(12)]
+        for name in names:
+            self.connected(nodes[0], name, will=will(name), **as_bob(OLD)).cut()
+        self.assertCountEqual([reader.receive_message().topic for _ in names], names)
+        admin = self.admin_at(nodes[1])
+        admin.call("PUT", "/users/{name}", name="bob", password=NEW)
+        admin.call("DELETE", "/users/{name}/stored", name="bob")
+        self.assertCountEqual(admin.column("client_id", "/sessions", user="bob"), names)
+
     def test_a_removal_ends_what_the_user_had_at_other_nodes_and_at_a_dead_one(self):
         nodes = self.start_steered()
         admin = self.admin_at(nodes[0])

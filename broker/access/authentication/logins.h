@@ -26,6 +26,10 @@ class Logins {
  public:
   virtual ~Logins() = default;
   [[nodiscard]] virtual bool can_log_in(const SessionOwner& owner) const = 0;
+  // Returns true if the owner cannot log in, and is not just a user that only other nodes know.
+  [[nodiscard]] virtual bool is_removed(const SessionOwner& owner) const {
+    return !can_log_in(owner);
+  }
 };
 
 // Says where listeners take user names from client certificates.

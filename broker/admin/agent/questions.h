@@ -259,20 +259,22 @@ struct StatusQuestion {
 };
 GODWIT_FIELDS(StatusQuestion, ok);
 
-// Version 0.2.0 sends neither field.
+// Version 0.2.0 sends none of the fields.
 struct RecordReply {
   bool knows_ranges = false;
   bool ignores_user_names = false;
+  bool lacks_user = false;
 };
-GODWIT_FIELDS(RecordReply, knows_ranges, ignores_user_names);
+GODWIT_FIELDS(RecordReply, knows_ranges, ignores_user_names, lacks_user);
 
 // The reply comes when the node has applied this record.
 struct RecordQuestion {
   using Reply = RecordReply;
   std::string key;
-  std::string value;  // It is empty for a record that is removed.
+  std::string value;      // It is empty for a record that is removed.
+  std::string user = {};  // The reply says whether the node lacks this user.
 };
-GODWIT_FIELDS(RecordQuestion, key, value);
+GODWIT_FIELDS(RecordQuestion, key, value, user);
 
 struct ConfigurationReply {
   std::string toml;

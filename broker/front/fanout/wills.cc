@@ -22,7 +22,7 @@ bool Wills::is_allowed(const Author& author, mqtt::TopicName topic, Instant now)
   const std::string_view user = author.subject.principal.user_name.view();
   const access::Logins* logins = needs_.settings.logins;
   const access::Bans* bans = needs_.settings.bans.get();
-  const bool is_out = (logins != nullptr && !logins->can_log_in({user, !author.by_password})) ||
+  const bool is_out = (logins != nullptr && logins->is_removed({user, !author.by_password})) ||
                       (bans != nullptr && bans->find({author.subject.client_id, user, {}}, now));
   const bool allowed =
       !is_out && needs_.policy.authorize(author.subject, access::Action::kPublish, topic);

@@ -7,8 +7,10 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "broker/access/passwords/mosquitto_hash.h"
@@ -31,21 +33,23 @@ class Namesakes {
       // A login renews a hash of Mosquitto in the file, so another hash would prove nothing.
       if ((names_.size() < kNamesMax || names_.contains(name)) &&
           !access::MosquittoHash::is_form(hash)) {
-        names_[name].hash = hash;
-        names_[name].left_at = shared;
+        names_[name].gone = {hash, shared};
       }
     }
   }
 
+  // Takes the users who are new, or have another hash now.
   void came(const Hashes& users) {
     for (const auto& [name, hash] : users) {
       const auto found = names_.find(name);
-      if (found == names_.end() || found->second.left_at == nullptr) {
+      if (found == names_.end()) {
         continue;
       }
-      Name& its = found->second;
-      its = {.anothers_until = hash == its.hash ? its.anothers_until : its.left_at};
-      if (its.anothers_until == nullptr) {
+      auto& [gone, replaced] = found->second;
+      if (const auto last = std::exchange(gone, std::nullopt); last && last->hash != hash) {
+        replaced = last;
+      }
+      if (!replaced || replaced->hash == hash) {
         names_.erase(found);
       }
     }
@@ -54,17 +58,19 @@ class Namesakes {
   // Returns the epoch of the shard up to which the name was another user's, or 0.
   [[nodiscard]] records::Epoch until(std::string_view name, ShardId shard) const {
     const auto found = names_.find(name);
-    return found == names_.end() || found->second.anothers_until == nullptr
-               ? records::Epoch()
-               : found->second.anothers_until->at(shard.value());
+    return found != names_.end() && found->second.replaced
+               ? found->second.replaced->epochs->at(shard.value())
+               : records::Epoch();
   }
 
  private:
-  using Epochs = std::shared_ptr<const std::vector<records::Epoch>>;
+  struct Departure {
+    std::string hash;
+    std::shared_ptr<const std::vector<records::Epoch>> epochs;
+  };
   struct Name {
-    Epochs anothers_until;
-    Epochs left_at = {};  // This and the hash are set while the name is gone.
-    std::string hash = {};
+    std::optional<Departure> gone;      // Nobody has the name at present.
+    std::optional<Departure> replaced;  // Somebody else has had the name since.
   };
   std::map<std::string, Name, std::less<>> names_;
 };

@@ -131,7 +131,7 @@ class LocalShards {
   // message while a newer one is on its way to replace it.
   [[nodiscard]] bool have_settled() const;
 
-  // Reports the users who are gone and the new ones, before the first of those logs in.
+  // Reports the users who are gone and the new hashes, before anybody logs in with one.
   void change_users(const Namesakes::Hashes& left, const Namesakes::Hashes& came);
   [[nodiscard]] const Namesakes& namesakes() const { return namesakes_; }
 

@@ -136,6 +136,14 @@ Outcome<Page<UserFacts>> list_users(const Call& call) {
   return page;
 }
 
+// Returns true if every node says so of a user who has no record.
+bool is_in_no_file(const Call& call, const std::string& name) {
+  const auto gathered = call.ask(RecordQuestion{StoredAccess::key_of(kUserRecord, name), "", name});
+  return gathered.missing.empty() && std::ranges::all_of(gathered.replies, [](const auto& one) {
+           return one.second.lacks_user;
+         });
+}
+
 // Stores what is known about a user. A user who is out afterwards loses its sessions. Before a name
 // comes in again, a removal that was cut short, or that 0.2.0 has made, is completed.
 Outcome<Done> change_user(const Call& call, const std::string& name,
@@ -148,8 +156,11 @@ Outcome<Done> change_user(const Call& call, const std::string& name,
     }
   }
   Outcome<Done> done = store_record(call, kUserRecord, name, hash, {std::move(message)});
-  const bool is_out = hash ? hash->empty() : before->file_users->find(name) == nullptr;
-  return done && is_out ? after(end_sessions_of(call, name), *done) : done;
+  if (!done || (hash ? !hash->empty() : !is_in_no_file(call, name))) {
+    return done;
+  }
+  done->message += " The user's sessions have ended.";
+  return after(end_sessions_of(call, name), *done);
 }
 
 Outcome<Done> set_user(const Call& call) {
@@ -176,8 +187,7 @@ Outcome<Done> remove_user(const Call& call) {
                      : fail(is_left.error());
     }
   }
-  return change_user(call, name, "",
-                     "The user is removed and disconnected, and its sessions have ended.");
+  return change_user(call, name, "", "The user is removed and disconnected.");
 }
 
 Outcome<Done> reset_user(const Call& call) {

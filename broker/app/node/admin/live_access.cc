@@ -109,8 +109,13 @@ void LiveAccess::apply_users(const admin::AccessState& before, const admin::Acce
   std::erase_if(left, [&](const auto& one) {
     return now.stored.find(admin::StoredAccess::key_of(admin::kUserRecord, one.first)) != nullptr;
   });
-  needs_.shards.post([left = std::move(left),
-                      came = users_only_in(users, former->passwords.users())](auto& server) {
+  access::PasswordFile::Hashes came;
+  std::ranges::set_difference(users.hashes(), former->passwords.users().hashes(),
+                              std::inserter(came, came.end()));
+  for (const auto& [name, hash] : users_only_in(former->passwords.users(), users)) {
+    needs_.logins.note_removal(name);
+  }
+  needs_.shards.post([left = std::move(left), came = std::move(came)](auto& server) {
     server.shards().change_users(left, came);
   });
   needs_.logins.replace(make_authenticators(users, config_, needs_.ports,
@@ -123,6 +128,7 @@ void LiveAccess::apply_users(const admin::AccessState& before, const admin::Acce
       // A user who has left the file may still be connected when an operator removes the name.
       const bool was_there = before.has_user(name) || before.stored.find(key) == nullptr;
       if (was_there && !now.has_user(name)) {
+        needs_.logins.note_removal(name);
         removed = removed != nullptr ? removed : std::make_shared<access::Bans>();
         removed->add(access::BanKind::kUser, name, kNever);
       }
