@@ -55,7 +55,8 @@ struct Success {
 };
 
 Done confirm_record(const Call& call, const Publication& record, Success success) {
-  auto& [message, needed] = success;
+  std::string message = std::move(success.message);
+  const Ability needed = success.needed;
   auto gathered = call.ask(RecordQuestion{record.topic, record.payload});
   for (const auto& [node, reply] : gathered.replies) {
     if (needed == Ability::kUserNames && reply.ignores_user_names) {
