@@ -2,7 +2,7 @@
 #
 #   fmt::fmt  tl::expected  Threads::Threads  asio::asio  OpenSSL::SSL  OpenSSL::Crypto
 #   PkgConfig::argon2  prometheus-cpp::core  CLI11::CLI11  tomlplusplus::tomlplusplus
-#   spdlog::spdlog  nlohmann_json::nlohmann_json  protobuf::libprotobuf-lite  benchmark::benchmark
+#   nlohmann_json::nlohmann_json  protobuf::libprotobuf-lite  benchmark::benchmark
 #   RocksDB::rocksdb-shared  PkgConfig::jemalloc  gRPC::grpc++
 #
 # The Debian packages that bring them are listed in deploy/packages.txt.
@@ -16,7 +16,6 @@ find_package(OpenSSL 3.0 REQUIRED)
 find_package(prometheus-cpp REQUIRED)
 find_package(CLI11 REQUIRED)
 find_package(tomlplusplus REQUIRED)
-find_package(spdlog REQUIRED)
 find_package(nlohmann_json REQUIRED)
 find_package(Protobuf 3.21 REQUIRED)
 # Debian builds it for the configuration "None" alone, with assertions; any of ours links it.

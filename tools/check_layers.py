@@ -64,7 +64,7 @@ ROOMS = {
     ),
     "rocksdb": Room("storage/rocksdb", ("storage",), ("rocksdb",), pure=False),
     "app": Room(
-        "broker/app", ("*",), ("cli11", "toml++", "spdlog", "nlohmann"), pure=False
+        "broker/app", ("*",), ("cli11", "toml++", "nlohmann"), pure=False
     ),
 }
 
@@ -106,7 +106,6 @@ LIBRARIES = {
     "prometheus": (("prometheus/",), ("prometheus-cpp::",)),
     "cli11": (("CLI/",), ("CLI11::",)),
     "toml++": (("toml++/", "toml.hpp"), ("tomlplusplus::",)),
-    "spdlog": (("spdlog/",), ("spdlog::",)),
     "nlohmann": (("nlohmann/",), ("nlohmann_json::",)),
     "fmt": (("fmt/",), ("fmt::",)),
     "expected": (("tl/expected.hpp",), ("tl::",)),
