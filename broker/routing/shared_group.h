@@ -1,5 +1,5 @@
 // The members of one shared subscription ($share/name/filter), and the choice of the member that
-// gets the next message (MQTT 5.0, 4.8.2; PROTOCOL P-11).
+// gets the next message (MQTT 5.0, 4.8.2; P-11).
 //
 // A member's credit is the number of further QoS 1 and 2 messages that it may hold unacknowledged.
 // A message goes only to a connected member with credit; if there is none, the message stays with

@@ -96,7 +96,7 @@ struct PlaceAnswer {
   Place place = Place::kFree;
 };
 
-// A member's front sends this to the home of a shared group (PROTOCOL P-11). A group is identified
+// A member's front sends this to the home of a shared group (P-11). A group is identified
 // by the keyed 64-bit hash of its tenant and filter; only kJoin carries these two in full.
 struct ShareUpdate {
   enum class Kind : std::uint8_t {

@@ -1,5 +1,5 @@
 // Tells the home of a shared group about the messages that it gave to this front's sessions: each
-// is either finished or returned (PROTOCOL P-11).
+// is either finished or returned (P-11).
 //
 // Thread: the front's. Pure.
 #pragma once

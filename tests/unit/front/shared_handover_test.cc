@@ -1,5 +1,5 @@
 // These tests check what happens to a shared group's messages when members are slow, absent or
-// gone: MQTT 5.0, 4.8.2; PROTOCOL P-11.
+// gone: MQTT 5.0, 4.8.2; P-11.
 #include <gtest/gtest.h>
 
 #include <algorithm>

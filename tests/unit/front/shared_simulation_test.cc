@@ -1,5 +1,5 @@
 // Members of a shared group act at random, and the fronts take random turns. No acknowledged
-// message is lost or goes to two members (PROTOCOL P-11). One seed determines a run:
+// message is lost or goes to two members (P-11). One seed determines a run:
 //
 //   GODWIT_SIMULATION_SEEDS=1000-2000 unit_front --gtest_filter='SharedSimulation.*'
 

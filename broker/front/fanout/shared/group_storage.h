@@ -1,4 +1,4 @@
-// GroupStorage tracks the shared groups whose messages are stored in shards (PROTOCOL P-11) because
+// GroupStorage tracks the shared groups whose messages are stored in shards (P-11) because
 // a persistent session is a member. For such a group whose home is this front, it also handles the
 // exchange between the home and the group's shard. Only a single node does this; in a cluster the
 // group's shard knows the members itself.

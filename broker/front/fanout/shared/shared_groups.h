@@ -1,4 +1,4 @@
-// The shared groups whose home is this front (MQTT 5.0, 4.8.2; PROTOCOL P-11). Only the home
+// The shared groups whose home is this front (MQTT 5.0, 4.8.2; P-11). Only the home
 // chooses the member that gets each message.
 //
 //   no member connected    QoS 1 and 2 wait with the group, QoS 0 is dropped

@@ -1,4 +1,4 @@
-// The memberships of this front's sessions in shared groups (MQTT 5.0, 4.8.2; PROTOCOL P-11).
+// The memberships of this front's sessions in shared groups (MQTT 5.0, 4.8.2; P-11).
 //
 // The home of a group assigns its messages to members, and this class delivers them. At any time a
 // message belongs either to the group or to one session:
