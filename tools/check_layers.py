@@ -88,7 +88,7 @@ SUB_ROOMS = {
     "broker/net/door": "page http clients",
     "broker/net/layers": "tls websocket",
     "broker/records": "protobuf commands peers rows",
-    "broker/routing": "prints retained tree",
+    "broker/routing": "fingerprints retained tree",
     "broker/session": "tracing",
     "broker/shard": "store state delivery maintenance",
     "broker/shard_server": "common client replica leader peers members backup server",

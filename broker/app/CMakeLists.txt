@@ -43,7 +43,7 @@ add_room(app
           pub_sub/publish.cc pub_sub/session.cc pub_sub/stream.cc pub_sub/subscribe.cc
           pub_sub/url.cc
           store/backup_files.cc
-          store/commit_thread.cc store/companions.cc store/disk_failure.cc store/node_store.cc
+          store/commit_thread.cc store/peer_disks.cc store/disk_failure.cc store/node_store.cc
           store/node_time.cc store/shard_store.cc store/volatile_store.cc
           store/storage_probe.cc store/stored_shards.cc
           system/clocks.cc system/early_signals.cc system/file.cc system/open_files.cc
@@ -86,7 +86,7 @@ add_room(app
           pub_sub/debug.h pub_sub/format.h pub_sub/json.h pub_sub/lines.h pub_sub/properties.h
           pub_sub/pub_sub.h pub_sub/session.h pub_sub/stream.h pub_sub/url.h
           store/backup_files.h
-          store/commit_thread.h store/companions.h store/disk_failure.h store/node_store.h
+          store/commit_thread.h store/peer_disks.h store/disk_failure.h store/node_store.h
           store/node_time.h store/shard_store.h store/volatile_store.h
           store/storage_probe.h store/stored_shards.h
           system/cgroup.h system/clocks.h system/control_socket.h

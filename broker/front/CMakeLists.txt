@@ -1,58 +1,58 @@
 add_room(front
   SOURCES dispatch.cc front.cc parts.cc shard_answers.cc
           common/probe.cc common/queue_rules.cc
-          connections/auth_flow.cc connections/client_ids.cc connections/connect_flow.cc
-          connections/lifecycle.cc connections/registry.cc connections/session_end.cc
-          connections/session_on_demand.cc connections/session_opens.cc connections/session_start.cc
+          connections/admission/admission.cc connections/admission/admission_report.cc
+          connections/admission/admission_window.cc connections/auth_flow.cc
+          connections/client_ids.cc connections/connect_flow.cc connections/lifecycle.cc
           connections/ownership/lease_guard.cc connections/ownership/takeovers.cc
+          connections/registry.cc connections/session_end.cc connections/session_on_demand.cc
+          connections/session_opens.cc connections/session_start.cc
           connections/steering/client_mover.cc connections/steering/directory.cc
           connections/steering/steering.cc
-          connections/admission/admission.cc connections/admission/admission_report.cc
-          connections/admission/admission_window.cc
-          delivery/delivery.cc delivery/mailroom.cc delivery/publish_layouts.cc
-          delivery/packet_trace.cc delivery/share_ledger.cc delivery/stages.cc delivery/wire.cc
+          delivery/delivery.cc delivery/mailroom.cc delivery/packet_trace.cc
+          delivery/publish_layouts.cc delivery/share_ledger.cc delivery/stages.cc delivery/wire.cc
           fanout/fanout.cc fanout/forwarding.cc fanout/long_fanouts.cc fanout/receivers.cc
-          fanout/subscriptions.cc fanout/wills.cc
           fanout/shared/group_nodes.cc fanout/shared/group_storage.cc fanout/shared/shared_groups.cc
           fanout/shared/shared_subscriptions.cc fanout/shared/stored_groups.cc
-          packets/ack_flow.cc packets/durable_exchange.cc packets/large_publishes.cc
-          packets/places.cc packets/publish_flow.cc packets/route_wait.cc packets/subscribe_flow.cc
-          packets/operator_publishes.cc packets/subscribe_order.cc packets/subscribe_replies.cc
-          packets/event_publisher.cc
-          retained/retained.cc retained/retained_home.cc retained/retained_reads.cc
-          retained/retained_to_shard.cc
+          fanout/subscriptions.cc fanout/wills.cc
+          packets/ack_flow.cc packets/durable_exchange.cc packets/event_publisher.cc
+          packets/large_publishes.cc packets/operator_publishes.cc packets/publish_flow.cc
+          packets/route_wait.cc packets/subscribe_flow.cc packets/subscribe_order.cc
+          packets/subscribe_replies.cc
+          retained/retained.cc retained/retained_home.cc retained/retained_quota.cc
+          retained/retained_reads.cc retained/retained_to_shard.cc
           shards/message_bytes.cc shards/pending_acks.cc shards/pending_retained.cc
           shards/shard_link.cc shards/shard_publisher.cc
-          state/connect_packet.cc state/connection.cc state/session_table.cc state/topic_aliases.cc
-          state/client_events.cc state/write_buffer.cc
+          state/client_events.cc state/connect_packet.cc state/connection.cc state/session_table.cc
+          state/topic_aliases.cc state/write_buffer.cc
   HEADERS dispatch.h front.h parts.h
           common/effects.h common/ids.h common/mutant.h common/offers.h common/probe.h
           common/queue_rules.h common/settings.h common/weighing.h
-          connections/auth_flow.h connections/client_ids.h connections/connect_flow.h
-          connections/lifecycle.h connections/registry.h connections/session_end.h
-          connections/session_on_demand.h connections/session_opens.h connections/session_start.h
-          connections/ownership/lease_guard.h connections/ownership/takeovers.h
-          connections/steering/client_mover.h connections/steering/directory.h
-          connections/steering/steering.h
           connections/admission/admission.h connections/admission/admission_report.h
           connections/admission/admission_window.h connections/admission/patience.h
-          delivery/door_port.h
-          delivery/delivery.h delivery/mail.h delivery/mailroom.h delivery/publish_layouts.h
-          delivery/packet_trace.h delivery/share_ledger.h delivery/stages.h delivery/wire.h
+          connections/auth_flow.h connections/client_ids.h connections/connect_flow.h
+          connections/lifecycle.h connections/ownership/lease_guard.h
+          connections/ownership/takeovers.h connections/registry.h connections/session_end.h
+          connections/session_on_demand.h connections/session_opens.h connections/session_start.h
+          connections/steering/client_mover.h connections/steering/directory.h
+          connections/steering/steering.h
+          delivery/delivery.h delivery/door_port.h delivery/mail.h delivery/mailroom.h
+          delivery/packet_trace.h delivery/publish_layouts.h delivery/share_ledger.h
+          delivery/stages.h delivery/wire.h
           fanout/fanout.h fanout/forwarding.h fanout/long_fanouts.h fanout/publish_source.h
-          fanout/receivers.h fanout/subscriptions.h fanout/wills.h
-          fanout/shared/group_nodes.h fanout/shared/group_storage.h fanout/shared/shared_groups.h
-          fanout/shared/shared_subscriptions.h
-          packets/ack_flow.h packets/durable_exchange.h packets/large_publishes.h packets/places.h
-          packets/publish_flow.h packets/route_wait.h packets/subscribe_flow.h
-          packets/operator_publishes.h packets/subscribe_order.h packets/subscribe_replies.h
-          packets/event_publisher.h
-          retained/retained.h retained/retained_home.h
+          fanout/receivers.h fanout/shared/group_nodes.h fanout/shared/group_storage.h
+          fanout/shared/shared_groups.h fanout/shared/shared_subscriptions.h fanout/subscriptions.h
+          fanout/wills.h
+          packets/ack_flow.h packets/durable_exchange.h packets/event_publisher.h
+          packets/large_publishes.h packets/operator_publishes.h packets/publish_flow.h
+          packets/route_wait.h packets/subscribe_flow.h packets/subscribe_order.h
+          packets/subscribe_replies.h
+          retained/retained.h retained/retained_home.h retained/retained_quota.h
           shards/held_leases.h shards/message_bytes.h shards/pending_acks.h
           shards/pending_retained.h shards/shard_link.h shards/shard_port.h shards/shard_publisher.h
           shards/when_done.h
-          state/closings.h state/connect_packet.h state/connection.h state/in_shard.h state/peer.h
-          state/pending_connect.h state/session_table.h state/timers.h state/topic_aliases.h
-          state/client_events.h state/write_buffer.h
+          state/client_events.h state/closings.h state/connect_packet.h state/connection.h
+          state/in_shard.h state/peer.h state/pending_connect.h state/session_table.h state/timers.h
+          state/topic_aliases.h state/write_buffer.h
   MAY_USE base mqtt session routing access records
   PACKAGES nlohmann_json::nlohmann_json)

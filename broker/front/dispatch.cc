@@ -121,8 +121,8 @@ struct TakeControl {
   }
   void operator()(const RetainedQuery& mail) const { parts.retained_home.answer(mail, now); }
   void operator()(const RetainedSlice& mail) const { parts.retained.take(mail); }
-  void operator()(const PlaceQuery& mail) const { parts.places.answer(mail, now); }
-  void operator()(const PlaceAnswer& mail) const { parts.places.hear(mail, now); }
+  void operator()(const PlaceQuery& mail) const { parts.retained_quota.answer(mail, now); }
+  void operator()(const PlaceAnswer& mail) const { parts.retained_quota.hear(mail, now); }
   void operator()(const ShareUpdate& mail) const { parts.groups.update(mail, now); }
   void operator()(const ShareReturned& mail) const { parts.groups.take_back(mail, now); }
   void operator()(const ShareSettled& mail) const { parts.groups.settled(mail); }

@@ -91,7 +91,7 @@ std::size_t Front::receive(ConnectionIndex index, std::span<const std::byte> inp
       break;
     }
     // Large publishes are checked last: a publish that was let through must not be held again.
-    if (parts_->places.holds(connection, **frame, turn.now) ||
+    if (parts_->retained_quota.holds(connection, **frame, turn.now) ||
         parts_->large_publishes.holds(connection, **frame, turn.now)) {
       break;
     }
@@ -241,7 +241,7 @@ void Front::tick(Turn& turn) {
   parts_->large_publishes.advance(turn.now);
   parts_->takeovers.advance();
   parts_->route_wait.advance(turn.now);
-  parts_->places.advance(turn.now);
+  parts_->retained_quota.advance(turn.now);
   parts_->group_storage.tick(turn.now);
   parts_->begin_next_turn(turn.now);
   parts_->advance_fanouts(turn.now);
@@ -265,7 +265,7 @@ Instant Front::next_deadline() const {
     return Instant::min();
   }
   return std::min({parts_->timers.next_deadline(), parts_->group_storage.next_deadline(),
-                   parts_->route_wait.next_deadline(), parts_->places.next_deadline(),
+                   parts_->route_wait.next_deadline(), parts_->retained_quota.next_deadline(),
                    parts_->admission.next_deadline(), parts_->large_publishes.next_deadline(),
                    parts_->event_publisher.next_deadline(), parts_->lease_guard.next_deadline()});
 }

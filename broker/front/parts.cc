@@ -34,7 +34,8 @@ Front::Parts::Parts(const FrontSettings& its_settings,
       delivery({settings, policy, ledger, wire, probe, stages}),
       retained_home(settings, mailroom, link, probe),
       retained(settings, sessions, delivery, retained_home, mailroom, link, probe),
-      places({settings, connections, retained_home, pending_retained, link, mailroom, wire}),
+      retained_quota(
+          {settings, connections, retained_home, pending_retained, link, mailroom, wire}),
       shared(settings, sessions, delivery, ledger, mailroom),
       group_storage(settings, link, mailroom, routes, probe),
       groups({settings, shared, group_storage, group_nodes, mailroom, index, probe}),
@@ -65,8 +66,8 @@ Front::Parts::Parts(const FrontSettings& its_settings,
                       probe, log}),
       durable({settings, connections, delivery, ledger, fanout, lifecycle, link, shards, leases,
                subscribe_order, admission, wire}),
-      publish_flow({settings, policy, fanout, retained, places, durable, shards, pending_acks,
-                    lifecycle, probe, stages}),
+      publish_flow({settings, policy, fanout, retained, retained_quota, durable, shards,
+                    pending_acks, lifecycle, probe, stages}),
       ack_flow({settings, delivery, ledger, retained, durable, lifecycle, wire, probe}),
       directory({settings, sessions, index, groups, retained_home, lifecycle, turn_time}),
       steering({settings, connections, sessions, subscriptions, retained, delivery, lifecycle, link,
@@ -170,7 +171,7 @@ void Front::Parts::take_mail(Instant now) {
 
 void Front::Parts::let_go(Connection& connection) {
   wire.drop_output(connection);
-  places.forget(connection);
+  retained_quota.forget(connection);
   admission.forget(connection.id);
   if (connection.aliases != nullptr) {
     probe.aliases_changed(connection.aliases->bytes(), 0);

@@ -119,7 +119,7 @@ struct Front::Parts {
   Delivery delivery;
   RetainedHome retained_home;
   Retained retained;
-  Places places;
+  RetainedQuota retained_quota;
   SharedSubscriptions shared;
   GroupNodes group_nodes{settings, link};
   GroupStorage group_storage;

@@ -116,8 +116,8 @@ void done(Parts& parts, ShardWaiter waiter, Instant now) {
     case ShardWaiter::Kind::kRead:
       parts.retained.caught_up(waiter.number);
       break;
-    case ShardWaiter::Kind::kPlaces:
-      parts.places.caught_up();
+    case ShardWaiter::Kind::kRetainedQuota:
+      parts.retained_quota.caught_up();
       break;
     case ShardWaiter::Kind::kCatchUp:
       parts.link.caught_up();
@@ -176,7 +176,7 @@ void refused(Parts& parts, ShardWaiter waiter, Instant now) {
     case ShardWaiter::Kind::kRoutes:
     case ShardWaiter::Kind::kNewestStored:
     case ShardWaiter::Kind::kRead:
-    case ShardWaiter::Kind::kPlaces:
+    case ShardWaiter::Kind::kRetainedQuota:
     case ShardWaiter::Kind::kCatchUp:
     case ShardWaiter::Kind::kFarewell:
     case ShardWaiter::Kind::kFenced:

@@ -4,8 +4,8 @@
 #include <map>
 #include <utility>
 
-#include "broker/routing/prints/level_prints.h"
-#include "broker/routing/prints/print_table.h"
+#include "broker/routing/fingerprints/fingerprint_table.h"
+#include "broker/routing/fingerprints/level_fingerprints.h"
 #include "broker/routing/tree/filter_tree.h"
 #include "broker/routing/tree/match_memo.h"
 
@@ -68,7 +68,7 @@ class RouteTable::State {
   [[nodiscard]] std::size_t bytes() const { return prints_.bytes() + others_.bytes(); }
 
  private:
-  using Number = PrintTable::Number;
+  using Number = FingerprintTable::Number;
   struct Slot {
     Destination destination;
     std::size_t filters = 0;   // Number of filters that use this destination; 0 means free.
@@ -132,15 +132,15 @@ class RouteTable::State {
     if (Used* used = find(shape)) {
       levels_.read(tenant, filter, shape);
       switch (prints_.remove(levels_.print(shape), number)) {
-        case PrintTable::Removed::kLast:
+        case FingerprintTable::Removed::kLast:
           if (--used->filters == 0 && used != &exact_) {
             std::swap(*used, shapes_.back());
             shapes_.pop_back();
           }
           return true;
-        case PrintTable::Removed::kOneOfSeveral:
+        case FingerprintTable::Removed::kOneOfSeveral:
           return false;
-        case PrintTable::Removed::kNothing:
+        case FingerprintTable::Removed::kNothing:
           break;  // shapes_ was full when the filter was added, so it may be in others_.
       }
     }
@@ -188,8 +188,8 @@ class RouteTable::State {
     }
   }
 
-  LevelPrints levels_;
-  PrintTable prints_;
+  LevelFingerprints levels_;
+  FingerprintTable prints_;
   std::vector<Used> shapes_;
   Used exact_;
   FilterTree others_;

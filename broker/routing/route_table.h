@@ -1,9 +1,9 @@
 // RouteTable maps filters to the other destinations that want matching messages: other I/O threads,
 // and in a cluster also nodes (for clean sessions) and shards (for persistent sessions).
 //
-// The table stores fingerprints of filters (prints/level_prints.h). A topic costs one lookup per
-// shape in use, and a filter costs 20 to 25 bytes, whatever its text. Only the first 64 shapes use
-// fingerprints. Filters of further shapes are rare, or an attack, and go to a tree
+// The table stores fingerprints of filters (fingerprints/level_fingerprints.h). A topic costs one
+// lookup per shape in use, and a filter costs 20 to 25 bytes, whatever its text. Only the first 64
+// shapes use fingerprints. Filters of further shapes are rare, or an attack, and go to a tree
 // (tree/filter_tree.h).
 //
 // The destination matches each message again, exactly. So an extra destination costs a hop but

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "broker/access/crypto/kernel_random.h"
-#include "broker/app/store/companions.h"
+#include "broker/app/store/peer_disks.h"
 #include "broker/app/store/stored_shards.h"
 #include "broker/shard_server/common/settings.h"
 #include "broker/shard_server/members/store_conversion.h"
@@ -75,7 +75,7 @@ Error loss_text(const std::string& directory, bool is_alone) {
 
 // Returns the last sentence of a message about a store that does not fit the configuration.
 std::string_view advice_on_new_store(const std::string& directory) {
-  return has_companions(directory)
+  return has_peer_disks(directory)
              ? "Do not empty this directory to get past this message: it may hold the last copy of "
                "what the cluster has acknowledged."
              : "This store has never been part of a running cluster, so you may also name another "
@@ -87,7 +87,7 @@ Error wrong_cluster_text(const std::string& directory, const rocks::Id& found,
   return Error{fmt::format(
       "{}: this store is of the cluster {}, but cluster.id is {}. {} {}", directory,
       rocks::beginning_of(found), rocks::beginning_of(configured),
-      has_companions(directory)
+      has_peer_disks(directory)
           ? "Set cluster.id as on the other nodes; the line \"cluster\" of the file FORMAT in this "
             "directory has the whole id. If cluster.id is right, a wrong volume is mounted here."
           : "It was made by a node alone, or at a first start with another cluster.id; compare "
@@ -251,7 +251,7 @@ Result<void> NodeStore::convert(mqtt::ShareStrategy strategy) {
   ground_->log.info("store_converting", {{"to", to_cluster ? "cluster" : "alone"}});
   // An earlier version would run the converted store in the wrong mode.
   Result<void> done =
-      to_cluster ? directory_.raise_format(rocks::kFormatWithNewMembers) : remove_companions(path_);
+      to_cluster ? directory_.raise_format(rocks::kFormatWithNewMembers) : remove_peer_disks(path_);
   if (done) {
     const shard::ModeChange change{to_cluster, records::from_milliseconds(time()), placement_key(),
                                    shard_count_, strategy};
@@ -268,16 +268,16 @@ Result<void> NodeStore::convert(mqtt::ShareStrategy strategy) {
 }
 
 Result<void, Problems> NodeStore::load_member() {
-  auto companions = shard_server::has_record(rows()) ? Companions() : read_companions(path_);
-  if (!companions) {
-    return fail(Problems{std::move(companions.error())});
+  auto peer_disks = shard_server::has_record(rows()) ? PeerDisks() : read_peer_disks(path_);
+  if (!peer_disks) {
+    return fail(Problems{std::move(peer_disks.error())});
   }
   const shard_server::MemberStart start{.self = {.shape = {plan_.members, shard_count_ + 1U},
                                                  .address = plan_.self,
                                                  .disk = identity().disk.bytes,
                                                  .zone = plan_.zone,
                                                  .patience = plan_.patience},
-                                        .known_disks = *std::move(companions),
+                                        .known_disks = *std::move(peer_disks),
                                         .has_lost_writes = opened_.rows.recovery.dropped};
   auto found = shard_server::open_member(*opened_.rows.store, *opened_.markers.file, cycle_, start);
   if (!found) {

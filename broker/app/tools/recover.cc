@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "broker/app/config/print/report.h"
-#include "broker/app/store/companions.h"
+#include "broker/app/store/peer_disks.h"
 #include "broker/app/store/stored_shards.h"
 #include "broker/app/system/exit_code.h"
 #include "broker/app/tools/offline_store.h"
@@ -163,7 +163,7 @@ Result<RecoverOutcome, Problems> recover_store(const RecoverCommand& command, co
   if (auto found = store.find(command.directory); !found) {
     return refuse_recovery(std::move(found.error().text));
   }
-  if (command.accept_loss && has_companions(command.directory)) {
+  if (command.accept_loss && has_peer_disks(command.directory)) {
     return fail(Problems{others_count_on_it(command.directory)});
   }
   if (auto opened = store.open({.accept_damaged_log = command.accept_loss}); !opened) {

@@ -83,7 +83,8 @@ enum class Place : std::uint8_t {
   kFree,
   kFull,
 };
-// Asks for a place. A publish of `client` on thread `from` waits for the answer (packets/places.h).
+// Asks for a place. A publish of `client` on thread `from` waits for the answer
+// (retained/retained_quota.h).
 struct PlaceQuery {
   ConnectionId client;
   ThreadIndex from;

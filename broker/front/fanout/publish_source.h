@@ -32,8 +32,8 @@ struct PublishSource {
   // broker here, and this front names the groups that it knows to be stored in shards.
   const records::GroupList* named = nullptr;
   bool is_for_groups = true;  // If false, shared groups do not get the message.
-  // If false, the message is delivered but not retained (packets/places.h). Wills always have a
-  // place.
+  // If false, the message is delivered but not retained (retained/retained_quota.h). Wills always
+  // have a place.
   bool has_place = true;
 
   // Returns the publisher's client_hash, or 0 if the publisher is not in this front.

@@ -45,7 +45,7 @@ void PublishFlow::receive(Connection& connection, const mqtt::Frame& frame, Inst
   }
   needs_.probe.publish_received(packet->qos);
   SessionSlot& slot = *connection.slot();
-  const bool has_place = needs_.places.take(connection);
+  const bool has_place = needs_.retained_quota.take(connection);
   // Detect a resend before `check` can refuse it: an error tells the client that the id is free.
   const bool is_repeat =
       packet->qos == Qos::kExactlyOnce && slot.session.received_qos2.contains(packet->packet_id);

@@ -5,7 +5,7 @@
 
 #include "broker/front/connections/lifecycle.h"
 #include "broker/front/packets/durable_exchange.h"
-#include "broker/front/packets/places.h"
+#include "broker/front/retained/retained_quota.h"
 #include "broker/front/shards/pending_acks.h"
 
 namespace godwit::front {
@@ -17,7 +17,7 @@ class PublishFlow {
     const access::Policy& policy;
     Fanout& fanout;
     Retained& retained;
-    Places& places;
+    RetainedQuota& retained_quota;
     DurableExchange& durable;
     ShardPublisher& shards;
     PendingAcks& pending_acks;
@@ -39,7 +39,8 @@ class PublishFlow {
   // Sets or uses a Topic Alias, and removes it from the packet. Returns success, or the reason why
   // the connection has to end.
   [[nodiscard]] mqtt::ReasonCode resolve_alias(Connection& connection, mqtt::Publish& packet);
-  // Returns success, or the reason to refuse the publish. `has_place` comes from Places::take.
+  // Returns success, or the reason to refuse the publish. `has_place` comes from
+  // RetainedQuota::take.
   [[nodiscard]] mqtt::ReasonCode check(const SessionSlot& slot, const mqtt::Publish& publish,
                                        bool has_place) const;
   // Returns true, and counts the refusal, if the message would exceed the retained limits.

@@ -47,7 +47,7 @@ class RetainedHome {
   // Decides whether a message has a place. Called only at the topic's home.
   [[nodiscard]] Place place_for(const PlaceQuery& query, Instant now);
   // Stores, replaces or removes a retained message whose home is this front. Never refuses: the
-  // limits were checked before the message was accepted (packets/places.h).
+  // limits were checked before the message was accepted (retained/retained_quota.h).
   void set(TenantId tenant, const mqtt::Publish& publish, Instant received);
   // Works like `set`, but does not remove expired messages, so it loads many messages faster.
   void load(TenantId tenant, const mqtt::Publish& publish, Instant received);

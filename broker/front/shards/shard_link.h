@@ -34,7 +34,7 @@ struct ShardWaiter {
     kClaim,           // A claimed message of a shared group (fanout/shared/shared_groups.h).
     kRoutes,          // A SUBSCRIBE that waits for other nodes (packets/subscribe_replies.h).
     kFenced,          // A connection that was fenced after its DISCONNECT (see Takeovers).
-    kPlaces,          // Publishes that wait for a place to be retained (packets/places.h).
+    kRetainedQuota,   // Publishes that wait for a place to be retained (retained/retained_quota.h).
     kCatchUp,         // The administration (ShardLink::catch_up).
   };
   Kind kind = Kind::kNobody;

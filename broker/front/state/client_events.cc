@@ -69,8 +69,8 @@ void ClientEvents::add(const Connection& connection, std::string_view kind, Fill
     its.serial = settings_->milliseconds_since_1970();
   }
   if (kind == "disconnected") {
-    its.last_event = kPlaces - 1;
-  } else if (kind != "connected" && its.last_event < kPlaces - 2) {
+    its.last_event = kRetainedQuota - 1;
+  } else if (kind != "connected" && its.last_event < kRetainedQuota - 2) {
     ++its.last_event;
   }
   add(Source{session.key.tenant, session.key.client_id.view(), session.principal.user_name.view(),
@@ -93,7 +93,7 @@ void ClientEvents::add(const Source& source, std::string_view kind, Fill fill) {
   json["node"] = source.node.value();
   json["connection"] = std::to_string(source.serial) + '-' + std::to_string(source.node.value()) +
                        '-' + std::to_string(source.connection.value());
-  json["sequence"] = source.serial * kPlaces + source.place;
+  json["sequence"] = source.serial * kRetainedQuota + source.place;
   json["time_ms"] = settings_->milliseconds_since_1970();
   fill(json);
   std::string topic = "$SYS/clients/" + topic_level_of(source.client_id);
@@ -150,7 +150,7 @@ void ClientEvents::lost(const records::ConnectionLost& lost) {
     return;
   }
   const Source source{lost.tenant, lost.client_id,  lost.user_name, lost.address,
-                      lost.node,   lost.connection, lost.serial,    kPlaces - 1};
+                      lost.node,   lost.connection, lost.serial,    kRetainedQuota - 1};
   add(source, "disconnected", [](EventJson& json) {
     json["by"] = name_of(ClosedBy::kBroker);
     json["reason"] = "node_lost";

@@ -35,7 +35,7 @@ class ClientEvents {
   static constexpr std::size_t kBudgetDivisor = 16;
   // The `sequence` of an event is its connection's serial times this number, plus its place: 0 for
   // `connected`, and the highest for `disconnected`. It stays below 2^53, where JSON is exact.
-  static constexpr std::uint16_t kPlaces = 1'000;
+  static constexpr std::uint16_t kRetainedQuota = 1'000;
 
   struct Event {
     TenantId tenant;

@@ -13,7 +13,7 @@
 #include "broker/app/config/check.h"
 #include "broker/app/config/cluster_plan.h"
 #include "broker/app/config/sources/setting.h"
-#include "broker/app/store/companions.h"
+#include "broker/app/store/peer_disks.h"
 #include "tests/unit/app/store_kit.h"
 
 namespace godwit::app {
@@ -164,7 +164,7 @@ TEST_F(ClusterStore, of_a_member_is_never_told_to_begin_anew) {
   // Before the node has met any other node, the id in the store may be the wrong one.
   EXPECT_THAT(start(mistyped), HasSubstr("name another directory"));
 
-  ASSERT_TRUE(keep_companions(config_.directory, {{NodeId(2), {}}}));
+  ASSERT_TRUE(keep_peer_disks(config_.directory, {{NodeId(2), {}}}));
   const auto keeps_it = AllOf(HasSubstr("Do not empty"), Not(HasSubstr("another directory")));
   EXPECT_THAT(start(mistyped), AllOf(keeps_it, HasSubstr("Set cluster.id as on the other nodes"),
                                      Not(HasSubstr(std::string(kId)))));
@@ -236,42 +236,42 @@ TEST_F(ClusterStore, that_has_lost_all_rows_is_not_told_to_accept_the_loss) {
 
 membership::DiskId disk(int number) { return {std::byte(number)}; }
 
-TEST(CompanionsFile, has_the_nodes_that_were_kept_last) {
+TEST(PeerDisksFile, has_the_nodes_that_were_kept_last) {
   const TemporaryFolder folder;
-  EXPECT_FALSE(has_companions(folder.path("")));
-  EXPECT_EQ(read_companions(folder.path("")).value(), Companions());
-  for (const Companions& companions : {Companions{{NodeId(2), disk(7)}, {NodeId(3), disk(8)}},
-                                       Companions{{NodeId(2), disk(7)}, {NodeId(4), disk(9)}}}) {
-    ASSERT_TRUE(keep_companions(folder.path(""), companions));
-    EXPECT_TRUE(has_companions(folder.path("")));
-    EXPECT_EQ(read_companions(folder.path("")).value(), companions);
+  EXPECT_FALSE(has_peer_disks(folder.path("")));
+  EXPECT_EQ(read_peer_disks(folder.path("")).value(), PeerDisks());
+  for (const PeerDisks& peer_disks : {PeerDisks{{NodeId(2), disk(7)}, {NodeId(3), disk(8)}},
+                                      PeerDisks{{NodeId(2), disk(7)}, {NodeId(4), disk(9)}}}) {
+    ASSERT_TRUE(keep_peer_disks(folder.path(""), peer_disks));
+    EXPECT_TRUE(has_peer_disks(folder.path("")));
+    EXPECT_EQ(read_peer_disks(folder.path("")).value(), peer_disks);
   }
 }
 
 // The id of a disk is random, so it may look like line ends or like UTF-16.
-TEST(CompanionsFile, is_read_back_whatever_bytes_the_disks_have) {
+TEST(PeerDisksFile, is_read_back_whatever_bytes_the_disks_have) {
   for (const int byte : {0x00, 0x0A, 0x0D, 0x41, 0xFE, 0xFF}) {
     membership::DiskId id{};
     id.fill(std::byte(byte));
     id[1] = std::byte{0x0A};
     const TemporaryFolder folder;
-    ASSERT_TRUE(keep_companions(folder.path(""), {{NodeId(2), id}}));
-    const auto again = read_companions(folder.path(""));
+    ASSERT_TRUE(keep_peer_disks(folder.path(""), {{NodeId(2), id}}));
+    const auto again = read_peer_disks(folder.path(""));
     ASSERT_TRUE(again) << again.error().text;
     EXPECT_EQ(again->at(NodeId(2)), id);
   }
 }
 
-TEST(CompanionsFile, that_is_damaged_is_not_believed_and_is_written_anew) {
+TEST(PeerDisksFile, that_is_damaged_is_not_believed_and_is_written_anew) {
   const TemporaryFolder folder;
-  const Companions kept{{NodeId(2), disk(7)}};
-  ASSERT_TRUE(keep_companions(folder.path(""), kept));
+  const PeerDisks kept{{NodeId(2), disk(7)}};
+  ASSERT_TRUE(keep_peer_disks(folder.path(""), kept));
   std::ofstream(folder.path("companions"), std::ios::app) << "x";
-  const auto companions = read_companions(folder.path(""));
-  ASSERT_FALSE(companions);
-  EXPECT_THAT(companions.error().text, HasSubstr("is damaged"));
-  ASSERT_TRUE(keep_companions(folder.path(""), kept));
-  EXPECT_EQ(read_companions(folder.path("")).value(), kept);
+  const auto peer_disks = read_peer_disks(folder.path(""));
+  ASSERT_FALSE(peer_disks);
+  EXPECT_THAT(peer_disks.error().text, HasSubstr("is damaged"));
+  ASSERT_TRUE(keep_peer_disks(folder.path(""), kept));
+  EXPECT_EQ(read_peer_disks(folder.path("")).value(), kept);
 }
 
 // A node that joined with another list would be mistaken for another node, and remembered.

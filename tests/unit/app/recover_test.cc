@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "broker/app/store/companions.h"
+#include "broker/app/store/peer_disks.h"
 #include "tests/unit/app/store_kit.h"
 
 namespace godwit::app {
@@ -133,7 +133,7 @@ TEST_F(RecoverTest, takes_a_damaged_table_for_no_loss) {
 // with a node that never had those entries, and acknowledged messages would be lost.
 TEST_F(RecoverTest, accepts_no_loss_that_others_count_on) {
   make_store();
-  ASSERT_TRUE(keep_companions(config_.directory, {{NodeId(2), {}}}));
+  ASSERT_TRUE(keep_peer_disks(config_.directory, {{NodeId(2), {}}}));
   std::filesystem::remove(folder_.path("node/markers"));
   EXPECT_THAT(recover(false), HasSubstr("4 of 4 shards"));
   EXPECT_THAT(recover(true), HasSubstr("this is a node of a cluster"));

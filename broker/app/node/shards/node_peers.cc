@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "broker/app/config/address.h"
-#include "broker/app/store/companions.h"
+#include "broker/app/store/peer_disks.h"
 #include "broker/app/system/exit_code.h"
 #include "broker/shard_server/common/settings.h"
 
@@ -78,7 +78,7 @@ void NodePeers::follow(const shard_server::Acquaintances& known) {
   const bool is_as_founded = record.state && record.state->level() == membership::kFirstLevel;
   peer::Members members{.self = record.node,
                         .level_min = is_as_founded ? 1 : peer::kMembershipLevel};
-  Companions companions;
+  PeerDisks peer_disks;
   std::map<NodeId, std::string> addresses;
   for (const membership::Address& address : known.addresses) {
     peer::Members::One& one = members.all.emplace_back(peer::Members::One{.address = address});
@@ -86,11 +86,11 @@ void NodePeers::follow(const shard_server::Acquaintances& known) {
       one.node = node->id;
       addresses[node->id] = address;
       if (node->disk != membership::kUnknownDisk) {
-        one.disk = companions[node->id] = node->disk;
+        one.disk = peer_disks[node->id] = node->disk;
       }
     }
   }
-  if (const auto kept = keep_companions(directory_, companions); !kept) {
+  if (const auto kept = keep_peer_disks(directory_, peer_disks); !kept) {
     log_.error("companions_not_kept", {{"what", kept.error().text}});
     std::_Exit(kExitDisk);
   }

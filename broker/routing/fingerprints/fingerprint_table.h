@@ -1,4 +1,4 @@
-// PrintTable maps fingerprints of filters to destinations. An entry (`wishes`) holds one
+// FingerprintTable maps fingerprints of filters to destinations. An entry (`wishes`) holds one
 // destination's interest in one filter. Five entries fit in a cache line, so a lookup costs one
 // line whether it hits or misses.
 //
@@ -19,7 +19,7 @@
 
 namespace godwit::routing {
 
-class PrintTable {
+class FingerprintTable {
  public:
   // The number of a destination; it is below kDestinationsMax.
   using Number = std::uint32_t;

@@ -1,4 +1,4 @@
-#include "broker/front/packets/places.h"
+#include "broker/front/retained/retained_quota.h"
 
 #include <algorithm>
 #include <string>
@@ -27,7 +27,7 @@ bool may_be_known(const SessionSlot& slot, const mqtt::Publish& publish) {
 
 // --- clients -------------------------------------------------------------------------------------
 
-bool Places::holds_retained(Connection& connection, const mqtt::Frame& frame, Instant now) {
+bool RetainedQuota::holds_retained(Connection& connection, const mqtt::Frame& frame, Instant now) {
   if (!connection.is<Open>() || !needs_.retained.is_nearly_full()) {
     return false;
   }
@@ -45,8 +45,9 @@ bool Places::holds_retained(Connection& connection, const mqtt::Frame& frame, In
   return connection.waits_for_shards;
 }
 
-std::optional<Places::Client> Places::client_of(const Connection& connection,
-                                                const mqtt::Frame& frame, Instant now) const {
+std::optional<RetainedQuota::Client> RetainedQuota::client_of(const Connection& connection,
+                                                              const mqtt::Frame& frame,
+                                                              Instant now) const {
   auto publish =
       mqtt::decode_publish(frame, decode_context(connection, needs_.settings.limits.codec));
   if (!publish || publish->payload.empty() || publish->message_expiry_interval == 0U ||
@@ -67,7 +68,7 @@ std::optional<Places::Client> Places::client_of(const Connection& connection,
                 .is_told = publish->qos != mqtt::Qos::kAtMostOnce};
 }
 
-bool Places::take(const ConnectionId& id) {
+bool RetainedQuota::take(const ConnectionId& id) {
   if (phase_ == Phase::kLetsGo && first_ == id) {
     phase_ = Phase::kIdle;
   }
@@ -75,7 +76,7 @@ bool Places::take(const ConnectionId& id) {
   return client.empty() || client.mapped().state != Client::State::kHasNone;
 }
 
-void Places::tell(const ConnectionId& id, Client& client, bool has_place) {
+void RetainedQuota::tell(const ConnectionId& id, Client& client, bool has_place) {
   client.state = has_place ? Client::State::kHasPlace : Client::State::kHasNone;
   Connection* connection = needs_.connections.find(id);
   if (connection != nullptr && std::exchange(connection->waits_for_shards, false)) {
@@ -85,7 +86,7 @@ void Places::tell(const ConnectionId& id, Client& client, bool has_place) {
 
 // --- homes ---------------------------------------------------------------------------------------
 
-void Places::ask_home(const PlaceQuery& query, Instant now) {
+void RetainedQuota::ask_home(const PlaceQuery& query, Instant now) {
   const auto topic = mqtt::TopicName::from_checked(query.topic);
   if (needs_.retained.is_home(query.tenant, topic)) {
     hear({query.client, needs_.retained.place_for(query, now)}, now);
@@ -94,12 +95,12 @@ void Places::ask_home(const PlaceQuery& query, Instant now) {
   }
 }
 
-void Places::answer(const PlaceQuery& query, Instant now) {
+void RetainedQuota::answer(const PlaceQuery& query, Instant now) {
   needs_.mailroom.control(query.from,
                           PlaceAnswer{query.client, needs_.retained.place_for(query, now)});
 }
 
-void Places::hear(const PlaceAnswer& answer, Instant now) {
+void RetainedQuota::hear(const PlaceAnswer& answer, Instant now) {
   if (phase_ == Phase::kAsksHome && line_.front() == answer.client) {
     conclude(answer.place, now);
     return;
@@ -121,7 +122,7 @@ void Places::hear(const PlaceAnswer& answer, Instant now) {
 
 // --- the line ------------------------------------------------------------------------------------
 
-void Places::advance(Instant now) {
+void RetainedQuota::advance(Instant now) {
   if (phase_ == Phase::kLetsGo && now >= lets_go_until_) {
     clients_.erase(first_);  // The client has to ask again.
     phase_ = Phase::kIdle;
@@ -139,26 +140,26 @@ void Places::advance(Instant now) {
   }
 }
 
-Instant Places::next_deadline() const {
+Instant RetainedQuota::next_deadline() const {
   if (phase_ == Phase::kIdle && !line_.empty()) {
     return Instant::min();
   }
   return phase_ == Phase::kLetsGo ? lets_go_until_ : kNever;
 }
 
-void Places::look() {
+void RetainedQuota::look() {
   phase_ = Phase::kLooks;
   needs_.pending_retained.then([this] {
     in_line_then_ = line_.size();
     if (needs_.link.is_clustered()) {
-      needs_.link.await_retained(std::nullopt, {ShardWaiter::Kind::kPlaces, 0});
+      needs_.link.await_retained(std::nullopt, {ShardWaiter::Kind::kRetainedQuota, 0});
     } else {
       caught_up();
     }
   });
 }
 
-void Places::caught_up() {
+void RetainedQuota::caught_up() {
   phase_ = Phase::kIdle;
   in_time_ = in_line_then_;
   const routing::RetainedLimits left = needs_.retained.left();
@@ -166,12 +167,12 @@ void Places::caught_up() {
   part_ = {.messages_max = left.messages_max / parts, .bytes_max = left.bytes_max / parts};
 }
 
-void Places::leave_line() {
+void RetainedQuota::leave_line() {
   line_.pop_front();
   in_time_ -= std::min<std::size_t>(in_time_, 1);
 }
 
-void Places::conclude(Place place, Instant now) {
+void RetainedQuota::conclude(Place place, Instant now) {
   const ConnectionId id = line_.front();
   leave_line();
   phase_ = Phase::kIdle;

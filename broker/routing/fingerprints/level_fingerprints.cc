@@ -1,4 +1,4 @@
-#include "broker/routing/prints/level_prints.h"
+#include "broker/routing/fingerprints/level_fingerprints.h"
 
 #include <algorithm>
 #include <bit>
@@ -38,7 +38,7 @@ Shape shape_of(mqtt::TopicFilter filter) {
   return shape;
 }
 
-void LevelPrints::read(TenantId tenant, std::string_view text, std::uint32_t levels_max) {
+void LevelFingerprints::read(TenantId tenant, std::string_view text, std::uint32_t levels_max) {
   tenant_ = tenant.value();
   sums_.resize(1);
   std::string_view level;
@@ -49,7 +49,7 @@ void LevelPrints::read(TenantId tenant, std::string_view text, std::uint32_t lev
   }
 }
 
-std::uint64_t LevelPrints::print(const Shape& shape) const {
+std::uint64_t LevelFingerprints::print(const Shape& shape) const {
   std::uint64_t literal = sums_[shape.length];
   for (std::uint64_t left = shape.plus; left != 0; left &= left - 1) {
     const auto at = static_cast<std::size_t>(std::countr_zero(left));

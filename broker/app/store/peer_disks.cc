@@ -1,4 +1,4 @@
-#include "broker/app/store/companions.h"
+#include "broker/app/store/peer_disks.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -12,16 +12,16 @@
 namespace godwit::app {
 namespace {
 
-constexpr std::string_view kCompanionsFile = "companions";
+constexpr std::string_view kPeerDisksFile = "companions";
 constexpr std::size_t kNodeBytes = 8;
 constexpr std::size_t kFileBytesMax = 4096;
 
 std::string path_in(const std::string& directory) {
-  return directory + "/" + std::string(kCompanionsFile);
+  return directory + "/" + std::string(kPeerDisksFile);
 }
 
-Companions decode_companions(ByteView value) {
-  Companions disks;
+PeerDisks decode_peer_disks(ByteView value) {
+  PeerDisks disks;
   for (BigEndianReader reader(value); reader.left() > 0 && reader.ok();) {
     const NodeId node(reader.number(kNodeBytes));
     const ByteView disk = reader.run(sizeof(membership::DiskId));
@@ -34,40 +34,40 @@ Companions decode_companions(ByteView value) {
 
 }  // namespace
 
-Result<Companions> read_companions(const std::string& directory) {
-  if (!has_companions(directory)) {
-    return Companions();
+Result<PeerDisks> read_peer_disks(const std::string& directory) {
+  if (!has_peer_disks(directory)) {
+    return PeerDisks();
   }
   const auto bytes = read_file_bytes(path_in(directory), kFileBytesMax);
   if (!bytes) {
     return fail(bytes.error());
   }
-  const auto value = storage::unseal(as_bytes(kCompanionsFile), as_bytes(*bytes));
+  const auto value = storage::unseal(as_bytes(kPeerDisksFile), as_bytes(*bytes));
   if (!value) {
     return fail(Error{path_in(directory) +
                       ": is damaged. If all other nodes have the disks that they had, remove it"});
   }
-  return decode_companions(*value);
+  return decode_peer_disks(*value);
 }
 
-bool has_companions(const std::string& directory) { return file_exists(path_in(directory)); }
+bool has_peer_disks(const std::string& directory) { return file_exists(path_in(directory)); }
 
-Result<void> remove_companions(const std::string& directory) {
+Result<void> remove_peer_disks(const std::string& directory) {
   std::error_code error;
   std::filesystem::remove(path_in(directory), error);
   return error ? fail(Error{path_in(directory) + ": " + error.message()}) : Result<void>();
 }
 
-Result<void> keep_companions(const std::string& directory, const Companions& companions) {
-  if (const auto kept = read_companions(directory); kept && *kept == companions) {
+Result<void> keep_peer_disks(const std::string& directory, const PeerDisks& peer_disks) {
+  if (const auto kept = read_peer_disks(directory); kept && *kept == peer_disks) {
     return {};
   }
   Bytes value;
-  for (const auto& [node, disk] : companions) {
+  for (const auto& [node, disk] : peer_disks) {
     put_big_endian(value, node.value(), kNodeBytes);
     append(value, disk);
   }
-  storage::seal(as_bytes(kCompanionsFile), value);
+  storage::seal(as_bytes(kPeerDisksFile), value);
   return replace_file(path_in(directory), as_text(value));
 }
 

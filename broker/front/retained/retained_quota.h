@@ -32,7 +32,7 @@
 
 namespace godwit::front {
 
-class Places {
+class RetainedQuota {
  public:
   struct Needs {
     const FrontSettings& settings;
@@ -43,7 +43,7 @@ class Places {
     Mailroom& mailroom;
     Wire& wire;
   };
-  explicit Places(const Needs& needs) : needs_(needs) {}
+  explicit RetainedQuota(const Needs& needs) : needs_(needs) {}
 
   // Returns true if the packet must wait for a ResumeInput.
   [[nodiscard]] bool holds(Connection& connection, const mqtt::Frame& frame, Instant now) {

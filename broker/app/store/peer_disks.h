@@ -18,19 +18,19 @@
 
 namespace godwit::app {
 
-using Companions = std::map<NodeId, membership::DiskId>;
+using PeerDisks = std::map<NodeId, membership::DiskId>;
 
 // Returns none if there is no such file. The error text is meant for the operator.
-[[nodiscard]] Result<Companions> read_companions(const std::string& directory);
+[[nodiscard]] Result<PeerDisks> read_peer_disks(const std::string& directory);
 
 // Returns whether the node of this directory is a member of a cluster, or was at its last start.
-[[nodiscard]] bool has_companions(const std::string& directory);
+[[nodiscard]] bool has_peer_disks(const std::string& directory);
 
 // Call it when no other node relies on the directory any more.
-[[nodiscard]] Result<void> remove_companions(const std::string& directory);
+[[nodiscard]] Result<void> remove_peer_disks(const std::string& directory);
 
-// Does not touch a file that has these companions already.
-[[nodiscard]] Result<void> keep_companions(const std::string& directory,
-                                           const Companions& companions);
+// Does not touch a file that has these disks already.
+[[nodiscard]] Result<void> keep_peer_disks(const std::string& directory,
+                                           const PeerDisks& peer_disks);
 
 }  // namespace godwit::app

@@ -1,4 +1,4 @@
-#include "broker/routing/prints/print_table.h"
+#include "broker/routing/fingerprints/fingerprint_table.h"
 
 #include <gtest/gtest.h>
 
@@ -10,16 +10,17 @@
 namespace godwit::routing {
 namespace {
 
-using Removed = PrintTable::Removed;
+using Removed = FingerprintTable::Removed;
 
-std::multiset<PrintTable::Number> wanted_by(const PrintTable& table, std::uint64_t print) {
-  std::multiset<PrintTable::Number> found;
-  table.for_each(print, [&](PrintTable::Number number) { found.insert(number); });
+std::multiset<FingerprintTable::Number> wanted_by(const FingerprintTable& table,
+                                                  std::uint64_t print) {
+  std::multiset<FingerprintTable::Number> found;
+  table.for_each(print, [&](FingerprintTable::Number number) { found.insert(number); });
   return found;
 }
 
-TEST(PrintTable, counts_wishes_beyond_what_fits_beside_them) {
-  PrintTable table;
+TEST(FingerprintTable, counts_wishes_beyond_what_fits_beside_them) {
+  FingerprintTable table;
   EXPECT_TRUE(table.add(7, 3));
   for (int i = 1; i < 1000; ++i) {
     EXPECT_FALSE(table.add(7, 3));
@@ -34,14 +35,14 @@ TEST(PrintTable, counts_wishes_beyond_what_fits_beside_them) {
 }
 
 // Prints with equal lower bits share cache lines, so chains grow long and shrink again.
-TEST(PrintTable, agrees_with_a_map_while_it_grows_and_shrinks) {
+TEST(FingerprintTable, agrees_with_a_map_while_it_grows_and_shrinks) {
   std::mt19937_64 random(1);
-  PrintTable table;
-  std::map<std::pair<std::uint64_t, PrintTable::Number>, int> model;
+  FingerprintTable table;
+  std::map<std::pair<std::uint64_t, FingerprintTable::Number>, int> model;
   for (const int adds_in_ten : {9, 5, 1, 8, 0}) {
     for (int i = 0; i < 20'000; ++i) {
       const std::uint64_t print = 1 + random() % 4096 * (random() % 2 == 0 ? 1 : 1U << 20U);
-      const auto number = static_cast<PrintTable::Number>(random() % 3);
+      const auto number = static_cast<FingerprintTable::Number>(random() % 3);
       int& count = model[{print, number}];
       if (static_cast<int>(random() % 10) < adds_in_ten) {
         ASSERT_EQ(table.add(print, number), count == 0);

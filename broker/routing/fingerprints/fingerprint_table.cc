@@ -1,4 +1,4 @@
-#include "broker/routing/prints/print_table.h"
+#include "broker/routing/fingerprints/fingerprint_table.h"
 
 #include <algorithm>
 #include <bit>
@@ -15,7 +15,7 @@ constexpr std::size_t kSparse = 15;
 
 }  // namespace
 
-bool PrintTable::add(std::uint64_t print, Number destination) {
+bool FingerprintTable::add(std::uint64_t print, Number destination) {
   CHECK(destination < kDestinationsMax);
   if (const Place known = find(print, destination); known.line != nullptr) {
     std::uint32_t& wish = known.line->wishes[known.at];
@@ -33,7 +33,7 @@ bool PrintTable::add(std::uint64_t print, Number destination) {
   return true;
 }
 
-PrintTable::Removed PrintTable::remove(std::uint64_t print, Number destination) {
+FingerprintTable::Removed FingerprintTable::remove(std::uint64_t print, Number destination) {
   const Place known = find(print, destination);
   if (known.line == nullptr) {
     return Removed::kNothing;
@@ -57,13 +57,13 @@ PrintTable::Removed PrintTable::remove(std::uint64_t print, Number destination) 
 
 // With n lines and 2^k <= n < 2^(k+1), k+1 bits of the print select the line. If that line does not
 // exist yet, k bits select it.
-std::size_t PrintTable::line_of(std::uint64_t print) const {
+std::size_t FingerprintTable::line_of(std::uint64_t print) const {
   const std::size_t floor = std::bit_floor(lines_.size());
   const std::size_t wide = print & (2 * floor - 1);
   return wide < lines_.size() ? wide : wide - floor;
 }
 
-PrintTable::Place PrintTable::find(std::uint64_t print, Number destination) {
+FingerprintTable::Place FingerprintTable::find(std::uint64_t print, Number destination) {
   Line* at = lines_.size() == 0 ? nullptr : &lines_[line_of(print)];
   while (at != nullptr) {
     for (std::size_t i = 0; i < kPlaces; ++i) {
@@ -76,7 +76,7 @@ PrintTable::Place PrintTable::find(std::uint64_t print, Number destination) {
   return {};
 }
 
-void PrintTable::put(std::uint64_t print, std::uint32_t wish) {
+void FingerprintTable::put(std::uint64_t print, std::uint32_t wish) {
   Line* at = &lines_[line_of(print)];
   while (at->next != LineIndex{}) {
     at = &more_[at->next];
@@ -93,7 +93,7 @@ void PrintTable::put(std::uint64_t print, std::uint32_t wish) {
 }
 
 // Removes the entry at `from` and moves the last entry of the chain there.
-void PrintTable::take_out(std::uint64_t print, Place from) {
+void FingerprintTable::take_out(std::uint64_t print, Place from) {
   Line* last = &lines_[line_of(print)];
   Line* before = nullptr;
   while (last->next != LineIndex{}) {
@@ -110,7 +110,7 @@ void PrintTable::take_out(std::uint64_t print, Place from) {
   }
 }
 
-void PrintTable::deal(std::size_t number) {
+void FingerprintTable::deal(std::size_t number) {
   dealt_.clear();
   for (const Line* at = &lines_[number]; at != nullptr; at = behind(*at)) {
     for (std::size_t i = 0; i < kPlaces && at->prints[i] != 0; ++i) {
@@ -124,7 +124,7 @@ void PrintTable::deal(std::size_t number) {
   }
 }
 
-void PrintTable::grow() {
+void FingerprintTable::grow() {
   lines_.push_back();
   const std::size_t added = lines_.size() - 1;
   if (added == 0) {
@@ -136,7 +136,7 @@ void PrintTable::grow() {
   }
 }
 
-void PrintTable::shrink() {
+void FingerprintTable::shrink() {
   deal(lines_.size() - 1);
   lines_.pop_back();
   for (const auto& [print, wish] : dealt_) {

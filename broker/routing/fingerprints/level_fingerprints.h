@@ -32,9 +32,9 @@ struct Shape {
 
 [[nodiscard]] Shape shape_of(mqtt::TopicFilter filter);
 
-class LevelPrints {
+class LevelFingerprints {
  public:
-  explicit LevelPrints(const HashKey& key) : key_(key), sums_(1) {}
+  explicit LevelFingerprints(const HashKey& key) : key_(key), sums_(1) {}
 
   void read(TenantId tenant, mqtt::TopicName topic) { read(tenant, topic.text(), UINT32_MAX); }
   // Reads a filter, hashing `+` like any other level; print(shape) leaves those levels out.
