@@ -5,7 +5,7 @@ add_room(base
           encoding/siphash.cc encoding/web_page.cc
           telemetry/log.cc
           threads/runner.cc
-  HEADERS bytes.h check.h ids.h mutant.h random.h result.h strong_id.h time.h
+  HEADERS bytes.h check.h ids.h mutant.h random.h result.h time.h
           containers/compact_text.h containers/fifo.h containers/growing_blocks.h
           containers/huge_pages.h containers/thin_vector.h containers/timer_wheel.h
           encoding/base64.h encoding/big_endian.h encoding/crc32c.h encoding/hex.h

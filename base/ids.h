@@ -1,11 +1,30 @@
 // Defines the ids that several rooms share. An id that only one room uses is defined in that room.
 #pragma once
 
+#include <compare>
+#include <cstddef>
 #include <cstdint>
-
-#include "base/strong_id.h"
+#include <functional>
 
 namespace godwit {
+
+// StrongId gives a number its own type, so that a packet id is never mistaken for the index of a
+// connection.
+template <class Tag, class Rep>
+class StrongId {
+ public:
+  using rep = Rep;
+
+  constexpr StrongId() = default;
+  constexpr explicit StrongId(Rep value) : value_(value) {}
+
+  [[nodiscard]] constexpr Rep value() const { return value_; }
+  // clang-tidy takes the comparison's hidden zero for a null pointer.
+  friend constexpr auto operator<=>(StrongId, StrongId) = default;  // NOLINT(modernize-use-nullptr)
+
+ private:
+  Rep value_{};
+};
 
 // A tenant has its own client ids, topics and rules. There is one today, number 0; the id is in
 // every key and every call because it cannot be added later (P-17).
@@ -30,3 +49,10 @@ struct FilterIdTag;
 using FilterId = StrongId<FilterIdTag, std::uint32_t>;
 
 }  // namespace godwit
+
+template <class Tag, class Rep>
+struct std::hash<godwit::StrongId<Tag, Rep>> {
+  std::size_t operator()(godwit::StrongId<Tag, Rep> id) const noexcept {
+    return std::hash<Rep>{}(id.value());
+  }
+};

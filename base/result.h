@@ -7,6 +7,7 @@
 #include <string>
 #include <tl/expected.hpp>
 #include <utility>
+#include <vector>
 
 namespace godwit {
 
@@ -14,6 +15,7 @@ namespace godwit {
 struct Error {
   std::string text;
 };
+using Problems = std::vector<Error>;
 
 // Holds a T or an E. Ignoring a Result is a compiler warning, and so an error. The base class is
 // tl::expected because g++ 12 has no std::expected in C++20; only this definition has to change

@@ -16,7 +16,6 @@
 #include "base/bytes.h"
 #include "base/encoding/big_endian.h"
 #include "base/ids.h"
-#include "base/strong_id.h"
 
 namespace godwit::records {
 

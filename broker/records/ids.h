@@ -8,7 +8,6 @@
 #include <cstdint>
 
 #include "base/ids.h"
-#include "base/strong_id.h"
 
 namespace godwit::records {
 

@@ -17,7 +17,6 @@
 
 #include "base/encoding/siphash.h"
 #include "base/ids.h"
-#include "base/strong_id.h"
 #include "broker/mqtt/text/topic.h"
 #include "broker/routing/subscription_bits.h"
 

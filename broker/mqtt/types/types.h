@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "base/strong_id.h"
+#include "base/ids.h"
 
 namespace godwit::mqtt {
 

@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "base/containers/growing_blocks.h"
-#include "base/strong_id.h"
+#include "base/ids.h"
 #include "broker/routing/slab.h"
 
 namespace godwit::routing {

@@ -14,7 +14,7 @@
 #include <span>
 #include <vector>
 
-#include "base/strong_id.h"
+#include "base/ids.h"
 #include "broker/routing/slab.h"
 
 namespace godwit::routing {

@@ -20,7 +20,6 @@
 
 #include "base/encoding/siphash.h"
 #include "base/ids.h"
-#include "base/strong_id.h"
 #include "broker/mqtt/text/topic.h"
 #include "broker/routing/linear_hash.h"
 #include "broker/routing/slab.h"

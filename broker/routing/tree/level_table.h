@@ -10,7 +10,7 @@
 #include <string_view>
 
 #include "base/encoding/siphash.h"
-#include "base/strong_id.h"
+#include "base/ids.h"
 #include "broker/routing/linear_hash.h"
 #include "broker/routing/slab.h"
 

@@ -20,7 +20,6 @@
 #include "base/bytes.h"
 #include "base/ids.h"
 #include "base/result.h"
-#include "base/strong_id.h"
 #include "cluster/peer/wire/refusal.h"
 #include "cluster/raft/types/ids.h"
 

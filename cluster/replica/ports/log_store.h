@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "base/strong_id.h"
+#include "base/ids.h"
 #include "cluster/raft/types/ready.h"
 
 namespace godwit::replica {

@@ -21,8 +21,8 @@
 #include <string_view>
 
 #include "base/encoding/big_endian.h"
+#include "base/ids.h"
 #include "base/result.h"
-#include "base/strong_id.h"
 #include "storage/table.h"
 
 namespace godwit::replica {

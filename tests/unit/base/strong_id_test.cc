@@ -1,4 +1,4 @@
-#include "base/strong_id.h"
+#include "base/ids.h"
 
 #include <gtest/gtest.h>
 

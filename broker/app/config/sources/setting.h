@@ -16,10 +16,6 @@
 
 namespace godwit::app {
 
-// Problems are a user's mistakes. Each is a sentence that begins with its place, and all are shown
-// at once.
-using Problems = std::vector<Error>;
-
 inline void add_problems(const Problems& more, Problems& problems) {
   problems.insert(problems.end(), more.begin(), more.end());
 }

@@ -30,8 +30,6 @@ constexpr int kClientChainDepthMax = 8;
 // One session ticket is enough, because a client opens one connection at a time.
 constexpr std::size_t kTicketsPerConnection = 1;
 
-using Problems = std::vector<Error>;
-
 ssl_ctx_st* make_context(bool is_client, TlsVersion minimum) {
   SSL_CTX* context = SSL_CTX_new(is_client ? TLS_client_method() : TLS_server_method());
   CHECK(context != nullptr);
