@@ -29,6 +29,7 @@ endif()
 foreach(
   folder
   base
+  base/os
   broker/mqtt
   storage
   broker/access

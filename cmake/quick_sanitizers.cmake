@@ -6,7 +6,7 @@
 #   about five times as fast. Tests and the rooms at the edge stay unoptimised.
 
 # These libraries are large, and no search spends its time in them.
-set(GODWIT_UNOPTIMISED_LIBRARIES room_admin room_app room_net room_otlp room_peer room_transport
+set(GODWIT_UNOPTIMISED_LIBRARIES room_admin room_app room_net room_os room_otlp room_peer room_transport
                                  room_rocksdb seeds_testkit layers_testkit fuzz_replay_main
                                  folders_testkit
 )

@@ -29,6 +29,7 @@ class Room:
 # The rooms are in build order: a room may use only the rooms that are listed before it.
 ROOMS = {
     "base": Room("base", libraries=("fmt", "expected")),
+    "os": Room("base/os", pure=False),
     "mqtt": Room("broker/mqtt"),
     "storage": Room("storage"),
     "access": Room("broker/access", ("mqtt",)),
@@ -40,7 +41,7 @@ ROOMS = {
     "shard": Room("broker/shard", ("mqtt", "session", "routing", "records", "storage")),
     "front": Room("broker/front", ("session", "routing", "access", "records", "mqtt"), ("nlohmann",)),
     "client": Room("broker/client", ("mqtt",), ("nlohmann",)),
-    "net": Room("broker/net", ("front", "mqtt", "access", "client"), ("asio", "openssl"), pure=False),
+    "net": Room("broker/net", ("os", "front", "mqtt", "access", "client"), ("asio", "openssl"), pure=False),
     "admin": Room(
         "broker/admin",
         ("mqtt", "access", "session", "records", "shard", "front"),
@@ -62,7 +63,7 @@ ROOMS = {
         ("records", "storage", "raft", "membership", "replica", "shard_server", "peer"),
         pure=False,
     ),
-    "rocksdb": Room("storage/rocksdb", ("storage",), ("rocksdb",), pure=False),
+    "rocksdb": Room("storage/rocksdb", ("os", "storage"), ("rocksdb",), pure=False),
     "app": Room(
         "broker/app", ("*",), ("cli11", "toml++", "nlohmann"), pure=False
     ),
@@ -74,7 +75,7 @@ SUB_ROOMS = {
     "broker/access": "passwords rules authentication",
     "broker/admin": "metrics page agent api",
     "broker/admin/api": "routes",
-    "broker/app": "system config pub_sub bench load store manual cli node tools",
+    "broker/app": "config pub_sub bench load store manual cli node tools",
     "broker/app/cli": "subcommands",
     "broker/app/config": "options sources print",
     "broker/app/node": "process shards status admin",

@@ -11,7 +11,7 @@ add_room(access
           authentication/authenticator.h authentication/authenticators.h
           authentication/login_cache.h authentication/logins.h authentication/scram_sha256.h
           passwords/mosquitto_hash.h passwords/password_edit.h passwords/password_file.h
-          passwords/password_line.h passwords/scram_message.h passwords/scram_verifier.h
-          passwords/stand_ins.h
+          passwords/password_limits.h passwords/password_line.h passwords/scram_message.h
+          passwords/scram_verifier.h passwords/stand_ins.h
           rules/policy.h rules/rule.h rules/rule_parser.h
   MAY_USE base mqtt)

@@ -6,6 +6,9 @@
 #include <cstdio>
 #include <variant>
 
+#include "base/os/exit_code.h"
+#include "base/os/open_files.h"
+#include "base/os/version.h"
 #include "broker/app/cli/cli.h"
 #include "broker/app/config/print/reference.h"
 #include "broker/app/config/print/report.h"
@@ -14,9 +17,6 @@
 #include "broker/app/load/warnings.h"
 #include "broker/app/node/serve.h"
 #include "broker/app/pub_sub/pub_sub.h"
-#include "broker/app/system/exit_code.h"
-#include "broker/app/system/open_files.h"
-#include "broker/app/system/version.h"
 #include "broker/app/tools/backup.h"
 #include "broker/app/tools/cluster_change.h"
 #include "broker/app/tools/cluster_status.h"
@@ -31,7 +31,7 @@ namespace {
 
 int print(std::FILE* to, std::string_view text) {
   const bool written = std::fwrite(text.data(), 1, text.size(), to) == text.size();
-  return written && std::fflush(to) == 0 ? kExitOk : kExitFailure;
+  return written && std::fflush(to) == 0 ? os::kExitOk : os::kExitFailure;
 }
 
 struct RunCommand {
@@ -69,11 +69,12 @@ struct RunCommand {
   int operator()(const PubCommand& command) const { return run_pub(command); }
   int operator()(const SubCommand& command) const { return run_sub(command); }
   int operator()(const VersionCommand&) const {
-    return print(stdout, fmt::format("godwit {} ({}, {})\n", kVersion, kRevision, kBuild));
+    return print(stdout,
+                 fmt::format("godwit {} ({}, {})\n", os::kVersion, os::kRevision, os::kBuild));
   }
   int operator()(const PrintCommand& command) const {
-    const int printed = print(command.exit_code == kExitOk ? stdout : stderr, command.text);
-    return command.exit_code == kExitOk ? printed : command.exit_code;
+    const int printed = print(command.exit_code == os::kExitOk ? stdout : stderr, command.text);
+    return command.exit_code == os::kExitOk ? printed : command.exit_code;
   }
 };
 
@@ -89,12 +90,12 @@ Environment process_environment() {
 }  // namespace
 
 int run(int argc, const char* const* argv) {
-  fill_standard_descriptors();
+  os::fill_standard_descriptors();
   Command command = parse_command_line(argc, argv, process_environment());
   std::visit(
       [](auto& chosen) {
         if constexpr (requires { chosen.sources; }) {
-          chosen.sources.cgroup = own_cgroup_limits();
+          chosen.sources.cgroup = os::own_cgroup_limits();
         }
       },
       command);

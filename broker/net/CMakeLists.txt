@@ -12,7 +12,7 @@ add_room(net
           layers/http_message.cc layers/proxy_header.cc layers/proxy_transform.cc
           layers/server_layers.cc layers/stream.cc
           layers/tls/openssl_pointers.h layers/tls/tls_anchor.cc layers/tls/tls_anchor.h
-          layers/tls/tls_context.cc layers/tls/tls_file.cc layers/tls/tls_identity.cc
+          layers/tls/pem_file.cc layers/tls/tls_context.cc layers/tls/tls_file.cc layers/tls/tls_identity.cc
           layers/tls/tls_identity.h layers/tls/tls_io.cc layers/tls/tls_io.h layers/tls/tls_pem.cc
           layers/tls/tls_pem.h layers/tls/tls_transform.cc
           layers/websocket/packet_borders.cc layers/websocket/websocket.cc
@@ -32,13 +32,13 @@ add_room(net
           io/authentication_service.h io/handshakes.h io/io_mail.h io/io_thread.h io/pace.h
           layers/http_message.h layers/proxy_header.h layers/proxy_transform.h
           layers/server_layers.h layers/stream.h layers/transform.h
-          layers/tls/tls_context.h layers/tls/tls_file.h layers/tls/tls_settings.h
+          layers/tls/pem_file.h layers/tls/tls_context.h layers/tls/tls_file.h layers/tls/tls_settings.h
           layers/tls/tls_transform.h
           layers/websocket/packet_borders.h layers/websocket/websocket.h
           layers/websocket/websocket_frame.h layers/websocket/websocket_handshake.h
           sockets/closer.h sockets/flusher.h sockets/owned_socket.h sockets/poll_timeout.h
           sockets/local_path.h sockets/poller.h sockets/reader.h sockets/rest.h sockets/socket_table.h
-  MAY_USE base mqtt access front client
+  MAY_USE base os mqtt access front client
   PACKAGES asio::asio OpenSSL::SSL OpenSSL::Crypto fmt::fmt)
 
 if(TARGET room_net)

@@ -31,10 +31,10 @@ constexpr std::size_t kFormatBytesMax = 4096;
 Result<void> make_folder(const std::string& path) {
   if (::mkdir(path.c_str(), 0700) == 0) {
     const std::string parent = fs::path(path).parent_path().string();
-    return sync_folder(parent.empty() ? "." : parent);
+    return os::sync_folder(parent.empty() ? "." : parent);
   }
   if (errno != EEXIST) {
-    return fail(system_error(path, "cannot make the folder"));
+    return fail(os::system_error(path, "cannot make the folder"));
   }
   return {};
 }
@@ -64,8 +64,8 @@ Result<std::optional<std::string>> first_file(const std::string& path) {
 // Returns nothing if the directory is empty, or if the creation of its store was interrupted.
 Result<std::optional<Identity>> identity_in(const std::string& folder) {
   const std::string path = fmt::format("{}/{}", folder, kFormat);
-  if (exists(path)) {
-    const auto text = read_file(path, kFormatBytesMax);
+  if (os::exists(path)) {
+    const auto text = os::read_file(path, kFormatBytesMax);
     if (!text) {
       return fail(text.error());
     }
@@ -75,7 +75,7 @@ Result<std::optional<Identity>> identity_in(const std::string& folder) {
     }
     return *parsed;
   }
-  if (exists(fmt::format("{}/{}", folder, kFormatUnfinished))) {
+  if (os::exists(fmt::format("{}/{}", folder, kFormatUnfinished))) {
     return std::nullopt;  // The other files were never used; found() begins again.
   }
   const auto first = first_file(folder);
@@ -142,21 +142,21 @@ Result<NodeDirectory> NodeDirectory::open(const std::string& path,
 }
 
 Result<void> NodeDirectory::check(const std::string& path, const ExpectedIdentity& expected) {
-  if (!exists(path)) {
+  if (!os::exists(path)) {
     const fs::path normal = path.substr(0, path.find_last_not_of('/') + 1);
     const std::string parent = normal.has_parent_path() ? normal.parent_path().string() : ".";
     if (!may_use(parent + "/.")) {
-      return fail(system_error(path, "cannot make the folder"));
+      return fail(os::system_error(path, "cannot make the folder"));
     }
     return {};
   }
   if (!may_use(path + "/.")) {
-    return fail(system_error(path, "cannot write into the folder"));
+    return fail(os::system_error(path, "cannot write into the folder"));
   }
   for (const std::string_view name : {kLock, kMarkers, kRows}) {
     const std::string inner = fmt::format("{}/{}", path, name);
-    if (exists(inner) && ::faccessat(AT_FDCWD, inner.c_str(), R_OK | W_OK, AT_EACCESS) != 0) {
-      return fail(system_error(inner, "cannot write"));
+    if (os::exists(inner) && ::faccessat(AT_FDCWD, inner.c_str(), R_OK | W_OK, AT_EACCESS) != 0) {
+      return fail(os::system_error(inner, "cannot write"));
     }
   }
   const auto identity = identity_in(path);
@@ -191,9 +191,9 @@ Result<void> NodeDirectory::found(const Identity& identity, Fatal& fatal) {
   // FORMAT gets its name last, so its presence means that the store is complete. Until then
   // FORMAT.new marks the files as unused, so that an interrupted creation does not look like
   // damage.
-  Result<void> done = write_file(file(kFormatUnfinished), format_text(identity));
+  Result<void> done = os::write_file(file(kFormatUnfinished), format_text(identity));
   if (done) {
-    done = sync_folder(path_);
+    done = os::sync_folder(path_);
   }
   if (done) {
     done = clear_unfinished();
@@ -205,7 +205,7 @@ Result<void> NodeDirectory::found(const Identity& identity, Fatal& fatal) {
     done = RocksStore::make(file(kRows), fatal);
   }
   if (done) {
-    done = rename_file(file(kFormatUnfinished), file(kFormat));
+    done = os::rename_file(file(kFormatUnfinished), file(kFormat));
   }
   if (done) {
     identity_ = identity;
@@ -215,7 +215,7 @@ Result<void> NodeDirectory::found(const Identity& identity, Fatal& fatal) {
 
 Result<void> NodeDirectory::remove_store() {
   identity_.reset();
-  const Result<void> renamed = rename_file(file(kFormat), file(kFormatUnfinished));
+  const Result<void> renamed = os::rename_file(file(kFormat), file(kFormatUnfinished));
   return renamed ? clear_unfinished() : renamed;
 }
 
@@ -226,9 +226,9 @@ Result<void> NodeDirectory::raise_format(unsigned format) {
   }
   // FORMAT.new must not be used here: without FORMAT, it would mark the store as unused.
   const std::string next = file(kFormatRaised);
-  Result<void> done = write_file(next, format_text(raised));
+  Result<void> done = os::write_file(next, format_text(raised));
   if (done) {
-    done = rename_file(next, file(kFormat));
+    done = os::rename_file(next, file(kFormat));
   }
   if (done) {
     identity_->format = format;

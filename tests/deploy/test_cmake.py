@@ -89,7 +89,7 @@ class Configured(InFolder):
         output_of("git", "-C", TOP, "archive", "--prefix=godwit/", "-o", archive, "HEAD", "cmake")
         output_of("tar", "-C", self.folder, "-xf", archive)
         output_of("cmake", f"-DTOP={self.folder}/godwit", f"-DOUT={written}", "-P",
-                  TOP / "broker/app/revision.cmake")
+                  TOP / "base/os/revision.cmake")
         commit = output_of("git", "-C", TOP, "rev-parse", "HEAD")
         self.assertIn(f'"{commit[:12]}"', written.read_text())
 

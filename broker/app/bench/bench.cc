@@ -8,10 +8,10 @@
 
 #include "base/encoding/big_endian.h"
 #include "base/encoding/plain_text.h"
+#include "base/os/exit_code.h"
+#include "base/os/open_files.h"
 #include "broker/app/bench/fleet.h"
 #include "broker/app/bench/report.h"
-#include "broker/app/system/exit_code.h"
-#include "broker/app/system/open_files.h"
 
 namespace godwit::app {
 namespace {
@@ -231,7 +231,7 @@ class BenchRun final : private Fleet::Listener {
   const BenchCommand& command_;
   const std::string run_;  // It keeps the topics and client ids of two runs apart.
   const bool is_broadcast_;
-  BootClock clock_;
+  os::BootClock clock_;
   std::vector<std::string> topics_;
   Ledger ledger_;
   Fleet fleet_;
@@ -264,18 +264,18 @@ Result<void> check(const BenchCommand& command, const client::ClientSettings& se
 }
 
 int run_bench(const BenchCommand& command) {
-  static_cast<void>(raise_open_files_limit());
+  static_cast<void>(os::raise_open_files_limit());
   const auto result = BenchRun(command).run();
   if (!result) {
     fmt::print(stderr, "godwit bench: {}\n", printable(result.error().text));
-    return kExitFailure;
+    return os::kExitFailure;
   }
   const std::string text = command.json ? bench_json(*result) : bench_text(*result);
   const bool is_written = std::fputs(text.c_str(), stdout) >= 0 && std::fflush(stdout) == 0;
   if (const std::string shortfall = bench_shortfall(*result); !shortfall.empty()) {
     fmt::print(stderr, "godwit bench: {}\n", shortfall);
   }
-  return is_written && result->is_faultless() ? kExitOk : kExitFailure;
+  return is_written && result->is_faultless() ? os::kExitOk : os::kExitFailure;
 }
 
 }  // namespace godwit::app

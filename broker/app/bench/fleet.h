@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
+#include "base/os/clocks.h"
 #include "broker/access/crypto/kernel_random.h"
 #include "broker/app/pub_sub/pub_sub.h"
-#include "broker/app/system/clocks.h"
 #include "broker/net/client/client_connection.h"
 #include "broker/net/sockets/poller.h"
 
@@ -61,7 +61,7 @@ class Fleet {
 
   const ClientTransport& transport_;
   Listener& listener_;
-  BootClock clock_;
+  os::BootClock clock_;
   crypto::KernelRandom random_;
   net::Poller poller_;
   std::vector<std::unique_ptr<One>> all_;

@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "base/check.h"
+#include "base/os/exit_code.h"
 #include "broker/app/cli/subcommand.h"
 #include "broker/app/pub_sub/properties.h"
-#include "broker/app/system/exit_code.h"
 
 namespace godwit::app {
 namespace {
@@ -38,12 +38,12 @@ class CommandLine {
     try {
       app_.parse(static_cast<int>(words.size()), words.data());
     } catch (const CLI::Success& asked) {  // Help.
-      return print(asked, kExitOk);
+      return print(asked, os::kExitOk);
     } catch (const CLI::ParseError& error) {
       if (version_flag_) {
         return VersionCommand{};
       }
-      return refuse_mosquitto_flag(words).value_or(print(error, kExitUsage));
+      return refuse_mosquitto_flag(words).value_or(print(error, os::kExitUsage));
     }
     for (const std::unique_ptr<Subcommand>& subcommand : subcommands_) {
       if (std::optional<Command> command = subcommand->chosen()) {

@@ -9,11 +9,12 @@
 #include <limits>
 #include <utility>
 
+#include "base/os/text_decode.h"
+#include "base/os/user_file.h"
 #include "broker/access/crypto/kernel_random.h"
+#include "broker/access/passwords/password_limits.h"
+#include "broker/access/secret_bytes.h"
 #include "broker/app/pub_sub/url.h"
-#include "broker/app/system/file.h"
-#include "broker/app/system/password_limits.h"
-#include "broker/app/system/text_decode.h"
 #include "broker/client/send_window.h"
 
 namespace godwit::app {
@@ -21,17 +22,17 @@ namespace {
 
 constexpr std::uint32_t kNeverExpires = std::numeric_limits<std::uint32_t>::max();
 // A password file holds at most the longest password and a line end.
-constexpr std::size_t kPasswordFileMax = kPasswordBytesMax + 2;
+constexpr std::size_t kPasswordFileMax = access::kPasswordBytesMax + 2;
 
 tl::unexpected<Error> misuse(std::string text) { return fail(Error{std::move(text)}); }
 
 // Returns the first line of the file.
 Result<std::string> read_password(const std::string& path) {
-  auto text = read_file_bytes(path, kPasswordFileMax);
+  auto text = os::read_file(path, kPasswordFileMax);
   if (!text) {
     return text;
   }
-  return std::string(as_text(first_line_of_secret(*text).view()));
+  return std::string(as_text(access::SecretBytes(os::first_line_of_secret(*text)).view()));
 }
 
 }  // namespace

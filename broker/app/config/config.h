@@ -8,9 +8,9 @@
 #include <string_view>
 #include <vector>
 
+#include "base/os/cgroup.h"
 #include "base/telemetry/log.h"
 #include "base/time.h"
-#include "broker/app/system/cgroup.h"
 #include "broker/front/common/queue_rules.h"
 #include "broker/net/accept/placement.h"
 #include "broker/net/layers/tls/tls_settings.h"
@@ -183,7 +183,7 @@ enum class Profile : std::uint8_t { kDevelopment, kDefault, kHardened };
 
 struct Config {
   Profile profile = Profile::kDefault;  // Set by a flag or the environment, never by a file.
-  CgroupLimits cgroup;                  // These are found, not set; see config/sources/sizing.h.
+  os::CgroupLimits cgroup;              // These are found, not set; see config/sources/sizing.h.
 
   std::uint16_t io_threads = 1;
   PlacementRule connection_placement = PlacementRule::kGather;

@@ -4,12 +4,12 @@
 
 #include <algorithm>
 
+#include "base/os/user_file.h"
 #include "broker/app/config/check.h"
 #include "broker/app/config/sources/mosquitto_hint.h"
 #include "broker/app/config/sources/profile.h"
 #include "broker/app/config/sources/sizing.h"
 #include "broker/app/config/sources/value.h"
-#include "broker/app/system/file.h"
 
 namespace godwit::app {
 namespace {
@@ -18,7 +18,7 @@ constexpr std::size_t kConfigBytesMax = std::size_t{1} << 20U;
 
 void read_file_settings(const std::string& file, std::vector<Setting>& settings,
                         Problems& problems) {
-  const Result<std::string> text = read_text_file(file, kConfigBytesMax);
+  const Result<std::string> text = os::read_text_file(file, kConfigBytesMax);
   if (!text) {
     problems.push_back(text.error());
     return;

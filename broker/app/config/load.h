@@ -21,7 +21,7 @@ struct ConfigSources {
   std::optional<std::string> profile = {};  // Overrides the profile that the environment names.
   Problems problems = {};  // Command line errors, reported together with the others.
   Environment environment = {};
-  CgroupLimits cgroup = {};
+  os::CgroupLimits cgroup = {};
 };
 
 struct LoadedConfig {

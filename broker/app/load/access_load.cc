@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/os/user_file.h"
 #include "broker/access/authentication/scram_sha256.h"
 #include "broker/access/crypto/password_hasher.h"
+#include "broker/access/passwords/password_limits.h"
 #include "broker/app/config/options/first_user.h"
 #include "broker/app/config/sources/mosquitto_hint.h"
 #include "broker/app/load/hash_renewal.h"
-#include "broker/app/system/file.h"
-#include "broker/app/system/password_limits.h"
 
 namespace godwit::app {
 namespace {
@@ -17,7 +17,7 @@ namespace {
 constexpr std::size_t kRulesFileBytesMax = std::size_t{64} << 20U;
 
 void load_users(const std::string& file, Access& access, Problems& problems) {
-  const Result<std::string> text = read_text_file(file, kPasswordFileBytesMax);
+  const Result<std::string> text = os::read_text_file(file, access::kPasswordFileBytesMax);
   if (!text) {
     problems.push_back(text.error());
     return;
@@ -28,7 +28,7 @@ void load_users(const std::string& file, Access& access, Problems& problems) {
     return;
   }
   access.users = std::move(*users);
-  access.password_file_is_readable_by_others = readable_by_others(file);
+  access.password_file_is_readable_by_others = os::readable_by_others(file);
 }
 
 // The hash never leaves the process, which knows the password anyway. Its salt is fixed, so that a
@@ -48,7 +48,7 @@ void add_first_user(const FirstUser& user, Access& access, Problems& problems) {
 }
 
 void load_rules(const std::string& file, Access& access, Problems& problems) {
-  const Result<std::string> text = read_text_file(file, kRulesFileBytesMax);
+  const Result<std::string> text = os::read_text_file(file, kRulesFileBytesMax);
   if (!text) {
     problems.push_back(text.error());
     return;
@@ -100,7 +100,7 @@ std::shared_ptr<const access::Authenticators> make_authenticators(const access::
 }
 
 Result<admin::Tokens, Problems> load_tokens(const std::string& file) {
-  const auto text = file.empty() ? std::string() : read_text_file(file, kTokensFileBytesMax);
+  const auto text = file.empty() ? std::string() : os::read_text_file(file, kTokensFileBytesMax);
   if (!text) {
     return fail(Problems{text.error()});
   }

@@ -3,21 +3,21 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/os/text_decode.h"
+#include "base/os/user_file.h"
 #include "broker/access/passwords/mosquitto_hash.h"
-#include "broker/app/system/file.h"
-#include "broker/app/system/password_limits.h"
-#include "broker/app/system/text_decode.h"
+#include "broker/access/passwords/password_limits.h"
 
 namespace godwit::app {
 namespace {
 
 // Returns whether the file had one of the old hashes.
 Result<bool> write_new_hashes(const std::string& file, const access::NewHashes& hashes) {
-  const Result<std::string> bytes = read_file_bytes(file, kPasswordFileBytesMax);
+  const Result<std::string> bytes = os::read_file(file, access::kPasswordFileBytesMax);
   if (!bytes) {
     return fail(bytes.error());
   }
-  const Result<std::string> text = decode_text(*bytes);
+  const Result<std::string> text = os::decode_text(*bytes);
   if (!text || !access::PasswordFile::parse(*text, file)) {
     return fail(Error{file + ": has been changed and has mistakes now"});
   }
@@ -25,7 +25,7 @@ Result<bool> write_new_hashes(const std::string& file, const access::NewHashes& 
   if (renewed == access::with_new_hashes(*text, {})) {
     return false;  // Another node or `godwit passwd` has replaced the hashes already.
   }
-  auto written = replace_file(file, renewed, {.keep_mode = true, .only_if_it_holds = *bytes});
+  auto written = os::replace_file(file, renewed, {.keep_mode = true, .only_if_it_holds = *bytes});
   if (!written) {
     return fail(std::move(written.error()));
   }
@@ -66,7 +66,7 @@ void RenewingHasher::renew(std::string_view old_hash, std::string_view password)
   if (has_given_up_ || !seen_.emplace(old_hash).second) {
     return;
   }
-  if (!is_writable_file(file_)) {
+  if (!os::is_writable_file(file_)) {
     give_up(file_ + ": is read-only, or no regular file");
     return;
   }
@@ -88,7 +88,7 @@ void RenewingHasher::write_batch() const {
     return;
   }
   // A login never waits for another process. If the lock is taken, a later call writes the batch.
-  const FolderLock lock(file_, FolderLock::Wait::kNo);
+  const os::FolderLock lock(file_, os::FolderLock::Wait::kNo);
   if (lock.is_taken_by_another()) {
     return;
   }

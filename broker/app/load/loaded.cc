@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "broker/app/config/cluster_plan.h"
-#include "broker/app/system/pem_file.h"
+#include "broker/net/layers/tls/pem_file.h"
 #include "storage/rocksdb/node_directory.h"
 
 namespace godwit::app {
@@ -13,7 +13,7 @@ Result<std::string> load_tracing_ca(const std::string& file) {
   if (file.empty()) {
     return std::string();
   }
-  auto pem = read_pem(file);
+  auto pem = net::read_pem(file);
   if (pem && pem->pem.find("-----BEGIN CERTIFICATE-----") == std::string::npos) {
     return fail(Error{file + ": tracing.ca_file has no certificate"});
   }

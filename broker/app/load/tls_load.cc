@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "broker/app/config/listener_kind.h"
-#include "broker/app/system/pem_file.h"
+#include "broker/net/layers/tls/pem_file.h"
 #include "broker/net/layers/tls/tls_file.h"
 
 namespace godwit::app {
@@ -22,7 +22,7 @@ class PemReader {
       : problems_(problems), warnings_(warnings) {}
 
   net::TlsText read(const std::string& file) {
-    auto text = read_pem(file);
+    auto text = net::read_pem(file);
     if (!text) {
       problems_.push_back(text.error());
       return {.pem = {}, .name = file};

@@ -8,10 +8,10 @@
 #include <utility>
 #include <vector>
 
+#include "base/os/version.h"
 #include "broker/app/config/options/table.h"
 #include "broker/app/config/sources/environment.h"
 #include "broker/app/config/sources/profile.h"
-#include "broker/app/system/version.h"
 
 namespace godwit::app {
 namespace {
@@ -189,7 +189,8 @@ std::string environment_chapter() {
 }  // namespace
 
 std::string man_page(const CommandInfo& root) {
-  std::string page = fmt::format(".TH GODWIT 1 \"\" \"godwit {}\" \"User Commands\"\n", kVersion);
+  std::string page =
+      fmt::format(".TH GODWIT 1 \"\" \"godwit {}\" \"User Commands\"\n", os::kVersion);
   fmt::format_to(std::back_inserter(page), ".SH NAME\n{} \\- a clustered MQTT broker\n", root.name);
   page += ".SH SYNOPSIS\n";
   fmt::format_to(std::back_inserter(page), "\\fB{}\\fR \\fIcommand\\fR [\\fIflags\\fR]\n",

@@ -5,14 +5,14 @@
 #include <string_view>
 #include <utility>
 
+#include "base/os/clocks.h"
+#include "base/os/exit_code.h"
+#include "base/os/open_files.h"
 #include "broker/app/config/address.h"
 #include "broker/app/config/sources/sizing.h"
 #include "broker/app/node/listen_problem.h"
 #include "broker/app/store/node_store.h"
 #include "broker/app/store/volatile_store.h"
-#include "broker/app/system/clocks.h"
-#include "broker/app/system/exit_code.h"
-#include "broker/app/system/open_files.h"
 #include "storage/rocksdb/engine/rocks_store.h"
 
 namespace godwit::app {
@@ -54,7 +54,7 @@ front::FrontSettings front_settings(const Config& config, const HashKey& key) {
   settings.retained = config.limits.retained;
   settings.queue_rules = config.queues;
   settings.client_events = config.mqtt.client_events;
-  settings.milliseconds_since_1970 = [] { return SystemWallClock().milliseconds_since_1970(); };
+  settings.milliseconds_since_1970 = [] { return os::SystemWallClock().milliseconds_since_1970(); };
   settings.memory_budget_bytes = config.limits.memory_budget_bytes;
   return settings;
 }
@@ -145,8 +145,8 @@ Node::Node(Loaded loaded, const Needs& needs, std::unique_ptr<ShardStore> store,
              .cache_key = random_key()},
             {logins_.authenticators(), pool_metrics_}),
       spans_(config_, files_.tracing_ca, needs.clock, needs.sink),
-      connections_max_(connections_that_fit(config_.limits.connections_max,
-                                            raise_open_files_limit(), files_of_others(config_))),
+      connections_max_(os::connections_that_fit(
+          config_.limits.connections_max, os::raise_open_files_limit(), files_of_others(config_))),
       connection_limit_(connections_max_),
       listener_probe_(service_metrics_),
       access_(files_.access, config_.access,
@@ -433,7 +433,7 @@ void Node::take_signal(int signal) {
     return;
   }
   log_.warn("stopped_at_once", {{"signal", name}});
-  std::_Exit(kExitFailure);
+  std::_Exit(os::kExitFailure);
 }
 
 }  // namespace godwit::app

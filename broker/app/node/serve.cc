@@ -6,6 +6,10 @@
 #include <string>
 #include <utility>
 
+#include "base/os/clocks.h"
+#include "base/os/early_signals.h"
+#include "base/os/exit_code.h"
+#include "base/os/open_files.h"
 #include "broker/access/crypto/kernel_random.h"
 #include "broker/app/config/print/report.h"
 #include "broker/app/load/loaded.h"
@@ -16,10 +20,6 @@
 #include "broker/app/node/process/service_manager.h"
 #include "broker/app/node/process/stop_request.h"
 #include "broker/app/node/start_log.h"
-#include "broker/app/system/clocks.h"
-#include "broker/app/system/early_signals.h"
-#include "broker/app/system/exit_code.h"
-#include "broker/app/system/open_files.h"
 
 namespace godwit::app {
 namespace {
@@ -27,15 +27,15 @@ namespace {
 int run(const ConfigSources& sources, Loaded loaded, const net::TlsTicketKey& ticket_key,
         bool is_under_nohup) {
   const Config config = loaded.config;
-  const BootClock clock;
-  const SystemWallClock wall_clock;
+  const os::BootClock clock;
+  const os::SystemWallClock wall_clock;
   DescriptorOutput output(STDERR_FILENO);
   ProcessLog sink(output, clock, wall_clock, config.log.level);
   sink.set_format(config.log.format);
   const Log log(sink);
   // A broker in development mode ends when its terminal closes.
   const bool hang_up_ends = config.profile == Profile::kDevelopment && !is_under_nohup;
-  hear_early_signals(hang_up_ends);
+  os::hear_early_signals(hang_up_ends);
   log_start(log, config, loaded.files.access);
   log_warnings(log, loaded);
 
@@ -55,27 +55,27 @@ int run(const ConfigSources& sources, Loaded loaded, const net::TlsTicketKey& ti
   (*node)->start();
   log_ready(log, config, **node);
   manager.ready();
-  pass_on_early_signals();
+  os::pass_on_early_signals();
 
   const std::string_view why = stop.wait();
   log.info("stopping", {{"signal", why}});
   manager.stopping(std::chrono::seconds(config.drain_seconds));
   (*node)->stop();
   log.info("stopped");
-  return kExitOk;
+  return os::kExitOk;
 }
 
 }  // namespace
 
 int run_serve(const ServeCommand& command) {
-  const bool is_under_nohup = hang_up_is_ignored();
-  hear_early_signals(/*hang_up_ends=*/false);
+  const bool is_under_nohup = os::hang_up_is_ignored();
+  os::hear_early_signals(/*hang_up_ends=*/false);
   // A write to a closed connection or log pipe must return an error instead of ending the process.
   std::signal(SIGPIPE, SIG_IGN);
   // A write beyond the file size limit must return an error too, so that the store can name the
   // file before the process exits.
   std::signal(SIGXFSZ, SIG_IGN);
-  static_cast<void>(raise_open_files_limit());  // The store opens hundreds of files.
+  static_cast<void>(os::raise_open_files_limit());  // The store opens hundreds of files.
   net::TlsTicketKey ticket_key;
   crypto::fill_random(ticket_key);
   auto loaded = load_all(command.sources, ticket_key);
@@ -92,7 +92,7 @@ int run_config_check(const ConfigCheckCommand& command) {
   }
   print_warnings(*loaded);
   const Result<void> usable = check_data_folder(loaded->config);
-  return usable ? kExitOk : report({usable.error()});
+  return usable ? os::kExitOk : report({usable.error()});
 }
 
 }  // namespace godwit::app

@@ -3,7 +3,7 @@
 #include <memory>
 
 #include "broker/app/node/node.h"
-#include "broker/app/system/control_socket.h"
+#include "broker/app/node/process/control_socket.h"
 
 namespace godwit::app {
 

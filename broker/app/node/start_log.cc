@@ -8,11 +8,11 @@
 #include <cerrno>
 #include <string>
 
+#include "base/os/version.h"
 #include "broker/app/config/address.h"
 #include "broker/app/config/listener_kind.h"
 #include "broker/app/config/sources/profile.h"
 #include "broker/app/node/listeners.h"
-#include "broker/app/system/version.h"
 
 namespace godwit::app {
 namespace {
@@ -122,7 +122,7 @@ void log_durability(const Log& log, const Config& config) {
 }  // namespace
 
 void log_start(const Log& log, const Config& config, const Access& access) {
-  log.info("starting", {{"version", kVersion},
+  log.info("starting", {{"version", os::kVersion},
                         {"mode", description_of(config.profile).name},
                         {"pid", std::to_string(::getpid())},
                         {"io_threads", std::to_string(config.io_threads)}});
@@ -143,7 +143,7 @@ void log_ready(const Log& log, const Config& config, const Node& node) {
   for (const BoundAddress& bound : node.bound()) {
     log.info("listener_ready", {{"kind", bound.kind}, {"address", bound.address}});
   }
-  log.info("ready", {{"version", kVersion}});
+  log.info("ready", {{"version", os::kVersion}});
   if (config.profile == Profile::kDevelopment) {
     log_hints(log, node);
   }

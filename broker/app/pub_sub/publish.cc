@@ -6,9 +6,9 @@
 #include <string>
 #include <string_view>
 
+#include "base/os/user_file.h"
 #include "broker/app/pub_sub/lines.h"
 #include "broker/app/pub_sub/session.h"
-#include "broker/app/system/file.h"
 #include "broker/mqtt/codec/properties.h"
 
 namespace godwit::app {
@@ -39,7 +39,7 @@ class Publisher final : public PubSubSession {
     const Result<std::string> payload = read_payload();
     if (!payload) {
       report(payload.error().text);
-      return kExitUsage;
+      return os::kExitUsage;
     }
     if (connect()) {
       send_repeated(*payload);
@@ -55,7 +55,7 @@ class Publisher final : public PubSubSession {
       return text->text;
     }
     if (const auto* file = std::get_if<FilePayload>(&command_.payload)) {
-      return read_file_bytes(file->path, kPayloadBytesMax);
+      return os::read_file(file->path, kPayloadBytesMax);
     }
     if (std::holds_alternative<StandardInputPayload>(command_.payload)) {
       return read_to_end(STDIN_FILENO, kPayloadBytesMax);

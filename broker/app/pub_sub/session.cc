@@ -12,9 +12,9 @@
 
 #include "base/check.h"
 #include "base/encoding/plain_text.h"
+#include "base/os/early_signals.h"
 #include "broker/app/pub_sub/debug.h"
 #include "broker/app/pub_sub/stream.h"
-#include "broker/app/system/early_signals.h"
 
 namespace godwit::app {
 namespace {
@@ -76,7 +76,7 @@ void PubSubSession::warn(std::string_view text) const {
 
 void PubSubSession::report(std::string_view text) {
   warn(text);
-  exit_code_ = kExitFailure;
+  exit_code_ = os::kExitFailure;
 }
 
 std::string PubSubSession::where() const {
@@ -87,7 +87,7 @@ bool PubSubSession::connect(Instant deadline) {
   auto stream = make_client_stream(settings_.transport, random_);
   if (!stream) {
     report(stream.error().text);
-    exit_code_ = kExitUsage;  // A file that the transport names is unusable.
+    exit_code_ = os::kExitUsage;  // A file that the transport names is unusable.
     return false;
   }
   client::ClientEvents& events = *this;
@@ -105,7 +105,7 @@ bool PubSubSession::connect(Instant deadline) {
   sigemptyset(&ending);
   sigaddset(&ending, SIGINT);
   sigaddset(&ending, SIGTERM);
-  if (!hang_up_is_ignored()) {
+  if (!os::hang_up_is_ignored()) {
     sigaddset(&ending, SIGHUP);
   }
   ::pthread_sigmask(SIG_BLOCK, &ending, nullptr);
@@ -145,7 +145,7 @@ int PubSubSession::finish() {
   while (connection_ && !interrupted_ && connection_->turn(kNever, {&signals, 1})) {
     take_signals();
   }
-  if (connection_ && !interrupted_ && exit_code_ == kExitOk && connection_->has_output()) {
+  if (connection_ && !interrupted_ && exit_code_ == os::kExitOk && connection_->has_output()) {
     report(fmt::format("the connection to {} was lost{} before everything was sent", where(),
                        own_words(connection_->loss())));
   }

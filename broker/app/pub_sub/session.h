@@ -13,10 +13,10 @@
 #include <string_view>
 #include <vector>
 
+#include "base/os/clocks.h"
+#include "base/os/exit_code.h"
 #include "broker/access/crypto/kernel_random.h"
 #include "broker/app/pub_sub/pub_sub.h"
-#include "broker/app/system/clocks.h"
-#include "broker/app/system/exit_code.h"
 #include "broker/client/client.h"
 #include "broker/net/client/client_connection.h"
 
@@ -52,7 +52,7 @@ class PubSubSession : protected client::ClientEvents {
   [[nodiscard]] Instant now() const { return clock_.now(); }
   // Returns true if SIGINT, SIGTERM or SIGHUP has arrived.
   [[nodiscard]] bool interrupted() const { return interrupted_; }
-  [[nodiscard]] bool failed() const { return exit_code_ != kExitOk; }
+  [[nodiscard]] bool failed() const { return exit_code_ != os::kExitOk; }
 
   // `refused` and `disconnected` report an error. The other handlers do nothing by default.
   void connected(const client::Connected& connected) override;
@@ -70,14 +70,14 @@ class PubSubSession : protected client::ClientEvents {
 
   const std::string_view name_;
   const PubSubConnection& settings_;
-  BootClock clock_;
+  os::BootClock clock_;
   crypto::KernelRandom random_;
   client::Client client_;
   std::optional<net::ClientConnection> connection_;
   std::vector<pollfd> others_;
   int signals_ = -1;  // `connect` opens this signalfd; until then a signal ends the process.
   bool interrupted_ = false;
-  int exit_code_ = kExitOk;
+  int exit_code_ = os::kExitOk;
 };
 
 }  // namespace godwit::app

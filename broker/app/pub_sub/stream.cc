@@ -7,9 +7,9 @@
 #include <system_error>
 #include <utility>
 
-#include "broker/app/system/pem_file.h"
 #include "broker/net/client/client_layers.h"
 #include "broker/net/client/client_socket.h"
+#include "broker/net/layers/tls/pem_file.h"
 
 namespace godwit::app {
 namespace {
@@ -32,7 +32,7 @@ Result<void> add_ca_folder(const std::string& folder, net::TlsText& ca) {
     if (!is_hashed_name(entry->path().filename().string()) || !entry->is_regular_file(dangling)) {
       continue;
     }
-    const auto one = read_pem(entry->path().string());
+    const auto one = net::read_pem(entry->path().string());
     if (!one) {
       return fail(one.error());
     }
@@ -51,9 +51,9 @@ Result<void> add_ca_folder(const std::string& folder, net::TlsText& ca) {
 }
 
 Result<net::TlsCertificate> read_certificate(const ClientTransport& transport) {
-  auto chain = read_pem(transport.cert_file);
+  auto chain = net::read_pem(transport.cert_file);
   // One file may hold both the certificate and the key.
-  auto key = read_pem(transport.key_file.empty() ? transport.cert_file : transport.key_file);
+  auto key = net::read_pem(transport.key_file.empty() ? transport.cert_file : transport.key_file);
   if (!chain || !key) {
     return fail(std::move(chain ? key.error() : chain.error()));
   }
@@ -69,7 +69,7 @@ Result<std::shared_ptr<const net::TlsContext>> make_context(const ClientTranspor
                                   .application_protocol = transport.application_protocol.value_or(
                                       transport.websocket ? "" : "mqtt")};
   if (!transport.ca_file.empty()) {
-    auto ca = read_pem(transport.ca_file);
+    auto ca = net::read_pem(transport.ca_file);
     if (!ca) {
       return fail(std::move(ca.error()));
     }

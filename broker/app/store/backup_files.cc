@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "broker/app/system/file.h"
+#include "base/os/user_file.h"
 
 namespace godwit::app {
 
@@ -14,7 +14,7 @@ Result<shard_server::AccessFiles> read_access_files(const AccessConfig& config) 
     if (path.empty()) {
       continue;
     }
-    auto content = read_file_bytes(path, shard_server::kBackupBodyBytesMax);
+    auto content = os::read_file(path, shard_server::kBackupBodyBytesMax);
     if (!content) {
       return fail(std::move(content.error()));
     }

@@ -2,7 +2,7 @@
 
 #include <cstdlib>
 
-#include "broker/app/system/exit_code.h"
+#include "base/os/exit_code.h"
 
 namespace godwit::app {
 
@@ -13,7 +13,7 @@ void DiskFailure::end(std::string_view what) {
                "the node stops, so that nothing is acknowledged that may not be there; look at the "
                "disk and its free space, then start again; if that does not help, `godwit recover` "
                "tells what is damaged"}});
-  std::_Exit(kExitDisk);
+  std::_Exit(os::kExitDisk);
 }
 
 }  // namespace godwit::app

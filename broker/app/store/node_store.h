@@ -90,8 +90,8 @@ class NodeStore final : public ShardStore, public EndKeeper {
     explicit Ground(const Log& its_log) : log(its_log), disk_failure(its_log) {}
     const Log log;
     DiskFailure disk_failure;
-    BootClock clock;
-    SystemWallClock wall_clock;
+    os::BootClock clock;
+    os::SystemWallClock wall_clock;
   };
 
   NodeStore(std::unique_ptr<Ground> ground, storage::rocks::NodeDirectory directory,

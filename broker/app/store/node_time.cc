@@ -23,7 +23,7 @@ struct Times {
 };
 
 std::optional<Times> read_times(const std::string& path) {
-  const auto text = storage::rocks::read_file(path, kFileBytes);
+  const auto text = os::read_file(path, kFileBytes);
   if (!text) {
     return std::nullopt;
   }
@@ -48,11 +48,11 @@ Bytes encode_times(const Times& times) {
 
 Result<void> NodeTime::set(const std::string& directory, std::uint64_t node_ms,
                            std::uint64_t wall_ms) {
-  return storage::rocks::write_file(directory + "/" + std::string(kClockFile),
-                                    as_text(encode_times({node_ms, wall_ms})));
+  return os::write_file(directory + "/" + std::string(kClockFile),
+                        as_text(encode_times({node_ms, wall_ms})));
 }
 
-NodeTime::NodeTime(const std::string& directory, const Clock& clock, const WallClock& wall)
+NodeTime::NodeTime(const std::string& directory, const Clock& clock, const os::WallClock& wall)
     : clock_(clock),
       wall_(wall),
       started_(clock.now()),
@@ -63,12 +63,11 @@ NodeTime::NodeTime(const std::string& directory, const Clock& clock, const WallC
     // If the wall clock was set back between the two runs, no time has passed.
     at_start_ = last->node + (at_start_ > last->wall ? at_start_ - last->wall : 0);
   }
-  file_ = storage::rocks::Descriptor(
-      ::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600));
+  file_ = os::Descriptor(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600));
   keep();
   // The file is synced once, so that a power loss leaves these times or later ones.
   if (file_ && ::fsync(file_.get()) == 0) {
-    static_cast<void>(storage::rocks::sync_folder(directory));
+    static_cast<void>(os::sync_folder(directory));
   }
 }
 
@@ -86,7 +85,7 @@ void NodeTime::keep() {
   const std::uint64_t wall = wall_.milliseconds_since_1970();
   const Bytes value = encode_times({now(), may_be_unset ? std::max(wall, least_wall_) : wall});
   // If the write fails, the next start uses the times that were written before.
-  static_cast<void>(file_ && storage::rocks::write_at(file_.get(), value, 0));
+  static_cast<void>(file_ && os::write_at(file_.get(), value, 0));
 }
 
 }  // namespace godwit::app

@@ -11,8 +11,8 @@
 #include <cstdint>
 #include <string>
 
-#include "broker/app/system/clocks.h"
-#include "storage/rocksdb/files/file.h"
+#include "base/os/clocks.h"
+#include "base/os/file.h"
 
 namespace godwit::app {
 
@@ -20,7 +20,7 @@ class NodeTime {
  public:
   // If the file is missing or damaged, the time starts at the wall clock's time. The clocks must
   // outlive this object.
-  NodeTime(const std::string& directory, const Clock& clock, const WallClock& wall);
+  NodeTime(const std::string& directory, const Clock& clock, const os::WallClock& wall);
 
   // Creates the file for a store whose time was `node_ms` at the Unix time `wall_ms`.
   [[nodiscard]] static Result<void> set(const std::string& directory, std::uint64_t node_ms,
@@ -34,11 +34,11 @@ class NodeTime {
 
  private:
   const Clock& clock_;
-  const WallClock& wall_;
+  const os::WallClock& wall_;
   const Instant started_;
   std::uint64_t at_start_;
   std::uint64_t least_wall_ = 0;  // The wall time that the file held at the start.
-  storage::rocks::Descriptor file_;
+  os::Descriptor file_;
 };
 
 }  // namespace godwit::app

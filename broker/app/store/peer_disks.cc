@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/encoding/big_endian.h"
-#include "broker/app/system/file.h"
+#include "base/os/user_file.h"
 #include "storage/seal.h"
 
 namespace godwit::app {
@@ -38,7 +38,7 @@ Result<PeerDisks> read_peer_disks(const std::string& directory) {
   if (!has_peer_disks(directory)) {
     return PeerDisks();
   }
-  const auto bytes = read_file_bytes(path_in(directory), kFileBytesMax);
+  const auto bytes = os::read_file(path_in(directory), kFileBytesMax);
   if (!bytes) {
     return fail(bytes.error());
   }
@@ -50,7 +50,7 @@ Result<PeerDisks> read_peer_disks(const std::string& directory) {
   return decode_peer_disks(*value);
 }
 
-bool has_peer_disks(const std::string& directory) { return file_exists(path_in(directory)); }
+bool has_peer_disks(const std::string& directory) { return os::file_exists(path_in(directory)); }
 
 Result<void> remove_peer_disks(const std::string& directory) {
   std::error_code error;
@@ -68,7 +68,7 @@ Result<void> keep_peer_disks(const std::string& directory, const PeerDisks& peer
     append(value, disk);
   }
   storage::seal(as_bytes(kPeerDisksFile), value);
-  return replace_file(path_in(directory), as_text(value));
+  return os::replace_file(path_in(directory), as_text(value));
 }
 
 }  // namespace godwit::app

@@ -2,8 +2,8 @@
 
 #include <string>
 
+#include "base/os/clocks.h"
 #include "broker/access/crypto/kernel_random.h"
-#include "broker/app/system/clocks.h"
 
 namespace godwit::app {
 
@@ -16,7 +16,9 @@ VolatileStore::VolatileStore(std::uint16_t io_threads, std::size_t bytes_max, co
   crypto::fill_random(cluster_id_.bytes);
 }
 
-std::uint64_t VolatileStore::time() const { return SystemWallClock().milliseconds_since_1970(); }
+std::uint64_t VolatileStore::time() const {
+  return os::SystemWallClock().milliseconds_since_1970();
+}
 
 void VolatileStore::write(std::span<const replica::CommitWork> works) {
   cycle_.run(works);

@@ -12,8 +12,8 @@
 #include <cerrno>
 #include <string_view>
 
-#include "broker/app/system/password_limits.h"
-#include "broker/app/system/text_decode.h"
+#include "base/os/text_decode.h"
+#include "broker/access/passwords/password_limits.h"
 
 namespace godwit::app {
 namespace {
@@ -104,7 +104,7 @@ Result<access::SecretBytes> ask(const Terminal& terminal, std::string_view quest
 
 Result<access::SecretBytes> read_password_line(int descriptor) {
   // UTF-32 takes four bytes a character, also for the byte order mark and the line end.
-  constexpr std::size_t kInputBytesMax = 4 * (kPasswordBytesMax + 3);
+  constexpr std::size_t kInputBytesMax = 4 * (access::kPasswordBytesMax + 3);
   Bytes input;
   input.reserve(kInputBytesMax);  // A reallocation would leave a copy of the password in memory.
   bool is_wide = false;
@@ -123,14 +123,14 @@ Result<access::SecretBytes> read_password_line(int descriptor) {
     input.push_back(static_cast<std::byte>(byte));
     // In UTF-16 this byte may be half of any character, so such input is read to its end.
     if (byte == '\n' && !is_wide) {
-      is_wide = is_wide_text(as_text(input));
+      is_wide = os::is_wide_text(as_text(input));
       if (!is_wide) {
         break;
       }
     }
   }
   const access::SecretBytes wiped(std::move(input));
-  return first_line_of_secret(as_text(wiped.view()));
+  return os::first_line_of_secret(as_text(wiped.view()));
 }
 
 Result<access::SecretBytes> ask_password_twice() {

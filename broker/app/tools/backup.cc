@@ -15,12 +15,12 @@
 #include <vector>
 
 #include "base/encoding/percent.h"
+#include "base/os/clocks.h"
+#include "base/os/exit_code.h"
 #include "broker/access/crypto/kernel_random.h"
 #include "broker/app/config/print/report.h"
 #include "broker/app/store/backup_files.h"
 #include "broker/app/store/stored_shards.h"
-#include "broker/app/system/clocks.h"
-#include "broker/app/system/exit_code.h"
 #include "broker/app/tools/offline_store.h"
 #include "broker/app/tools/running_node.h"
 #include "broker/app/tools/table_text.h"
@@ -63,8 +63,8 @@ class BackupOutput {
       return fail(Error{path_ + ": this is no regular file. Name one, or - for standard output."});
     }
     unfinished_ = path_ + ".unfinished-XXXXXX";
-    file_ = storage::rocks::Descriptor(::mkostemp(unfinished_.data(), O_CLOEXEC));
-    return file_ ? Result<void>() : fail(storage::rocks::system_error(path_, "cannot create"));
+    file_ = os::Descriptor(::mkostemp(unfinished_.data(), O_CLOEXEC));
+    return file_ ? Result<void>() : fail(os::system_error(path_, "cannot create"));
   }
 
   [[nodiscard]] Result<void> write(ByteView bytes) {
@@ -75,16 +75,16 @@ class BackupOutput {
     for (ByteView rest = bytes; !rest.empty();) {
       const ssize_t count = ::write(to, rest.data(), rest.size());
       if (count < 0 && errno != EINTR) {
-        return fail(storage::rocks::system_error(path_, "cannot write"));
+        return fail(os::system_error(path_, "cannot write"));
       }
       rest = rest.subspan(static_cast<std::size_t>(std::max<ssize_t>(count, 0)));
     }
     // One large sync at the end would hold up those of a node on the same disk.
     if (file_ && !bytes.empty() && ::fdatasync(to) != 0) {
-      return fail(storage::rocks::system_error(path_, "cannot write"));
+      return fail(os::system_error(path_, "cannot write"));
     }
     bytes_ += bytes.size();
-    if (const Instant now = BootClock().now(); now >= next_line_) {
+    if (const Instant now = os::BootClock().now(); now >= next_line_) {
       next_line_ = now + kBackupProgressInterval;
       fmt::print(stderr, "{}\n", bytes_ == 0 ? "The node reads its shards." : size() + " so far.");
     }
@@ -99,7 +99,7 @@ class BackupOutput {
       return not_whole(whole.error().text);
     }
     if (file_) {
-      if (auto renamed = storage::rocks::rename_file(unfinished_, path_); !renamed) {
+      if (auto renamed = os::rename_file(unfinished_, path_); !renamed) {
         return renamed;
       }
       file_ = {};
@@ -115,10 +115,10 @@ class BackupOutput {
 
   const std::string path_;
   std::string unfinished_;
-  storage::rocks::Descriptor file_;
+  os::Descriptor file_;
   shard_server::BackupCheck check_;
   std::uint64_t bytes_ = 0;
-  Instant next_line_ = BootClock().now() + kBackupProgressInterval;
+  Instant next_line_ = os::BootClock().now() + kBackupProgressInterval;
 };
 
 // A node of 0.2.0 takes no offset, and would answer a repeated request with the next piece.
@@ -173,7 +173,7 @@ Result<Examined> examine(OfflineStore& store, bool accept_loss) {
     return fail(Error{count ? "the store is empty" : count.error().text});
   }
   Examined found{{store.identity().cluster.bytes, **count, shard_server::has_record(store.rows()),
-                  SystemWallClock().milliseconds_since_1970(), store.time()},
+                  os::SystemWallClock().milliseconds_since_1970(), store.time()},
                  {}};
   bool lacks = store.opened().rows.recovery.dropped;
   for (const StoredShard& one : read_shards(store.rows(), store.markers(), **count)) {
@@ -267,7 +267,7 @@ int run_backup(const BackupCommand& command) {
   Result<void> done = command.is_stopped ? read_stopped_node(*config, command.accept_loss, output)
                                          : fetch_backup(*node, output);
   done = done ? output.finish() : done;
-  return done ? kExitOk : complain(done.error().text);
+  return done ? os::kExitOk : complain(done.error().text);
 }
 
 }  // namespace godwit::app

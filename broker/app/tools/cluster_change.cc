@@ -12,10 +12,10 @@
 #include <utility>
 #include <vector>
 
+#include "base/os/clocks.h"
+#include "base/os/exit_code.h"
 #include "broker/app/config/print/report.h"
 #include "broker/app/node/shards/rebalancer.h"
-#include "broker/app/system/clocks.h"
-#include "broker/app/system/exit_code.h"
 #include "broker/app/tools/running_node.h"
 #include "broker/app/tools/table_text.h"
 #include "cluster/membership/membership.h"
@@ -46,7 +46,7 @@ std::optional<int> follow(const RunningNode& node,
     } catch (const ClusterPage::exception&) {
       return std::nullopt;
     }
-    if (progress.exit_code.value_or(kExitOk) != kExitOk) {
+    if (progress.exit_code.value_or(os::kExitOk) != os::kExitOk) {
       return complain(progress.line);
     }
     if (!progress.line.empty() && std::exchange(shown, progress.line) != progress.line) {
@@ -65,12 +65,12 @@ struct RemovalWatch {
     const auto begun =
         asked.call("POST", "cluster/remove", {{"name", address}, {"to_one", to_one}});
     if (!begun) {
-      return {begun.error().text, kExitFailure};
+      return {begun.error().text, os::kExitFailure};
     }
     address = cell_of(*begun, "address");
     // The node passes the request on within a second, and shows the result within another.
     begins_by =
-        BootClock().now() + membership::Membership::kRemovalPatience + std::chrono::seconds(3);
+        os::BootClock().now() + membership::Membership::kRemovalPatience + std::chrono::seconds(3);
     return {};
   }
 
@@ -85,7 +85,7 @@ struct RemovalWatch {
                   "cluster status` says what is missing."
                 : "nothing was removed: other changes of the cluster came in between. Try again "
                   "when `godwit cluster status` shows none.",
-            kExitFailure};
+            os::kExitFailure};
   }
 
   Progress step(const ClusterPage& page, Instant now) {
@@ -96,7 +96,7 @@ struct RemovalWatch {
     });
     id = id.is_null() && node != nodes.end() ? node->at("id") : id;
     if (node == nodes.end() || node->at("id") != id) {
-      return {address + " is removed.", kExitOk};
+      return {address + " is removed.", os::kExitOk};
     }
     has_begun = node->at("state") == "being removed";
     if (!has_begun) {
@@ -134,7 +134,7 @@ struct RebalanceWatch {
       return {counts};
     }
     if (!clients.empty() && is_balanced(std::ranges::min(clients), std::ranges::max(clients))) {
-      return {counts + ". They are even.", kExitOk};
+      return {counts + ". They are even.", os::kExitOk};
     }
     // A rebalance gives up only when no node has moved clients for twice this time.
     const bool was_ended = now < moved_at + Rebalancer::kSettling;
@@ -142,7 +142,7 @@ struct RebalanceWatch {
                 (was_ended ? "The rebalance was ended early: by --stop, or because this node takes "
                              "no clients."
                            : why_uneven(before, clients)),
-            kExitFailure};
+            os::kExitFailure};
   }
 
   Instant moved_at;
@@ -194,8 +194,8 @@ int run_cluster_remove(const ClusterRemoveCommand& command) {
   if (const Progress asked = watch.ask(); asked.exit_code) {
     return complain(asked.line);
   }
-  const auto exit_code =
-      follow(*node, [&](const ClusterPage& page) { return watch.step(page, BootClock().now()); });
+  const auto exit_code = follow(
+      *node, [&](const ClusterPage& page) { return watch.step(page, os::BootClock().now()); });
   if (exit_code) {
     return *exit_code;
   }
@@ -204,7 +204,7 @@ int run_cluster_remove(const ClusterRemoveCommand& command) {
         "this node has ended. `godwit cluster status` at another one shows the result.");
   }
   fmt::print("This node has ended. The others complete the removal.\n");
-  return kExitOk;
+  return os::kExitOk;
 }
 
 int run_cluster_rebalance(const ClusterRebalanceCommand& command) {
@@ -219,11 +219,11 @@ int run_cluster_rebalance(const ClusterRebalanceCommand& command) {
   }
   if (command.stop) {
     fmt::print("The nodes end the rebalance within some seconds.\n");
-    return kExitOk;
+    return os::kExitOk;
   }
-  RebalanceWatch watch{BootClock().now()};
-  const auto exit_code =
-      follow(*node, [&](const ClusterPage& page) { return watch.step(page, BootClock().now()); });
+  RebalanceWatch watch{os::BootClock().now()};
+  const auto exit_code = follow(
+      *node, [&](const ClusterPage& page) { return watch.step(page, os::BootClock().now()); });
   return exit_code ? *exit_code : complain("this node has ended. The others go on without it.");
 }
 

@@ -9,10 +9,10 @@
 #include <optional>
 #include <vector>
 
+#include "base/os/clocks.h"
+#include "base/os/exit_code.h"
 #include "broker/admin/operations.h"
 #include "broker/app/config/print/report.h"
-#include "broker/app/system/clocks.h"
-#include "broker/app/system/exit_code.h"
 #include "broker/app/tools/running_node.h"
 #include "broker/app/tools/table_text.h"
 #include "broker/net/client/http_client.h"
@@ -147,13 +147,13 @@ std::string advice_in(const Page& page) {
 
 int verdict_of(const Page& page) {
   if (outage_in(page).shards > 0) {
-    return kExitOutage;
+    return os::kExitOutage;
   }
   const Page& nodes = page.at("nodes");
   const bool are_well = std::all_of(nodes.begin(), nodes.end(), [](const Page& node) {
     return cell(node, "state") == "up" && replicas_in(node, {"copying", "missing"}) == 0;
   });
-  return are_well && page.value("waits_for", Page()).is_null() ? kExitOk : kExitDegraded;
+  return are_well && page.value("waits_for", Page()).is_null() ? os::kExitOk : os::kExitDegraded;
 }
 
 std::string status_table_of(const Page& page) {
@@ -205,7 +205,7 @@ Result<std::string> cluster_table(std::string_view page) {
 }
 
 int cluster_verdict(std::string_view page) {
-  return read_status_page(page, verdict_of).value_or(kExitFailure);
+  return read_status_page(page, verdict_of).value_or(os::kExitFailure);
 }
 
 int run_cluster_status(const ClusterStatusCommand& command) {
@@ -213,28 +213,28 @@ int run_cluster_status(const ClusterStatusCommand& command) {
   if (!server) {
     return report({Error{"--http: must be HOST:PORT, such as localhost:9883"}});
   }
-  const BootClock clock;
+  const os::BootClock clock;
   const auto page = net::http_get(*server, "/cluster", clock, clock.now() + kStatusDeadline);
   const auto table = page ? cluster_table(*page) : page;
   if (!table) {
     fmt::print(stderr, "godwit: {}{}\n--http names the address that is the http.bind of a node.\n",
                page ? command.address + ": " : "", table.error().text);
-    return kExitFailure;
+    return os::kExitFailure;
   }
   const std::string& text = command.json ? *page : *table;
   const bool is_written = std::fwrite(text.data(), 1, text.size(), stdout) == text.size();
   if (!is_written || std::fflush(stdout) != 0) {
-    return kExitFailure;
+    return os::kExitFailure;
   }
   if (!command.check) {
-    return kExitOk;
+    return os::kExitOk;
   }
   // The page of a node that starts, or runs alone, shows nothing wrong.
   const int verdict = cluster_verdict(*page);
-  if (verdict == kExitOk &&
+  if (verdict == os::kExitOk &&
       !net::http_get(*server, "/readyz", clock, clock.now() + kStatusDeadline)) {
     fmt::print(stderr, "godwit: this node is not ready. Its page /readyz says why.\n");
-    return kExitDegraded;
+    return os::kExitDegraded;
   }
   return verdict;
 }

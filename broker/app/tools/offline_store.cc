@@ -5,16 +5,16 @@
 #include <cstdio>
 #include <cstdlib>
 
+#include "base/os/exit_code.h"
+#include "base/os/user_file.h"
 #include "broker/app/store/node_time.h"
-#include "broker/app/system/exit_code.h"
-#include "broker/app/system/file.h"
 
 namespace godwit::app {
 
 using storage::rocks::NodeDirectory;
 
 Result<void> OfflineStore::find(const std::string& path) {
-  if (!file_exists(path)) {
+  if (!os::file_exists(path)) {
     return fail(Error{fmt::format("{}: there is no such directory", path)});
   }
   path_ = path;
@@ -51,12 +51,12 @@ Result<void> OfflineStore::open(const storage::rocks::RowsOptions& options) {
 }
 
 std::uint64_t OfflineStore::time() const {
-  return NodeTime(path_, BootClock(), SystemWallClock()).now();
+  return NodeTime(path_, os::BootClock(), os::SystemWallClock()).now();
 }
 
 void OfflineStore::end(std::string_view what) {
   fmt::print(stderr, "godwit: the disk failed: {}\n{}\n", what, advice_);
-  std::_Exit(kExitDisk);
+  std::_Exit(os::kExitDisk);
 }
 
 }  // namespace godwit::app

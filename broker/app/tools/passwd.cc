@@ -7,15 +7,15 @@
 
 #include "base/encoding/base64.h"
 #include "base/encoding/hex.h"
+#include "base/os/exit_code.h"
+#include "base/os/user_file.h"
 #include "broker/access/crypto/kernel_random.h"
 #include "broker/access/crypto/password_hasher.h"
 #include "broker/access/crypto/scram_hasher.h"
 #include "broker/access/passwords/password_edit.h"
+#include "broker/access/passwords/password_limits.h"
 #include "broker/app/config/print/report.h"
 #include "broker/app/config/sources/mosquitto_hint.h"
-#include "broker/app/system/exit_code.h"
-#include "broker/app/system/file.h"
-#include "broker/app/system/password_limits.h"
 #include "broker/app/tools/ask_password.h"
 
 namespace godwit::app {
@@ -27,7 +27,7 @@ tl::unexpected<Problems> refuse_user(std::string text) {
 
 // Returns the text of the file if it parses without errors.
 Result<std::string, Problems> read_password_file(const std::string& file) {
-  Result<std::string> text = read_text_file(file, kPasswordFileBytesMax);
+  Result<std::string> text = os::read_text_file(file, access::kPasswordFileBytesMax);
   if (!text) {
     return refuse_user(text.error().text);
   }
@@ -38,7 +38,7 @@ Result<std::string, Problems> read_password_file(const std::string& file) {
 }
 
 Result<void, Problems> write_password_file(const std::string& file, std::string_view text) {
-  if (const auto written = replace_file(file, text, {.overwrite_if_mounted = true}); !written) {
+  if (const auto written = os::replace_file(file, text, {.overwrite_if_mounted = true}); !written) {
     return refuse_user(written.error().text);
   }
   return {};
@@ -59,7 +59,7 @@ int set_and_print_token(const PasswdCommand& command) {
     return report(set.error());
   }
   const std::string token = to_base64(as_bytes(command.user_name + ':' + password));
-  return std::puts(token.c_str()) >= 0 && std::fflush(stdout) == 0 ? kExitOk : kExitFailure;
+  return std::puts(token.c_str()) >= 0 && std::fflush(stdout) == 0 ? os::kExitOk : os::kExitFailure;
 }
 
 }  // namespace
@@ -75,12 +75,13 @@ Result<void, Problems> set_user(const std::string& file, std::string_view user_n
   if (password.empty()) {
     return refuse_user("the password is empty");
   }
-  if (password.size() > kPasswordBytesMax) {
-    return refuse_user(fmt::format("the password is longer than {} bytes", kPasswordBytesMax));
+  if (password.size() > access::kPasswordBytesMax) {
+    return refuse_user(
+        fmt::format("the password is longer than {} bytes", access::kPasswordBytesMax));
   }
-  const FolderLock lock(file);
+  const os::FolderLock lock(file);
   std::string text;
-  if (file_exists(file)) {
+  if (os::file_exists(file)) {
     auto read = read_password_file(file);
     if (!read) {
       return fail(std::move(read.error()));
@@ -95,7 +96,7 @@ Result<void, Problems> set_user(const std::string& file, std::string_view user_n
 }
 
 Result<void, Problems> erase_user(const std::string& file, std::string_view user_name) {
-  const FolderLock lock(file);
+  const os::FolderLock lock(file);
   auto text = read_password_file(file);
   if (!text) {
     return fail(std::move(text.error()));
@@ -109,7 +110,7 @@ Result<void, Problems> erase_user(const std::string& file, std::string_view user
 int run_passwd(const PasswdCommand& command) {
   if (command.erase) {
     const auto erased = erase_user(command.file, command.user_name);
-    return erased ? kExitOk : report(erased.error());
+    return erased ? os::kExitOk : report(erased.error());
   }
   if (command.token) {
     return set_and_print_token(command);
@@ -120,7 +121,7 @@ int run_passwd(const PasswdCommand& command) {
     return report({password.error()});
   }
   const auto set = set_password(command, as_text(password->view()));
-  return set ? kExitOk : report(set.error());
+  return set ? os::kExitOk : report(set.error());
 }
 
 }  // namespace godwit::app

@@ -8,10 +8,10 @@
 #include <string>
 #include <utility>
 
+#include "base/os/exit_code.h"
 #include "broker/app/config/print/report.h"
 #include "broker/app/store/peer_disks.h"
 #include "broker/app/store/stored_shards.h"
-#include "broker/app/system/exit_code.h"
 #include "broker/app/tools/offline_store.h"
 #include "broker/shard_server/common/settings.h"
 
@@ -188,7 +188,7 @@ int run_recover(const RecoverCommand& command) {
   if (!outcome) {
     return report(outcome.error());
   }
-  return outcome->starts ? kExitOk : kExitUsage;
+  return outcome->starts ? os::kExitOk : os::kExitUsage;
 }
 
 }  // namespace godwit::app

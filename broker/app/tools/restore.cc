@@ -9,13 +9,13 @@
 #include <ctime>
 #include <utility>
 
+#include "base/os/clocks.h"
+#include "base/os/exit_code.h"
+#include "base/os/user_file.h"
 #include "broker/access/crypto/kernel_random.h"
 #include "broker/app/config/print/report.h"
 #include "broker/app/store/node_time.h"
 #include "broker/app/store/stored_shards.h"
-#include "broker/app/system/clocks.h"
-#include "broker/app/system/exit_code.h"
-#include "broker/app/system/file.h"
 #include "broker/app/tools/backup.h"
 #include "broker/app/tools/offline_store.h"
 #include "broker/app/tools/running_node.h"
@@ -37,10 +37,10 @@ class BackupInput {
   explicit BackupInput(std::string path) : path_(std::move(path)) {}
 
   [[nodiscard]] Result<BackupHeader> open() {
-    file_ = storage::rocks::Descriptor(path_ == "-" ? ::fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0)
-                                                    : ::open(path_.c_str(), O_RDONLY | O_CLOEXEC));
+    file_ = os::Descriptor(path_ == "-" ? ::fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0)
+                                        : ::open(path_.c_str(), O_RDONLY | O_CLOEXEC));
     if (!file_) {
-      return fail(storage::rocks::system_error(path_, "cannot open"));
+      return fail(os::system_error(path_, "cannot open"));
     }
     const auto first = next();
     if (!first) {
@@ -59,7 +59,7 @@ class BackupInput {
       }
       const ssize_t count = ::read(file_.get(), piece_.data(), piece_.size());
       if (count < 0 && errno != EINTR) {
-        return fail(storage::rocks::system_error(path_, "cannot read"));
+        return fail(os::system_error(path_, "cannot read"));
       }
       if (count == 0) {
         return parser_.has_rest() ? fail(about_it({"it is cut off in the middle of a record"}))
@@ -73,7 +73,7 @@ class BackupInput {
 
  private:
   const std::string path_;
-  storage::rocks::Descriptor file_;
+  os::Descriptor file_;
   Bytes piece_ = Bytes(std::size_t{1} << 20U);
   BackupParser parser_;
 };
@@ -84,10 +84,10 @@ std::string path_of(AccessFile which, const std::string& folder) {
 
 Result<void> check_access_folder(const std::string& folder) {
   if (::access((folder + "/.").c_str(), W_OK) != 0) {
-    return fail(storage::rocks::system_error(folder, "cannot write into the folder"));
+    return fail(os::system_error(folder, "cannot write into the folder"));
   }
   for (const AccessFile which : {AccessFile::kPasswords, AccessFile::kRules}) {
-    if (file_exists(path_of(which, folder))) {
+    if (os::file_exists(path_of(which, folder))) {
       return fail(Error{path_of(which, folder) +
                         ": the file exists. Move it away, or name another folder."});
     }
@@ -102,13 +102,13 @@ Result<shard_server::AccessFiles> fill(OfflineStore& store, const BackupHeader& 
     return fail(std::move(opened.error()));
   }
   shard_server::BackupIntake intake(store.rows(), store.markers(), header);
-  Instant next_line = BootClock().now() + kRestoreProgressInterval;
+  Instant next_line = os::BootClock().now() + kRestoreProgressInterval;
   auto record = input.next();
   for (; record && *record; record = input.next()) {
     if (const auto taken = intake.take(**record); !taken) {
       return fail(input.about_it(taken.error()));
     }
-    if (BootClock().now() >= next_line) {
+    if (os::BootClock().now() >= next_line) {
       next_line += kRestoreProgressInterval;
       fmt::print(stderr, "{} of {} shards so far.\n", intake.whole_shards(), header.shard_count);
     }
@@ -139,7 +139,7 @@ Result<void> write_access_files(const shard_server::AccessFiles& files, const st
     return {};
   }
   for (const auto& [which, content] : files) {
-    if (auto written = replace_file(path_of(which, folder), content); !written) {
+    if (auto written = os::replace_file(path_of(which, folder), content); !written) {
       return written;
     }
     fmt::print("Wrote {}.\n", path_of(which, folder));
@@ -185,7 +185,7 @@ int run_verify_backup(const VerifyBackupCommand& command) {
   }
   fmt::print("{}: the backup of {} is whole. It has {} shards.\n", command.file, made_at(*header),
              header->shard_count);
-  return kExitOk;
+  return os::kExitOk;
 }
 
 int run_restore(const RestoreCommand& command) {
@@ -214,7 +214,7 @@ int run_restore(const RestoreCommand& command) {
       "cluster.id is in the line \"cluster\" of the file FORMAT there.\n",
       command.directory, made_at(*header), header->shard_count);
   const auto written = write_access_files(*files, command.access_files);
-  return written ? kExitOk : complain(written.error().text);
+  return written ? os::kExitOk : complain(written.error().text);
 }
 
 }  // namespace godwit::app

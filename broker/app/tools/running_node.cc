@@ -9,10 +9,10 @@
 #include <utility>
 
 #include "base/encoding/plain_text.h"
-#include "broker/app/system/clocks.h"
-#include "broker/app/system/control_socket.h"
-#include "broker/app/system/exit_code.h"
-#include "broker/app/system/file.h"
+#include "base/os/clocks.h"
+#include "base/os/exit_code.h"
+#include "base/os/user_file.h"
+#include "broker/app/node/process/control_socket.h"
 #include "broker/net/client/http_client.h"
 #include "cluster/peer/wire/hello.h"
 
@@ -26,7 +26,7 @@ bool is_one_word(std::string_view text) {
 
 Result<std::string> read_token(const std::string& file) {
   constexpr std::size_t kBytesMax = 4'096;
-  auto text = read_text_file(file, kBytesMax);
+  auto text = os::read_text_file(file, kBytesMax);
   if (!text) {
     return text;
   }
@@ -75,7 +75,7 @@ Result<RunningNode, Problems> RunningNode::find(const ConfigSources& sources,
 Result<std::string, ApiFailure> RunningNode::fetch(net::HttpRequest request) const {
   // The node itself gives up on a request earlier, and says why.
   constexpr Duration kAnswerDeadline = std::chrono::seconds(20);
-  const BootClock clock;
+  const os::BootClock clock;
   const Instant deadline = clock.now() + kAnswerDeadline;
   if (!token_.empty()) {
     request.fields.push_back({"Authorization", "Bearer " + token_});
@@ -136,7 +136,7 @@ Result<admin::Json, ApiFailure> RunningNode::call(std::string_view method, std::
 
 int complain(std::string_view text) {
   fmt::print(stderr, "godwit: {}\n", text);
-  return kExitFailure;
+  return os::kExitFailure;
 }
 
 }  // namespace godwit::app

@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "base/encoding/crc32c.h"
-#include "storage/rocksdb/files/file.h"
+#include "base/os/file.h"
 
 namespace godwit::storage::rocks {
 namespace {
@@ -88,7 +88,7 @@ LogEnd find_log_end(ByteView content) {
 }
 
 Result<LogEnd> find_log_end_of_file(const std::string& path) {
-  const auto content = read_file(path, kLogBytesMax);
+  const auto content = os::read_file(path, kLogBytesMax);
   if (!content) {
     return fail(content.error());
   }

@@ -8,8 +8,8 @@
 #include <system_error>
 #include <vector>
 
+#include "base/os/file.h"
 #include "storage/rocksdb/engine/log_check.h"
-#include "storage/rocksdb/files/file.h"
 
 namespace godwit::storage::rocks {
 namespace {

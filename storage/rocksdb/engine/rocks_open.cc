@@ -7,10 +7,10 @@
 #include <string_view>
 #include <utility>
 
+#include "base/os/file.h"
 #include "storage/rocksdb/engine/engine.h"
 #include "storage/rocksdb/engine/log_recovery.h"
 #include "storage/rocksdb/engine/rocks_store.h"
-#include "storage/rocksdb/files/file.h"
 
 namespace godwit::storage::rocks {
 namespace {
@@ -73,7 +73,7 @@ Result<Recovery> prepare(const std::string& path, const RowsOptions& options,
     return fail(std::move(known.error()));
   }
   if (findings->cut) {
-    auto done = cut_file(findings->cut->path, findings->cut->bytes_left);
+    auto done = os::cut_file(findings->cut->path, findings->cut->bytes_left);
     if (!done) {
       return fail(std::move(done.error()));
     }
@@ -128,7 +128,7 @@ void add_losses(const RowsOptions& options, Engine& engine, Recovery& recovery) 
 
 Result<void> RocksStore::make(const std::string& path, Fatal& fatal) {
   if (::mkdir(path.c_str(), 0700) != 0) {
-    return fail(system_error(path, "cannot make the folder"));
+    return fail(os::system_error(path, "cannot make the folder"));
   }
   auto engine = std::make_unique<Engine>(fatal);
   const RowsOptions options;
@@ -145,7 +145,7 @@ Result<void> RocksStore::make(const std::string& path, Fatal& fatal) {
 
 Result<OpenedRows> RocksStore::open(const std::string& path, const RowsOptions& options,
                                     Fatal& fatal) {
-  if (!exists(path + "/CURRENT")) {
+  if (!os::exists(path + "/CURRENT")) {
     return fail(Error{fmt::format(
         "{}: the file CURRENT is missing, so the store cannot be read. {}", path, kWhatToDo)});
   }

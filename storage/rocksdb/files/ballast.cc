@@ -7,7 +7,7 @@
 #include <cerrno>
 #include <filesystem>
 
-#include "storage/rocksdb/files/file.h"
+#include "base/os/file.h"
 
 namespace godwit::storage::rocks {
 namespace {
@@ -19,9 +19,9 @@ bool is_there(const std::string& path, std::uint64_t bytes) {
 
 Result<void> remove_synced(const std::string& path) {
   if (::unlink(path.c_str()) != 0 && errno != ENOENT) {
-    return fail(system_error(path, "cannot remove"));
+    return fail(os::system_error(path, "cannot remove"));
   }
-  return sync_folder(std::filesystem::path(path).parent_path().string());
+  return os::sync_folder(std::filesystem::path(path).parent_path().string());
 }
 
 // Returns the error number, as posix_fallocate does.
@@ -39,7 +39,7 @@ Ballast::Ballast(std::string path, BallastOptions options)
     : path_(std::move(path)), options_(options), held_(is_there(path_, options_.bytes)) {}
 
 Result<bool> Ballast::release_if_low(const FreeSpace& space) {
-  if (space.free_bytes >= options_.release_below_bytes || !exists(path_)) {
+  if (space.free_bytes >= options_.release_below_bytes || !os::exists(path_)) {
     return false;
   }
   auto removed = remove_synced(path_);
@@ -57,9 +57,10 @@ Result<bool> Ballast::restore(const FreeSpace& space) {
   if (space.free_bytes < options_.bytes + space.watermark_bytes) {
     return false;
   }
-  const Descriptor file(::open(path_.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600));
+  const os::Descriptor file(
+      ::open(path_.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600));
   if (!file) {
-    return fail(system_error(path_, "cannot make"));
+    return fail(os::system_error(path_, "cannot make"));
   }
   const int error = take_space(file.get(), options_.bytes);
   if (error == 0) {
@@ -75,7 +76,7 @@ Result<bool> Ballast::restore(const FreeSpace& space) {
     return false;
   }
   errno = error;
-  return fail(system_error(path_, "cannot reserve space"));
+  return fail(os::system_error(path_, "cannot reserve space"));
 }
 
 }  // namespace godwit::storage::rocks

@@ -3,8 +3,8 @@
 
 #include <string>
 
+#include "base/os/file.h"
 #include "base/result.h"
-#include "storage/rocksdb/files/file.h"
 
 namespace godwit::storage::rocks {
 
@@ -16,8 +16,8 @@ class LockFile {
   [[nodiscard]] static Result<LockFile> take(const std::string& path);
 
  private:
-  explicit LockFile(Descriptor file) : file_(std::move(file)) {}
-  Descriptor file_;
+  explicit LockFile(os::Descriptor file) : file_(std::move(file)) {}
+  os::Descriptor file_;
 };
 
 }  // namespace godwit::storage::rocks

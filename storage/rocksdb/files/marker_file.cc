@@ -79,41 +79,41 @@ ByteView part(ByteView content, std::size_t offset, std::size_t size) {
 Result<void> MarkerFile::make(const std::string& path) {
   // The file is filled with zeros, not only reserved, so that a later sync writes only the marker
   // and no file system metadata.
-  auto written = write_file(path, std::string(kMarkerFileBytes, '\0'));
+  auto written = os::write_file(path, std::string(kMarkerFileBytes, '\0'));
   if (!written) {
     return written;
   }
-  return sync_folder(std::filesystem::path(path).parent_path().string());
+  return os::sync_folder(std::filesystem::path(path).parent_path().string());
 }
 
 Result<OpenedMarkers> MarkerFile::open(const std::string& path, Fatal& fatal) {
   OpenedMarkers opened;
-  if (!exists(path)) {
+  if (!os::exists(path)) {
     opened.missing = true;
     auto made = make(path);
     if (!made) {
       return fail(std::move(made.error()));
     }
   }
-  const auto content = read_file(path, kMarkerFileBytes);
+  const auto content = os::read_file(path, kMarkerFileBytes);
   if (!content) {
     return fail(content.error());
   }
-  Descriptor file(::open(path.c_str(), O_WRONLY | O_CLOEXEC | O_NOFOLLOW));
+  os::Descriptor file(::open(path.c_str(), O_WRONLY | O_CLOEXEC | O_NOFOLLOW));
   if (!file) {
-    return fail(system_error(path, "cannot open"));
+    return fail(os::system_error(path, "cannot open"));
   }
   // The content may be only in the page cache, if the process that wrote it was killed. It is
   // synced now, because a protected copy must be on disk.
   if (::ftruncate(file.get(), kMarkerFileBytes) != 0 || ::fsync(file.get()) != 0) {
-    return fail(system_error(path, "cannot sync"));
+    return fail(os::system_error(path, "cannot sync"));
   }
   opened.file.reset(new MarkerFile(path, std::move(file), fatal));
   opened.damaged_copies = opened.file->load(as_bytes(*content));
   return opened;
 }
 
-MarkerFile::MarkerFile(const std::string& path, Descriptor file, Fatal& fatal)
+MarkerFile::MarkerFile(const std::string& path, os::Descriptor file, Fatal& fatal)
     : path_(path), file_(std::move(file)), fatal_(fatal), slots_(kMarkerSlots) {}
 
 std::size_t MarkerFile::load(ByteView content) {
@@ -158,15 +158,15 @@ void MarkerFile::write_one(const Marker& marker) {
   ++slot.sequence;
   slot.bytes.assign(marker.bytes.begin(), marker.bytes.end());
   const Bytes copy = encode(marker, slot.sequence);
-  if (!write_at(file_.get(), copy, offset_of(marker.slot, slot.newest_copy))) {
-    fatal_.end(system_error(path_, "cannot write").text);
+  if (!os::write_at(file_.get(), copy, offset_of(marker.slot, slot.newest_copy))) {
+    fatal_.end(os::system_error(path_, "cannot write").text);
   }
 }
 
 void MarkerFile::sync() {
   // A failed fdatasync is never retried: the kernel has dropped the pages and would report success.
   if (::fdatasync(file_.get()) != 0) {
-    fatal_.end(system_error(path_, "cannot sync").text);
+    fatal_.end(os::system_error(path_, "cannot sync").text);
   }
   for (const std::uint32_t slot : unsynced_) {
     slots_[slot].protected_copy = slots_[slot].newest_copy;

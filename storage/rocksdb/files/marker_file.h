@@ -11,10 +11,10 @@
 #include <string>
 #include <vector>
 
+#include "base/os/file.h"
 #include "base/result.h"
 #include "storage/marker_store.h"
 #include "storage/rocksdb/files/fatal.h"
-#include "storage/rocksdb/files/file.h"
 
 namespace godwit::storage::rocks {
 
@@ -53,14 +53,14 @@ class MarkerFile final : public MarkerStore {
     Bytes bytes;
   };
 
-  MarkerFile(const std::string& path, Descriptor file, Fatal& fatal);
+  MarkerFile(const std::string& path, os::Descriptor file, Fatal& fatal);
   // Loads the slots from the file's content. Returns the number of damaged copies.
   std::size_t load(ByteView content);
   void write_one(const Marker& marker);
   void sync();
 
   std::string path_;
-  Descriptor file_;
+  os::Descriptor file_;
   Fatal& fatal_;
   std::vector<Slot> slots_;
   std::vector<std::uint32_t> unsynced_;  // Slots written since the last sync.

@@ -4,14 +4,14 @@
 
 #include <algorithm>
 
-#include "storage/rocksdb/files/file.h"
+#include "base/os/file.h"
 
 namespace godwit::storage::rocks {
 
 Result<FreeSpace> Space::measure() const {
   struct statvfs state {};
   if (::statvfs(path_.c_str(), &state) != 0) {
-    return fail(system_error(path_, "cannot ask for the free space"));
+    return fail(os::system_error(path_, "cannot ask for the free space"));
   }
   FreeSpace space;
   space.total_bytes = std::uint64_t{state.f_blocks} * state.f_frsize;

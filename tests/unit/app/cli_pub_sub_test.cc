@@ -5,10 +5,10 @@
 #include <variant>
 #include <vector>
 
+#include "base/os/exit_code.h"
 #include "broker/app/cli/cli.h"
-#include "broker/app/system/exit_code.h"
+#include "tests/testkit/temporary_folder.h"
 #include "tests/unit/app/inputs.h"
-#include "tests/unit/app/temporary_folder.h"
 
 namespace godwit::app {
 namespace {
@@ -134,7 +134,7 @@ TEST(CliPub, knows_every_transport) {
 }
 
 TEST(CliPub, reads_the_password_from_the_first_line_of_a_file) {
-  const TemporaryFolder folder;
+  const testkit::TemporaryFolder folder;
   const std::string file = folder.write("password", "secret\r\nother\n");
   const PubCommand command = pub({"-t", "a", "-n", "-u", "anna", "--password-file", file.c_str()});
   EXPECT_EQ(command.connection.settings.password, "secret");
@@ -175,7 +175,7 @@ TEST(CliPubSub, help_is_only_the_long_flag) {
   for (const char* name : {"pub", "sub"}) {
     const Command command = parse({name, "--help"});
     const auto& help = std::get<PrintCommand>(command);
-    EXPECT_EQ(help.exit_code, kExitOk);
+    EXPECT_EQ(help.exit_code, os::kExitOk);
     EXPECT_NE(help.text.find("Exit codes:"), std::string::npos);
     EXPECT_NE(help.text.find("can see it in the list of processes"), std::string::npos);
   }
@@ -216,7 +216,7 @@ TEST(CliPubSub, takes_properties_in_both_forms) {
 
 TEST(CliPubSub, says_what_to_do_instead_of_a_flag_that_only_mosquitto_has) {
   const Command command = parse({"sub", "-t", "a", "--unix", "/run/socket"});
-  EXPECT_EQ(std::get<PrintCommand>(command).exit_code, kExitUsage);
+  EXPECT_EQ(std::get<PrintCommand>(command).exit_code, os::kExitUsage);
   EXPECT_TRUE(std::get<PrintCommand>(command).text.starts_with(
       "godwit sub: --unix of mosquitto_sub is not supported: connect over TCP"));
   EXPECT_EQ(std::get<TextPayload>(pub({"-t", "a", "-m", "--unix"}).payload).text, "--unix");
@@ -280,7 +280,7 @@ TEST(CliPubSub, refuses_what_makes_no_sense) {
     SCOPED_TRACE(line);
     const Command command = parse(arguments);
     ASSERT_TRUE(std::holds_alternative<PrintCommand>(command));
-    EXPECT_EQ(std::get<PrintCommand>(command).exit_code, kExitUsage);
+    EXPECT_EQ(std::get<PrintCommand>(command).exit_code, os::kExitUsage);
     EXPECT_FALSE(std::get<PrintCommand>(command).text.empty());
   }
 }

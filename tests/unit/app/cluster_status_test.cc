@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <string>
 
-#include "broker/app/system/exit_code.h"
+#include "base/os/exit_code.h"
 #include "broker/app/tools/cluster_change.h"
 #include "tests/unit/app/inputs.h"
 
@@ -107,23 +107,24 @@ TEST(ClusterStatus, ends_with_2_after_a_mistake_in_the_command_line) {
   for (const Command& command :
        {parse({"cluster"}), parse({"cluster", "grow"}), parse({"cluster", "status", "stray"}),
         parse({"cluster", "status", "--http"})}) {
-    EXPECT_EQ(std::get<PrintCommand>(command).exit_code, kExitUsage);
+    EXPECT_EQ(std::get<PrintCommand>(command).exit_code, os::kExitUsage);
   }
   // None of these has a port that could be dialed.
   for (const char* address :
        {"", "localhost", "localhost:", "localhost:0", "localhost:65536", "localhost:x"}) {
-    EXPECT_EQ(run_cluster_status({.address = address}), kExitUsage) << address;
+    EXPECT_EQ(run_cluster_status({.address = address}), os::kExitUsage) << address;
   }
 }
 
 TEST(ClusterStatus, judges_by_shards_first_and_then_by_nodes) {
-  EXPECT_EQ(cluster_verdict(R"({"nodes": [{"state": "up"}], "outage": null})"), kExitOk);
-  EXPECT_EQ(cluster_verdict(R"({"nodes": [{"state": "down"}], "outage": null})"), kExitDegraded);
+  EXPECT_EQ(cluster_verdict(R"({"nodes": [{"state": "up"}], "outage": null})"), os::kExitOk);
+  EXPECT_EQ(cluster_verdict(R"({"nodes": [{"state": "down"}], "outage": null})"),
+            os::kExitDegraded);
   EXPECT_EQ(cluster_verdict(R"({"nodes": [{"state": "up", "replicas": {"copying": 1}}]})"),
-            kExitDegraded);
+            os::kExitDegraded);
   const char* page = R"({"nodes": [{}], "outage": {"shards": 1, "needed": 1,
                                                    "absent": ["a:1", "\u001b"]}})";
-  EXPECT_EQ(cluster_verdict(page), kExitOutage);
+  EXPECT_EQ(cluster_verdict(page), os::kExitOutage);
   EXPECT_THAT(cluster_table(page).value(), testing::HasSubstr("that it had: a:1, ?."));
 }
 
@@ -131,7 +132,7 @@ TEST(ClusterStatus, finds_an_outage_in_the_page_of_the_second_release) {
   const char* page = R"({"version": 5, "nodes": [
       {"state": "up", "shards_led": 45, "replicas": {"voting": 39, "following": 26, "copying": 0}},
       {"address": "b:1", "state": "down"}, {"address": "c:1", "state": "down"}]})";
-  EXPECT_EQ(cluster_verdict(page), kExitOutage);
+  EXPECT_EQ(cluster_verdict(page), os::kExitOutage);
   EXPECT_THAT(cluster_table(page).value(), testing::HasSubstr("19 shards have no leader"));
 }
 

@@ -237,7 +237,7 @@ TEST_F(ClusterStore, that_has_lost_all_rows_is_not_told_to_accept_the_loss) {
 membership::DiskId disk(int number) { return {std::byte(number)}; }
 
 TEST(PeerDisksFile, has_the_nodes_that_were_kept_last) {
-  const TemporaryFolder folder;
+  const testkit::TemporaryFolder folder;
   EXPECT_FALSE(has_peer_disks(folder.path("")));
   EXPECT_EQ(read_peer_disks(folder.path("")).value(), PeerDisks());
   for (const PeerDisks& peer_disks : {PeerDisks{{NodeId(2), disk(7)}, {NodeId(3), disk(8)}},
@@ -254,7 +254,7 @@ TEST(PeerDisksFile, is_read_back_whatever_bytes_the_disks_have) {
     membership::DiskId id{};
     id.fill(std::byte(byte));
     id[1] = std::byte{0x0A};
-    const TemporaryFolder folder;
+    const testkit::TemporaryFolder folder;
     ASSERT_TRUE(keep_peer_disks(folder.path(""), {{NodeId(2), id}}));
     const auto again = read_peer_disks(folder.path(""));
     ASSERT_TRUE(again) << again.error().text;
@@ -263,7 +263,7 @@ TEST(PeerDisksFile, is_read_back_whatever_bytes_the_disks_have) {
 }
 
 TEST(PeerDisksFile, that_is_damaged_is_not_believed_and_is_written_anew) {
-  const TemporaryFolder folder;
+  const testkit::TemporaryFolder folder;
   const PeerDisks kept{{NodeId(2), disk(7)}};
   ASSERT_TRUE(keep_peer_disks(folder.path(""), kept));
   std::ofstream(folder.path("companions"), std::ios::app) << "x";

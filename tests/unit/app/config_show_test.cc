@@ -10,7 +10,7 @@
 
 #include "broker/app/config/options/table.h"
 #include "broker/app/config/sources/profile.h"
-#include "tests/unit/app/temporary_folder.h"
+#include "tests/testkit/temporary_folder.h"
 
 namespace godwit::app {
 namespace {
@@ -60,7 +60,7 @@ class ConfigShow : public ::testing::Test {
     return "  # " + file_ + ":" + std::to_string(number) + "\n";
   }
 
-  const TemporaryFolder folder_;
+  const testkit::TemporaryFolder folder_;
   const std::string file_;
   LoadedConfig loaded_;
 };

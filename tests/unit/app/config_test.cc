@@ -9,8 +9,8 @@
 #include "broker/app/config/load.h"
 #include "broker/app/config/options/table.h"
 #include "broker/app/config/print/reference.h"
+#include "tests/testkit/temporary_folder.h"
 #include "tests/unit/app/inputs.h"
-#include "tests/unit/app/temporary_folder.h"
 
 namespace godwit::app {
 namespace {
@@ -230,7 +230,7 @@ TEST(ConfigFlags, refuses_what_is_not_an_assignment_and_instances_without_bound)
 }
 
 TEST(ConfigLoad, lets_flags_win_over_the_file) {
-  const TemporaryFolder folder;
+  const testkit::TemporaryFolder folder;
   const std::string file = folder.write("g.toml",
                                         "io_threads = 2\nsys_interval_seconds = 3\n"
                                         "[access]\nallow_anonymous = true\n"
@@ -280,7 +280,7 @@ TEST(ConfigLoad, binds_loopback_only_in_development) {
 }
 
 TEST(ConfigLoad, names_a_file_that_cannot_be_read) {
-  const TemporaryFolder folder;
+  const testkit::TemporaryFolder folder;
   const auto missing = load_config({.file = folder.path("none.toml"), .flags = {}});
   ASSERT_FALSE(missing);
   EXPECT_THAT(missing.error()[0].text, HasSubstr("none.toml: cannot open: No such file"));

@@ -2,14 +2,14 @@
 #include <gtest/gtest.h>
 
 #include "broker/app/config/load.h"
-#include "tests/unit/app/temporary_folder.h"
+#include "tests/testkit/temporary_folder.h"
 
 namespace godwit::app {
 namespace {
 
 // Returns the addresses of the plain listeners under the variable of the image.
 std::string binds_in_image(std::string_view file, const char* profile = "default") {
-  const TemporaryFolder folder;
+  const testkit::TemporaryFolder folder;
   const ConfigSources sources{
       .file = folder.write("godwit.toml", file),
       .profile = profile,

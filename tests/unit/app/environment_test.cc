@@ -8,7 +8,7 @@
 
 #include "broker/app/config/load.h"
 #include "broker/app/config/options/table.h"
-#include "tests/unit/app/temporary_folder.h"
+#include "tests/testkit/temporary_folder.h"
 
 namespace godwit::app {
 namespace {
@@ -85,7 +85,7 @@ TEST(Environment, sets_options_at_the_top_in_sections_and_of_instances) {
 }
 
 TEST(Environment, wins_over_the_file_and_loses_to_flags) {
-  const TemporaryFolder folder;
+  const testkit::TemporaryFolder folder;
   ConfigSources sources = sources_of({"GODWIT_IO_THREADS=3", "GODWIT_DRAIN_SECONDS=3",
                                       "GODWIT_LISTENER__TCP__1__BIND=127.0.0.1:9"});
   sources.file = folder.write("g.toml",
@@ -114,7 +114,7 @@ TEST(Environment, wins_over_the_file_and_loses_to_flags) {
 }
 
 TEST(Environment, names_the_file_unless_the_command_line_does) {
-  const TemporaryFolder folder;
+  const testkit::TemporaryFolder folder;
   const std::string two = folder.write("two.toml", "io_threads = 2\n");
   ConfigSources sources = sources_of({"GODWIT_CONFIG=" + two});
   EXPECT_EQ(load_config(sources)->io_threads, 2);

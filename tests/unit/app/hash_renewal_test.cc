@@ -6,11 +6,11 @@
 
 #include <optional>
 
+#include "base/os/user_file.h"
 #include "broker/access/crypto/password_hasher.h"
-#include "broker/app/system/file.h"
+#include "tests/testkit/temporary_folder.h"
 #include "tests/unit/access/mosquitto_hashes.h"
 #include "tests/unit/app/store_kit.h"
-#include "tests/unit/app/temporary_folder.h"
 
 namespace godwit::app {
 namespace {
@@ -35,7 +35,7 @@ struct HashRenewal : ::testing::Test {
 
   const std::string original =
       std::string("# the house\nada:") + kMosquittoSha512 + " # porch\nbob:" + kMosquittoPbkdf2;
-  TemporaryFolder folder;
+  testkit::TemporaryFolder folder;
   std::string file;
   Lines lines;
   crypto::Argon2PasswordHasher argon2{{.memory_kib = 8, .passes = 1, .lanes = 1}};
@@ -50,7 +50,7 @@ TEST_F(HashRenewal, a_login_replaces_its_hash_and_nothing_else) {
   EXPECT_TRUE(argon2.verify(hash, kMosquittoPassword));
   EXPECT_EQ(folder.read("users"),
             "# the house\nada:" + hash + " # porch\nbob:" + kMosquittoPbkdf2 + "\n");
-  EXPECT_TRUE(readable_by_others(file)) << "another node may need that";
+  EXPECT_TRUE(os::readable_by_others(file)) << "another node may need that";
   EXPECT_THAT(lines.text(), HasSubstr("event=password_hashes_renewed"));
 }
 
@@ -81,7 +81,7 @@ TEST_F(HashRenewal, a_read_only_file_stays_and_is_named_once) {
 
 TEST_F(HashRenewal, a_login_does_not_wait_for_the_lock_and_is_written_later) {
   {
-    const FolderLock held(file);
+    const os::FolderLock held(file);
     EXPECT_TRUE(log_in(kMosquittoSha512));
     EXPECT_EQ(folder.read("users"), original);
   }

@@ -4,11 +4,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/os/user_file.h"
 #include "broker/app/load/loaded.h"
-#include "broker/app/system/file.h"
+#include "tests/testkit/temporary_folder.h"
 #include "tests/unit/access/mosquitto_hashes.h"
 #include "tests/unit/app/inputs.h"
-#include "tests/unit/app/temporary_folder.h"
 
 namespace godwit::app {
 namespace {
@@ -67,7 +67,7 @@ class Import : public ::testing::Test {
   }
 
   using Binds = std::vector<std::string>;
-  TemporaryFolder folder_;
+  testkit::TemporaryFolder folder_;
   Config config_;
 };
 
@@ -113,7 +113,7 @@ TEST_F(Import, opens_no_default_listener_in_place_of_those_that_are_left_out) {
   const auto said = try_import("allow_anonymous true\nlistener 0 /run/socket\n");
   ASSERT_FALSE(said);
   EXPECT_THAT(texts(said.error()), Contains(HasSubstr("Unix sockets")));
-  EXPECT_FALSE(file_exists(folder_.path("out")));
+  EXPECT_FALSE(os::file_exists(folder_.path("out")));
 }
 
 TEST_F(Import, takes_the_stricter_of_two_listeners) {
@@ -256,7 +256,7 @@ TEST_F(Import, writes_nothing_after_a_mistake) {
         "[access]\nallow_anonymous = true", "what is this", "username anna\ntopic a"}) {
     SCOPED_TRACE(text);
     EXPECT_FALSE(try_import(text));
-    EXPECT_FALSE(file_exists(folder_.path("out")));
+    EXPECT_FALSE(os::file_exists(folder_.path("out")));
   }
 }
 
@@ -265,9 +265,9 @@ TEST_F(Import, replaces_files_only_when_asked_and_never_its_input) {
   put("out/godwit.toml", "mine");
   EXPECT_FALSE(try_import("password_file users\n"));
   EXPECT_EQ(folder_.read("out/godwit.toml"), "mine");
-  EXPECT_FALSE(file_exists(folder_.path("out/godwit.passwords")));
+  EXPECT_FALSE(os::file_exists(folder_.path("out/godwit.passwords")));
   imported("password_file users\n");
-  EXPECT_FALSE(readable_by_others(folder_.path("out/godwit.passwords")));
+  EXPECT_FALSE(os::readable_by_others(folder_.path("out/godwit.passwords")));
   EXPECT_FALSE(try_import("password_file out/godwit.passwords\n", true));
   std::filesystem::create_symlink(folder_.path("elsewhere"), folder_.path("out/godwit.rules"));
   EXPECT_FALSE(try_import("acl_file acl\n", true));
@@ -275,8 +275,8 @@ TEST_F(Import, replaces_files_only_when_asked_and_never_its_input) {
 
 TEST_F(Import, takes_an_acl_file_without_topics_for_one_that_denies_everything) {
   EXPECT_TRUE(import_mosquitto({folder_.write("empty.acl", "user anna\n"), folder_.path("out")}));
-  EXPECT_TRUE(file_exists(folder_.path("out/godwit.rules")));
-  EXPECT_FALSE(file_exists(folder_.path("out/godwit.toml")));
+  EXPECT_TRUE(os::file_exists(folder_.path("out/godwit.rules")));
+  EXPECT_FALSE(os::file_exists(folder_.path("out/godwit.toml")));
 }
 
 TEST_F(Import, says_that_the_source_of_a_retained_message_is_not_checked) {
@@ -290,7 +290,7 @@ TEST_F(Import, translates_an_acl_or_a_password_file_alone) {
   EXPECT_THAT(folder_.read("out/godwit.rules"), HasSubstr("\nallow user anna subscribe \"a b\"\n"));
   EXPECT_TRUE(try_import("#" + folder_.read("others") + folder_.read("users")));
   EXPECT_EQ(folder_.read("out/godwit.passwords"), folder_.read("users"));
-  EXPECT_FALSE(file_exists(folder_.path("out/godwit.toml")));
+  EXPECT_FALSE(os::file_exists(folder_.path("out/godwit.toml")));
 }
 
 }  // namespace

@@ -24,7 +24,7 @@ class ManualClock final : public Clock {
   Instant now_{std::chrono::hours(1)};
 };
 
-class FixedWallClock final : public WallClock {
+class FixedWallClock final : public os::WallClock {
  public:
   [[nodiscard]] std::chrono::system_clock::time_point now() const override {
     return std::chrono::system_clock::time_point(std::chrono::milliseconds(1'769'860'800'123));

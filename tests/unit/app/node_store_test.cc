@@ -5,7 +5,7 @@
 
 #include <filesystem>
 
-#include "broker/app/system/exit_code.h"
+#include "base/os/exit_code.h"
 #include "tests/unit/app/store_kit.h"
 
 namespace godwit::app {
@@ -105,7 +105,7 @@ TEST(DiskFailureDeathTest, ends_the_process_with_a_line_and_a_code_of_its_own) {
   };
   ErrorOutput output;
   DiskFailure failure{Log(output)};
-  EXPECT_EXIT(failure.end("/data/rows: no"), ::testing::ExitedWithCode(kExitDisk),
+  EXPECT_EXIT(failure.end("/data/rows: no"), ::testing::ExitedWithCode(os::kExitDisk),
               "event=disk_failed what=\"/data/rows: no\"");
 }
 

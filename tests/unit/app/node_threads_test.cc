@@ -83,7 +83,7 @@ class RunningNode {
   [[nodiscard]] Instant now() const { return clock_.now(); }
 
  private:
-  BootClock clock_;
+  os::BootClock clock_;
   EverybodyIsLetIn authentication_;
   std::unique_ptr<NodeShards> shards_;
   std::vector<std::unique_ptr<IoShare>> shares_;

@@ -4,7 +4,7 @@
 
 #include <fstream>
 
-#include "tests/unit/app/temporary_folder.h"
+#include "tests/testkit/temporary_folder.h"
 
 namespace godwit::app {
 namespace {
@@ -17,7 +17,7 @@ class HandMovedClock final : public Clock {
   Instant time{hours(1)};
 };
 
-class HandMovedWall final : public WallClock {
+class HandMovedWall final : public os::WallClock {
  public:
   [[nodiscard]] std::chrono::system_clock::time_point now() const override { return time; }
   std::chrono::system_clock::time_point time{hours(1000)};
@@ -35,7 +35,7 @@ class NodeTimeTest : public ::testing::Test {
     return static_cast<std::uint64_t>(std::chrono::milliseconds(hours(time)).count());
   }
 
-  TemporaryFolder folder_;
+  testkit::TemporaryFolder folder_;
   HandMovedClock clock_;
   HandMovedWall wall_;
 };

@@ -50,8 +50,8 @@ class OldCopyWatchTest : public testing::Test {
     return notes;
   }
 
-  TemporaryFolder folder_;
-  TemporaryFolder witness_folder_;
+  testkit::TemporaryFolder folder_;
+  testkit::TemporaryFolder witness_folder_;
   std::uint8_t starts_ = 0;
   std::optional<Process> node_;
   std::optional<Process> witness_;

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "broker/app/system/version.h"
+#include "base/os/version.h"
 
 namespace godwit::app {
 namespace {
@@ -55,7 +55,7 @@ TEST_F(NodeOperationsTest, names_the_copying_of_replicas_even_if_the_store_was_a
 }
 
 TEST_F(NodeOperationsTest, names_the_build) {
-  EXPECT_EQ(operations_.version().version, kVersion);
+  EXPECT_EQ(operations_.version().version, os::kVersion);
   EXPECT_FALSE(operations_.version().revision.empty());
   EXPECT_FALSE(operations_.version().build.empty());
 }

@@ -8,7 +8,7 @@
 
 #include "broker/access/crypto/password_hasher.h"
 #include "broker/app/tools/ask_password.h"
-#include "tests/unit/app/temporary_folder.h"
+#include "tests/testkit/temporary_folder.h"
 
 namespace godwit::app {
 namespace {
@@ -16,7 +16,7 @@ namespace {
 using ::testing::HasSubstr;
 
 struct PasswdTest : ::testing::Test {
-  TemporaryFolder folder;
+  testkit::TemporaryFolder folder;
   std::string file = folder.path("users");
   // This is the lowest possible cost.
   crypto::Argon2PasswordHasher hasher{{.memory_kib = 8, .passes = 1, .lanes = 1}};

@@ -9,7 +9,7 @@
 #include "broker/app/config/load.h"
 #include "broker/app/config/options/table.h"
 #include "broker/app/config/print/reference.h"
-#include "tests/unit/app/temporary_folder.h"
+#include "tests/testkit/temporary_folder.h"
 
 namespace godwit::app {
 namespace {
@@ -51,7 +51,7 @@ TEST(Profiles, set_only_options_that_exist_to_values_that_fit) {
 }
 
 TEST(Profiles, go_below_file_environment_and_flags_in_every_instance) {
-  const TemporaryFolder folder;
+  const testkit::TemporaryFolder folder;
   ConfigSources sources{.file = folder.write("g.toml", kHardenedFile), .profile = "hardened"};
   sources.environment = {"GODWIT_LIMITS__USER_PROPERTIES_MAX=5"};
   const auto loaded = load_config_with_origins(sources);
@@ -90,7 +90,7 @@ TEST(Profiles, are_chosen_by_flag_then_by_variable) {
 }
 
 TEST(ProfileHardened, forbids_what_lets_strangers_in_or_shows_what_they_say) {
-  const TemporaryFolder folder;
+  const testkit::TemporaryFolder folder;
   const ConfigSources sources{.file = folder.write("g.toml",
                                                    "[access]\nallow_anonymous = true\n"
                                                    "[[listener.tcp]]\nbind = \"*:1883\"\n"
@@ -109,7 +109,7 @@ TEST(ProfileHardened, forbids_what_lets_strangers_in_or_shows_what_they_say) {
 }
 
 TEST(ProfileHardened, allows_plain_listeners_on_loopback_for_a_proxy_on_this_machine) {
-  const TemporaryFolder folder;
+  const testkit::TemporaryFolder folder;
   const ConfigSources sources{
       .file = folder.write("g.toml", std::string(kHardenedFile) +
                                          "[[listener.tcp]]\nbind = \"127.0.0.1:1883\"\n"
@@ -120,7 +120,7 @@ TEST(ProfileHardened, allows_plain_listeners_on_loopback_for_a_proxy_on_this_mac
 }
 
 TEST(ProfileDevelopment, lets_everybody_in_unless_that_is_set_otherwise) {
-  const TemporaryFolder folder;
+  const testkit::TemporaryFolder folder;
   ConfigSources sources{.profile = "development"};
   EXPECT_TRUE(load_config(sources)->access.allow_anonymous);
   sources.file = folder.write("g.toml", "[access]\nallow_anonymous = false\n");

@@ -7,7 +7,7 @@
 
 #include "broker/app/config/print/show.h"
 #include "broker/app/load/loaded.h"
-#include "tests/unit/app/temporary_folder.h"
+#include "tests/testkit/temporary_folder.h"
 
 namespace godwit::app {
 namespace {
@@ -37,7 +37,7 @@ struct SavedFiles : ::testing::Test {
     return usable ? "" : usable.error().text;
   }
 
-  TemporaryFolder folder;
+  testkit::TemporaryFolder folder;
 };
 
 TEST_F(SavedFiles, a_slip_in_toml_is_named) {

@@ -12,7 +12,8 @@ namespace {
 
 constexpr std::uint64_t mib(std::uint64_t count) { return count << 20U; }
 
-LoadedConfig sized(const CgroupLimits& cgroup, const std::vector<const char*>& assignments = {}) {
+LoadedConfig sized(const os::CgroupLimits& cgroup,
+                   const std::vector<const char*>& assignments = {}) {
   ConfigSources sources{.file = std::nullopt, .profile = "development", .cgroup = cgroup};
   for (const char* assignment : assignments) {
     read_assignment(assignment, "--set", sources.flags, sources.problems);
@@ -20,7 +21,7 @@ LoadedConfig sized(const CgroupLimits& cgroup, const std::vector<const char*>& a
   return load_config_with_origins(sources).value();
 }
 
-std::vector<std::string> options_changed_by(const CgroupLimits& cgroup) {
+std::vector<std::string> options_changed_by(const os::CgroupLimits& cgroup) {
   Config config;
   config.cgroup = cgroup;
   Origins origins;

@@ -9,7 +9,7 @@
 
 #include "broker/app/store/node_store.h"
 #include "broker/shard_server/replica/shard_replica.h"
-#include "tests/unit/app/temporary_folder.h"
+#include "tests/testkit/temporary_folder.h"
 
 namespace godwit::app {
 
@@ -69,7 +69,7 @@ class StoreTest : public ::testing::Test {
     store.keep_synced_end();
   }
 
-  TemporaryFolder folder_;
+  testkit::TemporaryFolder folder_;
   StorageConfig config_;
   Lines lines_;
   Log log_{lines_};

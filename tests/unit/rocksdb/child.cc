@@ -16,8 +16,8 @@ namespace godwit::storage::rocks {
 namespace {
 
 struct Pipe {
-  Descriptor read;
-  Descriptor write;
+  os::Descriptor read;
+  os::Descriptor write;
 };
 
 Pipe make_pipe() {
@@ -25,7 +25,7 @@ Pipe make_pipe() {
   if (::pipe2(ends.data(), O_CLOEXEC) != 0) {
     throw std::runtime_error("cannot make a pipe");
   }
-  return {Descriptor(ends[0]), Descriptor(ends[1])};
+  return {os::Descriptor(ends[0]), os::Descriptor(ends[1])};
 }
 
 }  // namespace
@@ -80,7 +80,7 @@ std::optional<std::string> Child::read_line() {
 void Child::kill() { ::kill(pid_, SIGKILL); }
 
 int Child::wait() {
-  input_ = Descriptor();
+  input_ = os::Descriptor();
   if (pid_ > 0) {
     ::waitpid(std::exchange(pid_, -1), &status_, 0);
   }

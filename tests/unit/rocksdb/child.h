@@ -7,7 +7,7 @@
 
 #include <sys/types.h>
 
-#include "storage/rocksdb/files/file.h"
+#include "base/os/file.h"
 
 namespace godwit::storage::rocks {
 
@@ -33,9 +33,9 @@ class Child {
  private:
   pid_t pid_ = -1;
   int status_ = 0;
-  Descriptor input_;
-  Descriptor output_;
-  Descriptor errors_;
+  os::Descriptor input_;
+  os::Descriptor output_;
+  os::Descriptor errors_;
   std::string unread_;
 };
 

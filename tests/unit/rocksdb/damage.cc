@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <stdexcept>
 
-#include "storage/rocksdb/files/file.h"
+#include "base/os/file.h"
 
 namespace godwit::storage::rocks {
 namespace {
@@ -28,11 +28,11 @@ std::vector<std::string> files_of(const std::string& folder, std::string_view be
 }
 
 std::string content_of(const std::string& path) {
-  return read_file(path, std::size_t{1} << 30U).value();
+  return os::read_file(path, std::size_t{1} << 30U).value();
 }
 
 void set_content(const std::string& path, const std::string& content) {
-  if (!write_file(path, content)) {
+  if (!os::write_file(path, content)) {
     throw std::runtime_error("cannot write " + path);
   }
 }

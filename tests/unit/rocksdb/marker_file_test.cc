@@ -36,15 +36,15 @@ class MarkerFiles : public testing::Test {
     return (copy * kMarkerSlots + slot) * kMarkerCopyBytes;
   }
   void change_byte(std::size_t offset) {
-    std::string content = read_file(path(), kMarkerFileBytes).value();
+    std::string content = os::read_file(path(), kMarkerFileBytes).value();
     content.at(offset) = static_cast<char>(content.at(offset) ^ 1);
-    ASSERT_TRUE(write_file(path(), content));
+    ASSERT_TRUE(os::write_file(path(), content));
   }
   // Restores copy `copy` from `from`, an older state of the file, as if its write never arrived.
   void take_back(std::size_t copy, const std::string& from) {
-    std::string content = read_file(path(), kMarkerFileBytes).value();
+    std::string content = os::read_file(path(), kMarkerFileBytes).value();
     content.replace(offset_of(copy), kMarkerCopyBytes, from, offset_of(copy), kMarkerCopyBytes);
-    ASSERT_TRUE(write_file(path(), content));
+    ASSERT_TRUE(os::write_file(path(), content));
   }
 
   TemporaryFolder folder_;
@@ -140,7 +140,7 @@ TEST_F(MarkerFiles, what_was_read_at_the_start_stays_too) {
 
 TEST_F(MarkerFiles, a_write_that_never_arrived_leaves_what_was_there) {
   write("one", Sync::kYes);
-  const std::string before = read_file(path(), kMarkerFileBytes).value();
+  const std::string before = os::read_file(path(), kMarkerFileBytes).value();
   write("two", Sync::kNo);
   take_back(1, before);
   reopen();
@@ -150,9 +150,9 @@ TEST_F(MarkerFiles, a_write_that_never_arrived_leaves_what_was_there) {
 
 TEST_F(MarkerFiles, a_copy_in_the_place_of_another_is_not_taken) {
   write("one", Sync::kYes);
-  std::string content = read_file(path(), kMarkerFileBytes).value();
+  std::string content = os::read_file(path(), kMarkerFileBytes).value();
   content.replace(offset_of(0, 9), kMarkerCopyBytes, content, offset_of(0), kMarkerCopyBytes);
-  ASSERT_TRUE(write_file(path(), content));
+  ASSERT_TRUE(os::write_file(path(), content));
   reopen();
   EXPECT_EQ(read(9), "nothing");
   EXPECT_EQ(opened_.damaged_copies, 1);

@@ -55,7 +55,7 @@ class SmallDisk : public testing::Test {
   // Fills the disk with another file until only `bytes` are free.
   void leave_free(std::uint64_t bytes) {
     const FreeSpace space = Space(folder_.path(), {}).measure().value();
-    const Descriptor file(::open(neighbour().c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
+    const os::Descriptor file(::open(neighbour().c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
     ASSERT_EQ(::posix_fallocate(file.get(), 0, static_cast<off_t>(space.free_bytes - bytes)), 0);
   }
   [[nodiscard]] std::string neighbour() const { return folder_.file("neighbour"); }

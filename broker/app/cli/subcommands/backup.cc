@@ -4,8 +4,8 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
+#include "base/os/exit_code.h"
 #include "broker/app/cli/subcommand.h"
-#include "broker/app/system/exit_code.h"
 
 namespace godwit::app {
 namespace {
@@ -54,7 +54,7 @@ class BackupSubcommand final : public Subcommand {
       return PrintCommand{
           "godwit: say `godwit backup FILE` with its options, or `godwit backup verify FILE` "
           "without any.\n",
-          kExitUsage};
+          os::kExitUsage};
     }
     return VerifyBackupCommand{to_verify_};
   }

@@ -5,9 +5,9 @@
 #include <CLI/Formatter.hpp>
 #include <algorithm>
 
+#include "base/os/exit_code.h"
 #include "broker/app/cli/connection_flags.h"
 #include "broker/app/cli/subcommand.h"
-#include "broker/app/system/exit_code.h"
 
 namespace godwit::app {
 namespace {
@@ -57,7 +57,7 @@ class BenchSubcommand final : public Subcommand {
     const auto checked =
         connection ? check(command, connection->settings) : fail(connection.error());
     if (!checked) {
-      return PrintCommand{"godwit bench: " + checked.error().text + '\n', kExitUsage};
+      return PrintCommand{"godwit bench: " + checked.error().text + '\n', os::kExitUsage};
     }
     command.connection = *std::move(connection);
     return command;

@@ -4,11 +4,11 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
+#include "base/os/exit_code.h"
 #include "broker/app/cli/subcommand.h"
 #include "broker/app/manual/cli_tree.h"
 #include "broker/app/manual/completion.h"
 #include "broker/app/manual/man_page.h"
-#include "broker/app/system/exit_code.h"
 
 namespace godwit::app {
 namespace {
@@ -37,7 +37,7 @@ class Completion final : public Subcommand {
     const auto script_of = shell_ == "zsh"    ? zsh_completion
                            : shell_ == "fish" ? fish_completion
                                               : bash_completion;
-    return PrintCommand{script_of(read_command(root_)), kExitOk};
+    return PrintCommand{script_of(read_command(root_)), os::kExitOk};
   }
 
  private:
@@ -57,7 +57,7 @@ class ManPage final : public Subcommand {
     if (!app_.parsed()) {
       return std::nullopt;
     }
-    return PrintCommand{man_page(read_command(root_)), kExitOk};
+    return PrintCommand{man_page(read_command(root_)), os::kExitOk};
   }
 
  private:

@@ -8,10 +8,10 @@
 #include <array>
 #include <utility>
 
+#include "base/os/exit_code.h"
 #include "broker/app/cli/connection_flags.h"
 #include "broker/app/cli/subcommand.h"
 #include "broker/app/pub_sub/properties.h"
-#include "broker/app/system/exit_code.h"
 
 namespace godwit::app {
 namespace {
@@ -34,7 +34,7 @@ constexpr double kSecondsMax = 86'400.0 * 365;
 Command usage(std::string_view name, std::string_view text) {
   return PrintCommand{
       fmt::format("godwit {}: {}\nRun `godwit {} --help` for the flags.\n", name, text, name),
-      kExitUsage};
+      os::kExitUsage};
 }
 
 mqtt::CodecLimits no_own_limits() { return client::ClientLimits{}.codec; }

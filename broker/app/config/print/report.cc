@@ -5,7 +5,7 @@
 #include <cstdio>
 
 #include "base/encoding/plain_text.h"
-#include "broker/app/system/exit_code.h"
+#include "base/os/exit_code.h"
 
 namespace godwit::app {
 
@@ -13,7 +13,7 @@ int report(const Problems& problems) {
   for (const Error& problem : problems) {
     fmt::print(stderr, "godwit: {}\n", printable(problem.text));
   }
-  return kExitUsage;
+  return os::kExitUsage;
 }
 
 }  // namespace godwit::app

@@ -117,7 +117,7 @@ nlohmann::ordered_json json_of(const Row& row, bool repeatable) {
   return entry;
 }
 
-std::string cgroup_comment(const CgroupLimits& cgroup) {
+std::string cgroup_comment(const os::CgroupLimits& cgroup) {
   std::string text;
   if (cgroup.memory_bytes.has_value()) {
     const std::uint64_t mib = *cgroup.memory_bytes >> 20U;

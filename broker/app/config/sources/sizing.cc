@@ -128,7 +128,7 @@ std::optional<std::string> memory_warning(const Config& config) {
       limit >> 20U, needed >> 20U, budget_count(config), budget >> 20U, beside >> 20U);
 }
 
-std::size_t shard_buffer_bytes(const CgroupLimits& cgroup, std::size_t shard_count,
+std::size_t shard_buffer_bytes(const os::CgroupLimits& cgroup, std::size_t shard_count,
                                std::size_t usual_bytes) {
   return std::min<std::uint64_t>(usual_bytes,
                                  cgroup.memory_bytes.value_or(UINT64_MAX) / 32 / shard_count);

@@ -25,8 +25,8 @@ void fit_to_cgroup(Config& config, Origins& origins);
 [[nodiscard]] std::optional<std::string> memory_warning(const Config& config);
 
 // Returns the size of a buffer that each shard has, which is `usual_bytes` if memory is plentiful.
-[[nodiscard]] std::size_t shard_buffer_bytes(const CgroupLimits& cgroup, std::size_t shard_count,
-                                             std::size_t usual_bytes);
+[[nodiscard]] std::size_t shard_buffer_bytes(const os::CgroupLimits& cgroup,
+                                             std::size_t shard_count, std::size_t usual_bytes);
 
 // Returns a budget that leaves room beside the retained messages of a store, which may have been
 // filled under a larger budget. Without that room, the node would refuse every client.

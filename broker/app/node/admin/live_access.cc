@@ -4,7 +4,7 @@
 #include <iterator>
 #include <utility>
 
-#include "broker/app/system/clocks.h"
+#include "base/os/clocks.h"
 #include "broker/front/connections/steering/steering.h"
 #include "broker/front/delivery/door_port.h"
 
@@ -48,7 +48,7 @@ void LiveAccess::set_files(const Access& files, const AccessConfig& config) {
 
 void LiveAccess::stored(std::string_view key, std::string_view value) {
   const std::lock_guard lock(mutex_);
-  records_.set(key, value, needs_.clock.now(), SystemWallClock().milliseconds_since_1970());
+  records_.set(key, value, needs_.clock.now(), os::SystemWallClock().milliseconds_since_1970());
   changes_.users = changes_.users || key.starts_with(admin::kUserRecord);
   changes_.rules = changes_.rules || key.starts_with(admin::kRuleRecord);
   changes_.bans = changes_.bans || key.starts_with(admin::kBanRecord);

@@ -48,7 +48,7 @@ NodeHost::NodeHost(Needs needs) : needs_(std::move(needs)) {
 }
 
 std::uint64_t NodeHost::milliseconds_since_1970() const {
-  return SystemWallClock().milliseconds_since_1970();
+  return os::SystemWallClock().milliseconds_since_1970();
 }
 
 std::uint64_t NodeHost::random() { return crypto::KernelRandom().next_u64(); }

@@ -50,7 +50,7 @@ std::string logfmt_as_json(std::string_view line) {
 
 }  // namespace
 
-ProcessLog::ProcessLog(LogOutput& output, const Clock& clock, const WallClock& wall_clock,
+ProcessLog::ProcessLog(LogOutput& output, const Clock& clock, const os::WallClock& wall_clock,
                        LogLevel level)
     : output_(&output), clock_(&clock), wall_clock_(&wall_clock) {
   for (Room& room : rooms_) {

@@ -18,11 +18,11 @@
 #include <string>
 #include <string_view>
 
+#include "base/os/clocks.h"
 #include "base/telemetry/log.h"
 #include "base/time.h"
 #include "broker/app/config/config.h"
 #include "broker/app/node/process/log_output.h"
-#include "broker/app/system/clocks.h"
 
 namespace godwit::app {
 
@@ -51,7 +51,8 @@ class ProcessLog final : public LogSink {
   static constexpr std::size_t kNamesMax = 1024;
 
   // `output` and both clocks outlive the sink.
-  ProcessLog(LogOutput& output, const Clock& clock, const WallClock& wall_clock, LogLevel level);
+  ProcessLog(LogOutput& output, const Clock& clock, const os::WallClock& wall_clock,
+             LogLevel level);
 
   void write(LogLevel level, std::string_view line, std::string_view event,
              bool rate_limited) override;
@@ -88,7 +89,7 @@ class ProcessLog final : public LogSink {
 
   LogOutput* const output_;
   const Clock* const clock_;
-  const WallClock* const wall_clock_;
+  const os::WallClock* const wall_clock_;
   std::array<Room, static_cast<std::size_t>(LogRoom::kAudit) + 1> rooms_;
   std::atomic<LogFormat> format_ = LogFormat::kLogfmt;
 

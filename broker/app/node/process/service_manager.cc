@@ -78,7 +78,7 @@ ServiceManager::ServiceManager(const Environment& environment, const Log& log)
   }
   alive_period_ = alive_period_of(environment);
   // If this fails, sending the first message reports it.
-  socket_ = storage::rocks::Descriptor(::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+  socket_ = os::Descriptor(::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0));
   ::setsockopt(socket_.get(), SOL_SOCKET, SO_SNDTIMEO, &kPatienceWithManager,
                sizeof kPatienceWithManager);
 }

@@ -9,10 +9,10 @@
 #include <string>
 #include <string_view>
 
+#include "base/os/file.h"
 #include "base/telemetry/log.h"
 #include "base/time.h"
 #include "broker/app/config/sources/environment.h"
-#include "storage/rocksdb/files/file.h"
 
 namespace godwit::app {
 
@@ -40,7 +40,7 @@ class ServiceManager {
   std::optional<Duration> alive_period_;
   // The socket stays open, because clients may have taken every descriptor when the watchdog is
   // due.
-  storage::rocks::Descriptor socket_;
+  os::Descriptor socket_;
 };
 
 }  // namespace godwit::app

@@ -124,7 +124,8 @@ void BackupJob::look() {
 void BackupJob::end(std::string_view why) {
   if (why.empty()) {
     made_.increment();
-    last_made_.set(static_cast<std::int64_t>(SystemWallClock().milliseconds_since_1970() / 1000));
+    last_made_.set(
+        static_cast<std::int64_t>(os::SystemWallClock().milliseconds_since_1970() / 1000));
     needs_.log.info("backup_made", {{"bytes", std::to_string(window_.confirmed())}});
   } else {
     failed_.increment();
@@ -165,7 +166,7 @@ Result<void> BackupJob::make(const Order& order) {
   const NodeStore& store = needs_.store;
   const shard_server::BackupHeader header{
       store.cluster_id().bytes, store.shard_count(), !store.plan().is_alone(),
-      SystemWallClock().milliseconds_since_1970(), store.time()};
+      os::SystemWallClock().milliseconds_since_1970(), store.time()};
   const auto files = read_access_files(order.access);
   if (!files) {
     return fail(files.error());

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/os/exit_code.h"
 #include "broker/app/config/address.h"
 #include "broker/app/store/peer_disks.h"
-#include "broker/app/system/exit_code.h"
 #include "broker/shard_server/common/settings.h"
 
 namespace godwit::app {
@@ -92,7 +92,7 @@ void NodePeers::follow(const shard_server::Acquaintances& known) {
   }
   if (const auto kept = keep_peer_disks(directory_, peer_disks); !kept) {
     log_.error("companions_not_kept", {{"what", kept.error().text}});
-    std::_Exit(kExitDisk);
+    std::_Exit(os::kExitDisk);
   }
   old_copies_.expect(std::move(addresses));
   peers_->connect(std::move(members));

@@ -12,13 +12,13 @@
 #include <string>
 #include <vector>
 
+#include "base/os/clocks.h"
 #include "base/telemetry/log.h"
 #include "broker/access/crypto/kernel_random.h"
 #include "broker/app/config/cluster_plan.h"
 #include "broker/app/config/sources/setting.h"
 #include "broker/app/load/tls_load.h"
 #include "broker/app/node/shards/old_copy_watch.h"
-#include "broker/app/system/clocks.h"
 #include "broker/shard_server/server/shard_server.h"
 #include "broker/shard_server/transport/peer_transport.h"
 #include "cluster/membership/report.h"
@@ -84,7 +84,7 @@ class NodePeers {
   const std::string directory_;
   OldCopyWatch old_copies_;
   Instant next_progress_ = Instant::min();
-  BootClock clock_;
+  os::BootClock clock_;
   crypto::KernelRandom random_;
   MetricSheet metrics_;  // The peer thread writes these metrics.
   MetricSheet log_metrics_;

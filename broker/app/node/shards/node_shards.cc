@@ -10,8 +10,8 @@
 #include <thread>
 #include <utility>
 
+#include "base/os/exit_code.h"
 #include "broker/app/config/sources/sizing.h"
-#include "broker/app/system/exit_code.h"
 #include "broker/shard_server/driver_options.h"
 
 namespace godwit::app {
@@ -70,7 +70,7 @@ std::uint64_t entries_in(const std::vector<FoundReplica>& replicas) {
 
 // Calls `job` with every number below `count`, on as many threads as there are processors. Reading
 // a shard is slow (a million sessions take seconds), and shards are read independently.
-void on_all_processors(const CgroupLimits& cgroup, std::size_t count,
+void on_all_processors(const os::CgroupLimits& cgroup, std::size_t count,
                        const std::function<void(std::size_t)>& job) {
   std::atomic<std::size_t> next = 0;
   const auto work = [&] {
@@ -142,7 +142,7 @@ Result<std::unique_ptr<NodeShards>, Problems> NodeShards::load(ShardStore& store
   return shards;
 }
 
-Result<void, Problems> NodeShards::add_shards(const CgroupLimits& cgroup) {
+Result<void, Problems> NodeShards::add_shards(const os::CgroupLimits& cgroup) {
   std::vector<FoundReplica> found = store_.take_shards();
   using ShardReplica = Result<std::unique_ptr<shard_server::ShardReplica>, shard::ApplyError>;
   std::vector<ShardReplica> replicas(found.size());
@@ -339,7 +339,7 @@ void NodeShards::hear(std::vector<transport::PeerEvent> events) {
 
 void NodeShards::fail_with(const std::string& text) const {
   log_.error("shards_stopped", {{"what", text}});
-  std::_Exit(kExitFailure);
+  std::_Exit(os::kExitFailure);
 }
 
 }  // namespace godwit::app

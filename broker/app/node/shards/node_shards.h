@@ -21,6 +21,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/os/clocks.h"
 #include "base/threads/mailbox.h"
 #include "broker/access/crypto/kernel_random.h"
 #include "broker/app/config/config.h"
@@ -30,7 +31,6 @@
 #include "broker/app/node/shards/node_peers.h"
 #include "broker/app/store/commit_thread.h"
 #include "broker/app/store/node_store.h"
-#include "broker/app/system/clocks.h"
 #include "broker/front/front.h"
 #include "broker/front/shards/shard_port.h"
 #include "broker/net/io/io_mail.h"
@@ -106,7 +106,7 @@ class NodeShards final : private CommitReceiver,
   using Inbox = Mailbox<InboxItem>;
 
   NodeShards(ShardStore& store, const Config& config, const Log& log);
-  [[nodiscard]] Result<void, Problems> add_shards(const CgroupLimits& cgroup);
+  [[nodiscard]] Result<void, Problems> add_shards(const os::CgroupLimits& cgroup);
   [[nodiscard]] Result<void, Problems> start_member(const std::vector<FoundReplica>& shards);
   // Runs the shard server of a standalone node until every shard has its leader here, has attached
   // this process, and has taken the messages that other shards had for it. Before that, clients
@@ -129,7 +129,7 @@ class NodeShards final : private CommitReceiver,
 
   ShardStore& store_;
   const Log log_;
-  BootClock clock_;
+  os::BootClock clock_;
   crypto::KernelRandom random_;
   MetricSheet metrics_;
   raft::Probe raft_probe_{metrics_};

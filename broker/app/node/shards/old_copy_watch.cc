@@ -23,13 +23,13 @@ OldCopyWatch::OldCopyWatch(Self self, Log log)
           {MetricKind::kGauge, "godwit_store_old_copy",
            "1 if this process started with less than its node had acknowledged before."})) {
   const std::string path = self_.directory + "/" + std::string(kProgressFile);
-  const auto text = storage::rocks::read_file(path, kProgressBytesMax);
+  const auto text = os::read_file(path, kProgressBytesMax);
   const auto value =
       text ? storage::unseal(as_bytes(kProgressFile), as_bytes(*text)) : std::nullopt;
   ledger_ = ProgressLedger::decode(value.value_or(ByteView()));
   kept_ = ledger_.encode();
   const int flags = O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW;
-  file_ = storage::rocks::Descriptor(::open(path.c_str(), flags, 0600));
+  file_ = os::Descriptor(::open(path.c_str(), flags, 0600));
 }
 
 void OldCopyWatch::expect(std::map<NodeId, std::string> members) {
@@ -115,7 +115,7 @@ void OldCopyWatch::keep() {
   Bytes sealed = value;
   storage::seal(as_bytes(kProgressFile), sealed);
   // A write that fails is tried again at the next call. The store reports a disk that fails.
-  if (file_ && storage::rocks::write_at(file_.get(), sealed, 0) &&
+  if (file_ && os::write_at(file_.get(), sealed, 0) &&
       ::ftruncate(file_.get(), static_cast<off_t>(sealed.size())) == 0) {
     kept_ = std::move(value);
   }

@@ -20,10 +20,10 @@
 #include <string>
 #include <vector>
 
+#include "base/os/file.h"
 #include "base/telemetry/log.h"
 #include "base/telemetry/metrics.h"
 #include "broker/app/node/shards/progress_ledger.h"
-#include "storage/rocksdb/files/file.h"
 
 namespace godwit::app {
 
@@ -69,7 +69,7 @@ class OldCopyWatch {
   ProgressLedger ledger_;  // Only the shard server's thread changes it, under mutex_.
 
   // Only the thread that calls `keep` uses these two fields.
-  storage::rocks::Descriptor file_;
+  os::Descriptor file_;
   Bytes kept_;
 };
 

@@ -4,9 +4,9 @@
 #include <iterator>
 #include <utility>
 
+#include "base/os/exit_code.h"
 #include "broker/app/node/shards/node_shards.h"
 #include "broker/app/store/node_store.h"
-#include "broker/app/system/exit_code.h"
 
 namespace godwit::app {
 
@@ -218,12 +218,12 @@ void NodeShards::follow(const shard_server::Acquaintances& known) {
   const membership::Record& record = known.record;
   if (const auto marked = store_.on_disk()->mark_format(record); !marked) {
     log_.error("disk_failed", {{"what", marked.error().text}});
-    std::_Exit(kExitDisk);
+    std::_Exit(os::kExitDisk);
   }
   if (record.is_replaced()) {
     log_.error("store_is_replaced",
                {{"detail", replaced_text(store_.on_disk()->directory()).text}});
-    std::_Exit(kExitUsage);
+    std::_Exit(os::kExitUsage);
   }
   membership_log_.changed(record);
   peers_->follow(known);

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "broker/app/system/version.h"
+#include "base/os/version.h"
 
 namespace godwit::app {
 
@@ -25,9 +25,9 @@ admin::Readiness NodeOperations::readiness() const {
 }
 
 admin::Version NodeOperations::version() const {
-  return {.version = std::string(kVersion),
-          .revision = std::string(kRevision),
-          .build = std::string(kBuild)};
+  return {.version = std::string(os::kVersion),
+          .revision = std::string(os::kRevision),
+          .build = std::string(os::kBuild)};
 }
 
 }  // namespace godwit::app

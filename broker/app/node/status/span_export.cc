@@ -5,8 +5,8 @@
 #include <array>
 #include <climits>
 
+#include "base/os/version.h"
 #include "broker/app/config/cluster_plan.h"
-#include "broker/app/system/version.h"
 
 namespace godwit::app {
 namespace {
@@ -32,7 +32,7 @@ SpanExport::SpanExport(const Config& config, const std::string& ca_pem, const Cl
   exporter_.emplace(otlp::Exporter::Settings{tracing.endpoint,
                                              ca_pem,
                                              tracing.spans_per_second_max,
-                                             {tracing.service_name, std::string(kVersion),
+                                             {tracing.service_name, std::string(os::kVersion),
                                               is_alone ? name_of_machine() : config.cluster.self}},
                     counters, clock, Log(log.of(LogRoom::kAdmin)));
 }

@@ -7,7 +7,7 @@
 #include <cmath>
 #include <string_view>
 
-#include "broker/app/system/version.h"
+#include "base/os/version.h"
 
 namespace godwit::app {
 namespace {
@@ -116,7 +116,7 @@ void SysTopics::add_loads(Instant now, std::vector<SysMessage>& all) {
 std::vector<SysMessage> SysTopics::collect(Instant now) {
   const auto uptime = std::chrono::duration_cast<std::chrono::seconds>(now - started_);
   std::vector<SysMessage> all = {
-      {"$SYS/broker/version", fmt::format("godwit {}", kVersion)},
+      {"$SYS/broker/version", fmt::format("godwit {}", os::kVersion)},
       {"$SYS/broker/durability", std::string(durability_)},
       {"$SYS/broker/uptime", fmt::format("{} seconds", uptime.count())},
   };

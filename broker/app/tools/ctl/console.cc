@@ -13,18 +13,18 @@ namespace godwit::app {
 bool Console::print(std::string_view text) {
   const bool is_written =
       std::fwrite(text.data(), 1, text.size(), stdout) == text.size() && std::fflush(stdout) == 0;
-  exit_code_ = is_written ? exit_code_ : kExitFailure;
+  exit_code_ = is_written ? exit_code_ : os::kExitFailure;
   return is_written;
 }
 
 void Console::fail_with(const ApiFailure& failure) {
   exit_code_ = complain(failure.text);
   if (failure.status == 400) {
-    exit_code_ = kExitUsage;
+    exit_code_ = os::kExitUsage;
   } else if (failure.status == 401 || failure.status == 403) {
-    exit_code_ = kExitDenied;
+    exit_code_ = os::kExitDenied;
   } else if (failure.status == 404) {
-    exit_code_ = kExitNotFound;
+    exit_code_ = os::kExitNotFound;
   }
 }
 

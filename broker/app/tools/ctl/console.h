@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "broker/app/system/exit_code.h"
+#include "base/os/exit_code.h"
 #include "broker/app/tools/running_node.h"
 
 namespace godwit::app {
@@ -21,12 +21,12 @@ class Console {
   // Returns all missing nodes so far, as the field `missing` has them.
   [[nodiscard]] const admin::Json& missing() const { return missing_; }
   [[nodiscard]] int exit_code() const {
-    return exit_code_ == kExitOk && !missing_.empty() ? kExitIncomplete : exit_code_;
+    return exit_code_ == os::kExitOk && !missing_.empty() ? os::kExitIncomplete : exit_code_;
   }
 
  private:
   admin::Json missing_ = admin::Json::array();
-  int exit_code_ = kExitOk;
+  int exit_code_ = os::kExitOk;
 };
 
 // Waits for at most `time`. Returns false once SIGINT or SIGTERM has come. From the first call on,

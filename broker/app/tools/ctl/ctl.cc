@@ -10,9 +10,9 @@
 #include "base/encoding/percent.h"
 #include "base/encoding/plain_text.h"
 #include "base/encoding/split.h"
+#include "base/os/user_file.h"
 #include "broker/admin/api/api.h"
 #include "broker/app/config/print/report.h"
-#include "broker/app/system/file.h"
 #include "broker/app/tools/ask_password.h"
 #include "broker/app/tools/ctl/live_views.h"
 #include "broker/app/tools/table_text.h"
@@ -43,7 +43,7 @@ Result<void> complete_arguments(const CtlCommand& command, Arguments& arguments)
     }
     arguments["password"] = as_text(password->view());
   } else if (command.from_standard_input) {
-    auto payload = read_file_bytes("/dev/stdin", admin::Api::kBodyBytesMax / 2);
+    auto payload = os::read_file("/dev/stdin", admin::Api::kBodyBytesMax / 2);
     if (!payload || arguments.contains("payload")) {
       return fail(payload ? Error{"give the payload or --stdin, not both"} : payload.error());
     }

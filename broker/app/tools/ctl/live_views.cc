@@ -8,7 +8,7 @@
 #include <map>
 
 #include "base/encoding/percent.h"
-#include "broker/app/system/clocks.h"
+#include "base/os/clocks.h"
 #include "broker/app/tools/table_text.h"
 
 namespace godwit::app {
@@ -133,7 +133,7 @@ void show_top(const RunningNode& node, std::uint32_t frames, Console& console) {
       return console.fail_with(answer.error());
     }
     const std::string text =
-        answer ? top.nodes(*answer, BootClock().now()) : answer.error().text + '\n';
+        answer ? top.nodes(*answer, os::BootClock().now()) : answer.error().text + '\n';
     queues = answer && frame % kFramesOfQueues == 0 ? top_queues(node) : queues;
     // The escape sequence moves the cursor home, and clears the screen.
     const char* const gap = frame > 0 ? "\n" : "";

@@ -3,12 +3,12 @@
 #include <cstdio>
 
 #include "base/encoding/hex.h"
+#include "base/os/exit_code.h"
+#include "base/os/user_file.h"
 #include "broker/access/crypto/kernel_random.h"
 #include "broker/access/crypto/sha256.h"
 #include "broker/app/config/print/report.h"
 #include "broker/app/load/access_load.h"
-#include "broker/app/system/exit_code.h"
-#include "broker/app/system/file.h"
 
 namespace godwit::app {
 
@@ -16,9 +16,9 @@ int run_token(const TokenCommand& command) {
   if (!admin::Tokens::is_name(command.name)) {
     return report({Error{"NAME has 1 to 64 letters, digits and the characters . _ @ -"}});
   }
-  const FolderLock lock(command.file);
-  const Result<std::string> before = file_exists(command.file) || command.erase
-                                         ? read_text_file(command.file, kTokensFileBytesMax)
+  const os::FolderLock lock(command.file);
+  const Result<std::string> before = os::file_exists(command.file) || command.erase
+                                         ? os::read_text_file(command.file, kTokensFileBytesMax)
                                          : std::string();
   if (!before) {
     return report({before.error()});
@@ -38,12 +38,12 @@ int run_token(const TokenCommand& command) {
     text += admin::Tokens::line_of({command.name, admin::role_named(command.role).value()},
                                    crypto::OpensslSha256().hash(as_bytes(token)));
   }
-  if (const auto written = replace_file(command.file, text, {.overwrite_if_mounted = true});
+  if (const auto written = os::replace_file(command.file, text, {.overwrite_if_mounted = true});
       !written) {
     return report({written.error()});
   }
   const bool is_told = command.erase || (std::puts(token.c_str()) >= 0 && std::fflush(stdout) == 0);
-  return is_told ? kExitOk : kExitFailure;
+  return is_told ? os::kExitOk : os::kExitFailure;
 }
 
 }  // namespace godwit::app

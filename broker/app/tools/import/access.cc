@@ -7,7 +7,7 @@
 #include <system_error>
 #include <utility>
 
-#include "broker/app/system/file.h"
+#include "base/os/user_file.h"
 #include "broker/app/tools/import/acl.h"
 #include "broker/app/tools/import/passwords.h"
 #include "broker/app/tools/import/plugins.h"
@@ -163,7 +163,7 @@ std::string stricter_text(const ImportSecurity& chosen, const ImportSecurity& li
 }
 
 std::string read_access_file(const std::string& path, ImportNotes& notes) {
-  auto text = read_text_file(path, kImportFileBytesMax);
+  auto text = os::read_text_file(path, kImportFileBytesMax);
   if (!text) {
     notes.add_mistake({}, text.error().text);
   }

@@ -10,8 +10,8 @@
 #include <tuple>
 #include <utility>
 
+#include "base/os/user_file.h"
 #include "broker/app/config/sources/value.h"
-#include "broker/app/system/file.h"
 
 namespace godwit::app {
 namespace {
@@ -141,7 +141,7 @@ void MosquittoConf::include(const Directive& directive) {
       notes_.add_mistake(directive.place, fmt::format("{} is no regular file", file));
       continue;
     }
-    const auto text = read_text_file(file, kImportFileBytesMax);
+    const auto text = os::read_text_file(file, kImportFileBytesMax);
     if (!text) {
       notes_.add_mistake(directive.place, text.error().text);
       continue;

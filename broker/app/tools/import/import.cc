@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "base/encoding/plain_text.h"
+#include "base/os/user_file.h"
 #include "broker/access/rules/policy.h"
-#include "broker/app/system/file.h"
 #include "broker/app/tools/import/access.h"
 #include "broker/app/tools/import/acl.h"
 #include "broker/app/tools/import/passwords.h"
@@ -210,7 +210,7 @@ Result<std::string, Problems> write_translation(const Translation& translation,
     return fail(Problems{{fmt::format("{}: cannot make the folder: {}", printable(command.output),
                                       error.message())}});
   }
-  const FolderLock lock((folder / kImportedConfig).string());
+  const os::FolderLock lock((folder / kImportedConfig).string());
   Problems problems;
   for (const auto& file : translation.files) {
     const std::string path = (folder / file.first).string();
@@ -225,7 +225,7 @@ Result<std::string, Problems> write_translation(const Translation& translation,
   std::string path;
   for (const auto& [name, text] : translation.files) {
     path = (folder / name).string();
-    if (auto written = replace_file(path, text); !written) {
+    if (auto written = os::replace_file(path, text); !written) {
       return fail(Problems{written.error()});
     }
     said += fmt::format("Wrote {}\n", printable(path));
@@ -236,7 +236,7 @@ Result<std::string, Problems> write_translation(const Translation& translation,
 }  // namespace
 
 Result<std::string, Problems> import_mosquitto(const ImportCommand& command) {
-  const auto text = read_text_file(command.file, kImportFileBytesMax);
+  const auto text = os::read_text_file(command.file, kImportFileBytesMax);
   if (!text) {
     return fail(Problems{text.error()});
   }

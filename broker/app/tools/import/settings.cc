@@ -10,8 +10,8 @@
 #include <string_view>
 #include <utility>
 
+#include "base/os/user_file.h"
 #include "broker/app/config/sources/value.h"
-#include "broker/app/system/file.h"
 #include "broker/app/tools/import/plugins.h"
 
 namespace godwit::app {
@@ -204,7 +204,7 @@ class SettingsTranslator {
     if (location != nullptr && location->value.starts_with('/') &&
         !location->value.starts_with("/var/lib/mosquitto") && is_writable_folder(location->value)) {
       directory = (std::filesystem::path(location->value) / "godwit-data").string();
-    } else if (!is_writable_folder(file_exists(usual)
+    } else if (!is_writable_folder(os::file_exists(usual)
                                        ? usual
                                        : std::filesystem::path(usual).parent_path().string())) {
       directory = "godwit-data";

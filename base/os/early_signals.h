@@ -8,7 +8,7 @@
 // Thread: main.
 #pragma once
 
-namespace godwit::app {
+namespace godwit::os {
 
 // Returns whether SIGHUP is ignored, as under `nohup`. Call this before installing a handler.
 [[nodiscard]] bool hang_up_is_ignored();
@@ -17,4 +17,4 @@ void hear_early_signals(bool hang_up_ends);
 // Raises a saved SIGHUP again. Call this once the node handles signals itself.
 void pass_on_early_signals();
 
-}  // namespace godwit::app
+}  // namespace godwit::os

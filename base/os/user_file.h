@@ -1,4 +1,4 @@
-// Reads and replaces files. These calls block, so they are mainly for start-up and subcommands.
+// Reads and replaces users' files. These calls block, so they are mainly for start-up and commands.
 #pragma once
 
 #include <cstddef>
@@ -7,16 +7,14 @@
 #include <string>
 #include <string_view>
 
+#include "base/os/file.h"
 #include "base/result.h"
-#include "storage/rocksdb/files/file.h"
 
-namespace godwit::app {
+namespace godwit::os {
 
 // Reads a text file of at most `bytes_max` as UTF-8 with line feeds, however it was saved
-// (system/text_decode.h). Errors begin with the file's name.
+// (text_decode.h). Errors begin with the file's name.
 [[nodiscard]] Result<std::string> read_text_file(const std::string& path, std::size_t bytes_max);
-// Reads a file that need not be text, such as a payload, and changes no byte.
-[[nodiscard]] Result<std::string> read_file_bytes(const std::string& path, std::size_t bytes_max);
 
 [[nodiscard]] bool file_exists(const std::string& path);
 // Returns whether other users or the file's group may read the file. The group does not count if it
@@ -37,7 +35,7 @@ class FolderLock {
   [[nodiscard]] bool is_taken_by_another() const { return is_taken_by_another_; }
 
  private:
-  storage::rocks::Descriptor folder_;
+  Descriptor folder_;
   bool is_taken_by_another_ = false;
 };
 
@@ -58,4 +56,4 @@ struct ReplaceOptions {
 [[nodiscard]] Result<void> replace_file(const std::string& path, std::string_view text,
                                         const ReplaceOptions& options = {});
 
-}  // namespace godwit::app
+}  // namespace godwit::os

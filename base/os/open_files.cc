@@ -1,4 +1,4 @@
-#include "broker/app/system/open_files.h"
+#include "base/os/open_files.h"
 
 #include <fcntl.h>
 #include <sys/resource.h>
@@ -7,7 +7,7 @@
 
 #include "base/check.h"
 
-namespace godwit::app {
+namespace godwit::os {
 namespace {
 
 // This many descriptors are reserved for listeners, pollers, logs, files that are read at the
@@ -47,4 +47,4 @@ void fill_standard_descriptors() {
   }
 }
 
-}  // namespace godwit::app
+}  // namespace godwit::os

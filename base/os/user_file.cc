@@ -1,4 +1,4 @@
-#include "broker/app/system/file.h"
+#include "base/os/user_file.h"
 
 #include <fcntl.h>
 #include <sys/file.h>
@@ -11,13 +11,10 @@
 #include <system_error>
 #include <utility>
 
-#include "broker/app/system/text_decode.h"
+#include "base/os/text_decode.h"
 
-namespace godwit::app {
+namespace godwit::os {
 namespace {
-
-using storage::rocks::Descriptor;
-using storage::rocks::system_error;
 
 // Writes a new file beside `path` and returns its name in `temporary`.
 Result<void> write_beside(const std::string& path, std::string_view text, bool keep_mode,
@@ -42,7 +39,7 @@ Result<void> write_beside(const std::string& path, std::string_view text, bool k
       ::fchmod(file.get(), old_state.st_mode & (S_IRWXU | S_IRWXG | S_IRWXO));
     }
   }
-  if (!storage::rocks::write_at(file.get(), as_bytes(text), 0)) {
+  if (!write_at(file.get(), as_bytes(text), 0)) {
     return fail(system_error(path, "cannot write"));
   }
   if (::fsync(file.get()) != 0) {
@@ -81,8 +78,8 @@ Result<void> overwrite_mounted(const std::string& path, std::string_view text) {
       (errno == ENOSPC || errno == EDQUOT)) {
     return fail(system_error(path, "cannot write"));
   }
-  if (!storage::rocks::write_at(file.get(), as_bytes(text), 0) ||
-      ::ftruncate(file.get(), size) != 0 || ::fsync(file.get()) != 0) {
+  if (!write_at(file.get(), as_bytes(text), 0) || ::ftruncate(file.get(), size) != 0 ||
+      ::fsync(file.get()) != 0) {
     return fail(system_error(path, "cannot write"));
   }
   return {};
@@ -91,7 +88,7 @@ Result<void> overwrite_mounted(const std::string& path, std::string_view text) {
 }  // namespace
 
 Result<std::string> read_text_file(const std::string& path, std::size_t bytes_max) {
-  Result<std::string> bytes = read_file_bytes(path, bytes_max);
+  Result<std::string> bytes = read_file(path, bytes_max);
   if (!bytes) {
     return bytes;
   }
@@ -100,10 +97,6 @@ Result<std::string> read_text_file(const std::string& path, std::size_t bytes_ma
     return fail(Error{path + ": " + text.error().text});
   }
   return text;
-}
-
-Result<std::string> read_file_bytes(const std::string& path, std::size_t bytes_max) {
-  return storage::rocks::read_file(path, bytes_max);
 }
 
 FolderLock::FolderLock(const std::string& path_in_it, Wait wait)
@@ -146,7 +139,7 @@ Result<void> replace_file(const std::string& path, std::string_view text,
   std::string temporary;
   Result<void> written = write_beside(target, text, options.keep_mode, temporary);
   if (const auto& held = options.only_if_it_holds; written && held) {
-    const Result<std::string> now = read_file_bytes(target, held->size());
+    const Result<std::string> now = read_file(target, held->size());
     if (!now || *now != *held) {
       written = fail(Error{path + ": somebody else is changing it"});
     }
@@ -157,7 +150,7 @@ Result<void> replace_file(const std::string& path, std::string_view text,
     written = fail(system_error(path, "cannot replace"));
   }
   if (written) {
-    return storage::rocks::sync_folder(folder_of(target));
+    return sync_folder(folder_of(target));
   }
   if (!temporary.empty()) {
     ::unlink(temporary.c_str());
@@ -171,4 +164,4 @@ Result<void> replace_file(const std::string& path, std::string_view text,
   return fail(Error{path + ": is mounted by itself and cannot be replaced; mount its folder"});
 }
 
-}  // namespace godwit::app
+}  // namespace godwit::os

@@ -1,7 +1,7 @@
 // The exit codes of the process. The help and docs/operations/configuration.md document them.
 #pragma once
 
-namespace godwit::app {
+namespace godwit::os {
 
 inline constexpr int kExitOk = 0;
 inline constexpr int kExitFailure = 1;  // Something failed while running.
@@ -15,4 +15,4 @@ inline constexpr int kExitDenied = 6;      // The token is missing or wrong, or 
 inline constexpr int kExitDegraded = 7;  // A node is down, or not ready.
 inline constexpr int kExitOutage = 8;    // A shard has no leader.
 
-}  // namespace godwit::app
+}  // namespace godwit::os

@@ -3,10 +3,10 @@
 
 #include <cstddef>
 
-namespace godwit::app {
+namespace godwit::access {
 
 inline constexpr std::size_t kPasswordFileBytesMax = std::size_t{64} << 20U;
 // A client cannot send a longer password, because MQTT has two bytes for the length.
 inline constexpr std::size_t kPasswordBytesMax = 65'535;
 
-}  // namespace godwit::app
+}  // namespace godwit::access

@@ -1,11 +1,11 @@
-#include "broker/app/system/text_decode.h"
+#include "base/os/text_decode.h"
 
 #include <gtest/gtest.h>
 
 #include <string>
 #include <vector>
 
-namespace godwit::app {
+namespace godwit::os {
 namespace {
 
 using namespace std::string_literals;
@@ -82,4 +82,4 @@ TEST(DecodeText, a_secret_keeps_its_blanks_and_odd_bytes) {
 }
 
 }  // namespace
-}  // namespace godwit::app
+}  // namespace godwit::os

@@ -1,4 +1,4 @@
-#include "broker/app/system/cgroup.h"
+#include "base/os/cgroup.h"
 
 #include <sched.h>
 
@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "base/encoding/split.h"
-#include "broker/app/system/file.h"
+#include "base/os/user_file.h"
 
-namespace godwit::app {
+namespace godwit::os {
 namespace {
 
 using CgroupLimit = std::optional<std::uint64_t>;
@@ -128,7 +128,7 @@ CgroupLimits find_cgroup_limits(const ReadKernelFile& read) {
 CgroupLimits own_cgroup_limits() {
   CgroupLimits limits = find_cgroup_limits([](const std::string& path) {
     constexpr std::size_t kMountTableBytesMax = std::size_t{16} << 20U;
-    Result<std::string> text = read_file_bytes(path, kMountTableBytesMax);
+    Result<std::string> text = read_file(path, kMountTableBytesMax);
     return text ? *std::move(text) : std::string();
   });
   cpu_set_t allowed{};
@@ -138,4 +138,4 @@ CgroupLimits own_cgroup_limits() {
   return limits;
 }
 
-}  // namespace godwit::app
+}  // namespace godwit::os

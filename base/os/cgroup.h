@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-namespace godwit::app {
+namespace godwit::os {
 
 // Each value is the lowest limit of the process's group and its ancestors, if there is one.
 struct CgroupLimits {
@@ -27,4 +27,4 @@ using ReadKernelFile = std::function<std::string(const std::string& path)>;
 // Reads the kernel's files. The quota is cut to the processors on which the process may run.
 [[nodiscard]] CgroupLimits own_cgroup_limits();
 
-}  // namespace godwit::app
+}  // namespace godwit::os

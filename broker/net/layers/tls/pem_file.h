@@ -6,10 +6,10 @@
 #include "base/result.h"
 #include "broker/net/layers/tls/tls_settings.h"
 
-namespace godwit::app {
+namespace godwit::net {
 
 // Returns the file as PEM, and converts it if it is DER. The file may have up to 4 MiB, which is
 // more than any CA bundle needs.
-[[nodiscard]] Result<net::TlsText> read_pem(const std::string& file);
+[[nodiscard]] Result<TlsText> read_pem(const std::string& file);
 
-}  // namespace godwit::app
+}  // namespace godwit::net

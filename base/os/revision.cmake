@@ -14,13 +14,13 @@ if(found MATCHES "^[0-9a-f]+")
 endif()
 set(text
     [=[
-#include "broker/app/system/version.h"
+#include "base/os/version.h"
 
-namespace godwit::app {
+namespace godwit::os {
 
 const std::string_view kRevision = "@revision@";
 
-}  // namespace godwit::app
+}  // namespace godwit::os
 ]=]
 )
 file(CONFIGURE OUTPUT "${OUT}" CONTENT "${text}" @ONLY)

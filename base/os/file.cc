@@ -1,4 +1,4 @@
-#include "storage/rocksdb/files/file.h"
+#include "base/os/file.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -11,7 +11,7 @@
 #include <filesystem>
 #include <system_error>
 
-namespace godwit::storage::rocks {
+namespace godwit::os {
 
 Descriptor::~Descriptor() {
   if (descriptor_ >= 0) {
@@ -111,4 +111,4 @@ bool write_at(int descriptor, ByteView bytes, std::size_t offset) {
   return true;
 }
 
-}  // namespace godwit::storage::rocks
+}  // namespace godwit::os

@@ -1,4 +1,4 @@
-#include "broker/app/system/text_decode.h"
+#include "base/os/text_decode.h"
 
 #include <fmt/format.h>
 
@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <cstring>
 
-namespace godwit::app {
+namespace godwit::os {
 namespace {
 
 constexpr std::uint32_t kByteOrderMark = 0xFEFF;
@@ -137,7 +137,7 @@ Result<std::string> decode_text(std::string_view bytes) {
 
 bool is_wide_text(std::string_view bytes) { return find_wide_encoding(bytes) != nullptr; }
 
-access::SecretBytes first_line_of_secret(std::string_view bytes) {
+Bytes first_line_of_secret(std::string_view bytes) {
   const WideEncoding* encoding = find_wide_encoding(bytes);
   std::string decoded;
   std::string_view line = bytes;
@@ -151,9 +151,9 @@ access::SecretBytes first_line_of_secret(std::string_view bytes) {
   if (line.ends_with('\r')) {
     line.remove_suffix(1);
   }
-  access::SecretBytes secret(as_bytes(line));
+  Bytes secret(as_bytes(line).begin(), as_bytes(line).end());
   ::explicit_bzero(decoded.data(), decoded.size());
   return secret;
 }
 
-}  // namespace godwit::app
+}  // namespace godwit::os

@@ -5,10 +5,10 @@
 #include <string>
 #include <string_view>
 
+#include "base/bytes.h"
 #include "base/result.h"
-#include "broker/access/secret_bytes.h"
 
-namespace godwit::app {
+namespace godwit::os {
 
 // Reads UTF-16 and UTF-32 in both byte orders, with or without a byte order mark. Everything else
 // is taken as UTF-8 and is not validated. Byte order marks at the start of a line are dropped, and
@@ -20,7 +20,7 @@ namespace godwit::app {
 [[nodiscard]] bool is_wide_text(std::string_view bytes);
 
 // Returns the first line of a secret. A password may be any bytes, so bytes that cannot be decoded
-// are taken as they are. Blanks belong to the secret.
-[[nodiscard]] access::SecretBytes first_line_of_secret(std::string_view bytes);
+// are taken as they are. Blanks belong to the secret. The caller wipes the result.
+[[nodiscard]] Bytes first_line_of_secret(std::string_view bytes);
 
-}  // namespace godwit::app
+}  // namespace godwit::os

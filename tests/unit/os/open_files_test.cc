@@ -1,8 +1,8 @@
-#include "broker/app/system/open_files.h"
+#include "base/os/open_files.h"
 
 #include <gtest/gtest.h>
 
-namespace godwit::app {
+namespace godwit::os {
 namespace {
 
 TEST(ConnectionsThatFit, are_what_is_wanted_while_the_limit_allows) {
@@ -24,4 +24,4 @@ TEST(RaiseOpenFilesLimit, never_lowers_it) {
 }
 
 }  // namespace
-}  // namespace godwit::app
+}  // namespace godwit::os

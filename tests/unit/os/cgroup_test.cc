@@ -1,10 +1,10 @@
-#include "broker/app/system/cgroup.h"
+#include "base/os/cgroup.h"
 
 #include <gtest/gtest.h>
 
 #include <map>
 
-namespace godwit::app {
+namespace godwit::os {
 namespace {
 
 constexpr const char* kUnifiedMount = "30 2 0:26 / /cg rw shared:4 - cgroup2 cgroup2 rw\n";
@@ -66,4 +66,4 @@ TEST(Cgroup, UnlimitedMissingAndMalformedFilesSetNoLimit) {
 }
 
 }  // namespace
-}  // namespace godwit::app
+}  // namespace godwit::os

@@ -4,7 +4,7 @@
 
 #include <cstdint>
 
-namespace godwit::app {
+namespace godwit::os {
 
 // Raises the soft limit to the hard limit, and returns the limit that then applies.
 [[nodiscard]] std::uint64_t raise_open_files_limit();
@@ -18,4 +18,4 @@ namespace godwit::app {
 // socket could get the number that the log is written to.
 void fill_standard_descriptors();
 
-}  // namespace godwit::app
+}  // namespace godwit::os

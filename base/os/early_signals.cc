@@ -1,11 +1,11 @@
-#include "broker/app/system/early_signals.h"
+#include "base/os/early_signals.h"
 
 #include <csignal>
 #include <cstdlib>
 
-#include "broker/app/system/exit_code.h"
+#include "base/os/exit_code.h"
 
-namespace godwit::app {
+namespace godwit::os {
 namespace {
 
 // A signal handler can write only to a global variable.
@@ -34,4 +34,4 @@ void pass_on_early_signals() {
   }
 }
 
-}  // namespace godwit::app
+}  // namespace godwit::os

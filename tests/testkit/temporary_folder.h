@@ -9,7 +9,7 @@
 
 #include "base/check.h"
 
-namespace godwit::app {
+namespace godwit::testkit {
 
 class TemporaryFolder {
  public:
@@ -48,4 +48,4 @@ class TemporaryFolder {
   std::filesystem::path folder_;
 };
 
-}  // namespace godwit::app
+}  // namespace godwit::testkit

@@ -1,5 +1,4 @@
-// The file operations that this room performs itself. Their results survive a power loss. These
-// calls block.
+// The results of these file operations survive a power loss. The calls block.
 //
 // Thread: any. Errors are sentences that begin with the file's path.
 #pragma once
@@ -12,7 +11,7 @@
 #include "base/bytes.h"
 #include "base/result.h"
 
-namespace godwit::storage::rocks {
+namespace godwit::os {
 
 // Owns an open file and closes it in the destructor.
 class Descriptor {
@@ -53,4 +52,4 @@ class Descriptor {
 // failure, with the reason in errno.
 [[nodiscard]] bool write_at(int descriptor, ByteView bytes, std::size_t offset);
 
-}  // namespace godwit::storage::rocks
+}  // namespace godwit::os

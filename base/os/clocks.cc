@@ -1,10 +1,10 @@
-#include "broker/app/system/clocks.h"
+#include "base/os/clocks.h"
 
 #include <ctime>
 
 #include "base/check.h"
 
-namespace godwit::app {
+namespace godwit::os {
 
 Instant BootClock::now() const {
   timespec time{};
@@ -16,4 +16,4 @@ std::chrono::system_clock::time_point SystemWallClock::now() const {
   return std::chrono::system_clock::now();
 }
 
-}  // namespace godwit::app
+}  // namespace godwit::os

@@ -1,18 +1,18 @@
-#include "broker/app/system/file.h"
+#include "base/os/user_file.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <sys/stat.h>
 
-#include "tests/unit/app/temporary_folder.h"
+#include "tests/testkit/temporary_folder.h"
 
-namespace godwit::app {
+namespace godwit::os {
 namespace {
 
 using ::testing::HasSubstr;
 
 TEST(ReplaceFile, writes_a_private_file_and_leaves_nothing_beside_it) {
-  const TemporaryFolder folder;
+  const testkit::TemporaryFolder folder;
   ASSERT_TRUE(replace_file(folder.path("users"), "one\n"));
   ASSERT_TRUE(replace_file(folder.path("users"), "two\n"));
   EXPECT_EQ(folder.read("users"), "two\n");
@@ -25,7 +25,7 @@ TEST(ReplaceFile, writes_a_private_file_and_leaves_nothing_beside_it) {
 
 // Otherwise a broker in that group could no longer read its users.
 TEST(ReplaceFile, keeps_what_its_group_may_do) {
-  const TemporaryFolder folder;
+  const testkit::TemporaryFolder folder;
   const std::string file = folder.write("users", "one\n");
   ASSERT_EQ(::chmod(file.c_str(), 0640), 0);
   ASSERT_TRUE(replace_file(file, "two\n"));
@@ -35,7 +35,7 @@ TEST(ReplaceFile, keeps_what_its_group_may_do) {
 }
 
 TEST(ReplaceFile, follows_a_symbolic_link) {
-  const TemporaryFolder folder;
+  const testkit::TemporaryFolder folder;
   const std::string real = folder.write("real", "old\n");
   std::filesystem::create_symlink(real, folder.path("link"));
   ASSERT_TRUE(replace_file(folder.path("link"), "new\n"));
@@ -44,7 +44,7 @@ TEST(ReplaceFile, follows_a_symbolic_link) {
 }
 
 TEST(ReplaceFile, says_what_failed_and_changes_nothing) {
-  const TemporaryFolder folder;
+  const testkit::TemporaryFolder folder;
   const auto no_folder = replace_file(folder.path("none/users"), "text");
   ASSERT_FALSE(no_folder);
   EXPECT_THAT(no_folder.error().text, HasSubstr("none/users"));
@@ -55,7 +55,7 @@ TEST(ReplaceFile, says_what_failed_and_changes_nothing) {
 }
 
 TEST(ReplaceFile, leaves_a_file_alone_that_has_changed_meanwhile) {
-  const TemporaryFolder folder;
+  const testkit::TemporaryFolder folder;
   const std::string file = folder.write("users", "theirs\n");
   EXPECT_FALSE(replace_file(file, "ours\n", {.only_if_it_holds = "before\n"}));
   EXPECT_FALSE(replace_file(file, "ours\n", {.only_if_it_holds = "their"}));
@@ -64,7 +64,7 @@ TEST(ReplaceFile, leaves_a_file_alone_that_has_changed_meanwhile) {
 }
 
 TEST(ReadWholeFile, has_a_bound) {
-  const TemporaryFolder folder;
+  const testkit::TemporaryFolder folder;
   const std::string file = folder.write("text", "12345");
   ASSERT_TRUE(read_text_file(file, 5));
   EXPECT_EQ(*read_text_file(file, 5), "12345");
@@ -74,4 +74,4 @@ TEST(ReadWholeFile, has_a_bound) {
 }
 
 }  // namespace
-}  // namespace godwit::app
+}  // namespace godwit::os

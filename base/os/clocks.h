@@ -6,7 +6,7 @@
 
 #include "base/time.h"
 
-namespace godwit::app {
+namespace godwit::os {
 
 // Reads CLOCK_BOOTTIME, which keeps running while the machine is suspended (P-7). Thread: any.
 class BootClock final : public Clock {
@@ -14,7 +14,7 @@ class BootClock final : public Clock {
   [[nodiscard]] Instant now() const override;
 };
 
-// Gives the time of day, for the log and for NodeTime (store/node_time.h). Thread: any.
+// Gives the time of day, for the log and for NodeTime. Thread: any.
 class WallClock {
  public:
   virtual ~WallClock() = default;
@@ -29,4 +29,4 @@ class SystemWallClock final : public WallClock {
   [[nodiscard]] std::chrono::system_clock::time_point now() const override;
 };
 
-}  // namespace godwit::app
+}  // namespace godwit::os
