@@ -24,9 +24,8 @@ add_room(app
           node/reload.cc node/serve.cc node/shards/backup_job.cc node/shards/cluster_steering.cc
           node/shards/cluster_view.cc node/shards/leader_watch.cc node/shards/membership_log.cc
           node/shards/node_peers.cc node/shards/node_shards.cc node/shards/old_copy_watch.cc
-          node/shards/progress_ledger.cc node/shards/rebalancer.cc node/shards/shard_ports.cc
-          node/shutdown.cc node/start_log.cc node/status/metric_sums.cc node/status/operations.cc
-          node/status/span_export.cc node/status/sys_topics.cc
+          node/shards/shard_ports.cc node/shutdown.cc node/start_log.cc node/status/operations.cc
+          node/status/span_export.cc
           pub_sub/debug.cc pub_sub/format.cc pub_sub/json.cc pub_sub/lines.cc pub_sub/properties.cc
           pub_sub/publish.cc pub_sub/session.cc pub_sub/stream.cc pub_sub/subscribe.cc
           pub_sub/url.cc
@@ -59,9 +58,8 @@ add_room(app
           node/process/service_manager.h node/process/stop_request.h node/reload.h node/serve.h
           node/shards/backup_job.h node/shards/cluster_steering.h node/shards/cluster_view.h
           node/shards/leader_watch.h node/shards/membership_log.h node/shards/node_peers.h
-          node/shards/node_shards.h node/shards/old_copy_watch.h node/shards/progress_ledger.h
-          node/shards/rebalancer.h node/start_log.h node/status/metric_sums.h
-          node/status/operations.h node/status/span_export.h node/status/sys_topics.h
+          node/shards/node_shards.h node/shards/old_copy_watch.h node/start_log.h
+          node/status/operations.h node/status/span_export.h
           pub_sub/debug.h pub_sub/format.h pub_sub/json.h pub_sub/lines.h pub_sub/properties.h
           pub_sub/pub_sub.h pub_sub/session.h pub_sub/stream.h pub_sub/url.h
           store/backup_files.h store/commit_thread.h store/disk_failure.h store/node_store.h

@@ -13,7 +13,7 @@ SECONDS_MAX = 60
 SMALL = '[storage]\nshards = 4\nballast_bytes = 0\n'
 FINDINGS = ("store_is_old_copy", "peer_store_is_old_copy", "node_cast_out")
 MESSAGES = 100
-# The file `progress` has one entry for each other node (broker/app/node/shards/progress_ledger.h).
+# The file `progress` has one entry for each other node (broker/shard_server/transport/progress_ledger.h).
 ENTRY_BYTES = 40
 
 

@@ -8,6 +8,7 @@
 #include "base/os/clocks.h"
 #include "base/os/exit_code.h"
 #include "base/os/open_files.h"
+#include "base/os/version.h"
 #include "broker/app/config/address.h"
 #include "broker/app/config/sources/sizing.h"
 #include "broker/app/node/listen_problem.h"
@@ -327,8 +328,8 @@ void Node::build_service() {
             "The option limits.memory_budget_bytes."})
       .set(static_cast<std::int64_t>(config_.limits.memory_budget_bytes));
   handlers_ = std::make_unique<admin::Handlers>(*operations_);
-  sys_topics_ = std::make_unique<SysTopics>(sheets(), built_at_,
-                                            config_.storage.enabled ? "quorum-fsync" : "memory");
+  sys_topics_ = std::make_unique<admin::SysTopics>(
+      sheets(), built_at_, os::kVersion, config_.storage.enabled ? "quorum-fsync" : "memory");
   service_.on_signals({SIGTERM, SIGINT, SIGHUP}, [this](int signal) { take_signal(signal); });
   service_.every(std::chrono::seconds(1), [this] {
     needs_.sink.report_suppressed();
@@ -409,7 +410,7 @@ void Node::bind_http(Problems& problems) {
 
 void Node::publish_sys_topics() {
   net::InternalPublishes publishes;
-  for (SysMessage& message : sys_topics_->collect(needs_.clock.now())) {
+  for (admin::SysMessage& message : sys_topics_->collect(needs_.clock.now())) {
     publishes.push_back({std::move(message.topic), std::move(message.payload)});
   }
   if (publishes.empty()) {

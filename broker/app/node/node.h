@@ -16,6 +16,7 @@
 #include "broker/access/crypto/password_hasher.h"
 #include "broker/access/crypto/sha256.h"
 #include "broker/admin/handlers.h"
+#include "broker/admin/metrics/sys_topics.h"
 #include "broker/app/load/loaded.h"
 #include "broker/app/node/admin/current_logins.h"
 #include "broker/app/node/io_share.h"
@@ -29,7 +30,6 @@
 #include "broker/app/node/shards/node_shards.h"
 #include "broker/app/node/status/operations.h"
 #include "broker/app/node/status/span_export.h"
-#include "broker/app/node/status/sys_topics.h"
 #include "broker/app/store/shard_store.h"
 #include "broker/net/accept/distributor.h"
 #include "broker/net/accept/service_thread.h"
@@ -118,7 +118,7 @@ class Node {
   std::unique_ptr<net::Distributor> distributor_;
   MetricSheet service_metrics_;
   net::ListenerProbe listener_probe_;
-  std::unique_ptr<SysTopics> sys_topics_;
+  std::unique_ptr<admin::SysTopics> sys_topics_;
   std::unique_ptr<NodeOperations> operations_;
   std::unique_ptr<admin::Handlers> handlers_;
   crypto::KernelRandom random_;

@@ -15,9 +15,9 @@
 #include "base/os/clocks.h"
 #include "base/os/exit_code.h"
 #include "broker/app/config/print/report.h"
-#include "broker/app/node/shards/rebalancer.h"
 #include "broker/app/tools/running_node.h"
 #include "broker/app/tools/table_text.h"
+#include "broker/shard_server/members/rebalancer.h"
 #include "cluster/membership/membership.h"
 
 namespace godwit::app {
@@ -133,11 +133,12 @@ struct RebalanceWatch {
     if (page.at("rebalancing") == true) {
       return {counts};
     }
-    if (!clients.empty() && is_balanced(std::ranges::min(clients), std::ranges::max(clients))) {
+    if (!clients.empty() &&
+        shard_server::is_balanced(std::ranges::min(clients), std::ranges::max(clients))) {
       return {counts + ". They are even.", os::kExitOk};
     }
     // A rebalance gives up only when no node has moved clients for twice this time.
-    const bool was_ended = now < moved_at + Rebalancer::kSettling;
+    const bool was_ended = now < moved_at + shard_server::Rebalancer::kSettling;
     return {counts + ". They stay uneven. " +
                 (was_ended ? "The rebalance was ended early: by --stop, or because this node takes "
                              "no clients."

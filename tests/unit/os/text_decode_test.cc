@@ -34,7 +34,7 @@ std::vector<std::string> wide_samples() {
 }
 
 std::string secret_of(std::string_view bytes) {
-  return std::string(as_text(first_line_of_secret(bytes).view()));
+  return std::string(as_text(first_line_of_secret(bytes)));
 }
 
 TEST(DecodeText, reads_utf16_and_utf32_with_and_without_a_mark) {

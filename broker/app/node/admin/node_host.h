@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "broker/admin/agent/host.h"
+#include "broker/admin/metrics/metric_sums.h"
 #include "broker/app/node/admin/live_access.h"
 #include "broker/app/node/process/log_sink.h"
-#include "broker/app/node/status/metric_sums.h"
 
 namespace godwit::app {
 
@@ -66,7 +66,7 @@ class NodeHost final : public admin::Host {
  private:
   const Needs needs_;
   admin::HostShape shape_;
-  std::optional<MetricSums> sums_;
+  std::optional<admin::MetricSums> sums_;
 };
 
 }  // namespace godwit::app

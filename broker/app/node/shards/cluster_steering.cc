@@ -132,7 +132,7 @@ void ClusterSteering::note_rebalance(const ClusterView::Snapshot& known) {
 }
 
 // The front with the most connections gives some up, which evens the threads out as well.
-void ClusterSteering::move(Rebalancer::Move move) {
+void ClusterSteering::move(shard_server::Rebalancer::Move move) {
   const auto fullest = std::ranges::max_element(
       needs_.fronts, {}, [](const net::IoReceiver& one) { return one.probe->load().sockets; });
   fullest->mailbox->post_always(net::ShardAnswers{

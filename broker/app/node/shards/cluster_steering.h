@@ -14,8 +14,8 @@
 #include "base/telemetry/metrics.h"
 #include "broker/admin/control.h"
 #include "broker/app/node/shards/cluster_view.h"
-#include "broker/app/node/shards/rebalancer.h"
 #include "broker/net/accept/distributor.h"
+#include "broker/shard_server/members/rebalancer.h"
 #include "cluster/membership/removal.h"
 
 namespace godwit::app {
@@ -47,7 +47,7 @@ class ClusterSteering final : public admin::Steering {
   [[nodiscard]] Error refuse(const membership::RemovalRefusal& refusal);
   // Tells the fronts and the log that a rebalance has begun or ended.
   void note_rebalance(const ClusterView::Snapshot& known);
-  void move(Rebalancer::Move move);
+  void move(shard_server::Rebalancer::Move move);
 
   const ClusterConfig config_;
   const Needs needs_;
@@ -55,7 +55,7 @@ class ClusterSteering final : public admin::Steering {
   Metric& rebalancing_;
   NodeId removing_;  // This node asks for that one's removal until the following time.
   Instant removing_until_ = Instant::min();
-  Rebalancer rebalancer_;
+  shard_server::Rebalancer rebalancer_;
   std::uint64_t noted_ = 0;  // The rebalance that the fronts know of.
   records::Rebalancing told_;
   bool awaits_start_;  // A rebalance begins when this node becomes ready.

@@ -26,7 +26,7 @@ OldCopyWatch::OldCopyWatch(Self self, Log log)
   const auto text = os::read_file(path, kProgressBytesMax);
   const auto value =
       text ? storage::unseal(as_bytes(kProgressFile), as_bytes(*text)) : std::nullopt;
-  ledger_ = ProgressLedger::decode(value.value_or(ByteView()));
+  ledger_ = transport::ProgressLedger::decode(value.value_or(ByteView()));
   kept_ = ledger_.encode();
   const int flags = O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW;
   file_ = os::Descriptor(::open(path.c_str(), flags, 0600));
@@ -82,7 +82,7 @@ void OldCopyWatch::hear(const transport::ProgressFrom& from) {
 
 void OldCopyWatch::tell(std::uint64_t committed, const Send& send) {
   for (auto& [node, last] : told_) {
-    const ProgressLedger::Entry entry = ledger_.of(node);
+    const transport::ProgressLedger::Entry entry = ledger_.of(node);
     const transport::ProgressNote note{.at_start = self_.entries_at_start,
                                        .committed = committed,
                                        .old_process = entry.process,

@@ -23,7 +23,7 @@
 #include "base/os/file.h"
 #include "base/telemetry/log.h"
 #include "base/telemetry/metrics.h"
-#include "broker/app/node/shards/progress_ledger.h"
+#include "broker/shard_server/transport/progress_ledger.h"
 
 namespace godwit::app {
 
@@ -65,8 +65,8 @@ class OldCopyWatch {
   // This holds the last note that was sent to each node that understands notes.
   std::map<NodeId, std::optional<transport::ProgressNote>> told_;
 
-  std::mutex mutex_;       // The service thread locks it to read the ledger, not to write the file.
-  ProgressLedger ledger_;  // Only the shard server's thread changes it, under mutex_.
+  std::mutex mutex_;  // The service thread locks it to read the ledger, not to write the file.
+  transport::ProgressLedger ledger_;  // Only the shard server's thread changes it, under mutex_.
 
   // Only the thread that calls `keep` uses these two fields.
   os::Descriptor file_;

@@ -1,4 +1,4 @@
-#include "broker/app/node/status/sys_topics.h"
+#include "broker/admin/metrics/sys_topics.h"
 
 #include <fmt/format.h>
 
@@ -7,9 +7,7 @@
 #include <cmath>
 #include <string_view>
 
-#include "base/os/version.h"
-
-namespace godwit::app {
+namespace godwit::admin {
 namespace {
 
 // A SysSum is a topic whose value is the sum of one or two metrics.
@@ -70,9 +68,10 @@ SysMessage sys_count(std::string_view topic, std::int64_t count) {
 }  // namespace
 
 SysTopics::SysTopics(std::span<const MetricSheet* const> sheets, Instant started,
-                     std::string_view durability)
+                     std::string_view version, std::string_view durability)
     : sums_(sheets),
       started_(started),
+      version_(version),
       durability_(durability),
       loads_(kSysLoads.size()),
       loads_at_(started) {}
@@ -116,7 +115,7 @@ void SysTopics::add_loads(Instant now, std::vector<SysMessage>& all) {
 std::vector<SysMessage> SysTopics::collect(Instant now) {
   const auto uptime = std::chrono::duration_cast<std::chrono::seconds>(now - started_);
   std::vector<SysMessage> all = {
-      {"$SYS/broker/version", fmt::format("godwit {}", os::kVersion)},
+      {"$SYS/broker/version", fmt::format("godwit {}", version_)},
       {"$SYS/broker/durability", std::string(durability_)},
       {"$SYS/broker/uptime", fmt::format("{} seconds", uptime.count())},
   };
@@ -139,4 +138,4 @@ std::vector<SysMessage> SysTopics::collect(Instant now) {
   return changed;
 }
 
-}  // namespace godwit::app
+}  // namespace godwit::admin

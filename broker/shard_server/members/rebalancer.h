@@ -20,7 +20,7 @@
 #include "base/time.h"
 #include "broker/records/peers/node_status.h"
 
-namespace godwit::app {
+namespace godwit::shard_server {
 
 // Returns whether the numbers of clients differ by at most one, or by a tenth of the lowest.
 [[nodiscard]] bool is_balanced(std::uint64_t lowest, std::uint64_t highest);
@@ -76,4 +76,4 @@ class Rebalancer {
   std::map<NodeId, std::uint64_t> heard_;  // The id of the order in each node's last status.
 };
 
-}  // namespace godwit::app
+}  // namespace godwit::shard_server

@@ -16,7 +16,7 @@
 #include "base/ids.h"
 #include "broker/shard_server/transport/peer_event.h"
 
-namespace godwit::app {
+namespace godwit::transport {
 
 class ProgressLedger {
  public:
@@ -32,7 +32,7 @@ class ProgressLedger {
   [[nodiscard]] Bytes encode() const;
 
   // Returns true for the first note of a process that started on an old copy.
-  [[nodiscard]] bool hear(const transport::ProgressFrom& from);
+  [[nodiscard]] bool hear(const ProgressFrom& from);
   [[nodiscard]] Entry of(NodeId node) const;
   void forget(const std::function<bool(NodeId)>& is_gone) {
     std::erase_if(entries_, [&](const auto& one) { return is_gone(one.first); });
@@ -42,4 +42,4 @@ class ProgressLedger {
   std::map<NodeId, Entry> entries_;
 };
 
-}  // namespace godwit::app
+}  // namespace godwit::transport

@@ -14,9 +14,9 @@
 
 #include "base/telemetry/metrics.h"
 #include "base/time.h"
-#include "broker/app/node/status/metric_sums.h"
+#include "broker/admin/metrics/metric_sums.h"
 
-namespace godwit::app {
+namespace godwit::admin {
 
 struct SysMessage {
   std::string topic;
@@ -25,8 +25,8 @@ struct SysMessage {
 
 class SysTopics {
  public:
-  // `durability` says what acknowledgements mean on this node (P-16). It must be a string literal.
-  SysTopics(std::span<const MetricSheet* const> sheets, Instant started,
+  // `durability` says what acknowledgements mean on this node (P-16). Both texts must be literals.
+  SysTopics(std::span<const MetricSheet* const> sheets, Instant started, std::string_view version,
             std::string_view durability);
 
   // Samples the number of clients, so that clients/maximum sees peaks between two publications.
@@ -49,6 +49,7 @@ class SysTopics {
 
   MetricSums sums_;
   Instant started_;
+  std::string_view version_;
   std::string_view durability_;
   std::int64_t clients_max_ = 0;
   std::vector<Load> loads_;
@@ -56,4 +57,4 @@ class SysTopics {
   std::vector<std::string> last_;  // The last payload of each topic; empty before `collect`.
 };
 
-}  // namespace godwit::app
+}  // namespace godwit::admin

@@ -1,6 +1,6 @@
-#include "broker/app/node/status/metric_sums.h"
+#include "broker/admin/metrics/metric_sums.h"
 
-namespace godwit::app {
+namespace godwit::admin {
 
 MetricSums::MetricSums(std::span<const MetricSheet* const> sheets) {
   for (const MetricSheet* sheet : sheets) {
@@ -22,4 +22,4 @@ std::int64_t MetricSums::read(std::string_view name) const {
   return sum;
 }
 
-}  // namespace godwit::app
+}  // namespace godwit::admin

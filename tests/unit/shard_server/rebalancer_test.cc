@@ -1,4 +1,4 @@
-#include "broker/app/node/shards/rebalancer.h"
+#include "broker/shard_server/members/rebalancer.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -8,7 +8,7 @@
 #include <random>
 #include <vector>
 
-namespace godwit::app {
+namespace godwit::shard_server {
 namespace {
 
 using std::chrono::seconds;
@@ -118,4 +118,4 @@ TEST_F(Rebalances, send_no_client_to_a_node_that_has_gone) {
 }
 
 }  // namespace
-}  // namespace godwit::app
+}  // namespace godwit::shard_server

@@ -1,10 +1,10 @@
-#include "broker/app/node/shards/progress_ledger.h"
+#include "broker/shard_server/transport/progress_ledger.h"
 
 #include <algorithm>
 
 #include "base/encoding/big_endian.h"
 
-namespace godwit::app {
+namespace godwit::transport {
 
 ProgressLedger ProgressLedger::decode(ByteView bytes) {
   ProgressLedger ledger;
@@ -32,7 +32,7 @@ Bytes ProgressLedger::encode() const {
   return bytes;
 }
 
-bool ProgressLedger::hear(const transport::ProgressFrom& from) {
+bool ProgressLedger::hear(const ProgressFrom& from) {
   Entry& entry = entries_[from.node];
   const bool is_new_process = entry.process != from.process;
   const bool is_old_copy = is_new_process && from.note.at_start < entry.committed;
@@ -52,4 +52,4 @@ ProgressLedger::Entry ProgressLedger::of(NodeId node) const {
   return found == entries_.end() ? Entry() : found->second;
 }
 
-}  // namespace godwit::app
+}  // namespace godwit::transport

@@ -1,4 +1,4 @@
-#include "broker/app/node/status/sys_topics.h"
+#include "broker/admin/metrics/sys_topics.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -6,7 +6,7 @@
 #include <array>
 #include <map>
 
-namespace godwit::app {
+namespace godwit::admin {
 namespace {
 
 using ::testing::Contains;
@@ -31,7 +31,7 @@ TEST(SysTopics, adds_up_what_all_threads_count) {
   const std::array<const MetricSheet*, 2> sheets{&first, &second};
 
   const Instant start{std::chrono::hours(1)};
-  SysTopics topics(sheets, start, "quorum-fsync");
+  SysTopics topics(sheets, start, "0.1.0", "quorum-fsync");
   const auto messages = as_map(topics.collect(start + std::chrono::milliseconds(2500)));
   EXPECT_THAT(messages, Contains(Pair("$SYS/broker/clients/connected", "7")));
   EXPECT_THAT(messages, Contains(Pair("$SYS/broker/publish/messages/received", "11")));
@@ -43,7 +43,7 @@ TEST(SysTopics, repeats_only_what_has_changed) {
   MetricSheet sheet;
   Metric& connections = sheet.add({MetricKind::kGauge, "godwit_connections", "help"});
   const std::array<const MetricSheet*, 1> sheets{&sheet};
-  SysTopics topics(sheets, Instant{}, "quorum-fsync");
+  SysTopics topics(sheets, Instant{}, "0.1.0", "quorum-fsync");
   EXPECT_EQ(topics.collect(Instant{}).size(), 50U);
   EXPECT_EQ(topics.collect(Instant{}).size(), 0U);
   connections.increment();
@@ -57,7 +57,7 @@ TEST(SysTopics, remembers_a_peak_of_clients_between_two_publications) {
   MetricSheet sheet;
   Metric& connections = sheet.add({MetricKind::kGauge, "godwit_connections", "help"});
   const std::array<const MetricSheet*, 1> sheets{&sheet};
-  SysTopics topics(sheets, Instant{}, "memory");
+  SysTopics topics(sheets, Instant{}, "0.1.0", "memory");
   connections.set(9);
   topics.sample();
   connections.set(2);
@@ -71,7 +71,7 @@ TEST(SysTopics, averages_the_load_as_events_a_minute) {
   MetricSheet sheet;
   Metric& received = sheet.add({MetricKind::kCounter, "godwit_publish_received_total", "help"});
   const std::array<const MetricSheet*, 1> sheets{&sheet};
-  SysTopics topics(sheets, Instant{}, "memory");
+  SysTopics topics(sheets, Instant{}, "0.1.0", "memory");
   std::map<std::string, std::string> messages;
   Instant now{};
   for (int i = 0; i < 6; ++i) {
@@ -88,4 +88,4 @@ TEST(SysTopics, averages_the_load_as_events_a_minute) {
 }
 
 }  // namespace
-}  // namespace godwit::app
+}  // namespace godwit::admin

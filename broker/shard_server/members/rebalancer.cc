@@ -1,9 +1,9 @@
-#include "broker/app/node/shards/rebalancer.h"
+#include "broker/shard_server/members/rebalancer.h"
 
 #include <algorithm>
 #include <utility>
 
-namespace godwit::app {
+namespace godwit::shard_server {
 namespace {
 
 using records::NodeStatus;
@@ -146,4 +146,4 @@ records::Rebalancing Rebalancer::status() const {
   return {.order = given_, .moves_clients = run_ && run_->excess > 0};
 }
 
-}  // namespace godwit::app
+}  // namespace godwit::shard_server

@@ -13,7 +13,7 @@
 
 #include "base/telemetry/metrics.h"
 
-namespace godwit::app {
+namespace godwit::admin {
 
 class MetricSums {
  public:
@@ -26,4 +26,4 @@ class MetricSums {
   std::map<std::string_view, std::vector<const Metric*>> metrics_;
 };
 
-}  // namespace godwit::app
+}  // namespace godwit::admin
