@@ -51,7 +51,9 @@ foreach(
   cluster/peer
   broker/shard_server/transport
   storage/rocksdb
-  broker/app
+  broker/config
+  broker/node
+  broker/cli
 )
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt")
     add_subdirectory(${folder})

@@ -6,9 +6,9 @@
 #   about five times as fast. Tests and the rooms at the edge stay unoptimised.
 
 # These libraries are large, and no search spends its time in them.
-set(GODWIT_UNOPTIMISED_LIBRARIES room_admin room_app room_net room_os room_otlp room_peer room_transport
-                                 room_rocksdb seeds_testkit layers_testkit fuzz_replay_main
-                                 folders_testkit
+set(GODWIT_UNOPTIMISED_LIBRARIES room_admin room_cli room_config room_net room_node room_os room_otlp
+                                 room_peer room_transport room_rocksdb seeds_testkit layers_testkit
+                                 fuzz_replay_main folders_testkit
 )
 
 # A precompiled header names its build folder, so the compiler cache must neither store it nor

@@ -64,8 +64,26 @@ ROOMS = {
         pure=False,
     ),
     "rocksdb": Room("storage/rocksdb", ("os", "storage"), ("rocksdb",), pure=False),
-    "app": Room(
-        "broker/app", ("*",), ("cli11", "toml++", "nlohmann"), pure=False
+    "config": Room(
+        "broker/config",
+        ("os", "mqtt", "access", "session", "routing", "crypto", "records", "front", "net", "admin", "membership",
+         "shard_server", "peer", "rocksdb"),
+        ("toml++", "nlohmann"),
+        pure=False,
+    ),
+    "node": Room(
+        "broker/node",
+        ("os", "mqtt", "access", "crypto", "front", "net", "admin", "otlp", "storage", "rocksdb", "membership",
+         "replica", "shard_server", "peer", "transport", "config"),
+        ("nlohmann",),
+        pure=False,
+    ),
+    "cli": Room(
+        "broker/cli",
+        ("os", "mqtt", "access", "crypto", "client", "net", "admin", "rocksdb", "membership", "shard_server", "peer",
+         "config", "node"),
+        ("cli11", "nlohmann"),
+        pure=False,
     ),
 }
 
@@ -75,11 +93,9 @@ SUB_ROOMS = {
     "broker/access": "passwords rules authentication",
     "broker/admin": "metrics page agent api",
     "broker/admin/api": "routes",
-    "broker/app": "config pub_sub bench load store manual cli node tools",
-    "broker/app/cli": "subcommands",
-    "broker/app/config": "options sources print",
-    "broker/app/node": "process shards status admin",
-    "broker/app/tools": "import ctl",
+    "broker/cli": "common serve config ctl users backup import pub_sub bench manual",
+    "broker/cli/pub_sub": "output",
+    "broker/config": "options sources checks print files",
     "broker/front": "common state delivery shards retained fanout connections packets",
     "broker/front/connections": "admission ownership steering",
     "broker/front/fanout": "shared",
@@ -88,6 +104,7 @@ SUB_ROOMS = {
     "broker/net": "layers door sockets client io accept",
     "broker/net/door": "page http clients",
     "broker/net/layers": "tls websocket",
+    "broker/node": "process store shards status admin",
     "broker/records": "protobuf commands peers rows",
     "broker/routing": "fingerprints retained tree",
     "broker/session": "tracing",
@@ -138,7 +155,7 @@ IMPURE_HEADERS = {
     "filesystem": "a port",
     "iostream": "base/telemetry/log.h",
     "ctime": "the Clock port of base",
-    "csignal": "broker/app",
+    "csignal": "base/os",
 }
 IMPURE_SYSTEM_HEADER = re.compile(
     r"^(sys|netinet|arpa|net|linux|asm)/"
@@ -207,8 +224,7 @@ def library_of(header):
 
 
 def may_use(user, used):
-    allowed = ROOMS[user].may_use
-    return used in (user, "base") or used in allowed or "*" in allowed
+    return used in (user, "base", *ROOMS[user].may_use)
 
 
 def arrows(user):
@@ -372,7 +388,7 @@ def check_table():
     seen = set()
     for name, room in ROOMS.items():
         for used in room.may_use:
-            if used != "*" and used not in seen:
+            if used not in seen:
                 problems.append(f"tools/check_layers.py: {name} -> {used} points down or nowhere")
         seen.add(name)
     return problems

@@ -65,7 +65,7 @@ def check(includes: dict[str, list[str]], table: dict[str, str], rooms: set[str]
         is_in_a_room = any(folder.startswith(room + "/") for room in rooms)
         if is_in_a_room and folder not in rooms and name not in table.get(parent, "").split():
             problems.append(f"{folder}: this folder is not in SUB_ROOMS of tools/check_layers.py")
-        if len(boxes[folder]) > BOXES_MAX:
+        if (is_in_a_room or folder in rooms) and len(boxes[folder]) > BOXES_MAX:
             problems.append(f"{folder}: {len(boxes[folder])} boxes, more than {BOXES_MAX}; "
                             "move some into a sub-room")
         problems += check_folder(folder, table.get(folder, "").split(), arrows[folder])

@@ -20,7 +20,7 @@ YEAR_MS = 365 * 86_400_000
 
 
 def shift_clock(folder, milliseconds):
-    """Rewrites the file of broker/app/store/node_time.h, whose checksum is the CRC-32C of name and times."""
+    """Rewrites the file of broker/node/store/node_time.h, whose checksum is the CRC-32C of name and times."""
     node_time, wall = struct.unpack_from(">QQ", (folder / "clock").read_bytes())
     times, crc = struct.pack(">QQ", node_time + milliseconds, wall), 0xFFFFFFFF
     for byte in b"clock" + times:

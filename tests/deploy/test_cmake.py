@@ -62,7 +62,7 @@ class Configured(InFolder):
         flags = {entry["file"]: set(entry["command"].split()) for entry in entries}
         self.assertEqual([name for name in flags if f"{TOP}/tests/" in name], [])
         self.assertTrue(any("/batches/room_front_" in name for name in flags))
-        main = flags[f"{TOP}/broker/app/main.cc"]
+        main = flags[f"{TOP}/broker/cli/main.cc"]
         self.assertLessEqual({"-O2", "-fstack-protector-strong"}, main)
         self.assertNotIn("-Werror", main)
         return flags

@@ -23,7 +23,7 @@ WorldShards::WorldShards(const WorldProcess* process, std::uint16_t thread_count
     is_clustered_ = true;  // The shards cannot settle without the other nodes.
     return;
   }
-  // As in broker/app/node/shards/node_shards.cc, no client is admitted before every shard has
+  // As in broker/node/shards/node_shards.cc, no client is admitted before every shard has
   // attached this process.
   while (!node_->server().shards().have_settled()) {
     node_->turn_alone();

@@ -17,7 +17,7 @@ class Layers(PlantedTree):
         )
         self.write("broker/net/tls.cc", "#include <openssl/ssl.h>\n#include <mutex>\n")
         self.write("broker/net/sockets/poller.cc", "#include <sys/epoll.h>\n")
-        self.write("broker/app/main.cc", '#include "broker/session/session.h"\n')
+        self.write("broker/config/load.cc", '#include "broker/session/session.h"\n')
         self.write("broker/session/session.h")
         self.assertEqual(self.problems(), [])
 
@@ -137,7 +137,7 @@ class Layers(PlantedTree):
     def test_finds_a_header_that_brings_a_heavy_library_to_a_source(self):
         self.write("broker/admin/json.h", "#include <nlohmann/json_fwd.hpp>\n")
         self.write("broker/admin/handlers.h", '#include "broker/admin/json.h"\n')
-        self.write("broker/app/run.cc", '#include "broker/admin/handlers.h"\n')
+        self.write("broker/cli/run.cc", '#include "broker/admin/handlers.h"\n')
         self.write("broker/client/message_json.cc", "#include <nlohmann/json.hpp>\n")
         self.assertEqual(self.problems(), [])
         self.write("broker/admin/json.h", "#include <nlohmann/json.hpp>\n")
@@ -145,17 +145,17 @@ class Layers(PlantedTree):
 
     def test_finds_a_heavy_library_outside_its_batches(self):
         self.write(
-            "broker/app/CMakeLists.txt",
+            "broker/cli/CMakeLists.txt",
             """\
-            add_batch(app first READS nlohmann SOURCES cli/early.cc)
-            add_batch(app cli COLD READS cli11
-              SOURCES cli/)
+            add_batch(cli first READS nlohmann SOURCES serve/early.cc)
+            add_batch(cli flags COLD READS cli11
+              SOURCES serve/)
             """,
         )
-        self.write("broker/app/cli/flags.h", "#include <CLI/App.hpp>\n")
-        self.write("broker/app/cli/cli.cc", '#include "broker/app/cli/flags.h"\n')
+        self.write("broker/cli/serve/flags.h", "#include <CLI/App.hpp>\n")
+        self.write("broker/cli/serve/flags.cc", '#include "broker/cli/serve/flags.h"\n')
         self.assertEqual(self.problems(), [])
-        for source in ("broker/app/run.cc", "broker/app/cli/early.cc"):
+        for source in ("broker/cli/run.cc", "broker/cli/serve/early.cc"):
             with self.subTest(source):
                 self.write(source, "#include <CLI/App.hpp>\n")
                 self.assert_found(self.problems(), source, "READS cli11")

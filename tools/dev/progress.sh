@@ -5,8 +5,8 @@
 # because the estimate follows the speed of the machine as soon as objects are finished.
 usual_seconds() {
   case "$1" in
-    */batches/node.cc.o | */batches/cold/api.cc.o) say 35 ;;
-    broker/admin/*/batches/* | broker/app/*/batches/* | */room_front_* | */room_shard_server_*) say 22 ;;
+    */batches/cold/api.cc.o) say 35 ;;
+    broker/admin/*/batches/* | broker/cli/*/batches/* | */room_node_* | */room_front_* | */room_shard_server_*) say 22 ;;
     base/* | storage/CMakeFiles/* | broker/mqtt/* | broker/session/* | broker/access/crypto/*) say 3 ;;
     broker/access/* | broker/routing/* | broker/client/* | broker/shard_server/transport/*) say 5 ;;
     */batches/* | proto/*) say 13 ;;

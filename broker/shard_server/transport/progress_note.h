@@ -1,5 +1,5 @@
 // Nodes tell each other how much their disks hold, so that a store which was replaced by an older
-// copy is noticed (broker/app/node/shards/old_copy_watch.h). Each figure is a sum of log indexes
+// copy is noticed (broker/node/shards/old_copy_watch.h). Each figure is a sum of log indexes
 // over all shards.
 //
 // A note is a frame on the status stream: at_start u64, committed u64, old_process 16 bytes,

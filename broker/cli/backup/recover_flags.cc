@@ -1,0 +1,46 @@
+// `godwit recover`.
+
+#include <CLI/App.hpp>
+#include <CLI/Config.hpp>
+#include <CLI/Formatter.hpp>
+
+#include "broker/cli/backup/recover.h"
+
+namespace godwit::cli {
+namespace {
+
+constexpr const char* kRecoverFooter =
+    "For a node alone that refuses to start because its store is damaged. Stop it first, and copy "
+    "the directory: what is given up is gone for good.\n\n"
+    "Exit codes: 0 the node starts now, 2 it does not, or the command line is wrong, 3 the disk "
+    "failed.";
+
+class Recover final : public Subcommand {
+ public:
+  explicit Recover(CLI::App& root)
+      : app_(*root.add_subcommand("recover", "Show what a damaged store has, and go on with it")) {
+    app_.footer(kRecoverFooter);
+    app_.add_option("--directory", command_.directory, "The store: storage.directory")
+        ->type_name("FOLDER")
+        ->required();
+    app_.add_flag("--accept-loss", command_.accept_loss,
+                  "Give up what is missing, so that the node starts with what is there");
+  }
+
+  [[nodiscard]] std::optional<Command> chosen() const override {
+    if (!app_.parsed()) {
+      return std::nullopt;
+    }
+    return command_;
+  }
+
+ private:
+  CLI::App& app_;
+  RecoverCommand command_;
+};
+
+}  // namespace
+
+std::unique_ptr<Subcommand> add_recover(CLI::App& root) { return std::make_unique<Recover>(root); }
+
+}  // namespace godwit::cli

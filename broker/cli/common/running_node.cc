@@ -1,0 +1,143 @@
+#include "broker/cli/common/running_node.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <cstdio>
+#include <thread>
+#include <utility>
+
+#include "base/encoding/plain_text.h"
+#include "base/os/clocks.h"
+#include "base/os/exit_code.h"
+#include "base/os/user_file.h"
+#include "broker/admin/api/route.h"
+#include "broker/net/client/http_client.h"
+#include "broker/node/process/control_socket.h"
+#include "cluster/peer/wire/hello.h"
+
+namespace godwit::cli {
+namespace {
+
+bool is_one_word(std::string_view text) {
+  return !text.empty() &&
+         std::ranges::all_of(text, [](char letter) { return letter > ' ' && letter <= '~'; });
+}
+
+Result<std::string> read_token(const std::string& file) {
+  constexpr std::size_t kBytesMax = 4'096;
+  auto text = os::read_text_file(file, kBytesMax);
+  if (!text) {
+    return text;
+  }
+  const std::string token(without_blanks(std::string_view(*text).substr(0, text->find('\n'))));
+  if (!is_one_word(token) || token.find(':') != std::string::npos) {
+    return fail(Error{file + ": its first line must be a token that `godwit token` has printed"});
+  }
+  return token;
+}
+
+}  // namespace
+
+std::optional<net::ServerAddress> server_at(std::string_view address) {
+  net::ServerAddress server{.host = std::string(peer::host_of(address))};
+  const std::string_view port = address.substr(address.rfind(':') + 1);
+  const auto [end, error] = std::from_chars(port.begin(), port.end(), server.port);
+  const bool is_address = is_one_word(server.host) && server.host.find('/') == std::string::npos &&
+                          error == std::errc() && end == port.end() && server.port != 0;
+  return is_address ? std::optional(server) : std::nullopt;
+}
+
+Result<RunningNode, Problems> RunningNode::find(const config::ConfigSources& sources,
+                                                const std::string& directory,
+                                                const RemoteNode& remote) {
+  RunningNode node;
+  if (!remote.address.empty()) {
+    node.server_ = server_at(remote.address);
+    if (!node.server_) {
+      return fail(Problems{Error{"--http: must be HOST:PORT, such as localhost:9883"}});
+    }
+    auto token = remote.token_file.empty() ? std::string() : read_token(remote.token_file);
+    if (!token) {
+      return fail(Problems{std::move(token.error())});
+    }
+    node.token_ = *std::move(token);
+    return node;
+  }
+  auto config = directory.empty() ? config::load_config(sources) : config::Config();
+  if (!config) {
+    return fail(std::move(config.error()));
+  }
+  node.socket_ = node::control_socket_in(directory.empty() ? config->storage.directory : directory);
+  return node;
+}
+
+Result<std::string, ApiFailure> RunningNode::fetch(net::HttpRequest request) const {
+  // The node itself gives up on a request earlier, and says why.
+  constexpr Duration kAnswerDeadline = std::chrono::seconds(20);
+  const os::BootClock clock;
+  const Instant deadline = clock.now() + kAnswerDeadline;
+  if (!token_.empty()) {
+    request.fields.push_back({"Authorization", "Bearer " + token_});
+  }
+  auto response = server_ ? net::http_remotely(*server_, request, clock, deadline)
+                          : net::http_locally(socket_, request, clock, deadline);
+  if (!response) {
+    return fail(ApiFailure{
+        response.error().text +
+        (server_ ? "\n--http names the address that is the http.bind of a node."
+                 : "\nRun this on the machine of a running node, as root or as its user. "
+                   "--directory names its storage.directory, and --http another node.")});
+  }
+  if (response->status == 200) {
+    return std::move(response->body);
+  }
+  const auto problem = admin::parse_json(response->body);
+  if (!problem || !problem->contains("detail") || !problem->at("detail").is_string()) {
+    return fail(
+        ApiFailure{fmt::format("the answer has the status {}, and comes from a proxy, or from no "
+                               "node of a version with an administration",
+                               response->status)});
+  }
+  const bool lacks_token = response->status == 401 && token_.empty();
+  return fail(ApiFailure{lacks_token ? "--http needs --token-file. `godwit token` makes a token."
+                                     : printable(problem->at("detail").get<std::string>()),
+                         response->status});
+}
+
+Result<std::string, ApiFailure> RunningNode::fetch_patiently(
+    const net::HttpRequest& request) const {
+  constexpr int kAttemptsMax = 6;
+  constexpr Duration kPauseStep = std::chrono::milliseconds(100);
+  for (int attempt = 1;; ++attempt) {
+    auto body = fetch(request);
+    const bool may_pass = !body && (body.error().status == 0 || body.error().status >= 500);
+    if (!may_pass || attempt == kAttemptsMax) {
+      return body;
+    }
+    std::this_thread::sleep_for(attempt * kPauseStep);
+  }
+}
+
+Result<admin::Json, ApiFailure> RunningNode::call(std::string_view method, std::string_view path,
+                                                  const admin::Json& body) const {
+  net::HttpRequest request{std::string(method), std::string(admin::kApiPrefix).append(path)};
+  if (!body.empty()) {
+    request.fields.push_back({"Content-Type", "application/json"});
+    request.body = admin::text_of(body);
+  }
+  const auto text = fetch(std::move(request));
+  auto json = text ? admin::parse_json(*text) : std::nullopt;
+  if (!json || !json->is_object()) {
+    return fail(text ? ApiFailure{"the answer is not that of a Godwit node"} : text.error());
+  }
+  return Result<admin::Json, ApiFailure>(tl::in_place, *std::move(json));
+}
+
+int complain(std::string_view text) {
+  fmt::print(stderr, "godwit: {}\n", text);
+  return os::kExitFailure;
+}
+
+}  // namespace godwit::cli

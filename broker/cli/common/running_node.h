@@ -1,0 +1,51 @@
+// A RunningNode is a node that a command speaks to: through the socket in its directory on this
+// machine, or over HTTP with a token. The calls block.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "broker/admin/agent/json_values.h"
+#include "broker/cli/common/subcommand.h"
+#include "broker/net/client/client_socket.h"
+#include "broker/net/layers/http_message.h"
+
+namespace godwit::cli {
+
+struct ApiFailure {
+  std::string text;
+  unsigned status = 0;  // It is 0 if the node has not answered.
+};
+
+class RunningNode {
+ public:
+  // Reads the configuration if neither a directory nor an address is given.
+  [[nodiscard]] static Result<RunningNode, Problems> find(const config::ConfigSources& sources,
+                                                          const std::string& directory,
+                                                          const RemoteNode& remote);
+
+  // Returns the body of a response with the status 200.
+  [[nodiscard]] Result<std::string, ApiFailure> fetch(net::HttpRequest request) const;
+  // Asks again a few times if the answer is lost or cut off. The request must be safe to repeat.
+  [[nodiscard]] Result<std::string, ApiFailure> fetch_patiently(
+      const net::HttpRequest& request) const;
+  // `path` follows admin::kApiPrefix. The result is an object.
+  [[nodiscard]] Result<admin::Json, ApiFailure> call(std::string_view method, std::string_view path,
+                                                     const admin::Json& body = {}) const;
+
+ private:
+  RunningNode() = default;
+
+  std::string socket_;
+  std::optional<net::ServerAddress> server_;
+  std::string token_;
+};
+
+// Returns nothing unless the text is HOST:PORT.
+[[nodiscard]] std::optional<net::ServerAddress> server_at(std::string_view address);
+
+// Prints why a command has failed while it ran, and returns the exit code for that.
+[[nodiscard]] int complain(std::string_view text);
+
+}  // namespace godwit::cli

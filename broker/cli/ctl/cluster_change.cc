@@ -1,0 +1,231 @@
+#include "broker/cli/ctl/cluster_change.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <functional>
+#include <nlohmann/json.hpp>
+#include <numeric>
+#include <optional>
+#include <thread>
+#include <utility>
+#include <vector>
+
+#include "base/os/clocks.h"
+#include "base/os/exit_code.h"
+#include "broker/cli/common/running_node.h"
+#include "broker/cli/common/table_text.h"
+#include "broker/config/print/report.h"
+#include "broker/shard_server/members/rebalancer.h"
+#include "cluster/membership/membership.h"
+
+namespace godwit::cli {
+
+namespace {
+
+using ClusterPage = nlohmann::json;
+
+constexpr Duration kPollInterval = std::chrono::milliseconds(200);
+
+// A step of a command gives the line to show, and an exit code if the command is over.
+struct Progress {
+  std::string line;
+  std::optional<int> exit_code = {};
+};
+
+// Shows each new line of `step`, which reads the page /cluster, and returns its exit code. The
+// result is empty if the node no longer answers.
+std::optional<int> follow(const RunningNode& node,
+                          const std::function<Progress(const ClusterPage&)>& step) {
+  for (std::string shown;; std::this_thread::sleep_for(kPollInterval)) {
+    const auto response = node.fetch_patiently({"GET", "/cluster"});
+    Progress progress;
+    try {
+      progress = step(ClusterPage::parse(response.value_or("")));
+    } catch (const ClusterPage::exception&) {
+      return std::nullopt;
+    }
+    if (progress.exit_code.value_or(os::kExitOk) != os::kExitOk) {
+      return complain(progress.line);
+    }
+    if (!progress.line.empty() && std::exchange(shown, progress.line) != progress.line) {
+      fmt::print("{}\n", progress.line);
+      std::fflush(stdout);
+    }
+    if (progress.exit_code) {
+      return progress.exit_code;
+    }
+  }
+}
+
+// A RemovalWatch asks a node for a removal, and reads from its pages how far that has come.
+struct RemovalWatch {
+  Progress ask() {
+    const auto begun =
+        asked.call("POST", "cluster/remove", {{"name", address}, {"to_one", to_one}});
+    if (!begun) {
+      return {begun.error().text, os::kExitFailure};
+    }
+    address = cell_of(*begun, "address");
+    // The node passes the request on within a second, and shows the result within another.
+    begins_by =
+        os::BootClock().now() + membership::Membership::kRemovalPatience + std::chrono::seconds(3);
+    return {};
+  }
+
+  // The meta leader does not say why it passes a request over. The node knows by now what has come
+  // in between, such as another removal, and refuses a second request with that reason.
+  Progress after_vain_request(const ClusterPage& page) {
+    if (page.at("version") != version && !std::exchange(has_asked_again, true)) {
+      return ask();
+    }
+    return {page.at("version") == version
+                ? "nothing was removed: no majority of the cluster has taken the request. `godwit "
+                  "cluster status` says what is missing."
+                : "nothing was removed: other changes of the cluster came in between. Try again "
+                  "when `godwit cluster status` shows none.",
+            os::kExitFailure};
+  }
+
+  Progress step(const ClusterPage& page, Instant now) {
+    version = version.is_null() ? page.at("version") : version;
+    const ClusterPage& nodes = page.at("nodes");
+    const auto node = std::find_if(nodes.begin(), nodes.end(), [&](const ClusterPage& one) {
+      return one.at("address") == address;
+    });
+    id = id.is_null() && node != nodes.end() ? node->at("id") : id;
+    if (node == nodes.end() || node->at("id") != id) {
+      return {address + " is removed.", os::kExitOk};
+    }
+    has_begun = node->at("state") == "being removed";
+    if (!has_begun) {
+      return now < begins_by ? Progress() : after_vain_request(page);
+    }
+    const ClusterPage& wait = page.at("waits_for");
+    return {wait.is_null() ? address + " gives up its votes and its clients."
+                           : "The removal waits: " + wait.at("detail").get<std::string>()};
+  }
+
+  const RunningNode& asked;
+  std::string address;  // It is the operator's word until the node has answered.
+  bool to_one = false;
+  Instant begins_by = {};
+  ClusterPage version = {};  // The first page had this one.
+  ClusterPage id = {};       // An empty node may take the address at once, under another id.
+  bool has_asked_again = false;
+  bool has_begun = false;
+};
+
+// A RebalanceWatch reads from the pages of a node what a rebalance achieves.
+struct RebalanceWatch {
+  Progress step(const ClusterPage& page, Instant now) {
+    std::vector<std::uint64_t> clients;
+    for (const ClusterPage& node : page.at("nodes")) {
+      const ClusterPage& replicas = node.at("replicas");
+      if (node.at("state") == "up" && !replicas.is_null() && replicas.at("copying") == 0) {
+        clients.push_back(node.at("clients").get<std::uint64_t>());
+      }
+      moved_at = node.at("moves_clients") == true ? now : moved_at;
+    }
+    before = before.empty() ? clients : before;
+    const std::string counts = fmt::format("Connections: {}", fmt::join(clients, ", "));
+    if (page.at("rebalancing") == true) {
+      return {counts};
+    }
+    if (!clients.empty() &&
+        shard_server::is_balanced(std::ranges::min(clients), std::ranges::max(clients))) {
+      return {counts + ". They are even.", os::kExitOk};
+    }
+    // A rebalance gives up only when no node has moved clients for twice this time.
+    const bool was_ended = now < moved_at + shard_server::Rebalancer::kSettling;
+    return {counts + ". They stay uneven. " +
+                (was_ended ? "The rebalance was ended early: by --stop, or because this node takes "
+                             "no clients."
+                           : why_uneven(before, clients)),
+            os::kExitFailure};
+  }
+
+  Instant moved_at;
+  std::vector<std::uint64_t> before = {};
+};
+
+}  // namespace
+
+std::string why_uneven(const std::vector<std::uint64_t>& before,
+                       const std::vector<std::uint64_t>& after) {
+  if (before.size() != after.size()) {
+    return "A node has come or gone meanwhile. Run the command again.";
+  }
+  std::uint64_t left = 0;
+  std::uint64_t arrived = 0;
+  for (std::size_t node = 0; node < before.size(); ++node) {
+    left += before[node] - std::min(before[node], after[node]);
+    arrived += after[node] - std::min(before[node], after[node]);
+  }
+  // Some clients of a large fleet come and go at any time.
+  if (100 * left <= std::reduce(before.begin(), before.end())) {
+    return "The clients that were sent away came back to the same node. They have to connect "
+           "through a load balancer that asks /readyz, or to follow cluster.client_address. HTTP "
+           "clients are not moved.";
+  }
+  if (2 * arrived < left) {
+    return fmt::format("{} of the clients that were sent away have not connected again.",
+                       left - arrived);
+  }
+  return fmt::format(
+      "{} of them went to other nodes, but not in even shares, and a rebalance moves no client "
+      "twice. Run the command again. Only clients that follow cluster.client_address go exactly "
+      "where they are needed.",
+      std::min(left, arrived));
+}
+
+int run_command(const ClusterRemoveCommand& command) {
+  const auto is_of_address = [](char letter) {
+    return letter > ' ' && letter <= '~' && letter != '&';
+  };
+  if (!std::ranges::all_of(command.name, is_of_address)) {
+    return config::report({Error{"NAME must be the address of a node, such as mq-4.example:7000"}});
+  }
+  const auto node = RunningNode::find(command.sources, command.directory, command.remote);
+  if (!node) {
+    return config::report(node.error());
+  }
+  RemovalWatch watch{*node, command.name, command.to_one};
+  if (const Progress asked = watch.ask(); asked.exit_code) {
+    return complain(asked.line);
+  }
+  const auto exit_code = follow(
+      *node, [&](const ClusterPage& page) { return watch.step(page, os::BootClock().now()); });
+  if (exit_code) {
+    return *exit_code;
+  }
+  if (!watch.has_begun) {
+    return complain(
+        "this node has ended. `godwit cluster status` at another one shows the result.");
+  }
+  fmt::print("This node has ended. The others complete the removal.\n");
+  return os::kExitOk;
+}
+
+int run_command(const ClusterRebalanceCommand& command) {
+  const auto node = RunningNode::find(command.sources, command.directory, command.remote);
+  if (!node) {
+    return config::report(node.error());
+  }
+  const std::optional<std::uint32_t> rate = command.stop ? 0 : command.rate;
+  const auto begun = node->call("POST", "cluster/rebalance", {{"rate", admin::json_of(rate)}});
+  if (!begun) {
+    return complain(begun.error().text);
+  }
+  if (command.stop) {
+    fmt::print("The nodes end the rebalance within some seconds.\n");
+    return os::kExitOk;
+  }
+  RebalanceWatch watch{os::BootClock().now()};
+  const auto exit_code = follow(
+      *node, [&](const ClusterPage& page) { return watch.step(page, os::BootClock().now()); });
+  return exit_code ? *exit_code : complain("this node has ended. The others go on without it.");
+}
+
+}  // namespace godwit::cli

@@ -1,0 +1,107 @@
+// `godwit cluster` and its subcommands.
+
+#include <CLI/App.hpp>
+#include <CLI/Config.hpp>
+#include <CLI/Formatter.hpp>
+
+#include "broker/admin/control.h"
+#include "broker/cli/ctl/cluster_change.h"
+#include "broker/cli/ctl/cluster_status.h"
+
+namespace godwit::cli {
+namespace {
+
+constexpr const char* kClusterFooter =
+    "`status` works from any machine. `remove` and `rebalance` run on the machine of any node, as "
+    "root or as the user of that node, or elsewhere with --http and a token."
+    "\n\nExit codes: 0 done, 1 the node did not answer or the output could not be written, 2 the "
+    "command line is wrong.";
+constexpr const char* kStatusFooter =
+    "Asks one node for its page /cluster, and prints the members with their ids and disks, how far "
+    "each has copied its replicas, how many shards have no leader, and what to do. Only --check "
+    "gives the last two exit codes."
+    "\n\nExit codes: 0 done, 1 the node did not answer or the output could not be written, 2 the "
+    "command line is wrong, 7 a node is down or not ready, 8 a shard has no leader.";
+constexpr const char* kRemoveFooter =
+    "The node gives its votes to the others, sends its clients away and ends. A node that is down "
+    "can be removed too. Its directory is refused from then on. The removal goes on if this "
+    "command is interrupted."
+    "\n\nExit codes: 0 done, 1 refused, or no node answered, 2 the command line or the "
+    "configuration is wrong.";
+constexpr const char* kRebalanceFooter =
+    "Nodes with more than their share disconnect clients, each at most once, until the numbers of "
+    "connections are within a tenth of each other. The wills of these clients are published, "
+    "unless they have a delay. The rebalance goes on if this command is interrupted."
+    "\n\nExit codes: 0 done, 1 the connections stay uneven, or no node answered, 2 the command "
+    "line or the configuration is wrong.";
+
+class ClusterSubcommand final : public Subcommand {
+ public:
+  explicit ClusterSubcommand(CLI::App& root)
+      : app_(*root.add_subcommand("cluster", "Look at a running cluster, or change it")),
+        status_(*app_.add_subcommand("status", "Print the members and what they are doing")),
+        remove_(*app_.add_subcommand("remove", "Take a node out of the cluster for good")),
+        rebalance_(*app_.add_subcommand("rebalance", "Spread the clients evenly over the nodes")) {
+    app_.require_subcommand(1);
+    app_.footer(kClusterFooter);
+
+    status_.footer(kStatusFooter);
+    status_
+        .add_option("--http", status_command_.address, "Where a node serves HTTP: its http.bind")
+        ->type_name("HOST:PORT")
+        ->capture_default_str();
+    status_.add_flag("--json", status_command_.json, "Print the page itself instead of a table");
+    status_.add_flag("--check", status_command_.check, "Say by the exit code whether all is well");
+
+    remove_.footer(kRemoveFooter);
+    remove_
+        .add_option("name", remove_command_.name,
+                    "The node's address, its host, or the first label of that")
+        ->type_name("NAME")
+        ->required();
+    remove_.add_flag("--to-one", remove_command_.to_one,
+                     "Agree to fewer than three nodes, of which only one votes");
+    add_node_flags(remove_, remove_command_.sources, remove_command_.directory,
+                   remove_command_.remote);
+
+    rebalance_.footer(kRebalanceFooter);
+    CLI::Option* rate =
+        rebalance_
+            .add_option(
+                "--rate", rebalance_command_.rate,
+                "Clients that each node moves in a second; else cluster.rebalance_per_second")
+            ->type_name("N")
+            ->check(CLI::Range(1U, admin::kRebalanceRateMax));
+    rebalance_.add_flag("--stop", rebalance_command_.stop, "End the rebalance that is under way")
+        ->excludes(rate);
+    add_node_flags(rebalance_, rebalance_command_.sources, rebalance_command_.directory,
+                   rebalance_command_.remote);
+  }
+
+  [[nodiscard]] std::optional<Command> chosen() const override {
+    if (remove_.parsed()) {
+      return remove_command_;
+    }
+    if (rebalance_.parsed()) {
+      return rebalance_command_;
+    }
+    return status_.parsed() ? std::optional<Command>(status_command_) : std::nullopt;
+  }
+
+ private:
+  CLI::App& app_;
+  CLI::App& status_;
+  CLI::App& remove_;
+  CLI::App& rebalance_;
+  ClusterStatusCommand status_command_;
+  ClusterRemoveCommand remove_command_;
+  ClusterRebalanceCommand rebalance_command_;
+};
+
+}  // namespace
+
+std::unique_ptr<Subcommand> add_cluster(CLI::App& root) {
+  return std::make_unique<ClusterSubcommand>(root);
+}
+
+}  // namespace godwit::cli

@@ -1,0 +1,29 @@
+// `godwit ctl` sends the request of one route to a node, and prints the answer.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+
+#include "broker/admin/api/route.h"
+#include "broker/cli/common/subcommand.h"
+
+namespace godwit::cli {
+
+struct CtlCommand {
+  config::ConfigSources sources;
+  std::string directory;
+  RemoteNode remote;
+  const admin::Route* route = nullptr;                // It is null for `godwit ctl top`.
+  std::map<std::string, std::string> arguments = {};  // A flag that is set has the text "true".
+  bool json = false;
+  bool from_standard_input = false;  // The password or payload comes from there.
+  std::uint32_t frames = 0;          // `top` ends after so many; 0 means never.
+};
+
+// Returns the exit code.
+[[nodiscard]] int run_command(const CtlCommand& command);
+
+[[nodiscard]] std::unique_ptr<Subcommand> add_ctl(CLI::App& root);
+
+}  // namespace godwit::cli

@@ -1,0 +1,161 @@
+// `godwit ctl`. Its subcommands are made from the routes of the administration.
+
+#include <CLI/App.hpp>
+#include <CLI/Config.hpp>
+#include <CLI/Formatter.hpp>
+#include <algorithm>
+#include <array>
+#include <deque>
+#include <utility>
+
+#include "base/encoding/split.h"
+#include "broker/cli/ctl/cluster_change.h"
+#include "broker/cli/ctl/ctl.h"
+
+namespace godwit::cli {
+namespace {
+
+constexpr const char* kCtlExitCodes =
+    "Exit codes: 0 done, 1 refused, failed, or no node answered, 2 the command line is wrong, 4 "
+    "there is no such thing, 5 the part of a node is missing, 6 the token does not allow it.";
+constexpr const char* kCtlFooter =
+    "Any node answers for the whole cluster. On its machine, root and the node's own user need no "
+    "token. Elsewhere, give --http and --token-file.\n\n";
+
+using Noun = std::pair<std::string_view, const char*>;
+constexpr std::array kNouns{
+    Noun{"clients", "Find connected clients, look at one, or disconnect it"},
+    Noun{"sessions", "Find stored sessions, or end one"},
+    Noun{"queues", "Find long queues, look into one, or clear it"},
+    Noun{"subscriptions", "See who subscribes to what, or take a subscription away"},
+    Noun{"groups", "Look at shared subscriptions"},
+    Noun{"retained", "List, read or delete retained messages"},
+    Noun{"users", "List or change users"},
+    Noun{"rules", "List or change access rules"},
+    Noun{"bans", "Keep clients out, or let them in again"},
+    Noun{"config", "Show or reload the configuration of running nodes"},
+    Noun{"log", "Show or set log levels"},
+};
+
+std::string ctl_flag_of(std::string name) {
+  std::ranges::replace(name, '_', '-');
+  return "--" + name;
+}
+
+std::string ctl_placeholder_of(const admin::Parameter& parameter) {
+  std::string choices(parameter.choices);
+  std::ranges::replace(choices, ' ', '|');
+  if (!choices.empty()) {
+    return choices;
+  }
+  return parameter.type == admin::Parameter::Type::kNumber ? "N" : "TEXT";
+}
+
+class CtlSubcommand final : public Subcommand {
+ public:
+  explicit CtlSubcommand(CLI::App& root)
+      : app_(*root.add_subcommand("ctl", "Look into a running broker, and steer it")) {
+    app_.require_subcommand(1);
+    app_.footer(std::string(kCtlFooter) + kCtlExitCodes);
+    for (const admin::Route& route : admin::routes()) {
+      if (!route.command.empty()) {
+        add_route(route);
+      }
+    }
+    cluster_ = add_cluster(app_);
+    CLI::App& top = add_leaf(app_, "top", "Watch nodes, rates, long queues and alarms", nullptr);
+    top.add_option("--frames", command_.frames, "End after so many, which come a second apart")
+        ->type_name("N");
+  }
+
+  [[nodiscard]] std::optional<Command> chosen() const override {
+    const auto leaf =
+        std::ranges::find_if(leaves_, [](const Leaf& one) { return one.app->parsed(); });
+    if (leaf == leaves_.end()) {
+      return cluster_->chosen();
+    }
+    CtlCommand command = command_;
+    command.route = leaf->route;
+    for (const auto& [name, option] : leaf->options) {
+      if (option->count() > 0) {
+        command.arguments[name] = option->results().back();
+      }
+    }
+    return command;
+  }
+
+ private:
+  struct Leaf {
+    const CLI::App* app;
+    const admin::Route* route;
+    std::vector<std::pair<std::string, const CLI::Option*>> options = {};
+  };
+
+  CLI::App& add_leaf(CLI::App& parent, std::string_view name, std::string_view help,
+                     const admin::Route* route) {
+    CLI::App& leaf = *parent.add_subcommand(std::string(name), std::string(help));
+    leaf.footer(kCtlExitCodes);
+    add_node_flags(leaf, command_.sources, command_.directory, command_.remote);
+    leaves_.push_back({&leaf, route});
+    return leaf;
+  }
+
+  CLI::App& noun(std::string_view name) {
+    CLI::App*& known = nouns_[name];
+    if (known == nullptr) {
+      known = app_.add_subcommand(std::string(name),
+                                  std::ranges::find(kNouns, name, &Noun::first)->second);
+      known->require_subcommand(1)->footer(kCtlExitCodes);
+    }
+    return *known;
+  }
+
+  void add_route(const admin::Route& route) {
+    const std::vector<std::string_view> words = split(route.command, ' ');
+    CLI::App& leaf = add_leaf(words.size() == 1 ? app_ : noun(words.front()), words.back(),
+                              route.summary, &route);
+    leaf.add_flag("--json", command_.json, "Print JSON for scripts");
+    const bool has_pages =
+        std::ranges::count(route.parameters, "cursor", &admin::Parameter::name) > 0;
+    for (const admin::Parameter& parameter : route.parameters) {
+      if (parameter.is_private) {
+        leaf.add_flag("--stdin", command_.from_standard_input,
+                      "Read the " + std::string(parameter.name) + " from standard input");
+      }
+      // Other users could read a password among the arguments of a process.
+      if (parameter.name != "cursor" && parameter.name != "password") {
+        leaves_.back().options.emplace_back(parameter.name,
+                                            add_parameter(leaf, parameter, has_pages));
+      }
+    }
+  }
+
+  static CLI::Option* add_parameter(CLI::App& leaf, const admin::Parameter& parameter,
+                                    bool has_pages) {
+    const std::string name(parameter.name);
+    std::string help(parameter.help);
+    help += has_pages && name == "limit" ? "; 0 lists all" : "";
+    help += parameter.fallback ? " [" + std::to_string(*parameter.fallback) + ']' : "";
+    if (parameter.type == admin::Parameter::Type::kFlag) {
+      return leaf.add_flag(ctl_flag_of(name), std::as_const(help));
+    }
+    const bool is_argument = parameter.is_required || parameter.is_private;
+    return leaf.add_option(is_argument ? name : ctl_flag_of(name), CLI::callback_t(), help)
+        ->type_name(ctl_placeholder_of(parameter))
+        ->required(parameter.is_required);
+  }
+
+  CLI::App& app_;
+  CtlCommand command_;
+  std::map<std::string_view, CLI::App*> nouns_;
+  std::deque<Leaf> leaves_;
+  std::unique_ptr<Subcommand> cluster_;
+};
+
+}  // namespace
+
+std::unique_ptr<Subcommand> add_ctl(CLI::App& root) {
+  return std::make_unique<CtlSubcommand>(root);
+}
+
+}  // namespace godwit::cli

@@ -1,0 +1,208 @@
+// The configuration of a broker consists of plain values with defaults. Their names include units.
+// The table in config/options/table.h holds the options that set them, with bounds and help.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/os/cgroup.h"
+#include "base/telemetry/log.h"
+#include "base/time.h"
+#include "broker/front/common/queue_rules.h"
+#include "broker/net/accept/placement.h"
+#include "broker/net/layers/tls/tls_settings.h"
+#include "broker/routing/retained/retained_store.h"
+#include "broker/session/limits.h"
+
+namespace godwit::config {
+
+// The enumerators are in the order of the choices in config/options/field.h.
+using net::CertificateIdentity;
+using net::ClientCertificates;
+using net::PlacementRule;
+using net::TlsVersion;
+
+// Decides when a QoS 1 message is acknowledged (P-16). QoS 2 and retained messages always wait for
+// the disk.
+enum class Durability : std::uint8_t {
+  kQuorumFsync,  // The message is on the disks of a quorum, or on the disk of a single node.
+  kMemory,       // The write is pending, so a crash may lose the latest messages.
+};
+
+// A certificate and its key, as PEM files.
+struct TlsCertificateConfig {
+  std::string certificate_file;  // The server's certificate first, then the chain.
+  std::string key_file;
+  std::string key_password;  // Secret. Empty: the key is not encrypted.
+};
+
+// The TLS settings of `listener.tls`, `listener.wss` and `listener.https`.
+struct TlsListenerConfig {
+  TlsCertificateConfig certificate;
+  TlsVersion minimum_version = TlsVersion::k1_2;
+  ClientCertificates client_certificates = ClientCertificates::kOff;
+  std::string client_ca_file;
+  std::string crl_file;  // Empty: no certificate is revoked.
+  CertificateIdentity identity = CertificateIdentity::kNone;
+};
+
+// The WebSocket settings of `listener.ws` and `listener.wss`.
+struct WebSocketConfig {
+  std::string path = "/mqtt";
+  std::string origins;  // Separated by blanks. Empty allows any origin.
+};
+
+// Configures one listener of any kind; config/listener_kind.h says which parts apply. The default
+// address is loopback, so that MQTT without TLS on a network is always an explicit choice.
+struct ListenerConfig {
+  std::string bind = "localhost:1883";
+  bool proxy_protocol = false;
+  Durability durability = Durability::kQuorumFsync;
+  TlsListenerConfig tls = {};
+  WebSocketConfig websocket = {};
+  std::string door_origins = {};  // Separated by blanks. Empty allows no foreign origin.
+};
+
+// The default plain listener exists only if no source of settings names a listener for MQTT.
+struct ListenersConfig {
+  std::vector<ListenerConfig> tcp{ListenerConfig{}};
+  std::vector<ListenerConfig> tls = {};
+  std::vector<ListenerConfig> ws = {};
+  std::vector<ListenerConfig> wss = {};
+  std::vector<ListenerConfig> http = {};
+  std::vector<ListenerConfig> https = {};
+};
+
+// The settings that all TLS listeners share.
+struct TlsConfig {
+  std::uint32_t reload_check_seconds = 30;  // 0 disables the check for changed files.
+  bool session_tickets = true;
+  std::vector<TlsCertificateConfig> certificates = {};  // Additional certificates, chosen by SNI.
+};
+
+inline constexpr std::string_view kHttpOff = "off";
+
+struct HttpConfig {
+  std::string bind = "localhost:9883";  // Or kHttpOff.
+  std::uint32_t connections_max = 100;
+  std::string tokens_file;  // Empty: only the socket in the directory serves the administration.
+};
+
+struct TracingConfig {
+  std::string endpoint;  // Empty: no span is made.
+  std::string ca_file;   // Empty: no TLS.
+  std::string service_name = "godwit";
+  std::uint32_t untraced_one_in = 1'000;
+  std::uint32_t spans_per_second_max = 1'000;
+};
+
+struct AccessConfig {
+  bool allow_anonymous = false;
+  std::string password_file;
+  std::string rules_file;  // Empty: see docs/operations/access.md.
+  std::uint16_t authentication_threads = 1;
+  std::string first_user = {};  // This secret is NAME:PASSWORD, or empty.
+};
+
+enum class LogFormat : std::uint8_t { kLogfmt, kJson };
+
+struct LogConfig {
+  LogLevel level = LogLevel::kInfo;
+  LogFormat format = LogFormat::kLogfmt;
+};
+
+// The location and the size limits of the node's persistent data.
+struct StorageConfig {
+  bool enabled = true;  // If false, sessions and retained messages are only in memory.
+  std::string directory = "/var/lib/godwit";
+  std::uint64_t memory_bytes = std::uint64_t{64} << 20U;
+  std::uint16_t shards = 64;  // Fixed when the store is created.
+  std::uint64_t ballast_bytes = std::uint64_t{256} << 20U;
+  // Operations that would grow the store are refused when less than this share of the disk is free.
+  std::uint8_t space_reserve_percent = 10;
+  std::uint64_t space_reserve_bytes_max = std::uint64_t{2} << 30U;
+};
+
+// The nodes that replicate the shards; see config/cluster_plan.h.
+struct ClusterConfig {
+  std::string members;  // Separated by blanks. Empty: this node runs alone.
+  std::string self;
+  std::string id;  // Secret.
+  std::string bind = "localhost:7000";
+  std::string ca_file;  // Empty: no certificates, so all nodes must be on this machine.
+  std::string certificate_file;
+  std::string key_file;
+  std::size_t copy_bytes_per_second = std::size_t{8} << 20U;
+  std::string zone;
+  std::uint32_t replace_after_seconds = 60;
+  std::uint32_t lease_milliseconds = 5000;
+  std::string client_address;
+  std::uint32_t rebalance_per_second = 50;
+  bool rebalance_on_start = false;
+};
+
+// These are the limits of the process. The limits of a session and of a packet are in `session`.
+struct LimitsConfig {
+  session::SessionLimits session;
+  routing::RetainedLimits retained;
+  std::size_t memory_budget_bytes = std::size_t{2} << 30U;
+  std::uint32_t connections_max = 1'000'000;
+  std::uint32_t waiting_logins_max = 1'000'000;
+  std::uint32_t authentication_queue_max = 1'000;  // Deprecated: sets waiting_logins_max.
+  Duration close_grace = std::chrono::seconds(5);
+  Duration handshake_deadline = std::chrono::seconds(5);  // PROXY, TLS and WebSocket together.
+  std::uint32_t handshakes_max = 4'096;                   // Unfinished handshakes per process.
+};
+
+// Selects how a shared group picks the member for a message (routing::ShareStrategy), or disables
+// shared subscriptions.
+enum class SharedSubscriptions : std::uint8_t {
+  kRoundRobin,
+  kHashTopic,
+  kHashClient,
+  kLocalFirst,
+  kOff
+};
+
+struct MqttConfig {
+  SharedSubscriptions shared_subscriptions = SharedSubscriptions::kRoundRobin;
+  bool queue_prefix = false;
+  bool retained_messages = true;
+  std::uint8_t maximum_qos = 2;
+  std::string response_information;
+  std::string server_reference;
+  bool server_has_moved = false;
+  bool client_events = false;
+};
+
+// A named set of settings and restrictions; see config/sources/profile.h.
+enum class Profile : std::uint8_t { kDevelopment, kDefault, kHardened };
+
+struct Config {
+  Profile profile = Profile::kDefault;  // Set by a flag or the environment, never by a file.
+  os::CgroupLimits cgroup;              // These are found, not set; see config/sources/sizing.h.
+
+  std::uint16_t io_threads = 1;
+  PlacementRule connection_placement = PlacementRule::kGather;
+  std::uint32_t gather_connections_max = 256;
+  std::uint32_t sys_interval_seconds = 10;  // 0: $SYS is not published.
+  std::uint32_t drain_seconds = 10;
+  std::string default_bind = ListenerConfig().bind;
+
+  ListenersConfig listeners;
+  TlsConfig tls;
+  HttpConfig http;
+  MqttConfig mqtt;
+  AccessConfig access;
+  LogConfig log;
+  TracingConfig tracing;
+  StorageConfig storage;
+  ClusterConfig cluster;
+  LimitsConfig limits;
+  std::vector<front::QueueRule> queues;
+};
+
+}  // namespace godwit::config

@@ -1,0 +1,192 @@
+#include "broker/config/files/tls_load.h"
+
+#include <fmt/format.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <ctime>
+#include <utility>
+
+#include "broker/config/listener_kind.h"
+#include "broker/net/layers/tls/pem_file.h"
+#include "broker/net/layers/tls/tls_file.h"
+
+namespace godwit::config {
+namespace {
+
+// Reads files, and remembers what went wrong with them.
+class PemReader {
+ public:
+  PemReader(Problems& problems, std::vector<std::string>& warnings)
+      : problems_(problems), warnings_(warnings) {}
+
+  net::TlsText read(const std::string& file) {
+    auto text = net::read_pem(file);
+    if (!text) {
+      problems_.push_back(text.error());
+      return {.pem = {}, .name = file};
+    }
+    for (std::string& warning : net::date_warnings(*text, std::time(nullptr))) {
+      // Several listeners may name one file.
+      if (std::ranges::find(warnings_, warning) == warnings_.end()) {
+        warnings_.push_back(std::move(warning));
+      }
+    }
+    return std::move(*text);
+  }
+
+  net::TlsCertificate read(const TlsCertificateConfig& config) {
+    return {.chain = read(config.certificate_file),
+            .key = read(config.key_file),
+            .key_password = config.key_password};
+  }
+
+ private:
+  Problems& problems_;
+  std::vector<std::string>& warnings_;
+};
+
+net::TlsServerSettings read_settings(const ListenerKind& kind, const TlsListenerConfig& tls,
+                                     PemReader& reader) {
+  net::TlsServerSettings settings;
+  settings.certificate = reader.read(tls.certificate);
+  settings.minimum_version = tls.minimum_version;
+  settings.client_certificates = tls.client_certificates;
+  settings.identity = tls.identity;
+  if (tls.client_certificates != ClientCertificates::kOff) {
+    settings.client_ca = reader.read(tls.client_ca_file);
+    if (!tls.crl_file.empty()) {
+      settings.crl = reader.read(tls.crl_file);
+    }
+  }
+  settings.application_protocol = kind.websocket || kind.is_door ? "http/1.1" : "mqtt";
+  return settings;
+}
+
+template <class Visit>
+void for_each_listener(const Config& config, Visit visit) {
+  for (const ListenerKind& kind : kListenerKinds) {
+    for (const ListenerConfig& listener : config.listeners.*kind.list) {
+      visit(kind, listener);
+    }
+  }
+}
+
+std::string look_of(const std::string& file) {
+  struct stat look {};
+  if (file.empty() || stat(file.c_str(), &look) != 0) {
+    return "-";
+  }
+  return fmt::format("{}.{}.{}.{}.{}", look.st_dev, look.st_ino, look.st_size, look.st_mtim.tv_sec,
+                     look.st_mtim.tv_nsec);
+}
+
+// Validates the cluster's files like those of a listener, because gRPC's errors say little.
+ClusterCertificate load_cluster_certificate(const ClusterConfig& config, PemReader& reader,
+                                            Problems& problems) {
+  if (config.certificate_file.empty()) {
+    return {};
+  }
+  const std::size_t before = problems.size();
+  net::TlsServerSettings settings;
+  settings.certificate = reader.read(TlsCertificateConfig{
+      .certificate_file = config.certificate_file, .key_file = config.key_file});
+  settings.client_certificates = ClientCertificates::kRequired;
+  settings.client_ca = reader.read(config.ca_file);
+  if (problems.size() != before) {
+    return {};
+  }
+  auto context = net::TlsContext::server(settings);
+  if (!context) {
+    add_problems(context.error(), problems);
+    return {};
+  }
+  return {.judged = std::move(*context),
+          .texts = {.cluster_ca = std::move(settings.client_ca.pem),
+                    .certificate = net::chain_with_leaf_first(settings.certificate),
+                    .key = std::move(settings.certificate.key.pem)}};
+}
+
+TlsContexts load_listeners(const Config& config, const net::TlsTicketKey& ticket_key,
+                           PemReader& reader, Problems& problems) {
+  TlsContexts contexts;
+  std::vector<net::TlsCertificate> by_server_name;
+  for (const TlsCertificateConfig& certificate : config.tls.certificates) {
+    by_server_name.push_back(reader.read(certificate));
+  }
+  for_each_listener(config, [&](const ListenerKind& kind, const ListenerConfig& listener) {
+    contexts.emplace_back();
+    if (!kind.tls) {
+      return;
+    }
+    const std::size_t before = problems.size();
+    net::TlsServerSettings settings = read_settings(kind, listener.tls, reader);
+    settings.by_server_name = by_server_name;
+    if (config.tls.session_tickets) {
+      settings.ticket_key = ticket_key;
+    }
+    if (problems.size() != before) {
+      return;  // Files that could not be read are not validated.
+    }
+    auto context = net::TlsContext::server(settings);
+    if (context) {
+      contexts.back() = std::move(*context);
+    } else {
+      add_problems(context.error(), problems);
+    }
+  });
+  return contexts;
+}
+
+}  // namespace
+
+Result<Certificates, Problems> load_certificates(const Config& config,
+                                                 const net::TlsTicketKey& ticket_key) {
+  Problems problems;
+  Certificates certificates;
+  PemReader reader(problems, certificates.warnings);
+  certificates.listeners = load_listeners(config, ticket_key, reader, problems);
+  certificates.cluster = load_cluster_certificate(config.cluster, reader, problems);
+  if (!problems.empty()) {
+    return fail(std::move(problems));
+  }
+  return certificates;
+}
+
+std::string tls_files_stamp(const Config& config) {
+  std::string stamp;
+  const auto add = [&](const std::string& file) { stamp += look_of(file) + ' '; };
+  for (const TlsCertificateConfig& certificate : config.tls.certificates) {
+    add(certificate.certificate_file);
+    add(certificate.key_file);
+  }
+  for_each_listener(config, [&](const ListenerKind& kind, const ListenerConfig& listener) {
+    if (kind.tls) {
+      add(listener.tls.certificate.certificate_file);
+      add(listener.tls.certificate.key_file);
+      add(listener.tls.client_ca_file);
+      add(listener.tls.crl_file);
+    }
+  });
+  if (!config.cluster.certificate_file.empty()) {
+    add(config.cluster.certificate_file);
+    add(config.cluster.key_file);
+    add(config.cluster.ca_file);
+  }
+  return stamp;
+}
+
+std::int64_t first_expiry_seconds(const Certificates& certificates) {
+  std::int64_t first = INT64_MAX;
+  const auto look = [&](const std::shared_ptr<const net::TlsContext>& context) {
+    if (context != nullptr) {
+      first = std::min(first, context->not_after_seconds());
+    }
+  };
+  std::ranges::for_each(certificates.listeners, look);
+  look(certificates.cluster.judged);
+  return first == INT64_MAX ? 0 : first;
+}
+
+}  // namespace godwit::config

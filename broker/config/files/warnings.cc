@@ -1,0 +1,78 @@
+#include "broker/config/files/warnings.h"
+
+#include <fmt/format.h>
+
+#include <cstdio>
+
+#include "base/encoding/plain_text.h"
+#include "broker/config/files/hash_renewal.h"
+#include "broker/config/sources/sizing.h"
+
+namespace godwit::config {
+
+void log_warnings(const Log& log, const Loaded& loaded) {
+  for (const std::string& warning : loaded.ignored_variables) {
+    log.warn("variable_ignored", {{"detail", warning}});
+  }
+  for (const std::string& warning : loaded.deprecated_options) {
+    log.warn("option_deprecated", {{"detail", warning}});
+  }
+  if (const auto warning = memory_warning(loaded.config)) {
+    log.warn("memory_limit_too_low", {{"detail", *warning}});
+  }
+  const Config& config = loaded.config;
+  if (!config.listeners.tcp.empty() && config.listeners.tcp.front().bind != config.default_bind &&
+      loaded.origins.of("listener.tcp.bind") == kDefaultOrigin) {
+    log.warn("default_bind_unused",
+             {{"detail",
+               "the plain listener stays on loopback, where no published port leads, because of "
+               "the profile, access.allow_anonymous or its own settings; listener.tcp.bind "
+               "chooses another address"}});
+  }
+  log_warnings(log, loaded.files.access);
+  log_warnings(log, loaded.files.certificates);
+}
+
+void log_warnings(const Log& log, const Access& access) {
+  for (const std::string& warning : access.users.warnings()) {
+    log.warn("password_line_doubtful", {{"detail", warning}});
+  }
+  if (access.password_file_has_first_user) {
+    log.warn("first_user_ignored",
+             {{"detail", "the password file has a user with the name of access.first_user"}});
+  }
+  if (const std::size_t count = count_mosquitto_hashes(access.users); count > 0) {
+    log.info("mosquitto_hashes",
+             {{"users", std::to_string(count)},
+              {"detail",
+               "each is replaced with Argon2id at its user's next login if the password file is "
+               "writable; Mosquitto 2.0 cannot read the new hashes"}});
+  }
+}
+
+void log_warnings(const Log& log, const Certificates& certificates) {
+  for (const std::string& warning : certificates.warnings) {
+    log.warn("certificate_not_valid", {{"detail", warning}});
+  }
+}
+
+void print_warnings(const Loaded& loaded) {
+  print_warnings(loaded.ignored_variables);
+  print_warnings(loaded.config);
+  print_warnings(loaded.files.access.users.warnings());
+  print_warnings(loaded.files.certificates.warnings);
+}
+
+void print_warnings(const Config& config) {
+  if (const auto warning = memory_warning(config)) {
+    print_warnings(std::vector{*warning});
+  }
+}
+
+void print_warnings(const std::vector<std::string>& warnings) {
+  for (const std::string& warning : warnings) {
+    fmt::print(stderr, "godwit: warning: {}\n", printable(warning));
+  }
+}
+
+}  // namespace godwit::config

@@ -1,0 +1,65 @@
+// This table lists the kinds of listeners: their names, and the parts of ListenerConfig that
+// apply to each kind. Code that treats all listeners alike loops over this table.
+#pragma once
+
+#include <array>
+#include <string_view>
+#include <vector>
+
+#include "broker/config/config.h"
+
+namespace godwit::config {
+
+struct ListenerKind {
+  std::string_view name;     // In the log and in metrics: "tcp".
+  std::string_view section;  // In the configuration: "listener.tcp".
+  std::string_view default_bind;
+  bool tls;        // ListenerConfig::tls applies.
+  bool websocket;  // ListenerConfig::websocket applies.
+  std::vector<ListenerConfig> ListenersConfig::*list;
+  bool is_door = false;  // Its clients speak HTTP.
+};
+
+inline constexpr std::array kListenerKinds = {
+    ListenerKind{.name = "tcp",
+                 .section = "listener.tcp",
+                 .default_bind = "localhost:1883",
+                 .tls = false,
+                 .websocket = false,
+                 .list = &ListenersConfig::tcp},
+    ListenerKind{.name = "tls",
+                 .section = "listener.tls",
+                 .default_bind = "localhost:8883",
+                 .tls = true,
+                 .websocket = false,
+                 .list = &ListenersConfig::tls},
+    ListenerKind{.name = "ws",
+                 .section = "listener.ws",
+                 .default_bind = "localhost:8083",
+                 .tls = false,
+                 .websocket = true,
+                 .list = &ListenersConfig::ws},
+    ListenerKind{.name = "wss",
+                 .section = "listener.wss",
+                 .default_bind = "localhost:8084",
+                 .tls = true,
+                 .websocket = true,
+                 .list = &ListenersConfig::wss},
+    // The log calls the listener of `http.bind` "http".
+    ListenerKind{.name = "http_door",
+                 .section = "listener.http",
+                 .default_bind = "localhost:8080",
+                 .tls = false,
+                 .websocket = false,
+                 .list = &ListenersConfig::http,
+                 .is_door = true},
+    ListenerKind{.name = "https_door",
+                 .section = "listener.https",
+                 .default_bind = "localhost:8443",
+                 .tls = true,
+                 .websocket = false,
+                 .list = &ListenersConfig::https,
+                 .is_door = true},
+};
+
+}  // namespace godwit::config

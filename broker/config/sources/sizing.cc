@@ -1,0 +1,142 @@
+#include "broker/config/sources/sizing.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "broker/config/options/table.h"
+
+namespace godwit::config {
+namespace {
+
+constexpr std::uint64_t mebibytes(std::uint64_t count) { return count << 20U; }
+
+// No budget counts the following memory.
+constexpr std::uint64_t kProgramBytes = mebibytes(48);
+constexpr std::uint64_t kWritesUnderWayBytes = mebibytes(64);
+constexpr std::uint64_t kPeerBuffersBytes = mebibytes(64);
+constexpr std::uint64_t kPasswordCheckBytes = mebibytes(19);
+constexpr std::uint64_t kShardCacheBytes = mebibytes(1);
+constexpr std::uint64_t kPlainConnectionBytes = 5 << 10U;  // Most of it is the kernel's socket.
+constexpr std::uint64_t kTlsConnectionBytes = 20 << 10U;
+constexpr std::uint64_t kOpenHandshakeBytes = 64 << 10U;
+constexpr std::uint64_t kRetainedEntryBytes = 128;
+
+constexpr std::uint64_t kChosenThreadsMax = 4;
+constexpr std::uint64_t kBytesForAThread = mebibytes(512);
+
+std::uint64_t bytes_beside_budgets(const Config& config) {
+  return kProgramBytes + (config.cluster.members.empty() ? 0 : kPeerBuffersBytes) +
+         config.access.authentication_threads * kPasswordCheckBytes +
+         (config.storage.enabled ? kWritesUnderWayBytes + config.storage.memory_bytes +
+                                       config.storage.shards * kShardCacheBytes
+                                 : 0);
+}
+
+// The fronts, the shards and a store in memory each have limits.memory_budget_bytes.
+std::uint64_t budget_count(const Config& config) { return config.storage.enabled ? 2 : 3; }
+
+class Sizer {
+ public:
+  Sizer(Config& config, Origins& origins) : config_(config), origins_(origins) {}
+
+  // Each step uses the results of those before it.
+  void fit() {
+    const std::optional<std::uint64_t> memory = config_.cgroup.memory_bytes;
+    choose("access.authentication_threads", threads_for(memory.value_or(UINT64_MAX)));
+    if (memory.has_value()) {
+      fit_memory(*memory);
+    }
+    // The I/O threads divide these limits, so more threads would change what a given value means.
+    if (!is_given("limits.memory_budget_bytes") && !is_given("limits.retained_bytes_max") &&
+        !is_given("limits.retained_messages_max") && !is_given("limits.handshakes_max")) {
+      choose("io_threads", threads_for(config_.limits.memory_budget_bytes));
+    }
+  }
+
+ private:
+  // Half of the quota is left to the store and to the connections between nodes.
+  [[nodiscard]] std::uint64_t threads_for(std::uint64_t bytes) const {
+    return std::min({config_.cgroup.cpu_millicores.value_or(0) / 2'000, bytes / kBytesForAThread,
+                     kChosenThreadsMax});
+  }
+
+  void fit_memory(std::uint64_t limit) {
+    lower("storage.memory_bytes", limit / 8);
+    // A third of the rest is left to the allocator, the kernel and the messages on their way.
+    const std::uint64_t rest = limit - std::min(limit, bytes_beside_budgets(config_));
+    const std::uint64_t room = std::max(rest / 3 * 2, mebibytes(32));
+    const std::uint64_t share = room / budget_count(config_);
+
+    // Retained messages count in the budget, and must not fill it.
+    const LimitsConfig& limits = config_.limits;
+    const std::uint64_t retained =
+        is_given("limits.retained_bytes_max") ? limits.retained.bytes_max : 0;
+    lower("limits.memory_budget_bytes", budget_beside_retained(share, retained));
+    const std::uint64_t half = std::max<std::uint64_t>(share, limits.memory_budget_bytes) / 2;
+    lower("limits.retained_bytes_max", half);
+    lower("limits.retained_messages_max", half / kRetainedEntryBytes);
+
+    const bool has_tls = !config_.listeners.tls.empty() || !config_.listeners.wss.empty() ||
+                         !config_.listeners.https.empty();
+    lower("limits.connections_max", room / (has_tls ? kTlsConnectionBytes : kPlainConnectionBytes));
+    if (has_tls) {
+      lower("limits.handshakes_max", room / 2 / kOpenHandshakeBytes);
+    }
+  }
+
+  [[nodiscard]] bool is_given(std::string_view name) const {
+    return origins_.of(name) != kDefaultOrigin && origins_.of(name) != kCgroupOrigin;
+  }
+
+  void lower(std::string_view name, std::uint64_t wanted) {
+    const auto usual = std::get<std::int64_t>(default_value(*find_option(name)));
+    choose(name, std::min(wanted, static_cast<std::uint64_t>(usual)));
+  }
+
+  void choose(std::string_view name, std::uint64_t wanted) {
+    const Option& option = *find_option(name);
+    const std::uint64_t unit = option.type == OptionType::kBytes ? mebibytes(1) : 1;
+    const OptionValue value = std::max(static_cast<std::int64_t>(wanted / unit * unit), option.min);
+    if (!is_given(name) && value != default_value(option)) {
+      option.field.write(config_, 0, value);
+      origins_.note(name, 0, kCgroupOrigin);
+    }
+  }
+
+  Config& config_;
+  Origins& origins_;
+};
+
+}  // namespace
+
+void fit_to_cgroup(Config& config, Origins& origins) { Sizer(config, origins).fit(); }
+
+std::optional<std::string> memory_warning(const Config& config) {
+  const std::uint64_t limit = config.cgroup.memory_bytes.value_or(UINT64_MAX);
+  const std::uint64_t budget = config.limits.memory_budget_bytes;
+  const std::uint64_t beside = bytes_beside_budgets(config);
+  const std::uint64_t needed = budget_count(config) * budget + beside;
+  if (needed <= limit) {
+    return std::nullopt;
+  }
+  return fmt::format(
+      "the cgroup allows {} MiB, but the node may need {} MiB: {} times "
+      "limits.memory_budget_bytes ({} MiB), and {} MiB for the program, storage.memory_bytes, "
+      "storage.shards and access.authentication_threads. The kernel may kill the node before it "
+      "refuses anything; raise the limit or lower these options",
+      limit >> 20U, needed >> 20U, budget_count(config), budget >> 20U, beside >> 20U);
+}
+
+std::size_t shard_buffer_bytes(const os::CgroupLimits& cgroup, std::size_t shard_count,
+                               std::size_t usual_bytes) {
+  return std::min<std::uint64_t>(usual_bytes,
+                                 cgroup.memory_bytes.value_or(UINT64_MAX) / 32 / shard_count);
+}
+
+std::size_t budget_beside_retained(std::size_t chosen_bytes, std::size_t retained_bytes) {
+  return std::max(chosen_bytes,
+                  std::min(retained_bytes + chosen_bytes / 4, LimitsConfig().memory_budget_bytes));
+}
+
+}  // namespace godwit::config

@@ -1,0 +1,65 @@
+// LiveAccess holds the users, rules and bans in force: the files of this node, with the records
+// that operators have stored in the cluster on top. It hands each change to those who apply it.
+//
+// The node owns it. The I/O threads call `stored`, any thread `state`, the service thread the rest.
+#pragma once
+
+#include <memory>
+#include <mutex>
+#include <vector>
+
+#include "broker/admin/agent/stored_access.h"
+#include "broker/config/files/access_load.h"
+#include "broker/net/accept/service_thread.h"
+#include "broker/net/authentication_pool.h"
+#include "broker/node/admin/current_logins.h"
+#include "broker/node/shards/node_shards.h"
+
+namespace godwit::node {
+
+class LiveAccess final : public front::OwnRecords {
+ public:
+  // These objects outlive all threads of the node.
+  struct Needs {
+    const config::AuthenticatorPorts& ports;
+    const Clock& clock;
+    net::AuthenticationPool& pool;
+    CurrentLogins& logins;
+    NodeShards& shards;
+    net::ServiceThread& service;
+  };
+  // The parts of the node begin with `files` alone.
+  LiveAccess(const config::Access& files, config::AccessConfig config, const Needs& needs);
+
+  // Applies the records that the store had. The owner calls it before any thread starts.
+  void connect(std::vector<net::IoMailbox*> fronts);
+  void set_files(const config::Access& files, const config::AccessConfig& config);
+  void stored(std::string_view key, std::string_view value) override;
+  [[nodiscard]] std::shared_ptr<const admin::AccessState> state() const;
+
+ private:
+  // New rules make fronts and shards check every subscription, and new bans every connection. So
+  // each kind is handed on only if it has changed.
+  struct Changes {
+    bool users = false;
+    bool rules = false;
+    bool bans = false;
+  };
+
+  void apply(Changes changes);
+  void apply_users(const admin::AccessState& before, const admin::AccessState& now);
+  void on_fronts(const net::FrontCall& call);
+
+  const Needs needs_;
+  std::vector<net::IoMailbox*> fronts_;
+  config::AccessConfig config_;
+  admin::AccessState files_;  // It has no records.
+
+  mutable std::mutex mutex_;  // Guards the following fields.
+  admin::StoredAccess records_;
+  Changes changes_;
+  bool is_posted_ = true;  // `apply` will run, so a further record need not ask for it.
+  std::shared_ptr<const admin::AccessState> state_;
+};
+
+}  // namespace godwit::node

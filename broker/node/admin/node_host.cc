@@ -1,0 +1,158 @@
+#include "broker/node/admin/node_host.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/encoding/split.h"
+#include "broker/access/crypto/password_hasher.h"
+#include "broker/access/crypto/scram_hasher.h"
+#include "broker/admin/api/route.h"
+
+namespace godwit::node {
+namespace {
+
+admin::ShardFacts describe_shard(shard_server::LocalShards& shards, ShardId id,
+                                 const std::vector<admin::Member>& members) {
+  const auto name_of = [&](NodeId node) {
+    const auto member = std::ranges::find(members, node, &admin::Member::id);
+    return member != members.end() ? member->name : "node " + std::to_string(node.value());
+  };
+  shard_server::ShardReplica& replica = shards.replica(id);
+  shard::Sessions& sessions = replica.shard().sessions();
+  admin::ShardFacts facts{.shard = id.value(),
+                          .term = shards.core(id).term().value(),
+                          .applied = replica.applied().value(),
+                          .sessions = sessions.size(),
+                          .queued_messages = static_cast<std::uint64_t>(sessions.queued().messages),
+                          .queued_bytes = static_cast<std::uint64_t>(sessions.queued().bytes)};
+  if (const auto leader =
+          shards.leadership(id) != nullptr ? shards.identity().node : shards.leader_of(id)) {
+    facts.leader = name_of(*leader);
+  }
+  for (const raft::Member& voter : replica.configuration().voters()) {
+    facts.voters.push_back(name_of(voter.node));
+  }
+  return facts;
+}
+
+}  // namespace
+
+NodeHost::NodeHost(Needs needs) : needs_(std::move(needs)) {
+  const front::ShardSettings shards = needs_.shards.settings();
+  shape_ = {.front_count = static_cast<std::uint16_t>(needs_.fronts.size()),
+            .shard_count = shards.count,
+            .is_clustered = shards.is_clustered,
+            .placement_key = shards.placement_key,
+            .process = random() | 1U,
+            .started = needs_.clock.now()};
+}
+
+std::uint64_t NodeHost::milliseconds_since_1970() const {
+  return os::SystemWallClock().milliseconds_since_1970();
+}
+
+std::uint64_t NodeHost::random() { return crypto::KernelRandom().next_u64(); }
+
+std::uint64_t NodeHost::metric(std::string_view name) const {
+  return static_cast<std::uint64_t>(std::max<std::int64_t>(sums_->read(name), 0));
+}
+
+std::shared_ptr<const admin::AccessState> NodeHost::access() const { return needs_.access.state(); }
+
+Result<std::string> NodeHost::hash(std::string_view password, bool for_scram) {
+  return for_scram ? crypto::ScramHasher(access::kScramIterationsMin).hash(password)
+                   : crypto::Argon2PasswordHasher().hash(password);
+}
+
+// --- other nodes ---------------------------------------------------------------------------------
+
+std::vector<admin::Member> NodeHost::members() const {
+  NodePeers* peers = needs_.shards.peers();
+  if (peers == nullptr) {
+    return {{needs_.shards.settings().node, std::string(admin::kAloneName), true}};
+  }
+  const auto known = needs_.shards.cluster().snapshot();
+  std::vector<admin::Member> all{{known->self, needs_.self, true}};
+  for (std::size_t index = 0; known->state && index < known->state->nodes.size(); ++index) {
+    if (const membership::Node& node = known->state->nodes[index]; node.address != needs_.self) {
+      const std::uint32_t level = peers->calls().last_level_of(node.id);
+      all.push_back(
+          {node.id, node.address, false, level != 0 && level < peer::kAdministrationLevel});
+    }
+  }
+  std::ranges::sort(all, {}, &admin::Member::name);
+  return all;
+}
+
+void NodeHost::call(NodeId to, const std::string& question, Reply reply) {
+  needs_.shards.peers()->calls().call(to, question, std::move(reply));
+}
+
+// --- the threads of this node --------------------------------------------------------------------
+
+// Each thread of the administration waits for its call, which bounds this mail.
+void NodeHost::on_front(ThreadIndex thread, std::function<void(front::Front&, front::Turn&)> call) {
+  needs_.fronts.at(thread.value())->post_always(net::FrontCall{std::move(call)});
+}
+
+void NodeHost::on_shard(ShardId shard,
+                        std::function<void(shard::Shard&, records::ShardTime)> call) {
+  needs_.shards.post([shard, its = std::move(call)](shard_server::ShardServer& server) {
+    const shard_server::ShardReplica& replica = server.shards().replica(shard);
+    its(replica.shard(), replica.clock().at(server.shards().now()));
+  });
+}
+
+void NodeHost::describe_shards(std::function<void(std::vector<admin::ShardFacts>)> take) {
+  needs_.shards.post([all = members(), its = std::move(take)](shard_server::ShardServer& server) {
+    std::vector<admin::ShardFacts> described;
+    for (const shard_server::LocalShard& local : server.shards()) {
+      described.push_back(describe_shard(server.shards(), local.id, all));
+    }
+    its(std::move(described));
+  });
+}
+
+void NodeHost::request(ShardId shard, records::Command command, Instant until) {
+  needs_.shards.post([shard, its = std::move(command), until](shard_server::ShardServer& server) {
+    server.request({ThreadIndex(0), shard, records::Token(), its, until});
+  });
+}
+
+void NodeHost::trace_shards(std::shared_ptr<const session::Traces> traces) {
+  needs_.shards.post([all = std::move(traces)](shard_server::ShardServer& server) {
+    for (shard_server::LocalShard& local : server.shards()) {
+      local.replica->set_traces(all);
+    }
+  });
+}
+
+void NodeHost::trace_links(std::shared_ptr<const session::Traces> traces) {
+  needs_.shards.post(
+      [all = std::move(traces)](shard_server::ShardServer& server) { server.set_traces(all); });
+}
+
+// --- the log -------------------------------------------------------------------------------------
+
+std::vector<admin::LogLevelFacts> NodeHost::log_levels() const {
+  std::vector<admin::LogLevelFacts> all;
+  for (const std::string_view room : split(admin::kLogRooms, ' ')) {
+    const LogLevel level = needs_.log.of(static_cast<LogRoom>(all.size())).level();
+    all.push_back(
+        {std::string(room), std::string(kLogLevelNames.at(static_cast<std::size_t>(level)))});
+  }
+  return all;
+}
+
+void NodeHost::set_log_level(std::string_view room, std::string_view level) {
+  const auto* named = std::ranges::find(kLogLevelNames, level);
+  const std::vector<std::string_view> rooms = split(admin::kLogRooms, ' ');
+  for (std::size_t index = 0; index < rooms.size() && named != kLogLevelNames.end(); ++index) {
+    if (room == "all" || room == rooms[index]) {
+      needs_.log.set_level(static_cast<LogRoom>(index),
+                           static_cast<LogLevel>(named - kLogLevelNames.begin()));
+    }
+  }
+}
+
+}  // namespace godwit::node

@@ -1,0 +1,122 @@
+#include "broker/node/listeners.h"
+
+#include <fmt/format.h>
+
+#include <sstream>
+#include <utility>
+
+#include "broker/config/address.h"
+
+namespace godwit::node {
+namespace {
+
+std::vector<std::string> words_of(const std::string& text) {
+  std::istringstream words(text);
+  std::vector<std::string> found;
+  for (std::string word; words >> word;) {
+    found.push_back(word);
+  }
+  return found;
+}
+
+net::ServerLayers layers_of(const config::ListenerKind& kind, const config::ListenerConfig& config,
+                            std::shared_ptr<const net::TlsContext> context) {
+  net::ServerLayers layers{
+      .proxy_protocol = config.proxy_protocol, .tls = std::move(context), .websocket = {}};
+  if (kind.websocket) {
+    layers.websocket = std::make_shared<const net::WebSocketSettings>(net::WebSocketSettings{
+        .path = config.websocket.path, .origins = words_of(config.websocket.origins)});
+  }
+  return layers;
+}
+
+}  // namespace
+
+void Listeners::bind(const config::Config& config, const config::TlsContexts& contexts,
+                     const net::Listener::Needs& needs, Problems& problems) {
+  std::size_t number = 0;
+  for (const config::ListenerKind& kind : config::kListenerKinds) {
+    const std::vector<config::ListenerConfig>& list = config.listeners.*kind.list;
+    // `--bind` takes the place of all plain listeners.
+    const std::string_view flag = kind.name == "tcp" && list.size() == 1 ? "--bind" : "";
+    for (std::size_t i = 0; i < list.size(); ++i) {
+      const BindOption option{
+          .section = kind.section, .instance = i, .flag = flag, .value = list[i].bind};
+      bind_one({number, kind, list[i], contexts[number], option}, needs, problems);
+      ++number;
+    }
+  }
+}
+
+void Listeners::bind_one(const Configured& wanted, const net::Listener::Needs& needs,
+                         Problems& problems) {
+  // The address was validated when the configuration was read.
+  const std::vector<config::BindAddress> addresses = config::parse_bind(wanted.config.bind).value();
+  for (const config::BindAddress& address : addresses) {
+    auto listener =
+        net::Listener::open({.number = static_cast<std::uint16_t>(wanted.number),
+                             .ip = address.ip,
+                             .port = address.port,
+                             .layers = layers_of(wanted.kind, wanted.config, wanted.context),
+                             .is_for_door = wanted.kind.is_door},
+                            needs);
+    if (listener) {
+      bound_.push_back({std::string(wanted.kind.name), (*listener)->address()});
+      listeners_.push_back({wanted.number, std::move(*listener)});
+    } else if (!address.optional || !listener.error().no_such_address) {
+      problems.push_back(listen_problem(listener.error(), wanted.option));
+      return;
+    }
+  }
+}
+
+void Listeners::start() {
+  for (const Numbered& one : listeners_) {
+    one.listener->start();
+  }
+}
+
+void Listeners::close() {
+  for (const Numbered& one : listeners_) {
+    one.listener->close();
+  }
+}
+
+void Listeners::set_tls(const config::TlsContexts& contexts) {
+  for (const Numbered& one : listeners_) {
+    one.listener->set_tls(contexts[one.number]);
+  }
+}
+
+std::vector<std::string> listener_names(const config::ListenersConfig& config) {
+  std::vector<std::string> names;
+  for (const config::ListenerKind& kind : config::kListenerKinds) {
+    const std::size_t count = (config.*kind.list).size();
+    for (std::size_t i = 0; i < count; ++i) {
+      names.push_back(count == 1 ? std::string(kind.name) : fmt::format("{}.{}", kind.name, i));
+    }
+  }
+  return names;
+}
+
+std::vector<std::vector<std::string>> door_origins(const config::ListenersConfig& config) {
+  std::vector<std::vector<std::string>> origins;
+  for (const config::ListenerKind& kind : config::kListenerKinds) {
+    for (const config::ListenerConfig& listener : config.*kind.list) {
+      origins.push_back(words_of(listener.door_origins));
+    }
+  }
+  return origins;
+}
+
+std::vector<config::Durability> listener_durabilities(const config::ListenersConfig& config) {
+  std::vector<config::Durability> durabilities;
+  for (const config::ListenerKind& kind : config::kListenerKinds) {
+    for (const config::ListenerConfig& listener : config.*kind.list) {
+      durabilities.push_back(listener.durability);
+    }
+  }
+  return durabilities;
+}
+
+}  // namespace godwit::node

@@ -1,0 +1,69 @@
+// Binds every listener of the configuration, with its protocol layers.
+//
+// A configured listener may have several addresses (`localhost`, `*`). They share the listener's
+// number, which the I/O threads map to its name.
+//
+// Owner: the node, which destroys it after the service thread has stopped. Thread: the owner's; the
+// service thread may also call set_tls.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "broker/config/config.h"
+#include "broker/config/files/tls_load.h"
+#include "broker/config/listener_kind.h"
+#include "broker/config/sources/setting.h"
+#include "broker/net/accept/listener.h"
+#include "broker/node/process/listen_problem.h"
+
+namespace godwit::node {
+
+struct BoundAddress {
+  std::string kind;     // A ListenerKind::name, or "http".
+  std::string address;  // Includes the port that was actually bound.
+};
+
+class Listeners {
+ public:
+  // Binds all listeners, and adds a problem for each listener that fails.
+  void bind(const config::Config& config, const config::TlsContexts& contexts,
+            const net::Listener::Needs& needs, Problems& problems);
+  void start();
+  void close();
+  // Sets the TLS contexts for new connections. `contexts` must have as many elements as in `bind`.
+  void set_tls(const config::TlsContexts& contexts);
+
+  [[nodiscard]] const std::vector<BoundAddress>& bound() const { return bound_; }
+
+ private:
+  // This is one listener of the configuration.
+  struct Configured {
+    std::size_t number;
+    const config::ListenerKind& kind;
+    const config::ListenerConfig& config;
+    const std::shared_ptr<const net::TlsContext>& context;
+    BindOption option;
+  };
+  struct Numbered {
+    std::size_t number;
+    std::unique_ptr<net::Listener> listener;
+  };
+
+  void bind_one(const Configured& wanted, const net::Listener::Needs& needs, Problems& problems);
+
+  std::vector<Numbered> listeners_;
+  std::vector<BoundAddress> bound_;
+};
+
+// Returns the names by listener number: "tcp", or "tcp.0" if there are several of a kind.
+[[nodiscard]] std::vector<std::string> listener_names(const config::ListenersConfig& config);
+// Returns the foreign origins that the HTTP door serves, by listener number.
+[[nodiscard]] std::vector<std::vector<std::string>> door_origins(
+    const config::ListenersConfig& config);
+// Returns the durabilities by listener number.
+[[nodiscard]] std::vector<config::Durability> listener_durabilities(
+    const config::ListenersConfig& config);
+
+}  // namespace godwit::node

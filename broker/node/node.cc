@@ -1,0 +1,442 @@
+#include "broker/node/node.h"
+
+#include <algorithm>
+#include <csignal>
+#include <string_view>
+#include <utility>
+
+#include "base/os/clocks.h"
+#include "base/os/exit_code.h"
+#include "base/os/open_files.h"
+#include "base/os/version.h"
+#include "broker/config/address.h"
+#include "broker/config/sources/sizing.h"
+#include "broker/node/process/listen_problem.h"
+#include "broker/node/store/node_store.h"
+#include "broker/node/store/volatile_store.h"
+#include "storage/rocksdb/engine/rocks_store.h"
+
+namespace godwit::node {
+namespace {
+
+constexpr std::size_t kControlConnectionsMax = 32;
+
+routing::ShareStrategy strategy_of(config::SharedSubscriptions shared) {
+  switch (shared) {
+    case config::SharedSubscriptions::kHashTopic:
+      return routing::ShareStrategy::kHashTopic;
+    case config::SharedSubscriptions::kHashClient:
+      return routing::ShareStrategy::kHashClient;
+    case config::SharedSubscriptions::kRoundRobin:
+    case config::SharedSubscriptions::kLocalFirst:
+    case config::SharedSubscriptions::kOff:
+      break;
+  }
+  return routing::ShareStrategy::kRoundRobin;
+}
+
+front::FrontSettings front_settings(const config::Config& config, const HashKey& key) {
+  front::FrontSettings settings;
+  settings.thread_count = config.io_threads;
+  settings.hash_key = key;
+  settings.limits = config.limits.session;
+  settings.offers = {
+      .shared_subscriptions = config.mqtt.shared_subscriptions != config::SharedSubscriptions::kOff,
+      .queue_prefix = config.mqtt.queue_prefix,
+      .retained_messages = config.mqtt.retained_messages,
+      .maximum_qos = static_cast<mqtt::Qos>(config.mqtt.maximum_qos),
+      .response_information = config.mqtt.response_information,
+      .server_reference = config.mqtt.server_reference,
+      .server_has_moved = config.mqtt.server_has_moved};
+  settings.has_door = !config.listeners.http.empty() || !config.listeners.https.empty();
+  settings.share_strategy = strategy_of(config.mqtt.shared_subscriptions);
+  settings.shares_local_first =
+      config.mqtt.shared_subscriptions == config::SharedSubscriptions::kLocalFirst;
+  settings.retained = config.limits.retained;
+  settings.queue_rules = config.queues;
+  settings.client_events = config.mqtt.client_events;
+  settings.milliseconds_since_1970 = [] { return os::SystemWallClock().milliseconds_since_1970(); };
+  settings.memory_budget_bytes = config.limits.memory_budget_bytes;
+  return settings;
+}
+
+net::IoThreadSettings thread_settings(const config::Config& config) {
+  net::IoThreadSettings settings;
+  settings.listener_names = listener_names(config.listeners);
+  for (const config::Durability durability : listener_durabilities(config.listeners)) {
+    settings.answered_early.push_back(durability == config::Durability::kMemory);
+  }
+  settings.handshakes = {
+      .deadline = config.limits.handshake_deadline,
+      .unfinished_max = std::max<std::size_t>(1, config.limits.handshakes_max / config.io_threads)};
+  settings.door = {.origins = door_origins(config.listeners), .id_key = crypto::make_hash_key()};
+  settings.close_grace = config.limits.close_grace;
+  settings.drain_deadline = std::chrono::seconds(config.drain_seconds);
+  return settings;
+}
+
+access::Digest256 random_key() {
+  access::Digest256 key;
+  crypto::fill_random(key);
+  return key;
+}
+
+// Returns the number of file descriptors that are reserved for HTTP and the store.
+std::uint64_t files_of_others(const config::Config& config) {
+  const auto of_store = static_cast<std::uint64_t>(storage::rocks::RowsOptions().open_files_max);
+  return config.http.connections_max + (config.storage.enabled ? of_store : 0);
+}
+
+Result<std::unique_ptr<ShardStore>, Problems> open_store(const config::Config& config,
+                                                         const Log& log) {
+  if (!config.storage.enabled) {
+    return std::make_unique<VolatileStore>(config.io_threads, config.limits.memory_budget_bytes,
+                                           log);
+  }
+  auto opened = NodeStore::open(config.storage, log, config::plan_of(config.cluster),
+                                strategy_of(config.mqtt.shared_subscriptions));
+  if (!opened) {
+    return fail(std::move(opened.error()));
+  }
+  return *std::move(opened);
+}
+
+void make_room_for_retained(config::Loaded& loaded, NodeShards& shards, const Log& log) {
+  if (loaded.origins.of("limits.memory_budget_bytes") != config::kCgroupOrigin) {
+    return;
+  }
+  std::size_t& budget = loaded.config.limits.memory_budget_bytes;
+  if (const auto needed = config::budget_beside_retained(budget, shards.retained_bytes());
+      needed > budget) {
+    budget = needed;
+    log.warn("memory_budget_raised",
+             {{"memory_budget_bytes", std::to_string(budget)},
+              {"detail",
+               "the store has more retained messages than suit the cgroup's limit; raise the limit "
+               "or remove some, or the kernel may kill the node"}});
+  }
+}
+
+std::string_view signal_name(int signal) {
+  switch (signal) {
+    case SIGTERM:
+      return "SIGTERM";
+    case SIGINT:
+      return "SIGINT";
+    case SIGHUP:
+      return "SIGHUP";
+    default:
+      return "signal";
+  }
+}
+
+}  // namespace
+
+Node::Node(config::Loaded loaded, const Needs& needs, std::unique_ptr<ShardStore> store,
+           std::unique_ptr<NodeShards> shards)
+    : config_(std::move(loaded.config)),
+      files_(std::move(loaded.files)),
+      needs_(needs),
+      log_(needs.sink),
+      built_at_(needs.clock.now()),
+      store_(std::move(store)),
+      shards_(std::move(shards)),
+      logins_(config_, config::make_authenticators(files_.access.users, config_.access, ports_)),
+      pool_({.threads = config_.access.authentication_threads,
+             .queue_max = config_.limits.waiting_logins_max,
+             .cache_key = random_key()},
+            {logins_.authenticators(), pool_metrics_}),
+      spans_(config_, files_.tracing_ca, needs.clock, needs.sink),
+      connections_max_(os::connections_that_fit(
+          config_.limits.connections_max, os::raise_open_files_limit(), files_of_others(config_))),
+      connection_limit_(connections_max_),
+      listener_probe_(service_metrics_),
+      access_(files_.access, config_.access,
+              {ports_, needs.clock, pool_, logins_, *shards_, service_}) {
+  build_io_shares();
+  build_http();
+  build_control();
+  build_administration(std::move(loaded.origins));
+  build_service();
+}
+
+Result<std::unique_ptr<Node>, Problems> Node::build(config::Loaded loaded, const Needs& needs) {
+  auto store = open_store(loaded.config, Log(needs.sink.of(LogRoom::kStorage)));
+  if (!store) {
+    return fail(std::move(store.error()));
+  }
+  auto shards = NodeShards::load(**store, loaded.config, *loaded.files.access.policy,
+                                 Log(needs.sink.of(LogRoom::kShards)));
+  if (!shards) {
+    return fail(std::move(shards.error()));
+  }
+  make_room_for_retained(loaded, **shards, Log(needs.sink));
+  if (!(*store)->plan().is_alone()) {
+    if (auto listens = (*shards)->listen(loaded.config.cluster, loaded.files.certificates.cluster,
+                                         needs.sink.of(LogRoom::kPeer));
+        !listens) {
+      return fail(std::move(listens.error()));
+    }
+  }
+  std::unique_ptr<Node> node(
+      new Node(std::move(loaded), needs, *std::move(store), *std::move(shards)));
+  Problems problems;
+  node->listeners_.bind(node->config_, node->files_.certificates.listeners,
+                        {.service = node->service_,
+                         .limit = node->connection_limit_,
+                         .distributor = *node->distributor_,
+                         .probe = node->listener_probe_,
+                         .log = node->net_log_},
+                        problems);
+  node->bound_ = node->listeners_.bound();
+  node->bind_http(problems);
+  if (!problems.empty()) {
+    return fail(std::move(problems));
+  }
+  return node;
+}
+
+void Node::build_io_shares() {
+  IoShareSettings settings{.front = front_settings(config_, crypto::make_hash_key()),
+                           .thread = thread_settings(config_)};
+  settings.front.logins = &logins_;
+  settings.front.own_records = &access_;
+  settings.front.stages = {&needs_.clock, spans_.sink(), config_.tracing.untraced_one_in};
+  settings.front.shards = shards_->settings();
+  // A publish that waits for the disk may be copied to every shard.
+  std::size_t& waiting = settings.front.pending_acks.waiting_bytes_max;
+  waiting = config::shard_buffer_bytes(config_.cgroup, store_->shard_count(), waiting);
+  shards_->use(logins_);
+  for (std::uint16_t index = 0; index < config_.io_threads; ++index) {
+    settings.front.self = ThreadIndex(index);
+    settings.thread.self = ThreadIndex(index);
+    shares_.push_back(std::make_unique<IoShare>(
+        settings, IoShare::Needs{.policy = files_.access.policy,
+                                 .authentication = pool_,
+                                 .shards = shards_->port(ThreadIndex(index)),
+                                 .clock = needs_.clock,
+                                 .log = Log(needs_.sink.of(LogRoom::kFront)),
+                                 .net_log = net_log_}));
+  }
+  shards_->connect(mailboxes(), shares_.front()->thread().waker());
+  for (const std::unique_ptr<IoShare>& share : shares_) {
+    shards_->introduce(share->front());
+  }
+  for (const std::unique_ptr<IoShare>& share : shares_) {
+    share->thread().connect(mailboxes());
+  }
+  access_.connect(mailboxes());
+  build_distributor();
+}
+
+std::vector<net::IoReceiver> Node::receivers() const {
+  std::vector<net::IoReceiver> all;
+  for (const std::unique_ptr<IoShare>& share : shares_) {
+    all.push_back({&share->thread().mailbox(), &share->thread().probe()});
+  }
+  return all;
+}
+
+void Node::build_distributor() {
+  const net::PlacementSettings settings{.rule = config_.connection_placement,
+                                        .gather_connections_max = config_.gather_connections_max};
+  distributor_ = std::make_unique<net::Distributor>(receivers(), settings, needs_.clock.now());
+}
+
+std::vector<net::IoMailbox*> Node::mailboxes() const {
+  std::vector<net::IoMailbox*> all;
+  for (const std::unique_ptr<IoShare>& share : shares_) {
+    all.push_back(&share->thread().mailbox());
+  }
+  return all;
+}
+
+void Node::build_administration(config::Origins origins) {
+  operations_ = std::make_unique<NodeOperations>(
+      sheets(), [this] { return health(); }, [this] { return cluster_page(); });
+  administration_ = std::make_unique<Administration>(
+      NodeHost::Needs{needs_.clock, needs_.sink, *shards_, service_, access_, *operations_,
+                      steering_.get(), backups_.get(), mailboxes(), config_.cluster.self,
+                      [this] { return reload_->everything(); },
+                      [this] { return reload_->shown(); }},
+      sha256_, service_metrics_);
+  administration_->set_tokens(files_.tokens, config_);
+  for (net::HttpServer* server : {http_.get(), control_.get()}) {
+    if (server != nullptr) {
+      administration_->serve_by(*server, server == control_.get());
+    }
+  }
+  reload_ = std::make_unique<Reload>(
+      config::LoadedConfig{config_, std::move(origins)}, files_, needs_.ticket_key,
+      Reload::Needs{needs_.sources, needs_.clock, needs_.sink, log_, access_, *administration_,
+                    listeners_, *shards_, service_metrics_});
+  if (config_.tls.reload_check_seconds > 0 &&
+      config::first_expiry_seconds(files_.certificates) != 0) {
+    service_.every(std::chrono::seconds(config_.tls.reload_check_seconds),
+                   [this] { reload_->look_at_tls_files(); });
+  }
+}
+
+// A reader that lists the rows of these sheets must wait until all parts are built.
+std::vector<const MetricSheet*> Node::sheets() const {
+  std::vector<const MetricSheet*> all = {&service_metrics_, &pool_metrics_, &spans_.metrics()};
+  for (const std::unique_ptr<IoShare>& share : shares_) {
+    all.push_back(&share->metrics());
+  }
+  all.push_back(&store_->metrics());
+  for (const MetricSheet* sheet : shards_->sheets()) {
+    all.push_back(sheet);
+  }
+  return all;
+}
+
+NodeOperations::Health Node::health() const {
+  NodePeers* peers = shards_->peers();
+  const NodeStore* disk = store_->on_disk();
+  return {.shards = shards_->readiness(),
+          .is_old_copy = peers != nullptr && peers->old_copies().is_old_copy(),
+          .lacks_space = disk != nullptr && disk->lacks_space(),
+          .others_have_space = shards_->cluster().others_have_space(),
+          .moves_clients = steering_ != nullptr && steering_->moves_clients()};
+}
+
+admin::Cluster Node::cluster_page() const {
+  admin::Cluster page = shards_->cluster().snapshot()->page;
+  page.is_rebalancing = steering_ != nullptr && steering_->is_rebalancing();
+  return page;
+}
+
+void Node::watch_cluster() {
+  shards_->announce_delay();
+  steering_->look(shards_->readiness() == admin::Readiness::kReady);
+  if (shards_->cluster().has_retired() && needs_.stop.request("removal")) {
+    log_.warn(
+        "node_retired",
+        {{"detail",
+          "the cluster removes this node, and other nodes have its votes. Its directory is of "
+          "no use any more; with an empty one, it joins as a new node"}});
+  }
+}
+
+void Node::keep_progress() {
+  if (shards_->peers() != nullptr) {
+    shards_->peers()->old_copies().keep();
+  }
+}
+
+void Node::build_service() {
+  service_metrics_
+      .add({MetricKind::kGauge, "godwit_memory_budget_bytes",
+            "The option limits.memory_budget_bytes."})
+      .set(static_cast<std::int64_t>(config_.limits.memory_budget_bytes));
+  handlers_ = std::make_unique<admin::Handlers>(*operations_);
+  sys_topics_ = std::make_unique<admin::SysTopics>(
+      sheets(), built_at_, os::kVersion, config_.storage.enabled ? "quorum-fsync" : "memory");
+  service_.on_signals({SIGTERM, SIGINT, SIGHUP}, [this](int signal) { take_signal(signal); });
+  service_.every(std::chrono::seconds(1), [this] {
+    needs_.sink.report_suppressed();
+    distributor_->look(needs_.clock.now());
+    sys_topics_->sample();
+    administration_->look();
+    if (NodeStore* disk = store_->on_disk()) {
+      ClusterView& cluster = shards_->cluster();
+      disk->look(cluster.is_full());
+      cluster.set_lacks_space(disk->lacks_space());
+      cluster.set_client_count(connection_limit_.taken());
+      if (const auto known = cluster.snapshot(); known->state) {
+        disk->count_nodes(known->state->nodes.size());
+      }
+      shards_->watch().report();
+      backups_->look();
+    }
+    keep_progress();
+  });
+  if (shards_->peers() != nullptr) {
+    service_.every(shard_server::ShardTurn::kWatchInterval, [this] { watch_cluster(); });
+  }
+  if (config_.sys_interval_seconds > 0) {
+    service_.every(std::chrono::seconds(config_.sys_interval_seconds),
+                   [this] { publish_sys_topics(); });
+  }
+  // This thread also serves /livez, so the watchdog is notified exactly as long as /livez answers.
+  if (const std::optional<Duration> period = needs_.manager.alive_period()) {
+    service_.every(*period, [this] { needs_.manager.alive(); });
+  }
+}
+
+void Node::build_http() {
+  if (config_.http.bind == config::kHttpOff) {
+    return;
+  }
+  net::HttpServerSettings settings;
+  settings.connections_max = config_.http.connections_max;
+  auto handle = [this](const net::HttpRequest& request) { return open_page(*handlers_, request); };
+  http_ =
+      std::make_unique<net::HttpServer>(settings, service_, std::move(handle), service_metrics_);
+}
+
+void Node::build_control() {
+  if (store_->on_disk() == nullptr) {
+    return;
+  }
+  backups_ = std::make_unique<BackupJob>(BackupJob::Needs{
+      *store_->on_disk(), shards_->cluster(), [this] { return reload_->running().access; },
+      needs_.clock, service_metrics_, log_});
+  if (shards_->peers() != nullptr) {
+    steering_ = std::make_unique<ClusterSteering>(
+        config_.cluster, ClusterSteering::Needs{shards_->cluster(), receivers(), needs_.clock,
+                                                random_, service_metrics_, log_});
+  }
+  auto handle = [this](const net::HttpRequest& request) { return open_page(*handlers_, request); };
+  control_ = std::make_unique<net::HttpServer>(
+      net::HttpServerSettings{.connections_max = kControlConnectionsMax}, service_,
+      std::move(handle), control_metrics_);
+}
+
+void Node::bind_http(Problems& problems) {
+  if (http_ == nullptr) {
+    return;
+  }
+  const auto addresses = config::parse_bind(config_.http.bind).value();
+  for (const config::BindAddress& address : addresses) {
+    auto bound = http_->listen(address.ip, address.port);
+    if (bound) {
+      bound_.push_back({"http", *bound});
+    } else if (!address.optional || !bound.error().no_such_address) {
+      problems.push_back(listen_problem(
+          bound.error(), {.section = "http", .flag = "--http-bind", .value = config_.http.bind}));
+      return;
+    }
+  }
+}
+
+void Node::publish_sys_topics() {
+  net::InternalPublishes publishes;
+  for (admin::SysMessage& message : sys_topics_->collect(needs_.clock.now())) {
+    publishes.push_back({std::move(message.topic), std::move(message.payload)});
+  }
+  if (publishes.empty()) {
+    return;
+  }
+  net::IoMail mail(std::move(publishes));
+  if (!shares_.front()->thread().mailbox().post(mail)) {
+    sys_topics_->forget();  // The mailbox is full, so publish all topics next time.
+  }
+}
+
+void Node::take_signal(int signal) {
+  if (signal == SIGHUP && !needs_.hang_up_ends) {
+    needs_.manager.reloading();
+    reload_->everything();
+    needs_.manager.ready();
+    return;
+  }
+  const std::string_view name = signal_name(signal);
+  if (needs_.stop.request(name)) {
+    return;
+  }
+  log_.warn("stopped_at_once", {{"signal", name}});
+  std::_Exit(os::kExitFailure);
+}
+
+}  // namespace godwit::node

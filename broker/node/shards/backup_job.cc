@@ -1,0 +1,265 @@
+#include "broker/node/shards/backup_job.h"
+
+#include <fmt/format.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/access/crypto/kernel_random.h"
+#include "broker/node/store/backup_files.h"
+
+namespace godwit::node {
+namespace {
+
+constexpr std::size_t kBackupPieceBytes = shard_server::BackupWindow::kAnswerBytesMax;
+constexpr std::size_t kBackupPiecesMax = 8;
+// A backup that nobody has fetched for this long gives way to a new one.
+constexpr Duration kBackupGivesWayAfter = std::chrono::seconds(3);
+// After this time it is given up, because its snapshot keeps removed rows on the disk.
+constexpr Duration kBackupPatience = std::chrono::minutes(10);
+constexpr Duration kCatchingUpPatience = std::chrono::seconds(20);
+constexpr Duration kBackupRetryInterval = std::chrono::milliseconds(100);
+constexpr int kBackupViewsMax = 10;
+// Beside a busy thread of the node, the backup gets a quarter of a processor. At the lowest
+// priority it would get a seventieth.
+constexpr int kBackupNiceness = 5;
+// The API takes ids of 32 bits.
+constexpr std::uint64_t kFirstBackupIdMax = std::uint64_t{1} << 30U;
+
+tl::unexpected<Error> given_up() {
+  return fail(
+      Error{"this backup is over: it was not fetched in time, was cancelled, or has been fetched "
+            "to its end"});
+}
+
+tl::unexpected<Error> begun_elsewhere() {
+  return fail(Error{
+      "this node has not begun that backup: the request has reached another node, or the node has "
+      "restarted. All requests of a backup must go to one node, not through a load balancer"});
+}
+
+}  // namespace
+
+BackupJob::BackupJob(Needs needs)
+    : needs_(std::move(needs)),
+      made_(needs_.metrics.add({MetricKind::kCounter, "godwit_backups_total",
+                                "Backups that this node has ended.", "result", "made"})),
+      failed_(needs_.metrics.add({MetricKind::kCounter, "godwit_backups_total",
+                                  "Backups that this node has ended.", "result", "failed"})),
+      last_made_(needs_.metrics.add(
+          {MetricKind::kGauge, "godwit_backup_last_made_timestamp_seconds",
+           "When this process last handed over a whole backup, as Unix time; 0 if never."})),
+      first_id_(1 + crypto::KernelRandom().next_u64() % kFirstBackupIdMax) {}
+
+BackupJob::~BackupJob() {
+  {
+    const std::lock_guard lock(mutex_);
+    is_stopping_ = true;
+    order_.reset();
+  }
+  changed_.notify_all();
+}
+
+// --- the service thread --------------------------------------------------------------------------
+
+Result<std::uint64_t> BackupJob::begin() {
+  const Instant now = needs_.clock.now();
+  if (order_ && now < fetched_at_ + kBackupGivesWayAfter) {
+    return fail(Error{"another backup of this node is under way"});
+  }
+  if (order_) {
+    end("another backup has begun");
+  }
+  if (next_id_ == first_id_) {
+    runner_.start("backup", [this] { run(); });
+  }
+  fetched_at_ = now;
+  needs_.log.info("backup_started");
+  const std::lock_guard lock(mutex_);
+  order_ = {next_id_++, now, needs_.access()};
+  changed_.notify_all();
+  return order_->id;
+}
+
+Result<std::optional<std::string>> BackupJob::next(std::uint64_t id,
+                                                   std::optional<std::uint64_t> offset) {
+  if (!order_ || order_->id != id) {
+    return has_begun(id) ? given_up() : begun_elsewhere();
+  }
+  if (!window_.confirm(offset.value_or(window_.sent()))) {
+    return fail(Error{fmt::format("the backup can go on only at an offset from {} to {}",
+                                  window_.confirmed(), window_.sent())});
+  }
+  fetched_at_ = needs_.clock.now();
+  std::unique_lock lock(mutex_);
+  if (window_.is_empty() && !pieces_.empty()) {
+    window_.fill(std::move(pieces_.front()));
+    pieces_.pop_front();
+    changed_.notify_all();
+  }
+  if (!window_.is_empty() || !outcome_) {
+    return window_.answer();
+  }
+  const Result<void> outcome = *outcome_;
+  lock.unlock();
+  end(outcome ? "" : outcome.error().text);
+  return outcome ? Result<std::optional<std::string>>() : fail(outcome.error());
+}
+
+Result<void> BackupJob::cancel(std::uint64_t id) {
+  if (order_ && order_->id == id) {
+    end("the command could not fetch or write it");
+  }
+  return has_begun(id) ? Result<void>() : begun_elsewhere();
+}
+
+void BackupJob::look() {
+  if (order_ && needs_.clock.now() >= fetched_at_ + kBackupPatience) {
+    end("nobody fetches it");
+  }
+}
+
+void BackupJob::end(std::string_view why) {
+  if (why.empty()) {
+    made_.increment();
+    last_made_.set(
+        static_cast<std::int64_t>(os::SystemWallClock().milliseconds_since_1970() / 1000));
+    needs_.log.info("backup_made", {{"bytes", std::to_string(window_.confirmed())}});
+  } else {
+    failed_.increment();
+    needs_.log.warn("backup_failed", {{"what", why}});
+  }
+  window_ = {};
+  const std::lock_guard lock(mutex_);
+  order_.reset();
+  outcome_.reset();
+  pieces_.clear();
+  changed_.notify_all();
+}
+
+// --- the job's thread ----------------------------------------------------------------------------
+
+void BackupJob::run() {
+  // Linux keeps a priority for each thread. A failure only makes the backup compete with clients.
+  const auto self = static_cast<id_t>(::gettid());
+  static_cast<void>(
+      ::setpriority(PRIO_PROCESS, self, ::getpriority(PRIO_PROCESS, self) + kBackupNiceness));
+  std::unique_lock lock(mutex_);
+  while (true) {
+    changed_.wait(lock, [&] { return is_stopping_ || (order_ && !outcome_); });
+    if (is_stopping_) {
+      return;
+    }
+    const Order order = *order_;
+    lock.unlock();
+    Result<void> outcome = make(order);
+    lock.lock();
+    if (order_ && order_->id == order.id) {
+      outcome_ = std::move(outcome);
+    }
+  }
+}
+
+Result<void> BackupJob::make(const Order& order) {
+  const NodeStore& store = needs_.store;
+  const shard_server::BackupHeader header{
+      store.cluster_id().bytes, store.shard_count(), !store.plan().is_alone(),
+      os::SystemWallClock().milliseconds_since_1970(), store.time()};
+  const auto files = read_access_files(order.access);
+  if (!files) {
+    return fail(files.error());
+  }
+  const auto before = wait_for_entries(order, order.began);
+  if (!before) {
+    return fail(before.error());
+  }
+  for (int views = 0; views < kBackupViewsMax; ++views) {
+    const auto rows = store.rows().snapshot();
+    shard_server::BackupSource source(*rows, header, crypto::make_hash_key());
+    const auto fits = read(order, source, *before, needs_.clock.now());
+    if (!fits) {
+      return fail(fits.error());
+    }
+    if (*fits) {
+      const Result<void> begun = send(order, begin_backup(header, *files));
+      return begun ? send(order, source) : begun;
+    }
+  }
+  return fail(
+      Error{"the shards of this node lag behind each other, or keep changing their leaders. Try "
+            "another node"});
+}
+
+Result<bool> BackupJob::read(const Order& order, shard_server::BackupSource& source,
+                             const Positions& before, Instant viewed) {
+  const auto after = wait_for_entries(order, viewed);
+  Result<void> done = after ? Result<void>() : fail(after.error());
+  while (done && !source.has_read_all()) {
+    done = source.read_shard();
+    done = done ? pause(order, {}) : done;
+  }
+  if (!done) {
+    return fail(std::move(done.error()));
+  }
+  return source.lies_between(before, *after) && source.is_consistent();
+}
+
+Result<BackupJob::Positions> BackupJob::wait_for_entries(const Order& order, Instant until) {
+  // A node that is alone has written all that it has acknowledged.
+  while (!needs_.store.plan().is_alone()) {
+    if (const auto known = needs_.view.snapshot(); known->has_all_until >= until) {
+      return known->applied;
+    }
+    if (needs_.clock.now() >= until + kCatchingUpPatience) {
+      return fail(Error{
+          "this node cannot tell whether it has all that was acknowledged: it catches up, or its "
+          "cluster has no majority. Try a node that is ready"});
+    }
+    if (auto paused = pause(order, kBackupRetryInterval); !paused) {
+      return fail(std::move(paused.error()));
+    }
+  }
+  return Positions();
+}
+
+Result<void> BackupJob::send(const Order& order, shard_server::BackupSource& source) {
+  while (true) {
+    const auto record = source.next();
+    if (!record || !*record) {
+      return record ? Result<void>() : fail(record.error());
+    }
+    if (auto sent = send(order, **record); !sent) {
+      return sent;
+    }
+  }
+}
+
+// Small records share a piece, so that they need no request each.
+Result<void> BackupJob::send(const Order& order, ByteView bytes) {
+  std::unique_lock lock(mutex_);
+  const auto is_current = [&] { return order_ && order_->id == order.id; };
+  while (!bytes.empty()) {
+    changed_.wait(lock, [&] { return !is_current() || pieces_.size() < kBackupPiecesMax; });
+    if (!is_current()) {
+      return given_up();
+    }
+    if (pieces_.empty() || pieces_.back().size() == kBackupPieceBytes) {
+      pieces_.emplace_back();
+    }
+    const std::size_t size = std::min(bytes.size(), kBackupPieceBytes - pieces_.back().size());
+    pieces_.back() += as_text(bytes.first(size));
+    bytes = bytes.subspan(size);
+  }
+  return {};
+}
+
+Result<void> BackupJob::pause(const Order& order, Duration time) {
+  std::unique_lock lock(mutex_);
+  const bool is_over =
+      changed_.wait_for(lock, time, [&] { return !order_ || order_->id != order.id; });
+  return is_over ? given_up() : Result<void>();
+}
+
+}  // namespace godwit::node

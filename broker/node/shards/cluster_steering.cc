@@ -1,0 +1,142 @@
+#include "broker/node/shards/cluster_steering.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "cluster/peer/wire/hello.h"
+
+namespace godwit::node {
+namespace {
+
+using membership::RemovalRefusal;
+
+constexpr std::string_view kNoMemberYet =
+    "this node is no member of a cluster yet. Run the command on a node that is ready.";
+
+// A name is an address, or the host or the first label of exactly one address.
+const membership::Node* node_named(std::string_view name, const membership::State& state) {
+  const auto has_name = [&](const membership::Node& node) {
+    const std::string_view host = peer::host_of(node.address);
+    return node.address == name || host == name || host.substr(0, host.find('.')) == name;
+  };
+  return std::ranges::count_if(state.nodes, has_name) == 1
+             ? &*std::ranges::find_if(state.nodes, has_name)
+             : nullptr;
+}
+
+}  // namespace
+
+ClusterSteering::ClusterSteering(config::ClusterConfig config, Needs needs)
+    : config_(std::move(config)),
+      needs_(std::move(needs)),
+      rebalancing_(needs_.metrics.add({MetricKind::kGauge, "godwit_cluster_rebalancing",
+                                       "1 while this node takes part in a rebalance."})),
+      awaits_start_(config_.rebalance_on_start) {
+  for (std::size_t one = 0; one < refusals_.size(); ++one) {
+    refusals_.at(one) =
+        &needs_.metrics.add({MetricKind::kCounter, "godwit_cluster_removals_refused_total",
+                             "Requests to remove a node that this node has refused.", "reason",
+                             name_of(static_cast<RemovalRefusal::Reason>(one))});
+  }
+}
+
+bool ClusterSteering::raise_level() {
+  const auto known = needs_.view.snapshot();
+  if (known->state && known->state->level() >= membership::kChangesLevel) {
+    return true;
+  }
+  needs_.view.ask_for_level();
+  return false;
+}
+
+// --- removals ------------------------------------------------------------------------------------
+
+Result<std::string> ClusterSteering::remove(std::string_view name, bool to_one) {
+  const auto known = needs_.view.snapshot();
+  if (!known->state) {
+    return fail(Error{std::string(kNoMemberYet)});
+  }
+  const membership::Node* node = node_named(name, *known->state);
+  if (node == nullptr) {
+    return fail(refuse({RemovalRefusal::Reason::kNoMember, std::string(name)}));
+  }
+  const membership::Removal removal{node->id, to_one};
+  if (const auto refusal = judge(removal, *known->state, known->peers)) {
+    return fail(refuse(*refusal));
+  }
+  // A node carries one request to the meta leader, so a second would take the place of the first.
+  const Instant now = needs_.clock.now();
+  if (const membership::Node* other = known->state->find(removing_);
+      other != nullptr && other != node && !node->is_retiring && now < removing_until_) {
+    return fail(refuse({RemovalRefusal::Reason::kBusy, other->address}));
+  }
+  removing_ = node->id;
+  removing_until_ = now + membership::Membership::kRemovalPatience;
+  needs_.view.ask_for(removal);
+  return node->address;
+}
+
+Error ClusterSteering::refuse(const RemovalRefusal& refusal) {
+  refusals_.at(static_cast<std::size_t>(refusal.reason))->increment();
+  Error error{describe(refusal)};
+  needs_.log.info("removal_refused", {{"reason", name_of(refusal.reason)}, {"detail", error.text}});
+  return error;
+}
+
+// --- rebalances ----------------------------------------------------------------------------------
+
+Result<void> ClusterSteering::rebalance(std::optional<std::uint32_t> rate) {
+  const auto known = needs_.view.snapshot();
+  if (std::ranges::count(known->serving, known->self, &records::NodeStatus::node) == 0) {
+    return fail(Error{"this node takes no clients now. Run the command on a node that is ready."});
+  }
+  rebalancer_.order({needs_.random.next_u64() | 1U, rate.value_or(config_.rebalance_per_second)},
+                    needs_.clock.now());
+  return {};
+}
+
+void ClusterSteering::look(bool is_ready) {
+  if (awaits_start_ && is_ready) {
+    awaits_start_ = !rebalance(std::nullopt);
+  }
+  const auto known = needs_.view.snapshot();
+  auto next = rebalancer_.look(known->serving, known->self, needs_.clock.now());
+  if (std::exchange(noted_, rebalancer_.current()) != rebalancer_.current()) {
+    note_rebalance(*known);
+  }
+  if (next) {
+    move(*std::move(next));
+  }
+  records::Rebalancing status = rebalancer_.status();
+  status.client_address = config_.client_address;
+  if (status != told_) {
+    told_ = status;
+    needs_.view.set_rebalancing(std::move(status));
+  }
+}
+
+void ClusterSteering::note_rebalance(const ClusterView::Snapshot& known) {
+  for (const net::IoReceiver& front : needs_.fronts) {
+    front.mailbox->post_always(net::ShardAnswers{{records::MoveClients{.rebalance = noted_}}});
+  }
+  rebalancing_.set(is_rebalancing() ? 1 : 0);
+  std::string clients;
+  for (const records::NodeStatus& status : known.serving) {
+    clients += (clients.empty() ? "" : ",") + std::to_string(status.clients);
+  }
+  if (is_rebalancing()) {
+    needs_.log.info("rebalance_started", {{"clients", clients}});
+  } else {
+    needs_.log.info("rebalance_ended", {{"clients", clients}});
+  }
+}
+
+// The front with the most connections gives some up, which evens the threads out as well.
+void ClusterSteering::move(shard_server::Rebalancer::Move move) {
+  const auto fullest = std::ranges::max_element(
+      needs_.fronts, {}, [](const net::IoReceiver& one) { return one.probe->load().sockets; });
+  fullest->mailbox->post_always(net::ShardAnswers{
+      {records::MoveClients{noted_, move.count, std::move(move.server_reference)}}});
+}
+
+}  // namespace godwit::node

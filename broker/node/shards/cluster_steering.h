@@ -1,0 +1,64 @@
+// ClusterSteering carries out what an operator asks of this node's cluster: it passes removals on
+// to the meta leader, and lets the fronts move clients during a rebalance.
+//
+// Owner: the node. Thread: the service thread.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "base/telemetry/log.h"
+#include "base/telemetry/metrics.h"
+#include "broker/admin/control.h"
+#include "broker/net/accept/distributor.h"
+#include "broker/node/shards/cluster_view.h"
+#include "broker/shard_server/members/rebalancer.h"
+#include "cluster/membership/removal.h"
+
+namespace godwit::node {
+
+class ClusterSteering final : public admin::Steering {
+ public:
+  // These objects outlive the steering.
+  struct Needs {
+    ClusterView& view;
+    std::vector<net::IoReceiver> fronts;
+    const Clock& clock;
+    Random& random;
+    MetricSheet& metrics;
+    Log log;
+  };
+  ClusterSteering(config::ClusterConfig config, Needs needs);
+
+  [[nodiscard]] Result<std::string> remove(std::string_view name, bool to_one) override;
+  [[nodiscard]] Result<void> rebalance(std::optional<std::uint32_t> rate) override;
+  [[nodiscard]] bool raise_level() override;
+
+  // Call it ten times a second. `is_ready` says whether this node takes clients.
+  void look(bool is_ready);
+  [[nodiscard]] bool is_rebalancing() const { return rebalancer_.current() != 0; }
+  // Returns whether this node has more than its share, and should get no new clients.
+  [[nodiscard]] bool moves_clients() const { return told_.moves_clients; }
+
+ private:
+  [[nodiscard]] Error refuse(const membership::RemovalRefusal& refusal);
+  // Tells the fronts and the log that a rebalance has begun or ended.
+  void note_rebalance(const ClusterView::Snapshot& known);
+  void move(shard_server::Rebalancer::Move move);
+
+  const config::ClusterConfig config_;
+  const Needs needs_;
+  std::array<Metric*, membership::RemovalRefusal::kReasons> refusals_{};
+  Metric& rebalancing_;
+  NodeId removing_;  // This node asks for that one's removal until the following time.
+  Instant removing_until_ = Instant::min();
+  shard_server::Rebalancer rebalancer_;
+  std::uint64_t noted_ = 0;  // The rebalance that the fronts know of.
+  records::Rebalancing told_;
+  bool awaits_start_;  // A rebalance begins when this node becomes ready.
+};
+
+}  // namespace godwit::node

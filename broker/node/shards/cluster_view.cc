@@ -1,0 +1,299 @@
+#include "broker/node/shards/cluster_view.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "base/encoding/hex.h"
+#include "cluster/membership/votes.h"
+
+namespace godwit::node {
+namespace {
+
+constexpr Duration kInterval = std::chrono::seconds(1);
+
+const char* state_of(const shard_server::Gossip& gossip, const shard_server::Gossip::Member& member,
+                     Instant now) {
+  if (!gossip.runs(member.status.node, now)) {
+    return "down";
+  }
+  if (member.status.is_leaving) {
+    return "leaving";
+  }
+  if (member.lost_at) {
+    return "unreachable";
+  }
+  if (member.status.waits_for_disk) {
+    return "waits for its disk";
+  }
+  return member.status.lacks_space ? "lacks space" : "up";
+}
+
+admin::ClusterReplicas describe_replicas(const membership::Report& report) {
+  using membership::Condition;
+  admin::ClusterReplicas replicas{.copied_bytes = report.copied_bytes};
+  for (std::uint32_t group = 0; group < report.replicas.size(); ++group) {
+    const Condition condition = report.replicas[group];
+    ++(condition == Condition::kVotes     ? replicas.voting
+       : condition == Condition::kFollows ? replicas.following
+       : condition == Condition::kMissing ? replicas.missing
+                                          : replicas.copying);
+    if (condition == Condition::kReceives && raft::GroupId(group) != membership::kMetaGroup) {
+      replicas.receiving.push_back(shard_server::shard_of(raft::GroupId(group)).value());
+    }
+  }
+  return replicas;
+}
+
+// Describes a process that is not the member at its address, or any process if this node has no
+// state.
+void describe_by_report(const membership::Peer& peer, admin::ClusterNode& one) {
+  if (peer.contact != membership::Contact::kReports) {
+    one.state = peer.contact == membership::Contact::kSilent ? "down" : "unreachable";
+    return;
+  }
+  one.id = peer.report.node.value();
+  one.disk = to_hex(peer.report.disk);
+  one.state = peer.report.is_applicant() ? "waits for admission" : "up";
+  one.zone = peer.report.zone;
+  one.replicas = describe_replicas(peer.report);
+}
+
+void describe_member(const ClusterFacts& facts, const membership::Node& node, Instant now,
+                     admin::ClusterNode& one) {
+  const shard_server::Gossip::Member& member = facts.gossip.members().at(node.id);
+  one.id = node.id.value();
+  one.disk = to_hex(node.disk);
+  one.state = node.is_retiring ? "being removed" : state_of(facts.gossip, member, now);
+  if (!facts.gossip.runs(node.id, now)) {
+    return;  // The node's clients and shards have moved to other nodes, which count them.
+  }
+  one.clients = member.status.clients;
+  one.shards_led = member.status.shards_led;
+  for (const NodeId id : member.status.reached) {
+    if (const membership::Node* reached = facts.state->find(id)) {
+      one.reaches.push_back(reached->place.value());
+    }
+  }
+  std::ranges::sort(one.reaches);
+  one.moves_clients = member.status.rebalancing.moves_clients;
+  if (const membership::Report* report = report_of(*facts.state, facts.peers, node)) {
+    one.zone = report->zone;
+    one.replicas = describe_replicas(*report);
+  }
+}
+
+// Returns the members, or the seeds if this node has no state. Applicants follow them.
+std::vector<admin::ClusterNode> list_nodes(const ClusterFacts& facts) {
+  std::vector<admin::ClusterNode> nodes;
+  std::uint64_t last = facts.seeds.size();
+  for (std::size_t index = 0; facts.state && index < facts.state->nodes.size(); ++index) {
+    const membership::Node& node = facts.state->nodes[index];
+    nodes.push_back({.node = node.place.value(), .address = node.address});
+    last = std::max(last, nodes.back().node);
+  }
+  for (const auto& [address, peer] : facts.peers) {
+    const auto seed = std::ranges::find(facts.seeds, address);
+    const bool is_seed = seed != facts.seeds.end();
+    const bool reports = peer.contact == membership::Contact::kReports;
+    if (facts.state ? reports && peer.report.is_applicant() && facts.state->find(address) == nullptr
+                    : reports || is_seed) {
+      const auto index = static_cast<std::uint64_t>(seed - facts.seeds.begin());
+      nodes.push_back({.node = is_seed ? index + 1 : ++last, .address = address});
+    }
+  }
+  std::ranges::sort(nodes, {}, &admin::ClusterNode::node);
+  return nodes;
+}
+
+std::vector<ShardVotes> votes_of_shards(shard_server::ShardServer& server) {
+  std::vector<ShardVotes> all;
+  if (!server.members().takes_part()) {
+    return all;
+  }
+  const membership::Record& record = server.members().membership().record();
+  for (const shard_server::LocalShard& local : server.shards()) {
+    const raft::GroupId group = shard_server::group_of(local.id);
+    const raft::Configuration& own = server.shards().core(local.id).configuration();
+    // A shard without a majority cannot follow the placement, and a new replica knows only that.
+    const bool knows = own.is_member(record.state->replica_on(group, record.node));
+    // A node is ready during a hand-over, which is no outage.
+    all.push_back({knows ? own : record.state->placement.at(group.value()),
+                   server.is_ready() || local.leadership || server.shards().leader_of(local.id)});
+  }
+  return all;
+}
+
+// Returns the addresses of the voters that are down, or run without their replica of the shard.
+std::vector<std::string> absent_voters(const ClusterFacts& facts, ShardId shard,
+                                       const std::vector<raft::Member>& voters, Instant now) {
+  std::vector<std::string> absent;
+  for (const raft::Member& voter : voters) {
+    const membership::Node* node = facts.state->find(voter.node);
+    if (node == nullptr) {
+      continue;
+    }
+    const membership::Report* report = report_of(*facts.state, facts.peers, *node);
+    if (report != nullptr ? report->replicas.at(shard_server::group_of(shard).value()) ==
+                                membership::Condition::kMissing
+                          : !facts.gossip.runs(node->id, now)) {
+      absent.push_back(node->address);
+    }
+  }
+  return absent;
+}
+
+std::optional<admin::ClusterOutage> outage_of(const ClusterFacts& facts, Instant now) {
+  const auto is_member = [&](const raft::Member& one) {
+    return facts.state->find(one.node) != nullptr;
+  };
+  std::uint64_t shards = 0;
+  std::set<std::string> all_absent;
+  std::ptrdiff_t dispensable = PTRDIFF_MAX;  // So many of those may stay away.
+  for (std::size_t index = 0; index < facts.shards.size(); ++index) {
+    const ShardVotes& shard = facts.shards[index];
+    bool is_led = shard.is_led;
+    for (const auto* voters : {&shard.configuration.voters(), &shard.configuration.outgoing()}) {
+      const auto absent =
+          absent_voters(facts, ShardId(static_cast<std::uint16_t>(index)), *voters, now);
+      const std::ptrdiff_t spare =
+          std::ranges::count_if(*voters, is_member) - (std::ssize(*voters) / 2 + 1);
+      if (spare >= 0 && std::ssize(absent) > spare) {
+        is_led = false;
+        all_absent.insert(absent.begin(), absent.end());
+        dispensable = std::min(dispensable, spare);
+      }
+    }
+    shards += is_led ? 0 : 1;
+  }
+  if (shards == 0) {
+    return std::nullopt;
+  }
+  return admin::ClusterOutage{
+      shards,
+      {all_absent.begin(), all_absent.end()},
+      all_absent.empty() ? 0 : all_absent.size() - static_cast<std::size_t>(dispensable)};
+}
+
+std::vector<records::NodeStatus> serving_nodes(const ClusterFacts& facts) {
+  std::vector<records::NodeStatus> serving;
+  for (std::size_t index = 0; facts.state && index < facts.state->nodes.size(); ++index) {
+    const membership::Node& node = facts.state->nodes[index];
+    const records::NodeStatus& status = facts.gossip.members().at(node.id).status;
+    if (status.version > 0 &&
+        standing_of(*facts.state, facts.peers, node) == membership::Standing::kFit) {
+      serving.push_back(status);
+    }
+  }
+  return serving;
+}
+
+void note_progress(shard_server::ShardServer& shard_server, Instant now,
+                   ClusterView::Snapshot& snapshot) {
+  snapshot.has_all_until = now;
+  for (const shard_server::LocalShard& local : shard_server.shards()) {
+    snapshot.applied.push_back(
+        {shard_server.shards().core(local.id).term(), local.replica->applied()});
+    snapshot.has_all_until =
+        std::min(snapshot.has_all_until, shard_server.members().has_all_until(local.id));
+  }
+}
+
+}  // namespace
+
+admin::Cluster describe_cluster(const ClusterFacts& facts, Instant now) {
+  admin::Cluster page{.nodes = list_nodes(facts),
+                      .version = facts.state ? facts.state->version : 0,
+                      .level = facts.state ? facts.state->level() : 0,
+                      .outage = outage_of(facts, now)};
+  for (admin::ClusterNode& one : page.nodes) {
+    const membership::Peer& peer = peer_at(facts.peers, one.address);
+    if (!facts.state ||
+        (peer.contact == membership::Contact::kReports && peer.report.is_applicant())) {
+      describe_by_report(peer, one);
+    } else {
+      describe_member(facts, *facts.state->find(one.address), now, one);
+    }
+  }
+  if (const auto& wait = facts.wait) {
+    page.wait = {std::string(name_of(wait->obstacle)), wait->address,
+                 describe(wait->obstacle, wait->address)};
+  }
+  return page;
+}
+
+std::optional<membership::Report> ClusterView::exchange(shard_server::ShardServer& shard_server,
+                                                        Instant now) {
+  shard_server::MembershipDriver& members = shard_server.members();
+  has_retired_.store(members.has_retired(), std::memory_order_relaxed);
+  look_for_successor(shard_server);
+  if (now < next_) {
+    return std::nullopt;
+  }
+  next_ = now + kInterval;
+  is_full_ = shard_server.gossip().is_full(now);
+  others_have_space_ = shard_server.gossip().others_have_space(now);
+
+  const membership::Membership& own = members.membership();
+  auto snapshot = std::make_shared<Snapshot>(
+      Snapshot{.self = own.record().node, .state = own.record().state, .peers = own.peers()});
+  const ClusterFacts facts{own.self().shape.seeds, snapshot->state, snapshot->peers,
+                           shard_server.gossip(),  members.wait(),  votes_of_shards(shard_server)};
+  snapshot->page = describe_cluster(facts, now);
+  snapshot->serving = serving_nodes(facts);
+  note_progress(shard_server, now, *snapshot);
+
+  const std::lock_guard lock(mutex_);
+  snapshot_ = snapshot;
+  shard_server.set_load({clients_, lacks_space_, rebalancing_});
+  if (const auto removal = std::exchange(removal_, std::nullopt)) {
+    members.ask_for(*removal);
+  }
+  if (needs_level_.exchange(false)) {
+    members.ask_for_level();
+  }
+  return snapshot->peers.at(own.self().address).report;
+}
+
+// In a rollout, the node that started last is the one that stops last. So no client that follows
+// the reference is sent away more than twice.
+void ClusterView::look_for_successor(shard_server::ShardServer& shard_server) {
+  const records::NodeStatus* youngest = nullptr;
+  for (const auto& [node, member] : shard_server.gossip().members()) {
+    const records::NodeStatus& status = member.status;
+    if (node != shard_server.shards().identity().node &&
+        !status.rebalancing.client_address.empty() && !member.lost_at && !status.is_leaving &&
+        !shard_server.members().is_incomplete(node) &&
+        (youngest == nullptr || status.started_ms > youngest->started_ms)) {
+      youngest = &status;
+    }
+  }
+  const std::string_view address =
+      youngest != nullptr ? youngest->rebalancing.client_address : std::string_view();
+  if (address != successor_) {
+    const std::lock_guard lock(mutex_);
+    successor_ = address;
+  }
+}
+
+std::string ClusterView::successor() const {
+  const std::lock_guard lock(mutex_);
+  return successor_;
+}
+
+std::shared_ptr<const ClusterView::Snapshot> ClusterView::snapshot() const {
+  const std::lock_guard lock(mutex_);
+  return snapshot_;
+}
+
+void ClusterView::ask_for(const membership::Removal& removal) {
+  const std::lock_guard lock(mutex_);
+  removal_ = removal;
+}
+
+void ClusterView::set_rebalancing(records::Rebalancing rebalancing) {
+  const std::lock_guard lock(mutex_);
+  rebalancing_ = std::move(rebalancing);
+}
+
+}  // namespace godwit::node

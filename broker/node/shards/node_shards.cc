@@ -1,0 +1,347 @@
+#include "broker/node/shards/node_shards.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <atomic>
+#include <cstdlib>
+#include <functional>
+#include <string>
+#include <thread>
+#include <utility>
+
+#include "base/os/exit_code.h"
+#include "broker/config/sources/sizing.h"
+#include "broker/shard_server/driver_options.h"
+
+namespace godwit::node {
+namespace {
+
+// This limits the peer events that wait for the shard server. Each stream from another node also
+// has its own flow control credit.
+constexpr std::size_t kPeerEventsWaitingMax = 1'000;
+
+// The fronts bound the waiting work: they stop reading from clients that are ahead of the disk.
+// These limits cover the work that the fronts do not count; requests beyond them are refused.
+shard_server::ServerLimits make_limits(const config::Config& config, const ShardStore& store) {
+  const config::ClusterPlan& plan = store.plan();
+  return {.waiting_bytes_max = std::size_t{256} << 20U,
+          .record_bytes_max =
+              plan.is_alone() ? records::kRecordBytesMax : config::kClusterRecordBytesMax,
+          .session_bytes_max = config.limits.memory_budget_bytes,
+          .unwritten_bytes_max = config::shard_buffer_bytes(
+              config.cgroup, store.shard_count(), shard_server::ServerLimits().unwritten_bytes_max),
+          .session_expiry_seconds_max = config.limits.session.session_expiry_seconds_max,
+          .lease = std::chrono::milliseconds(config.cluster.lease_milliseconds)};
+}
+
+replica::DriverOptions make_driver_options(const config::Config& config, const ShardStore& store) {
+  replica::DriverOptions options = shard_server::driver_options(!store.plan().is_alone());
+  options.raft.log_cache_bytes_max = config::shard_buffer_bytes(config.cgroup, store.shard_count(),
+                                                                options.raft.log_cache_bytes_max);
+  return options;
+}
+
+shard_server::ServerIdentity make_identity(const ShardStore& store, std::uint16_t thread_count,
+                                           const Clock& clock) {
+  shard_server::ServerIdentity identity{.node = store.node(),
+                                        .thread_count = thread_count,
+                                        .hash_key = crypto::make_hash_key(),
+                                        .is_clustered = !store.plan().is_alone(),
+                                        .shard_count = store.shard_count(),
+                                        .wall_at_start = records::from_milliseconds(store.time()),
+                                        .started = clock.now()};
+  crypto::fill_random(identity.process.bytes);
+  return identity;
+}
+
+// Returns what this node reports as its progress at the start (old_copy_watch.h). A replica that is
+// being renewed has fewer entries than the node once had, and yet is no old copy. The
+// result is then higher than any count.
+std::uint64_t entries_in(const std::vector<FoundReplica>& replicas) {
+  std::uint64_t entries = 0;
+  for (const FoundReplica& one : replicas) {
+    if (!one.recovered.applied.configuration.is_member(one.id)) {
+      return UINT64_MAX;
+    }
+    entries += replica::end_of(one.recovered).index.value();
+  }
+  return entries;
+}
+
+// Calls `job` with every number below `count`, on as many threads as there are processors. Reading
+// a shard is slow (a million sessions take seconds), and shards are read independently.
+void on_all_processors(const os::CgroupLimits& cgroup, std::size_t count,
+                       const std::function<void(std::size_t)>& job) {
+  std::atomic<std::size_t> next = 0;
+  const auto work = [&] {
+    for (std::size_t i = next++; i < count; i = next++) {
+      job(i);
+    }
+  };
+  const std::size_t processors = cgroup.cpu_millicores.has_value()
+                                     ? (*cgroup.cpu_millicores + 999) / 1'000
+                                     : std::thread::hardware_concurrency();
+  std::vector<std::thread> others;
+  while (others.size() + 1 < std::min(processors, count)) {
+    others.emplace_back(work);
+  }
+  work();
+  for (std::thread& other : others) {
+    other.join();
+  }
+}
+
+}  // namespace
+
+// --- the shards ----------------------------------------------------------------------------------
+
+NodeShards::NodeShards(ShardStore& store, const config::Config& config, const Log& log)
+    : store_(store),
+      log_(log),
+      identity_(make_identity(store, config.io_threads, clock_)),
+      shard_server_({store.rows(), clock_, random_, raft_probe_, metrics_}, identity_,
+                    make_limits(config, store), make_driver_options(config, store)),
+      turn_(shard_server_, *this, config.io_threads),
+      watch_(shard_server_.probe(), log),
+      cluster_(store.plan()),
+      membership_log_(log) {
+  if (NodeStore* disk = store.on_disk()) {
+    commit_thread_.emplace(CommitThread::Needs{
+        .cycle = disk->cycle(), .end_keeper = *disk, .receiver = *this, .clock = clock_});
+    cluster_.set_lacks_space(disk->lacks_space());
+  }
+  // The very first status has the address, because the next node of a rollout stops right after it.
+  const records::Rebalancing reachable{.client_address = config.cluster.client_address};
+  cluster_.set_rebalancing(reachable);
+  shard_server_.set_load({.rebalancing = reachable});
+  for (std::uint16_t thread = 0; thread < config.io_threads; ++thread) {
+    ports_.push_back(make_port(ThreadIndex(thread)));
+  }
+}
+
+NodeShards::~NodeShards() = default;
+
+Result<std::unique_ptr<NodeShards>, Problems> NodeShards::load(ShardStore& store,
+                                                               const config::Config& config,
+                                                               const access::Policy& policy,
+                                                               const Log& log) {
+  std::unique_ptr<NodeShards> shards(new NodeShards(store, config, log));
+  if (auto added = shards->add_shards(config.cgroup); !added) {
+    return fail(std::move(added.error()));
+  }
+  shards->shard_server_.set_policy(policy);
+  if (store.plan().is_alone()) {
+    shards->settle();
+  } else if (config.limits.session.codec.maximum_packet_size > config::kClusterMessageBytesMax) {
+    log.warn("cluster_message_limit",
+             {{"bytes_max", std::to_string(config::kClusterMessageBytesMax)},
+              {"detail",
+               "limits.maximum_packet_size allows more than a cluster replicates; "
+               "larger messages are refused at QoS 1 and 2"}});
+  }
+  return shards;
+}
+
+Result<void, Problems> NodeShards::add_shards(const os::CgroupLimits& cgroup) {
+  std::vector<FoundReplica> found = store_.take_shards();
+  using ShardReplica = Result<std::unique_ptr<shard_server::ShardReplica>, shard::ApplyError>;
+  std::vector<ShardReplica> replicas(found.size());
+  on_all_processors(cgroup, found.size(),
+                    [&](std::size_t i) { replicas[i] = shard_server_.shards().read(found[i]); });
+  if (!store_.plan().is_alone()) {
+    if (auto started = start_member(found); !started) {
+      return started;
+    }
+  }
+  Problems problems;
+  for (std::size_t i = 0; i < found.size(); ++i) {
+    Result<void, shard::ApplyError> added;
+    if (!replicas[i]) {
+      added = fail(std::move(replicas[i].error()));
+    } else if (problems.empty()) {  // After a problem, the shards are only checked.
+      added = shard_server_.add(*std::move(replicas[i]), std::move(found[i]));
+    }
+    if (!added) {
+      problems.push_back(Error{fmt::format("shard {}: {}", i, added.error().text)});
+    }
+  }
+  if (!problems.empty()) {
+    return fail(std::move(problems));
+  }
+  return {};
+}
+
+Result<void, Problems> NodeShards::start_member(const std::vector<FoundReplica>& shards) {
+  shard_server::FoundMember& member = store_.on_disk()->member();
+  shard_server_.members().start(member.self, member.record, member.replicas.front());
+  const auto is_damaged = [](const FoundReplica& one) { return !one.damage.empty(); };
+  if (is_damaged(member.replicas.front()) || std::ranges::any_of(shards, is_damaged)) {
+    if (auto whole = store_.on_disk()->check_files(); !whole) {
+      return whole;
+    }
+  }
+  membership_log_.start(member.record, member.self.has_remains);
+  if (member.record.state) {
+    membership_log_.found(member.replicas);
+    membership_log_.found(shards);
+  }
+  entries_at_start_ = entries_in(shards);
+  return {};
+}
+
+void NodeShards::settle() {
+  while (!shard_server_.shards().have_settled()) {
+    shard_server_.turn();
+    if (!shard_server_.failure().empty()) {
+      fail_with(shard_server_.failure());
+    }
+    write_here(shard_server_.take_work());
+  }
+  // `introduce` gives every front all routes, so the route updates collected so far are not needed.
+  shard_server_.forget_routes_told();
+}
+
+void NodeShards::write_here(const std::vector<replica::CommitWork>& works) {
+  store_.write(works);
+  for (const replica::CommitWork& work : works) {
+    shard_server_.finish(shard_server::finished(work));
+  }
+}
+
+front::ShardSettings NodeShards::settings() const {
+  front::ShardSettings settings{.count = store_.shard_count(),
+                                .node = store_.node(),
+                                .is_clustered = !store_.plan().is_alone(),
+                                .is_in_memory = store_.on_disk() == nullptr};
+  settings.placement_key = store_.placement_key();
+  if (settings.is_clustered) {
+    settings.record_bytes_max = config::kClusterMessageBytesMax;
+  }
+  settings.space_is_low = &store_.space_word();
+  settings.session_bytes = &shard_server_.probe().session_bytes();
+  return settings;
+}
+
+void NodeShards::connect(std::vector<net::IoMailbox*> mailboxes, Waker& waker) {
+  mailboxes_ = std::move(mailboxes);
+  inbox_ = std::make_unique<Inbox>(SIZE_MAX, waker);
+}
+
+void NodeShards::introduce(front::Front& front) {
+  shard_server_.shards().for_each_route(
+      [&](const records::RouteTold& route) { front.know_route(route); });
+  shard_server_.shards().for_each_group(
+      [&](TenantId tenant, records::GroupId group) { front.know_group(tenant, group); });
+  const Instant now = clock_.now();
+  for (const shard_server::LocalShard& local : shard_server_.shards()) {
+    shard::Shard& shard = local.replica->shard();
+    const auto read = shard.for_each_retained([&](records::ShardTime time, ByteView record) {
+      front.know_retained(as_text(record), shard.time() - time, now);
+    });
+    if (!read) {
+      fail_with(read.error().text);
+    }
+  }
+}
+
+std::size_t NodeShards::retained_bytes() {
+  std::size_t bytes = 0;
+  for (const shard_server::LocalShard& local : shard_server_.shards()) {
+    const auto read =
+        local.replica->shard().for_each_retained([&](records::ShardTime, ByteView record) {
+          bytes += sizeof(mqtt::Message) + record.size();
+        });
+    if (!read) {
+      fail_with(read.error().text);
+    }
+  }
+  return bytes;
+}
+
+Result<void, Problems> NodeShards::listen(const config::ClusterConfig& config,
+                                          const config::ClusterCertificate& certificate,
+                                          LogSink& sink) {
+  const NodeStore& disk = *store_.on_disk();  // The configuration of a cluster demands a disk.
+  const NodePeers::Self self{.plan = store_.plan(),
+                             .record = shard_server_.members().membership().record(),
+                             .disk = disk.identity().disk.bytes,
+                             .process = identity_.process.bytes,
+                             .directory = disk.directory(),
+                             .shard_count = store_.shard_count(),
+                             .entries_at_start = entries_at_start_};
+  auto peers = NodePeers::listen(config, certificate, self, {*this, sink});
+  if (!peers) {
+    return fail(std::move(peers.error()));
+  }
+  peers_ = std::move(*peers);
+  readiness_ = admin::Readiness::kOtherNodes;
+  return {};
+}
+
+void NodeShards::start() {
+  has_started_ = true;
+  if (commit_thread_) {
+    commit_thread_->start();
+  }
+  if (peers_ != nullptr) {
+    const membership::Membership& own = shard_server_.members().membership();
+    peers_->follow({own.record(), own.addresses()});
+  }
+}
+
+std::vector<const MetricSheet*> NodeShards::sheets() const {
+  std::vector<const MetricSheet*> all{&metrics_, &watch_.metrics()};
+  if (commit_thread_) {
+    all.push_back(&commit_thread_->metrics());
+  }
+  if (peers_ != nullptr) {
+    for (const MetricSheet* sheet : peers_->sheets()) {
+      all.push_back(sheet);
+    }
+  }
+  return all;
+}
+
+void NodeShards::stop() {
+  if (peers_ != nullptr) {
+    peers_->stop();
+  }
+  if (commit_thread_) {
+    shard_server_.save_all();
+    commit_thread_->post(shard_server_.take_work());
+    commit_thread_->stop();
+  }
+}
+
+void NodeShards::announce_delay() {
+  const bool is_late = clock_.now() >= turn_.late_from();
+  if (!peers_->announce_delay(is_late)) {
+    return;
+  }
+  watch_.announced_delay(is_late);
+  std::vector<transport::PeerEvent> events;
+  events.emplace_back(transport::Delayed{});
+  hear(std::move(events));
+}
+
+void NodeShards::finished(std::vector<shard_server::Finished> finished) {
+  inbox_->post_always(std::move(finished));
+}
+
+bool NodeShards::has_room() const {
+  return has_started_ &&
+         peer_events_waiting_.load(std::memory_order_relaxed) < kPeerEventsWaitingMax;
+}
+
+void NodeShards::hear(std::vector<transport::PeerEvent> events) {
+  peer_events_waiting_ += events.size();
+  inbox_->post_always(std::move(events));
+}
+
+void NodeShards::fail_with(const std::string& text) const {
+  log_.error("shards_stopped", {{"what", text}});
+  std::_Exit(os::kExitFailure);
+}
+
+}  // namespace godwit::node

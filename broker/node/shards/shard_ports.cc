@@ -1,0 +1,279 @@
+// These ports connect the fronts to the shard server of their node. The front on the shard server's
+// thread calls it directly; the other fronts send mail.
+#include <cstdlib>
+#include <iterator>
+#include <utility>
+
+#include "base/os/exit_code.h"
+#include "broker/node/shards/node_shards.h"
+#include "broker/node/store/node_store.h"
+
+namespace godwit::node {
+
+namespace {
+
+membership::Contact contact_after(std::optional<peer::Refusal> refusal) {
+  if (refusal == peer::Refusal::kWrongVersion) {
+    return membership::Contact::kOutdated;
+  }
+  return refusal ? membership::Contact::kRefuses : membership::Contact::kSilent;
+}
+
+}  // namespace
+
+class NodeShards::Here final : public front::ShardPort {
+ public:
+  explicit Here(NodeShards& shards) : shards_(shards), turn_(shards.turn_) {}
+
+  void exchange(records::ShardMail& mail, std::vector<records::Answer>& answers,
+                Instant now) override {
+    take(mail);
+    take_inbox();
+    if (!turn_.is_due(now)) {
+      return;
+    }
+    shards_.first_answers_ = &answers;
+    turn_.run();
+    if (!shards_.commit_thread_ && turn_.is_due(now)) {
+      turn_.run();  // The new entries are written already, so this turn applies them.
+    }
+    if (!shards_.shard_server_.failure().empty()) {
+      shards_.fail_with(shards_.shard_server_.failure());
+    }
+    if (shards_.peers_ != nullptr) {
+      look_at_cluster(now);
+    }
+  }
+
+  [[nodiscard]] Instant next_deadline() const override { return turn_.next_deadline(); }
+
+  [[nodiscard]] std::vector<records::WillToMatch> leave() override {
+    shards_.shard_server_.leave();
+    if (shards_.store_.on_disk() != nullptr) {
+      return {};
+    }
+    return shards_.shard_server_.shards().waiting_wills();
+  }
+
+  [[nodiscard]] bool finish() override {
+    if (said_goodbye_ + 1 < shards_.ports_.size()) {
+      return false;
+    }
+    if (!shards_.shard_server_.is_idle()) {
+      return false;
+    }
+    // The other fronts may end only now: until here, a request could wait for any front to confirm
+    // a route or a closed connection.
+    if (!shards_.is_over_.exchange(true)) {
+      for (std::size_t thread = 1; thread < shards_.mailboxes_.size(); ++thread) {
+        shards_.mailboxes_[thread]->post_always(net::ShardAnswers{});
+      }
+    }
+    return true;
+  }
+
+ private:
+  void look_at_cluster(Instant now) {
+    shard_server::ShardServer& server = shards_.shard_server_;
+    const shard_server::MembershipDriver& members = server.members();
+    if (const auto own = shards_.cluster_.exchange(server, now)) {
+      shards_.membership_log_.look(members.wait(), now);
+      shards_.membership_log_.look(*own, now);
+    }
+    if (members.was_cast_out()) {
+      shards_.peers_->old_copies().was_cast_out();
+    }
+    shards_.peers_->tell_progress(server, now);
+    using admin::Readiness;
+    if (!members.takes_part()) {
+      shards_.readiness_ = Readiness::kOtherNodes;
+    } else if (members.is_incomplete(server.shards().identity().node)) {
+      shards_.readiness_ = Readiness::kCopying;
+    } else if (!server.is_ready()) {
+      shards_.readiness_ = Readiness::kLeaders;
+    } else {
+      was_ready_ = was_ready_ || are_former_clients_back(now);
+      shards_.readiness_ = was_ready_ ? Readiness::kReady : Readiness::kFormerNode;
+    }
+  }
+
+  // A rollout goes on when this node is ready. If it ended the next node before the clients of a
+  // replaced one are served again, their wait would begin anew. Nodes that are ready stay so.
+  [[nodiscard]] bool are_former_clients_back(Instant now) {
+    // Those that have waited for their sessions get CONNACK and resend within this time.
+    constexpr Duration kReturn = std::chrono::milliseconds(500);
+    shard_server::ShardServer& server = shards_.shard_server_;
+    for (const shard_server::LocalShard& local : server.shards()) {
+      if (server.members().has_former_owner(local)) {
+        former_clients_back_at_ = now + kReturn;
+      }
+    }
+    return now >= former_clients_back_at_;
+  }
+
+  void take(records::ShardMail& mail) {
+    if (!mail.empty()) {
+      shards_.shard_server_.take(mail);
+      turn_.note_input();
+    }
+  }
+
+  void take_inbox() {
+    shards_.inbox_->drain(items_);
+    if (items_.empty()) {
+      return;
+    }
+    turn_.note_input();
+    for (auto& item : items_) {
+      if (auto* mail = std::get_if<records::ShardMail>(&item)) {
+        take(*mail);
+      } else if (const auto* finished = std::get_if<std::vector<shard_server::Finished>>(&item)) {
+        for (const shard_server::Finished& one : *finished) {
+          shards_.shard_server_.finish(one);
+        }
+      } else if (auto* events = std::get_if<std::vector<transport::PeerEvent>>(&item)) {
+        take_events(*events);
+      } else if (const auto* call = std::get_if<Call>(&item)) {
+        (*call)(shards_.shard_server_);
+      } else {
+        ++said_goodbye_;
+      }
+    }
+    items_.clear();
+  }
+
+  void take_events(std::vector<transport::PeerEvent>& events) {
+    shards_.peer_events_waiting_ -= events.size();
+    for (transport::PeerEvent& one : events) {
+      std::visit([this](auto& its) { take(its); }, one);
+    }
+  }
+
+  void take(transport::FrameFrom& from) {
+    shards_.shard_server_.receive(from.node, std::move(from.frame));
+  }
+  void take(transport::BatchFrom& from) {
+    shards_.shard_server_.receive(from.node, std::move(from.peer_batch));
+  }
+  void take(transport::ChunkFrom& from) {
+    if (!shards_.shard_server_.receive_chunk(from.node, from.chunk)) {
+      shards_.peers_->refuse(from);
+    }
+  }
+  void take(const transport::Met& met) {
+    shards_.shard_server_.members().connected(
+        {.address = met.peer.address,
+         .to = met.peer.node,
+         .process = met.peer.process,
+         .knows_verdicts = met.level >= peer::kVerdictLevel,
+         .has_meta_group = met.level >= peer::kMembershipLevel,
+         .allows_early_election = met.level >= peer::kEarlyElectionLevel});
+    shards_.peers_->old_copies().meet(met.peer.node, met.level);
+  }
+  void take(const transport::Parted& parted) {
+    shards_.shard_server_.members().disconnected(parted.address, contact_after(parted.refusal));
+  }
+  void take(transport::ReportFrom& from) {
+    shards_.shard_server_.members().hear(from.address, from.process, std::move(from.report));
+  }
+  void take(const transport::ProgressFrom& from) { shards_.peers_->old_copies().hear(from); }
+  void take(const transport::Unreachable& lost) { shards_.shard_server_.unreachable(lost.node); }
+  void take(const transport::Delayed& late) {
+    const NodeId self = shards_.shard_server_.shards().identity().node;
+    shards_.shard_server_.delayed(late.node == NodeId() ? self : late.node);
+  }
+  void take(const transport::SnapshotSent& snapshot) {
+    shards_.shard_server_.snapshot_sent(snapshot.id, snapshot.group, snapshot.to, snapshot.sent);
+    if (snapshot.is_unreadable) {
+      shards_.shard_server_.members().cannot_send(snapshot.group);
+    }
+  }
+
+  NodeShards& shards_;
+  shard_server::ShardTurn& turn_;
+  bool was_ready_ = false;
+  Instant former_clients_back_at_ = Instant::min();
+  std::size_t said_goodbye_ = 0;  // Number of other fronts that have sent Goodbye.
+  std::vector<InboxItem> items_;  // Reused from turn to turn.
+};
+
+void NodeShards::write(std::vector<replica::CommitWork> work) {
+  if (commit_thread_) {
+    commit_thread_->post(std::move(work));
+  } else {
+    write_here(work);
+  }
+}
+
+void NodeShards::send(shard_server::ToPeers to_peers) {
+  if (to_peers.acquaintances) {
+    follow(*to_peers.acquaintances);
+  }
+  if (peers_ != nullptr) {
+    peers_->send(std::move(to_peers));
+  }
+}
+
+void NodeShards::follow(const shard_server::Acquaintances& known) {
+  const membership::Record& record = known.record;
+  if (const auto marked = store_.on_disk()->mark_format(record); !marked) {
+    log_.error("disk_failed", {{"what", marked.error().text}});
+    std::_Exit(os::kExitDisk);
+  }
+  if (record.is_replaced()) {
+    log_.error("store_is_replaced",
+               {{"detail", replaced_text(store_.on_disk()->directory()).text}});
+    std::_Exit(os::kExitUsage);
+  }
+  membership_log_.changed(record);
+  peers_->follow(known);
+  cluster_.hurry();
+}
+
+void NodeShards::answer(ThreadIndex front, std::vector<records::Answer>& answers) {
+  if (front != ThreadIndex(0)) {
+    // The number of requests bounds the answers, so this never waits for space in the mailbox.
+    mailboxes_[front.value()]->post_always(net::ShardAnswers{std::exchange(answers, {})});
+  } else if (first_answers_->empty()) {
+    first_answers_->swap(answers);
+  } else {
+    first_answers_->insert(first_answers_->end(), std::make_move_iterator(answers.begin()),
+                           std::make_move_iterator(answers.end()));
+  }
+}
+
+class NodeShards::There final : public front::ShardPort {
+ public:
+  explicit There(NodeShards& shards) : shards_(shards) {}
+
+  void exchange(records::ShardMail& mail, std::vector<records::Answer>& /*answers*/,
+                Instant /*now*/) override {
+    if (!mail.empty()) {
+      // The limits on the clients' unanswered requests bound this mail.
+      shards_.inbox_->post_always(std::exchange(mail, {}));
+    }
+  }
+  [[nodiscard]] Instant next_deadline() const override { return kNever; }
+  // Only the first front tells the shard server about the stop.
+  [[nodiscard]] std::vector<records::WillToMatch> leave() override { return {}; }
+
+  [[nodiscard]] bool finish() override {
+    if (!std::exchange(said_goodbye_, true)) {
+      shards_.inbox_->post_always(Goodbye());
+    }
+    return shards_.is_over_;
+  }
+
+ private:
+  NodeShards& shards_;
+  bool said_goodbye_ = false;
+};
+
+std::unique_ptr<front::ShardPort> NodeShards::make_port(ThreadIndex thread) {
+  if (thread == ThreadIndex(0)) {
+    return std::make_unique<Here>(*this);
+  }
+  return std::make_unique<There>(*this);
+}
+
+}  // namespace godwit::node

@@ -1,0 +1,72 @@
+// This file orders the start and the stop of a node. A part that feeds others stops before them.
+
+#include <memory>
+
+#include "broker/node/node.h"
+#include "broker/node/process/control_socket.h"
+
+namespace godwit::node {
+
+void Node::start() {
+  started_ = true;
+  // Each part starts before the parts that send requests to it.
+  administration_->start(sheets());
+  pool_.start();
+  spans_.start();
+  shards_->start();
+  for (const std::unique_ptr<IoShare>& share : shares_) {
+    share->thread().start();
+  }
+  if (config_.sys_interval_seconds > 0) {
+    publish_sys_topics();
+  }
+  service_.start();
+  if (http_ != nullptr) {
+    http_->start();
+  }
+  if (control_ != nullptr) {
+    // The node serves its clients without this socket too.
+    const auto listens = control_->listen_locally(control_socket_in(config_.storage.directory));
+    if (!listens) {
+      log_.warn("control_socket_failed", {{"what", listens.error().text}});
+    }
+    control_->start();
+  }
+  listeners_.start();
+  operations_->set_phase(NodeOperations::Phase::kReady);
+}
+
+void Node::stop() {
+  if (!started_) {
+    return;
+  }
+  started_ = false;
+  // 1. /readyz returns 503 to turn load balancers away, and no new connection is accepted.
+  operations_->set_phase(NodeOperations::Phase::kStopping);
+  listeners_.close();
+  administration_->stop();  // Its requests need all other threads.
+  // 2. All fronts stop at once: they publish wills, send clients away, and write pending output.
+  const std::string successor = shards_->cluster().successor();
+  for (const std::unique_ptr<IoShare>& share : shares_) {
+    share->thread().begin_stop(successor);
+  }
+  for (const std::unique_ptr<IoShare>& share : shares_) {
+    share->thread().join();
+  }
+  // 3. The shards write their in-memory state to disk, so that the next start is fast.
+  shards_->stop();
+  // 4. No more password checks are requested; late answers go to mailboxes that still exist.
+  //    The last spans get a second to leave.
+  pool_.stop();
+  spans_.stop();
+  // 5. The service thread stops last, so health requests and a second signal are served until here.
+  service_.stop();
+  keep_progress();
+}
+
+Node::~Node() {
+  stop();
+  service_.stop();  // This is also needed for a node that was never started.
+}
+
+}  // namespace godwit::node

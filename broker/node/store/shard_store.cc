@@ -1,0 +1,29 @@
+#include "broker/node/store/shard_store.h"
+
+#include "base/encoding/big_endian.h"
+#include "broker/shard_server/common/settings.h"
+
+namespace godwit::node {
+
+HashKey ShardStore::placement_key() const {
+  BigEndianReader reader(cluster_id().bytes);
+  return {reader.number(8), reader.number(8)};
+}
+
+std::vector<FoundReplica> create_shards(std::uint16_t count, replica::CommitCycle& cycle,
+                                        const storage::Batch& beside) {
+  const raft::Configuration alone = membership::first_configuration(1);
+  const raft::ReplicaId self(1);
+  std::vector<replica::NewReplica> replicas;
+  std::vector<FoundReplica> shards;
+  for (std::uint16_t number = 0; number < count; ++number) {
+    const raft::GroupId group = shard_server::group_of(ShardId(number));
+    replicas.push_back({group, self, alone});
+    shards.push_back({.group = group, .id = self, .generation = 0});
+    shards.back().recovered.applied.configuration = alone;
+  }
+  cycle.create(replicas, beside);
+  return shards;
+}
+
+}  // namespace godwit::node
