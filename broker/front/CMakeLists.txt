@@ -36,7 +36,7 @@ add_room(front
           connections/session_on_demand.h connections/session_opens.h connections/session_start.h
           connections/steering/client_mover.h connections/steering/directory.h
           connections/steering/steering.h
-          delivery/delivery.h delivery/door_port.h delivery/mail.h delivery/mailroom.h
+          delivery/delivery.h delivery/gateway_port.h delivery/mail.h delivery/mailroom.h
           delivery/packet_trace.h delivery/publish_layouts.h delivery/share_ledger.h
           delivery/stages.h delivery/wire.h
           fanout/fanout.h fanout/forwarding.h fanout/long_fanouts.h fanout/publish_source.h

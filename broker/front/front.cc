@@ -326,7 +326,7 @@ OperatorPublishes& Front::operator_publishes(Turn& turn) {
   return parts_->operator_publishes;
 }
 
-DoorPort& Front::door_port() { return parts_->door_port; }
+GatewayPort& Front::gateway_port() { return parts_->gateway_port; }
 
 void Front::take_dirty(std::vector<ConnectionIndex>& out) {
   DCHECK(out.empty());

@@ -44,7 +44,7 @@
 namespace godwit::front {
 
 class Directory;
-class DoorPort;
+class GatewayPort;
 class OperatorPublishes;
 class Steering;
 
@@ -143,7 +143,7 @@ class Front {
   [[nodiscard]] Steering& steering(Turn& turn);
   [[nodiscard]] OperatorPublishes& operator_publishes(Turn& turn);
 
-  [[nodiscard]] DoorPort& door_port();
+  [[nodiscard]] GatewayPort& gateway_port();
 
   // The following functions return the output of the turn. The caller empties the effects and swaps
   // the outgoing batches with empty ones. `take_dirty` moves the connections whose write buffer has

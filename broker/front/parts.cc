@@ -79,8 +79,8 @@ Connection& Front::Parts::add_connection(PeerInfo peer, Instant now) {
   connection.address = std::move(peer.address);
   connection.answered_early = peer.answered_early;
   connection.is_local = peer.kind == PeerKind::kLocalClient;
-  if (peer.kind == PeerKind::kDoorSocket) {
-    connection.state = AtDoor{};
+  if (peer.kind == PeerKind::kGatewaySocket) {
+    connection.state = AtGateway{};
     return connection;
   }
   probe.connection_opened();

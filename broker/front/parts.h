@@ -14,7 +14,7 @@
 #include "broker/front/connections/steering/client_mover.h"
 #include "broker/front/connections/steering/directory.h"
 #include "broker/front/connections/steering/steering.h"
-#include "broker/front/delivery/door_port.h"
+#include "broker/front/delivery/gateway_port.h"
 #include "broker/front/fanout/shared/group_nodes.h"
 #include "broker/front/fanout/wills.h"
 #include "broker/front/front.h"
@@ -47,7 +47,7 @@ struct Front::Parts {
       return !connection.waits_for_turn() && !connection.is_held_back() &&
              !output_is_full(connection);
     }
-    if (const auto* socket = std::get_if<AtDoor>(&connection.state)) {
+    if (const auto* socket = std::get_if<AtGateway>(&connection.state)) {
       return socket->reads;
     }
     return connection.is<AwaitConnect>() || connection.is<Exchanging>();
@@ -104,7 +104,7 @@ struct Front::Parts {
   ClientIds client_ids;
   Timers timers;
   Wire wire;
-  DoorPort door_port{settings, connections, wire, probe};
+  GatewayPort gateway_port{settings, connections, wire, probe};
   HeldLeases leases;
   RouteWait route_wait;
   Admission admission;

@@ -48,7 +48,7 @@ front::FrontSettings front_settings(const config::Config& config, const HashKey&
       .response_information = config.mqtt.response_information,
       .server_reference = config.mqtt.server_reference,
       .server_has_moved = config.mqtt.server_has_moved};
-  settings.has_door = !config.listeners.http.empty() || !config.listeners.https.empty();
+  settings.has_gateway = !config.listeners.http.empty() || !config.listeners.https.empty();
   settings.share_strategy = strategy_of(config.mqtt.shared_subscriptions);
   settings.shares_local_first =
       config.mqtt.shared_subscriptions == config::SharedSubscriptions::kLocalFirst;

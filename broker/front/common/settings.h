@@ -91,7 +91,7 @@ struct FrontSettings {
   session::SessionLimits limits;
   TurnLimits turn;
   Offers offers;
-  bool has_door = false;  // Only local clients may then use kLocalClientPrefix.
+  bool has_gateway = false;  // Only local clients may then use kLocalClientPrefix.
   ShardSettings shards;
   PendingAckLimits pending_acks;
   routing::ShareStrategy share_strategy = routing::ShareStrategy::kRoundRobin;

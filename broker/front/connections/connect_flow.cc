@@ -88,7 +88,7 @@ ReasonCode ConnectFlow::check(const Connection& connection, const mqtt::Connect&
   if (packet.client_id.size() > needs_.settings.limits.client_id_bytes_max) {
     return ReasonCode::kClientIdentifierNotValid;  // MQTT-3.1.3-8
   }
-  if (needs_.settings.has_door && !connection.is_local &&
+  if (needs_.settings.has_gateway && !connection.is_local &&
       packet.client_id.starts_with(kLocalClientPrefix)) {
     return ReasonCode::kClientIdentifierNotValid;
   }

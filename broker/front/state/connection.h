@@ -48,13 +48,13 @@ struct Open {
 struct HandedOver {};  // The socket moves to another front, with the unparsed input.
 struct Closed {};      // No more input is read; the write buffer may still hold final packets.
 struct Vacant {};      // The slot is free.
-// A socket that does not speak MQTT is in this state until it is closed (delivery/door_port.h).
-struct AtDoor {
+// A socket that does not speak MQTT is in this state until it is closed (delivery/gateway_port.h).
+struct AtGateway {
   bool reads = true;
 };
 
 using ConnectionState = std::variant<Vacant, AwaitConnect, Authenticating, Exchanging, AwaitOpen,
-                                     AwaitShard, Open, HandedOver, Closed, AtDoor>;
+                                     AwaitShard, Open, HandedOver, Closed, AtGateway>;
 
 // The re-authentication state of an open connection whose CONNECT named an authentication method
 // (section 4.12.1).
@@ -119,7 +119,7 @@ struct Connection {
   }
   // Returns true if the front serves a client on this connection.
   [[nodiscard]] bool has_client() const {
-    return !is<Closed>() && !is<HandedOver>() && !is<AtDoor>();
+    return !is<Closed>() && !is<HandedOver>() && !is<AtGateway>();
   }
   // Returns true if the connection's input waits only because it has used up its share of this
   // turn, or for its own long fan-out. The input resumes by itself within a few turns, so the

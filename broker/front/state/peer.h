@@ -11,8 +11,8 @@ namespace godwit::front {
 
 enum class PeerKind : std::uint8_t {
   kClient,
-  kDoorSocket,   // A door reads and writes the socket.
-  kLocalClient,  // A door's MQTT client in this process has no socket.
+  kGatewaySocket,  // A gateway reads and writes the socket.
+  kLocalClient,    // A gateway's MQTT client in this process has no socket.
 };
 
 // The client ids of local clients begin with this text.

@@ -17,7 +17,7 @@ struct Door::Parts {
   Parts(DoorSettings its_settings, const Needs& needs)
       : settings(std::move(its_settings)),
         front(needs.front),
-        context{front.door_port(), DoorProbe(needs.metrics)},
+        context{front.gateway_port(), DoorProbe(needs.metrics)},
         clients(context, front, settings.id_key, needs.withdraw_login) {}
 
   void route(DoorConnection& caller, const HttpRequest& request);

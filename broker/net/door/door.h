@@ -35,7 +35,7 @@ class Door {
   Door(DoorSettings settings, const Needs& needs);
   ~Door();
 
-  // These functions are about a socket, which the front has accepted as a PeerKind::kDoorSocket.
+  // These functions are about a socket, which the front has accepted as a PeerKind::kGatewaySocket.
   // The door takes all input, and pauses and closes the socket through the front.
   void accept(front::ConnectionIndex socket, std::uint16_t listener, front::Turn& turn);
   void receive(front::ConnectionIndex socket, std::string_view input, front::Turn& turn);

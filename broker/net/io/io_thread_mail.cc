@@ -114,7 +114,7 @@ void IoThread::accept(NewSocket& fresh, front::Turn& turn) {
   probe_.socket_taken();
   front::PeerInfo info = peer(std::move(fresh.address), fresh.listener);
   info.shakes_hands = fresh.stream != nullptr && !fresh.stream->ready();
-  info.kind = fresh.is_for_door ? front::PeerKind::kDoorSocket : front::PeerKind::kClient;
+  info.kind = fresh.is_for_door ? front::PeerKind::kGatewaySocket : front::PeerKind::kClient;
   const auto index = needs_.front.accept(std::move(info), turn);
   if (!index) {
     probe_.connection_refused(RefusalReason::kFront);

@@ -6,7 +6,7 @@
 
 #include "base/os/clocks.h"
 #include "broker/front/connections/steering/steering.h"
-#include "broker/front/delivery/door_port.h"
+#include "broker/front/delivery/gateway_port.h"
 
 namespace godwit::node {
 namespace {
@@ -89,7 +89,7 @@ void LiveAccess::apply(Changes changes) {
     }});
   }
   if (changes.users || changes.rules) {
-    on_fronts({[](front::Front& front, front::Turn&) { front.door_port().access_changed(); }});
+    on_fronts({[](front::Front& front, front::Turn&) { front.gateway_port().access_changed(); }});
   }
   if (changes.bans) {
     on_fronts({[bans = now->bans](front::Front& front, front::Turn& turn) {

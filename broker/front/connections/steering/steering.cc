@@ -85,7 +85,7 @@ void Steering::expel(const access::Bans& who, std::string_view explanation) {
       its->keeps_will = false;
       needs_.probe.denied(DeniedAction::kWill);
     }
-    // A door would tell its caller to try again after an administrative action.
+    // A gateway would tell its caller to try again after an administrative action.
     needs_.lifecycle.disconnect(connection,
                                 connection.is_local ? mqtt::ReasonCode::kNotAuthorized
                                                     : mqtt::ReasonCode::kAdministrativeAction,

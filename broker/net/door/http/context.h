@@ -7,14 +7,14 @@
 #include <utility>
 #include <vector>
 
-#include "broker/front/delivery/door_port.h"
+#include "broker/front/delivery/gateway_port.h"
 #include "broker/net/door/http/probe.h"
 #include "broker/net/door/limits.h"
 
 namespace godwit::net {
 
 struct DoorContext {
-  front::DoorPort& port;
+  front::GatewayPort& port;
   DoorProbe probe;
   Instant now = {};
   std::vector<front::ConnectionIndex> due_connections = {};

@@ -1,7 +1,7 @@
-// DoorPort gives a door (broker/net/door) what it needs of a front besides MQTT.
+// GatewayPort gives a gateway (broker/gateway) what it needs of a front besides MQTT.
 //
-// A door's socket has a connection in the state AtDoor. The front never sees its input, but holds
-// its output, so that one memory budget and one way to flush and close apply to all sockets.
+// A gateway's socket has a connection in the state AtGateway. The front never sees its input, but
+// holds its output, so that one memory budget and one way to flush and close apply to all sockets.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -15,10 +15,10 @@
 
 namespace godwit::front {
 
-class DoorPort {
+class GatewayPort {
  public:
-  DoorPort(const FrontSettings& settings, ConnectionTable& connections, Wire& wire,
-           FrontProbe& probe)
+  GatewayPort(const FrontSettings& settings, ConnectionTable& connections, Wire& wire,
+              FrontProbe& probe)
       : settings_(settings), connections_(connections), wire_(wire), probe_(probe) {}
 
   [[nodiscard]] const FrontSettings& settings() const { return settings_; }
@@ -30,7 +30,7 @@ class DoorPort {
     }
   }
   void set_reading(ConnectionIndex socket, bool reads) {
-    if (!std::exchange(std::get<AtDoor>(connections_.at(socket).state).reads, reads) && reads) {
+    if (!std::exchange(std::get<AtGateway>(connections_.at(socket).state).reads, reads) && reads) {
       wire_.effect(ResumeInput{socket});
     }
   }
@@ -47,7 +47,7 @@ class DoorPort {
            at(client).write_buffer.empty();
   }
 
-  // Counts a message that has expired while the door held it for this client.
+  // Counts a message that has expired while the gateway held it for this client.
   void expired(ConnectionIndex client, mqtt::TopicName topic) {
     probe_.message_dropped(DropReason::kExpired);
     if (probe_.traces() != nullptr) {
